@@ -49,7 +49,7 @@ export async function findTalosconfig(places: HostEnv, names: TalosconfigPathOpt
   for (const [namedBy, name, unsetText] of named) {
     if (name && names.newFile && (await readConfigurationFile(names.newFile, 'talosconfig')) === null)
       return { file: null, searched };
-    if (name) return { file: await readExplicitTalosconfig(places, name, namedBy, searched), searched };
+    if (name) return { file: await readExplicitFile(places, name, namedBy, searched), searched };
     searched.push({ place: namedBy, found: unsetText });
   }
   for (const path of listDefaultPaths(places, names.configDirectory)) {
@@ -65,7 +65,7 @@ export async function findTalosconfig(places: HostEnv, names: TalosconfigPathOpt
 /** Considers only `--talosconfig`, because a practice cluster must never find a real talosconfig. */
 export async function findNamedTalosconfig(places: HostEnv, flag: string | undefined): Promise<TalosconfigSearch> {
   if (!flag) return { file: null, searched: [{ place: '--talosconfig', found: 'not given' }] };
-  return { file: await readExplicitTalosconfig(places, flag, '--talosconfig', []), searched: [] };
+  return { file: await readExplicitFile(places, flag, '--talosconfig', []), searched: [] };
 }
 
 /** Returns talosctl's default path, which is `$TALOS_HOME/config` or `~/.talos/config`. */
@@ -85,12 +85,7 @@ function listDefaultPaths(places: HostEnv, configDirectory: string | undefined):
   return configDirectory === undefined ? defaultPaths : [...defaultPaths, join(configDirectory, 'talosconfig')];
 }
 
-async function readExplicitTalosconfig(
-  places: HostEnv,
-  name: string,
-  namedBy: string,
-  before: readonly SearchedLocation[],
-) {
+async function readExplicitFile(places: HostEnv, name: string, namedBy: string, before: readonly SearchedLocation[]) {
   const path = expandPath(name, places.workingDirectory, places.homeDirectory);
   const text = await readConfigurationFile(path, 'talosconfig');
   if (text !== null) return { path, text };

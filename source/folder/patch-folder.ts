@@ -137,7 +137,7 @@ export function buildSopsCommand({ secrets, patches }: PatchFolder): readonly st
   return files.length === 0 ? [] : ['sops', '--decrypt', ...new Set(files.map(({ file }) => file))];
 }
 
-function createDecryptionFailure(file: string, reason: string, next?: string): DecryptionFailure {
+function decryptionFailure(file: string, reason: string, next?: string): DecryptionFailure {
   const advice = next ?? `Check that \`sops --decrypt ${file}\` works in this folder, then ${formatRefreshHint()}`;
   return {
     note: { file, line: null, reason: `${reason}: its values are not compared`, next: advice },
@@ -153,7 +153,7 @@ async function decryptFile(
   signal: AbortSignal,
 ): Promise<{ readonly documents: readonly ConfigDocument[]; readonly text: string } | DecryptionFailure> {
   if (!isInstalled('sops')) {
-    return createDecryptionFailure(
+    return decryptionFailure(
       file,
       'encrypted, and sops is not installed here',
       `Install sops, then ${formatRefreshHint()}`,
@@ -171,11 +171,11 @@ async function decryptFile(
     hasFailed: (result: object) => 'reason' in result,
   };
   const result = await renderer.keep<Awaited<ReturnType<typeof decryptWithSops>>>(task, signal);
-  if ('reason' in result) return createDecryptionFailure(file, result.reason, result.next);
+  if ('reason' in result) return decryptionFailure(file, result.reason, result.next);
   const read = parseConfigDocuments(result.text);
   return 'documents' in read
     ? { documents: read.documents, text: result.text }
-    : createDecryptionFailure(file, `the output of sops: ${read.reason}`);
+    : decryptionFailure(file, `the output of sops: ${read.reason}`);
 }
 
 export async function decryptFolderSecrets(
@@ -192,11 +192,7 @@ export async function decryptFolderSecrets(
       },
     };
   if (problem !== undefined) {
-    return createDecryptionFailure(
-      file,
-      problem,
-      `Restore it, or unlock it if it is encrypted; then ${formatRefreshHint()}`,
-    );
+    return decryptionFailure(file, problem, `Restore it, or unlock it if it is encrypted; then ${formatRefreshHint()}`);
   }
   return hasEncryptedSecrets(folder) ? decryptFile(folder, folder.secrets, tools, signal) : { documents, text: null };
 }

@@ -195,11 +195,7 @@ function suggestPatchRemedy(message: string, unknownField: string | null): strin
 }
 
 /** @param reason - talosctl's error message */
-export function createRefusedPatchError(
-  patch: PatchFile,
-  reason: string,
-  unknownField: string | null,
-): FolderFileError {
+export function refusedPatchError(patch: PatchFile, reason: string, unknownField: string | null): FolderFileError {
   const message = reason.replace(/^error parsing config JSON patch: /, '');
   const next = suggestPatchRemedy(message, unknownField);
   return {

@@ -10,12 +10,7 @@ import { formatAllowKeys } from './complete-configs.ts';
 import { getGenConfigInputs } from './gen-config-inputs.ts';
 import { fillSecretsPlaceholders } from './joining-secrets.ts';
 import type { ConfigFolder } from './open-folder.ts';
-import {
-  generateSecrets,
-  generateTalosconfig,
-  type MachineToRender,
-  withValidatedConfigFile,
-} from './render-machine.ts';
+import { generateSecrets, generateTalosconfig, type MachineToRender, withValidConfigFile } from './render-machine.ts';
 import type { RunningNode } from './running-cluster.ts';
 
 /** Represents a read-only folder that has complete configurations, or a program that generates them. */
@@ -84,7 +79,7 @@ export async function openCompleteConfigFolder(
         const hint = '`talos-tui drift` says why the folder cannot be read.';
         throw new AppError('configuration', `the folder has no complete configuration for ${hostname}`, hint);
       }
-      return withValidatedConfigFile(hostname, toConfigText(config), tools, use);
+      return withValidConfigFile(hostname, toConfigText(config), tools, use);
     },
     async talosconfig(tools) {
       const config = entries.find((one) => isCompleteConfig(one) && one.role === 'controlplane');

@@ -83,7 +83,7 @@ function requireClusterValues({ written }: PatchFolder) {
 }
 
 /** Validates a configuration and keeps it in a private file while `use` runs. Throws an AppError if it is invalid. */
-export const withValidatedConfigFile = <T>(
+export const withValidConfigFile = <T>(
   hostname: string,
   text: string,
   tools: ValidationTools,
@@ -159,7 +159,7 @@ export async function withRenderedConfig<T>(
     return withClusterSecrets(generated, running, accepted !== null);
   };
   const text = await withDecryptedFolder(folder, tools, make, (all) => listPatchesForNode(all, machine));
-  return withValidatedConfigFile(machine.hostname, text, tools, use);
+  return withValidConfigFile(machine.hostname, text, tools, use);
 }
 
 /** Generates a single-context talosconfig for the folder's cluster. Throws an AppError on failure. */

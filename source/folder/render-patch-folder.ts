@@ -41,11 +41,11 @@ import {
   type SecretsResult,
 } from './patch-folder.ts';
 import {
-  createRefusedPatchError,
   findOrphanedPatches,
   findRefusedPatch,
   listPatchesForNode,
   type PatchFile,
+  refusedPatchError,
 } from './patches.ts';
 import { generateSecrets } from './render-machine.ts';
 import { getRendererError, type RenderOutcome } from './renderer.ts';
@@ -289,7 +289,7 @@ export async function renderPatchFolder(
     const patch = rendered.isRefusal ? await findRefusedPatch(own, isRefused) : null;
     if (!patch) return fail(rendered.reason);
     const others = own.filter((one) => one !== patch);
-    const refused = createRefusedPatchError(patch, rendered.reason, rendered.unknownField ?? null);
+    const refused = refusedPatchError(patch, rendered.reason, rendered.unknownField ?? null);
     return { entry: toPartial(others, toPartialReadReason(refused), patch), refused };
   }
 

@@ -98,11 +98,7 @@ function createStreamFollower(
  * @param inner - starts talosctl, remotely or locally
  * @param separate - starts talosctl remotely over its own connection; null if talosctl runs locally
  */
-export function withReconnectRetry(
-  inner: TalosctlRunner,
-  link: SshLink,
-  separate: TalosctlRunner | null,
-): TalosctlRunner {
+export function withReconnect(inner: TalosctlRunner, link: SshLink, separate: TalosctlRunner | null): TalosctlRunner {
   const limit = pLimit(maxConcurrentCalls);
   const follow = separate ? createStreamFollower(inner, separate, link.sshTarget.host.destination) : inner.follow;
 
@@ -135,7 +131,7 @@ export function withReconnectRetry(
   };
 }
 
-/** Copies the files that a remote talosctl reads or writes. `runner` comes from `withReconnectRetry`. */
+/** Copies the files that a remote talosctl reads or writes. `runner` comes from `withReconnect`. */
 export function withFileTransfer(runner: TalosctlRunner, link: SshLink): TalosctlRunner {
   /** @param file - the local path, as the command names it */
   async function runAndFetchFile(call: RunnerCall, file: string): Promise<CallResult> {

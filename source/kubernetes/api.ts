@@ -71,11 +71,7 @@ function getEvictionRefusal({ status, text }: ApiResponse): string | null {
   return sanitizeMessage(cause || getStatusMessage(text)) || `returned ${status}`;
 }
 
-function parseJsonResponse(
-  connection: ApiConnection,
-  resource: string,
-  { status, headers, text }: ApiResponse,
-): unknown {
+function parseResponse(connection: ApiConnection, resource: string, { status, headers, text }: ApiResponse): unknown {
   if (status === 410) return null;
   if (status !== 200) throw toHttpStatusError(connection, resource, status, getStatusMessage(text));
   const value = parseJsonOrUndefined(text);
@@ -99,7 +95,7 @@ function createApiClient(connection: ApiConnection, { request }: ApiRequester, s
   return {
     connection,
     now: () => serverTime ?? Date.now(),
-    get: async (path, resource) => parseJsonResponse(connection, resource, await send('GET', path)),
+    get: async (path, resource) => parseResponse(connection, resource, await send('GET', path)),
     async text(path, resource) {
       const { status, text } = await send('GET', path);
       if (status === 404) return null;

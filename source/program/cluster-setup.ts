@@ -17,7 +17,7 @@ import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { PracticeFaults } from '../ui/core/screen.ts';
 import { configureCommandLines } from './command-lines.ts';
-import { getFlagsForContext, type StartupOptions, withPinnedContext } from './contexts/other-contexts.ts';
+import { getContextFlags, type StartupOptions, withPinnedContext } from './contexts/other-contexts.ts';
 import { type JumpSetup, resolveJumpSetup, type TerminalHandover } from './jump/jump-setup.ts';
 import type { ResolvedSettings } from './machine-names.ts';
 import type { DemoChoice, ProgramOptions } from './program-options.ts';
@@ -177,19 +177,14 @@ async function resolveRealCluster(
     reopen: () => resolveRealCluster(options, places, handOver, origin),
     others: {
       async look(context) {
-        const otherSettings = await resolveSettings({ ...places, flags: getFlagsForContext(first, settings, context) });
+        const otherSettings = await resolveSettings({ ...places, flags: getContextFlags(first, settings, context) });
         return {
           settings: otherSettings,
           transport: withOmniSignIn(otherSettings, createLocalTransport(otherSettings, program)),
         };
       },
       open: (context) =>
-        resolveRealCluster(
-          { ...options, flags: getFlagsForContext(first, settings, context) },
-          places,
-          handOver,
-          first,
-        ),
+        resolveRealCluster({ ...options, flags: getContextFlags(first, settings, context) }, places, handOver, first),
     },
     leave: closeLink,
     remove: closeLink,

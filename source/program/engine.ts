@@ -175,11 +175,7 @@ function openStorageWatch(store: ClusterStore, { transport, settings, showsHealt
 }
 
 /** @param shouldCache - reuses the first kubeconfig, for a command that reads the cluster only once */
-function createKubeconfigReader(
-  survey: SurveyReader,
-  store: ClusterStore,
-  shouldCache: boolean,
-): Engine['readKubeconfig'] {
+function kubeconfigReader(survey: SurveyReader, store: ClusterStore, shouldCache: boolean): Engine['readKubeconfig'] {
   let cached: ReadResult<string> | undefined;
   return async (signal) => {
     const result = cached ?? (await fetchAdminKubeconfig(survey, store, signal));
@@ -237,7 +233,7 @@ export function startEngine(options: EngineOptions): Engine {
   const silence = keepUpdated ? null : failSilentNodesEarly(store, getMaxCpuWaitMs);
   const { log, archive, logTail } = openLogs(settings, store, feed, client);
   const { survey, surveyStore } = openSurvey({ ...options, opened, cluster: store, channel: feed });
-  const readKubeconfig = createKubeconfigReader(survey, store, !keepUpdated);
+  const readKubeconfig = kubeconfigReader(survey, store, !keepUpdated);
   const { storage, readStorage, requestReadyz } = openStorageWatch(store, options);
   const kubernetesNodes = createKubernetesNodePoller({
     cluster: store,

@@ -9,7 +9,7 @@ import {
 import { isFaultActive } from './faults.ts';
 import { finalPhaseLine } from './shutdown-lines.ts';
 import { signalMessage } from './stream.ts';
-import type { SimulatedNodeState } from './world-state.ts';
+import type { NodeState } from './world-state.ts';
 
 /** Prints talosctl's progress lines while it waits for a node. */
 export interface ProgressTracker {
@@ -38,7 +38,7 @@ export function startProgressTracker(call: TalosctlCall, target: string, since: 
   };
 }
 
-export function getInitialNodeState({ world }: TalosctlCall, target: string): SimulatedNodeState {
+export function getInitialNodeState({ world }: TalosctlCall, target: string): NodeState {
   const state = world.byName.get(target);
   if (!state) throw new Error(`${target} was reached before`);
   return state;

@@ -4,7 +4,7 @@ import { buildBootOutputGroups } from './boot-lines.ts';
 import { connectToNode, dialEndpoint, pauseScaled, type TalosctlCall, withCurrentWorld } from './call.ts';
 import { isFaultActive } from './faults.ts';
 import { buildRebootSequenceLines } from './shutdown-lines.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** These delays are measured from the request. An upgrade takes longer, as the node first drains and installs. */
 const rebootDelaysMs = { away: 3000, booting: 20_000, running: 32_000 } as const;
@@ -16,7 +16,7 @@ const reconnectAttempts = 4;
 /** `upgrades` says whether this call (`here`) or an earlier one (`before`) installs a new version. */
 export function buildRebootAction(
   call: TalosctlCall,
-  state: SimulatedNodeState,
+  state: NodeState,
   upgrades: 'here' | 'before' | null,
 ): RebootAction {
   const { world } = withCurrentWorld(call);
@@ -46,7 +46,7 @@ export function recordUpgradeReboot(call: TalosctlCall, action: RebootAction): v
   }
 }
 
-function getRebootOutcome({ faults }: World, { node, releases }: SimulatedNodeState, upgrades: boolean): RebootOutcome {
+function getRebootOutcome({ faults }: World, { node, releases }: NodeState, upgrades: boolean): RebootOutcome {
   const hasFault = (name: Parameters<typeof isFaultActive>[1]) => isFaultActive(faults, name, node.address);
   if (hasFault('upgrade-never-comes-back')) return 'never';
   if (hasFault('upgrade-rolls-back') && (upgrades || releases.next !== null)) return 'rolled back';

@@ -1,6 +1,6 @@
 import { isTalosctlAtLeast } from './scenario.ts';
 import { buildTaskStartLines, buildTaskStopLines, type SequenceTask } from './shutdown-lines.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 const formatServiceEvent = (id: string, text: string, healthy = false) =>
   `service: ${id} message: ${text} healthy: ${healthy}`;
@@ -80,7 +80,7 @@ const kubeletRefusedMessage =
 /** Returns the boot output in groups of lines. The last group shows whether the machine becomes ready. */
 export function buildBootOutputGroups(
   world: World,
-  state: SimulatedNodeState,
+  state: NodeState,
   isHealthy: boolean,
 ): readonly (readonly string[])[] {
   const isControlPlane = state.node.role === 'controlplane';
@@ -144,7 +144,7 @@ export function buildBootOutputGroups(
 /** Returns a formatter for a stage and its unmet conditions: services, static pods (if `hasPods`) and node readiness. */
 function createStageFormatter(
   { scenario }: World,
-  { node, hostname }: SimulatedNodeState,
+  { node, hostname }: NodeState,
 ): (stage: string, services: string, hasPods: boolean) => string {
   // protojson varies its spacing by build. The recorded talosctl 1.13.3 prints two spaces.
   const gap = isTalosctlAtLeast(13, scenario) ? '  ' : ' ';

@@ -7,7 +7,7 @@ import { formatMultiError } from './go-format.ts';
 import { findScenarioNode, isTalosctlAtLeast, type Scenario } from './scenario.ts';
 import { dayMs } from './units.ts';
 import { getWorldAt } from './world.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** Gives the simulated talosctl access to its caller's files. */
 export interface CallerFileSystem {
@@ -65,7 +65,7 @@ const dialErrorByReachability: Readonly<Record<Exclude<Reachability, 'answers' |
     blackholed: 'i/o timeout',
   };
 
-function formatUnavailableError(description: string): string {
+function unavailableError(description: string): string {
   return `rpc error: code = Unavailable desc = connection error: desc = "${description}"`;
 }
 
@@ -76,9 +76,8 @@ const unknownAuthorityMessage =
   String.raw`candidate authority certificate \"talos\")`;
 
 export function formatDialError(host: string, reachability: Exclude<Reachability, 'answers'>): string {
-  if (reachability === 'maintenance' || reachability === 'stranger')
-    return formatUnavailableError(unknownAuthorityMessage);
-  return formatUnavailableError(
+  if (reachability === 'maintenance' || reachability === 'stranger') return unavailableError(unknownAuthorityMessage);
+  return unavailableError(
     `transport: Error while dialing: dial tcp ${host}:50000: ${dialErrorByReachability[reachability]}`,
   );
 }
@@ -149,12 +148,10 @@ function getVipReachability({ nodes, scenario }: World, endpoint: string): Reach
 function findHandshakeError({ world, hasTalosconfig }: TalosctlCall): string | null {
   if (!hasTalosconfig) {
     const reason = 'x509: certificate signed by unknown authority';
-    return formatUnavailableError(
-      `transport: authentication handshake failed: tls: failed to verify certificate: ${reason}`,
-    );
+    return unavailableError(`transport: authentication handshake failed: tls: failed to verify certificate: ${reason}`);
   }
   if (getCertificateExpiry(world) > world.now) return null;
-  return formatUnavailableError('error reading server preface: remote error: tls: expired certificate');
+  return unavailableError('error reading server preface: remote error: tls: expired certificate');
 }
 
 /** Returns the client certificate's expiry, in ms since the epoch. Faults can move it to yesterday or to soon. */
@@ -173,7 +170,7 @@ export function getClientRole({ faults, scenario }: World): Scenario['role'] {
   return faults.some(({ name }) => name === 'role-operator') ? 'os:operator' : scenario.role;
 }
 
-export function findNodeState(world: World, name: string): SimulatedNodeState | undefined {
+export function findNodeState(world: World, name: string): NodeState | undefined {
   return world.byName.get(name);
 }
 
@@ -188,7 +185,7 @@ export function createRpcError(code: string, description: string): RpcFailure {
 export const notAuthorizedError = createRpcError('PermissionDenied', 'not authorized');
 
 /** Returns the node for one `-n` value, or the endpoint's error if the node cannot be reached. */
-export function connectToNode(world: World, target: string): SimulatedNodeState | RpcFailure {
+export function connectToNode(world: World, target: string): NodeState | RpcFailure {
   const state = findNodeState(world, target);
   if (!state) return { problem: formatDialError(target, getNonMemberReachability(world, target)) };
   return state.reachability === 'answers' ? state : { problem: formatDialError(target, state.reachability) };
@@ -208,7 +205,7 @@ export function formatNodeError({ world }: TalosctlCall, target: string, error: 
 export interface NodeResponse<T> {
   /** This is the value passed to `-n`, which the NODE column echoes. */
   readonly target: string;
-  readonly state: SimulatedNodeState;
+  readonly state: NodeState;
   readonly value: T;
 }
 
@@ -219,7 +216,7 @@ export interface NodeResponse<T> {
 export async function requestAllNodes<T>(
   call: TalosctlCall,
   prefix: string,
-  respond: (state: SimulatedNodeState) => T | RpcFailure,
+  respond: (state: NodeState) => T | RpcFailure,
 ): Promise<readonly NodeResponse<T>[] | null> {
   if (isTalosctlAtLeast(14, call.world.scenario)) return requestEachNode(call, prefix, respond);
   const problem = findClientError(call);
@@ -243,7 +240,7 @@ export async function requestAllNodes<T>(
 
 interface NodeConnection {
   readonly target: string;
-  readonly state: SimulatedNodeState | RpcFailure;
+  readonly state: NodeState | RpcFailure;
 }
 
 /** talosctl 1.14 contacts the nodes one by one. @param problem - an error that applies to all nodes, or null */
@@ -262,7 +259,7 @@ export async function connectToEachNode(
 async function requestEachNode<T>(
   call: TalosctlCall,
   prefix: string,
-  respond: (state: SimulatedNodeState) => T | RpcFailure,
+  respond: (state: NodeState) => T | RpcFailure,
 ): Promise<readonly NodeResponse<T>[]> {
   const reached = await connectToEachNode(call, findClientError(call) ?? (await dialEndpoint(call)));
   return reached.flatMap(({ target, state }) => {
@@ -293,10 +290,7 @@ export function exitWithNodeErrors(call: TalosctlCall, errors: readonly string[]
 }
 
 /** Returns the command's only node, or its RPC error. If talosctl refuses the call, this prints why and returns null. */
-export async function connectToSingleNode(
-  call: TalosctlCall,
-  command: string,
-): Promise<SimulatedNodeState | RpcFailure | null> {
+export async function connectToSingleNode(call: TalosctlCall, command: string): Promise<NodeState | RpcFailure | null> {
   const [target = '', ...others] = getTargetNodes(call);
   const refusal =
     others.length > 0

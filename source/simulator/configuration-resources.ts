@@ -5,7 +5,7 @@ import {
   staticResource,
 } from './resource-specs.ts';
 import { buildStaticPodResources } from './static-pods.ts';
-import type { SimulatedNodeState } from './world-state.ts';
+import type { NodeState } from './world-state.ts';
 
 /** Talos sets these sysctls by itself on the recorded machines. Each entry is [current value, kernel default]. */
 const talosSysctls: Readonly<Record<string, readonly [current: string, standard: string]>> = {
@@ -27,7 +27,7 @@ const kernelSysctlDefaults: Readonly<Record<string, string>> = {
   'vm.swappiness': '60',
 };
 
-function listKernelParamStatuses(state: SimulatedNodeState): readonly SimulatedResource[] {
+function listKernelParamStatuses(state: NodeState): readonly SimulatedResource[] {
   const { sysctls = {} } = state.node;
   const names = [...new Set([...Object.keys(talosSysctls), ...Object.keys(sysctls)])].toSorted();
   return names.map((name) => {
@@ -41,7 +41,7 @@ function listKernelParamStatuses(state: SimulatedNodeState): readonly SimulatedR
   });
 }
 
-const listKernelParamSpecs = (state: SimulatedNodeState): readonly SimulatedResource[] =>
+const listKernelParamSpecs = (state: NodeState): readonly SimulatedResource[] =>
   Object.entries(state.node.sysctls ?? {})
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, value]) => ({
@@ -50,7 +50,7 @@ const listKernelParamSpecs = (state: SimulatedNodeState): readonly SimulatedReso
       spec: { value, ignoreErrors: false },
     }));
 
-const listNodeLabelSpecs = (state: SimulatedNodeState): readonly SimulatedResource[] =>
+const listNodeLabelSpecs = (state: NodeState): readonly SimulatedResource[] =>
   Object.entries(state.node.nodeLabels ?? {}).map(([key, value]) => ({
     id: key,
     change: findActiveConfigChange(state, (node) => node.nodeLabels?.[key]),
@@ -59,7 +59,7 @@ const listNodeLabelSpecs = (state: SimulatedNodeState): readonly SimulatedResour
   }));
 
 /** A status holds only the file's version, never its content. */
-function listEtcFileStatuses(state: SimulatedNodeState): readonly SimulatedResource[] {
+function listEtcFileStatuses(state: NodeState): readonly SimulatedResource[] {
   const others = ['machine-id', 'resolv.conf'].map((id) => staticResource(state, id, { specVersion: '1' }));
   const change = findActiveConfigChange(state, ({ hostname }) => hostname);
   return [{ id: 'hosts', change, spec: { specVersion: String(change.version) } }, ...others];

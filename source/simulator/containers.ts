@@ -2,7 +2,7 @@ import { formatKlogLine, type LogGenerator } from './log-texts.ts';
 import { pickBySeed, seededRandom } from './seeded-random.ts';
 import { countApiServerExits } from './static-pods.ts';
 import { secondMs } from './units.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** Describes a Kubernetes container on one machine, as `containers -k` lists it below its pod. */
 export interface SimulatedContainer {
@@ -90,7 +90,7 @@ const firstPodPid = 3000;
 const pidStep = 17;
 
 /** Returns the Kubernetes containers on a machine, sorted by pod name. */
-export function listSimulatedContainers(world: World, state: SimulatedNodeState): readonly SimulatedContainer[] {
+export function listSimulatedContainers(world: World, state: NodeState): readonly SimulatedContainer[] {
   const [{ scenario }, { node, drained }] = [world, state];
   const number = String(scenario.nodes.findIndex(({ address }) => address === node.address)).padStart(5, '0');
   const hasStaticPods = node.role === 'controlplane' && !state.has('static-pods-missing');

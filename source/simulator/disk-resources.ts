@@ -2,7 +2,7 @@ import { getPartitionDevice, listSimulatedDisks, listSystemPartitions, listUserD
 import { humanizeBytes } from './go-format.ts';
 import { type ResourceBuildersByType, type SimulatedResource, staticResource } from './resource-specs.ts';
 import type { AttachedDisk, SimulatedDisk } from './scenario.ts';
-import type { SimulatedNodeState } from './world-state.ts';
+import type { NodeState } from './world-state.ts';
 
 export const diskResourcesByType: ResourceBuildersByType = {
   disks: (state) => listSimulatedDisks(state).map((disk) => toDiskResource(state, disk)),
@@ -16,12 +16,12 @@ export const diskResourcesByType: ResourceBuildersByType = {
 };
 
 /** Talos identifies the system disk by its META partition, even one left from an old installation. */
-function findSystemDiskName({ node, installed }: SimulatedNodeState): string {
+function findSystemDiskName({ node, installed }: NodeState): string {
   if (installed.systemDisk !== '' || !node.hardware) return installed.systemDisk;
   return node.hardware.disks.find(({ partitions }) => partitions.some(({ name }) => name === 'META'))?.id ?? '';
 }
 
-function toDiskResource(state: SimulatedNodeState, disk: SimulatedDisk): SimulatedResource {
+function toDiskResource(state: NodeState, disk: SimulatedDisk): SimulatedResource {
   const { id, bytes, isReadOnly, isRotational, busPath, model, serial, wwid, transport } = disk;
   const knownFields = Object.entries({ model, serial, transport, wwid }).filter(([, value]) => value !== '');
   const spec = {
@@ -41,7 +41,7 @@ function toDiskResource(state: SimulatedNodeState, disk: SimulatedDisk): Simulat
 }
 
 /** The volumes are sorted by name. A bootloader's own partitions are not Talos volumes. */
-function listVolumeStatuses(state: SimulatedNodeState): readonly SimulatedResource[] {
+function listVolumeStatuses(state: NodeState): readonly SimulatedResource[] {
   const { installed } = state;
   if (installed.systemDisk === '') return [];
   const volumes = ['EFI', 'EPHEMERAL', 'META', 'STATE'];
@@ -70,15 +70,12 @@ function listVolumeStatuses(state: SimulatedNodeState): readonly SimulatedResour
 }
 
 /** Returns no fields for an unencrypted volume, or with `life` off, as the recorded machines reported none. */
-function getEncryptionFields(
-  { life, installed }: SimulatedNodeState,
-  label: string,
-): Readonly<Record<string, unknown>> {
+function getEncryptionFields({ life, installed }: NodeState, label: string): Readonly<Record<string, unknown>> {
   const isEncrypted = life && installed.encryptionKey && (label === 'STATE' || label === 'EPHEMERAL');
   return isEncrypted ? { configuredEncryptionKeys: [installed.encryptionKey], encryptionProvider: 'luks2' } : {};
 }
 
-function listDiscoveredVolumes(state: SimulatedNodeState): readonly SimulatedResource[] {
+function listDiscoveredVolumes(state: NodeState): readonly SimulatedResource[] {
   const { installed, node } = state;
   const disk = installed.systemDisk;
   const attached = (node.hardware?.disks ?? []).filter(({ id }) => id !== disk);
@@ -101,7 +98,7 @@ function listDiscoveredVolumes(state: SimulatedNodeState): readonly SimulatedRes
 }
 
 /** Lists the volumes on a disk other than the current Talos installation's system disk. */
-function listAttachedVolumes(state: SimulatedNodeState, { id, bytes, content, partitions }: AttachedDisk) {
+function listAttachedVolumes(state: NodeState, { id, bytes, content, partitions }: AttachedDisk) {
   return [
     toDiscoveredVolume(state, { id, content, bytes }, null),
     ...partitions.map(({ name, label, ...partition }, at) => {
@@ -130,7 +127,7 @@ interface VolumeInfo {
 
 /** @param partition - the partition's parent, index and label, or null for a whole disk */
 function toDiscoveredVolume(
-  state: SimulatedNodeState,
+  state: NodeState,
   { id, content, bytes, label }: VolumeInfo,
   partition: Readonly<Record<string, string | number>> | null,
 ): SimulatedResource {
@@ -152,7 +149,7 @@ function toDiscoveredVolume(
   return staticResource(state, id, spec);
 }
 
-function listMountStatuses(state: SimulatedNodeState): readonly SimulatedResource[] {
+function listMountStatuses(state: NodeState): readonly SimulatedResource[] {
   const mountPoints = { EPHEMERAL: '/var', STATE: '/system/state' };
   return Object.entries(mountPoints).map(([label, target]) => {
     const partition = listSystemPartitions(state.installed).find((one) => one.label === label);

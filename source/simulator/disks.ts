@@ -1,7 +1,7 @@
 import type { EffectiveInstallation } from './effective-installation.ts';
 import type { AttachedDisk, SimulatedDisk } from './scenario.ts';
 import { seededRandom } from './seeded-random.ts';
-import type { SimulatedNodeState } from './world-state.ts';
+import type { NodeState } from './world-state.ts';
 
 export interface SystemPartition {
   /** The index starts at 1. */
@@ -55,9 +55,7 @@ const loopDeviceFields = { bytes: 78_643_200, isReadOnly: true, busPath: '/virtu
 const emptyDiskIdentity = { model: '', serial: '', wwid: '', transport: '' } as const;
 
 /** Lists the mounted images first, then the system disk, then the user's disks. */
-export function listSimulatedDisks(
-  state: Pick<SimulatedNodeState, 'node' | 'installed' | 'life'>,
-): readonly SimulatedDisk[] {
+export function listSimulatedDisks(state: Pick<NodeState, 'node' | 'installed' | 'life'>): readonly SimulatedDisk[] {
   const images = ['loop0', 'loop1', 'loop2'].map((id) => ({ id, ...loopDeviceFields, ...emptyDiskIdentity }));
   const attached = state.node.hardware?.disks;
   if (attached) return [...images, ...attached.map(toSimulatedDisk)];
@@ -73,7 +71,7 @@ export function listUserDisks({
   node,
   installed,
   life,
-}: Pick<SimulatedNodeState, 'node' | 'installed' | 'life'>): readonly SimulatedDisk[] {
+}: Pick<NodeState, 'node' | 'installed' | 'life'>): readonly SimulatedDisk[] {
   if (node.hardware) return node.hardware.disks.filter(({ id }) => id !== installed.systemDisk).map(toSimulatedDisk);
   return (life ? (installed.userDisks ?? []) : []).map((id) => ({
     id,
@@ -88,10 +86,7 @@ export function listUserDisks({
   }));
 }
 
-export function getSimulatedSystemDisk({
-  node,
-  installed,
-}: Pick<SimulatedNodeState, 'node' | 'installed'>): SimulatedDisk {
+export function getSimulatedSystemDisk({ node, installed }: Pick<NodeState, 'node' | 'installed'>): SimulatedDisk {
   const { systemDisk: id, ephemeral } = installed;
   const attached = node.hardware?.disks.find((disk) => disk.id === id);
   if (attached) return toSimulatedDisk(attached);

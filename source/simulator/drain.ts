@@ -3,13 +3,13 @@ import { connectToNode, pauseScaled, type TalosctlCall, withCurrentWorld } from 
 import { formatGoDuration } from './go-format.ts';
 import { listEvictablePods } from './kubernetes-objects.ts';
 import { signalMessage } from './stream.ts';
-import type { SimulatedNodeState } from './world-state.ts';
+import type { NodeState } from './world-state.ts';
 
 /** These are an eviction's duration, the retry interval after a refusal, and talosctl's default timeout. */
 const evictionTimingsMs = { takes: 2000, retry: 5000, limit: 300_000 } as const;
 
 /** Cordons and drains as talosctl 1.13 does. On failure, it prints the reason and returns false. */
-export async function drainFromClient(call: TalosctlCall, state: SimulatedNodeState): Promise<boolean> {
+export async function drainFromClient(call: TalosctlCall, state: NodeState): Promise<boolean> {
   const { hostname } = state;
   if (reportIfApiDown(call, state, 'cordoning')) return false;
   call.stderr(`${hostname}: cordoning node\n`);
@@ -28,7 +28,7 @@ export async function drainFromClient(call: TalosctlCall, state: SimulatedNodeSt
 }
 
 /** Waits until the disruption budget allows the eviction. On a signal or timeout, it prints an error and returns false. */
-async function waitForEviction(call: TalosctlCall, state: SimulatedNodeState, pod: string): Promise<boolean> {
+async function waitForEviction(call: TalosctlCall, state: NodeState, pod: string): Promise<boolean> {
   const timeoutMs = call.line.drainTimeout ?? evictionTimingsMs.limit;
   const [namespace, name] = pod.split('/');
   const failed = (reason: string): false => {
@@ -79,7 +79,7 @@ function isKubernetesReady({ world }: TalosctlCall, target: string): boolean {
 }
 
 /** Prints an error and returns true if the Kubernetes API is unreachable. There is no recording of this text. */
-function reportIfApiDown(call: TalosctlCall, { hostname }: SimulatedNodeState, operation: string): boolean {
+function reportIfApiDown(call: TalosctlCall, { hostname }: NodeState, operation: string): boolean {
   const { scenario, faults } = withCurrentWorld(call).world;
   if (!faults.some(({ name }) => name === 'api-down')) return false;
   const { host } = new URL(scenario.clusterEndpoint);
@@ -92,7 +92,7 @@ function reportIfApiDown(call: TalosctlCall, { hostname }: SimulatedNodeState, o
 export const shutdownDurationsMs = { drain: 1500, down: 3000 } as const;
 
 /** The node cordons and drains itself. After its next boot, it uncordons only if it was the one that cordoned. */
-export function recordSelfDrain(call: TalosctlCall, state: SimulatedNodeState, at: number): void {
+export function recordSelfDrain(call: TalosctlCall, state: NodeState, at: number): void {
   const { world } = withCurrentWorld(call);
   const { address: node } = state.node;
   if (!world.byName.get(node)?.cordoned) {

@@ -1,7 +1,7 @@
 import type { RecordedAction, TimeInterval } from './actions.ts';
 import { sha256 } from './checksums.ts';
 import type { Scenario } from './scenario.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** Holds only the etcd data whose restore has a visible effect in Kubernetes. */
 export interface SimulatedEtcdData {
@@ -51,10 +51,10 @@ export function getRevisionAt(
 
 export function getMemberEtcdData(
   { nodes, now, etcd, scenario, actions }: World,
-  { raftLag }: SimulatedNodeState,
+  { raftLag }: NodeState,
 ): SimulatedEtcdData {
   const revision = getRevisionAt(scenario, actions, etcd.leaderless, now);
-  const addresses = (predicate: (state: SimulatedNodeState) => boolean): readonly string[] =>
+  const addresses = (predicate: (state: NodeState) => boolean): readonly string[] =>
     nodes.filter(predicate).map(({ node }) => node.address);
   return {
     at: now,

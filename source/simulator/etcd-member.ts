@@ -1,6 +1,6 @@
 import { getClientRole, notAuthorizedError, type RpcFailure } from './call.ts';
 import type { SimulatedNode } from './scenario.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 export type EtcdMemberNode = SimulatedNode & { readonly etcdMemberId: string };
 
@@ -12,7 +12,7 @@ export function connectToEtcdMember({
   etcdStranded,
   goingDown,
   has,
-}: SimulatedNodeState): EtcdMemberNode | RpcFailure {
+}: NodeState): EtcdMemberNode | RpcFailure {
   if (node.etcdMemberId === null) {
     return { problem: 'rpc error: code = Unknown desc = etcd is only available on control plane nodes' };
   }
@@ -34,7 +34,7 @@ export function checkEtcdWriteAccess(
 
 interface MemberListEntry {
   readonly id: string;
-  readonly state: SimulatedNodeState;
+  readonly state: NodeState;
   readonly isRun: boolean;
 }
 

@@ -2,7 +2,7 @@ import { findFaultIntervals, subtractIntervals } from './periods.ts';
 import { seededRandom } from './seeded-random.ts';
 import { restartDelaysMs } from './service-restarts.ts';
 import {
-  healthCheckPassedMessage,
+  healthyMessage,
   listAutoRestartEvents,
   listKubeletCrashEvents,
   listKubeletRecoveryEvents,
@@ -11,7 +11,7 @@ import {
   listServiceIds,
 } from './services.ts';
 import { getStaticPodsReadyTime } from './world.ts';
-import type { ServiceEvent, ServiceTransition, SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, ServiceEvent, ServiceTransition, World } from './world-state.ts';
 
 export interface RuntimeEvent {
   /** This is in ms since the epoch. */
@@ -30,7 +30,7 @@ type EventWithoutBoot = Omit<RuntimeEvent, 'bootedAt'>;
  * Returns a machine's events since its last boot before the scenario started, oldest first. It includes the future
  * events of a boot in progress, assuming that nothing else happens.
  */
-export function listRuntimeEvents(world: World, state: SimulatedNodeState): readonly RuntimeEvent[] {
+export function listRuntimeEvents(world: World, state: NodeState): readonly RuntimeEvent[] {
   const { history } = world;
   const { address, bootedAt } = state.node;
   const boots = findFaultIntervals(history, 'booting', address).map(({ from }) => from);
@@ -60,7 +60,7 @@ function encodeBase32Hex(bytes: Uint8Array): string {
   return (bits.match(/.{1,5}/g) ?? []).map((five) => Number.parseInt(five.padEnd(5, '0'), 2).toString(32)).join('');
 }
 
-const createSequenceEvent = (subject: string, message: 'START' | 'STOP', at: number): EventWithoutBoot => ({
+const sequenceEvent = (subject: string, message: 'START' | 'STOP', at: number): EventWithoutBoot => ({
   at,
   type: 'SequenceEvent',
   subject,
@@ -75,7 +75,7 @@ const createServiceEvent = (id: string, { state, message, at }: ServiceEvent): E
 });
 
 /** talosctl prints only the names of the unmet conditions. */
-const createStatusEvent = (stage: string, unmet: readonly string[], at: number): EventWithoutBoot => ({
+const statusEvent = (stage: string, unmet: readonly string[], at: number): EventWithoutBoot => ({
   at,
   type: 'MachineStatusEvent',
   subject: stage,
@@ -86,7 +86,7 @@ const createStatusEvent = (stage: string, unmet: readonly string[], at: number):
 const servicesUpDelayMs = 8000;
 
 /** As in the recordings, the kubelet's start and the machine status come last. */
-function listEventsForBoot(world: World, state: SimulatedNodeState, boot: number): readonly EventWithoutBoot[] {
+function listEventsForBoot(world: World, state: NodeState, boot: number): readonly EventWithoutBoot[] {
   const { node } = state;
   const bootPeriod = findFaultIntervals(world.history, 'booting', node.address).find(({ from }) => from === boot);
   const finishedAt = bootPeriod?.to ?? null;
@@ -101,16 +101,16 @@ function listEventsForBoot(world: World, state: SimulatedNodeState, boot: number
   const runsAt = Math.max(boot + servicesUpDelayMs + 2000, upAt);
   const podsAt = getStaticPodsReadyTime(state, world.scenario, stateAtBoot.bootFinishedAt);
   return [
-    createSequenceEvent('initialize', 'START', boot),
-    createSequenceEvent('initialize', 'STOP', boot),
-    createSequenceEvent('boot', 'START', boot),
-    createStatusEvent('BOOTING', ['services'], boot),
+    sequenceEvent('initialize', 'START', boot),
+    sequenceEvent('initialize', 'STOP', boot),
+    sequenceEvent('boot', 'START', boot),
+    statusEvent('BOOTING', ['services'], boot),
     { at: boot + 2000, type: 'AddressEvent', subject: node.hostname, message: `ADDRESSES: ${node.address}` },
     ...others.flatMap((id) => started(id).map((event) => createServiceEvent(id, event))),
-    ...(booting ? [] : [createSequenceEvent('boot', 'STOP', upAt)]),
+    ...(booting ? [] : [sequenceEvent('boot', 'STOP', upAt)]),
     ...kubelet.map((event) => createServiceEvent('kubelet', event)),
-    ...(booting || podsAt === null ? [] : [createStatusEvent('RUNNING', ['staticPods'], runsAt)]),
-    ...(booting ? [] : [createStatusEvent('RUNNING', [], Math.max(runsAt, podsAt ?? 0))]),
+    ...(booting || podsAt === null ? [] : [statusEvent('RUNNING', ['staticPods'], runsAt)]),
+    ...(booting ? [] : [statusEvent('RUNNING', [], Math.max(runsAt, podsAt ?? 0))]),
   ];
 }
 
@@ -140,19 +140,12 @@ function listShutdowns({ history }: World, address: string): readonly ShutdownIn
   ];
 }
 
-function listShutdownEvents(
-  { node }: SimulatedNodeState,
-  { at, ...shutdownInfo }: ShutdownInfo,
-): readonly EventWithoutBoot[] {
+function listShutdownEvents({ node }: NodeState, { at, ...shutdownInfo }: ShutdownInfo): readonly EventWithoutBoot[] {
   const stopping = ['kubelet', ...(node.role === 'controlplane' ? ['etcd'] : [])].flatMap((id) => [
     createServiceEvent(id, { state: 'Stopping', message: `Sending SIGTERM to task ${id}`, at }),
     createServiceEvent(id, { state: 'Finished', message: 'Service finished successfully', at }),
   ]);
-  return [
-    createSequenceEvent(shutdownInfo.sequence, 'START', at),
-    createStatusEvent(shutdownInfo.stage, [], at),
-    ...stopping,
-  ];
+  return [sequenceEvent(shutdownInfo.sequence, 'START', at), statusEvent(shutdownInfo.stage, [], at), ...stopping];
 }
 
 /** If the kubelet fails after the command, its final events come from the `service-failed` fault instead. */
@@ -160,15 +153,15 @@ function listServiceCommandEvents(sequence: ServiceTransition): readonly EventWi
   const { service, at, settledAt, phase, events, coming } = sequence;
   const [first, ...rest] = [...events, ...coming].map((event) => createServiceEvent(service, event));
   if (!first) return [];
-  const isHealthy = phase === 'runs' || coming.some(({ message }) => message === healthCheckPassedMessage);
-  const unready = createStatusEvent('RUNNING', ['services'], at);
-  return [first, unready, ...rest, ...(isHealthy ? [createStatusEvent('RUNNING', [], settledAt)] : [])];
+  const isHealthy = phase === 'runs' || coming.some(({ message }) => message === healthyMessage);
+  const unready = statusEvent('RUNNING', ['services'], at);
+  return [first, unready, ...rest, ...(isHealthy ? [statusEvent('RUNNING', [], settledAt)] : [])];
 }
 
 /** Crash loop events are generated this far ahead. With `life` on, a stream recomputes them before they run out. */
 const crashLoopLookaheadMs = 15 * 60_000;
 
-function listEventsWhileRunning(world: World, state: SimulatedNodeState): readonly EventWithoutBoot[] {
+function listEventsWhileRunning(world: World, state: NodeState): readonly EventWithoutBoot[] {
   const { address, role } = state.node;
   const unmet = role === 'worker' ? ['services'] : ['services', 'staticPods'];
   const held = findFaultIntervals(world.history, 'service-failed', address);
@@ -178,20 +171,20 @@ function listEventsWhileRunning(world: World, state: SimulatedNodeState): readon
     const crashes = listKubeletCrashEvents(state, from, Math.min(to - 1, world.now + crashLoopLookaheadMs), 256);
     const failureEvents = [
       ...crashes.map((event) => createServiceEvent('kubelet', event)),
-      createStatusEvent('RUNNING', unmet, from),
+      statusEvent('RUNNING', unmet, from),
     ];
     if (!held.some((stretch) => stretch.to === to) || !Number.isFinite(to)) return failureEvents;
     // If a service command restarted the kubelet, that command already produces the recovery events.
     if (state.serviceTransitions.some(({ service, at }) => service === 'kubelet' && at === to)) return failureEvents;
     const recovery = listKubeletRecoveryEvents(to).map((event) => createServiceEvent('kubelet', event));
-    return [...failureEvents, ...recovery, createStatusEvent('RUNNING', [], to)];
+    return [...failureEvents, ...recovery, statusEvent('RUNNING', [], to)];
   });
   const restarted = world.restarts
     .filter((restart) => restart.address === address)
     .flatMap(({ service, at }) => {
       const events = listAutoRestartEvents(state, service, at).map((event) => createServiceEvent(service, event));
-      const ready = createStatusEvent('RUNNING', [], at + restartDelaysMs.healthy);
-      return [...events.slice(0, 1), createStatusEvent('RUNNING', ['services'], at), ...events.slice(1), ready];
+      const ready = statusEvent('RUNNING', [], at + restartDelaysMs.healthy);
+      return [...events.slice(0, 1), statusEvent('RUNNING', ['services'], at), ...events.slice(1), ready];
     });
   // Restart events are dropped if they fall within a failure, a boot or a reboot.
   const worse = [...failed, ...booting, ...findFaultIntervals(world.history, 'rebooting', address)];
@@ -199,11 +192,7 @@ function listEventsWhileRunning(world: World, state: SimulatedNodeState): readon
   const commanded = state.serviceTransitions.flatMap(listServiceCommandEvents);
   const quorumChanges = listQuorumEvents(state).flatMap((event) => [
     createServiceEvent('etcd', event),
-    createStatusEvent(
-      'RUNNING',
-      event.message === healthCheckPassedMessage ? [] : ['services', 'staticPods'],
-      event.at,
-    ),
+    statusEvent('RUNNING', event.message === healthyMessage ? [] : ['services', 'staticPods'], event.at),
   ]);
   const stopped = listShutdowns(world, address).flatMap((shutdownInfo) => listShutdownEvents(state, shutdownInfo));
   return [...failures, ...completed, ...commanded, ...quorumChanges, ...stopped];

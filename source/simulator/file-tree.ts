@@ -8,7 +8,7 @@ import { getNodeConfigurationText } from './machine-configuration.ts';
 import { listSensorChips } from './meters/sensors.ts';
 import { parseMinorVersion } from './scenario.ts';
 import { seededRandom } from './seeded-random.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 export interface SimulatedFile {
   readonly name: string;
@@ -104,34 +104,24 @@ const imageLayerCount = 24;
 /** At most this much of a log is printed. The text is repeated to reach its size. */
 const maxLogTextBytes = 20 * 1024 * 1024;
 
-function buildPodLogText(world: World, state: SimulatedNodeState, { id }: SimulatedContainer, bytes: number): string {
+function buildPodLogText(world: World, state: NodeState, { id }: SimulatedContainer, bytes: number): string {
   const log = getSimulatedContainerLog(world, state, id);
   const text = (log?.tail(maxRetainedLogLines, world.now) ?? []).map((line) => line.text).join('\n');
   const times = Math.ceil(Math.min(bytes, maxLogTextBytes) / Math.max(1, text.length));
   return Array.from({ length: Math.max(1, times) }, () => text).join('\n');
 }
 
-const getPodFolderName = ({ pod }: SimulatedContainer, { node }: SimulatedNodeState): string =>
+const getPodFolderName = ({ pod }: SimulatedContainer, { node }: NodeState): string =>
   `${pod.replace('/', '_')}_${getSimulatedPodUid(node, pod)}`;
 
 /** The web server's log grows without limit. The kubelet rotates the others. */
-function getPodLogBytes(
-  container: SimulatedContainer,
-  { bootedAt, life }: SimulatedNodeState,
-  now: number,
-  fillBytes: number,
-) {
+function getPodLogBytes(container: SimulatedContainer, { bootedAt, life }: NodeState, now: number, fillBytes: number) {
   if (container.pod.startsWith('default/web')) return Math.round(fillBytes * diskUsageShares.log);
   const written = life ? Math.round((now - bootedAt) / 10) : 4_200_000;
   return 200_000 + (written % 10_000_000);
 }
 
-function buildLogFolder(
-  make: FileTreeBuilder,
-  world: World,
-  state: SimulatedNodeState,
-  fillBytes: number,
-): SimulatedFile {
+function buildLogFolder(make: FileTreeBuilder, world: World, state: NodeState, fillBytes: number): SimulatedFile {
   const containers = listSimulatedContainers(world, state);
   const getContainerName = (one: SimulatedContainer): string => one.id.split(':')[1] ?? '';
   const pods = containers.map((one) => {
@@ -166,7 +156,7 @@ const sampleAuditLogLine =
 function buildContainerdFolder(
   make: FileTreeBuilder,
   world: World,
-  state: SimulatedNodeState,
+  state: NodeState,
   fillBytes: number,
 ): SimulatedFile {
   const images = [...listSimulatedImages(world, state, 'cri'), ...listSimulatedImages(world, state, 'system')];
@@ -235,7 +225,7 @@ function buildUserDataFolder(make: FileTreeBuilder, fillBytes: number): Simulate
 }
 
 /** /var is as full as `mounts` reports, mostly with images and one log that is never rotated. */
-function buildVarFolder(world: World, state: SimulatedNodeState): SimulatedFile {
+function buildVarFolder(world: World, state: NodeState): SimulatedFile {
   const { totalBytes, availableBytes } = state.installed.ephemeral;
   const make = createFileTreeBuilder(state.life ? world.now - 40_000 : state.bootedAt, ephemeralSelinuxLabel);
   const build = (fillBytes: number): SimulatedFile =>
@@ -257,7 +247,7 @@ function buildVarFolder(world: World, state: SimulatedNodeState): SimulatedFile 
 
 const formatFakeSecret = (name: string): string => `FAKE-SECRET-${name}-of-the-practice-cluster`;
 
-function buildEtcFolder({ node, bootedAt }: SimulatedNodeState): SimulatedFile {
+function buildEtcFolder({ node, bootedAt }: NodeState): SimulatedFile {
   const make = createFileTreeBuilder(bootedAt, 'system_u:object_r:etc_t:s0');
   const release = [
     'NAME="Talos"',
@@ -284,7 +274,7 @@ function buildEtcFolder({ node, bootedAt }: SimulatedNodeState): SimulatedFile {
   );
 }
 
-function buildSystemFolder(world: World, state: SimulatedNodeState): SimulatedFile {
+function buildSystemFolder(world: World, state: NodeState): SimulatedFile {
   const make = createFileTreeBuilder(state.bootedAt, 'system_u:object_r:system_state_t:s0');
   return make.folder(
     'system',
@@ -299,7 +289,7 @@ function buildSystemFolder(world: World, state: SimulatedNodeState): SimulatedFi
 }
 
 /** Only sensors are simulated. Each chip is in its device's folder, and its class has a link to it. */
-function buildSysFolder({ now }: World, state: SimulatedNodeState): SimulatedFile {
+function buildSysFolder({ now }: World, state: NodeState): SimulatedFile {
   const make = createFileTreeBuilder(state.bootedAt, 'system_u:object_r:sysfs_t:s0');
   const chips = listSensorChips(state, now);
   const buildSubtree = (some: typeof chips, depth: number): readonly SimulatedFile[] =>
@@ -317,7 +307,7 @@ function buildSysFolder({ now }: World, state: SimulatedNodeState): SimulatedFil
 }
 
 /** Builds the root of the file tree. `read` also serves generated files in /proc and /sys that are not in it. */
-export function buildRootFolder(world: World, state: SimulatedNodeState): SimulatedFile {
+export function buildRootFolder(world: World, state: NodeState): SimulatedFile {
   const make = createFileTreeBuilder(state.bootedAt, 'system_u:object_r:rootfs_t:s0');
   return make.folder(
     '/',

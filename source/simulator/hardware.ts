@@ -1,7 +1,7 @@
 import { type ResourceBuildersByType, type SimulatedResource, staticResource } from './resource-specs.ts';
 import type { PciDevice, SmbiosBoardInfo } from './scenario.ts';
 import { pickBySeed, seededRandom } from './seeded-random.ts';
-import type { SimulatedNodeState } from './world-state.ts';
+import type { NodeState } from './world-state.ts';
 
 /** Splits text such as "0x1002 AMD" at the first space. */
 function splitIdAndName(text: string): readonly [id: string, name: string] {
@@ -26,7 +26,7 @@ const otherMachineModels: readonly (readonly [manufacturer: string, productName:
   ['Supermicro', 'AS -1114S-WN10RT', 'AMD EPYC 7232P 8-Core Processor'],
 ];
 
-export function getSystemInformation({ node }: SimulatedNodeState): SystemInformation {
+export function getSystemInformation({ node }: NodeState): SystemInformation {
   if (node.hardware) {
     const { manufacturer, productName, processor, serialnumber, uuid } = node.hardware.board;
     return { manufacturer, productName, processor, serialnumber, uuid };
@@ -47,7 +47,7 @@ export function getSystemInformation({ node }: SimulatedNodeState): SystemInform
   };
 }
 
-function getProcessorDetails({ node }: SimulatedNodeState, processor: string) {
+function getProcessorDetails({ node }: NodeState, processor: string) {
   const { cores, architecture, hardware } = node;
   if (hardware) {
     const { board } = hardware;
@@ -57,7 +57,7 @@ function getProcessorDetails({ node }: SimulatedNodeState, processor: string) {
   return { cores, threads, manufacturer: processor.split(' ')[0] ?? '' };
 }
 
-function toPciDeviceResource(state: SimulatedNodeState, device: PciDevice): SimulatedResource {
+function toPciDeviceResource(state: NodeState, device: PciDevice): SimulatedResource {
   const [classId, name] = splitIdAndName(device.class);
   const [subclassId, subclass] = splitIdAndName(device.subclass);
   const [vendorId, vendor] = splitIdAndName(device.vendor);
@@ -76,7 +76,7 @@ function toPciDeviceResource(state: SimulatedNodeState, device: PciDevice): Simu
   return staticResource(state, device.id, spec);
 }
 
-function listMemoryModules(state: SimulatedNodeState): readonly SimulatedResource[] {
+function listMemoryModules(state: NodeState): readonly SimulatedResource[] {
   const isRyzen = state.node.address === '192.168.1.101';
   const sizeMiB = isRyzen ? 32_768 : Math.floor(state.node.memoryMegabytes / 2);
   return ['DIMM_A1', 'DIMM_B1'].map((deviceLocator) => {

@@ -14,7 +14,7 @@ import { formatGoTable, formatResourceTimestamp, humanizeBytes } from './go-form
 import { isTalosctlAtLeast, parseMinorVersion } from './scenario.ts';
 import { seededRandom } from './seeded-random.ts';
 import { hourMs } from './units.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 type ImageNamespace = 'cri' | 'system';
 
@@ -34,11 +34,11 @@ const initialPullLeadMs = 4000;
 const maxUnusedImageAgeMs = hourMs;
 
 /** In the recordings all images have the same size. With `life` on, each has its own. */
-const getImageBytes = (name: string, { life }: SimulatedNodeState): number =>
+const getImageBytes = (name: string, { life }: NodeState): number =>
   life ? 8_000_000 + (seededRandom(name, 'bytes') % 140_000_000) : 54_000_000;
 
 /** With `life` on, a node also has the images of its containers, and leftovers from earlier ones. */
-function listWorkloadImages(world: World, state: SimulatedNodeState): readonly string[] {
+function listWorkloadImages(world: World, state: NodeState): readonly string[] {
   if (!state.life) return [];
   const running = new Set(listSimulatedContainers(world, state).map(({ image }) => image));
   return [...running, 'registry.k8s.io/web:v0', 'registry.k8s.io/coredns/coredns:v1.11.1'];
@@ -51,7 +51,7 @@ export function getFakeImageDigest(name: string): string {
 /** The `cri` namespace has the Kubernetes images, and `system` has Talos's own. Both include pulled images. */
 export function listSimulatedImages(
   world: World,
-  state: SimulatedNodeState,
+  state: NodeState,
   namespace: ImageNamespace,
 ): readonly SimulatedImage[] {
   const { role, kubernetesVersion, address } = state.node;
@@ -81,13 +81,13 @@ export function listSimulatedImages(
   }));
 }
 
-function getEtcdImage({ node }: SimulatedNodeState): string {
+function getEtcdImage({ node }: NodeState): string {
   const minor = parseMinorVersion(node.talosVersion);
   return `gcr.io/etcd-development/etcd:${minor < 11 ? 'v3.5.11' : 'v3.6.5'}`;
 }
 
 /** Returns containerd's error message, or null if the machine can pull the image. */
-export function findImagePullError(world: World, state: SimulatedNodeState, image: string): string | null {
+export function findImagePullError(world: World, state: NodeState, image: string): string | null {
   const unresolved = `failed to resolve reference "${image}"`;
   if (isFaultActive(world.faults, 'pull-fails', state.node.address)) {
     const [registry = ''] = image.split('/');
@@ -170,7 +170,7 @@ const pullDurationMs = { min: 1500, spread: 2500 } as const;
 
 function findPullRpcError(
   { world }: TalosctlCall,
-  state: SimulatedNodeState,
+  state: NodeState,
   reference: string,
   isNewCall: boolean,
 ): string | null {

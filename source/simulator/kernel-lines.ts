@@ -1,7 +1,7 @@
 import { listSimulatedContainers } from './containers.ts';
 import type { SimulatedNode } from './scenario.ts';
 import { seededRandom } from './seeded-random.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** @param pod - the pod's name in the form `NAMESPACE/POD` */
 export function getSimulatedPodUid({ nodeId }: SimulatedNode, pod: string): string {
@@ -27,7 +27,7 @@ export function createDmesgLine(
 }
 
 /** The kernel logs these lines when the web server reaches its memory limit (mm/oom_kill.c). */
-export function buildOomKillLogLines(world: World, state: SimulatedNodeState): readonly SimulatedLogLine[] {
+export function buildOomKillLogLines(world: World, state: NodeState): readonly SimulatedLogLine[] {
   const at = state.node.memoryKillAt;
   if (at === undefined) return [];
   const web = listSimulatedContainers(world, { ...state, drained: false }).find(({ pod }) =>

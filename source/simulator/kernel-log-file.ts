@@ -5,7 +5,7 @@ import { findFaultIntervals } from './periods.ts';
 import { getMachineReleases } from './releases.ts';
 import type { SimulatedNode } from './scenario.ts';
 import { dayMs } from './units.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 type ShutdownCause = 'reboot' | 'shutdown' | 'reset' | 'crash';
 
@@ -68,7 +68,7 @@ function buildShutdownLogLines({ way: cause, at }: NonNullable<BootRecord['after
 const maxRoutineLinesPerBoot = 60;
 
 /** Builds /var/log/kernel.log, which holds all boots of a machine in order. */
-export function buildKernelLogFile(world: World, state: SimulatedNodeState): string {
+export function buildKernelLogFile(world: World, state: NodeState): string {
   const { scenario, now } = world;
   const node = scenario.nodes.find(({ address }) => address === state.node.address) ?? state.node;
   const isNew = scenario.bare !== undefined;

@@ -1,13 +1,13 @@
 import { getBusySeconds, getUsedMemoryShare } from './meters/load.ts';
 import { seededRandom } from './seeded-random.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 const defaultKernelArguments =
   'console=tty0 init_on_alloc=1 slab_nomerge= pti=on consoleblank=0 nvme_core.io_timeout=4294967295 ' +
   'printk.devkmsg=on selinux=1 module.sig_enforce=1';
 
 /** The result has no trailing newline. */
-export function formatProcCmdline({ scenario }: World, { installed }: SimulatedNodeState): string {
+export function formatProcCmdline({ scenario }: World, { installed }: NodeState): string {
   const { bootedWithUki, board, extraKernelArguments } = installed;
   return [
     ...(bootedWithUki ? [] : ['BOOT_IMAGE=/A/vmlinuz']),
@@ -20,7 +20,7 @@ export function formatProcCmdline({ scenario }: World, { installed }: SimulatedN
 }
 
 /** Returns a version 4 UUID that changes with every boot. */
-export function getSimulatedBootId({ node, bootedAt }: SimulatedNodeState): string {
+export function getSimulatedBootId({ node, bootedAt }: NodeState): string {
   const digits = [0, 1, 2, 3]
     .map((part) => seededRandom(node.address, bootedAt, part).toString(16).padStart(8, '0'))
     .join('');
@@ -28,7 +28,7 @@ export function getSimulatedBootId({ node, bootedAt }: SimulatedNodeState): stri
 }
 
 /** The load average fluctuates only with `life` on. */
-export function formatProcLoadavg({ now }: World, { node, life, bootedAt }: SimulatedNodeState): string {
+export function formatProcLoadavg({ now }: World, { node, life, bootedAt }: NodeState): string {
   const minutes = (now - bootedAt) / 60_000;
   const swing = (period: number): number => (life ? 0.4 * Math.sin((2 * Math.PI * minutes) / period) : 0);
   const average = (period: number): string => (node.cores * node.load * (1 + swing(period))).toFixed(2);
@@ -39,10 +39,7 @@ export function formatProcLoadavg({ now }: World, { node, life, bootedAt }: Simu
 const statsIntervalMs = 30_000;
 
 /** Returns the latest sample at `now`. `version` counts from 1 at boot, and `at` is in ms since the epoch. */
-export function getStatsSample(
-  state: SimulatedNodeState,
-  now: number,
-): { readonly version: number; readonly at: number } {
+export function getStatsSample(state: NodeState, now: number): { readonly version: number; readonly at: number } {
   const count = Math.max(0, Math.floor((now - state.bootedAt) / statsIntervalMs));
   return { version: count + 1, at: state.bootedAt + count * statsIntervalMs };
 }
@@ -56,7 +53,7 @@ interface ProcessorTime {
 }
 
 /** The load is constant unless `life` is on. */
-export function getProcessorTime({ node, bootedAt, life }: SimulatedNodeState, now: number): ProcessorTime {
+export function getProcessorTime({ node, bootedAt, life }: NodeState, now: number): ProcessorTime {
   const { cores, load } = node;
   const uptime = Math.max(0, (now - bootedAt) / 1000);
   const busy = life ? cores * getBusySeconds(node, bootedAt, bootedAt + 1000 * uptime) : cores * load * uptime;
@@ -64,7 +61,7 @@ export function getProcessorTime({ node, bootedAt, life }: SimulatedNodeState, n
 }
 
 /** Returns the first lines of /proc/stat. CPU times are in hundredths of a second. */
-export function formatProcStat({ now }: World, state: SimulatedNodeState): string {
+export function formatProcStat({ now }: World, state: NodeState): string {
   const { user, system, idle } = getProcessorTime(state, now);
   const times = (cores: number): string =>
     [user, 0, system, idle, 0, 0, 0, 0, 0, 0].map((part) => Math.floor((100 * part) / cores)).join(' ');
@@ -83,7 +80,7 @@ interface MemoryUsageKilobytes {
 }
 
 /** About a third of the memory is in use. */
-export function getSimulatedMemoryUsage(state: SimulatedNodeState, now: number): MemoryUsageKilobytes {
+export function getSimulatedMemoryUsage(state: NodeState, now: number): MemoryUsageKilobytes {
   const total = state.node.memoryMegabytes * 1024;
   const share = state.life ? getUsedMemoryShare(state.node, now - state.bootedAt, now) : 0.35;
   const available = Math.floor(total * (1 - share));

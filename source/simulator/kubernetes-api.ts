@@ -9,7 +9,7 @@ import { appendAction, createActionReader, getPracticePaths, readScenario } from
 import { isApiServerServing } from './static-pods.ts';
 import { listCustomObjects, listStorageApis } from './storage/objects.ts';
 import { getWorldAt } from './world.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 export interface SimulatedKubernetesApi {
   /** Stops the API and deletes its kubeconfig from the folder. */
@@ -217,7 +217,7 @@ function handleNodePatch(path: string, body: string, world: World, record: Reque
 }
 
 /** Returns the node that the path names, or a 404 response. */
-function findNodeByPath(path: string, { nodes }: World): SimulatedNodeState | ApiResponse {
+function findNodeByPath(path: string, { nodes }: World): NodeState | ApiResponse {
   const name = /^\/api\/v1\/nodes\/([^/]+)$/.exec(path)?.[1];
   const state = nodes.find(({ hostname, nodeDeleted }) => hostname === name && !nodeDeleted);
   return state ?? createErrorResponse(404, `nodes "${name ?? ''}" not found`);

@@ -7,7 +7,7 @@ import {
   listStoragePods,
   listVolumeAttachments,
 } from './storage/objects.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** The objects have the same form as in the real Kubernetes API, but only the fields that talos-tui reads. */
 export const objectListersByPath: Readonly<Record<string, (world: World) => readonly object[]>> = {
@@ -26,23 +26,23 @@ export const objectListersByPath: Readonly<Record<string, (world: World) => read
 };
 
 /** Returns the nodes that have a Node object. The pods of any other node are garbage-collected. */
-function listRegisteredNodes({ nodes }: World): readonly SimulatedNodeState[] {
+function listRegisteredNodes({ nodes }: World): readonly NodeState[] {
   return nodes.filter(({ nodeDeleted }) => !nodeDeleted);
 }
 
 /** A real unreachable node becomes NotReady after 40 seconds. In the simulator that happens at once. */
-function isNodeReady({ kubernetesReady, reachability, rebooting, goingDown }: SimulatedNodeState): boolean {
+function isNodeReady({ kubernetesReady, reachability, rebooting, goingDown }: NodeState): boolean {
   const isAway = reachability === 'refused' ? rebooting : reachability !== 'answers';
   return kubernetesReady && !isAway && goingDown === null;
 }
 
-function buildReadyCondition(state: SimulatedNodeState): object {
+function buildReadyCondition(state: NodeState): object {
   const changedAt = Math.max(state.nodeStatusChange.at, ...state.reachabilityChanges);
   const lastTransitionTime = new Date(changedAt).toISOString();
   return { type: 'Ready', status: isNodeReady(state) ? 'True' : 'False', lastTransitionTime };
 }
 
-export function buildNodeObject(state: SimulatedNodeState): object {
+export function buildNodeObject(state: NodeState): object {
   const { hostname, cordoned, node } = state;
   const labels = {
     ...node.nodeLabels,
@@ -62,7 +62,7 @@ export function buildNodeObject(state: SimulatedNodeState): object {
 }
 
 /** With the `two-nodes` fault, a Node object remains under the name that Talos first gave the machine. */
-function listStaleNodeObjects(state: SimulatedNodeState): readonly object[] {
+function listStaleNodeObjects(state: NodeState): readonly object[] {
   if (!state.has('two-nodes')) return [];
   const hostname = `talos-${state.node.nodeId.slice(0, 6).toLowerCase().replace(/^.{3}/, '$&-')}`;
   return [buildNodeObject({ ...state, hostname, kubernetesReady: false, cordoned: false })];
@@ -98,7 +98,7 @@ const ownerKindByApp: Readonly<Record<string, OwnerKind>> = {
 };
 
 /** Lists the pods that `talosctl containers -k` shows, plus the pod of the `budget` fault. */
-function listPodObjects(world: World, state: SimulatedNodeState): readonly object[] {
+function listPodObjects(world: World, state: NodeState): readonly object[] {
   const running = listSimulatedContainers(world, state).map(({ pod: name, id }: SimulatedContainer) => {
     const app = id.split(':')[1] ?? '';
     const one = buildPodObject(state, name, app, ownerKindByApp[app] ?? 'ReplicaSet');
@@ -112,7 +112,7 @@ function listPodObjects(world: World, state: SimulatedNodeState): readonly objec
     : running;
 }
 
-function isNetworkBroken({ scenario }: World, { has, node }: SimulatedNodeState): boolean {
+function isNetworkBroken({ scenario }: World, { has, node }: NodeState): boolean {
   const first = scenario.nodes.find(({ address }) => address === node.address);
   return has('upgrade-breaks-network') && node.talosVersion !== first?.talosVersion;
 }
@@ -130,7 +130,7 @@ const buildCrashLoopStatus = (name: string): object => ({
   ],
 });
 
-function buildPodObject(state: SimulatedNodeState, fullName: string, app: string, kind: OwnerKind): object {
+function buildPodObject(state: NodeState, fullName: string, app: string, kind: OwnerKind): object {
   const [namespace, name] = fullName.split('/');
   return {
     metadata: {
@@ -148,12 +148,12 @@ function buildPodObject(state: SimulatedNodeState, fullName: string, app: string
   };
 }
 
-function hasBudgetFault({ faults }: World, state: SimulatedNodeState): boolean {
+function hasBudgetFault({ faults }: World, state: NodeState): boolean {
   return isFaultActive(faults, 'budget', state.node.address);
 }
 
 /** Names the node's single-pod StatefulSet, whose disruption budget forbids eviction. */
-function getProtectedAppName({ node: { hostname } }: SimulatedNodeState): string {
+function getProtectedAppName({ node: { hostname } }: NodeState): string {
   return `database-${hostname}`;
 }
 
@@ -185,7 +185,7 @@ const formatBudgetCause = (name: string, healthy: number, desired: number): stri
   `The disruption budget ${name} needs ${desired} healthy pods and has ${healthy} currently`;
 
 /** DaemonSet pods and static pods are left out, because a drain does not evict them. */
-export function listEvictablePods(world: World, state: SimulatedNodeState): readonly EvictablePod[] {
+export function listEvictablePods(world: World, state: NodeState): readonly EvictablePod[] {
   const { healthy, desired } = countWebPods(world);
   const web = listSimulatedContainers(world, state).filter(({ id }) => id.split(':')[1] === 'web');
   return [

@@ -1,6 +1,6 @@
 import { pickBySeed, seededRandom } from './seeded-random.ts';
 import { minuteMs, secondMs } from './units.ts';
-import type { SimulatedNodeState } from './world-state.ts';
+import type { NodeState } from './world-state.ts';
 
 /** Returns three made-up digits, which are always the same for the same time. */
 function getMicrosecondDigits(at: number): string {
@@ -46,7 +46,7 @@ export interface LogGenerator {
   readonly every: number;
   readonly spread: number;
   /** Returns the line written at `at` (ms since the epoch). The random number `chance` picks the message. */
-  readonly text: (state: SimulatedNodeState, at: number, chance: number) => string;
+  readonly text: (state: NodeState, at: number, chance: number) => string;
 }
 
 const createSeededUuid = (seed: number) => {
@@ -63,7 +63,7 @@ const samplePodNames = [
   'default/registry-5d8f7c9b6-x2k4q',
 ];
 
-function generateKubeletLine(_: SimulatedNodeState, at: number, chance: number): string {
+function generateKubeletLine(_: NodeState, at: number, chance: number): string {
   const info = (source: string, message: string) => formatKlogLine('I', at, kubeletPid, source, message);
   const pod = pickBySeed(samplePodNames, seededRandom(chance, 'pod'));
   const kind = chance % 20;
@@ -116,7 +116,7 @@ export function slowRequestLine(at: number, tookMs: number): string {
   return formatZapLine('warn', at, 'txn/util.go:93', 'apply request took too long', rest);
 }
 
-function generateEtcdLine(state: SimulatedNodeState, at: number, chance: number): string {
+function generateEtcdLine(state: NodeState, at: number, chance: number): string {
   const index = 1_284_000 + Math.floor((at - state.bootedAt) / 15_000);
   const took = `${(10 + (chance % 200) / 10).toFixed(1)}ms`;
   const kind = chance % 10;
@@ -133,7 +133,7 @@ function generateEtcdLine(state: SimulatedNodeState, at: number, chance: number)
   return slowRequestLine(at, 110 + (chance % 200) / 10);
 }
 
-function generateApidLine({ node }: SimulatedNodeState, at: number, chance: number): string {
+function generateApidLine({ node }: NodeState, at: number, chance: number): string {
   const call = pickBySeed(
     [
       'machine.MachineService/Version',
@@ -147,7 +147,7 @@ function generateApidLine({ node }: SimulatedNodeState, at: number, chance: numb
   return `${formatGoLogTime(at)} log.go:98: OK [/${call}] ${took}ms stream Success (:authority=${node.address}:50000;runtime=Talos;user-agent=grpc-go/1.76.0)`;
 }
 
-function generateContainerdLine(_: SimulatedNodeState, at: number, chance: number): string {
+function generateContainerdLine(_: NodeState, at: number, chance: number): string {
   const line = (level: string, text: string) => `time="${formatIsoNanoTime(at)}" level=${level} msg="${text}"`;
   if (chance % 12 === 0) return line('warning', 'cleanup warnings');
   const id = createSeededUuid(chance).replaceAll('-', '');
@@ -166,7 +166,7 @@ function generateContainerdLine(_: SimulatedNodeState, at: number, chance: numbe
 }
 
 /** As recorded on real machines, nearly all lines are API calls, each of which is authorised first. */
-function generateMachinedLine({ node }: SimulatedNodeState, at: number, chance: number): string {
+function generateMachinedLine({ node }: NodeState, at: number, chance: number): string {
   const time = formatGoLogTime(at);
   const inner = time.slice(0, 19);
   if (chance % 10 === 0) {
@@ -194,7 +194,7 @@ const plainLineGenerator =
     `${formatGoLogTime(at)} ${pickBySeed(texts, chance)}`;
 
 /** Talos's controllers log in zap's console format. On a healthy machine, none of them keeps failing. */
-function generateControllerLine(_: SimulatedNodeState, at: number, chance: number): string {
+function generateControllerLine(_: NodeState, at: number, chance: number): string {
   const controller = pickBySeed(
     ['k8s.NodeStatusController', 'network.RouteSpecController', 'time.SyncController'],
     chance,

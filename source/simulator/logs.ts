@@ -19,10 +19,10 @@ import { findFaultIntervals } from './periods.ts';
 import { pickBySeed, seededRandom } from './seeded-random.ts';
 import { restartDelaysMs } from './service-restarts.ts';
 import { listServiceIds, rebootHangDelayMs } from './services.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** Returns the log lines that service events cause. machined logs the events of all services. */
-function buildServiceEventLines(world: World, state: SimulatedNodeState, service: string): readonly SimulatedLogLine[] {
+function buildServiceEventLines(world: World, state: NodeState, service: string): readonly SimulatedLogLine[] {
   const events = listRuntimeEvents(world, state).filter(
     ({ type, bootedAt }) => type === 'ServiceStateEvent' && bootedAt === state.bootedAt,
   );
@@ -39,7 +39,7 @@ function buildServiceEventLines(world: World, state: SimulatedNodeState, service
 }
 
 function buildStartOrExitLogLines(
-  { node }: SimulatedNodeState,
+  { node }: NodeState,
   service: string,
   at: number,
   message: string,
@@ -90,34 +90,34 @@ export const maxRetainedLogLines = 5000;
 const nonServiceLogNames: readonly string[] = ['controller-runtime'];
 
 /** Returns null if the machine has no such log. */
-export function getSimulatedServiceLog(world: World, state: SimulatedNodeState, service: string): ServiceLog | null {
+export function getSimulatedServiceLog(world: World, state: NodeState, service: string): ServiceLog | null {
   const generator = logGeneratorsByService[service] ?? (service.startsWith('ext-') ? extensionLogGenerator : undefined);
   const hasLog = listServiceIds(state.node).includes(service) || nonServiceLogNames.includes(service);
   if (!generator || !hasLog) return null;
   const eventLines = buildServiceEventLines(world, state, service);
   return mergeLogSources(eventLines, [
-    createRoutineSeries(world, state, service, generator),
+    routineSeries(world, state, service, generator),
     ...listFaultSeries(world, state, service),
   ]);
 }
 
-export function getSimulatedKernelLog(world: World, state: SimulatedNodeState): ServiceLog {
+export function getSimulatedKernelLog(world: World, state: NodeState): ServiceLog {
   const at = state.bootedAt + rebootHangDelayMs;
   // The wording is from runtime/v1alpha1/v1alpha1_controller.go.
   const text = `user: warning: [${new Date(at).toISOString()}]: [talos] task unmountPodMounts (1/1): starting`;
   const kills = buildOomKillLogLines(world, state).filter((line) => line.at > state.bootedAt);
   return mergeLogSources(
     [...kills, ...(state.has('reboot-hangs') ? [{ at, text }] : [])],
-    [createRoutineSeries(world, state, 'kernel', kernelLogGenerator)],
+    [routineSeries(world, state, 'kernel', kernelLogGenerator)],
   );
 }
 
 /** The ID may be given with or without its hash. Returns null if the machine has no such container. */
-export function getSimulatedContainerLog(world: World, state: SimulatedNodeState, id: string): ServiceLog | null {
+export function getSimulatedContainerLog(world: World, state: NodeState, id: string): ServiceLog | null {
   const container = listSimulatedContainers(world, state).find((one) => one.id === id || one.id.startsWith(`${id}:`));
   if (!container) return null;
   const allSeries = [
-    createRoutineSeries(world, state, container.id, container.prompter),
+    routineSeries(world, state, container.id, container.prompter),
     ...listFaultSeries(world, state, container.id),
   ];
   const { between, tail } = mergeLogSources([], allSeries);
@@ -184,12 +184,7 @@ function collectLinesBackwards(
 }
 
 /** Generates a healthy service's lines. Unless `life` is on, they all predate the scenario's start. */
-function createRoutineSeries(
-  world: World,
-  state: SimulatedNodeState,
-  service: string,
-  generator: LogGenerator,
-): LogLineSeries {
+function routineSeries(world: World, state: NodeState, service: string, generator: LogGenerator): LogLineSeries {
   const { every, spread, text } = generator;
   const { scenario } = world;
   const { address } = state.node;
@@ -210,7 +205,7 @@ function createRoutineSeries(
 }
 
 /** Returns the periods in which the service was not running. */
-function listSilentPeriods(world: World, { node }: SimulatedNodeState, service: string): readonly TimeInterval[] {
+function listSilentPeriods(world: World, { node }: NodeState, service: string): readonly TimeInterval[] {
   const { history } = world;
   const failed = service === 'kubelet' ? findFaultIntervals(history, 'service-failed', node.address) : [];
   const booting = ['kubelet', 'etcd'].includes(service) ? findFaultIntervals(history, 'booting', node.address) : [];
@@ -293,7 +288,7 @@ const faultLogGenerators: readonly FaultLogGenerator[] = [
   },
 ];
 
-function listFaultSeries(world: World, state: SimulatedNodeState, service: string): readonly LogLineSeries[] {
+function listFaultSeries(world: World, state: NodeState, service: string): readonly LogLineSeries[] {
   return faultLogGenerators
     .filter((generator) => generator.service === null || generator.service === service)
     .flatMap(({ fault, every, before = 0, text }) =>

@@ -1,7 +1,7 @@
 import { getInstallation } from './effective-installation.ts';
 import type { SimulatedInstallation } from './installation.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 interface ConfigurableMachine
   extends Pick<SimulatedNode, 'role' | 'kubernetesVersion' | 'sysctls' | 'nodeLabels' | 'features' | 'components'> {
@@ -16,7 +16,7 @@ interface ConfigurableMachine
 /** Returns the configuration as Talos stores it: one text, with comments and (fake) secrets. */
 export function getNodeConfigurationText(
   { scenario, faults }: World,
-  { declared, configHistory }: SimulatedNodeState,
+  { declared, configHistory }: NodeState,
   which: 'active' | 'disk',
 ): string {
   const text = configHistory.at(-1)?.[which]?.applied.text ?? declared.configuration;
@@ -166,7 +166,7 @@ function renderInstallLines({ installation }: ConfigurableMachine): readonly str
 const imageFactoryUrl = 'https://factory.talos.dev';
 
 /** Serves `get imagefactoryschematics`. Returns null for an image that the factory did not build. */
-export function getFactorySchematicSpec({ scenario }: World, { installed }: SimulatedNodeState): object | null {
+export function getFactorySchematicSpec({ scenario }: World, { installed }: NodeState): object | null {
   const { schematic, secureBoot } = installed;
   if (schematic === null) return null;
   const flavor = `${scenario.platform}-installer${secureBoot ? '-secureboot' : ''}`;

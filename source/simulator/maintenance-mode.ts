@@ -2,11 +2,11 @@ import { getBareMachineStatus, getNonMemberReachability } from './bare/machine-s
 import { findNodeState, formatDialError, type RpcFailure, type TalosctlCall } from './call.ts';
 import type { SimulatedNode } from './scenario.ts';
 import { getWorldAt } from './world.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 export interface MaintenanceMachine {
   readonly world: World;
-  readonly state: SimulatedNodeState;
+  readonly state: NodeState;
 }
 
 const certificateRequiredMessage =

@@ -1,7 +1,7 @@
 import { listSimulatedContainers } from './containers.ts';
 import type { NetworkCard, NetworkPort, SimulatedLink } from './scenario.ts';
 import { seededRandom } from './seeded-random.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** These values come from the recordings. */
 const ryzenNetworkCard: NetworkCard = { driver: 'igc', product: 'Ethernet Controller I225-V', speed: 2500 };
@@ -11,7 +11,7 @@ const serverNetworkCard: NetworkCard = { driver: 'bnxt_en', product: 'BCM57414 N
 const virtioNetworkCard: NetworkCard = { driver: 'virtio_net', product: 'Virtio network device' };
 
 /** A machine with two ports bonds them. */
-function listNetworkPorts({ node }: SimulatedNodeState): readonly NetworkPort[] {
+function listNetworkPorts({ node }: NodeState): readonly NetworkPort[] {
   if (node.hardware) return [node.hardware.port];
   const { address, architecture, installation } = node;
   if (address.startsWith('10.64.')) {
@@ -27,16 +27,16 @@ function listNetworkPorts({ node }: SimulatedNodeState): readonly NetworkPort[] 
 }
 
 /** The uplink is the link that carries the machine's address. */
-export const getUplinkName = (state: SimulatedNodeState): string => {
+export const getUplinkName = (state: NodeState): string => {
   const [first, second] = listNetworkPorts(state);
   return second === undefined ? (first?.name ?? '') : 'bond0';
 };
 
 /** About one machine in 24 has the second cable of its bond unplugged. */
-const isCableUnplugged = ({ node }: SimulatedNodeState, at: number): boolean =>
+const isCableUnplugged = ({ node }: NodeState, at: number): boolean =>
   at === 1 && seededRandom(node.address, 'cable') % 24 === 0;
 
-function listHostLinks(state: SimulatedNodeState): readonly SimulatedLink[] {
+function listHostLinks(state: NodeState): readonly SimulatedLink[] {
   const ports = listNetworkPorts(state);
   const isBond = ports.length > 1;
   const bond = { name: 'bond0', index: 2 + ports.length, kind: 'bond', mtu: 1500, isUp: true };
@@ -54,12 +54,7 @@ function listHostLinks(state: SimulatedNodeState): readonly SimulatedLink[] {
 const hostNetworkPodPattern = /^kube-system\/(kube-(flannel|proxy|apiserver|controller-manager|scheduler))/;
 
 /** With `life` on, each pod that has its own network has one end of a veth pair in the bridge. */
-function listPodVethLinks(
-  world: World,
-  state: SimulatedNodeState,
-  from: number,
-  bridge: number,
-): readonly SimulatedLink[] {
+function listVethLinks(world: World, state: NodeState, from: number, bridge: number): readonly SimulatedLink[] {
   if (!state.life) return [];
   return listSimulatedContainers(world, state)
     .filter(({ pod }) => !hostNetworkPodPattern.test(pod))
@@ -74,7 +69,7 @@ function listPodVethLinks(
 }
 
 /** Returns the machine's own links, the loopback and flannel's links, sorted by name. */
-export function listSimulatedLinks(world: World, state: SimulatedNodeState): readonly SimulatedLink[] {
+export function listSimulatedLinks(world: World, state: NodeState): readonly SimulatedLink[] {
   const hostLinks = listHostLinks(state);
   const next = 2 + hostLinks.length;
   const loopback = { name: 'lo', index: 1, kind: '', mtu: 65_536, isUp: true };
@@ -85,12 +80,12 @@ export function listSimulatedLinks(world: World, state: SimulatedNodeState): rea
     ...hostLinks,
     { name: 'cni0', index: next, kind: 'bridge', mtu: 1450, isUp: true },
     { name: 'flannel.1', index: next + 1, kind: 'vxlan', mtu: 1450, isUp: true },
-    ...listPodVethLinks(world, state, next + 2, next),
+    ...listVethLinks(world, state, next + 2, next),
   ];
   return all.toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-function getBytesPerSecond({ name, isUp, hardware, kind }: SimulatedLink, { node }: SimulatedNodeState): number {
+function getBytesPerSecond({ name, isUp, hardware, kind }: SimulatedLink, { node }: NodeState): number {
   if (!isUp) return 0;
   const totalRate = 400_000 + (seededRandom(node.address, 'traffic') % 2_000_000);
   const share = hardware || kind === 'bond' ? 1 : name === 'lo' ? 0.6 : 0.2;
@@ -102,11 +97,11 @@ const getTotalTrafficBytes = (rate: number, seconds: number, period: number): nu
   Math.floor(rate * (seconds + (period / (4 * Math.PI)) * (1 - Math.cos((2 * Math.PI * seconds) / period))));
 
 /** About one machine in five has a bad cable, which corrupts a packet every few seconds. */
-const countLinkErrors = ({ hardware }: SimulatedLink, { node }: SimulatedNodeState, seconds: number): number =>
+const countLinkErrors = ({ hardware }: SimulatedLink, { node }: NodeState, seconds: number): number =>
   hardware && seededRandom(node.address, 'port') % 5 === 0 ? Math.floor(seconds / 7) : 0;
 
 /** The two header lines are copied from the kernel (`dev_seq_show`, net/core/net-procfs.c). */
-export function formatProcNetDev(world: World, state: SimulatedNodeState): string {
+export function formatProcNetDev(world: World, state: NodeState): string {
   const seconds = Math.max(0, (world.now - state.bootedAt) / 1000);
   const lines = listSimulatedLinks(world, state).map((link) => {
     const rate = getBytesPerSecond(link, state);

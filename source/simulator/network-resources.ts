@@ -3,10 +3,10 @@ import { type ResourceBuildersByType, type SimulatedResource, staticResource } f
 import type { SimulatedLink } from './scenario.ts';
 import { seededRandom } from './seeded-random.ts';
 import { hourMs, minuteMs } from './units.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** The MAC address is stable per machine. Virtual links get a locally administered address, as in the kernel. */
-function makeMacAddress({ node }: SimulatedNodeState, { name, kind, hardware }: SimulatedLink): string {
+function makeMacAddress({ node }: NodeState, { name, kind, hardware }: SimulatedLink): string {
   if (name === 'lo') return '00:00:00:00:00:00';
   // A bond has the address of its first port.
   const from = kind === 'bond' ? 'eno1np0' : name;
@@ -16,7 +16,7 @@ function makeMacAddress({ node }: SimulatedNodeState, { name, kind, hardware }: 
 }
 
 /** Returns fields that are blank in the recordings. They are filled in only if the scenario has `life` set. */
-function getExtraLinkFields(state: SimulatedNodeState, link: SimulatedLink) {
+function getExtraLinkFields(state: NodeState, link: SimulatedLink) {
   if (!state.life) return { hardwareAddr: '', kind: '', type: 'ether' };
   const { name, kind, masterIndex } = link;
   return {
@@ -27,7 +27,7 @@ function getExtraLinkFields(state: SimulatedNodeState, link: SimulatedLink) {
   };
 }
 
-function buildLinkStatus(state: SimulatedNodeState, link: SimulatedLink): SimulatedResource {
+function buildLinkStatus(state: NodeState, link: SimulatedLink): SimulatedResource {
   const { name, index, mtu, isUp, hardware } = link;
   const isKnown = hardware !== undefined || /^(cni|bond|veth)/.test(name);
   const operationalState = isUp ? (isKnown ? 'up' : 'unknown') : 'lowerLayerDown';
@@ -53,7 +53,7 @@ function buildLinkStatus(state: SimulatedNodeState, link: SimulatedLink): Simula
 }
 
 /** Only links that the configuration sets up have a spec. Talos does not manage the links of pods. */
-function buildLinkSpecs(world: World, state: SimulatedNodeState): readonly SimulatedResource[] {
+function buildLinkSpecs(world: World, state: NodeState): readonly SimulatedResource[] {
   const links = listSimulatedLinks(world, state)
     .filter(({ kind }) => kind === '' || kind === 'bond')
     .map(({ name, kind, mtu }) => ({ name, kind, mtu, layer: name === 'lo' ? 'default' : 'configuration' }));
@@ -64,13 +64,13 @@ function buildLinkSpecs(world: World, state: SimulatedNodeState): readonly Simul
 }
 
 /** Returns the control planes' configured virtual IP, or invents one for the `virtual-ip-missing` fault. */
-function getVirtualIp(state: SimulatedNodeState): string | null {
+function getVirtualIp(state: NodeState): string | null {
   const { virtualAddress } = state.installed;
   if (virtualAddress !== null || !state.has('virtual-ip-missing')) return virtualAddress;
   return state.node.address.replace(/\d+$/, '250');
 }
 
-function buildOperatorSpecs(state: SimulatedNodeState): readonly SimulatedResource[] {
+function buildOperatorSpecs(state: NodeState): readonly SimulatedResource[] {
   const ip = getVirtualIp(state);
   const linkName = getUplinkName(state);
   if (ip === null || state.node.role !== 'controlplane') return [];
@@ -80,7 +80,7 @@ function buildOperatorSpecs(state: SimulatedNodeState): readonly SimulatedResour
 }
 
 /** KubeSpan is only in use during the `kubespan-down` fault, in which the first peer is down. */
-function buildKubeSpanPeers(state: SimulatedNodeState, { nodes, now }: World): readonly SimulatedResource[] {
+function buildKubeSpanPeers(state: NodeState, { nodes, now }: World): readonly SimulatedResource[] {
   const others = nodes.filter(({ node }) => node.address !== state.node.address);
   return (state.has('kubespan-down') ? others : []).map(({ node, hostname }, at) => {
     const handshake = new Date(now - (at === 0 ? hourMs : minuteMs)).toISOString();
@@ -99,14 +99,14 @@ function buildKubeSpanPeers(state: SimulatedNodeState, { nodes, now }: World): r
 }
 
 /** Each machine has its own pod subnet, derived from its index in the cluster. */
-const getPodSubnetPrefix = ({ node }: SimulatedNodeState, { nodes }: World): string => {
+const getPodSubnetPrefix = ({ node }: NodeState, { nodes }: World): string => {
   const at = nodes.findIndex((one) => one.node.address === node.address);
   return `10.${244 + Math.floor(at / 256)}.${at % 256}`;
 };
 
 type LinkAddress = readonly [address: string, link: string, scope: string];
 
-function listLinkAddresses(state: SimulatedNodeState, world: World): readonly LinkAddress[] {
+function listLinkAddresses(state: NodeState, world: World): readonly LinkAddress[] {
   const uplink = getUplinkName(state);
   const own: LinkAddress = [`${state.node.address}/24`, uplink, 'global'];
   if (!state.life) return [own];
@@ -132,7 +132,7 @@ function listLinkAddresses(state: SimulatedNodeState, world: World): readonly Li
 }
 
 function buildAddressStatus(
-  state: SimulatedNodeState,
+  state: NodeState,
   world: World,
   [address, linkName, scope]: LinkAddress,
 ): SimulatedResource {
@@ -144,7 +144,7 @@ function buildAddressStatus(
 }
 
 /** In the fleet scenario (10.64.x.x), the address .1 belongs to a node, so the gateway is .254. */
-const getGatewayAddress = ({ node: { address } }: SimulatedNodeState): string =>
+const getGatewayAddress = ({ node: { address } }: NodeState): string =>
   address.replace(/\d+$/, address.startsWith('10.64.') ? '254' : '1');
 
 interface SimulatedRoute {
@@ -155,7 +155,7 @@ interface SimulatedRoute {
   readonly table: 'main' | 'local';
 }
 
-function listRoutes(state: SimulatedNodeState, world: World): readonly SimulatedRoute[] {
+function listRoutes(state: NodeState, world: World): readonly SimulatedRoute[] {
   const uplink = getUplinkName(state);
   const network = state.node.address.replace(/\d+$/, '');
   const makeRoute = (dst: string, link: string, table: SimulatedRoute['table'] = 'main'): SimulatedRoute => ({
@@ -177,10 +177,7 @@ function listRoutes(state: SimulatedNodeState, world: World): readonly Simulated
   return [{ ...makeRoute('', uplink), gateway: getGatewayAddress(state), metric: 1024 }, ...others];
 }
 
-function buildRouteStatus(
-  state: SimulatedNodeState,
-  { dst, gateway, link, metric, table }: SimulatedRoute,
-): SimulatedResource {
+function buildRouteStatus(state: NodeState, { dst, gateway, link, metric, table }: SimulatedRoute): SimulatedResource {
   const isDefault = gateway !== '';
   const spec = {
     dst,

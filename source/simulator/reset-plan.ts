@@ -9,7 +9,7 @@ import { etcdWipeLabel } from './etcd-membership.ts';
 import { isFaultActive } from './faults.ts';
 import { parseMinorVersion } from './scenario.ts';
 import type { ResetSequenceOptions } from './shutdown-lines.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 const wipeModes = ['all', 'system-disk', 'user-disks'];
 
@@ -23,7 +23,7 @@ export function findResetFlagError({ power: { wipeMode, insecure } }: CommandLin
 }
 
 /** Returns the error with which the node rejects the reset (v1alpha1_server.go, Reset), or null. */
-export function findResetRejection(flags: PowerFlags, { node, installed }: SimulatedNodeState): string | null {
+export function findResetRejection(flags: PowerFlags, { node, installed }: NodeState): string | null {
   const { wipeMode, userDisks, systemLabels } = flags;
   const invalid = 'reset failed: invalid input, wipe mode';
   if (userDisks.length > 0 && wipeMode === 'system-disk') {
@@ -55,7 +55,7 @@ interface ResetPlan {
   readonly failure: { readonly task: string; readonly reason: string } | null;
 }
 
-export function planReset(world: World, state: SimulatedNodeState, flags: PowerFlags): ResetPlan {
+export function planReset(world: World, state: NodeState, flags: PowerFlags): ResetPlan {
   const { node, installed } = state;
   const { graceful, systemLabels, wipeMode, userDisks } = flags;
   const has = (name: Parameters<typeof isFaultActive>[1]) => isFaultActive(world.faults, name, node.address);
@@ -92,7 +92,7 @@ interface ResetTiming {
   readonly returnPollIntervalMs: number | null;
 }
 
-export function recordReset(call: TalosctlCall, state: SimulatedNodeState, plan: ResetPlan): ResetTiming {
+export function recordReset(call: TalosctlCall, state: NodeState, plan: ResetPlan): ResetTiming {
   const { address: node, etcdMemberId } = state.node;
   const { pace } = withCurrentWorld(call).world.scenario;
   const { course, failure } = plan;

@@ -5,7 +5,7 @@ import { getProcessorTime, getSimulatedMemoryUsage, getStatsSample } from './ker
 import type { SimulatedNode } from './scenario.ts';
 import { buildSchematicYaml, hashSchematic } from './schematics.ts';
 import { hourMs } from './units.ts';
-import type { ResourceRevision, SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, ResourceRevision, World } from './world-state.ts';
 
 export interface SimulatedResource {
   readonly id: string | number;
@@ -17,17 +17,17 @@ export interface SimulatedResource {
 
 /** The key is the lower-case resource type up to its first dot, such as `linkstatuses`. */
 export type ResourceBuildersByType = Readonly<
-  Record<string, (state: SimulatedNodeState, world: World) => readonly SimulatedResource[]>
+  Record<string, (state: NodeState, world: World) => readonly SimulatedResource[]>
 >;
 
 /** Builds a resource that has not changed since boot. */
-export function staticResource(state: SimulatedNodeState, id: string | number, spec: unknown): SimulatedResource {
+export function staticResource(state: NodeState, id: string | number, spec: unknown): SimulatedResource {
   return { id, change: { version: 1, at: state.bootedAt }, spec };
 }
 
 /** Returns when an activated or saved configuration last changed the selected value since boot. */
 export function findLastConfigChange(
-  { bootedAt, configHistory }: Pick<SimulatedNodeState, 'bootedAt' | 'configHistory'>,
+  { bootedAt, configHistory }: Pick<NodeState, 'bootedAt' | 'configHistory'>,
   selectValue: (configState: NodeConfigurationState) => unknown,
 ): ResourceRevision {
   const changeTimes = configHistory.flatMap((configState, at) => {
@@ -40,7 +40,7 @@ export function findLastConfigChange(
 
 /** Returns when the active configuration last changed the selected value of the node. */
 export function findActiveConfigChange(
-  state: Pick<SimulatedNodeState, 'bootedAt' | 'configHistory' | 'declared'>,
+  state: Pick<NodeState, 'bootedAt' | 'configHistory' | 'declared'>,
   selectValue: (node: SimulatedNode) => unknown,
 ): ResourceRevision {
   return findLastConfigChange(state, ({ active }) => selectValue(withActiveConfiguration(state.declared, active)));
@@ -51,7 +51,7 @@ export interface UnmetCondition {
   readonly reason: string;
 }
 
-export function buildMachineStatus(state: SimulatedNodeState): SimulatedResource {
+export function buildMachineStatus(state: NodeState): SimulatedResource {
   const stage = getMachineStage(state);
   const unmetConditions = listUnmetConditions(state);
   const ready = unmetConditions.length === 0 && ['booting', 'maintenance', 'running'].includes(stage);
@@ -65,7 +65,7 @@ export function buildMachineStatus(state: SimulatedNodeState): SimulatedResource
 /** With any of these faults, the machine waits for a service forever and stays in the booting stage. */
 const bootStallingFaults = ['extension-waits', 'image-missing', 'etcd-not-joining'] as const;
 
-function getMachineStage(state: SimulatedNodeState): string {
+function getMachineStage(state: NodeState): string {
   const { booting, rebooting, goingDown, reachability, withoutCluster } = state;
   if (reachability === 'maintenance') return 'maintenance';
   if (bootStallingFaults.some(state.has)) return 'booting';
@@ -73,7 +73,7 @@ function getMachineStage(state: SimulatedNodeState): string {
   return goingDown ?? (rebooting ? 'rebooting' : 'running');
 }
 
-function listUnmetConditions(state: SimulatedNodeState): readonly UnmetCondition[] {
+function listUnmetConditions(state: NodeState): readonly UnmetCondition[] {
   const { booting, kubeletFailed, rebooting, goingDown, restart } = state;
   if (rebooting || goingDown || state.reachability === 'maintenance') return [];
   if (booting) return [{ name: 'services', reason: 'etcd not running, kubelet not running' }];
@@ -96,7 +96,7 @@ function listUnmetConditions(state: SimulatedNodeState): readonly UnmetCondition
 }
 
 /** Lists problems of services that a user started or stopped. Only the kubelet takes a while to become healthy. */
-function listManualServiceProblems({ serviceTransitions, has }: SimulatedNodeState): readonly string[] {
+function listManualServiceProblems({ serviceTransitions, has }: NodeState): readonly string[] {
   if (has('image-missing')) return ['kubelet not running'];
   const last = new Map(serviceTransitions.map((course) => [course.service, course]));
   return [...last.values()].flatMap(({ service, phase }) => {
@@ -105,16 +105,16 @@ function listManualServiceProblems({ serviceTransitions, has }: SimulatedNodeSta
   });
 }
 
-const buildNotReadyCondition = ({ hostname }: SimulatedNodeState): UnmetCondition => ({
+const buildNotReadyCondition = ({ hostname }: NodeState): UnmetCondition => ({
   name: 'nodeReady',
   reason: `node "${hostname}" is not ready`,
 });
 
-export const hasNoQuorum = ({ etcdUnhealthy }: SimulatedNodeState): boolean =>
+export const hasNoQuorum = ({ etcdUnhealthy }: NodeState): boolean =>
   etcdUnhealthy.at(-1)?.to === Number.POSITIVE_INFINITY;
 
 /** This assumes that the kubelet is working. */
-export function listUnreadyStaticPods(state: SimulatedNodeState): readonly string[] {
+export function listUnreadyStaticPods(state: NodeState): readonly string[] {
   if (state.arePodsStarting) return ['kube-controller-manager', 'kube-scheduler'];
   // Without quorum, the scheduler loses its lease, exits and cannot get a new one.
   return hasNoQuorum(state) ? ['kube-scheduler'] : [];
@@ -123,7 +123,7 @@ export function listUnreadyStaticPods(state: SimulatedNodeState): readonly strin
 export const controlPlanePodNames = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 
 function listStaticPodConditions(
-  { node, hostname }: SimulatedNodeState,
+  { node, hostname }: NodeState,
   pods: readonly string[] = controlPlanePodNames,
 ): readonly UnmetCondition[] {
   if (node.role === 'worker' || pods.length === 0) return [];
@@ -131,7 +131,7 @@ function listStaticPodConditions(
   return [{ name: 'staticPods', reason }];
 }
 
-export function buildNodeStatus(state: SimulatedNodeState): SimulatedResource {
+export function buildNodeStatus(state: NodeState): SimulatedResource {
   const { hostname, cordoned, kubernetesReady, node } = state;
   return {
     id: hostname,
@@ -152,12 +152,12 @@ export function buildNodeStatus(state: SimulatedNodeState): SimulatedResource {
 }
 
 /** Returns the image's schematic text if it was posted to the factory or can be rebuilt from the extensions. */
-function findSchematicText({ installed: { extensions, schematic }, releases }: SimulatedNodeState): string | null {
+function findSchematicText({ installed: { extensions, schematic }, releases }: NodeState): string | null {
   const text = releases.running.contents ?? buildSchematicYaml(extensions);
   return hashSchematic(text) === schematic ? text : null;
 }
 
-export function buildExtensionStatuses(state: SimulatedNodeState): readonly SimulatedResource[] {
+export function buildExtensionStatuses(state: NodeState): readonly SimulatedResource[] {
   const { extensions, schematic } = state.installed;
   const contents = state.life ? findSchematicText(state) : null;
   const virtual = {
@@ -179,10 +179,7 @@ export function buildExtensionStatuses(state: SimulatedNodeState): readonly Simu
  * Every node lists all members by hostname, including those that are down. A reset node removes itself until it is
  * configured again (DiscoveryServiceController, which waits for the MachineResetSignal).
  */
-export function buildMemberResources(
-  state: SimulatedNodeState,
-  { nodes, faults }: World,
-): readonly SimulatedResource[] {
+export function buildMemberResources(state: NodeState, { nodes, faults }: World): readonly SimulatedResource[] {
   return nodes
     .filter(({ node }) => !isFaultActive(faults, 'maintenance', node.address))
     .toSorted((a, b) => (a.hostname < b.hostname ? -1 : 1))
@@ -201,9 +198,9 @@ export function buildMemberResources(
 }
 
 /** Returns how far the `clock-off` fault sets the machine's clock back. */
-export const getClockLagMs = ({ clockOff }: SimulatedNodeState): number => (clockOff ? 3 * hourMs : 0);
+export const getClockLagMs = ({ clockOff }: NodeState): number => (clockOff ? 3 * hourMs : 0);
 
-export function buildCpuStatResource(state: SimulatedNodeState, now: number): SimulatedResource {
+export function buildCpuStatResource(state: NodeState, now: number): SimulatedResource {
   const change = getStatsSample(state, now);
   const { user, system, idle, uptime } = getProcessorTime(state, change.at);
   const zero = { guest: 0, guestNice: 0, iowait: 0, irq: 0, nice: 0, softIrq: 0, steal: 0 };
@@ -228,7 +225,7 @@ const zeroMeminfoFields =
   'pageTables shmem shmemHugePages shmemPmdMapped slab sreclaimable sunreclaim swapCached swapFree swapTotal ' +
   'unevictable vmallocChunk vmallocTotal vmallocUsed writeBacktmp writeback';
 
-export function buildMemoryStatResource(state: SimulatedNodeState, now: number): SimulatedResource {
+export function buildMemoryStatResource(state: NodeState, now: number): SimulatedResource {
   const change = getStatsSample(state, now);
   const { total, free, buffers, cached, available } = getSimulatedMemoryUsage(state, change.at);
   const zeros = Object.fromEntries(zeroMeminfoFields.split(' ').map((field) => [field, 0]));

@@ -25,7 +25,7 @@ import { parseMinorVersion } from './scenario.ts';
 import { seededRandom } from './seeded-random.ts';
 import { listSimulatedServices } from './services.ts';
 import { buildStaticPodStatus } from './static-pods.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** Talos gets the status of static pods from the kubelet, so there is none while the kubelet cannot start. */
 const faultsHidingPodStatus = ['static-pods-missing', 'image-missing'] as const;
@@ -120,7 +120,7 @@ const firstMinorByType: Readonly<Record<string, number>> = {
 };
 
 /** As in the recordings, a service that is not running has no resource. */
-function buildServiceResources(state: SimulatedNodeState, { now }: World): readonly SimulatedResource[] {
+function buildServiceResources(state: NodeState, { now }: World): readonly SimulatedResource[] {
   return listSimulatedServices(state, now)
     .filter((service) => service.state === 'Running')
     .map(({ id, health, events }) => {
@@ -131,7 +131,7 @@ function buildServiceResources(state: SimulatedNodeState, { now }: World): reado
     });
 }
 
-function buildDiagnostics(state: SimulatedNodeState, { faults }: World): readonly SimulatedResource[] {
+function buildDiagnostics(state: NodeState, { faults }: World): readonly SimulatedResource[] {
   if (!isFaultActive(faults, 'request-pending', state.node.address)) return [];
   // This text is not from a recording, but from machined's diagnostics/kubelet_csr_not_approved.go.
   const message = 'kubelet server certificate rotation is enabled, but CSR is not approved';
@@ -141,7 +141,7 @@ function buildDiagnostics(state: SimulatedNodeState, { faults }: World): readonl
 }
 
 /** Lists the processes that Talos killed to free memory (controllers/runtime/oom.go). */
-function buildOomActions(state: SimulatedNodeState, { history }: World): readonly SimulatedResource[] {
+function buildOomActions(state: NodeState, { history }: World): readonly SimulatedResource[] {
   return findFaultIntervals(history, 'out-of-memory', state.node.address).map(({ from: at }, index) => ({
     id: index + 1,
     change: { version: 1, at },
@@ -157,7 +157,7 @@ const factoryKeyFingerprint = [0, 1, 2, 3, 4, 5, 6, 7]
   .replaceAll(/..(?=.)/g, '$&:');
 
 /** Returns fields that the recordings lack. They are added only to a cluster that simulates activity (`life`). */
-function getExtraSecurityFields(state: SimulatedNodeState): Readonly<Record<string, string>> {
+function getExtraSecurityFields(state: NodeState): Readonly<Record<string, string>> {
   if (!state.life) return {};
   return {
     ...(state.installed.secureBoot ? { pcrSigningKeyFingerprint: factoryKeyFingerprint } : {}),
@@ -165,7 +165,7 @@ function getExtraSecurityFields(state: SimulatedNodeState): Readonly<Record<stri
   };
 }
 
-function buildSecurityState(state: SimulatedNodeState): SimulatedResource {
+function buildSecurityState(state: NodeState): SimulatedResource {
   const { secureBoot, bootedWithUki } = state.installed;
   const spec = {
     ...(bootedWithUki === null ? {} : { bootedWithUKI: bootedWithUki }),
@@ -177,7 +177,7 @@ function buildSecurityState(state: SimulatedNodeState): SimulatedResource {
 }
 
 /** Returns the saved configuration (Talos 1.10 and later) and the active one. A request with no ID gets both. */
-function buildMachineConfigs(state: SimulatedNodeState, world: World): readonly SimulatedResource[] {
+function buildMachineConfigs(state: NodeState, world: World): readonly SimulatedResource[] {
   const isOld = parseMinorVersion(state.node.talosVersion) < 10;
   const all = { persistent: 'disk', v1alpha1: 'active' } as const;
   return Object.entries(all)
@@ -190,11 +190,11 @@ function buildMachineConfigs(state: SimulatedNodeState, world: World): readonly 
 }
 
 export interface ResolvedResourceType extends ResourceType {
-  readonly of: (state: SimulatedNodeState, world: World) => readonly SimulatedResource[];
+  readonly of: (state: NodeState, world: World) => readonly SimulatedResource[];
 }
 
 /** Returns null if the name is unknown to this node's Talos version or is an ambiguous alias. */
-export function findResourceType(name: string, state: SimulatedNodeState): ResolvedResourceType | null {
+export function findResourceType(name: string, state: NodeState): ResolvedResourceType | null {
   const lower = name.toLowerCase();
   const [type = findTypeByName(lower), another] = findTypesByAlias(lower);
   if (type === undefined || another !== undefined) return null;

@@ -1,7 +1,7 @@
 import type { SimulatedNode } from './scenario.ts';
 import { seededRandom } from './seeded-random.ts';
 import { restartDelaysMs } from './service-restarts.ts';
-import type { ServiceEvent, ServiceTransition, SimulatedNodeState } from './world-state.ts';
+import type { NodeState, ServiceEvent, ServiceTransition } from './world-state.ts';
 
 export interface SimulatedService {
   readonly id: string;
@@ -38,19 +38,17 @@ const builtInServices: readonly ServiceDefinition[] = [
 
 const controlPlaneServiceIds: readonly string[] = ['etcd', 'trustd'];
 
-export const healthCheckPassedMessage = 'Health check successful';
+export const healthyMessage = 'Health check successful';
 const deadlineExceededMessage = 'context deadline exceeded';
 const healthCheckFailedMessage = `Health check failed: ${deadlineExceededMessage}`;
 const kubeletRefusedMessage =
   'Get "http://127.0.0.1:10248/healthz": dial tcp 127.0.0.1:10248: connect: connection refused';
 
 /** Returns an event for each time that etcd lost or regained quorum, oldest first. */
-export const listQuorumEvents = ({
-  etcdUnhealthy,
-}: Pick<SimulatedNodeState, 'etcdUnhealthy'>): readonly ServiceEvent[] =>
+export const listQuorumEvents = ({ etcdUnhealthy }: Pick<NodeState, 'etcdUnhealthy'>): readonly ServiceEvent[] =>
   etcdUnhealthy.flatMap(({ from, to }) => [
     { state: 'Running', message: healthCheckFailedMessage, at: from },
-    ...(Number.isFinite(to) ? [{ state: 'Running', message: healthCheckPassedMessage, at: to }] : []),
+    ...(Number.isFinite(to) ? [{ state: 'Running', message: healthyMessage, at: to }] : []),
   ]);
 
 function listServiceDefinitions({ role, extensions }: SimulatedNode): readonly ServiceDefinition[] {
@@ -75,11 +73,11 @@ export function listServiceIds(node: SimulatedNode): readonly string[] {
 }
 
 /** Returns a node's services in talosctl's order, each with its newest event first. */
-export function listSimulatedServices(state: SimulatedNodeState, now: number): readonly SimulatedService[] {
+export function listSimulatedServices(state: NodeState, now: number): readonly SimulatedService[] {
   return listServiceDefinitions(state.node).map((entry) => buildService(entry, state, now));
 }
 
-function buildService({ id }: ServiceDefinition, state: SimulatedNodeState, now: number): SimulatedService {
+function buildService({ id }: ServiceDefinition, state: NodeState, now: number): SimulatedService {
   const boot = listServiceBootEvents(state, id).filter((event) => event.state !== 'Failed' || event.at <= now);
   const later = state.booting ? [] : listEventsSinceBoot(state, id, now).toSorted((a, b) => b.at - a.at);
   const events = [...listShutdownEvents(state, id), ...later, ...boot];
@@ -93,7 +91,7 @@ function buildService({ id }: ServiceDefinition, state: SimulatedNodeState, now:
   return {
     id,
     state: last?.state ?? 'Starting',
-    health: last?.message === healthCheckPassedMessage ? 'OK' : healthError === null ? '?' : 'Fail',
+    health: last?.message === healthyMessage ? 'OK' : healthError === null ? '?' : 'Fail',
     healthError,
     events,
   };
@@ -103,7 +101,7 @@ function buildService({ id }: ServiceDefinition, state: SimulatedNodeState, now:
 export const rebootHangDelayMs = 30 * 60_000;
 
 /** A shutdown or reset stops these services first, and they stay stopped if the machine hangs. */
-function listShutdownEvents(state: SimulatedNodeState, id: string): readonly ServiceEvent[] {
+function listShutdownEvents(state: NodeState, id: string): readonly ServiceEvent[] {
   const { goingDown, machineStatusChange, bootedAt } = state;
   const hangs = state.has('reboot-hangs');
   if (!(goingDown || hangs) || !['cri', 'etcd', 'kubelet', 'trustd'].includes(id)) return [];
@@ -112,7 +110,7 @@ function listShutdownEvents(state: SimulatedNodeState, id: string): readonly Ser
 }
 
 /** Returns the state that a fault keeps a service in after boot. The messages are from system/service_runner.go. */
-function findStuckServiceState(state: SimulatedNodeState, id: string): Pick<ServiceEvent, 'state' | 'message'> | null {
+function findStuckServiceState(state: NodeState, id: string): Pick<ServiceEvent, 'state' | 'message'> | null {
   if (id === 'ext-nvidia-persistenced' && state.has('extension-waits')) {
     return { state: 'Waiting', message: 'Waiting for file "/sys/bus/pci/drivers/nvidia" to exist' };
   }
@@ -126,7 +124,7 @@ function findStuckServiceState(state: SimulatedNodeState, id: string): Pick<Serv
 const imagePullTimeoutMs = 20 * 60_000;
 
 /** Returns the start-up events that the service has reached since the last boot, newest first. */
-export function listServiceBootEvents(state: SimulatedNodeState, id: string): readonly ServiceEvent[] {
+export function listServiceBootEvents(state: NodeState, id: string): readonly ServiceEvent[] {
   const entry = listServiceDefinitions(state.node).find((candidate) => candidate.id === id);
   if (!entry) return [];
   const all = buildStartupEvents(entry, state.bootedAt);
@@ -157,10 +155,7 @@ function findBootingEventIndex(id: string, events: readonly ServiceEvent[]): num
 }
 
 /** While the clock is wrong, the first start of etcd and the kubelet waits for time sync. */
-function isWaitingForTimeSync(
-  { clockOff, withoutCluster, booting, etcdWaits }: SimulatedNodeState,
-  id: string,
-): boolean {
+function isWaitingForTimeSync({ clockOff, withoutCluster, booting, etcdWaits }: NodeState, id: string): boolean {
   const isNew = etcdWaits || withoutCluster === 'etcd';
   return clockOff && isNew && !booting && ['etcd', 'kubelet'].includes(id);
 }
@@ -171,7 +166,7 @@ function findFirstBootEventIndex(id: string, events: readonly ServiceEvent[]): n
   return ['etcd', 'kubelet'].includes(id) ? events.findIndex(({ state }) => state === 'Waiting') : 0;
 }
 
-function listEventsSinceBoot(state: SimulatedNodeState, id: string, now: number): readonly ServiceEvent[] {
+function listEventsSinceBoot(state: NodeState, id: string, now: number): readonly ServiceEvent[] {
   const transitions = state.serviceTransitions.filter(({ service }) => service === id);
   // The result is reversed so that the newest comes first among simultaneous events. The caller sorts by time only.
   const fromQuorum = id === 'etcd' ? listQuorumEvents(state) : [];
@@ -180,7 +175,7 @@ function listEventsSinceBoot(state: SimulatedNodeState, id: string, now: number)
 }
 
 function listSpontaneousEvents(
-  state: SimulatedNodeState,
+  state: NodeState,
   id: string,
   transitions: readonly ServiceTransition[],
   now: number,
@@ -217,7 +212,7 @@ const kubeletCrashIntervalMs = 7000;
  * included. If the scenario's `life` is off, only the first exit is reported.
  */
 export function listKubeletCrashEvents(
-  { node, life }: SimulatedNodeState,
+  { node, life }: NodeState,
   from: number,
   to: number,
   maxStarts: number,
@@ -241,16 +236,16 @@ export function listKubeletRecoveryEvents(at: number): readonly ServiceEvent[] {
     { state: 'Preparing', message: 'Running pre state', at },
     { state: 'Preparing', message: 'Creating service runner', at },
     { state: 'Running', message: 'Started task kubelet (PID 4412) for container kubelet', at },
-    { state: 'Running', message: healthCheckPassedMessage, at },
+    { state: 'Running', message: healthyMessage, at },
   ];
 }
 
 /** Returns the events of a crash and restart, oldest first. The messages are from Talos's restart runner. */
-export function listAutoRestartEvents({ node }: SimulatedNodeState, id: string, at: number): readonly ServiceEvent[] {
+export function listAutoRestartEvents({ node }: NodeState, id: string, at: number): readonly ServiceEvent[] {
   return [
     buildCrashEvent(id, at, 255),
     buildTaskStartedEvent(node.address, id, at + restartDelaysMs.started),
-    { state: 'Running', message: healthCheckPassedMessage, at: at + restartDelaysMs.healthy },
+    { state: 'Running', message: healthyMessage, at: at + restartDelaysMs.healthy },
   ];
 }
 
@@ -272,7 +267,7 @@ function buildStartupEvents(entry: ServiceDefinition, bootedAt: number): readonl
     return [event('Running', started, 0), event('Starting', 'Starting service', 1)];
   }
   return [
-    ...(entry.unchecked ? [] : [event('Running', healthCheckPassedMessage, 0)]),
+    ...(entry.unchecked ? [] : [event('Running', healthyMessage, 0)]),
     event('Running', `Started task ${id} (PID ${pid}) for container ${id}`, 2),
     event('Preparing', 'Creating service runner', 2),
     event('Preparing', 'Running pre state', 3),

@@ -2,7 +2,7 @@ import { requestAllNodes, type TalosctlCall } from './call.ts';
 import { findPidByName } from './commands/processes.ts';
 import { formatGoTable } from './go-format.ts';
 import { seededRandom } from './seeded-random.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 /** `state` is empty for a UDP socket. */
 interface SimulatedSocket {
@@ -29,13 +29,13 @@ const listeningPorts: readonly (readonly [program: string | null, local: string,
   ['kube-scheduler', '127.0.0.1:10259', true],
 ];
 
-const isControlPlane = ({ node }: SimulatedNodeState): boolean => node.role === 'controlplane';
+const isControlPlane = ({ node }: NodeState): boolean => node.role === 'controlplane';
 
 /** The port looks random, but stays the same for the lifetime of the connection. */
 const pickEphemeralPort = (...parts: readonly (string | number)[]): number =>
   32_768 + (seededRandom(...parts) % 28_000);
 
-function listListeningSockets(state: SimulatedNodeState): readonly SimulatedSocket[] {
+function listListeningSockets(state: NodeState): readonly SimulatedSocket[] {
   const tcp = listeningPorts
     .filter(([, , isControlPlaneOnly]) => !isControlPlaneOnly || isControlPlane(state))
     .map(([program, local]): SimulatedSocket => {
@@ -87,7 +87,7 @@ function buildLoopbackSockets(client: string, server: string, port: number, coun
 /** Each node keeps this many connections open to every API server. */
 const apiConnectionsPerNode = 6;
 
-function listControlPlaneSockets(state: SimulatedNodeState, { nodes }: World): readonly SimulatedSocket[] {
+function listControlPlaneSockets(state: NodeState, { nodes }: World): readonly SimulatedSocket[] {
   const own = state.node.address;
   const others = nodes.filter(({ node }) => node.address !== own);
   const etcd = { program: 'etcd', port: 2380, count: 2 };
@@ -114,7 +114,7 @@ function listControlPlaneSockets(state: SimulatedNodeState, { nodes }: World): r
 }
 
 /** Talos API clients connect briefly, so their sockets change every ten seconds. */
-function listTalosClientSockets(state: SimulatedNodeState, { now }: World): readonly SimulatedSocket[] {
+function listTalosClientSockets(state: NodeState, { now }: World): readonly SimulatedSocket[] {
   const timeSlot = Math.floor(now / 10_000);
   const own = state.node.address;
   const from = own.replace(/\d+$/, '251');
@@ -128,7 +128,7 @@ function listTalosClientSockets(state: SimulatedNodeState, { now }: World): read
   return [...buildIncomingSockets({ program: 'apid', from, to: own, port: 50_000, count: 1 }), ...closed];
 }
 
-function listConnectedSockets(state: SimulatedNodeState, world: World): readonly SimulatedSocket[] {
+function listConnectedSockets(state: NodeState, world: World): readonly SimulatedSocket[] {
   const own = state.node.address;
   const servers = world.nodes.filter((one) => isControlPlane(one) && one.node.address !== own);
   return [
@@ -145,7 +145,7 @@ function listConnectedSockets(state: SimulatedNodeState, world: World): readonly
 }
 
 /** The recorded machine reported only these sockets, whichever flags were given. */
-function listRecordedSockets({ node: { address } }: SimulatedNodeState): readonly SimulatedSocket[] {
+function listRecordedSockets({ node: { address } }: NodeState): readonly SimulatedSocket[] {
   const common = { program: null, protocol: 'tcp' } as const;
   return [
     { ...common, local: `${address}:50000`, remote: '0.0.0.0:*', state: 'LISTEN' },
@@ -153,7 +153,7 @@ function listRecordedSockets({ node: { address } }: SimulatedNodeState): readonl
   ];
 }
 
-function listNodeSockets(state: SimulatedNodeState, world: World, isAll: boolean): readonly SimulatedSocket[] {
+function listNodeSockets(state: NodeState, world: World, isAll: boolean): readonly SimulatedSocket[] {
   if (!state.life) return listRecordedSockets(state);
   return [...(isAll ? listListeningSockets(state) : []), ...listConnectedSockets(state, world)];
 }

@@ -8,7 +8,7 @@ import {
   staticResource,
 } from './resource-specs.ts';
 import { parseMinorVersion, type SimulatedNode } from './scenario.ts';
-import type { SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, World } from './world-state.ts';
 
 type StaticPodName = (typeof controlPlanePodNames)[number];
 
@@ -23,7 +23,7 @@ const authenticationConfigFlag =
   '--authentication-config=/system/config/kubernetes/kube-apiserver/authentication-config.yaml';
 const caRootsVolume = { name: 'ca-roots', path: '/etc/ssl/certs' };
 
-function buildContainerSpec({ declared }: SimulatedNodeState, name: StaticPodName, { components = {} }: SimulatedNode) {
+function buildContainerSpec({ declared }: NodeState, name: StaticPodName, { components = {} }: SimulatedNode) {
   const { image, extraArgs = {}, hasDocument } = components[configKeyByPod[name]] ?? {};
   const flags = Object.entries(extraArgs).map(([flag, value]) => `--${flag}=${value}`);
   // The default image has the cluster's initial version, which is independent of the kubelet's.
@@ -39,7 +39,7 @@ function buildContainerSpec({ declared }: SimulatedNodeState, name: StaticPodNam
 }
 
 /** These are the pods that Talos tells the kubelet to run. They follow a configuration change immediately. */
-export function buildStaticPodResources(state: SimulatedNodeState): readonly SimulatedResource[] {
+export function buildStaticPodResources(state: NodeState): readonly SimulatedResource[] {
   if (state.node.role === 'worker') return [];
   return controlPlanePodNames.map((name) => {
     const change = findActiveConfigChange(state, (node) => buildContainerSpec(state, name, node));
@@ -64,7 +64,7 @@ export function buildStaticPodResources(state: SimulatedNodeState): readonly Sim
 const podRestartTimesMs = { told: 12_000, done: 25_000 } as const;
 
 /** A pod restarts when its container or the kubelet changes. An API server also does so for a new scheduler image. */
-function findLastPodRestart(state: SimulatedNodeState, name: StaticPodName) {
+function findLastPodRestart(state: NodeState, name: StaticPodName) {
   const own = findActiveConfigChange(state, (node) => buildContainerSpec(state, name, node));
   const scheduler = findActiveConfigChange(state, (node) => buildContainerSpec(state, 'kube-scheduler', node).image);
   const kubelet = findActiveConfigChange(state, (node) => node.kubernetesVersion);
@@ -81,7 +81,7 @@ function findLastPodRestart(state: SimulatedNodeState, name: StaticPodName) {
 const apiServerCrashDelayMs = 22_000;
 
 /** Counts how often the `api-server-never-serves` fault made a reconfigured API server exit. Null if unaffected. */
-export function countApiServerExits(state: SimulatedNodeState, { now, scenario }: World): number | null {
+export function countApiServerExits(state: NodeState, { now, scenario }: World): number | null {
   if (!state.has('api-server-never-serves')) return null;
   const [own, first] = [state.node, state.declared].map((node) => buildContainerSpec(state, 'kube-apiserver', node));
   if (isDeepStrictEqual(own, first)) return null;
@@ -90,7 +90,7 @@ export function countApiServerExits(state: SimulatedNodeState, { now, scenario }
 }
 
 /** As in the recording real-api-server-ready-but-not-serving, the pod stays ready throughout. */
-function getApiServerExitFields(state: SimulatedNodeState, world: World): object {
+function getApiServerExitFields(state: NodeState, world: World): object {
   const exits = countApiServerExits(state, world);
   if (!exits) return {};
   const ran = (podRestartTimesMs.done + exits * apiServerCrashDelayMs) * world.scenario.pace;
@@ -107,7 +107,7 @@ function getApiServerExitFields(state: SimulatedNodeState, world: World): object
 }
 
 /** The crash-looping container is always reported as just restarted, so it counts as ready. */
-function getCrashLoopFields(state: SimulatedNodeState, { now }: World): object {
+function getCrashLoopFields(state: NodeState, { now }: World): object {
   if (!state.has('api-server-crashes')) return {};
   const at = (ago: number): string => new Date(now - ago).toISOString().replace(/\.\d+/, '');
   const containerID = `containerd://${'c'.repeat(64)}`;
@@ -127,7 +127,7 @@ function getCrashLoopFields(state: SimulatedNodeState, { now }: World): object {
 }
 
 /** Returns the status that the kubelet reports. The recorded machines reported fewer fields. */
-export function buildStaticPodStatus(state: SimulatedNodeState, name: StaticPodName, world: World): SimulatedResource {
+export function buildStaticPodStatus(state: NodeState, name: StaticPodName, world: World): SimulatedResource {
   const { now, scenario } = world;
   const restart = findLastPodRestart(state, name);
   const age = (now - restart.at) / scenario.pace;
@@ -170,7 +170,7 @@ export function buildStaticPodStatus(state: SimulatedNodeState, name: StaticPodN
 }
 
 /** Returns whether the node's API server responds, regardless of the status that the kubelet reports. */
-export function isApiServerServing(state: SimulatedNodeState, world: World): boolean {
+export function isApiServerServing(state: NodeState, world: World): boolean {
   const { now, scenario } = world;
   if (countApiServerExits(state, world) !== null || state.has('api-server-crashes')) return false;
   const { reachability, booting, rebooting, goingDown } = state;

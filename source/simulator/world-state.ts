@@ -43,7 +43,7 @@ export interface ServiceTransition {
 }
 
 /** The state of one machine at a point in time. All times are in ms since the epoch. */
-export interface SimulatedNodeState {
+export interface NodeState {
   /** The node with the version, schematic and extensions that it currently runs. */
   readonly node: SimulatedNode;
   /** The same as `node`, but without the configurations that were applied to it. */
@@ -128,9 +128,9 @@ export interface World {
   readonly faults: readonly ActiveFault[];
   /** The service restarts up to `now`, except those during a fault that disrupts their node, such as a reboot. */
   readonly restarts: readonly ServiceRestart[];
-  readonly nodes: readonly SimulatedNodeState[];
+  readonly nodes: readonly NodeState[];
   /** Each node is indexed by both its address and its hostname. */
-  readonly byName: ReadonlyMap<string, SimulatedNodeState>;
+  readonly byName: ReadonlyMap<string, NodeState>;
   readonly etcd: SimulatedRaftState;
   /** The images that were pulled manually, up to `now`. */
   readonly pulled: readonly PullAction[];

@@ -16,7 +16,7 @@ import { getMachineReleases } from './releases.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
 import { listServiceTransitions } from './service-actions.ts';
 import { listServiceRestarts, restartDelaysMs, type ServiceRestart } from './service-restarts.ts';
-import type { ObservedRestart, ResourceRevision, ServiceTransition, SimulatedNodeState, World } from './world-state.ts';
+import type { NodeState, ObservedRestart, ResourceRevision, ServiceTransition, World } from './world-state.ts';
 
 /** The last world is cached, because many calls ask for the world at the same point in time. */
 let cachedWorld: { readonly declared: Scenario; readonly world: World } | null = null;
@@ -79,7 +79,7 @@ const staticPodStartupMs = 8000;
 
 /** Returns the time in ms since the epoch, or null if the pods have been ready since the simulation started. */
 export function getStaticPodsReadyTime(
-  { node: { role }, life }: Pick<SimulatedNodeState, 'node' | 'life'>,
+  { node: { role }, life }: Pick<NodeState, 'node' | 'life'>,
   { pace }: Scenario,
   bootFinishedAt: number | null,
 ): number | null {
@@ -99,7 +99,7 @@ interface WorldHistory extends Pick<World, 'scenario' | 'history' | 'faults' | '
 const getIntervalEnd = (interval: TimeInterval | null): number | null =>
   interval && Number.isFinite(interval.to) ? interval.to : null;
 
-function buildNodeState(original: SimulatedNode, past: WorldHistory): SimulatedNodeState {
+function buildNodeState(original: SimulatedNode, past: WorldHistory): NodeState {
   const { scenario, actions, history, faults } = past;
   const { address } = original;
   const releases = getMachineReleases(original, actions, history, past.now);
@@ -202,13 +202,13 @@ function listEtcdUnhealthyIntervals(
 /** This is the time from the bootstrap until the first node is ready, before scaling by `pace`. */
 const kubernetesStartupMs = 9000;
 
-function findUnstartedComponent({ bootstrappedAt, pace }: Scenario, now: number): SimulatedNodeState['withoutCluster'] {
+function findUnstartedComponent({ bootstrappedAt, pace }: Scenario, now: number): NodeState['withoutCluster'] {
   if (bootstrappedAt === undefined) return null;
   if (bootstrappedAt === null) return 'etcd';
   return now < bootstrappedAt + kubernetesStartupMs * pace ? 'kubernetes' : null;
 }
 
-function getPowerDownStage(now: (name: FaultName) => boolean): SimulatedNodeState['goingDown'] {
+function getPowerDownStage(now: (name: FaultName) => boolean): NodeState['goingDown'] {
   if (now('booting')) return null;
   if (now('resetting')) return 'resetting';
   return now('shutting-down') ? 'shutting down' : null;
@@ -217,7 +217,7 @@ function getPowerDownStage(now: (name: FaultName) => boolean): SimulatedNodeStat
 function getEtcdMemberFields(
   membership: EtcdMembership | null,
   byFault: { readonly isLost: boolean; readonly waits: boolean },
-): Pick<SimulatedNodeState, 'etcdLost' | 'etcdStranded' | 'etcdWaits' | 'staleMembers'> {
+): Pick<NodeState, 'etcdLost' | 'etcdStranded' | 'etcdWaits' | 'staleMembers'> {
   return {
     etcdLost: byFault.isLost || byFault.waits || (membership !== null && membership.state !== 'member'),
     etcdStranded: membership?.state === 'stranded',

@@ -15,12 +15,12 @@ import * as resources from './parse/resources.ts';
 import * as parsers from './parsers.ts';
 import { withNamespaceFlagSupport } from './program-version.ts';
 import {
-  createProxiedReader,
-  createResourceReader,
   mergeReadings,
+  proxiedReader,
   type Reader,
   type Reading,
   type RequestOptions,
+  resourceReader,
 } from './reading.ts';
 import { createRunClient, type RunClient } from './run-client.ts';
 import type { CallResult, StreamCall, StreamResult, TalosctlRunner } from './runner.ts';
@@ -53,7 +53,7 @@ function createDerivedClient(
   read: <T>(reader: Reader<T>, targets: readonly string[], via: RequestOptions) => Promise<Reading<T>>,
 ): DerivedResourcesClient {
   async function readType(type: string, address: string, via: RequestOptions): Promise<DerivedValuesByPath | string> {
-    const reading = await read(createResourceReader(type, createDerivedReader(type), 'null-when-none'), [address], via);
+    const reading = await read(resourceReader(type, createDerivedReader(type), 'null-when-none'), [address], via);
     const values = reading.values.get(address);
     if (values) return values;
     const failure = reading.errors.get(address) ?? reading.endpointFailure;
@@ -76,23 +76,23 @@ function createDerivedClient(
 }
 
 /** In 1.14, `version --json` names no node. Plain `version` does, but has fewer details. */
-const versionByNodeReader = createProxiedReader(['version'], parsers.parseVersionTextByNode);
+const versionByNodeReader = proxiedReader(['version'], parsers.parseVersionTextByNode);
 
 /** This maps each fact to the command that reads it (docs/dev/talos.md, "Reading"). */
 const factReaders: { readonly [K in FactName]: Reader<FactValues[K]> } = {
-  machineStatus: createResourceReader('machinestatus', resources.readMachineStatus),
-  version: { ...createProxiedReader(['version', '--json'], parsers.parseVersion), groupingReader: versionByNodeReader },
-  machineType: createResourceReader('machinetype', resources.readMachineType),
-  hostname: createResourceReader('hostname', resources.readHostname),
-  identity: createResourceReader('identity', resources.readNodeId),
-  services: createProxiedReader(['service'], parsers.parseServices),
-  kubernetesVersion: createResourceReader('kubeletspec', resources.readKubernetesVersion),
-  kubernetes: createResourceReader('nodestatus', resources.readKubernetesNode, 'null-when-none'),
-  extensions: createResourceReader('extensions', resources.readExtensions, 'null-when-none'),
-  etcdMemberId: createResourceReader('etcdmember', resources.readEtcdMemberId, 'null-when-none'),
-  etcdStatus: createProxiedReader(['etcd', 'status'], parsers.parseEtcdStatus),
-  cpu: createResourceReader('cpustat', resources.readCpu),
-  memory: createProxiedReader(['memory'], parsers.parseMemory),
+  machineStatus: resourceReader('machinestatus', resources.readMachineStatus),
+  version: { ...proxiedReader(['version', '--json'], parsers.parseVersion), groupingReader: versionByNodeReader },
+  machineType: resourceReader('machinetype', resources.readMachineType),
+  hostname: resourceReader('hostname', resources.readHostname),
+  identity: resourceReader('identity', resources.readNodeId),
+  services: proxiedReader(['service'], parsers.parseServices),
+  kubernetesVersion: resourceReader('kubeletspec', resources.readKubernetesVersion),
+  kubernetes: resourceReader('nodestatus', resources.readKubernetesNode, 'null-when-none'),
+  extensions: resourceReader('extensions', resources.readExtensions, 'null-when-none'),
+  etcdMemberId: resourceReader('etcdmember', resources.readEtcdMemberId, 'null-when-none'),
+  etcdStatus: proxiedReader(['etcd', 'status'], parsers.parseEtcdStatus),
+  cpu: resourceReader('cpustat', resources.readCpu),
+  memory: proxiedReader(['memory'], parsers.parseMemory),
 };
 
 /** Returns how talosctl reads this fact from several nodes, which decides how many go into one call. */
@@ -100,10 +100,10 @@ export function getFactFanOutMode(fact: FactName): 'proxied' | 'sequential' {
   return factReaders[fact].fanOut;
 }
 
-const membersReader = createResourceReader('members', resources.readMembers, 'null-when-none');
-const etcdMembersReader = createProxiedReader(['etcd', 'members'], parsers.parseEtcdMembers);
-const containersReader = createProxiedReader(['containers', '-k'], parsers.parseContainerLogSources);
-const clusterNameReader = createResourceReader('info', resources.readClusterName);
+const membersReader = resourceReader('members', resources.readMembers, 'null-when-none');
+const etcdMembersReader = proxiedReader(['etcd', 'members'], parsers.parseEtcdMembers);
+const containersReader = proxiedReader(['containers', '-k'], parsers.parseContainerLogSources);
+const clusterNameReader = resourceReader('info', resources.readClusterName);
 
 /** Provides typed reads. They never reject for talosctl or cluster errors, which are part of the result. */
 export interface TalosClient

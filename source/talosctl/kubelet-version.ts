@@ -2,23 +2,23 @@ import type { Container, ImageListRow } from '../domain/tabs/containers.ts';
 import { parseImageVersion, readKubernetesVersion } from './parse/resources.ts';
 import { parseContainerRows, parseImages } from './parsers.ts';
 import {
-  createProxiedReader,
-  createResourceReader,
   mergeReadings,
+  proxiedReader,
   type Reader,
   type Reading,
   type RequestOptions,
+  resourceReader,
 } from './reading.ts';
 
 type ReadFunction = <T>(reader: Reader<T>, nodes: readonly string[], via: RequestOptions) => Promise<Reading<T>>;
 
-const kubeletSpecReader = createResourceReader('kubeletspec', readKubernetesVersion);
+const kubeletSpecReader = resourceReader('kubeletspec', readKubernetesVersion);
 
 /** This resource exists only in Talos 1.14 and newer, and every role may read it. */
-const kubeletStatusReader = createResourceReader('kubeletstatus', readKubernetesVersion);
+const kubeletStatusReader = resourceReader('kubeletstatus', readKubernetesVersion);
 
-const containersReader = createProxiedReader(['containers'], parseContainerRows);
-const imagesReader = createProxiedReader(['image', 'list', '--namespace', 'system'], parseImages);
+const containersReader = proxiedReader(['containers'], parseContainerRows);
+const imagesReader = proxiedReader(['image', 'list', '--namespace', 'system'], parseImages);
 
 /**
  * The image is often listed by digest, because Talos gives it several names. The result is empty if the kubelet is not

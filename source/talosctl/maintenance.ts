@@ -19,7 +19,7 @@ import { readPciDevices } from './parse/hardware.ts';
 import { quoteOutput } from './parse/quote-output.ts';
 import type { ResourceReader } from './parse/resources.ts';
 import * as resources from './parse/resources.ts';
-import { createResourceReader, type Reader } from './reading.ts';
+import { type Reader, resourceReader } from './reading.ts';
 import type { CallResult } from './runner.ts';
 import { diskParts, networkParts, overviewParts } from './tabs/parts.ts';
 
@@ -156,10 +156,8 @@ export function createMaintenanceClient(program: TalosctlExecutable, run: Progra
       const processors = (await readValue('processors', part(overviewParts.processors))) ?? [];
       const modules = (await readValue('memory', part(overviewParts.memoryModules))) ?? [];
       const image =
-        (await readValue(
-          'extensions',
-          createResourceReader('extensionstatuses', readImageDetails, 'null-when-none'),
-        )) ?? unknownImage;
+        (await readValue('extensions', resourceReader('extensionstatuses', readImageDetails, 'null-when-none'))) ??
+        unknownImage;
       const system = await readValue('model', part(overviewParts.systemInformation));
       const routes = (await readValue('routes', part(networkParts.routes))) ?? [];
       const memory = modules.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
@@ -167,21 +165,20 @@ export function createMaintenanceClient(program: TalosctlExecutable, run: Progra
         address,
         // Talos up to 1.12 refuses `version` in maintenance mode, so the version resource is the fallback.
         talos:
-          talos ??
-          (await readValue('Talos version', createResourceReader('versions.runtime.talos.dev', readTalosVersion))),
+          talos ?? (await readValue('Talos version', resourceReader('versions.runtime.talos.dev', readTalosVersion))),
         architecture: architecture ?? guessArchitecture(processors, system, image.contents),
-        hostname: await readValue('host name', createResourceReader('hostname', resources.readHostname)),
+        hostname: await readValue('host name', resourceReader('hostname', resources.readHostname)),
         system,
         processors,
         memoryBytes: memory === 0 ? null : memory,
         disks: buildDiskViews({ disks, systemDisk: null, partitions, volumes: null, fileSystems: null }),
         links: (await readValue('links', part(networkParts.links))) ?? [],
         addresses: (await readValue('addresses', part(networkParts.addresses))) ?? [],
-        cards: (await readValue('cards', createResourceReader('pcidevices', readPciDevices, 'null-when-none'))) ?? [],
+        cards: (await readValue('cards', resourceReader('pcidevices', readPciDevices, 'null-when-none'))) ?? [],
         image: {
           ...image,
-          platform: await readValue('platform', createResourceReader('platformmetadata', readPlatform)),
-          isSigned: await readValue('Secure Boot state', createResourceReader('securitystate', readIsSecureBootImage)),
+          platform: await readValue('platform', resourceReader('platformmetadata', readPlatform)),
+          isSigned: await readValue('Secure Boot state', resourceReader('securitystate', readIsSecureBootImage)),
         },
         gateway: routes.find(({ destination, gateway }) => destination === null && gateway !== null)?.gateway ?? null,
         nameservers: (await readValue('name servers', part(networkParts.resolvers)))?.servers ?? [],

@@ -44,7 +44,7 @@ export function mergeReadings<T>(a: Reading<T>, b: Reading<T>): Reading<T> {
 }
 
 /**
- * A talosctl command and the parser of its output. With several nodes, a `createProxiedReader` command is one call that the
+ * A talosctl command and the parser of its output. With several nodes, a `proxiedReader` command is one call that the
  * endpoint forwards to all of them at once, so healthy nodes respond even if others fail. A `sequential` one (`get`)
  * queries them in turn and prints nothing if the first is down (docs/dev/talos.md, "Reading").
  */
@@ -56,7 +56,7 @@ export interface Reader<T> {
   readonly groupingReader?: Reader<string>;
 }
 
-export function createResourceReader<T>(
+export function resourceReader<T>(
   type: string,
   read: ResourceReader<T>,
   absent: 'null-when-none' | 'required' = 'required',
@@ -68,7 +68,7 @@ export function createResourceReader<T>(
   };
 }
 
-export function createProxiedReader<T>(command: readonly string[], parse: OutputParser<T>): Reader<T> {
+export function proxiedReader<T>(command: readonly string[], parse: OutputParser<T>): Reader<T> {
   return { command, fanOut: 'proxied', parse };
 }
 

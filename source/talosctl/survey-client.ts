@@ -18,12 +18,12 @@ import {
 import { privateFileChildPath } from './private-file.ts';
 import {
   type ClientOptions,
-  createProxiedReader,
-  createResourceReader,
   mergeReadings,
+  proxiedReader,
   type Reader,
   type Reading,
   type RequestOptions,
+  resourceReader,
 } from './reading.ts';
 import type { CallResult, RunnerCall } from './runner.ts';
 
@@ -76,24 +76,24 @@ const parseConfigSummaries: OutputParser<MachineConfigSummary> = (
 
 /** The commands are explained in docs/dev/talos.md, "Reading". */
 const surveyReaders: { readonly [K in NodeSurveyKey]: Reader<SurveyValues[K]> } = {
-  security: createResourceReader('securitystate', resources.readBootSecurity),
+  security: resourceReader('securitystate', resources.readBootSecurity),
   configuration: {
     // This returns two resources: `persistent` was written last, and `v1alpha1` is in effect.
     command: ['get', 'machineconfig', '-o', 'yaml'],
     fanOut: 'sequential',
     parse: parseConfigSummaries,
   },
-  kernelArguments: createResourceReader('cmdline', resources.readKernelArguments),
-  systemImages: createProxiedReader(['image', 'list', '--namespace', 'system'], parseImageNames),
-  bootVolumes: createResourceReader('discoveredvolumes', resources.readBootVolumes, 'null-when-none'),
-  ephemeral: createProxiedReader(['mounts'], parseEphemeralSpace),
-  factory: createResourceReader('imagefactoryschematics', resources.readFactorySchematic, 'null-when-none'),
+  kernelArguments: resourceReader('cmdline', resources.readKernelArguments),
+  systemImages: proxiedReader(['image', 'list', '--namespace', 'system'], parseImageNames),
+  bootVolumes: resourceReader('discoveredvolumes', resources.readBootVolumes, 'null-when-none'),
+  ephemeral: proxiedReader(['mounts'], parseEphemeralSpace),
+  factory: resourceReader('imagefactoryschematics', resources.readFactorySchematic, 'null-when-none'),
   // This only finds the nodes that use systemd-boot. `readDefaults` then reads their default version.
-  defaultVersion: createResourceReader('bootedentry', readBootedEntry, 'null-when-none'),
+  defaultVersion: resourceReader('bootedentry', readBootedEntry, 'null-when-none'),
 };
 
 /** This reads one node at a time and needs the admin role. */
-export const defaultVersionReader = createProxiedReader(
+export const defaultVersionReader = proxiedReader(
   ['read', defaultBootEfiVarPath],
   createTextParser(parseDefaultBootVersion),
 );
@@ -108,7 +108,7 @@ const procCmdlineReader: Reader<readonly string[]> = {
   parse: createTextParser(resources.splitKernelArguments),
 };
 
-const clusterIdReader = createResourceReader('info', readClusterId);
+const clusterIdReader = resourceReader('info', readClusterId);
 
 /**
  * Before 1.13, talosctl treats `-` as a file name in the working directory rather than as stdout, so it is given an

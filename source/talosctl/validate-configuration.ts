@@ -76,11 +76,7 @@ const findMentionedKind = (sentence: string): string | null => /\b([A-Z]\w+Confi
  * @param text - the configuration
  * @param secrets - values to redact from the messages
  */
-export function parseValidationErrors(
-  stderr: string,
-  text: string,
-  secrets: readonly string[],
-): readonly ValidationError[] {
+export function parseErrors(stderr: string, text: string, secrets: readonly string[]): readonly ValidationError[] {
   const findLine = createLineFinder(text);
   const redact = (words: string): string => {
     const masked = secrets
@@ -183,7 +179,7 @@ export async function validateConfiguration(
   );
   if (failure !== null) return { problem: failure.message };
   if (exitCode === 0) return [];
-  const errors = parseValidationErrors(stderr, text, listSecretLines(text));
+  const errors = parseErrors(stderr, text, listSecretLines(text));
   return errors.length > 0 ? errors : [{ reason: 'talosctl validate refuses it', line: null }];
 }
 

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { withClusterSecrets } from '../../source/folder/joining-secrets.ts';
-import { withRenderedConfig, withValidatedConfigFile } from '../../source/folder/render-machine.ts';
+import { withRenderedConfig, withValidConfigFile } from '../../source/folder/render-machine.ts';
 import { encryptIfSopsConfigured } from '../../source/folder/sops.ts';
 import type { LocalProgram, ProgramRunner } from '../../source/talosctl/child-process.ts';
 import { answer } from '../helpers/fake-runner.ts';
@@ -183,7 +183,7 @@ it.each([
     run: async () => answer({ exitCode: 1, stderr }),
     signal: new AbortController().signal,
   };
-  await expect(withValidatedConfigFile('ryzen', 'machine: {}', tools, async () => null)).rejects.toMatchObject({
+  await expect(withValidConfigFile('ryzen', 'machine: {}', tools, async () => null)).rejects.toMatchObject({
     hint,
   });
 });

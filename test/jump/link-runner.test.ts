@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { SshLink } from '../../source/jump/link.ts';
-import { withReconnectRetry } from '../../source/jump/link-runner.ts';
+import { withReconnect } from '../../source/jump/link-runner.ts';
 import type { StreamResult, TalosctlRunner } from '../../source/talosctl/runner.ts';
 
 const link = {
@@ -34,7 +34,7 @@ function openRunner(end: StreamResult | null) {
 it('more streams than one connection takes have others; a login that is refused is tried once', async () => {
   const shared = openRunner(null);
   const apart = openRunner(refused);
-  const { follow } = withReconnectRetry(shared.runner, link, apart.runner);
+  const { follow } = withReconnect(shared.runner, link, apart.runner);
   const first = new AbortController();
   const start = (name: string, { signal } = new AbortController()) =>
     follow({ command: ['logs', name, '-f'], endpoint: 'a', nodes: ['a'], signal, onBytes() {} });
@@ -58,7 +58,7 @@ it('a read that ssh lost is only repeated once the link has been checked', async
     await new Promise(setImmediate);
     steps.push('checked');
   };
-  const held = withReconnectRetry({ ...openRunner(null).runner, run }, { ...link, check }, null);
+  const held = withReconnect({ ...openRunner(null).runner, run }, { ...link, check }, null);
   const answer = await held.run({ command: ['version'], endpoint: 'a', nodes: ['a'], timeoutMs: 1000 });
   expect([answer.exitCode, steps]).toEqual([0, ['run', 'checked', 'run']]);
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { RecordedAction } from '../../source/simulator/actions.ts';
 import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
 import { getWorldAt } from '../../source/simulator/world.ts';
-import type { SimulatedNodeState } from '../../source/simulator/world-state.ts';
+import type { NodeState } from '../../source/simulator/world-state.ts';
 import { all, on } from '../helpers/fault-actions.ts';
 import { inSource } from '../helpers/in-source.ts';
 import { simulate, start } from '../helpers/simulate.ts';
@@ -23,7 +23,7 @@ interface Lab {
 const run = (command: string, lab: Lab = {}) => simulateOverTime(`${command} -n ${address}`, { scenario, ...lab });
 
 /** As a later process computes it, from what was recorded alone. */
-function stateAfter({ actions, now }: Run, later = 0, of = address): SimulatedNodeState {
+function stateAfter({ actions, now }: Run, later = 0, of = address): NodeState {
   const recorded = JSON.parse(JSON.stringify(actions)) as readonly RecordedAction[];
   const state = getWorldAt(scenario, recorded, now + later).byName.get(of);
   if (!state) throw new Error('no such node');

@@ -22,11 +22,7 @@ import { listDisturbances, observeCluster } from '../../source/domain/run/distur
 import { assessNewFaults, recordExistingFaults } from '../../source/domain/run/faults.ts';
 import { buildObservation, listHealthProblems } from '../../source/domain/run/health.ts';
 import { assessUpgrade } from '../../source/domain/run/kinds/upgrade.ts';
-import {
-  buildWorkloadBaseline,
-  buildWorkloadReading,
-  findWorkloadRegressions,
-} from '../../source/domain/run/workloads.ts';
+import { buildWorkloadBaseline, buildWorkloadReading, findRegressions } from '../../source/domain/run/workloads.ts';
 import { trackProblemPeriods } from '../../source/domain/timeline/observe.ts';
 import { buildUpgradePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
@@ -238,9 +234,7 @@ function verdictOn({ cluster, own, faultOf }: Examined, name: Name): readonly st
   if (!before || !after) return expect.unreachable();
   return [
     ...listHealthProblems({ cordoned: false }, { isMember: true }, seen),
-    ...findWorkloadRegressions(buildWorkloadBaseline(readingOf(before.node)), readingOf(record), false).map(
-      ({ text }) => text,
-    ),
+    ...findRegressions(buildWorkloadBaseline(readingOf(before.node)), readingOf(record), false).map(({ text }) => text),
     ...assessNewFaults(recordExistingFaults(before), after, true).problems,
   ];
 }

@@ -61,11 +61,7 @@ const joinWithBlankLines = (groups: readonly (readonly string[])[]): readonly st
   groups.flatMap((lines) => ['', ...lines]).slice(1);
 
 /** Renders a Markdown table in wrapping columns, or with stacked cells if the terminal is too narrow. */
-export function markdownTableLines(
-  lines: readonly string[],
-  columns: number,
-  styles: MarkdownStyles,
-): readonly string[] {
+export function tableLines(lines: readonly string[], columns: number, styles: MarkdownStyles): readonly string[] {
   const [header = [], , ...rows] = lines.map((line) => parseCells(line, styles));
   const widths = fitColumnWidths([header, ...rows], columns);
   if (widths === null) return joinWithBlankLines(rows.map((row) => stackedRowLines(row, header, columns, styles)));

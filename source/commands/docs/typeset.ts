@@ -1,5 +1,5 @@
 import { type MarkdownStyles, renderInline, styledWidth, styleEachWord, wrapStyled, wrapWithPrefix } from './inline.ts';
-import { markdownTableLines } from './table.ts';
+import { tableLines } from './table.ts';
 
 /** Prose wraps at this width to stay readable. Tables and code still use the terminal's full width. */
 const maxProseWidth = 100;
@@ -74,7 +74,7 @@ function renderHeading(line: string, columns: number, styles: MarkdownStyles): r
 
 function renderBlock({ kind, lines }: MarkdownBlock, columns: number, styles: MarkdownStyles): readonly string[] {
   if (kind === 'code') return renderCodeBlock(lines, columns, styles);
-  if (kind === 'table') return markdownTableLines(lines, columns, styles);
+  if (kind === 'table') return tableLines(lines, columns, styles);
   const width = Math.min(columns, maxProseWidth);
   const joined = lines.map((line, at) => (at === 0 ? line : line.trim())).join(' ');
   if (kind === 'heading') return renderHeading(joined, width, styles);

@@ -66,12 +66,7 @@ async function resolveEdits(
 }
 
 /** Returns the new schematics of the chosen nodes, and the version to install (null if unchanged). */
-async function buildSchematicProposal(
-  request: ExtensionsRequest,
-  setup: ClusterSetup,
-  engine: Engine,
-  choices: UpgradeChoices,
-) {
+async function buildProposal(request: ExtensionsRequest, setup: ClusterSetup, engine: Engine, choices: UpgradeChoices) {
   await waitForAllNodesRead(engine, nodeDiscoveryTimeoutMs);
   const factory = getImageFactory(setup);
   const nodes = selectNodes(engine.store.getState().nodes).filter(({ address }) => !choices.leftOut.includes(address));
@@ -98,7 +93,7 @@ async function prepareDryRun(
   engine: Engine,
   given: UpgradeChoices,
 ): Promise<DryRunAdjustment> {
-  const { proposal, version, notes } = await buildSchematicProposal(request, setup, engine, given);
+  const { proposal, version, notes } = await buildProposal(request, setup, engine, given);
   const notice =
     listChangedSchematics(proposal).length > 0
       ? [formatUploadNotice(proposal), 'A dry run sends nothing, so these images may not exist yet.']
@@ -118,7 +113,7 @@ async function confirmAndSendSchematics(
   given: UpgradeChoices,
 ): Promise<UpgradeChoices | number> {
   if (engine.store.getState().readOnly) throw new AppError('configuration', 'this context is read-only');
-  const { factory, proposal, version, notes } = await buildSchematicProposal(request, setup, engine, given);
+  const { factory, proposal, version, notes } = await buildProposal(request, setup, engine, given);
   const confirm = async (label: string, text: readonly string[]): Promise<boolean> => {
     const options = [createOption(label), createOption('quit')];
     const answer = await dialogue.ask({

@@ -47,11 +47,7 @@ function findMissingLogs(
   return new Map(silent.map((capture) => [capture, { kind, message, hint, connection: false, answered: true }]));
 }
 
-function classifyGroupOutcome(
-  captures: readonly LogCapture[],
-  endpoint: string,
-  { end }: LogProcessResult,
-): GroupOutcome {
+function classifyGroup(captures: readonly LogCapture[], endpoint: string, { end }: LogProcessResult): GroupOutcome {
   const { byNode, unnamed, endpointCandidates } = parseErrorReport(end.stderr);
   const none: GroupOutcome = { whole: [], failed: [], absent: new Map() };
   // If the endpoint itself was unreachable, nothing is known about any node, even if the endpoint is one of them.
@@ -78,7 +74,7 @@ async function readLogGroup(captures: readonly LogCapture[], options: ReadLogOpt
 
   async function read(_: string, { endpoint }: RequestOptions): Promise<Reading<true>> {
     const run = await runLogProcess(captures, endpoint, createGroupIdleTimer, options);
-    outcome = classifyGroupOutcome(captures, endpoint, run);
+    outcome = classifyGroup(captures, endpoint, run);
     const values = new Map<string, true>(outcome.whole.map(({ source }) => [source.address, true]));
     const parse = () => ({ values, unreadable: new Map(), unnamed: false, garbage: false });
     const response = { ...run.end, stdout: '' };

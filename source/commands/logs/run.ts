@@ -20,7 +20,7 @@ import { type LogTargetNode, readServiceLogNames, resolveLogNodes } from './node
 import { createLogOutput, createLogPrinter, type LogOutput } from './printer.ts';
 import { isTailFiltered, type LogsQuery, parseLogsQuery, shouldHideApiRequests } from './query.ts';
 import { readAllLogs } from './read-all.ts';
-import { buildNoLogChosenError, resolveLogSources } from './sources.ts';
+import { noLogChosenError, resolveLogSources } from './sources.ts';
 
 /** The size of the buffer for lines waiting to be printed. With `--follow`, new lines are also compared with it. */
 const bufferMegabytesByMode = { once: 256, follow: 64 } as const;
@@ -105,7 +105,7 @@ async function resolveNodesAndSources(
   const nodes = await resolveLogNodes(query.nodes, typedNames, setup.settings, cluster, printWarning);
   const { services, containers, kernel, previous, events } = query;
   const isChosen = services.length > 0 || containers.length > 0 || kernel || previous || events;
-  if (!isChosen) throw await buildNoLogChosenError(cluster, nodes);
+  if (!isChosen) throw await noLogChosenError(cluster, nodes);
   const { sources, isOne } = await resolveLogSources(query, nodes, cluster, printWarning);
   const names = new Map(nodes.map(({ address, name }) => [address, name]));
   const nodeNames = (address: string): string => names.get(address) ?? address;

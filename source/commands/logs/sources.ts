@@ -128,10 +128,7 @@ async function resolveContainerLogs(
 const controlPlaneServices: readonly string[] = ['etcd', 'trustd'];
 
 /** Builds the usage error for a command that selects no log. It lists the services that the nodes report. */
-export async function buildNoLogChosenError(
-  cluster: LogsConnection,
-  nodes: readonly LogTargetNode[],
-): Promise<AppError> {
+export async function noLogChosenError(cluster: LogsConnection, nodes: readonly LogTargetNode[]): Promise<AppError> {
   const services = await readServiceLogNames(cluster, nodes);
   const what = 'choose what to print: --service NAME, --dmesg, --events or --container ID';
   const list = services.length === 0 ? '' : `; the services are ${services.join(', ')}`;

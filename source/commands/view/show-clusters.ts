@@ -62,10 +62,7 @@ interface PlaceholderOptions {
  * Shows the nodes while the screen loads, and adds their status as soon as they report it.
  * @returns a function to call once the screen has loaded
  */
-async function showLoadingPlaceholder(
-  { settings }: ClusterSetup,
-  placeholder: PlaceholderOptions,
-): Promise<() => void> {
+async function showPlaceholder({ settings }: ClusterSetup, placeholder: PlaceholderOptions): Promise<() => void> {
   const { asked: initialRequests, remembered, taken: viewTerminal, isDrawn } = placeholder;
   const picture = { context: settings.context ?? '', nodes: getInitialNodes(settings).nodes, remembered };
   if (!isDrawn) drawPlaceholderFrame(viewTerminal, { ...picture, states: new Map() });
@@ -158,7 +155,7 @@ async function showCluster(
     taken: viewTerminal,
     isDrawn: picture === 'drawn',
   };
-  const stopPlaceholder = picture === 'none' ? () => {} : await showLoadingPlaceholder(setup, placeholder);
+  const stopPlaceholder = picture === 'none' ? () => {} : await showPlaceholder(setup, placeholder);
   const initialRequests = cluster.asked ?? (await sendInitialRequests(setup));
   const engine = await startViewEngine({ ...cluster, asked: initialRequests }, remembered.nodes, viewContext);
   // Yielding between the imports lets the responses of the nodes be processed.

@@ -127,11 +127,7 @@ function describeServiceSuccess(service: TalosService, verb: ServiceVerb, observ
   return `the response was lost; checked again: ${id} was ${done}${after} and ${how}`;
 }
 
-function evaluateServiceStart(
-  service: TalosService,
-  verb: ServiceVerb,
-  observation: EvaluationContext,
-): StepEvaluation {
+function evaluateStart(service: TalosService, verb: ServiceVerb, observation: EvaluationContext): StepEvaluation {
   const { id, state, health } = service;
   const { logHint = serviceLogKeyHint() } = observation;
   const isOld = hasChangedBeforeCommand(service, observation);
@@ -156,7 +152,7 @@ function evaluateServiceAction(name: string, verb: ServiceVerb, observation: Eva
   const { service, answers } = observation.now;
   if (!answers) return goalPending('its node is not responding');
   if (service === null) return goalPending(`${name} is not listed`);
-  if (verb !== 'stop') return evaluateServiceStart(service, verb, observation);
+  if (verb !== 'stop') return evaluateStart(service, verb, observation);
   const result = evaluateServiceStop(service);
   return result.is === 'so' && observation.isLost
     ? goalReached(`the response was lost; checked again: ${result.words}`)

@@ -37,11 +37,7 @@ function getLeadershipStatus(input: PlanInput, memberId: string): LeadershipStat
   };
 }
 
-function findLeadershipBlockers(
-  { leader, others }: LeadershipStatus,
-  memberId: string,
-  name: string,
-): readonly string[] {
+function findLeaderBlockers({ leader, others }: LeadershipStatus, memberId: string, name: string): readonly string[] {
   if (leader === null) return ['the etcd leader is unknown; wait until one is elected'];
   if (leader.id !== memberId) return [`the etcd leader is ${leader.name}, not ${name}`];
   if (others.length === 0) return [`${name} is the only etcd member, so no other can become leader`];
@@ -78,7 +74,7 @@ export function planForfeitLeadership(input: PlanInput, address: string): Action
     blocked: [
       ...findPermissionBlockers(input, 'etcd forfeit leadership'),
       ...blocked,
-      ...(own && leadership ? findLeadershipBlockers(leadership, own.member.id, name) : []),
+      ...(own && leadership ? findLeaderBlockers(leadership, own.member.id, name) : []),
     ],
     warnings: leadership ? listLeadershipWarnings(leadership) : [],
     word: getStepConfirmationWord(input, node),

@@ -4,7 +4,7 @@ import type { NodeRole } from '../node.ts';
 import type { NodeConfigChange } from './change.ts';
 
 const networkResourceTypes = 'linkstatuses nodeaddresses routestatuses';
-const controlPlaneResourceTypes = 'staticpods controllermanagerconfigs schedulerconfigs';
+const controlPlaneTypes = 'staticpods controllermanagerconfigs schedulerconfigs';
 
 /**
  * Maps configuration fields to the resource types that Talos derives from them. A field may match several entries.
@@ -35,15 +35,12 @@ const resourceTypesByFieldPattern: readonly (readonly [place: RegExp, types: str
   [/^(v1alpha1 machine\.pods|KubeStaticPodConfig)\b/, 'staticpods'],
   [
     /^v1alpha1 (machine\.controlPlane|cluster\.(?!allow|coreDNS|discovery|etcd|id\b|proxy|secret\b|\w+Manifests))/,
-    controlPlaneResourceTypes,
+    controlPlaneTypes,
   ],
-  [
-    /^Kube(A|Cluster|ControllerManager|EtcdEncryption|Network|Scheduler|ServiceAccount)\w*Config\b/,
-    controlPlaneResourceTypes,
-  ],
+  [/^Kube(A|Cluster|ControllerManager|EtcdEncryption|Network|Scheduler|ServiceAccount)\w*Config\b/, controlPlaneTypes],
   // KubePrism changes the control plane pods' kubeconfigs, and `skipNodeRegistration` their advertised address.
-  [/^(v1alpha1 machine\.features\.kubePrism|KubePrismConfig)\b/, controlPlaneResourceTypes],
-  [/^(v1alpha1 machine\.kubelet\.|KubeNodeConfig )skipNodeRegistration\b/, controlPlaneResourceTypes],
+  [/^(v1alpha1 machine\.features\.kubePrism|KubePrismConfig)\b/, controlPlaneTypes],
+  [/^(v1alpha1 machine\.kubelet\.|KubeNodeConfig )skipNodeRegistration\b/, controlPlaneTypes],
   [/^v1alpha1 cluster\.(coreDNS|externalCloudProvider|network|proxy|token|\w+Manifests)\b/, 'manifests'],
   [/^Kube(CoreDNS|ExternalManifest|FlannelCNI|InlineManifest|Network|Proxy|TalosAPIAccess)Config\b/, 'manifests'],
   [/^v1alpha1 cluster\.etcd\b/, 'etcdspecs'],
@@ -95,7 +92,7 @@ export function listAffectedStaticPods(
       ([pattern, types]) => types === resourceTypes && paths.some((path) => pattern.test(path)),
     );
   return [
-    ...(role !== 'worker' && affects(controlPlaneResourceTypes) ? ['control plane' as const] : []),
+    ...(role !== 'worker' && affects(controlPlaneTypes) ? ['control plane' as const] : []),
     ...(affects('staticpods') ? ['own' as const] : []),
   ];
 }

@@ -27,7 +27,7 @@ const maxChangesShown = 3;
 const bootGraceMs = 2 * minuteMs;
 
 /** A machine keeps no earlier configuration, so restarted services are the only clue to what changed. */
-function findExternalConfigChange(
+function findExternalChange(
   { node, getDetail }: DiagnosedNode,
   changes: readonly PastChange[],
 ): readonly RecentChange[] {
@@ -149,10 +149,7 @@ export function listChangesBeforeProblem(
   const relevant = changes.filter(({ node }) => isRelevant(node));
   const reported = diagnosedNodes
     .filter(({ node }) => isRelevant(node.address))
-    .flatMap((diagnosed) => [
-      ...findUnexplainedBoot(diagnosed, relevant),
-      ...findExternalConfigChange(diagnosed, relevant),
-    ]);
+    .flatMap((diagnosed) => [...findUnexplainedBoot(diagnosed, relevant), ...findExternalChange(diagnosed, relevant)]);
   const recent = [...listAuditedChanges(relevant), ...reported]
     .filter(({ at }) => at <= until + minuteMs && until - at < hourMs)
     .toSorted((a, b) => b.at - a.at);

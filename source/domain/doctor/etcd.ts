@@ -160,7 +160,7 @@ export function checkEtcdQuorum(etcd: EtcdSummary): DoctorCheck {
   });
 }
 
-const buildAllCorruptFinding = (): DoctorFinding => ({
+const allCorruptFinding = (): DoctorFinding => ({
   name: 'etcd-data',
   key: 'etcd:corrupt',
   node: null,
@@ -186,8 +186,5 @@ export function checkClusterAlarms(etcd: EtcdSummary): readonly DoctorCheck[] {
         opens: etcdTabLink,
       }),
     );
-  return buildCheckIfFound('etcd alarms', 'etcd status', [
-    isCorruptEverywhere(etcd) && buildAllCorruptFinding(),
-    findings,
-  ]);
+  return buildCheckIfFound('etcd alarms', 'etcd status', [isCorruptEverywhere(etcd) && allCorruptFinding(), findings]);
 }

@@ -2,10 +2,10 @@ import type { DiagnosedNode } from './diagnosed-node.ts';
 import type { NodeFinding } from './finding.ts';
 import { buildDiskEvidence, createDiskResolver, formatDiskLabel, type IdentifiedDisk } from './kernel-devices.ts';
 import {
-  buildKernelEvidence,
   countOccurrences,
   filterLastMinutes,
   type KernelMessage,
+  kernelEvidence,
   memoizeByLog,
   parseKernelMessages,
 } from './kernel-log.ts';
@@ -95,7 +95,7 @@ function findPodVolumeProblem(
     isAlone: true,
     text: volume.id === 'connection' ? 'iSCSI connections keep failing' : `${formatDiskLabel(volume)} ${what}`,
     next: 'Check the storage system that serves the volume, and the network to it. Then restart the pod that uses it, so that it is mounted again.',
-    ...buildKernelEvidence(open, diagnosed, broken),
+    ...kernelEvidence(open, diagnosed, broken),
   };
 }
 
@@ -190,7 +190,7 @@ function findLocalDiskProblem(
   const { proof, isOver, ...words } = verdict;
   const from = (proof[0]?.at ?? 0) - sameFaultWindowMs;
   const diskMessages = filterByEvent(all, ...errorEventKinds).filter(({ at }) => at >= from);
-  const quoted = buildKernelEvidence(diskMessages, diagnosed, proof);
+  const quoted = kernelEvidence(diskMessages, diagnosed, proof);
   return {
     ...words,
     key: `disk:${disk.id}`,

@@ -91,7 +91,7 @@ export const getKernelMessageSignature = ({ text }: KernelMessage): string =>
 const maxQuotes = 3;
 
 /** Builds a finding's start time and quotes: one per kind of message, with the kinds in `first` at the top. */
-export function buildKernelEvidence(
+export function kernelEvidence(
   messages: readonly KernelMessage[],
   { node }: Pick<DiagnosedNode, 'node'>,
   first: readonly KernelMessage[] = [],

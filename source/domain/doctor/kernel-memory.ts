@@ -1,13 +1,7 @@
 import { formatNameList } from '../count-text.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import type { Findings } from './finding.ts';
-import {
-  buildKernelEvidence,
-  countOccurrences,
-  filterLastMinutes,
-  type KernelMessage,
-  memoizeByLog,
-} from './kernel-log.ts';
+import { countOccurrences, filterLastMinutes, type KernelMessage, kernelEvidence, memoizeByLog } from './kernel-log.ts';
 
 interface MemoryKill extends KernelMessage {
   readonly process: string;
@@ -79,7 +73,7 @@ export function findKernelOomKills(messages: readonly KernelMessage[], diagnosed
       key: `out-of-memory:${key}`,
       text: text(formatProcessNames(kills)),
       next,
-      ...buildKernelEvidence(kills, diagnosed),
+      ...kernelEvidence(kills, diagnosed),
     };
   });
 }

@@ -6,12 +6,12 @@ import { isHarmlessMessage } from './harmless-messages.ts';
 import { findKernelDiskProblems, isDiskMessage } from './kernel-disks.ts';
 import { type KernelErrorRule, kernelErrorRules } from './kernel-error-rules.ts';
 import {
-  buildKernelEvidence,
   countOccurrences,
   filterLastMinutes,
   getKernelMessageSignature,
   getLatestEpisode,
   type KernelMessage,
+  kernelEvidence,
   listKernelMessagesBefore,
   memoizeByLog,
   parseKernelMessages,
@@ -66,7 +66,7 @@ function evaluateKnownError(key: string, all: readonly MatchedKernelMessage[], d
     ...(!explains && { isAlone: true }),
     text: text(first.subject),
     next,
-    ...buildKernelEvidence(getLatestEpisode(all), diagnosed),
+    ...kernelEvidence(getLatestEpisode(all), diagnosed),
   };
 }
 
@@ -105,7 +105,7 @@ function findMessageStorms(patterns: Iterable<readonly KernelMessage[]>, diagnos
     isAlone: true,
     text: `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}: ${truncateHeadline(first.text)}`,
     next: 'If something does not work, check the device or driver that the message names.',
-    ...buildKernelEvidence(storms.flat(), diagnosed),
+    ...kernelEvidence(storms.flat(), diagnosed),
   };
 }
 
@@ -141,7 +141,7 @@ const findFailedDrivers = (messages: readonly KernelMessage[], diagnosed: Diagno
           firmware.length > 0
             ? 'Upgrade to an image with the system extension that has this firmware. If you do not need the device, mute this problem.'
             : 'Check the device, its BIOS settings and the kernel log. If you do not need the device, mute this problem.',
-        ...buildKernelEvidence(own, diagnosed, [...firmware.slice(0, 1), ...failures]),
+        ...kernelEvidence(own, diagnosed, [...firmware.slice(0, 1), ...failures]),
       };
     });
 
@@ -162,7 +162,7 @@ export function quoteKernelErrorsBefore(at: number, diagnosed: DiagnosedNode): N
   const errors = listKernelMessagesBefore(at, 10_000, diagnosed).filter(
     (one) => one.level >= error && !isKernelNoise(one),
   );
-  return buildKernelEvidence(errors.slice(-2), diagnosed).evidence;
+  return kernelEvidence(errors.slice(-2), diagnosed).evidence;
 }
 
 /** Containers are skipped, because their kernel log belongs to the host. */

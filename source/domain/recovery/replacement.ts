@@ -165,11 +165,7 @@ export function nextReplacementStep(
 }
 
 /** Call this after the step has succeeded. `now` is when the step started, in ms since the epoch. */
-export function recordReplacementStep(
-  history: ReplacementHistory,
-  step: ReplacementStep,
-  now: number,
-): ReplacementHistory {
+export function recordStep(history: ReplacementHistory, step: ReplacementStep, now: number): ReplacementHistory {
   switch (step.kind) {
     case 'wait':
       return { ...history, waitsSince: history.waitsSince ?? now };

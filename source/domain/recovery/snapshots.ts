@@ -110,11 +110,7 @@ export function listSupersededSaves(all: readonly BackupFile[], now: number): re
 const maxSnapshotDurationMs = 60 * 60_000;
 
 /** Lists the unfinished files left behind by snapshot jobs that were killed. */
-export const listAbandonedSnapshots = (
-  files: readonly string[],
-  owner: SnapshotOwner,
-  now: number,
-): readonly string[] =>
+export const listAbandoned = (files: readonly string[], owner: SnapshotOwner, now: number): readonly string[] =>
   parseOwnSnapshotFiles(files, owner)
     .filter(({ kind, at }) => kind === 'unfinished' && at < now - maxSnapshotDurationMs)
     .map(({ file }) => file);

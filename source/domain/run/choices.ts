@@ -126,15 +126,12 @@ export function handleChecked(state: RunState, { blocked, found }: RunEventOfTyp
   if (reason !== null) return haltForUser(state, [reason]);
   const ticket = state.ticket + 1;
   const ask: RunEffect = { type: 'ask', address: node.address, action: state.action, ticket };
-  const asked: PendingConfirmation = {
-    ...found,
-    before: { ...found.before, ...getOriginalNodeState(state, turn, found) },
-  };
+  const asked: PendingConfirmation = { ...found, before: { ...found.before, ...getOriginalState(state, turn, found) } };
   return { state: { ...state, phase: 'confirming', ticket, reasons: [], asked }, effects: [ask] };
 }
 
 /** A cordon or a lost etcd member caused by a failed attempt is not part of the node's original state. */
-function getOriginalNodeState(
+function getOriginalState(
   state: RunState,
   turn: CurrentStep,
   { before }: PendingConfirmation,

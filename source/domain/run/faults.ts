@@ -5,7 +5,7 @@ import { parseKernelMessages } from '../doctor/kernel-log.ts';
 import { findingRulesByName, hasTrait, isProblemFinding } from '../finding-kinds.ts';
 import { getLastValue } from '../loaded.ts';
 import { getBootTime } from '../transitions.ts';
-import type { DoctorFindingsBaseline, WorkloadReport } from './types.ts';
+import type { FindingsBaseline, WorkloadReport } from './types.ts';
 
 /** The doctor's rules need these node details to find the faults that stop a run. */
 export const faultCheckParts = ['kernelLog', 'volumes', 'links', 'wantedLinks', 'diskHealth'] as const;
@@ -35,7 +35,7 @@ function isBootError({ name, since, cannotBeMuted }: DoctorFinding, diagnosed: D
 }
 
 /** Records a machine's faults before it goes down, so that they are not blamed on the step. */
-export function recordExistingFaults(diagnosed: DiagnosedNode): DoctorFindingsBaseline {
+export function recordExistingFaults(diagnosed: DiagnosedNode): FindingsBaseline {
   // Checking as of the boot time also catches old log entries, which the next boot will probably repeat.
   const checks = [diagnosed, { ...diagnosed, now: getBootTime(diagnosed.node) ?? diagnosed.now }].flatMap(
     runFaultChecks,
@@ -51,11 +51,7 @@ export function recordExistingFaults(diagnosed: DiagnosedNode): DoctorFindingsBa
  * Reports the faults that a machine has after its reboot but did not have before. They keep it from being done.
  * @param isLate - true once the time allowed for a volume or link to come up has passed
  */
-export function assessNewFaults(
-  existing: DoctorFindingsBaseline,
-  diagnosed: DiagnosedNode,
-  isLate: boolean,
-): WorkloadReport {
+export function assessNewFaults(existing: FindingsBaseline, diagnosed: DiagnosedNode, isLate: boolean): WorkloadReport {
   const checks = runFaultChecks(diagnosed).filter(({ command }) => existing.read.includes(command));
   const faults = checks
     .flatMap(({ findings }) => findings)

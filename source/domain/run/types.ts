@@ -116,11 +116,11 @@ export interface WorkloadBaseline {
   /** These workloads were already broken, so they do not count. */
   readonly broken: readonly WorkloadId[];
   /** Journals of older versions lack this field. */
-  readonly faults?: DoctorFindingsBaseline | undefined;
+  readonly faults?: FindingsBaseline | undefined;
 }
 
 /** This records what the doctor found on a node before it went down. */
-export interface DoctorFindingsBaseline {
+export interface FindingsBaseline {
   /** These commands identify the doctor checks that could be read. Only those checks are compared later. */
   readonly read: readonly string[];
   /** These are the keys of the findings of those checks. */

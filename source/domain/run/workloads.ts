@@ -175,7 +175,7 @@ function toNotReadyRegression(
 }
 
 /** `isReconfigured` means that a new configuration may have renamed the node or removed static pods and services. */
-export function findWorkloadRegressions(
+export function findRegressions(
   baseline: WorkloadBaseline,
   reading: WorkloadReading,
   isReconfigured: boolean,
@@ -239,7 +239,7 @@ export function assessWorkloads(
     .filter((one) => one.problem === null)
     .filter((one) => one.restarts !== (timer.steady?.restarts.get(getWorkloadKey(one)) ?? one.restarts))
     .map(({ kind, name }) => ({ text: `${workloadKindLabels[kind]} ${name} has restarted again`, isFinal: false }));
-  const regressions = [...findWorkloadRegressions(baseline, reading, isReconfigured), ...restarted];
+  const regressions = [...findRegressions(baseline, reading, isReconfigured), ...restarted];
   // Until its kubelet reports, Kubernetes still lists the pods as they were before the reboot.
   if (regressions.length > 0 || runningSince === null || node.kubernetesReady === false) {
     const isLate = runningSince !== null && at - runningSince >= workloadStartTimeoutMs;

@@ -20,7 +20,7 @@ const configLocationByComponent: Readonly<
 };
 
 /** Describes something in a configuration that a newer Kubernetes minor no longer supports. */
-export interface RemovedFeatureUse {
+export interface RemovedUse {
   /** This is null for a manifest, which Talos will then be unable to apply. */
   readonly component: Component | null;
   /** This describes the removed feature, e.g. "this flag". */
@@ -40,11 +40,11 @@ function findRemovedSettings(
   settings: unknown,
   { kind, path }: { readonly kind: string; readonly path: readonly string[] },
   minor: string,
-): readonly RemovedFeatureUse[] {
+): readonly RemovedUse[] {
   if (!isPlainObject(settings)) return [];
   const { flags, gates, plugins } = removedFeaturesByMinor[minor] ?? {};
   const extraArgs = isPlainObject(settings.extraArgs) ? settings.extraArgs : {};
-  const use = (what: string, ...below: readonly string[]): RemovedFeatureUse => ({
+  const use = (what: string, ...below: readonly string[]): RemovedUse => ({
     component,
     what,
     place: { kind, name: null, path: [...path, ...below] },
@@ -89,7 +89,7 @@ function listManifestKinds(manifest: unknown): readonly string[] {
 
 function listInlineManifests(
   documents: ConfigDocuments,
-): readonly { readonly place: RemovedFeatureUse['place']; readonly text: unknown }[] {
+): readonly { readonly place: RemovedUse['place']; readonly text: unknown }[] {
   const inline = getDocumentValue(documents, 'v1alpha1', 'cluster', 'inlineManifests');
   const old = (Array.isArray(inline) ? inline : []).filter(isPlainObject);
   return [
@@ -114,11 +114,7 @@ export const listRemovedApis = (from: string, to: string): readonly string[] =>
   listMinorsBetween(from, to).flatMap((minor) => removedFeaturesByMinor[minor]?.lost ?? []);
 
 /** Finds what the configuration still uses but Kubernetes removes between the running minor `from` and `to`. */
-export function listRemovedFeatureUses(
-  documents: ConfigDocuments,
-  from: string,
-  to: string,
-): readonly RemovedFeatureUse[] {
+export function listRemovedUses(documents: ConfigDocuments, from: string, to: string): readonly RemovedUse[] {
   const manifests = listInlineManifests(documents).flatMap(({ place, text }) =>
     listManifestKinds(text).map((kind) => ({ place, kind })),
   );
@@ -139,5 +135,5 @@ export function listRemovedFeatureUses(
 }
 
 /** An example is "kube-apiserver 1.33 does not know this flag: cluster.apiServer.extraArgs.cloud-config". */
-export const describeRemovedUse = ({ component, what, place, minor }: RemovedFeatureUse): string =>
+export const describeRemovedUse = ({ component, what, place, minor }: RemovedUse): string =>
   `${component ?? 'Kubernetes'} ${minor} does not know ${what}: ${formatConfigLocation(place)}`;

@@ -6,7 +6,7 @@ import { compareMinors, getMinorVersion, isFullVersion } from '../minor-versions
 import type { NodeRole } from '../node.ts';
 import { getConfiguredImage, listImageLocations, withoutTagVariant } from './images.ts';
 import { type KubernetesPart, kubernetesParts } from './pods.ts';
-import { describeRemovedUse, listRemovedFeatureUses } from './removals.ts';
+import { describeRemovedUse, listRemovedUses } from './removals.ts';
 
 /** Returns null if the tag of the image is not a version. */
 function parseImageVersion(image: string | null): string | null {
@@ -97,7 +97,7 @@ function findMinorChangeBlocker(
         : `keep ${from}, because Kubernetes does not support downgrades`,
     };
   }
-  const removed = listRemovedFeatureUses(after, old, minor).filter(({ component }) =>
+  const removed = listRemovedUses(after, old, minor).filter(({ component }) =>
     listPartsForRole(role).some((part) => part === component),
   );
   return removed.length === 0

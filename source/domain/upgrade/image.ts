@@ -138,10 +138,7 @@ function chooseEditedImage(
   if (unedited.image === null || change?.edits.length === 0) return unedited;
   if (change === null) {
     const reason = 'the contents of its schematic are unknown, so they cannot be changed';
-    return {
-      ...buildEmptyImageChoice(running, []),
-      refusals: [createRefusal(reason, `exclude it, or ${setImageRemedy}`)],
-    };
+    return { ...emptyImageChoice(running, []), refusals: [createRefusal(reason, `exclude it, or ${setImageRemedy}`)] };
   }
   return {
     ...chooseDerivedImage({ ...running, schematic: change.to }, version),
@@ -247,7 +244,7 @@ export function chooseImage(input: {
   const { node, survey, version, given, targetVersion, schematics } = input;
   const running = getRunningImage(node, survey);
   const pending = findPendingImageFact(node, survey);
-  if (pending !== null) return buildEmptyImageChoice(running, [`reading ${pending}`]);
+  if (pending !== null) return emptyImageChoice(running, [`reading ${pending}`]);
   if (schematics) return chooseEditedImage(running, version, schematics);
   // A container cannot be upgraded with any image, so it always gets the same refusal.
   const isContainer = running.platform === 'container';
@@ -256,7 +253,7 @@ export function chooseImage(input: {
     : assessUserImage(running, version, targetVersion, given);
 }
 
-function buildEmptyImageChoice({ schematic, extensions }: RunningImage, notes: readonly string[]): ImageChoice {
+function emptyImageChoice({ schematic, extensions }: RunningImage, notes: readonly string[]): ImageChoice {
   return {
     image: null,
     how: 'none',

@@ -48,11 +48,7 @@ function classifyNode(input: PlanInput, { step, version }: StepTarget, node: Nod
   return isDone ? 'at target' : 'upgrade';
 }
 
-function explainSkippedNode(
-  part: Exclude<NodeParticipation, 'upgrade'>,
-  version: string | null,
-  goal: StepTarget,
-): string {
+function explainSkip(part: Exclude<NodeParticipation, 'upgrade'>, version: string | null, goal: StepTarget): string {
   switch (part) {
     case 'left out':
       return 'left out';
@@ -134,7 +130,7 @@ function planNodes(input: PlanInput, step: TalosUpgradeStep | null, goal: StepTa
   const others = input.nodes.flatMap((node): readonly NodePlan[] => {
     const part = parts.get(node) ?? 'not known';
     if (part === 'upgrade') return [];
-    return [{ ...buildBaseNodePlan(input, node, part), place: explainSkippedNode(part, getTalosVersion(node), goal) }];
+    return [{ ...buildBaseNodePlan(input, node, part), place: explainSkip(part, getTalosVersion(node), goal) }];
   });
   return [...upgraded, ...others];
 }

@@ -19,7 +19,7 @@ import { generateBaseSources, lastLegacyContract } from './generated-base.ts';
 import { maskTemplate } from './masked.ts';
 import type { ReportedMachineInfo, SourceFile, SourceFolder } from './source-folder.ts';
 
-const dependsOnTemplateText = 'a condition, loop or variable in the template decides what it contains';
+const dependsOnTemplate = 'a condition, loop or variable in the template decides what it contains';
 
 const listMainDocumentValues = (documents: ConfigDocuments) =>
   listLeafValues(documents.find(({ kind }) => kind === 'v1alpha1')?.value);
@@ -38,7 +38,7 @@ function parsePatchTemplate(
   return {
     text,
     documents: withoutSopsMetadata(read.documents),
-    uncertainties: [{ places, reason: dependsOnTemplateText }],
+    uncertainties: [{ places, reason: dependsOnTemplate }],
     fixed: hasDecided ? `${fixed} (put the condition of a setting around its new document too)` : fixed,
   };
 }
@@ -53,7 +53,7 @@ function listUnknownPaths({ documents, sets, isUnread }: PatchLayer): readonly s
 }
 
 const explainUnknownLayer = ({ isUnread, unreadReason }: PatchLayer): string =>
-  unreadReason ?? (isUnread ? 'it is unclear what the template sets for which machine' : dependsOnTemplateText);
+  unreadReason ?? (isUnread ? 'it is unclear what the template sets for which machine' : dependsOnTemplate);
 
 const getProgramName = ({ program }: ParsedToolFolder): string => program.command[0] ?? 'Jinja';
 
@@ -120,7 +120,7 @@ function mergeSources(known: SourceFile | undefined, one: SourceFile): SourceFil
     uncertainties: [
       ...(known.uncertainties ?? []),
       ...(one.uncertainties ?? []),
-      { places, reason: dependsOnTemplateText },
+      { places, reason: dependsOnTemplate },
     ],
   };
 }

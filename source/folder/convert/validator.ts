@@ -46,7 +46,7 @@ const hasUnknownValue = (value: unknown): boolean =>
     : isValuePlaceholder(value) || isMasked(value);
 
 /** Substitutes a made-up cluster's values for those that are encrypted, in a vault, or set by a template. */
-function withStandInValues(value: unknown, base: unknown, unread: readonly string[], path = ''): unknown {
+function withStandIns(value: unknown, base: unknown, unread: readonly string[], path = ''): unknown {
   if (!isPlainObject(base)) return value === undefined || hasUnknownValue(value) ? (base ?? value) : value;
   if (!isPlainObject(value) && value !== undefined && value !== null) return hasUnknownValue(value) ? base : value;
   const own = isPlainObject(value) ? value : {};
@@ -55,7 +55,7 @@ function withStandInValues(value: unknown, base: unknown, unread: readonly strin
     unread.some((one) => one !== '' && (isPathWithin(one, childPath(key)) || isPathWithin(childPath(key), one))),
   );
   const keys = [...new Set([...Object.keys(own), ...missing])];
-  return Object.fromEntries(keys.map((key) => [key, withStandInValues(own[key], base[key], unread, childPath(key))]));
+  return Object.fromEntries(keys.map((key) => [key, withStandIns(own[key], base[key], unread, childPath(key))]));
 }
 
 /** Finds by bisection the first subsystem whose conversion makes talosctl refuse the configuration. */
@@ -118,13 +118,9 @@ export function createConversionValidator({
     const findMain = (documents: ConfigDocuments = []) => documents.find(({ kind }) => kind === 'v1alpha1');
     const before = one.before.map((own) => {
       if (own !== findMain(one.before)) return own;
-      const value = withStandInValues(
-        own.value,
-        findMain(baseConfigs?.[machine.role ?? 'controlplane'])?.value,
-        unread,
-      );
+      const value = withStandIns(own.value, findMain(baseConfigs?.[machine.role ?? 'controlplane'])?.value, unread);
       // Stand-ins for control plane values are added too, because some folders give control plane secrets to workers.
-      return { ...own, value: withStandInValues(value, findMain(baseConfigs?.controlplane)?.value, []) as PlainObject };
+      return { ...own, value: withStandIns(value, findMain(baseConfigs?.controlplane)?.value, []) as PlainObject };
     });
     const afterOnly = (only: readonly string[]): ConfigDocuments => convertWholeConfiguration(machine, before, only);
     return { ...one, before, after: afterOnly(moved), afterOnly };

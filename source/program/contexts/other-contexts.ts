@@ -19,7 +19,7 @@ export function withPinnedContext(flags: SettingsFlags, settings: Settings): Set
 }
 
 /** Returns the flags for another context of the talosconfig. Configured addresses apply only to the startup context. */
-export function getFlagsForContext(
+export function getContextFlags(
   { flags, context: first }: StartupOptions,
   settings: Settings,
   context: string,

@@ -13,7 +13,7 @@ import {
   type SshTarget,
 } from '../../jump/jump-host.ts';
 import { createSshLink, type SshLink } from '../../jump/link.ts';
-import { withFileTransfer, withReconnectRetry } from '../../jump/link-runner.ts';
+import { withFileTransfer, withReconnect } from '../../jump/link-runner.ts';
 import { createRemoteRunner } from '../../jump/remote-runner.ts';
 import { workerCommand } from '../../jump/scripts.ts';
 import { spawnRemoteCommand } from '../../jump/session.ts';
@@ -96,7 +96,7 @@ function createRemoteTransport(settings: Settings, link: SshLink, isConfigRemote
           file,
           ...buildTalosctlArguments(command, { endpoint, nodes }, identity),
         ]);
-      return withFileTransfer(withReconnectRetry(createRunnerFor(shared), link, createRunnerFor(dedicated)), link);
+      return withFileTransfer(withReconnect(createRunnerFor(shared), link, createRunnerFor(dedicated)), link);
     },
     step(program, command, target) {
       const step = createStepId();
@@ -148,7 +148,7 @@ async function createForwardTransport(settings: Settings, link: SshLink): Promis
         leadingArguments: [],
         environment: { ...getTalosctlEnvironment(settings), ...proxy.environment },
       };
-      return withReconnectRetry(createProcessRunner(program, identity), link, null);
+      return withReconnect(createProcessRunner(program, identity), link, null);
     },
     step: (program, command, target) =>
       buildRelayCommand({

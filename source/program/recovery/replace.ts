@@ -6,7 +6,7 @@ import {
   emptyReplacementHistory,
   nextReplacementStep,
   type ReplacementStep,
-  recordReplacementStep,
+  recordStep,
 } from '../../domain/recovery/replacement.ts';
 import { rankSnapshotSources } from '../../domain/recovery/snapshots.ts';
 import { abortableDelay } from '../../state/pause.ts';
@@ -83,6 +83,6 @@ export async function replaceMachine(work: RecoveryContext, node: NodeRecord): P
       const isUntouched = history.removed.length === 0 && step.kind !== 'remove';
       return createStoppedResult(isUntouched ? 'Nothing was changed.' : work.left);
     }
-    history = recordReplacementStep(history, step, now);
+    history = recordStep(history, step, now);
   }
 }

@@ -67,10 +67,7 @@ function buildRestoreIntroduction(
 
 const isQuestionStep = ({ kind }: RestoreStep): boolean => ['give up', 'accept', 'choose'].includes(kind);
 
-async function deleteOldRestoreBackups(
-  { engine, setup, guide }: RecoveryContext,
-  { file }: OpenedSnapshot,
-): Promise<void> {
+async function deleteOldBackups({ engine, setup, guide }: RecoveryContext, { file }: OpenedSnapshot): Promise<void> {
   const removed = await removeSupersededBackups(engine, setup, file);
   if (removed > 0) await guide.notify('info', `Deleted ${pluralize(removed, 'snapshot')} of earlier restores.`);
 }
@@ -133,6 +130,6 @@ export async function restoreFromSnapshot(
     step = nextRestoreStep(observation, memory);
   }
   if (isEtcdUsable(observation, memory) && step.kind !== 'leaderless') reader.answers.forget();
-  if (step.kind === 'finished') await deleteOldRestoreBackups(work, snapshot);
+  if (step.kind === 'finished') await deleteOldBackups(work, snapshot);
   return { kind: toResultKind(step), lines: describeRestoreOutcome(observation, step, guide.place) };
 }

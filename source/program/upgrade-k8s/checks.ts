@@ -6,7 +6,7 @@ import { getKubernetesVersion } from '../../domain/node-facts.ts';
 import { makeFinding } from '../../domain/preflight/finding.ts';
 import type { Finding, KubernetesUpgradeSurvey } from '../../domain/preflight/survey.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
-import { describeRemovedUse, listRemovedApis, listRemovedFeatureUses } from '../../domain/upgrade-k8s/removals.ts';
+import { describeRemovedUse, listRemovedApis, listRemovedUses } from '../../domain/upgrade-k8s/removals.ts';
 import { uncheckedApiServerText } from '../../domain/upgrade-k8s/serving.ts';
 import { findApiServersToRepair, findKubernetesStepBlockers } from '../../domain/upgrade-k8s/step-blockers.ts';
 import { fetchAdminKubeconfig } from '../../state/preflight/survey.ts';
@@ -78,7 +78,7 @@ function findRemovedSettings(
 ): readonly Finding[] {
   const found = folder.entries.flatMap(({ file, documents, layers = [], locate }) =>
     [documents, ...layers].flatMap((one) =>
-      listRemovedFeatureUses(one, ...minors).map((use) => {
+      listRemovedUses(one, ...minors).map((use) => {
         const location = locate?.({ ...use.place, folder: undefined, node: undefined, isSecret: false });
         return { where: location ? `${location.file}:${location.line}` : file, text: describeRemovedUse(use) };
       }),

@@ -8,7 +8,7 @@ import { parseTalosDocuments, validateTalosDocuments, type YamlMapping } from '.
 import { formatMultiError } from '../go-format.ts';
 import { findMaintenanceMachine } from '../maintenance-mode.ts';
 import { isTalosctlAtLeast, parseMinorVersion, type SimulatedNode } from '../scenario.ts';
-import { formatDryRunSummary } from './text-diff.ts';
+import { formatDryRun } from './text-diff.ts';
 
 /** These are measured from when the configuration is applied, and are scaled by the scenario's `pace`. */
 const installDelaysMs = { away: 9000, booting: 14_000, running: 20_000, failed: 6000 } as const;
@@ -34,9 +34,9 @@ export function applyFirstConfiguration(call: TalosctlCall, text: string): numbe
   const problems = validateTalosDocuments(documents, 'metal');
   if (problems.length > 0) return failed(formatInvalidArgument(formatMultiError(problems)));
   // The diff is against an empty configuration, because the machine has none yet.
-  if (line.apply.dryRun) call.stderr(`${formatDryRunSummary(appliedWithoutRebootText, [], documents)}\n`);
+  if (line.apply.dryRun) call.stderr(`${formatDryRun(appliedWithoutRebootText, [], documents)}\n`);
   else {
-    recordInstallation(call, node, documents, text);
+    recordInstall(call, node, documents, text);
     call.stderr(`${appliedWithoutRebootText}\n`);
   }
   return 0;
@@ -46,12 +46,7 @@ const appliedWithoutRebootText = 'Applied configuration without a reboot';
 
 const formatInvalidArgument = (message: string): string => `rpc error: code = InvalidArgument desc = ${message}`;
 
-function recordInstallation(
-  call: TalosctlCall,
-  node: SimulatedNode,
-  documents: readonly YamlMapping[],
-  text: string,
-): void {
+function recordInstall(call: TalosctlCall, node: SimulatedNode, documents: readonly YamlMapping[], text: string): void {
   const { world, line } = call;
   const { scenario } = world;
   const { now } = call.look();

@@ -29,8 +29,8 @@ import {
 import { formatGoDuration, formatMultiError } from '../go-format.ts';
 import { getNodeConfigurationText } from '../machine-configuration.ts';
 import { isTalosctlAtLeast, parseMinorVersion } from '../scenario.ts';
-import type { SimulatedNodeState, World } from '../world-state.ts';
-import { formatDryRunSummary, formatUnifiedDiff } from './text-diff.ts';
+import type { NodeState, World } from '../world-state.ts';
+import { formatDryRun, formatUnifiedDiff } from './text-diff.ts';
 
 /** This is measured from when the node accepted a configuration, and is scaled by the scenario's `pace`. */
 const otherUserTrialDelayMs = 1000;
@@ -125,7 +125,7 @@ const createInvalidArgumentError = (message: string) => createRpcError('InvalidA
 const missingV1alpha1Message =
   "the applied machine configuration doesn't contain v1alpha1 config, did you mean to patch the machine config instead?";
 
-function validateAndApply(call: TalosctlCall, state: SimulatedNodeState, text: string): ApplyResponse {
+function validateAndApply(call: TalosctlCall, state: NodeState, text: string): ApplyResponse {
   const { world, line } = call;
   const { address } = state.node;
   if (getClientRole(world) !== 'os:admin') return notAuthorizedError;
@@ -144,11 +144,11 @@ function validateAndApply(call: TalosctlCall, state: SimulatedNodeState, text: s
   const problems = [...validateTalosDocuments(documents, 'installed'), ...findKubernetesAgeErrors(world, state)];
   return problems.length > 0
     ? createInvalidArgumentError(formatMultiError(problems))
-    : applyValidConfiguration(call, state, { documents, text });
+    : applyValidConfig(call, state, { documents, text });
 }
 
 /** Only a fault triggers this, because a practice cluster's Kubernetes is never really too old for Talos. */
-function findKubernetesAgeErrors({ faults }: World, { node }: SimulatedNodeState): readonly string[] {
+function findKubernetesAgeErrors({ faults }: World, { node }: NodeState): readonly string[] {
   if (!isFaultActive(faults, 'kubernetes-too-old', node.address)) return [];
   const [talos, minor] = [node.talosVersion.replace('v', ''), parseMinorVersion(node.talosVersion) + 17];
   const reason = `version of Kubernetes 1.${minor}.4 is too old to be used with Talos ${talos}`;
@@ -160,11 +160,7 @@ interface ParsedConfiguration {
   readonly text: string;
 }
 
-function applyValidConfiguration(
-  call: TalosctlCall,
-  state: SimulatedNodeState,
-  configuration: ParsedConfiguration,
-): ApplyResponse {
+function applyValidConfig(call: TalosctlCall, state: NodeState, configuration: ParsedConfiguration): ApplyResponse {
   const { mode, dryRun } = call.line.apply;
   const active = parseDocumentsOrEmpty(getNodeConfigurationText(call.world, state, 'active'));
   // From 1.14 on, Talos does not check whether a change can take effect immediately.
@@ -179,7 +175,7 @@ function applyValidConfiguration(
   }
   const reboots = mode === 'reboot' || (mode === 'auto' && rebootDiff !== null);
   const details = describeApplyMode(mode, reboots);
-  if (dryRun) return { told: formatDryRunSummary(details, active, configuration.documents) };
+  if (dryRun) return { told: formatDryRun(details, active, configuration.documents) };
   recordApply(call, state, configuration, reboots);
   if (mode !== 'try') return { told: details };
   const lasts = formatGoDuration(getTrialTimeoutMs(call));
@@ -206,7 +202,7 @@ const toRecordedMode = (mode: string): ApplyAction['mode'] =>
 
 function recordApply(
   call: TalosctlCall,
-  state: SimulatedNodeState,
+  state: NodeState,
   { documents, text }: ParsedConfiguration,
   reboots: boolean,
 ): void {
@@ -235,14 +231,14 @@ function recordApply(
   for (const one of buildOtherUserTrialActions(action, inUse, world.scenario.pace)) call.record(one);
 }
 
-const getActiveDocuments = ({ world }: TalosctlCall, state: SimulatedNodeState): readonly YamlMapping[] =>
+const getActiveDocuments = ({ world }: TalosctlCall, state: NodeState): readonly YamlMapping[] =>
   parseDocumentsOrEmpty(getNodeConfigurationText(world, state, 'active'));
 
-export const listActiveDocumentKinds = (call: TalosctlCall, state: SimulatedNodeState): readonly string[] =>
+export const listActiveDocumentKinds = (call: TalosctlCall, state: NodeState): readonly string[] =>
   getActiveDocuments(call, state).map(getDocumentKind);
 
 /** talosctl sends the node its active configuration plus any patch, so a `try`-mode change becomes permanent. */
-export function patchNodeConfiguration(call: TalosctlCall, state: SimulatedNodeState, patch: YamlMapping | null): void {
+export function patchNodeConfiguration(call: TalosctlCall, state: NodeState, patch: YamlMapping | null): void {
   const { address: node } = state.node;
   call.record({ at: call.look().now, node, keepsTrial: true });
   const documents = applyStrategicMerge(getActiveDocuments(call, state), patch === null ? [] : [patch]);

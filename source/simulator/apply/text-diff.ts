@@ -14,11 +14,7 @@ export function formatUnifiedDiff(before: string, after: string): string {
   return hunks.length === 0 ? '' : `--- a\n+++ b\n${hunks.join('')}`;
 }
 
-export function formatDryRunSummary(
-  details: string,
-  before: readonly YamlMapping[],
-  after: readonly YamlMapping[],
-): string {
+export function formatDryRun(details: string, before: readonly YamlMapping[], after: readonly YamlMapping[]): string {
   const changes = formatUnifiedDiff(stringifyTalosDocuments(before), stringifyTalosDocuments(after)) || 'No changes.';
   return `Dry run summary:\n${details} (skipped in dry-run).\nConfig diff:\n\n${changes}`;
 }

@@ -12,7 +12,7 @@ import { formatSnapshotInfo, hasValidChecksum, parseSimulatedSnapshot, type Simu
 import { isFaultActive } from '../faults.ts';
 import { formatMultiError } from '../go-format.ts';
 import { isTalosctlAtLeast } from '../scenario.ts';
-import type { SimulatedNodeState, World } from '../world-state.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 interface RecoverySnapshot {
   readonly data: SimulatedEtcdData;
@@ -49,7 +49,7 @@ export async function simulateBootstrap(call: TalosctlCall): Promise<number> {
 
 function sendBootstrapRequest(
   call: TalosctlCall,
-  state: SimulatedNodeState | RpcFailure,
+  state: NodeState | RpcFailure,
   snapshot: RecoverySnapshot | null,
 ): number {
   const uploadError = snapshot ? findUploadError(call.world, state) : null;
@@ -71,11 +71,7 @@ function sendBootstrapRequest(
 const restoreFailureDelayMs = 2000;
 
 /** Records the outcome of a restore that the node has accepted. talosctl does not wait for that outcome. */
-function recordRestore(
-  call: TalosctlCall,
-  state: SimulatedNodeState,
-  { data, isValid: isGood }: RecoverySnapshot,
-): void {
+function recordRestore(call: TalosctlCall, state: NodeState, { data, isValid: isGood }: RecoverySnapshot): void {
   const { faults, nodes, scenario } = call.world;
   const { address: node } = state.node;
   const { now: at } = call.look();
@@ -110,14 +106,14 @@ const etcdNotReadyMessage = formatRpcError('FailedPrecondition', 'etcd service i
 
 const diskMountDelayMs = 5000;
 
-function findUploadError({ now, scenario }: World, state: SimulatedNodeState | RpcFailure): string | null {
+function findUploadError({ now, scenario }: World, state: NodeState | RpcFailure): string | null {
   if ('problem' in state) return state.problem;
   const isStarting = state.booting && now < state.bootedAt + diskMountDelayMs * scenario.pace;
   return isStarting ? etcdNotReadyMessage : null;
 }
 
 /** Checks in the same order as Talos. Like Talos, it does not look at the other control planes. */
-function findBootstrapRefusal(world: World, { node, booting, etcdWaits, clockOff }: SimulatedNodeState): string | null {
+function findBootstrapRefusal(world: World, { node, booting, etcdWaits, clockOff }: NodeState): string | null {
   if (getClientRole(world) !== 'os:admin') return formatRpcError('PermissionDenied', 'not authorized');
   if (booting) return formatRpcError('FailedPrecondition', 'bootstrap is not available yet');
   if (node.role !== 'controlplane') {

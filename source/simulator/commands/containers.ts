@@ -1,7 +1,7 @@
 import { requestAllNodes, type TalosctlCall } from '../call.ts';
 import { listSimulatedContainers } from '../containers.ts';
 import { formatGoTable } from '../go-format.ts';
-import type { SimulatedNodeState, World } from '../world-state.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 const containersHeader = ['NODE', 'NAMESPACE', 'ID', 'IMAGE', 'PID', 'STATUS'];
 const pauseImage = 'registry.k8s.io/pause:3.10';
@@ -27,7 +27,7 @@ export async function simulateContainers(call: TalosctlCall): Promise<number> {
   return 0;
 }
 
-function buildKubeContainerRows(world: World, state: SimulatedNodeState): readonly (readonly string[])[] {
+function buildKubeContainerRows(world: World, state: NodeState): readonly (readonly string[])[] {
   return listSimulatedContainers(world, state).flatMap(({ pod, id, image, pid, hasExited }) =>
     hasExited
       ? [['k8s.io', `└─ ${id}`, image, '0', 'CONTAINER_EXITED']]
@@ -39,12 +39,12 @@ function buildKubeContainerRows(world: World, state: SimulatedNodeState): readon
 }
 
 /** With `life` on, etcd and the kubelet are omitted, as on real machines. The recorded machines did list them. */
-const listSystemContainers = ({ node: { role }, life }: SimulatedNodeState): readonly string[] =>
+const listSystemContainers = ({ node: { role }, life }: NodeState): readonly string[] =>
   (role === 'controlplane' ? controlPlaneContainers : workerContainers).filter(
     (name) => !life || !['etcd', 'kubelet'].includes(name),
   );
 
-function buildSystemContainerRows(_: World, state: SimulatedNodeState): readonly (readonly string[])[] {
+function buildSystemContainerRows(_: World, state: NodeState): readonly (readonly string[])[] {
   return listSystemContainers(state).map((name, index) => [
     'system',
     name,
@@ -58,19 +58,14 @@ const baseMemoryBytes = 2 ** 25;
 const baseCpuSeconds = 900;
 
 /** With `life` on (the scenario's realistic mode), CPU time grows slowly and memory use fluctuates. */
-function buildStatsRow(
-  id: string,
-  at: number,
-  { now }: World,
-  { bootedAt, life }: SimulatedNodeState,
-): readonly string[] {
+function buildStatsRow(id: string, at: number, { now }: World, { bootedAt, life }: NodeState): readonly string[] {
   const minutes = life ? Math.max(0, now - bootedAt) / 60_000 : 0;
   const seconds = baseCpuSeconds * (at + 1) + minutes * 0.5 * ((at % 7) + 1);
   const bytes = baseMemoryBytes * (at + 1) * (1 + 0.03 * Math.sin(minutes / 3 + at) * (life ? 1 : 0));
   return [id, (bytes / 1_000_000).toFixed(2), String(Math.round(seconds * 1e9))];
 }
 
-function buildKubeStatsRows(world: World, state: SimulatedNodeState): readonly (readonly string[])[] {
+function buildKubeStatsRows(world: World, state: NodeState): readonly (readonly string[])[] {
   const ids = listSimulatedContainers(world, state).flatMap(({ pod, id }) => [pod, `└─ ${id}`]);
   // As in the recordings, usage grows with the order in which the pods started.
   const rankByPod = new Map(
@@ -86,7 +81,7 @@ function buildKubeStatsRows(world: World, state: SimulatedNodeState): readonly (
   });
 }
 
-function buildSystemStatsRows(world: World, state: SimulatedNodeState): readonly (readonly string[])[] {
+function buildSystemStatsRows(world: World, state: NodeState): readonly (readonly string[])[] {
   return listSystemContainers(state).map((name, at) => ['system', ...buildStatsRow(name, at, world, state)]);
 }
 

@@ -4,7 +4,7 @@ import { getPartitionDevice, getSimulatedSystemDisk, listSystemPartitions } from
 import { formatGoTable, humanizeBytes } from '../go-format.ts';
 import { getFakeImageDigest } from '../images.ts';
 import { isTalosctlAtLeast } from '../scenario.ts';
-import type { SimulatedNodeState, World } from '../world-state.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 const disksHeader = [
   ...['NODE', 'DEV', 'MODEL', 'SERIAL', 'TYPE', 'UUID', 'WWID', 'MODALIAS', 'NAME', 'SIZE', 'BUS_PATH'],
@@ -51,7 +51,7 @@ export async function simulateMounts(call: TalosctlCall): Promise<number> {
   return 0;
 }
 
-function listBaseMounts({ installed }: SimulatedNodeState): readonly Mount[] {
+function listBaseMounts({ installed }: NodeState): readonly Mount[] {
   const { ephemeral } = installed;
   const findDevice = (label: string) =>
     listSystemPartitions(installed)
@@ -73,7 +73,7 @@ function listBaseMounts({ installed }: SimulatedNodeState): readonly Mount[] {
 }
 
 /** Lists a running machine's extra mounts: tmpfs, and mounts backed by /var, including one for each container. */
-function listRuntimeMounts(world: World, state: SimulatedNodeState): readonly Mount[] {
+function listRuntimeMounts(world: World, state: NodeState): readonly Mount[] {
   const ephemeral = listBaseMounts(state).find(({ path }) => path === '/var');
   if (!ephemeral) return [];
   const memory = { device: 'tmpfs', bytes: state.node.memoryMegabytes * 500_000 };

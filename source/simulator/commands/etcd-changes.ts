@@ -15,7 +15,7 @@ import { isFaultActive } from '../faults.ts';
 import { formatGoTable } from '../go-format.ts';
 import { isTalosctlAtLeast } from '../scenario.ts';
 import { brokenStreamMessage } from '../stream.ts';
-import type { SimulatedNodeState, World } from '../world-state.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 /* Simulates the `talosctl etcd` subcommands that change something or write a snapshot. */
 
@@ -158,7 +158,7 @@ interface MemberRemoval {
 /** Returns the ID of the member to remove, or the refusal. */
 function checkMemberRemoval(
   { world }: TalosctlCall,
-  { node }: SimulatedNodeState,
+  { node }: NodeState,
   { api, failure, id }: MemberRemoval,
 ): string | RpcFailure {
   const refused = checkEtcdWriteAccess(world, { byOperator: false });

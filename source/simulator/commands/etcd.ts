@@ -10,7 +10,7 @@ import {
 import { connectToEtcdMember, type EtcdMemberNode, listAllEtcdMembers } from '../etcd-member.ts';
 import { formatGoTable } from '../go-format.ts';
 import { isTalosctlAtLeast, parseMinorVersion, type SimulatedNode } from '../scenario.ts';
-import type { SimulatedNodeState, World } from '../world-state.ts';
+import type { NodeState, World } from '../world-state.ts';
 import {
   printEtcdAlarms,
   simulateAlarmDisarm,
@@ -77,12 +77,12 @@ async function simulateEtcdStatus(call: TalosctlCall): Promise<number> {
 }
 
 /** The percentage differs slightly from member to member. */
-function formatInUsePercent(world: World, state: SimulatedNodeState): string {
+function formatInUsePercent(world: World, state: NodeState): string {
   return (36.162 - 0.005 * world.nodes.indexOf(state)).toFixed(2);
 }
 
 /** Member IDs are decimal in the ERRORS column, but hexadecimal elsewhere. Each alarm's text ends with a space. */
-function listStatusErrors({ nodes }: World, state: SimulatedNodeState, leader: string | null): readonly string[] {
+function listStatusErrors({ nodes }: World, state: NodeState, leader: string | null): readonly string[] {
   // With `life` on, a member reports all members' alarms, as real ones do. Recorded machines reported only their own.
   const raised = (state.life ? nodes : [state])
     .filter(({ alarm, node }) => alarm && node.etcdMemberId !== null)

@@ -16,7 +16,7 @@ import { formatProcCmdline, formatProcLoadavg, formatProcStat, getSimulatedBootI
 import { formatProcNetDev } from '../network-links.ts';
 import { subscribeToNodes } from '../stream.ts';
 import { dayMs } from '../units.ts';
-import type { SimulatedNodeState, World } from '../world-state.ts';
+import type { NodeState, World } from '../world-state.ts';
 import { readProcStat } from './processes.ts';
 
 type TableRows = readonly (readonly string[])[];
@@ -25,7 +25,7 @@ type TableRows = readonly (readonly string[])[];
 async function printRowsFromNodes(
   call: TalosctlCall,
   header: readonly string[],
-  buildRows: (state: SimulatedNodeState) => TableRows | RpcFailure,
+  buildRows: (state: NodeState) => TableRows | RpcFailure,
 ): Promise<number> {
   const problem = findClientError(call) ?? (await dialEndpoint(call));
   if (problem) return failCall(call, problem);
@@ -114,14 +114,14 @@ export function simulateUsage(call: TalosctlCall): Promise<number> {
   });
 }
 
-function readSimulatedFile(world: World, state: SimulatedNodeState, path: string): string | RpcFailure {
+function readSimulatedFile(world: World, state: NodeState, path: string): string | RpcFailure {
   const entryAtPath = findSimulatedFile(buildRootFolder(world, state), path);
   if (!entryAtPath) return { problem: `stat ${path}: no such file or directory` };
   if (!entryAtPath.mode.startsWith('-')) return { problem: 'path must be a regular file' };
   return entryAtPath.text?.() ?? `\u007fELF\u0002\u0001\u0000\u0000${entryAtPath.name}`;
 }
 
-const procFileReaders: Readonly<Record<string, (world: World, state: SimulatedNodeState) => string>> = {
+const procFileReaders: Readonly<Record<string, (world: World, state: NodeState) => string>> = {
   '/proc/cmdline': formatProcCmdline,
   '/proc/loadavg': formatProcLoadavg,
   '/proc/net/dev': formatProcNetDev,
@@ -132,7 +132,7 @@ const procFileReaders: Readonly<Record<string, (world: World, state: SimulatedNo
 const defaultBootEntryPath = '/sys/firmware/efi/efivars/LoaderEntryDefault-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f';
 
 /** An EFI variable has four bytes of attributes, followed by the text in UTF-16. */
-function encodeDefaultBootEntry({ releases: { next, running } }: SimulatedNodeState): string {
+function encodeDefaultBootEntry({ releases: { next, running } }: NodeState): string {
   const name = `Talos-${(next ?? running).talosVersion}.efi\0`;
   return `\u0007\0\0\0${Buffer.from(name, 'utf16le').toString('latin1')}`;
 }

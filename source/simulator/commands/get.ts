@@ -20,18 +20,13 @@ import { findTypesByAlias, formatColumnValue, isSensitiveType } from '../resourc
 import { findResourceType, type ResolvedResourceType } from '../resources.ts';
 import { isTalosctlAtLeast } from '../scenario.ts';
 import { brokenStreamMessage, followStream, signalMessage, subscribeToNodes } from '../stream.ts';
-import type { SimulatedNodeState, World } from '../world-state.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 type WatchEventType = 'created' | 'updated' | 'destroyed';
 
 interface WatchOptions {
-  readonly of: (state: SimulatedNodeState, world: World) => readonly SimulatedResource[];
-  readonly print: (
-    target: string,
-    event: WatchEventType,
-    state: SimulatedNodeState,
-    resource: SimulatedResource,
-  ) => void;
+  readonly of: (state: NodeState, world: World) => readonly SimulatedResource[];
+  readonly print: (target: string, event: WatchEventType, state: NodeState, resource: SimulatedResource) => void;
 }
 
 type ResourcesById = ReadonlyMap<string, SimulatedResource>;
@@ -113,7 +108,7 @@ export async function simulateGet(call: TalosctlCall): Promise<number> {
   return call.line.watch ? watchResourceType(call, type) : printResources(call, type, nodes, call.world);
 }
 
-function resolveResourceType(name: string, resolver: SimulatedNodeState): ResolvedResourceType | RpcFailure {
+function resolveResourceType(name: string, resolver: NodeState): ResolvedResourceType | RpcFailure {
   const candidates = findTypesByAlias(name);
   if (candidates.length > 1) {
     const message = `resource type "${name}" is ambiguous: [${candidates.map(({ type }) => type.toLowerCase()).join(' ')}]`;
@@ -213,13 +208,11 @@ async function createResourcePrinter({ line, stdout }: TalosctlCall): Promise<Re
   };
 }
 
-type ResourceLookup =
-  | { readonly state: SimulatedNodeState; readonly resources: readonly SimulatedResource[] }
-  | RpcFailure;
+type ResourceLookup = { readonly state: NodeState; readonly resources: readonly SimulatedResource[] } | RpcFailure;
 
 /** Returns the node's resources of this type, or only the one with `id`. */
 function findResources(
-  state: SimulatedNodeState,
+  state: NodeState,
   world: World,
   type: ResolvedResourceType,
   id: string | undefined,
@@ -240,7 +233,7 @@ function toResourceRow(target: string, type: ResolvedResourceType, { id, change,
 
 /** The fields are in the order of the YAML output. */
 function toResourceDocument(
-  { bootedAt }: SimulatedNodeState,
+  { bootedAt }: NodeState,
   type: ResolvedResourceType,
   { id, change, spec, createdAt }: SimulatedResource,
 ) {

@@ -2,7 +2,7 @@ import { connectToNode, connectToSingleNode, failCall, type TalosctlCall } from 
 import { isTalosctlAtLeast } from '../scenario.ts';
 import { listSimulatedServices } from '../services.ts';
 import { getWorldAt } from '../world.ts';
-import type { SimulatedNodeState, World } from '../world-state.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 /** Lists the addresses of the nodes that `health` checks. */
 interface HealthScope {
@@ -68,7 +68,7 @@ function listAllAddresses({ controlPlanes, workers }: Omit<HealthScope, 'world'>
 function collectNodeProblems(
   world: World,
   addresses: readonly string[],
-  findProblem: (state: SimulatedNodeState) => string | null,
+  findProblem: (state: NodeState) => string | null,
 ): string | null {
   const problems = addresses.flatMap((address) => {
     const state = connectToNode(world, address);
@@ -81,7 +81,7 @@ function collectNodeProblems(
   return `${problems.length} error${problems.length === 1 ? '' : 's'} occurred:\n${all.trimEnd()}`;
 }
 
-function findServiceProblem(state: SimulatedNodeState, id: string, { now }: World): string | null {
+function findServiceProblem(state: NodeState, id: string, { now }: World): string | null {
   const service = listSimulatedServices(state, now).find((candidate) => candidate.id === id);
   if (!service) return null;
   if (service.state === 'Running') return service.health === 'OK' ? null : `service is not healthy: ${id}`;
@@ -89,7 +89,7 @@ function findServiceProblem(state: SimulatedNodeState, id: string, { now }: Worl
   return `service "${id}" not in expected state "Running": current state [${service.state}] ${message}`;
 }
 
-function findBootProblem({ booting, rebooting, goingDown, withoutCluster }: SimulatedNodeState): string | null {
+function findBootProblem({ booting, rebooting, goingDown, withoutCluster }: NodeState): string | null {
   if (booting || withoutCluster) return 'machine is not running yet: current stage booting';
   if (goingDown) return `machine is not running yet: current stage ${goingDown}`;
   return rebooting ? 'machine is not running yet: current stage rebooting' : null;
@@ -99,7 +99,7 @@ function findBootProblem({ booting, rebooting, goingDown, withoutCluster }: Simu
 function describeMatchingNodes(
   condition: string,
   scope: HealthScope,
-  isMatch: (state: SimulatedNodeState) => boolean,
+  isMatch: (state: NodeState) => boolean,
 ): string | null {
   const known = listAllAddresses(scope);
   const names = scope.world.nodes

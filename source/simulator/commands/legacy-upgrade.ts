@@ -13,7 +13,7 @@ import { isFaultActive } from '../faults.ts';
 import { formatGoTable } from '../go-format.ts';
 import { findImagePullError } from '../images.ts';
 import { formatOlderServerWarning } from '../older-servers.ts';
-import type { SimulatedNodeState, World } from '../world-state.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 /** The node checks the image before it responds to the request, and drains and installs afterwards. */
 const stepDurationsMs = { check: 2000, drain: 1500, install: 11_000 } as const;
@@ -22,7 +22,7 @@ const stepDurationsMs = { check: 2000, drain: 1500, install: 11_000 } as const;
 export async function simulateLegacyUpgrade(
   call: TalosctlCall,
   target: string,
-  state: SimulatedNodeState | RpcFailure,
+  state: NodeState | RpcFailure,
   image: string,
 ): Promise<number> {
   call.stderr(formatOlderServerWarning(call, [target]));
@@ -52,7 +52,7 @@ export async function simulateLegacyUpgrade(
 }
 
 /** Records the steps that the node now takes by itself. It uncordons only if it was the one that cordoned. */
-function recordLegacyUpgrade(call: TalosctlCall, state: SimulatedNodeState, image: string) {
+function recordLegacyUpgrade(call: TalosctlCall, state: NodeState, image: string) {
   const { world } = withCurrentWorld(call);
   const { address: node } = state.node;
   const paced = (time: number) => Math.round(time * world.scenario.pace);
@@ -70,7 +70,7 @@ function recordLegacyUpgrade(call: TalosctlCall, state: SimulatedNodeState, imag
   return action;
 }
 
-function findImageError(world: World, state: SimulatedNodeState, image: string): string | null {
+function findImageError(world: World, state: NodeState, image: string): string | null {
   const isBroken = isFaultActive(world.faults, 'upgrade-pull-fails', state.node.address);
   const missing = `failed to resolve reference "${image}": ${image}: not found`;
   const problem = isBroken ? missing : findImagePullError(world, state, image);
@@ -80,7 +80,7 @@ function findImageError(world: World, state: SimulatedNodeState, image: string):
 }
 
 /** Talos checks etcd like this before it upgrades a control plane (internal/pkg/etcd, ValidateForUpgrade). */
-function findEtcdUpgradeBlocker(world: World, { node }: SimulatedNodeState): string | null {
+function findEtcdUpgradeBlocker(world: World, { node }: NodeState): string | null {
   if (node.etcdMemberId === null) return null;
   const members = listAllEtcdMembers(world);
   if (members.length === 2) {

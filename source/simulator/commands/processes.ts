@@ -1,6 +1,6 @@
 import { requestAllNodes, type TalosctlCall } from '../call.ts';
 import { humanizeBytes } from '../go-format.ts';
-import type { SimulatedNodeState, World } from '../world-state.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 interface ProcessTemplate {
   readonly command: string;
@@ -39,13 +39,13 @@ interface RunningProcess {
 }
 
 /** Each process uses 1 to 5% of a CPU, which fluctuates slightly with `life` on. */
-function getCpuSeconds(at: number, { bootedAt, life }: SimulatedNodeState, now: number): number {
+function getCpuSeconds(at: number, { bootedAt, life }: NodeState, now: number): number {
   const share = 0.01 * ((at % 5) + 1);
   const uptime = life ? Math.max(0, now - bootedAt) / 1000 : 187_200;
   return share * (uptime + (life ? 20 * (1 - Math.cos(uptime / 30 + at)) : 0));
 }
 
-function listProcesses({ now }: World, state: SimulatedNodeState): readonly RunningProcess[] {
+function listProcesses({ now }: World, state: NodeState): readonly RunningProcess[] {
   const { role, hostname } = state.node;
   return processTemplates.flatMap(({ command, parent, isOfControlPlane }, at): readonly RunningProcess[] => {
     if (isOfControlPlane && role !== 'controlplane') return [];
@@ -99,12 +99,12 @@ export async function simulateProcesses(call: TalosctlCall): Promise<number> {
 /** The kernel names a process after the last part of its path. */
 const getProcessName = ({ command }: RunningProcess): string => command.split(' ')[0]?.split('/').at(-1) ?? '';
 
-export function findPidByName(world: World, state: SimulatedNodeState, name: string): number | null {
+export function findPidByName(world: World, state: NodeState, name: string): number | null {
   return listProcesses(world, state).find((one) => getProcessName(one) === name)?.pid ?? null;
 }
 
 /** Returns the part of /proc/PID/stat that talos-tui reads, or null if there is no such process. */
-export function readProcStat(world: World, state: SimulatedNodeState, path: string): string | null {
+export function readProcStat(world: World, state: NodeState, path: string): string | null {
   const pid = /^\/proc\/(\d+)\/stat$/.exec(path)?.[1];
   const match = listProcesses(world, state).find((one) => String(one.pid) === pid);
   if (!match) return null;

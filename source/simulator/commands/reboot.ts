@@ -14,7 +14,7 @@ import { isFaultActive } from '../faults.ts';
 import { formatOlderServerWarning } from '../older-servers.ts';
 import { isTalosctlAtLeast } from '../scenario.ts';
 import { buildRebootSequenceLines, buildTaskLines, listShutdownTasks } from '../shutdown-lines.ts';
-import type { SimulatedNodeState } from '../world-state.ts';
+import type { NodeState } from '../world-state.ts';
 
 /** Simulates `reboot` of one node. talosctl 1.13 drains first with `--drain`. It waits unless `--wait=false`. */
 export async function simulateReboot(originalCall: TalosctlCall): Promise<number> {
@@ -45,7 +45,7 @@ function failUnauthorized(call: TalosctlCall, target: string): number {
 
 type RebootResult = Awaited<ReturnType<typeof waitForReboot>> | 'not waited for';
 
-async function performReboot(call: TalosctlCall, target: string, state: SimulatedNodeState): Promise<RebootResult> {
+async function performReboot(call: TalosctlCall, target: string, state: NodeState): Promise<RebootResult> {
   const isWaiting = call.line.wait !== false;
   const action = buildRebootAction(call, state, null);
   const powerCycle = call.line.power.mode !== 'default';

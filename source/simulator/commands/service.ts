@@ -13,7 +13,7 @@ import { isFaultActive } from '../faults.ts';
 import { formatGoDuration, formatGoTable } from '../go-format.ts';
 import { isServiceVerb, isServiceVerbAllowed, serviceSettleTimesMs } from '../service-actions.ts';
 import { listSimulatedServices, type SimulatedService } from '../services.ts';
-import type { SimulatedNodeState, World } from '../world-state.ts';
+import type { NodeState, World } from '../world-state.ts';
 
 const pastTenseByVerb: Readonly<Record<ServiceVerb, string>> = {
   start: 'started',
@@ -40,7 +40,7 @@ async function simulateServiceAction(call: TalosctlCall, id: string, verb: strin
 /** A service that is already in the requested state is left alone, even if it does not support the action. */
 function planServiceAction(
   world: World,
-  state: SimulatedNodeState,
+  state: NodeState,
   id: string,
   verb: ServiceVerb,
 ): ServiceVerb | 'nothing' | RpcFailure {
@@ -59,7 +59,7 @@ const isServiceUp = ({ state }: SimulatedService) => state !== 'Finished' && sta
 
 function recordServiceAction(
   call: TalosctlCall,
-  { node, kubeletFailed }: SimulatedNodeState,
+  { node, kubeletFailed }: NodeState,
   service: string,
   verb: ServiceVerb,
 ): void {

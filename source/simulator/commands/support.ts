@@ -12,7 +12,7 @@ import { createZipArchive, type ZipInputFile } from '../checksums.ts';
 import { isFaultActive } from '../faults.ts';
 import { formatGoTable } from '../go-format.ts';
 import { listServiceIds } from '../services.ts';
-import type { SimulatedNodeState } from '../world-state.ts';
+import type { NodeState } from '../world-state.ts';
 
 const collectDurationMs = 3000;
 
@@ -85,7 +85,7 @@ const nodeFileNames = [
 ];
 
 /** The names are those in a real bundle (siderolabs/go-talos-support, support/collectors/collectors.go). */
-function listBundleFiles({ node }: SimulatedNodeState, target: string, hasLogs: boolean): readonly ZipInputFile[] {
+function listBundleFiles({ node }: NodeState, target: string, hasLogs: boolean): readonly ZipInputFile[] {
   const serviceFiles = listServiceIds(node).flatMap((id) => [
     ...(hasLogs ? [`service-logs/${id}.log`] : []),
     `service-logs/${id}.state`,

@@ -17,7 +17,7 @@ import { formatOlderServerWarning } from '../older-servers.ts';
 import { parseInstallerVersion } from '../releases.ts';
 import { isTalosctlAtLeast, parseMinorVersion } from '../scenario.ts';
 import { signalMessage } from '../stream.ts';
-import type { SimulatedNodeState } from '../world-state.ts';
+import type { NodeState } from '../world-state.ts';
 import { simulateLegacyUpgrade } from './legacy-upgrade.ts';
 
 /** `line` is the delay before each line of the installer's output. */
@@ -46,14 +46,9 @@ export async function simulateUpgrade(originalCall: TalosctlCall): Promise<numbe
   return upgradeFromClient(call, target, state, image);
 }
 
-const needsLegacyUpgrade = ({ node }: SimulatedNodeState) => parseMinorVersion(node.talosVersion) < 13;
+const needsLegacyUpgrade = ({ node }: NodeState) => parseMinorVersion(node.talosVersion) < 13;
 
-async function upgradeFromClient(
-  call: TalosctlCall,
-  target: string,
-  state: SimulatedNodeState,
-  image: string,
-): Promise<number> {
+async function upgradeFromClient(call: TalosctlCall, target: string, state: NodeState, image: string): Promise<number> {
   const { address } = state.node;
   const interrupted = () => failCall(call, signalMessage.trimEnd());
   const isGoing = await pauseScaled(call, stepDurationsMs.pull);
@@ -83,7 +78,7 @@ async function upgradeFromClient(
 }
 
 /** Returns the RPC's error, or null if the image can be pulled. */
-function findPullError(call: TalosctlCall, state: SimulatedNodeState, image: string): string | null {
+function findPullError(call: TalosctlCall, state: NodeState, image: string): string | null {
   const { world } = withCurrentWorld(call);
   if (getClientRole(world) !== 'os:admin') return notAuthorizedError.problem;
   const isBroken = isFaultActive(world.faults, 'upgrade-pull-fails', state.node.address);
@@ -96,7 +91,7 @@ function findPullError(call: TalosctlCall, state: SimulatedNodeState, image: str
 async function runInstaller(
   call: TalosctlCall,
   target: string,
-  { node, installed }: SimulatedNodeState,
+  { node, installed }: NodeState,
   image: string,
 ): Promise<'installed' | 'failed' | 'ended'> {
   const print = (...lines: readonly string[]) => call.stderr(lines.map((line) => `${target}: ${line}\n`).join(''));

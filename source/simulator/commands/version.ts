@@ -1,7 +1,7 @@
 import { failCall, requestAllNodes, type TalosctlCall } from '../call.ts';
 import { findMaintenanceMachine } from '../maintenance-mode.ts';
 import { isTalosctlAtLeast, type Scenario } from '../scenario.ts';
-import type { SimulatedNodeState } from '../world-state.ts';
+import type { NodeState } from '../world-state.ts';
 
 export async function simulateVersion(call: TalosctlCall): Promise<number> {
   const { line, world } = call;
@@ -55,7 +55,7 @@ const buildHashByVersion: Readonly<Record<string, string>> = {
   'v1.14.0-rc.1': '723f5e12',
 };
 
-function getServerVersion({ node }: SimulatedNodeState): ServerVersion {
+function getServerVersion({ node }: NodeState): ServerVersion {
   const sha = buildHashByVersion[node.talosVersion] ?? '00000000';
   return { tag: node.talosVersion, sha, goVersion: 'go1.26.1', os: 'linux', arch: node.architecture };
 }

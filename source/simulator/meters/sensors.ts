@@ -1,5 +1,5 @@
 import { getSystemInformation } from '../hardware.ts';
-import type { SimulatedNodeState } from '../world-state.ts';
+import type { NodeState } from '../world-state.ts';
 import { getBusySeconds } from './load.ts';
 
 /** A sensor chip, as listed in /sys/class/hwmon. */
@@ -15,7 +15,7 @@ const nvmeChip: SimulatedChip = {
 };
 
 /** The ARM machines are virtual and have no sensors. AMD's chip reports no critical temperature. */
-export function listSensorChips(state: SimulatedNodeState, now: number): readonly SimulatedChip[] {
+export function listSensorChips(state: NodeState, now: number): readonly SimulatedChip[] {
   const { node, life } = state;
   if (node.architecture === 'arm64') return [];
   const load = life ? getBusySeconds(node, now - 60_000, now) / 60 : node.load;

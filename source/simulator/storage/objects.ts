@@ -2,13 +2,7 @@ import type { World } from '../world-state.ts';
 import { buildCephResources, cephClaimId, listCephBudgets } from './ceph.ts';
 import { buildLonghornResources, listLonghornBudgets } from './longhorn.ts';
 import { buildPostgresResources, listPostgresBudgets } from './postgres.ts';
-import {
-  getOperatorTickMs,
-  hasStorage,
-  listStorageWorkloads,
-  type OperatorState,
-  replayStorageOperators,
-} from './replay.ts';
+import { getOperatorTickMs, hasStorage, listStorageWorkloads, type OperatorState, replayOperators } from './replay.ts';
 import {
   getClaimVolumeName,
   getPodPlacement,
@@ -26,17 +20,17 @@ type ObjectsByResource = Readonly<Record<string, readonly object[]>>;
 /** The keys have the form GROUP/VERSION. */
 const customResourcesByApi: Readonly<Record<string, (world: World) => ObjectsByResource>> = {
   'longhorn.io/v1beta2': (world) => {
-    const { replicas, pods, conditions } = replayStorageOperators(world, world.now);
+    const { replicas, pods, conditions } = replayOperators(world, world.now);
     return buildLonghornResources(replicas, pods, conditions, toKubernetesTimestamp(world.scenario.startedAt));
   },
   'ceph.rook.io/v1': (world) => {
     const checkedAt =
       world.now - ((world.now - world.scenario.startedAt) % (cephCheckIntervalTicks * getOperatorTickMs(world)));
-    const { recovery, pods, conditions } = replayStorageOperators(world, checkedAt);
+    const { recovery, pods, conditions } = replayOperators(world, checkedAt);
     return buildCephResources(recovery, pods, conditions, toKubernetesTimestamp(checkedAt));
   },
   'postgresql.cnpg.io/v1': (world) => {
-    const { primary, pods, conditions } = replayStorageOperators(world, world.now);
+    const { primary, pods, conditions } = replayOperators(world, world.now);
     return buildPostgresResources(primary, pods, conditions);
   },
 };
@@ -52,7 +46,7 @@ export const listCustomObjects = (world: World, api: string, resource: string): 
 const createStorageLister =
   <Item>(list: (operators: OperatorState) => readonly Item[]) =>
   (world: World): readonly Item[] =>
-    hasStorage(world) ? list(replayStorageOperators(world, world.now)) : [];
+    hasStorage(world) ? list(replayOperators(world, world.now)) : [];
 
 const getClaimId = ({ claim, id, owner }: WorkloadPod): string | null => claim ?? (owner === 'Cluster' ? id : null);
 

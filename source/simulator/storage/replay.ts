@@ -83,7 +83,7 @@ export const getOperatorTickMs = ({ scenario }: World): number => Math.max(1, Ma
  * Computes the operators' state by simulating them from the start of the practice cluster, so nothing but the
  * recorded actions has to be stored. Idle periods are skipped.
  */
-export function replayStorageOperators(world: World, until: number): OperatorState {
+export function replayOperators(world: World, until: number): OperatorState {
   const { startedAt } = world.scenario;
   const tick = getOperatorTickMs(world);
   const evictions = world.actions.filter((action) => 'evictedPod' in action);

@@ -10,15 +10,15 @@ import { listStageCommands, planUpgradeStages } from '../../domain/upgrade-k8s/p
 import {
   describeRemovedUse,
   lastMinorWithRemovalData,
-  listRemovedFeatureUses,
-  type RemovedFeatureUse,
+  listRemovedUses,
+  type RemovedUse,
 } from '../../domain/upgrade-k8s/removals.ts';
 import { applyConfigurationChanges } from '../../talosctl/parse/changed-configuration.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type CurrentNodeConfig, type ProposedConfig, toBlockedStatus, type UnreadyStatus } from './from-folder.ts';
 
 /** The text is sanitised because a manifest can have any name. */
-const formatRemovedUse = (use: RemovedFeatureUse): string => sanitizeLine(describeRemovedUse(use));
+const formatRemovedUse = (use: RemovedUse): string => sanitizeLine(describeRemovedUse(use));
 
 /**
  * Finds settings and manifests that use features which the new Kubernetes minor has removed. Such a setting
@@ -34,7 +34,7 @@ function findRemovedFeatureUses(
   const version = running ?? parseImage(getConfiguredImage(documents, 'kubelet') ?? '')?.tag ?? '';
   const [from, minor] = [getMinorVersion(version), getMinorVersion(to)];
   if (from === null || minor === null || compareMinors(from, minor) >= 0) return { settings: [], notes: [] };
-  const uses = listRemovedFeatureUses(documents, from, minor);
+  const uses = listRemovedUses(documents, from, minor);
   const settings = uses.filter(
     ({ component }) =>
       component !== null && (part ?? component) === component && (component === 'kubelet' || role === 'controlplane'),

@@ -61,7 +61,7 @@ export interface KubeconfigExporter extends DataSource<KubeconfigState> {
   close(): void;
 }
 
-export interface KubeconfigExporterOptions {
+export interface ExporterOptions {
   readonly cluster: ClusterStore;
   readonly survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
   /** @throws AppError `configuration` if the text is not a kubeconfig. */
@@ -81,7 +81,7 @@ const controlPlaneTimeoutMs = 30_000;
 
 /** Tries the control planes in turn until one returns the kubeconfig. */
 async function fetchKubeconfigText(
-  { cluster, survey }: KubeconfigExporterOptions,
+  { cluster, survey }: ExporterOptions,
   signal: AbortSignal,
 ): Promise<ReadResult<string>> {
   const tried = new Set<string>();
@@ -102,10 +102,7 @@ async function fetchKubeconfigText(
   }
 }
 
-async function loadAdminKubeconfig(
-  options: KubeconfigExporterOptions,
-  signal: AbortSignal,
-): Promise<AdminKubeconfig | Failure> {
+async function loadAdminKubeconfig(options: ExporterOptions, signal: AbortSignal): Promise<AdminKubeconfig | Failure> {
   const result = await fetchKubeconfigText(options, signal);
   if ('problem' in result) return result.problem;
   try {
@@ -148,7 +145,7 @@ async function withPathInErrors<T>(file: string, work: () => Promise<T>): Promis
   }
 }
 
-export function createKubeconfigExporter(options: KubeconfigExporterOptions): KubeconfigExporter {
+export function createKubeconfigExporter(options: ExporterOptions): KubeconfigExporter {
   const { writers, listed, describeFileError, now } = options;
   const store = createStore<KubeconfigState>()(() => initialKubeconfigState);
   let offer: AdminKubeconfig | null = null;

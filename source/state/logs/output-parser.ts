@@ -113,11 +113,7 @@ function createMidLinePrefixRemover(nodes: readonly string[]) {
  * @param nodes - the nodes as passed to `-n`. talosctl prefixes each line with its node, even if there is only one.
  * @param isKernel - whether the output comes from `dmesg`.
  */
-export function createLogOutputParser(
-  nodes: readonly string[],
-  onLine: LineHandler,
-  isKernel = false,
-): LogOutputParser {
+export function createOutputParser(nodes: readonly string[], onLine: LineHandler, isKernel = false): LogOutputParser {
   const router = createNodePrefixMatcher(nodes);
   const removePrefix = isKernel ? createMidLinePrefixRemover(nodes) : null;
   const partialLine = createPartialLineBuffer();
@@ -204,9 +200,6 @@ export function createLogDispatcher(tracks: readonly LogTrack[]): (chunk: Buffer
   if (tracks[0]?.source.kind === 'events') return createEventDispatcher(tracks);
   const nodes = tracks.map(({ source }) => source.address);
   const isKernel = tracks[0]?.source.kind === 'kernel';
-  return createLogOutputParser(
-    nodes,
-    (node, bytes, from, to, text) => tracks[node]?.line(bytes, from, to, text),
-    isKernel,
-  ).push;
+  return createOutputParser(nodes, (node, bytes, from, to, text) => tracks[node]?.line(bytes, from, to, text), isKernel)
+    .push;
 }

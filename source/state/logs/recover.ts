@@ -4,7 +4,7 @@ import { buildLogCommand } from './commands.ts';
 import { createOverlapFinder, type LogLineKey, type OverlapResult, toLogLineKey } from './log-overlap.ts';
 import { waitForStreamEnd } from './log-process.ts';
 import { longTailLineCount } from './log-resumer.ts';
-import { createLogOutputParser } from './output-parser.ts';
+import { createOutputParser } from './output-parser.ts';
 import type { LogTrack } from './track.ts';
 
 /** The last lines of one log on some nodes, read once. */
@@ -30,7 +30,7 @@ export async function readLogTail(
   if (!first) return { lines: [], outcome: 'whole' };
   const nodes = sources.map(({ address }) => address);
   const lines: string[][] = sources.map(() => []);
-  const intake = createLogOutputParser(nodes, (node, _bytes, _from, _to, text) => lines[node]?.push(text));
+  const intake = createOutputParser(nodes, (node, _bytes, _from, _to, text) => lines[node]?.push(text));
   const limit = new AbortController();
   const combinedSignal = AbortSignal.any([signal, limit.signal]);
   let bytes = 0;

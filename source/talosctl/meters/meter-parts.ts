@@ -1,8 +1,8 @@
 import type { CpuSample } from '../../domain/node.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { createTextParser } from '../parsers.ts';
-import { createProxiedReader } from '../reading.ts';
-import { createPolledPart } from '../tabs/part.ts';
+import { proxiedReader } from '../reading.ts';
+import { polledPart } from '../tabs/part.ts';
 
 /** This is the unit of /proc/stat (USER_HZ) on amd64 and arm64. */
 const ticksPerSecond = 100;
@@ -19,10 +19,10 @@ export function parseProcStatCpu(text: string): CpuSample {
 
 /** Both entries read a file on the node, which needs the os:admin role. */
 export const meterParts = {
-  kernelCpu: createPolledPart(createProxiedReader(['read', '/proc/stat'], createTextParser(parseProcStatCpu))),
+  kernelCpu: polledPart(proxiedReader(['read', '/proc/stat'], createTextParser(parseProcStatCpu))),
   /** The argument is the path of a file with a single line. */
-  sensorFile: createPolledPart(([path = '']) =>
-    createProxiedReader(
+  sensorFile: polledPart(([path = '']) =>
+    proxiedReader(
       ['read', path],
       createTextParser((text) => sanitizeLine(text.trim())),
     ),

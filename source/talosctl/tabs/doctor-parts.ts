@@ -13,9 +13,9 @@ import { readBootedEntry } from '../parse/boot-entries.ts';
 import { messageSchema, type ResourceReader, textSchema } from '../parse/resources.ts';
 import { parseServiceEventLines } from '../parse/services.ts';
 import { groupByNode, type OutputParser } from '../parsers.ts';
-import { createProxiedReader, createResourceReader } from '../reading.ts';
+import { proxiedReader, resourceReader } from '../reading.ts';
 import { defaultVersionReader } from '../survey-client.ts';
-import { createPolledPart } from './part.ts';
+import { polledPart } from './part.ts';
 
 /*
  * Only the doctor reads these resources. Their fields come from Talos's pkg/machinery/resources:
@@ -119,10 +119,10 @@ const parseServiceHistories: OutputParser<ServiceHistory> = (stdout, requested, 
 const configDateCommand = ['get', 'machineconfig', 'v1alpha1', '-o', 'jsonpath={.node}{.metadata.updated}'];
 
 const createResourcePart = <T>(type: string, read: ResourceReader<T>, options?: { readonly since: string }) =>
-  createPolledPart(createResourceReader(type, read, 'null-when-none'), options);
+  polledPart(resourceReader(type, read, 'null-when-none'), options);
 
 const readLog = (lines: number, ...source: string[]) =>
-  createProxiedReader(['logs', ...source, '--tail', String(lines)], parseLogLines);
+  proxiedReader(['logs', ...source, '--tail', String(lines)], parseLogLines);
 
 /** This many lines are enough to reach the error above a stack trace or a usage text. */
 const evidenceLineCount = 300;
@@ -135,20 +135,20 @@ export const doctorParts = {
   sharedAddresses: createResourcePart('operatorspecs', readVirtualIps),
   clusterEndpoint: createResourcePart('kubeprismendpoints', readClusterEndpoint),
   bootedEntry: createResourcePart('bootedentry', readBootedEntry, { since: '1.11' }),
-  defaultVersion: createPolledPart(defaultVersionReader),
-  configurationAt: createPolledPart({
+  defaultVersion: polledPart(defaultVersionReader),
+  configurationAt: polledPart({
     command: configDateCommand,
     fanOut: 'sequential',
     parse: parseConfigDates,
   }),
-  etcdLog: createPolledPart(readLog(200, 'etcd')),
-  kubeletLog: createPolledPart(readLog(50, 'kubelet')),
+  etcdLog: polledPart(readLog(200, 'etcd')),
+  kubeletLog: polledPart(readLog(50, 'kubelet')),
   /** These two parts take a service ID. */
-  serviceLog: createPolledPart(([id = '']) => readLog(evidenceLineCount, id)),
-  serviceHistory: createPolledPart(([id = '']) => createProxiedReader(['service', id], parseServiceHistories)),
+  serviceLog: polledPart(([id = '']) => readLog(evidenceLineCount, id)),
+  serviceHistory: polledPart(([id = '']) => proxiedReader(['service', id], parseServiceHistories)),
   /** These two parts take the ID of a Kubernetes container. */
-  containerLog: createPolledPart(([id = '']) => readLog(evidenceLineCount, '-k', id)),
-  containerLogEnd: createPolledPart(([id = '']) => readLog(1, '-k', id)),
+  containerLog: polledPart(([id = '']) => readLog(evidenceLineCount, '-k', id)),
+  containerLogEnd: polledPart(([id = '']) => readLog(1, '-k', id)),
   /** This reads the whole log since the last boot, because talosctl cannot print just its tail and exit. */
-  kernelLog: createPolledPart(createProxiedReader(['dmesg'], parseLogLines)),
+  kernelLog: polledPart(proxiedReader(['dmesg'], parseLogLines)),
 } as const;

@@ -46,7 +46,7 @@ export interface PerItemPart<T> extends TalosVersionRange {
 
 export type TabPart<T> = PolledPart<T> | StreamPart<T> | PerItemPart<T>;
 
-export function createPolledPart<T>(
+export function polledPart<T>(
   reader: Reader<T> | ((args: readonly string[]) => Reader<T>),
   rest: TalosVersionRange & Pick<PolledPart<T>, 'maxAgeMs' | 'timeoutMs'> = {},
 ): PolledPart<T> {

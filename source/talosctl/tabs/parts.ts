@@ -43,36 +43,34 @@ import {
   parseTimeCheck,
 } from '../parsers.ts';
 import {
-  createProxiedReader,
-  createResourceReader,
   mergeReadings,
+  proxiedReader,
   type Reader,
   type Reading,
   type RequestOptions,
+  resourceReader,
 } from '../reading.ts';
 import { doctorParts } from './doctor-parts.ts';
-import { createPolledPart, type PerItemPart, type StreamPart, type TabPart } from './part.ts';
+import { type PerItemPart, polledPart, type StreamPart, type TabPart } from './part.ts';
 
 const configurationParts = {
   /** The ID is needed because a second resource holds the config for the next boot. This needs os:admin. */
-  machineConfiguration: createPolledPart(
-    createProxiedReader(['get', 'machineconfig', 'v1alpha1', '-o', 'yaml'], createTextParser(parseConfigurationText)),
+  machineConfiguration: polledPart(
+    proxiedReader(['get', 'machineconfig', 'v1alpha1', '-o', 'yaml'], createTextParser(parseConfigurationText)),
   ),
 } as const;
 
 const containerParts = {
-  talosContainers: createPolledPart(createProxiedReader(['containers'], parseContainerRows)),
-  talosStats: createPolledPart(createProxiedReader(['stats'], parseContainerStats)),
-  pods: createPolledPart(createProxiedReader(['containers', '-k'], parseContainerRows)),
-  podStats: createPolledPart(createProxiedReader(['stats', '-k'], parseContainerStats)),
-  staticPods: createPolledPart(createResourceReader('staticpodstatus', readStaticPods, 'null-when-none')),
+  talosContainers: polledPart(proxiedReader(['containers'], parseContainerRows)),
+  talosStats: polledPart(proxiedReader(['stats'], parseContainerStats)),
+  pods: polledPart(proxiedReader(['containers', '-k'], parseContainerRows)),
+  podStats: polledPart(proxiedReader(['stats', '-k'], parseContainerStats)),
+  staticPods: polledPart(resourceReader('staticpodstatus', readStaticPods, 'null-when-none')),
 } as const;
 
 const diagnosticParts = {
   /** A healthy node has no diagnostics. */
-  diagnostics: createPolledPart(createResourceReader('diagnostics', readDiagnostics, 'null-when-none'), {
-    since: '1.8',
-  }),
+  diagnostics: polledPart(resourceReader('diagnostics', readDiagnostics, 'null-when-none'), { since: '1.8' }),
 } as const;
 
 /** Since this version, disks and their contents are available as resources. */
@@ -82,22 +80,17 @@ const maxDiskAgeMs = 5 * minuteMs;
 const diskPartOptions = { since: minDiskResourceVersion, maxAgeMs: maxDiskAgeMs } as const;
 
 export const diskParts = {
-  mounts: createPolledPart(createProxiedReader(['mounts'], parseMounts)),
-  disks: createPolledPart(createResourceReader('disks', readDisks, 'null-when-none'), diskPartOptions),
-  systemDisk: createPolledPart(createResourceReader('systemdisk', readSystemDisk, 'null-when-none'), diskPartOptions),
-  partitions: createPolledPart(
-    createResourceReader('discoveredvolumes', readPartitions, 'null-when-none'),
-    diskPartOptions,
-  ),
-  volumes: createPolledPart(createResourceReader('volumestatus', readVolumes, 'null-when-none'), {
-    since: minDiskResourceVersion,
-  }),
-  diskHealth: createPolledPart(createResourceReader('smartstatuses', readDiskHealth, 'null-when-none'), {
+  mounts: polledPart(proxiedReader(['mounts'], parseMounts)),
+  disks: polledPart(resourceReader('disks', readDisks, 'null-when-none'), diskPartOptions),
+  systemDisk: polledPart(resourceReader('systemdisk', readSystemDisk, 'null-when-none'), diskPartOptions),
+  partitions: polledPart(resourceReader('discoveredvolumes', readPartitions, 'null-when-none'), diskPartOptions),
+  volumes: polledPart(resourceReader('volumestatus', readVolumes, 'null-when-none'), { since: minDiskResourceVersion }),
+  diskHealth: polledPart(resourceReader('smartstatuses', readDiskHealth, 'null-when-none'), {
     since: '1.15',
     maxAgeMs: maxDiskAgeMs,
   }),
   /** talosctl 1.9 and newer refuse this command with an error message of their own. */
-  diskTable: createPolledPart(createProxiedReader(['disks'], parseDisks), {
+  diskTable: polledPart(proxiedReader(['disks'], parseDisks), {
     before: minDiskResourceVersion,
     maxAgeMs: maxDiskAgeMs,
   }),
@@ -125,76 +118,64 @@ const maxUsageAgeMs = hourMs;
 const getUsageDepth = (path: string): string => String(path === '/' ? diskUsageDepth - 1 : diskUsageDepth);
 
 const fileParts = {
-  list: createPolledPart(([path = '/']) => createProxiedReader(['list', '-l', path], parseFolderListing)),
-  usage: createPolledPart(
-    ([path = '/']) => createProxiedReader(['usage', '-d', getUsageDepth(path), path], parseDiskUsage),
-    {
-      maxAgeMs: maxUsageAgeMs,
-      timeoutMs: usageTimeoutMs,
-    },
-  ),
+  list: polledPart(([path = '/']) => proxiedReader(['list', '-l', path], parseFolderListing)),
+  usage: polledPart(([path = '/']) => proxiedReader(['usage', '-d', getUsageDepth(path), path], parseDiskUsage), {
+    maxAgeMs: maxUsageAgeMs,
+    timeoutMs: usageTimeoutMs,
+  }),
 } as const;
 
 const imageParts = {
   /** The argument is a containerd namespace, `cri` or `system`. */
-  images: createPolledPart(([namespace = 'cri']) =>
-    createProxiedReader(['image', 'list', '--namespace', namespace], parseImages),
-  ),
+  images: polledPart(([namespace = 'cri']) => proxiedReader(['image', 'list', '--namespace', namespace], parseImages)),
 } as const;
 
 /** These settings change only with the machine configuration or a DHCP lease, so they are read less often. */
 const networkConfigOptions = { maxAgeMs: 60_000 } as const;
 
 export const networkParts = {
-  addresses: createPolledPart(createResourceReader('addresses', readAddresses, 'null-when-none')),
-  links: createPolledPart(createResourceReader('links', readLinks, 'null-when-none')),
-  neighbors: createPolledPart(createResourceReader('lldpneighborstatus', readNeighbors, 'null-when-none'), {
+  addresses: polledPart(resourceReader('addresses', readAddresses, 'null-when-none')),
+  links: polledPart(resourceReader('links', readLinks, 'null-when-none')),
+  neighbors: polledPart(resourceReader('lldpneighborstatus', readNeighbors, 'null-when-none'), {
     since: '1.15',
     ...networkConfigOptions,
   }),
-  routes: createPolledPart(createResourceReader('routes', readRoutes, 'null-when-none'), networkConfigOptions),
-  resolvers: createPolledPart(createResourceReader('resolvers', readResolvers, 'null-when-none'), networkConfigOptions),
-  timeServers: createPolledPart(
-    createResourceReader('timeservers', readTimeServers, 'null-when-none'),
-    networkConfigOptions,
-  ),
+  routes: polledPart(resourceReader('routes', readRoutes, 'null-when-none'), networkConfigOptions),
+  resolvers: polledPart(resourceReader('resolvers', readResolvers, 'null-when-none'), networkConfigOptions),
+  timeServers: polledPart(resourceReader('timeservers', readTimeServers, 'null-when-none'), networkConfigOptions),
   /** This lists all sockets, including listening ones. The argument `--programs` adds their processes. */
-  connections: createPolledPart((args) => createProxiedReader(['netstat', '--all', ...args], parseConnections)),
+  connections: polledPart((args) => proxiedReader(['netstat', '--all', ...args], parseConnections)),
   /** Reading a file needs os:admin, but talosctl has no other source of traffic counters. */
-  deviceCounters: createPolledPart(
-    createProxiedReader(['read', '/proc/net/dev'], createTextParser(parseDeviceCounters)),
-  ),
+  deviceCounters: polledPart(proxiedReader(['read', '/proc/net/dev'], createTextParser(parseDeviceCounters))),
 } as const;
 
 /** Hardware does not change while the user is viewing it. */
 const hardwarePartOptions = { maxAgeMs: 10 * minuteMs } as const;
 
 export const overviewParts = {
-  systemInformation: createPolledPart(
-    createResourceReader('systeminformation', hardware.readSystemInformation, 'null-when-none'),
+  systemInformation: polledPart(
+    resourceReader('systeminformation', hardware.readSystemInformation, 'null-when-none'),
     hardwarePartOptions,
   ),
   /** The full name is needed because `cpus` also matches cpustats and is refused as ambiguous. */
-  processors: createPolledPart(
-    createResourceReader('processors.hardware.talos.dev', hardware.readProcessors, 'null-when-none'),
+  processors: polledPart(
+    resourceReader('processors.hardware.talos.dev', hardware.readProcessors, 'null-when-none'),
     hardwarePartOptions,
   ),
-  memoryModules: createPolledPart(
-    createResourceReader('memorymodules', hardware.readMemoryModules, 'null-when-none'),
+  memoryModules: polledPart(
+    resourceReader('memorymodules', hardware.readMemoryModules, 'null-when-none'),
     hardwarePartOptions,
   ),
-  timeStatus: createPolledPart(createResourceReader('timestatus', hardware.readTimeStatus), { maxAgeMs: 60_000 }),
+  timeStatus: polledPart(resourceReader('timestatus', hardware.readTimeStatus), { maxAgeMs: 60_000 }),
   /** Each check makes the node query a third-party time server, so checks should be rare. */
-  timeCheck: createPolledPart(
-    ([server]) => createProxiedReader(['time', ...(server ? [`--check=${server}`] : [])], parseTimeCheck),
+  timeCheck: polledPart(
+    ([server]) => proxiedReader(['time', ...(server ? [`--check=${server}`] : [])], parseTimeCheck),
     {
       maxAgeMs: 5 * minuteMs,
     },
   ),
   /** Reading a file needs os:admin. */
-  loadAverage: createPolledPart(
-    createProxiedReader(['read', '/proc/loadavg'], createTextParser(hardware.parseLoadAverage)),
-  ),
+  loadAverage: polledPart(proxiedReader(['read', '/proc/loadavg'], createTextParser(hardware.parseLoadAverage))),
 } as const;
 
 /** Each lookup starts talosctl once, so processes beyond this number get no parent. */
@@ -214,7 +195,7 @@ const processParentsPart: PerItemPart<ProcessParents> = {
     const missing = pids.filter((pid) => byPid[pid] === undefined);
     return { value: { byPid: Object.fromEntries(retained), all: pids.length }, missing };
   },
-  reader: ([pid = '']) => createProxiedReader(['read', `/proc/${pid}/stat`], createTextParser(parseParentPid)),
+  reader: ([pid = '']) => proxiedReader(['read', `/proc/${pid}/stat`], createTextParser(parseParentPid)),
   put: ({ byPid, all }, pid, parent) => ({
     byPid: { ...byPid, [pid]: typeof parent === 'number' ? parent : null },
     all,
@@ -222,7 +203,7 @@ const processParentsPart: PerItemPart<ProcessParents> = {
 };
 
 const processParts = {
-  processes: createPolledPart(createProxiedReader(['processes'], parseProcesses)),
+  processes: polledPart(proxiedReader(['processes'], parseProcesses)),
   processParents: processParentsPart,
 } as const;
 
@@ -234,15 +215,11 @@ const resourceWatchPart: StreamPart<WatchParserState> = {
 };
 
 export const resourceParts = {
-  resourceTypes: createPolledPart(createResourceReader('rd', readResourceTypes)),
+  resourceTypes: polledPart(resourceReader('rd', readResourceTypes)),
   /** The argument is a resource type. */
-  resourceTable: createPolledPart((args) => ({
-    command: ['get', ...args],
-    fanOut: 'sequential',
-    parse: parseResourceTable,
-  })),
+  resourceTable: polledPart((args) => ({ command: ['get', ...args], fanOut: 'sequential', parse: parseResourceTable })),
   /** The arguments are a resource type and an ID. */
-  resource: createPolledPart((args) => ({
+  resource: polledPart((args) => ({
     command: ['get', ...args, '-o', 'yaml'],
     fanOut: 'sequential',
     parse: createTextParser(parseResourceText),
@@ -252,19 +229,19 @@ export const resourceParts = {
 } as const;
 
 const securityParts = {
-  securityState: createPolledPart(createResourceReader('securitystate', security.readFullSecurityState)),
-  kernelProtection: createPolledPart(createResourceReader('cmdline', security.readKernelProtection), { since: '1.11' }),
+  securityState: polledPart(resourceReader('securitystate', security.readFullSecurityState)),
+  kernelProtection: polledPart(resourceReader('cmdline', security.readKernelProtection), { since: '1.11' }),
   /** Reading a file needs os:admin. */
-  kernelProtectionFile: createPolledPart(
-    createProxiedReader(['read', '/proc/cmdline'], createTextParser(security.parseKernelProtection)),
+  kernelProtectionFile: polledPart(
+    proxiedReader(['read', '/proc/cmdline'], createTextParser(security.parseKernelProtection)),
     {
       before: '1.11',
     },
   ),
-  encryption: createPolledPart(createResourceReader('volumestatus', security.readVolumeEncryption, 'null-when-none'), {
+  encryption: polledPart(resourceReader('volumestatus', security.readVolumeEncryption, 'null-when-none'), {
     since: '1.8',
   }),
-  mountEncryption: createPolledPart(createResourceReader('mounts', security.readMountEncryption, 'null-when-none'), {
+  mountEncryption: polledPart(resourceReader('mounts', security.readMountEncryption, 'null-when-none'), {
     before: '1.8',
   }),
 } as const;
@@ -283,13 +260,13 @@ const parseServiceEvents: OutputParser<readonly PastServiceEvent[]> = (stdout, r
 };
 
 export const serviceParts = {
-  serviceEvents: createPolledPart(([id = '']) => createProxiedReader(['service', id], parseServiceEvents)),
+  serviceEvents: polledPart(([id = '']) => proxiedReader(['service', id], parseServiceEvents)),
 } as const;
 
 /** This reads the raw resources of any type. Their specs may contain secrets. */
 const derivedParts = {
-  derived: createPolledPart(([type = '']) =>
-    createResourceReader(
+  derived: polledPart(([type = '']) =>
+    resourceReader(
       type,
       (resources) => resources.map(({ metadata, spec }) => ({ id: String(metadata.id), spec })),
       'null-when-none',

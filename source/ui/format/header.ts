@@ -66,12 +66,7 @@ export interface HeaderContent {
   readonly parts: readonly HeaderPart[];
 }
 
-function optionalHeaderPart(
-  kind: HeaderPart['kind'],
-  side: HeaderSide,
-  text: string | null,
-  short?: string,
-): HeaderPart[] {
+function optionalPart(kind: HeaderPart['kind'], side: HeaderSide, text: string | null, short?: string): HeaderPart[] {
   if (text === null) return [];
   return [short === undefined ? { kind, side, text } : { kind, side, text, short }];
 }
@@ -93,7 +88,7 @@ export function actionHeaderPart({ text, short }: { readonly text: string; reado
 export const practiceHeaderPart = (mark: string): HeaderPart => ({ kind: 'practice', side: 'left', text: mark });
 
 export function markedCountParts(count: number): readonly HeaderPart[] {
-  return optionalHeaderPart('marked', 'right', count === 0 ? null : `${count} marked`);
+  return optionalPart('marked', 'right', count === 0 ? null : `${count} marked`);
 }
 
 function versionParts(
@@ -122,23 +117,18 @@ function versionParts(
 
 /** "etcd 3/3, can lose 1" gives the healthy voters, all voters, and how many more may fail. */
 function etcdParts(etcd: EtcdSummary): HeaderPart[] {
-  if (etcd.notAllowed) return optionalHeaderPart('etcd', 'right', 'etcd: not allowed');
-  if (etcd.isPending) return optionalHeaderPart('etcd', 'right', etcd.memberCount === null ? null : 'etcd: loading');
-  if (!etcd.quorum || !etcd.members) return optionalHeaderPart('etcd', 'right', etcd.error && 'etcd: not responding');
+  if (etcd.notAllowed) return optionalPart('etcd', 'right', 'etcd: not allowed');
+  if (etcd.isPending) return optionalPart('etcd', 'right', etcd.memberCount === null ? null : 'etcd: loading');
+  if (!etcd.quorum || !etcd.members) return optionalPart('etcd', 'right', etcd.error && 'etcd: not responding');
   // Without the member list, the counts are a guess.
-  if (!etcd.quorum.held && etcd.list !== 'read') return optionalHeaderPart('etcd', 'right', 'etcd: no quorum');
+  if (!etcd.quorum.held && etcd.list !== 'read') return optionalPart('etcd', 'right', 'etcd: no quorum');
   const voters = etcd.members.filter((member) => !member.learner).length;
   const learners = etcd.learners ? ` + ${pluralize(etcd.learners, 'learner')}` : '';
   const alarms = etcd.alarms?.length ? `, alarm ${etcd.alarms[0]?.alarm}` : '';
   const toleranceText = describeTooFewRead(etcd) === null ? `can lose ${etcd.quorum.tolerates}` : 'others not readable';
   const quorum = etcd.quorum.held ? toleranceText : 'no quorum';
   const short = `etcd ${etcd.healthyVoters}/${voters}${etcd.quorum.held ? '' : ', no quorum'}`;
-  return optionalHeaderPart(
-    'etcd',
-    'right',
-    `etcd ${etcd.healthyVoters}/${voters}${learners}, ${quorum}${alarms}`,
-    short,
-  );
+  return optionalPart('etcd', 'right', `etcd ${etcd.healthyVoters}/${voters}${learners}, ${quorum}${alarms}`, short);
 }
 
 /** Shows the cluster's health with the number of affected nodes, followed by the other problem states. */
@@ -146,7 +136,7 @@ function healthParts(state: ClusterState, health: Health): HeaderPart[] {
   const excuse = selectExcuse(state);
   if (excuse) {
     const prefix = excuse.kind === 'starting' ? healthGlyphs.unknown : `${healthGlyphs[health]} ${health},`;
-    return optionalHeaderPart('health', 'right', `${prefix} ${excuse.count} ${excuse.kind}`);
+    return optionalPart('health', 'right', `${prefix} ${excuse.count} ${excuse.kind}`);
   }
   const counts = new Map<Health, number>();
   for (const node of selectNodes(state.nodes)) {
@@ -158,22 +148,17 @@ function healthParts(state: ClusterState, health: Health): HeaderPart[] {
   const describe = (kind: Health): string => `${count(kind)} ${kind}`;
   const others = (['unhealthy', 'degraded', 'unknown'] as const).filter((kind) => kind !== health && counts.has(kind));
   return [
-    ...optionalHeaderPart('health', 'right', describe(health)),
-    ...optionalHeaderPart(
-      'other health',
-      'right',
-      others.map(describe).join('  ') || null,
-      others.map(count).join('  '),
-    ),
+    ...optionalPart('health', 'right', describe(health)),
+    ...optionalPart('other health', 'right', others.map(describe).join('  ') || null, others.map(count).join('  ')),
   ];
 }
 
 /** Shows e.g. "through kim@host, 23 ms". An unreachable jump host gets a part with a higher priority. */
 function jumpHostParts({ destination, state }: JumpHostConnection): HeaderPart[] {
-  if (state.kind === 'lost') return optionalHeaderPart('jump host lost', 'right', '✖ jump host lost');
-  if (state.kind === 'connecting') return optionalHeaderPart('jump host lost', 'right', '… jump host');
+  if (state.kind === 'lost') return optionalPart('jump host lost', 'right', '✖ jump host lost');
+  if (state.kind === 'connecting') return optionalPart('jump host lost', 'right', '… jump host');
   const time = state.roundTripMs === null ? '' : `, ${state.roundTripMs} ms`;
-  return optionalHeaderPart('jump host', 'left', `through ${destination}${time}`, `through ${destination}`);
+  return optionalPart('jump host', 'left', `through ${destination}${time}`, `through ${destination}`);
 }
 
 function limitedRolesText(roles: readonly string[] | null): string | null {
@@ -190,20 +175,20 @@ function buildHeaderParts(state: ClusterState, isConnecting: boolean, health: He
   const { jump } = state;
   const notices = selectReleaseNotices(state);
   return [
-    ...optionalHeaderPart('production', 'left', state.production ? productionBadgeText : null),
-    ...optionalHeaderPart('name', 'left', name),
-    ...optionalHeaderPart('context', 'left', name === state.context ? null : `context ${state.context}`),
-    ...optionalHeaderPart('nodes', 'left', `${count} node${count === 1 ? '' : 's'}`),
+    ...optionalPart('production', 'left', state.production ? productionBadgeText : null),
+    ...optionalPart('name', 'left', name),
+    ...optionalPart('context', 'left', name === state.context ? null : `context ${state.context}`),
+    ...optionalPart('nodes', 'left', `${count} node${count === 1 ? '' : 's'}`),
     ...versionParts('talos', 'Talos', selectTalosVersions(state.nodes), notices),
     ...versionParts('kubernetes', 'Kubernetes', selectKubernetesVersions(state.nodes), notices),
-    ...optionalHeaderPart('endpoint', 'left', endpoint),
+    ...optionalPart('endpoint', 'left', endpoint),
     ...(jump === null ? [] : jumpHostParts(jump)),
-    ...optionalHeaderPart('read-only', 'right', state.readOnly ? 'read-only' : null),
-    ...optionalHeaderPart('role', 'right', limitedRolesText(state.roles)),
-    ...optionalHeaderPart('certificate', 'right', expiry && `cert ${expiry}`),
-    ...optionalHeaderPart('lateness', 'right', late && `data ${late} old`),
+    ...optionalPart('read-only', 'right', state.readOnly ? 'read-only' : null),
+    ...optionalPart('role', 'right', limitedRolesText(state.roles)),
+    ...optionalPart('certificate', 'right', expiry && `cert ${expiry}`),
+    ...optionalPart('lateness', 'right', late && `data ${late} old`),
     ...(isConnecting
-      ? optionalHeaderPart('health', 'right', 'connecting')
+      ? optionalPart('health', 'right', 'connecting')
       : [...etcdParts(selectEtcd(state)), ...healthParts(state, health)]),
   ];
 }

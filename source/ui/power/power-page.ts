@@ -87,12 +87,7 @@ function nodeDetailLines(screen: Screen, plan: PowerPlan, node: PowerNodePlan, c
   ];
 }
 
-export function powerRowDetailLines(
-  screen: Screen,
-  data: PowerPageData,
-  row: PowerRow,
-  columns: number,
-): readonly Line[] {
+export function rowDetailLines(screen: Screen, data: PowerPageData, row: PowerRow, columns: number): readonly Line[] {
   switch (row.kind) {
     case 'story':
       return taskExplanationLines(screen, data, columns);
@@ -203,7 +198,7 @@ function buildPowerContent(screen: Screen, columns: number): PageContent {
     rows: rows.map(({ line }) => line),
     keys: rows.map(({ key }) => key),
     title: row ? getRowTitle(data, row) : '',
-    details: row ? powerRowDetailLines(screen, data, row, columns) : [],
+    details: row ? rowDetailLines(screen, data, row, columns) : [],
   };
 }
 

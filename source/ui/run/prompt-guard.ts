@@ -47,11 +47,7 @@ function isWizardIdle({ pages, pageViews }: ViewState): boolean {
 }
 
 /** Adapts the run page to the interface that `createTypeAheadGuard` needs. */
-function createRunPromptAdapter(
-  view: ViewStore,
-  run: Pick<RunSource, 'getState'>,
-  openField: () => void,
-): PromptPageAdapter {
+function runPromptAdapter(view: ViewStore, run: Pick<RunSource, 'getState'>, openField: () => void): PromptPageAdapter {
   const getRunView = (): RunPageState => view.getState().upgrade.run;
 
   return {
@@ -74,7 +70,7 @@ function createRunPromptAdapter(
 
 export function createPromptGuard({ view, run, actions, later, onFound, openField }: PromptGuardOptions): PromptGuard {
   const silences = [
-    createTypeAheadGuard(createRunPromptAdapter(view, run, openField.run), later),
+    createTypeAheadGuard(runPromptAdapter(view, run, openField.run), later),
     createTypeAheadGuard(createActionPromptAdapter(view, actions, openField.action), later),
   ];
   let hadRun = hasRun(run.getState());

@@ -84,11 +84,7 @@ function failureDetails(
 }
 
 /** Says since when data has been outdated, and why it cannot be read now. */
-function staleWarningLines(
-  sections: readonly SheetSection[],
-  readings: ReadingsByKey,
-  columns: number,
-): readonly Line[] {
+function staleLines(sections: readonly SheetSection[], readings: ReadingsByKey, columns: number): readonly Line[] {
   const keys = [...new Set(sections.flatMap(({ from = [] }) => from))];
   const stale = keys.flatMap((key) => {
     const { loaded, at } = readings[key] ?? {};
@@ -177,7 +173,7 @@ function headerLines(screen: Screen, tab: TabName, sheet: Sheet, columns: number
   return [
     [span(` ${sheet.summary}`), span(filterText, 'bold'), span(describeTabSource(screen, tab, left), 'dim')],
     ...sheet.notes.flatMap((note) => sheetDetailLines(note, columns)),
-    ...staleWarningLines(sheet.sections, readings, columns),
+    ...staleLines(sheet.sections, readings, columns),
     ...(isOne && section.columns.some(({ title }) => title !== '')
       ? [[cursorIndentSpan, ...getSectionLines(section, getTableWidth(columns), sheet.sections).titles]]
       : []),

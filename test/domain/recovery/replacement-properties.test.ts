@@ -8,7 +8,7 @@ import {
   emptyReplacementHistory,
   nextReplacementStep,
   type ReplacementStep,
-  recordReplacementStep,
+  recordStep,
 } from '../../../source/domain/recovery/replacement.ts';
 import { buildPlanInput } from '../../../source/state/preflight/plan-input.ts';
 import { findNodeRemains } from '../../../source/state/selectors.ts';
@@ -129,7 +129,7 @@ function play(world: World, all: readonly Moment[]): readonly string[] {
     if (step.kind === 'ask') session.wasAsked = true;
     if (step.kind === 'snapshot') session.wasSaved = true;
     if (step.kind === 'wait') session.firstWaitAt ??= now;
-    history = recordReplacementStep(history, step, now);
+    history = recordStep(history, step, now);
     if (moment.outcome !== 'done' || !('request' in step)) [history, session] = [emptyReplacementHistory, fresh()];
     now += moment.takesMs;
     return step.kind;

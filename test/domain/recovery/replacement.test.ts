@@ -7,7 +7,7 @@ import {
   nextReplacementStep,
   type ReplacementHistory,
   type ReplacementObservation,
-  recordReplacementStep,
+  recordStep,
 } from '../../../source/domain/recovery/replacement.ts';
 import { denied, failingContact, homelabNode, ok } from '../../helpers/nodes.ts';
 
@@ -35,7 +35,7 @@ function stepsFor(seen: Partial<ReplacementObservation>, history = emptyReplacem
   const step = next(seen, history);
   if (!('request' in step)) return ['cause' in step ? step.cause : step.kind];
   const name = step.kind === 'remove' ? step.request.kind : step.kind;
-  return [name, ...stepsFor(seen, recordReplacementStep(history, step, 0))];
+  return [name, ...stepsFor(seen, recordStep(history, step, 0))];
 }
 
 it('saves a snapshot, removes the member, deletes the Node object; then the new machine can join', () => {

@@ -3,7 +3,7 @@ import { listHealthProblems } from '../../../source/domain/run/health.ts';
 import {
   assessWorkloads,
   buildWorkloadBaseline,
-  findWorkloadRegressions,
+  findRegressions,
   initialWorkloadTimer,
   type Workload,
   type WorkloadReading,
@@ -105,8 +105,7 @@ describe('it does not count', () => {
 
   it('what was removed on purpose', () => {
     const noted = buildWorkloadBaseline(reading([agent, tunnel, proxy]));
-    const count = (now: WorkloadReading, isReconfigured = false) =>
-      findWorkloadRegressions(noted, now, isReconfigured).length;
+    const count = (now: WorkloadReading, isReconfigured = false) => findRegressions(noted, now, isReconfigured).length;
     expect(count(reading([]))).toBe(3);
     expect(count(reading([tunnel, proxy], { deletedDaemonSets: [agent.id] }))).toBe(0);
     expect(count(reading([agent, proxy], { extensions: [] }))).toBe(0);
@@ -117,5 +116,5 @@ describe('it does not count', () => {
 it('a repair has to bring back what the failed try has broken', () => {
   const noted = buildWorkloadBaseline(reading([crashing(6)]), buildWorkloadBaseline(reading([agent])));
   expect(noted.ready).toEqual([{ kind: agent.kind, id: agent.id, restarts: 6 }]);
-  expect(findWorkloadRegressions(noted, reading([crashing(7)]), false)).toMatchObject([{ isFinal: false }]);
+  expect(findRegressions(noted, reading([crashing(7)]), false)).toMatchObject([{ isFinal: false }]);
 });

@@ -4,13 +4,13 @@ import { builtInReleases } from '../../../source/domain/releases.ts';
 import {
   describeRemovedUse,
   lastMinorWithRemovalData,
-  listRemovedFeatureUses,
+  listRemovedUses,
 } from '../../../source/domain/upgrade-k8s/removals.ts';
 import { removedFeaturesByMinor } from '../../../source/domain/upgrade-k8s/removed-by-minor.ts';
 import { documentsOf } from '../../helpers/configurations.ts';
 
 const uses = (text: string, from: string, to: string) =>
-  listRemovedFeatureUses(documentsOf(text), from, to).map(describeRemovedUse);
+  listRemovedUses(documentsOf(text), from, to).map(describeRemovedUse);
 
 const old = `
 machine:

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
 import type { UpgradePlan } from '../../../source/domain/preflight/plan.ts';
 import { createActionReader, readScenario } from '../../../source/simulator/practice-folder.ts';
-import { replayStorageOperators } from '../../../source/simulator/storage/replay.ts';
+import { replayOperators } from '../../../source/simulator/storage/replay.ts';
 import { getWorldAt } from '../../../source/simulator/world.ts';
 import { drive, driveRun, expectNoDoubleUpgrade, type RunDriver } from '../../helpers/run-driver.ts';
 import { closeRunPractices, openRunPractice, type RunPractice } from '../../helpers/run-practice.ts';
@@ -30,13 +30,13 @@ function atEachCordon(lab: RunPractice) {
   return world.actions
     .filter((action) => 'fault' in action && action.fault === 'cordoned')
     .filter((action, index, all) => all[index - 1]?.node !== action.node)
-    .map(({ at }) => replayStorageOperators(world, at));
+    .map(({ at }) => replayOperators(world, at));
 }
 
 it.concurrent('upgrades three nodes with healthy storage without an override, and waits between them', async () => {
   // The primary starts on the first node, so that the run moves it to a later one.
   const lab = await openRunPractice({ ...withStorage, faults: ['cordoned:ryzen'] });
-  await vi.waitUntil(() => replayStorageOperators(worldOf(lab), Date.now()).primary.current === 1, { timeout: 60_000 });
+  await vi.waitUntil(() => replayOperators(worldOf(lab), Date.now()).primary.current === 1, { timeout: 60_000 });
   lab.practice.clearFaults();
   const run = drive(lab, lab.open(upgrade));
   await run.begin();

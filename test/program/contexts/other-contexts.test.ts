@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { resolveSettings } from '../../../source/config/resolve.ts';
 import type { SettingsFlags } from '../../../source/config/settings.ts';
-import { getFlagsForContext, type StartupOptions } from '../../../source/program/contexts/other-contexts.ts';
+import { getContextFlags, type StartupOptions } from '../../../source/program/contexts/other-contexts.ts';
 import { fixture, put, temporaryPlaces } from '../../config/temporary-places.ts';
 
 describe('another context of the talosconfig', () => {
@@ -17,12 +17,12 @@ describe('another context of the talosconfig', () => {
     expect(first).toMatchObject({ context: 'homelab', nodes: ['10.0.0.1'], endpoints: ['10.0.0.9'] });
 
     const origin: StartupOptions = { flags, context: first.context };
-    const other = await resolve(getFlagsForContext(origin, first, 'expired'));
+    const other = await resolve(getContextFlags(origin, first, 'expired'));
     expect(other.context).toBe('expired');
     expect([...other.nodes, ...other.endpoints]).not.toContain('10.0.0.1');
     expect(other.endpoints).toEqual(other.talosconfig?.endpoints);
 
-    const back = await resolve(getFlagsForContext(origin, other, 'homelab'));
+    const back = await resolve(getContextFlags(origin, other, 'homelab'));
     expect(back).toMatchObject({ nodes: ['10.0.0.1'], endpoints: ['10.0.0.9'] });
   });
 });

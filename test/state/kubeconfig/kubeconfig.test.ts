@@ -18,7 +18,7 @@ import { createNodeRecord } from '../../../source/domain/node.ts';
 import { parseClusterKubeconfig } from '../../../source/kubernetes/kubeconfig-merge.ts';
 import {
   createKubeconfigExporter,
-  type KubeconfigExporterOptions,
+  type ExporterOptions,
   type KubeconfigRequest,
 } from '../../../source/state/kubeconfig/kubeconfig.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
@@ -42,7 +42,7 @@ const at = (name: string): string => path.join(folder, name);
 const read = (name: string): string => readFileSync(at(name), 'utf8');
 const modeOf = (name: string): number => statSync(at(name)).mode & 0o777;
 
-function filesWith(changes: Partial<KubeconfigExporterOptions> = {}) {
+function filesWith(changes: Partial<ExporterOptions> = {}) {
   return createKubeconfigExporter({
     cluster: createClusterStore(clusterOf(homelabNodes)),
     survey: { programVersion: async () => 'v1.13.3', readKubeconfig: async () => ({ value: text }) },
@@ -61,11 +61,7 @@ function request(name: string, wishes: Partial<KubeconfigRequest> = {}): Kubecon
 }
 
 /** Read, looked at and written. */
-async function write(
-  name: string,
-  wishes: Partial<KubeconfigRequest> = {},
-  changes: Partial<KubeconfigExporterOptions> = {},
-) {
+async function write(name: string, wishes: Partial<KubeconfigRequest> = {}, changes: Partial<ExporterOptions> = {}) {
   const files = filesWith(changes);
   await files.open();
   await files.look(request(name, wishes));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createLogOutputParser } from '../../../source/state/logs/output-parser.ts';
+import { createOutputParser } from '../../../source/state/logs/output-parser.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 
 const ryzen = '192.168.1.101';
@@ -8,7 +8,7 @@ const intel = '192.168.1.102';
 /** What comes out, as `node: text`, however the bytes are cut; the bytes say the same as the text. */
 function read(bytes: Buffer | string, nodes: readonly string[] = [ryzen], pieceSize = 65_536) {
   const lines: string[] = [];
-  const intake = createLogOutputParser(nodes, (node, from, start, end, text) => {
+  const intake = createOutputParser(nodes, (node, from, start, end, text) => {
     expect(Buffer.from(from.subarray(start, end)).toString()).toBe(text);
     lines.push(nodes.length > 1 ? `${node}: ${text}` : text);
   });
@@ -108,7 +108,7 @@ describe('kernel messages', () => {
     // A line has its prefix inside: that is what this test is about.
     expect(printed).toMatch(/^192\.168\.1\.101: kern.*192\.168\.1\.101: /m);
     const lines: string[] = [];
-    const intake = createLogOutputParser([ryzen], (_node, _from, _start, _end, text) => lines.push(text), true);
+    const intake = createOutputParser([ryzen], (_node, _from, _start, _end, text) => lines.push(text), true);
     for (let at = 0; at < printed.length; at += 1000) intake.push(Buffer.from(printed.slice(at, at + 1000)));
     expect(lines.length).toBeGreaterThan(300);
     for (const line of lines) expect(line).toMatch(/^kern: +(info|warning|err): \[[-\d]+T[:.\d]+Z\]: /);

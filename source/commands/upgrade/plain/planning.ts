@@ -190,10 +190,7 @@ async function askForCanary(
 const nodeMenuOptions = ['continue', 'exclude', 'reorder', 'canary', 'quit'].map((label) => createOption(label));
 
 /** Lets the user choose and order the nodes until they continue. Returns null if they quit. */
-export async function runNodeSelectionMenu(
-  context: PlanningContext,
-  given: UpgradeChoices,
-): Promise<UpgradeChoices | null> {
+export async function runNodeMenu(context: PlanningContext, given: UpgradeChoices): Promise<UpgradeChoices | null> {
   let choices = given;
   for (;;) {
     const plan = context.upgrade.plan(choices);

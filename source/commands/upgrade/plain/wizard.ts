@@ -10,7 +10,7 @@ import type { UpgradeSource } from '../../../ui/core/screen.ts';
 import { longVerdictLabel } from '../../../ui/pages/plan-lines.ts';
 import { followRunToExitCode, waitForRunLookup } from '../../run/run-flow.ts';
 import { createOption } from '../../shared/question.ts';
-import { askForOption, askForTarget, type PlanningContext, runNodeSelectionMenu } from './planning.ts';
+import { askForOption, askForTarget, type PlanningContext, runNodeMenu } from './planning.ts';
 import { runPreflightPage } from './preflight-page.ts';
 
 function plannedCommandLines({ steps, nodes }: UpgradePlan, formatCommand: UpgradeSource['shown']): readonly string[] {
@@ -55,7 +55,7 @@ async function runPlanningPages(context: PlanningContext, given: UpgradeChoices)
   let page: 'nodes' | 'preflight' | 'commands' = 'nodes';
   while (choices) {
     if (page === 'nodes') {
-      choices = await runNodeSelectionMenu(context, choices);
+      choices = await runNodeMenu(context, choices);
       page = 'preflight';
       continue;
     }

@@ -14,7 +14,7 @@ const estimatedMsPerNode = 10 * minuteMs;
 const minValidityMs = 60 * minuteMs;
 
 /** Reports the doctor's talosconfig findings, and blocks if the certificate expires before the upgrade ends. */
-function checkCertificateExpiry(input: PlanInput, draft: PlanDraft): readonly Finding[] {
+function checkExpiry(input: PlanInput, draft: PlanDraft): readonly Finding[] {
   const { certificateNotAfter: notAfter, now, choices } = input;
   if (notAfter === null) {
     return [
@@ -45,8 +45,5 @@ function checkCertificateExpiry(input: PlanInput, draft: PlanDraft): readonly Fi
 export const certificateCheck: UpgradeRule = (input, draft) => {
   const { certificateNotAfter: notAfter } = input;
   const passed = notAfter === null ? '' : `the client certificate is valid until ${formatUtcDateTime(notAfter)}`;
-  return upgradeCheck(
-    { id: 'certificate', title: 'Certificate', passed, findings: checkCertificateExpiry(input, draft) },
-    input,
-  );
+  return upgradeCheck({ id: 'certificate', title: 'Certificate', passed, findings: checkExpiry(input, draft) }, input);
 };

@@ -46,7 +46,7 @@ const noClusterEndpointWarning = makeFinding(
   null,
 );
 
-function checkClusterEndpointHost(host: string, targets: readonly NodePlan[], input: PlanInput): readonly Finding[] {
+function checkEndpointHost(host: string, targets: readonly NodePlan[], input: PlanInput): readonly Finding[] {
   const owned = checkClusterEndpoint(input, host, targets);
   if (owned) return [owned];
   if (isIpAddress(host)) return [];
@@ -78,10 +78,7 @@ export const clusterEndpointCheck: UpgradeRule = (input, draft) => {
       title: 'Cluster endpoint',
       passed: `${known.join(', ')} is not one of the nodes being upgraded`,
       isNeeded: targets.length > 0,
-      findings: [
-        ...known.flatMap((host) => checkClusterEndpointHost(host, targets, input)),
-        ...(isUnread ? missing : []),
-      ],
+      findings: [...known.flatMap((host) => checkEndpointHost(host, targets, input)), ...(isUnread ? missing : [])],
       reading:
         known.length === 0 && targets.length > 0 ? describePendingRead(clusterEndpointSubjectText, reading) : null,
     },

@@ -102,7 +102,7 @@ interface EtcdReadings {
 }
 
 /** Returns the nodes with only the statuses just read. A node that reported one counts as responding. */
-function applyEtcdReadings(
+function applyReadings(
   state: ClusterState,
   address: string,
   { statuses, memberId }: EtcdReadings,
@@ -175,9 +175,5 @@ export async function observeEtcdMember(
   feed.note('etcdMemberId', memberId.values);
   const list = memberList.values.get(source) ?? null;
   if (list === null) return 'not known';
-  return getMemberCondition(
-    applyEtcdReadings(cluster.getState(), address, { statuses, memberId, list }),
-    address,
-    list,
-  );
+  return getMemberCondition(applyReadings(cluster.getState(), address, { statuses, memberId, list }), address, list);
 }

@@ -105,11 +105,7 @@ async function observeChangedPods(
 const listPodProblems = ({ lacks, server }: PodObservation): readonly string[] =>
   server?.kind === 'down' ? [...lacks, `its API server is not serving: ${server.why}`] : lacks;
 
-async function updateFailureCauses(
-  memory: StepWatchState,
-  { pods }: PodObservation,
-  context: PodWatchContext,
-): Promise<void> {
+async function updateCauses(memory: StepWatchState, { pods }: PodObservation, context: PodWatchContext): Promise<void> {
   const { options, node, before, seen: observation, signal } = context;
   if (options.now() - memory.causesAt < causeSearchIntervalMs) return;
   memory.causesAt = options.now();
@@ -139,7 +135,7 @@ async function findUnmetTrialConditions(
     ? describeStabilityWait(changed, observed.server, now - (memory.steady?.since ?? now))
     : problems;
   const isSuspect = !isHealthy || observed.pods.some(({ lastExit }) => lastExit);
-  if (lacks.length > 0 && isSuspect) await updateFailureCauses(memory, observed, context);
+  if (lacks.length > 0 && isSuspect) await updateCauses(memory, observed, context);
   return { lacks, ...(memory.causes.size > 0 && { causes: [...memory.causes.values()] }) };
 }
 

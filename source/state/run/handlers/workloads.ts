@@ -13,7 +13,7 @@ import {
   assessWorkloads,
   buildWorkloadBaseline,
   buildWorkloadReading,
-  findWorkloadRegressions,
+  findRegressions,
   initialWorkloadTimer,
   workloadStartTimeoutMs,
 } from '../../../domain/run/workloads.ts';
@@ -80,11 +80,7 @@ export function createWorkloadWatch(
     // Other checks report a node that does not respond.
     if (!values.has(address)) return [];
     feed.note('services', values);
-    return findWorkloadRegressions(
-      noted,
-      await readWorkloads(node, noted, signal),
-      getTaskAt(plan, index).kind === 'apply',
-    )
+    return findRegressions(noted, await readWorkloads(node, noted, signal), getTaskAt(plan, index).kind === 'apply')
       .filter(({ isUnknown }) => !isUnknown)
       .map(({ text }) => `${name}: ${text}`);
   }
