@@ -1,6 +1,6 @@
 import { pluralize } from '../../domain/count-text.ts';
 import type { Timeline, TimelineEntry } from '../../domain/timeline/types.ts';
-import { displayWidth, fitToWidth, wrapWords } from '../../text/width.ts';
+import { displayWidth, fitToWidth, truncate, wrapWords } from '../../text/width.ts';
 import {
   entrySubjectText,
   formatDayAndTime,
@@ -25,26 +25,23 @@ const shortSubjectText = (entry: TimelineEntry): string =>
     ? '2 nodes'
     : entrySubjectText(entry);
 
-/** Returns the lines of each entry, with aligned columns. An entry gets at most three lines. */
-function formatEntryBlocks(entries: readonly TimelineEntry[], now: number, columns: number): readonly Line[][] {
+/** Returns one line for each entry, with aligned columns. A gap has no time, which would repeat the heading's. */
+function formatEntryLines(entries: readonly TimelineEntry[], now: number, columns: number): readonly Line[] {
   const format = columns < minWidthForMinutes ? formatDayOrTime : formatDayAndTime;
-  const formatTime = (entry: TimelineEntry): string => formatEntryTime(entry, (at) => format(at, now));
+  const formatTime = (entry: TimelineEntry): string =>
+    entry.kind === 'unwatched' ? '' : formatEntryTime(entry, (at) => format(at, now));
   const getMaxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const timeWidth = getMaxWidth(entries.map(formatTime));
   const subjectWidth = Math.min(maxSubjectWidth, getMaxWidth(entries.map(shortSubjectText)));
   return entries.map((entry) => {
     const subject = entry.nodes.length === 0 ? '' : `${fitToWidth(shortSubjectText(entry), subjectWidth)}  `;
-    const indent = timeWidth + 3 + displayWidth(subject);
-    const [first = '', second = '', ...rest] = wrapWords(timelineEntryText(entry), Math.max(10, columns - indent));
+    const textWidth = columns - timeWidth - 3 - displayWidth(subject);
     const isGap = entry.kind === 'unwatched';
     return [
-      [
-        span(`${formatTime(entry).padStart(timeWidth)} `, 'dim'),
-        span(`${timelineEntryGlyph(entry)} `, isGap ? 'dim' : toneBySeverity[entry.gravity]),
-        span(subject, 'bold'),
-        span(first, isGap ? 'dim' : 'plain'),
-      ],
-      ...[second, rest.join(' ')].filter(Boolean).map((text) => toLine(`${' '.repeat(indent)}${text}`)),
+      span(`${formatTime(entry).padStart(timeWidth)} `, 'dim'),
+      span(`${timelineEntryGlyph(entry)} `, isGap ? 'dim' : toneBySeverity[entry.gravity]),
+      span(subject, 'bold'),
+      span(truncate(timelineEntryText(entry), textWidth), isGap ? 'dim' : 'plain'),
     ];
   });
 }
@@ -54,13 +51,11 @@ function fitEntryLines(entries: readonly TimelineEntry[], now: number, columns: 
   const rank = ({ kind, gravity, isOngoing }: TimelineEntry): number =>
     kind === 'unwatched' ? 3 : rankBySeverity[gravity] - (isOngoing ? 3 : 0);
   const ranked = entries.toSorted((a, b) => rank(a) - rank(b) || b.at - a.at);
-  for (let count = Math.min(rows, ranked.length); count > 0; count--) {
-    const shown = ranked.slice(0, count).sort((a, b) => b.at - a.at);
-    const more = count < ranked.length ? [toLine(`and ${pluralize(ranked.length - count, 'more event')}`, 'dim')] : [];
-    const lines = [...formatEntryBlocks(shown, now, columns).flat(), ...more];
-    if (lines.length <= rows) return lines;
-  }
-  return [];
+  const count = ranked.length > rows ? rows - 1 : ranked.length;
+  if (count <= 0) return [];
+  const shown = ranked.slice(0, count).sort((a, b) => b.at - a.at);
+  const more = count < ranked.length ? [toLine(`and ${pluralize(ranked.length - count, 'more event')}`, 'dim')] : [];
+  return [...formatEntryLines(shown, now, columns), ...more];
 }
 
 /** For the main screen, lists the events since the user's last visit, then earlier ones if they fit. */

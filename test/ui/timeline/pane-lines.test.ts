@@ -38,6 +38,20 @@ it('separates what is new from what is older, and marks a time that is not exact
   ]);
 });
 
+it('gives each event one line, newest first, and does not repeat the time of the last look', () => {
+  const entries = [
+    entry(10, 'not watched for 10 h', { kind: 'unwatched', nodes: [], endedAt: now }),
+    entry(5, 'out of memory: default/web-6d4cf56db6-00002 killed'),
+    entry(2, 'started'),
+  ];
+  expect(shown({ entries })).toEqual([
+    'since you last looked, Mon 22:00',
+    '06:00 ● intel  started',
+    '03:00 ● intel  out of memory: default/web-6d4cf56…',
+    '      · not watched for 10 h',
+  ]);
+});
+
 it('keeps the gravest events if there is too little room, and counts the others', () => {
   const entries = [entry(7, 'stopped', { gravity: 'bad' }), ...[3, 2, 1].map((ago) => entry(ago, `boot ${ago}`))];
   expect(shown({ entries }, 4).slice(1)).toEqual([
