@@ -29,6 +29,30 @@ it('footer, help, actions and palette show the user’s keys, and only these act
   expect(app.lastFrame()).toMatch(/ ▸ {2}doctor +Ctrl\+E /);
 });
 
+it.each([
+  ['a letter', 'h', '\u001bt', 'timeline'],
+  ['a letter, in a text field', '/', '\u001bt', 'timeline'],
+  ['an arrow', 'h', '\u001b\u001b[B', 'table'],
+  ['a control key', 't', '\u001b\u0005', 'etcd'],
+])('Escape and %s that arrive together are two keys', async (_, opens, bytes, focus) => {
+  const app = await renderApp(clusterOf(homelabNodes), { keys: { etcd: 'ctrl+e' } });
+  await app.press(opens);
+  await app.press(bytes);
+  expect(getFocus(app.screen.view.getState())).toBe(focus);
+});
+
+it('the same bytes stay one key if Alt means something with it, or if they belong to a late response', async () => {
+  const app = await renderApp(clusterOf(homelabNodes), { keys: { help: 'alt+x' } });
+  await app.press('/');
+  await app.press('intel');
+  await app.press('\u001bb');
+  await app.press('\u001bP>|XTerm(388)\u001b\\');
+  expect(app.screen.view.getState().filterField).toEqual({ text: 'intel', cursor: 0 });
+  await app.press('\r');
+  await app.press('\u001bx');
+  expect(app.screen.view.getState()).toMatchObject({ dialog: 'help', filter: 'intel' });
+});
+
 it('letters are typed into the picker of logs, whatever they do elsewhere', async () => {
   const app = await renderApp(clusterOf(homelabNodes), { columns: 120, rows: 40, keys });
   await app.press('L');

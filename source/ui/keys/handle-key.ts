@@ -139,6 +139,12 @@ function handleUnboundKey(key: KeyName, focus: KeyboardFocus, screen: Screen): v
 }
 
 /**
+ * On a slow link or a busy computer, Escape and the next key arrive together, and those are the bytes of Alt with that
+ * key. The excluded characters start or end a longer sequence, such as a terminal's late response.
+ */
+const escapeThenKeyPattern = /^(?:ctrl\+)?alt\+(?![OP[\]\\]$)/;
+
+/**
  * Sends a key to exactly one receiver, in this order of priority: text field, dialog, focused pane. Keys typed before
  * the user could have read a question are dropped.
  * @param isAlone - false if the key arrived together with others
@@ -147,12 +153,17 @@ export function handleKey(key: KeyName, screen: Screen, isAlone = true): void {
   if (!alwaysActiveKeys.includes(key) && screen.shouldDropKey()) return;
   if (screen.view.getState().note !== null) screen.view.setState({ note: null });
   const field = getActiveField(screen);
+  const focus = getFocus(screen.view.getState());
+  const binding = findBinding(key, focus, screen.bindings);
+  const isEditing = (field !== null || focus === 'sources') && isFieldKey(key);
+  if (isAlone && escapeThenKeyPattern.test(key) && !binding && !isEditing) {
+    for (const one of ['escape', key.replace('alt+', '')]) handleKey(one, screen, false);
+    return;
+  }
   if (field && isHandledByField(field, key)) {
     field.press(key, isAlone);
     return;
   }
-  const focus = getFocus(screen.view.getState());
-  const binding = findBinding(key, focus, screen.bindings);
   if (!binding) {
     handleUnboundKey(key, focus, screen);
     return;
