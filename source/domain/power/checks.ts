@@ -83,6 +83,7 @@ function describePendingReads(
   input: PlanInput,
   task: PowerTask,
   going: readonly NodeGoingDown[],
+  needsClusterEndpoint: boolean,
 ): Partial<Record<PowerCheckId, string | null>> {
   const { survey } = input;
   const loading = going.find(
@@ -101,7 +102,7 @@ function describePendingReads(
     (unbooted ? `the boot entries of ${unbooted.name}` : null);
   return {
     nodes: ofBoot,
-    endpoint: configurationOf(isRestartingApi(task, going) ? loading : null),
+    endpoint: configurationOf(needsClusterEndpoint || isRestartingApi(task, going) ? loading : null),
     kubernetes: survey.cluster.kubernetes.status === 'loading' && input.trouble === null ? 'Kubernetes' : null,
     configuration: configurationOf(unmade),
   };
@@ -190,7 +191,7 @@ export function listPowerChecks(
         : all((one) => checkRollbackConfig(input, one)),
     wipe: [...checkWipedReplicas(input, task, going), ...checkWipeOptions(task, going)],
   };
-  const own = describePendingReads(input, task, going);
+  const own = describePendingReads(input, task, going, kept.length > 0);
   const results: Partial<Record<PowerCheckId, RuleResult>> = shared;
   const ids = (Object.keys(checkTitles) as PowerCheckId[])
     .filter((id) => taskKindsByCheck[id]?.includes(task.kind) ?? true)

@@ -522,6 +522,15 @@ describe('the node that the cluster endpoint leads to', () => {
     });
   });
 
+  it.each([reboot, shutdown, reset])('is awaited while the configuration is being read: %o', (task) => {
+    const plan = planOf(task, ['10.0.0.2'], {
+      nodes: controlPlanes(3),
+      survey: { configuration: { status: 'loading' } },
+    });
+    expect(check(plan, 'endpoint')).toMatchObject({ status: 'reading', awaits: 'the configuration of cp-2' });
+    expect(plan.verdict).toBe('reading');
+  });
+
   it('is of no account where the cluster is gone with it', () => {
     const [, last] = controlPlanes(3);
     if (!last) throw new Error('a control plane is needed');
