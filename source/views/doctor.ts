@@ -389,7 +389,7 @@ export const doctorReport: CommandReport<DoctorState> = {
       ...listDoctorRows(input, 'notices').map(noticeLine),
       `checked: ${nodes}: ${input.listsChecks ? names.join(', ') : `${pluralize(names.length, 'check')} (--checks lists them)`}`,
       ...[...pendingCheckDetails(input), ...caveatDetails(input)].map(({ label, text }) => `${label}: ${text}`),
-      ...dueReleaseLines(selectReleaseNotices(input.cluster)),
+      ...dueReleaseLines(selectReleaseNotices(input.cluster), input.listsChecks),
     ];
   },
   json: (input) => ({

@@ -1,11 +1,20 @@
 import { talosTuiLine } from '../domain/command-line.ts';
 import { actionKeyLabel } from '../domain/custom-keys.ts';
 import { type ReleaseNotice, shouldShowNotice } from '../domain/releases/notices.ts';
+import { formatPatchesBehind } from '../domain/releases/version-lag.ts';
 
 export const upgradeCommandText = ({ product }: ReleaseNotice): string =>
   talosTuiLine(product === 'Talos' ? 'upgrade' : 'upgrade-k8s');
 
 export const upgradeKeyHint = (): string => `press ${actionKeyLabel('upgrade', 'u')} to plan an upgrade`;
 
-export const dueReleaseLines = (all: readonly ReleaseNotice[]): readonly string[] =>
-  all.filter(shouldShowNotice).map((one) => `notice: ${one.text}; run: ${upgradeCommandText(one)}`);
+function shortNoticeText(notice: ReleaseNotice): string {
+  const { product, version, notices } = notice;
+  if (notices[0] === 'withdrawn') return `${product} ${version} was withdrawn`;
+  return `${product} ${version} is ${notices[0] === 'unsupported' ? 'unsupported' : formatPatchesBehind(notice)}`;
+}
+
+export const dueReleaseLines = (all: readonly ReleaseNotice[], isFull = false): readonly string[] =>
+  all
+    .filter(shouldShowNotice)
+    .map((one) => `notice: ${isFull ? one.text : shortNoticeText(one)}; run: ${upgradeCommandText(one)}`);

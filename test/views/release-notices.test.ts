@@ -28,6 +28,12 @@ describe('the header', () => {
     expect(talosIn(withdrawn, 80, true)).toBe('Talos v1.13.1');
   });
 
+  it('keeps the word "withdrawn" as the terminal gets wider, and marks it as a warning', () => {
+    for (let columns = 80; columns <= 200; columns += 1) expect(talosIn(withdrawn, columns)).toContain('withdrawn');
+    const warnings = (state: ClusterState) => placed(state, 120).flatMap((one) => (one.isWarning ? one.kind : []));
+    expect([withdrawn, behind, muted].map(warnings)).toEqual([['talos'], [], []]);
+  });
+
   it('still shows a withdrawal if only "behind" is muted', () => {
     expect(talosIn({ ...withdrawn, muted: ['behind'] }, 80)).toContain('withdrawn');
     expect(talosIn(muted, 200)).toBe('Talos v1.13.1');
@@ -49,7 +55,7 @@ describe('a withdrawn release', () => {
       buildReportText(doctorReport, inputOf(withdrawn)),
       buildNodesTableOutput(withdrawn, readAt),
     ]) {
-      expect(output.text).toContain(`notice: Talos ${sentence}; run: talos-tui upgrade`);
+      expect(output.text).toContain('notice: Talos v1.13.1 was withdrawn; run: talos-tui upgrade\n');
       expect(output.exitCode).toBe(0);
     }
     const { cluster } = JSON.parse(buildNodesJsonOutput(withdrawn, readAt).text);
@@ -59,6 +65,16 @@ describe('a withdrawn release', () => {
       patches: 8,
       isAtLeast: true,
     });
+  });
+
+  it('is explained in full on request', () => {
+    const { text } = buildReportText(doctorReport, { ...inputOf(withdrawn), listsChecks: true });
+    expect(text).toContain(`notice: Talos ${sentence}; run: talos-tui upgrade`);
+  });
+
+  it('is named by its most important fact that is not muted', () => {
+    const { text } = buildReportText(doctorReport, inputOf({ ...withdrawn, muted: ['withdrawn'] }));
+    expect(text).toContain('notice: Talos v1.13.1 is at least 8 patches behind; run: talos-tui upgrade\n');
   });
 
   it('is on the page of the doctor, with the key', () => {

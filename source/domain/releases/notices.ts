@@ -31,7 +31,7 @@ export function buildReleaseNotice(behind: VersionLag, muted: readonly string[])
 
 export const shouldShowNotice = ({ notices }: ReleaseNotice): boolean => notices.length > 0;
 
-/** Returns the texts that may follow the version, longest first, from "withdrawn ↑ v1.13.14" down to "↑". */
+/** Returns the texts that may follow the version, longest first, from "unsupported ↑ v1.14.8" down to "↑". */
 export function listReleaseBadgeVariants({
   notices,
   version,
@@ -44,7 +44,6 @@ export function listReleaseBadgeVariants({
   // An unsupported minor is pointed to the newest release, because no patch would make it supported again.
   const target = patches > 0 && fact !== 'unsupported' ? latest : newest;
   if (target === null || target === version) return [fact];
-  const arrows = [`↑ ${target}`, `↑ ${target.slice(1)}`, '↑'];
-  if (fact === 'behind') return arrows;
-  return [`${fact} ↑ ${target}`, ...(fact === 'withdrawn' ? [fact, '↑'] : arrows)];
+  if (fact === 'withdrawn') return [`${fact} ↑ ${target}`, fact];
+  return [...(fact === 'behind' ? [] : [`${fact} ↑ ${target}`]), `↑ ${target}`, '↑'];
 }

@@ -57,6 +57,8 @@ interface HeaderPart {
   readonly short?: string;
   /** These optional suffixes are listed longest first. They get space after all other parts except the endpoint. */
   readonly marks?: readonly string[];
+  /** A warning has a colour, and its shortest suffix gets space together with its text. */
+  readonly isWarning?: boolean;
 }
 
 export interface HeaderContent {
@@ -101,18 +103,11 @@ function versionParts(
   const newest = others.at(-1);
   if (oldest === undefined) return [];
   const due = notices.find((one) => one.product === name && shouldShowNotice(one));
-  if (newest !== undefined) {
-    return [
-      {
-        kind,
-        side: 'left',
-        text: `${name} mixed: ${oldest}–${newest}`,
-        short: `${name} mixed`,
-        ...(due && { marks: ['↑'] }),
-      },
-    ];
-  }
-  return [{ kind, side: 'left', text: `${name} ${oldest}`, ...(due && { marks: listReleaseBadgeVariants(due) }) }];
+  const part = { kind, side: 'left' } as const;
+  if (newest !== undefined)
+    return [{ ...part, text: `${name} mixed: ${oldest}–${newest}`, short: `${name} mixed`, marks: due ? ['↑'] : [] }];
+  const marks = due ? listReleaseBadgeVariants(due) : [];
+  return [{ ...part, text: `${name} ${oldest}`, marks, isWarning: due?.notices[0] === 'withdrawn' }];
 }
 
 /** "etcd 3/3, can lose 1" gives the healthy voters, all voters, and how many more may fail. */
@@ -217,11 +212,7 @@ const totalMarginWidth = 4;
 /** This many columns are reserved for the cluster name first. A longer name gets more if space is left over. */
 const minNameWidth = 16;
 
-export interface FittedHeaderPart {
-  readonly kind: HeaderPart['kind'];
-  readonly side: HeaderSide;
-  readonly text: string;
-}
+export type FittedHeaderPart = Pick<HeaderPart, 'kind' | 'side' | 'text' | 'isWarning'>;
 
 /** Adds the marks that fit to `texts`, and returns the width left. Every part gets its shortest mark first. */
 function addFittingSuffixes(
@@ -255,6 +246,7 @@ export function fitHeaderParts(parts: readonly HeaderPart[], columns: number): r
   };
   const addPart = (one: HeaderPart): void => {
     const text = one.kind === 'name' ? truncate(one.text, minNameWidth) : one.text;
+    if (one.isWarning && tryAdd(one, `${text} ${one.marks?.at(-1)}`)) return;
     if (tryAdd(one, text) || tryAdd(one, one.short ?? text)) return;
     if (one.kind === 'name' || one.kind === 'health') tryAdd(one, truncate(text, freeWidth));
   };
@@ -266,8 +258,8 @@ export function fitHeaderParts(parts: readonly HeaderPart[], columns: number): r
   const name = parts.find(({ kind }) => kind === 'name')?.text ?? '';
   const shownName = texts.get('name') ?? '';
   if (shownName !== name) texts.set('name', truncate(name, displayWidth(shownName) + freeWidth));
-  return parts.flatMap(({ kind, side }) => {
-    const text = texts.get(kind);
-    return text === undefined || text === '' ? [] : [{ kind, side, text }];
+  return parts.flatMap((one) => {
+    const text = texts.get(one.kind);
+    return text === undefined || text === '' ? [] : [{ ...one, text }];
   });
 }

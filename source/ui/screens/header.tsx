@@ -24,6 +24,7 @@ import { useRunText } from '../run/use-run.ts';
 import type { Tone } from '../text/lines.ts';
 
 const warningPartKinds: readonly FittedHeaderPart['kind'][] = [
+  'jump host lost',
   'lateness',
   'certificate',
   'read-only',
@@ -31,12 +32,16 @@ const warningPartKinds: readonly FittedHeaderPart['kind'][] = [
   'other health',
 ];
 
-function getPartTone({ kind }: FittedHeaderPart, { health, isAsking }: HeaderContent, isPlanned: boolean): Tone {
+function getPartTone(
+  { kind, isWarning }: FittedHeaderPart,
+  { health, isAsking }: HeaderContent,
+  isPlanned: boolean,
+): Tone {
   if (kind === 'health') return isPlanned ? 'accent' : isAsking ? 'plain' : healthTones[health];
   if (kind === 'production') return 'blocked';
   if (kind === 'name' || kind === 'practice') return 'bold';
   if (kind === 'upgrade' || kind === 'action' || kind === 'marked') return 'accent';
-  if (kind === 'jump host lost' || warningPartKinds.includes(kind)) return 'warning';
+  if (isWarning || warningPartKinds.includes(kind)) return 'warning';
   return kind === 'endpoint' || kind === 'context' || kind === 'jump host' ? 'dim' : 'plain';
 }
 
