@@ -91,7 +91,7 @@ it('the footer has what fits, the way out first', () => {
   expect(footerText('log', 80, () => ({ canAct: true, isUrgent: false }))).toBe(
     ' / search   n next   N previous   & filter   a logs   Tab pane   ? help   q quit',
   );
-  expect(footerText('sources', 80, () => ({ canAct: true, isUrgent: false }))).toBe(' ↵ show   Space mark   esc back');
+  expect(footerText('sources', 80, () => ({ canAct: true, isUrgent: false }))).toBe(' ↵ show   Tab mark   esc back');
   expect(footerText('dialog', 80, () => ({ canAct: true, isUrgent: false }))).toBe(
     ' a all keys   / search   esc back   ? help',
   );

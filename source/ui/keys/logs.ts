@@ -372,7 +372,7 @@ const logPickerBindings: readonly KeyBinding[] = [
   {
     keys: [' '],
     focus: ['sources'],
-    footer: 'mark',
+    footer: null,
     description: 'mark or unmark this log; on the first line, clear the marks',
     unavailable: (screen) => (isTypingWord(screen) ? 'it separates the words you type' : null),
     run: toggleAtCursor,

@@ -15,7 +15,7 @@ const searchNamesByBinding: Readonly<Record<string, PaletteEntryNames>> = {
   'table compare': ['drift', 'diff', 'compare'],
   'table contexts': ['contexts', 'ctx', 'context', 'clusters', 'use-context'],
   'table upgrade': ['upgrade', 'update', 'upgrade-k8s'],
-  'table extensions': ['extensions', 'extension', 'schematic', 'kernel arguments', 'drivers'],
+  'table extensions': ['extensions', 'extension', 'schematic', 'kernel arguments', 'drivers', 'iscsi', 'nvidia'],
   'table reboot': ['reboot', 'powercycle', 'restart node'],
   'table backup': ['backup', 'back up', 'etcd snapshot'],
   'table restore': ['restore', 'recover', 'etcd restore'],

@@ -66,6 +66,7 @@ it.each([
   ['etcd', 'etcd'],
   ['svc', 'node-services'],
   ['defrag', 'etcd'],
+  ['iscsi', 'extensions'],
 ])('leads from :%s to the page', async (typed, page) => {
   const app = await renderApp(clusterOf(homelabNodes), { columns: 120, rows: 40 });
   await app.press(':');
