@@ -39,7 +39,7 @@ function describeSpaceToFree(status: EtcdStatus | null): string {
   if (usage === null) return 'The size of its database is unknown, and so is the space this would free.';
   const { db, inUse } = usage;
   const share = Math.round((inUse / db) * 100);
-  return `Its database is ${formatBytes(db)}, with ${formatBytes(inUse)} (${share}%) in use; this would free about ${formatBytes(db - inUse)}.`;
+  return `Its database is ${formatBytes(db)}, with ${formatBytes(inUse)} (${share} %) in use; this would free about ${formatBytes(db - inUse)}.`;
 }
 
 function listDefragmentWarnings(input: PlanInput, node: NodeRecord, status: EtcdStatus | null): readonly string[] {

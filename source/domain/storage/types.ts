@@ -4,7 +4,7 @@ interface StorageIssue {
   readonly key: string;
   /** This is the name that users know, e.g. "media/photos". */
   readonly subject: string;
-  /** This is a complete statement, e.g. "Longhorn is rebuilding media/photos, 62%". */
+  /** This is a complete statement, e.g. "Longhorn is rebuilding media/photos, 62 %". */
   readonly message: string;
   readonly remedy: string | null;
 }

@@ -43,7 +43,7 @@ describe('defragment', () => {
   it('says what would be gained', () => {
     const step = stepOf(defragment(intel));
     expect(step.command).toMatchObject({ command: ['etcd', 'defrag'], endpoint: ryzen, node: intel });
-    expect(step.does).toContain('Its database is 59 MB, with 21 MB (36%) in use; this would free about 38 MB.');
+    expect(step.does).toContain('Its database is 59 MB, with 21 MB (36 %) in use; this would free about 38 MB.');
     expect(step.blocked).toEqual([]);
     expect(step.warnings).toEqual([]);
     const full = inputOf({ intel: statusOf('intel', { inUseBytes: 58_000_000 }) });

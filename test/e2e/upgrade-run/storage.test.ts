@@ -57,7 +57,7 @@ it.concurrent('upgrades three nodes with healthy storage without an override, an
 
 it.concurrent('still waits for a hanging rebuild after kill -9, and reports its override', async () => {
   const args = [...upgrade, '--nodes', 'intel,m1mac'];
-  const rebuild = 'rebuilding media/photos, 62%';
+  const rebuild = 'rebuilding media/photos, 62 %';
   const killed = await driveRun({ ...withStorage, args, faults: ['rebuild-hangs:intel'] });
   const { lab } = killed;
   await killed.begin();

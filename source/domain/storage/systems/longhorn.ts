@@ -7,7 +7,7 @@ function describeDegradedVolume(volume: LonghornVolume): Pick<DataDamage, 'messa
   const { subject, rebuilds, goodReplicaNodes, wanted, isSharded, isUnschedulable } = volume;
   if (rebuilds.length > 0) {
     return {
-      message: `Longhorn is rebuilding ${subject}, ${Math.min(...rebuilds)}%`,
+      message: `Longhorn is rebuilding ${subject}, ${Math.min(...rebuilds)} %`,
       remedy: null,
       isRebuilding: true,
     };
@@ -96,7 +96,7 @@ function listRunningJobs(volumes: readonly LonghornVolume[], { backups }: Longho
       .filter(({ isRunning }) => isRunning)
       .map(({ name, volume, progress }) => {
         const subject = subjects.get(volume) ?? (volume || name);
-        return job(`backup/${name}`, subject, `backing up ${subject}, ${progress}%`);
+        return job(`backup/${name}`, subject, `backing up ${subject}, ${progress} %`);
       }),
     ...volumes
       .filter(({ isRestoring, isCloning, state }) => (isRestoring || isCloning) && state !== 'detached')

@@ -74,7 +74,7 @@ describe('the damage of a volume', () => {
       installed,
       longhornVolume({ good: ['ryzen'], rebuilding: { intel: 80, m1mac: 62 } }),
     ).damages;
-    expect(worse).toMatchObject({ message: 'Longhorn is rebuilding media/photos, 62%', extent: 2 });
+    expect(worse).toMatchObject({ message: 'Longhorn is rebuilding media/photos, 62 %', extent: 2 });
     expect(stateOf(installed, longhornVolume(twoOfThree)).damages).toMatchObject([{ key: worse?.key, extent: 1 }]);
   });
 
@@ -163,7 +163,7 @@ it('backups and restores are busy, but a standby volume is not', () => {
     ['InProgress', 'Completed', 'Error'].map(backup),
   );
   expect(busy.map(({ message }) => message)).toEqual([
-    'Longhorn is backing up media/photos, 40%',
+    'Longhorn is backing up media/photos, 40 %',
     'Longhorn is restoring media/old',
   ]);
 });
