@@ -77,7 +77,7 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
     ...asked.does,
     ...asked.meanwhile.map((sentence) => `While ${name} is down: ${sentence}`),
     `Will run: ${formatCommand(asked.command)}`,
-    confirm.why,
+    confirm.scope,
   ];
   const { question, options } = buildQuestion(`confirm ${state.ticket}`, text, offers);
   return {

@@ -120,12 +120,8 @@ export interface RunConfirmationText {
   readonly prompt: string;
   /** This is the end of the prompt, e.g. "reboot it". */
   readonly purpose: string;
-  readonly why: string;
-}
-
-function formatTypeNameHint({ role, confirmation }: RunPlanNode): string {
-  if (confirmation === 'cluster') return 'To confirm the last control plane, type the cluster name.';
-  return `To confirm ${role === 'worker' ? 'it' : 'a control plane'}, type its name.`;
+  /** This says which nodes the confirmation covers. */
+  readonly scope: string;
 }
 
 /** Returns null if nothing needs to be confirmed. */
@@ -135,20 +131,16 @@ export function getRunConfirmationText(state: RunState): RunConfirmationText | n
   const { node, task } = turn;
   const word = getConfirmationWord(node, state.plan);
   const row = state.action === 'apply' ? listAutoConfirmedNodes(state) : [];
-  const what =
+  const scope =
     row.length === 0
       ? `Only ${node.name} will be ${getActionParticiple(state.action, state.plan)}.`
       : `After ${node.name}, the same follows on ${formatNameList(row)}, unless something fails.`;
-  const reason =
-    word === 'y' && node.role === 'worker'
-      ? `To confirm a worker, type y. ${what}`
-      : `${formatTypeNameHint(node)} ${what}`;
   const purpose =
     task.kind === 'reset' && state.action === 'reset'
       ? `wipe ${describeWipeTargets(task)}`
       : (stepDefinitionByKind[task.kind].repairs?.[state.action]?.purpose?.(node) ??
         infoByAction[state.action].purpose);
-  return { word, prompt: `Type ${word} to ${purpose}`, purpose, why: reason };
+  return { word, prompt: `Type ${word} to ${purpose}`, purpose, scope };
 }
 
 const listHealthyParts = (seen: NodeObservation, before: StateBeforeStep | null): readonly string[] => [

@@ -119,7 +119,7 @@ function confirmingLines(input: RunBodyInput): readonly Line[] {
     effects,
     [toLine(` Will run on ${name}:`, 'dim'), ...fullCommandLines(screen.upgrade.shown(asked.command), columns)],
     [...checkSummaryLines(checks, columns), ...(isFirst ? snapshotSavedLines(input) : [])],
-    wrapHanging(' ', prompt.why, columns, 'dim'),
+    wrapHanging(' ', prompt.scope, columns, 'dim'),
   ];
   return hasSpaceForGaps(screen) ? joinParagraphs(parts) : parts.flat();
 }

@@ -30,7 +30,7 @@ describe('the question of a run', () => {
       'Warning: certificate expires in 27 days',
       'While m1mac is down: etcd 2/3, can lose 0',
       'Will run: talosctl upgrade -n 10.0.0.3',
-      'To confirm a control plane, type its name. Only m1mac will be upgraded.',
+      'Only m1mac will be upgraded.',
       'Type m1mac to upgrade it, or "skip", "pause" or "abort".',
     ]);
     expect(ask(view)?.typed).toEqual({ kind: 'confirm', ticket: run.state().ticket, word: 'm1mac' });

@@ -129,10 +129,10 @@ describe('the confirmation of a part', () => {
   });
 
   it('names the nodes that follow without a question', () => {
-    expect(getRunConfirmationText(asked('kube-apiserver').state())?.why).toMatch(
+    expect(getRunConfirmationText(asked('kube-apiserver').state())?.scope).toMatch(
       new RegExp(`After ${names[0]}, the same follows on ${names[1]}, unless`),
     );
-    expect(getRunConfirmationText(asked('kubelet').state())?.why).toMatch(`Only ${names[0]} will be configured`);
+    expect(getRunConfirmationText(asked('kubelet').state())?.scope).toMatch(`Only ${names[0]} will be configured`);
   });
 
   it('does not cover what its check warns of', () => {
