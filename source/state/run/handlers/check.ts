@@ -16,6 +16,7 @@ import { pullNodeImages } from './prepare.ts';
 import {
   getCurrentPlanInput,
   hasClusterFacts,
+  readWithRetries,
   refreshClusterFacts,
   rereadSurvey,
   waitForKubernetesFacts,
@@ -59,9 +60,6 @@ async function readDefaultVersion(
   updateSurvey(surveyStore, (survey) => withNodeFact(survey, 'defaultVersion', results, now()));
 }
 
-/** Reads have no side effects, so a read that times out is tried this many times before the run pauses. */
-const maxReadAttempts = 3;
-
 /** Reads the data needed to check a step. Returns an error message, or null on success. */
 async function readCheckData(
   options: HandlerOptions,
@@ -71,11 +69,7 @@ async function readCheckData(
   signal: AbortSignal,
 ): Promise<string | null> {
   report('reading all nodes again');
-  let readError = await refreshLiveData(options, signal);
-  for (let attempt = 1; readError !== null && attempt < maxReadAttempts && !signal.aborted; attempt++) {
-    report(`${readError}; trying again`);
-    readError = await refreshLiveData(options, signal);
-  }
+  const readError = await readWithRetries(refreshLiveData, options, report, signal);
   if (readError !== null) return readError;
   if (action !== 'upgrade') {
     // Pods are listed only if the node goes down, because listing them is slow in a large cluster.
@@ -95,7 +89,7 @@ async function readCheckData(
   // Actions other than an upgrade may be repairs, so they skip the upgrade preflight, which can take a minute.
   if (action !== 'upgrade') return waitForKubernetesFacts(options, signal);
   report('refreshing the data for the plan');
-  const surveyError = await rereadSurvey(options, signal);
+  const surveyError = await readWithRetries(rereadSurvey, options, report, signal);
   if (surveyError !== null) return surveyError;
   if (isImagePullNeeded(options, node) && !options.cluster.getState().readOnly) {
     report(`pulling the image on ${node.name}`);

@@ -11,7 +11,7 @@ import { refreshLiveData } from '../../preflight/read-live.ts';
 import type { HandlerOptions, StatusReporter } from '../effect-handlers.ts';
 import { listEndedRuns } from '../find-run.ts';
 import { isSnapshotIntact, removeOldSnapshots } from './old-snapshots.ts';
-import { abortedMessage, getCurrentPlanInput, waitForSurvey } from './read.ts';
+import { abortedMessage, getCurrentPlanInput, readWithRetries, waitForSurvey } from './read.ts';
 
 /** Returns the state of the node's image pull, or null if another image has been requested since. */
 function getImagePull({ pulls }: PlanSurvey, { address, image }: RunPlanNode): ImagePullState | null {
@@ -108,7 +108,8 @@ export async function prepareRun(
   report('reading all nodes again');
   const remaining = listNodesToUpgrade(state);
   const readError =
-    (await refreshLiveData(options, signal)) ?? (remaining.length > 0 ? await waitForSurvey(options, signal) : null);
+    (await readWithRetries(refreshLiveData, options, report, signal)) ??
+    (remaining.length > 0 ? await waitForSurvey(options, signal) : null);
   if (readError !== null) return { problems: [readError], snapshot: before };
   report('taking an etcd snapshot');
   const result = await takeRunSnapshot(options, state, signal);

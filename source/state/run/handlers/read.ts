@@ -4,7 +4,7 @@ import { runWithTimeout, waitForState } from '../../pause.ts';
 import { buildPlanInput } from '../../preflight/plan-input.ts';
 import { completedSentinel } from '../../preflight/read-live.ts';
 import type { ClusterFactName } from '../../preflight/survey-store.ts';
-import type { HandlerOptions } from '../effect-handlers.ts';
+import type { HandlerOptions, StatusReporter } from '../effect-handlers.ts';
 
 /** An aborted request returns this message as its error. Callers must discard such a result. */
 export const abortedMessage = 'ended before it was done';
@@ -15,25 +15,39 @@ export function getCurrentPlanInput(
 ): PlanInput {
   return buildPlanInput(cluster.getState(), surveyStore.getState(), choices, releases, now());
 }
+
+/** Reads have no side effects, so a read that times out is tried this many times before the run pauses. */
+const maxReadAttempts = 3;
+
+/** Returns the last attempt's error message, or null on success. */
+export async function readWithRetries(
+  read: typeof rereadSurvey,
+  options: HandlerOptions,
+  report: StatusReporter,
+  signal: AbortSignal,
+): Promise<string | null> {
+  for (let attempt = 1; ; attempt++) {
+    const error = await read(options, signal);
+    if (error === null || attempt === maxReadAttempts || signal.aborted) return error;
+    report(`${error}; trying again`);
+  }
+}
+
 const surveyTimeoutMs = 180_000;
 
-/** Reads all survey data for a plan again. Returns an error message, or null on success. */
-export async function rereadSurvey({ survey }: HandlerOptions, signal: AbortSignal): Promise<string | null> {
-  const isRead = await runWithTimeout(surveyTimeoutMs, signal, async () => {
-    await survey.readFresh();
-    return completedSentinel;
-  });
+async function awaitSurveyRead(read: () => Promise<unknown>, signal: AbortSignal): Promise<string | null> {
+  const isRead = await runWithTimeout(surveyTimeoutMs, signal, () => read().then(() => completedSentinel));
   return isRead === null ? `reading what the plan needs timed out (${surveyTimeoutMs / 1000} s)` : null;
 }
 
+/** Reads all survey data for a plan again. Returns an error message, or null on success. */
+export const rereadSurvey = ({ survey }: HandlerOptions, signal: AbortSignal): Promise<string | null> =>
+  awaitSurveyRead(() => survey.readFresh(), signal);
+
 /** Waits until everything has been read once, however long ago. Returns an error message, or null. */
-export async function waitForSurvey({ survey }: HandlerOptions, signal: AbortSignal): Promise<string | null> {
+export function waitForSurvey({ survey }: HandlerOptions, signal: AbortSignal): Promise<string | null> {
   survey.start();
-  const isRead = await runWithTimeout(surveyTimeoutMs, signal, async () => {
-    await survey.whenComplete();
-    return completedSentinel;
-  });
-  return isRead === null ? `reading what the plan needs timed out (${surveyTimeoutMs / 1000} s)` : null;
+  return awaitSurveyRead(() => survey.whenComplete(), signal);
 }
 
 /** Returns true once the cluster-wide facts have been read, successfully or not. */

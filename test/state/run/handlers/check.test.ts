@@ -219,6 +219,12 @@ describe('what is not answered in time', () => {
     expect(found).toBeNull();
   });
 
+  it('is read again, and does not block if it is answered then', async () => {
+    const { lab, state } = await prepared();
+    vi.spyOn(lab.survey, 'readFresh').mockReturnValueOnce(new Promise(() => {}));
+    expect((await check(lab, state)).blocked).toEqual([]);
+  });
+
   it('settles at once where nobody waits for it', async () => {
     const { lab, state } = await prepared();
     const abort = new AbortController();
