@@ -42,14 +42,19 @@ export const listOverriddenFindings = (checks: readonly CheckResult[]): readonly
 export const countChecks = (checks: readonly CheckResult[], status: CheckStatus): number =>
   checks.filter((check) => check.status === status).length;
 
+/** A deferred check passed only because the run will do the work, such as pulling an image. */
+export const isCheckDeferred = (check: Pick<Check, 'status'>): boolean => check.status === 'passed' && 'notes' in check;
+
 /** Returns e.g. "17 passed, 2 warnings, 1 blocked, 1 reading, 1 overridden", omitting counts of zero. */
 export function checkCountsText(checks: readonly CheckResult[], readingLabel = 'reading'): string {
   const warnings = countChecks(checks, 'warning');
+  const deferred = checks.filter(isCheckDeferred).length;
   const parts = [
-    [countChecks(checks, 'passed'), 'passed'],
+    [countChecks(checks, 'passed') - deferred, 'passed'],
     [warnings, warnings === 1 ? 'warning' : 'warnings'],
     [countChecks(checks, 'blocked'), 'blocked'],
     [countChecks(checks, 'reading'), readingLabel],
+    [deferred, 'later'],
     [countChecks(checks, 'skipped'), 'skipped'],
     [listOverriddenFindings(checks).length, 'overridden'],
   ] as const;

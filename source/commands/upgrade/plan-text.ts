@@ -13,7 +13,7 @@ import { sanitizeText } from '../../text/sanitize.ts';
 import { roleText } from '../../ui/format/cells.ts';
 import { findingLines, longVerdictLabel, upgradePathLines, upgradePathText } from '../../ui/pages/plan-lines.ts';
 import { lineToText } from '../../ui/text/lines.ts';
-import { checkCountsText, checkTextLines, statusGlyphs } from '../../views/check-text.ts';
+import { checkCountsText, checkTextLines, isCheckDeferred, statusGlyphs } from '../../views/check-text.ts';
 
 export interface DryRunOutcome {
   readonly plan: UpgradePlan;
@@ -105,7 +105,12 @@ const indentedFindingLines = (finding: Finding, name: string | null): readonly s
 
 function checksSectionLines({ checks, nodes }: UpgradePlan): readonly string[] {
   const lines = checks.flatMap((check) =>
-    checkTextLines(`  ${statusGlyphs[check.status]} ${check.title}`, check, nodes, indentedFindingLines),
+    checkTextLines(
+      `  ${statusGlyphs[isCheckDeferred(check) ? 'skipped' : check.status]} ${check.title}`,
+      check,
+      nodes,
+      indentedFindingLines,
+    ),
   );
   return [`Checks: ${checkCountsText(checks)}`, ...lines, ''];
 }

@@ -181,7 +181,7 @@ function planHealthGateStep(input: PlanInput, next: NodePlan, last: NodePlan, ga
   const gateNode = stays ?? controlPlanes[0];
   const command = gateNode && planCommandOnNode(input, gateNode, gate);
   return {
-    title: `Continue only when ${last.name} is back and healthy`,
+    title: `Health check after ${last.name}`,
     commands: command ? [command] : [],
   };
 }

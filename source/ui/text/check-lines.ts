@@ -1,7 +1,7 @@
 import { pluralize } from '../../domain/count-text.ts';
 import type { Check, CheckStatus } from '../../domain/preflight/plan.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
-import { hasOwnSummary } from '../../views/check-text.ts';
+import { hasOwnSummary, isCheckDeferred } from '../../views/check-text.ts';
 import { type Line, span, statusGlyphs, toLine, wrapHanging } from './lines.ts';
 
 /** These fields are common to the checks of the wizard, of the other plans and of a run. */
@@ -20,12 +20,9 @@ const cellSeparator = '  ';
 const maxTitleWidth = 32;
 const statusSortOrder: readonly CheckStatus[] = ['blocked', 'warning', 'reading', 'passed', 'skipped'];
 
-/** A deferred check passed only because the run will do the work, such as pulling an image. */
-const isDeferred = (check: ShownCheck): boolean => check.status === 'passed' && 'notes' in check;
-
 /** Passed and skipped checks share one row. The image pull keeps its own row, because its details show the progress. */
 export const isCheckFolded = (check: ShownCheck): boolean =>
-  (check.status === 'passed' || check.status === 'skipped') && !isDeferred(check) && check.id !== 'image-pulled';
+  (check.status === 'passed' || check.status === 'skipped') && !isCheckDeferred(check) && check.id !== 'image-pulled';
 
 /** Returns the checks that have a row of their own, blockers first. */
 export const listUnfoldedChecks = <One extends ShownCheck>(checks: readonly One[]): readonly One[] =>
@@ -38,7 +35,7 @@ export function formatCheckRows(checks: readonly ShownCheck[], columns: number):
   const hasWord = columns >= minColumnsForStatus;
   return checks.map((check) => {
     const { title, summary, awaits } = check;
-    const [status, word] = isDeferred(check) ? (['skipped', 'later'] as const) : [check.status, check.status];
+    const [status, word] = isCheckDeferred(check) ? (['skipped', 'later'] as const) : [check.status, check.status];
     // The status word already says "reading", so the text only names what is awaited, unless the title already does.
     const text = hasWord && awaits ? (awaits === title ? '' : awaits) : summary;
     return [

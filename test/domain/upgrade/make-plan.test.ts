@@ -68,11 +68,11 @@ describe('a plan with everything fine', () => {
       `${pull} -e 192.168.1.102 -n 192.168.1.101`,
       '# 1 of 3: intel',
       `${upgrade} -e 192.168.1.101 -n 192.168.1.102`,
-      '# Continue only when intel is back and healthy',
+      '# Health check after intel',
       `${health} -e 192.168.1.102 -n 192.168.1.101`,
       '# 2 of 3: m1mac',
       `${upgrade} -e 192.168.1.101 -n 192.168.1.103`,
-      '# Continue only when m1mac is back and healthy',
+      '# Health check after m1mac',
       `${health} -e 192.168.1.101 -n 192.168.1.102`,
       '# 3 of 3: ryzen',
       `${upgrade} -e 192.168.1.102 -n 192.168.1.101`,
@@ -82,7 +82,7 @@ describe('a plan with everything fine', () => {
 
 describe('between two nodes', () => {
   const gatesOf = (options: InputOptions): readonly string[] =>
-    linesOf(planOf(options)).filter((_, index, all) => all[index - 1]?.startsWith('# Continue only'));
+    linesOf(planOf(options)).filter((_, index, all) => all[index - 1]?.startsWith('# Health check after'));
   const cordoned = { kubernetes: { name: 'w-1', ready: true, cordoned: true } };
 
   it('looks at all from a control plane that answers and does not go down next', () => {
