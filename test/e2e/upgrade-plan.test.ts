@@ -88,7 +88,7 @@ describe.concurrent('a dry run on recordings', () => {
       # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes
       talosctl upgrade --image factory.talos.dev/metal-installer-secureboot/b8e8fbbe…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
-      ✔ ready: 18 passed, 5 warnings
+      ✔ ready: 17 passed, 5 warnings, 1 later
       "
     `);
   });
@@ -128,7 +128,7 @@ describe.concurrent('a dry run on recordings', () => {
       # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes
       talosctl upgrade --image factory.talos.dev/installer-secureboot/b8e8fbbe…:v1.9.6 --wait --timeout 30m -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
-      ✔ ready for step 1 of 5: 18 passed, 5 warnings; then plan the next 4 steps
+      ✔ ready for step 1 of 5: 17 passed, 5 warnings, 1 later; then plan the next 4 steps
       "
     `);
   });
@@ -173,7 +173,7 @@ describe.concurrent('a dry run on recordings', () => {
       # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes
       talosctl upgrade --image factory.talos.dev/installer-secureboot/b8e8fbbe…:v1.6.8 --preserve --wait --timeout 30m -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
-      ✔ ready for step 1 of 10: 16 passed, 7 warnings; then plan the next 9 steps
+      ✔ ready for step 1 of 10: 15 passed, 7 warnings, 1 later; then plan the next 9 steps
       "
     `);
   });
@@ -219,7 +219,7 @@ describe.concurrent('a dry run on the practice clusters', () => {
       # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes
       talosctl upgrade --image factory.talos.dev/metal-installer/b8e8fbbe…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
-      ✔ ready: 18 passed, 5 warnings
+      ✔ ready: 17 passed, 5 warnings, 1 later
       "
     `);
     expect(lastLine(ended)).toMatch(/^✔ ready: \d+ passed/);
