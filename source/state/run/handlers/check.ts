@@ -71,23 +71,21 @@ async function readCheckData(
   report('reading all nodes again');
   const readError = await readWithRetries(refreshLiveData, options, report, signal);
   if (readError !== null) return readError;
+  // Actions other than an upgrade may be repairs, so they skip the upgrade preflight, which can take a minute.
   if (action !== 'upgrade') {
+    const { takesDown } = infoByAction[action];
     // Pods are listed only if the node goes down, because listing them is slow in a large cluster.
-    const podFacts = infoByAction[action].takesDown ? (['kubernetes'] as const) : [];
+    const podFacts = takesDown ? (['kubernetes'] as const) : [];
     await refreshClusterFacts(
       options,
       [...podFacts, ...(node.role === 'worker' ? [] : (['apiServers'] as const))],
       signal,
     );
-  }
-  if (action === 'rollback') {
-    // The configuration is needed to check that the previous Talos version supports all of it.
+    // The checks of a node that goes down need its configuration, which a resumed run has not read yet.
     const isRead = (survey: PlanSurvey): boolean =>
-      getNodeSurvey(survey, node.address).configuration.status !== 'loading';
+      !takesDown || getNodeSurvey(survey, node.address).configuration.status !== 'loading';
     return waitForKubernetesFacts(options, signal, (survey) => hasClusterFacts(survey) && isRead(survey));
   }
-  // Actions other than an upgrade may be repairs, so they skip the upgrade preflight, which can take a minute.
-  if (action !== 'upgrade') return waitForKubernetesFacts(options, signal);
   report('refreshing the data for the plan');
   const surveyError = await readWithRetries(rereadSurvey, options, report, signal);
   if (surveyError !== null) return surveyError;

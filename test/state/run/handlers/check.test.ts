@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Failure } from '../../../../source/domain/failure.ts';
 import { withError } from '../../../../source/domain/loaded.ts';
 import type { PowerOverride } from '../../../../source/domain/power/types.ts';
+import { getNodeSurvey } from '../../../../source/domain/preflight/survey.ts';
 import type { RunAction, RunState, RunTask } from '../../../../source/domain/run/types.ts';
 import { updateSurvey } from '../../../../source/state/preflight/survey-store.ts';
 import { updateStore } from '../../../../source/state/store.ts';
@@ -180,6 +181,20 @@ it('a reboot is checked without a survey', async () => {
   expect(found?.command.command[0]).toBe('reboot');
   expect(since(lab, at, 'etcd status').length).toBeGreaterThan(0);
   expect(since(lab, at, 'health ')).toEqual([]);
+});
+
+it('a reboot waits for a configuration that is still being read', async () => {
+  const { lab, state } = await prepared();
+  const task: RunTask = { kind: 'reboot', mode: 'default', drain: false, overrides: [] };
+  const { nodes } = lab.surveyStore.getState();
+  const loading = {
+    ...getNodeSurvey(lab.surveyStore.getState(), intel),
+    configuration: { status: 'loading' } as const,
+  };
+  updateSurvey(lab.surveyStore, (survey) => ({ ...survey, nodes: { ...nodes, [intel]: loading } }));
+  setTimeout(() => updateSurvey(lab.surveyStore, (survey) => ({ ...survey, nodes })), 15_000);
+  const { blocked } = await check(lab, { ...state, plan: { ...state.plan, task, step: null } }, 'reboot');
+  expect(blocked).toEqual([]);
 });
 
 describe('without a list of etcd members', () => {
