@@ -1,5 +1,6 @@
 import type { ActionStep } from '../../domain/actions/types.ts';
 import type { PowerPlan } from '../../domain/power/types.ts';
+import type { NodeLabel } from '../../domain/preflight/answers.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import type { Engine } from '../../program/engine.ts';
@@ -94,13 +95,8 @@ export const blockedPreview = (reason: string, remedy: string | null = null): Ch
   findings: [createFinding('blocked', reason, remedy)],
 });
 
-export interface ActionTarget {
-  readonly name: string;
-  readonly address: string;
-}
-
 /** Returns a heading such as "restart kubelet on intel (192.168.1.102)". */
-function formatHeading(change: RequestedChange, { name, address }: ActionTarget): string {
+function formatHeading(change: RequestedChange, { name, address }: NodeLabel): string {
   const what = change.kind === 'restart' ? `restart ${change.service} on` : change.kind;
   return `${what} ${name}${name === address ? '' : ` (${address})`}`;
 }
@@ -108,7 +104,7 @@ function formatHeading(change: RequestedChange, { name, address }: ActionTarget)
 /** Lists the effects of the change, the exact command, and any blockers and warnings. */
 export function previewLines(
   change: RequestedChange,
-  target: ActionTarget,
+  target: NodeLabel,
   { verdict, command, does, findings }: ChangePreview,
 ): readonly string[] {
   // A Node object is changed through the Kubernetes API, so the kubectl command is only an equivalent.
@@ -122,11 +118,7 @@ export function previewLines(
 }
 
 /** Formats the preview as one JSON object, whose fields are listed in docs/dev/json.md. */
-export function previewJson(
-  { kind }: RequestedChange,
-  { name, address }: ActionTarget,
-  preview: ChangePreview,
-): string {
+export function previewJson({ kind }: RequestedChange, { name, address }: NodeLabel, preview: ChangePreview): string {
   const { verdict, command, does, findings } = preview;
   return formatJson({ action: kind, verdict, node: { name, address }, command, does, findings });
 }
@@ -146,7 +138,7 @@ export interface Prompter extends Pick<Dialogue, 'say' | 'printedAt' | 'setStatu
 }
 
 export interface NodeChangeContext {
-  readonly target: ActionTarget;
+  readonly target: NodeLabel;
   readonly engine: Engine;
   readonly setup: ClusterSetup;
   readonly prompter: Prompter;

@@ -1,4 +1,5 @@
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
+import type { NodeLabel } from '../../domain/preflight/answers.ts';
 import { findPermissionBlocker, type GuardedCommand } from '../../domain/roles.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { startEngine, waitForAllNodesRead } from '../../program/engine.ts';
@@ -16,14 +17,7 @@ import { clusterReadTimeoutMs, findNodesByName, withUnreachableError } from '../
 import { usageError } from '../usage.ts';
 import { runNodeAction } from './action.ts';
 import { type ChangeRequest, confirmPurposeByKind, type RequestedChange } from './command.ts';
-import {
-  type ActionTarget,
-  type ChangePreview,
-  type NodeChangeContext,
-  type Prompter,
-  previewJson,
-  previewLines,
-} from './preview.ts';
+import { type ChangePreview, type NodeChangeContext, type Prompter, previewJson, previewLines } from './preview.ts';
 import { runNodeReboot } from './reboot.ts';
 
 /** Creates a prompter for scripts, which prints lines and never asks anything. */
@@ -93,7 +87,7 @@ function getConfirmationName(node: NodeRecord, { nodes }: ClusterState): string 
 }
 
 /** @throws AppError `configuration` if the node does not exist, or if `--yes` names a different node */
-function resolveTarget({ node, yes }: ChangeRequest, state: ClusterState): ActionTarget {
+function resolveTarget({ node, yes }: ChangeRequest, state: ClusterState): NodeLabel {
   const [record] = withUnreachableError(state, () => findNodesByName([node], state));
   if (!record) throw usageError(`no node ${JSON.stringify(sanitizeLine(node))}`);
   const name = getConfirmationName(record, state);

@@ -1,6 +1,7 @@
 import { stillReadyMessage } from '../../domain/actions/dead-machine.ts';
 import type { ActionStep } from '../../domain/actions/types.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
+import type { NodeLabel } from '../../domain/preflight/answers.ts';
 import {
   emptyReplacementHistory,
   listPendingRemovals,
@@ -15,7 +16,7 @@ import type { Engine } from '../../program/engine.ts';
 import { findNodeRemains } from '../../state/selectors.ts';
 import { exitCodes } from '../../text/errors.ts';
 import type { ActionsSource } from '../../ui/core/data-sources.ts';
-import { type ActionTarget, buildActionPreview, type ChangePreview } from '../actions/preview.ts';
+import { buildActionPreview, type ChangePreview } from '../actions/preview.ts';
 import { joinPlainLines } from '../shared/dialogue.ts';
 import { type CommandOutput, formatJson } from '../shared/print.ts';
 
@@ -25,7 +26,7 @@ interface PreviewedStep extends Pick<ChangePreview, 'command' | 'does'> {
 
 /** Describes what `replace` would do. The fields are listed in docs/dev/json.md. */
 interface ReplacementPreview extends Pick<ChangePreview, 'verdict' | 'findings'> {
-  readonly node: ActionTarget;
+  readonly node: NodeLabel;
   readonly steps: readonly PreviewedStep[];
 }
 

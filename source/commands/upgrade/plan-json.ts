@@ -3,6 +3,7 @@ import type { Finding } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import { formatPlannedCommand, getPlannedCommandWords } from '../../program/command-lines.ts';
 import type { TalosctlIdentity } from '../../talosctl/commands.ts';
+import type { CommandOutput } from '../shared/print.ts';
 import { type DryRunOutcome, getDryRunExitCode, type PlanClusterInfo } from './plan-text.ts';
 
 function findingToJson({ address, ...finding }: Finding) {
@@ -73,7 +74,7 @@ export function buildUpgradePlanJson(
   heading: PlanClusterInfo,
   releases: ReleaseTable,
   extraFields: object = {},
-): { text: string; exitCode: number } {
+): CommandOutput {
   const object = { ...planToJson(outcome, heading, releases), ...extraFields };
   return { text: `${JSON.stringify(object, null, 2)}\n`, exitCode: getDryRunExitCode(outcome) };
 }

@@ -14,6 +14,7 @@ import { roleText } from '../../ui/format/cells.ts';
 import { findingLines, longVerdictLabel, upgradePathLines, upgradePathText } from '../../ui/pages/plan-lines.ts';
 import { lineToText } from '../../ui/text/lines.ts';
 import { checkCountsText, checkTextLines, isCheckDeferred, statusGlyphs } from '../../views/check-text.ts';
+import type { CommandOutput } from '../shared/print.ts';
 
 export interface DryRunOutcome {
   readonly plan: UpgradePlan;
@@ -157,10 +158,7 @@ function verdictText({ plan, isAnswered }: DryRunOutcome): string {
 const toSingleLine = (line: string): string => sanitizeText(line).replaceAll('\n', ' ');
 
 /** Formats the plan for people. The last line gives the verdict, which matches the exit code. */
-export function buildUpgradePlanText(
-  outcome: DryRunOutcome,
-  clusterInfo: PlanClusterInfo,
-): { text: string; exitCode: number } {
+export function buildUpgradePlanText(outcome: DryRunOutcome, clusterInfo: PlanClusterInfo): CommandOutput {
   const { plan } = outcome;
   const { version, image } = plan.target;
   const goal = [version, image].filter((part) => part !== null).join(' with ') || 'the latest release';

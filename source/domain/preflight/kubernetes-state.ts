@@ -3,7 +3,7 @@ import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { checkKubernetesNode } from '../doctor/kubernetes.ts';
 import { getLastValue, type Loaded, loadingState } from '../loaded.ts';
 import type { KubernetesNode } from '../node.ts';
-import { markStaleIfSilent } from './answers.ts';
+import { markStaleIfSilent, type NodeLabel } from './answers.ts';
 import { getPodDestinations } from './disruptions.ts';
 import { makeFinding } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
@@ -15,10 +15,7 @@ export function getKubernetesNodeFact({ nodes }: PlanInput, address: string): Lo
 }
 
 /** Falls back to the node's display name if its Kubernetes name is unknown. */
-export function getKubernetesNodeName(
-  input: PlanInput,
-  node: { readonly address: string; readonly name: string },
-): string {
+export function getKubernetesNodeName(input: PlanInput, node: NodeLabel): string {
   return getLastValue(getKubernetesNodeFact(input, node.address))?.name ?? node.name;
 }
 

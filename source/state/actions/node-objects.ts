@@ -6,9 +6,10 @@ import { buildCordonPatch } from '../../domain/kubernetes-nodes.ts';
 import type { OperatorHeldPod } from '../../domain/preflight/drain-waits.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import { AppError, asAppErrorOrRethrow } from '../../text/errors.ts';
+import type { ApiCallLimits } from '../call-limits.ts';
 import { abortableDelay } from '../pause.ts';
 import { fetchAdminKubeconfig } from '../preflight/survey.ts';
-import type { ActionDependencies, ApiCallLimits } from './options.ts';
+import type { ActionDependencies } from './options.ts';
 
 type KubernetesNodeList = KubernetesReport['nodes'];
 

@@ -4,6 +4,7 @@ import type { PlanInput } from '../../domain/preflight/plan.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { AuditEntry } from '../audit.ts';
+import type { ApiCallLimits } from '../call-limits.ts';
 import type { ClusterFeed } from '../feed.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
 import type { SurveyStore } from '../preflight/survey-store.ts';
@@ -52,11 +53,6 @@ export const defaultActionTimings: ActionTimings = {
   question: 10 * minuteMs,
   evict: 2 * secondMs,
 };
-
-export interface ApiCallLimits {
-  readonly signal: AbortSignal;
-  readonly timeoutMs: number;
-}
 
 export interface ActionDependencies {
   readonly cluster: ClusterStore;

@@ -1,4 +1,5 @@
 import type { TalosClient } from '../../talosctl/client.ts';
+import type { ApiCallLimits } from '../call-limits.ts';
 import type { FailoverChannel } from '../channel.ts';
 
 export const defaultApiServerPort = 6443;
@@ -10,7 +11,7 @@ export async function readApiServerPorts(
     client,
     readFromNodes,
   }: { readonly client: Pick<TalosClient, 'readSurvey'>; readonly readFromNodes: FailoverChannel['readFromNodes'] },
-  limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
+  limits: ApiCallLimits,
 ): Promise<ReadonlyMap<string, number>> {
   const { values } = await readFromNodes(
     addresses,

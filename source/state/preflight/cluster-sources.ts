@@ -9,6 +9,7 @@ import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading, RequestOptions } from '../../talosctl/reading.ts';
 import type { KubeconfigOutput } from '../../talosctl/survey-client.ts';
 import { AppError } from '../../text/errors.ts';
+import type { ApiCallLimits } from '../call-limits.ts';
 import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
@@ -61,10 +62,7 @@ export function describeUnresponsiveNodes(state: ClusterState): string | null {
 }
 
 /** Reads from the Kubernetes API. @throws AppError on failure. The error never contains a secret. */
-export type KubernetesReportReader = (
-  kubeconfig: string,
-  options: { readonly signal: AbortSignal; readonly timeoutMs: number },
-) => Promise<KubernetesReport>;
+export type KubernetesReportReader = (kubeconfig: string, options: ApiCallLimits) => Promise<KubernetesReport>;
 
 export type TalosctlVersionReader = (path: string, signal: AbortSignal) => Promise<ReadResult<string>>;
 

@@ -4,6 +4,7 @@ import type { KubernetesMachine } from '../../domain/kubernetes-nodes.ts';
 import { getLastValue, getLoadError } from '../../domain/loaded.ts';
 import { failureThreshold } from '../../domain/node.ts';
 import { AppError } from '../../text/errors.ts';
+import type { ApiCallLimits } from '../call-limits.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { ClusterFeed } from '../feed.ts';
 import { waitUntilFullyRead } from '../fully-read.ts';
@@ -26,10 +27,7 @@ export interface NodePollerOptions {
   readonly feed: Pick<ClusterFeed, 'saveKubernetesNodes'>;
   readonly readKubeconfig: (signal: AbortSignal) => Promise<ReadResult<string>>;
   /** @throws AppError if the API cannot be reached. The error never contains a secret. */
-  readonly listMachines: (
-    kubeconfig: string,
-    limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
-  ) => Promise<readonly KubernetesMachine[]>;
+  readonly listMachines: (kubeconfig: string, limits: ApiCallLimits) => Promise<readonly KubernetesMachine[]>;
   /** This is true if the user named the nodes, in which case nothing is read. */
   readonly fixedNodes: boolean;
   /** If true, someone is waiting for the list, so a shorter timeout applies. */

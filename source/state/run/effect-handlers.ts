@@ -17,9 +17,10 @@ import type { ListedWorkloads } from '../../domain/run/workloads.ts';
 import type { StorageReading } from '../../domain/storage/types.ts';
 import type { runGateCommand } from '../../run-step/run-gate.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import type { ActionDependencies, ApiCallLimits } from '../actions/options.ts';
+import type { ActionDependencies } from '../actions/options.ts';
 import type { ConfigPreparer } from '../apply/new-configurations.ts';
 import type { AuditEntry } from '../audit.ts';
+import type { ApiCallLimits } from '../call-limits.ts';
 import type { ClusterFeed } from '../feed.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
 import type { SurveyStore } from '../preflight/survey-store.ts';
@@ -136,12 +137,7 @@ export interface EffectHandlers {
 }
 
 /** Cordons or uncordons a node by its Kubernetes name. @throws AppError (free of secrets) on failure */
-type CordonSetter = (
-  kubeconfig: string,
-  name: string,
-  cordoned: boolean,
-  limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
-) => Promise<void>;
+type CordonSetter = (kubeconfig: string, name: string, cordoned: boolean, limits: ApiCallLimits) => Promise<void>;
 
 export interface HandlerOptions {
   readonly cluster: ClusterStore;
@@ -163,10 +159,7 @@ export interface HandlerOptions {
   /** Lists the volumes attached to a node that no pod there uses. @throws AppError (free of secrets) */
   readonly listDetaching: (kubeconfig: string, name: string, limits: ApiCallLimits) => Promise<readonly string[]>;
   /** @throws AppError (free of secrets) if the Kubernetes API cannot be reached */
-  readonly readStorage: (
-    kubeconfig: string,
-    limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
-  ) => Promise<readonly StorageReading[]>;
+  readonly readStorage: (kubeconfig: string, limits: ApiCallLimits) => Promise<readonly StorageReading[]>;
   /** Lists the DaemonSet pods and static pods of a node. @throws AppError (free of secrets) */
   readonly listWorkloads: (
     kubeconfig: string,

@@ -4,6 +4,7 @@ import { listUnavailableData } from '../../domain/health/storage-checks.ts';
 import { getLastValue, loadingState, withError, withValue } from '../../domain/loaded.ts';
 import type { StorageReading } from '../../domain/storage/types.ts';
 import { AppError } from '../../text/errors.ts';
+import type { ApiCallLimits } from '../call-limits.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 
 /** Updates `ClusterState.storage`. It starts no talosctl, because callers pass a kubeconfig they already have. */
@@ -17,10 +18,7 @@ export interface StorageWatch {
 }
 
 /** @throws AppError if the Kubernetes API cannot be reached */
-type StorageSystemsReader = (
-  kubeconfig: string,
-  limits: { readonly signal: AbortSignal; readonly timeoutMs: number },
-) => Promise<readonly StorageReading[]>;
+type StorageSystemsReader = (kubeconfig: string, limits: ApiCallLimits) => Promise<readonly StorageReading[]>;
 
 const pollIntervalMs = 120_000;
 /** Polling is faster while data is unavailable, so that the cluster stops showing as unhealthy soon after recovery. */

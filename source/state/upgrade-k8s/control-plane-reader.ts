@@ -10,6 +10,7 @@ import {
 import type { ControlPlaneStatus } from '../../domain/upgrade-k8s/step-blockers.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { ClusterFeed } from '../feed.ts';
+import type { ApiServerProberOptions } from '../health/probe-api-servers.ts';
 import { defaultApiServerPort, readApiServerPorts } from '../preflight/api-ports.ts';
 import { fetchAdminKubeconfig, type SurveyReader } from '../preflight/survey.ts';
 import { selectMembers } from '../selectors.ts';
@@ -26,11 +27,7 @@ export interface ControlPlaneReaderOptions {
   readonly client: TalosClient;
   readonly feed: Pick<ClusterFeed, 'readFromNodes'>;
   readonly survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
-  readonly requestReadyz: (
-    kubeconfig: string,
-    server: { readonly host: string; readonly port: number },
-    limits: { readonly signal: AbortSignal; readonly timeoutMs: number; readonly connectMs?: number },
-  ) => Promise<ReadyzResult>;
+  readonly requestReadyz: ApiServerProberOptions['requestReadyz'];
   /** Returns the time in ms since the epoch. */
   readonly now: () => number;
 }

@@ -1,6 +1,6 @@
 import type { ActionPlan, ActionRequest, ActionState } from '../../domain/actions/types.ts';
 import type { ConfigDifference } from '../../domain/drift/difference.ts';
-import type { DriftState } from '../../domain/drift/drift-state.ts';
+import type { DriftState, FolderLocation } from '../../domain/drift/drift-state.ts';
 import type { SchematicProposal } from '../../domain/extensions/proposal.ts';
 import type { KubeconfigWriteOptions } from '../../domain/kubeconfig/types.ts';
 import type { VisibleMeters } from '../../domain/meters/meters.ts';
@@ -249,10 +249,7 @@ export interface DriftSource extends DataSource<DriftState> {
   /** Returns the YAML patch that makes a node match the folder, or the reason why there is none. */
   patch(difference: ConfigDifference): { readonly text: string } | { readonly problem: string };
   /** Returns the full path and the line (from 1) where the folder defines the value, or null if unknown. */
-  place(
-    address: string,
-    difference: ConfigDifference,
-  ): Promise<{ readonly file: string; readonly line: number } | null>;
+  place(address: string, difference: ConfigDifference): Promise<FolderLocation | null>;
   /** Returns a patch in the folder's own style that makes it match the nodes, or the reason why there is none. */
   forFolder(
     addresses: readonly string[],

@@ -14,6 +14,7 @@ import {
   type NodeRecord,
   type NodeRole,
 } from '../../domain/node.ts';
+import type { NodeLabel } from '../../domain/preflight/answers.ts';
 import { getMemoryPercent } from '../../domain/smoothing.ts';
 import { memoize, selectNodeVerdict } from '../../state/selectors.ts';
 import { truncateMiddle } from '../../text/width.ts';
@@ -224,11 +225,6 @@ export function getNodeCells(
   return next;
 }
 
-interface NamedNode {
-  readonly name: string;
-  readonly address: string;
-}
-
 /** Returns whether any of these names become identical when truncated to this width. */
 export function hasAmbiguousNames(names: readonly string[], columns: number): boolean {
   return new Set(names.map((name) => truncateMiddle(name, columns))).size < names.length;
@@ -238,7 +234,7 @@ export function hasAmbiguousNames(names: readonly string[], columns: number): bo
  * Truncates the names to this width. Names that would become identical are replaced by the nodes' addresses, unless
  * `hasAddresses` says that those are shown anyway.
  */
-export function fitNodeNames(nodes: readonly NamedNode[], columns: number, hasAddresses = false): readonly string[] {
+export function fitNodeNames(nodes: readonly NodeLabel[], columns: number, hasAddresses = false): readonly string[] {
   const names = nodes.map(({ name }) => truncateMiddle(name, columns));
   if (hasAddresses) return names;
   const counts = new Map<string, number>();

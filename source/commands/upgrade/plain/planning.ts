@@ -7,6 +7,7 @@ import { getUpgradeTargets } from '../../../domain/upgrade/checks/check.ts';
 import { suggestTargets } from '../../../domain/upgrade/targets.ts';
 import { resolveUpgradeTarget } from '../../../program/upgrade/target.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
+import type { DataSource } from '../../../state/data-source.ts';
 import { selectNodes } from '../../../state/selectors.ts';
 import { AppError } from '../../../text/errors.ts';
 import type { UpgradeSource } from '../../../ui/core/screen.ts';
@@ -19,10 +20,7 @@ import { createOption, type Question, type QuestionOption } from '../../shared/q
 export interface PlanningContext {
   readonly dialogue: Dialogue;
   readonly upgrade: UpgradeSource;
-  readonly cluster: {
-    readonly getState: () => ClusterState;
-    readonly subscribe: (listener: () => void) => () => void;
-  };
+  readonly cluster: DataSource<ClusterState>;
   /** Refreshes the live cluster data, which the checks also use. */
   readonly refresh: () => void;
 }

@@ -1,5 +1,5 @@
 import { AppError } from '../../../text/errors.ts';
-import type { ApiCallLimits } from '../../actions/options.ts';
+import type { ApiCallLimits } from '../../call-limits.ts';
 import { fetchAdminKubeconfig } from '../../preflight/survey.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 

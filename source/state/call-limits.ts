@@ -1,0 +1,4 @@
+export interface ApiCallLimits {
+  readonly signal: AbortSignal;
+  readonly timeoutMs: number;
+}
