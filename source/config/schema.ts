@@ -31,6 +31,9 @@ function buildSecondsSchema(min: number, max: number, defaultValue: number, desc
 
 const secondsPerDay = 86_400;
 
+const buildIntervalSchema = (defaultSeconds: number, description: string) =>
+  buildSecondsSchema(1, secondsPerDay, defaultSeconds, description);
+
 const talosctlSchema = z.strictObject({
   path: pathSchema.default('talosctl').describe('The talosctl program: a name to find in PATH, or a path.'),
   perMinor: z
@@ -40,39 +43,27 @@ const talosctlSchema = z.strictObject({
 });
 
 const pollSchema = z.strictObject({
-  machineStatus: buildSecondsSchema(
-    1,
-    secondsPerDay,
+  machineStatus: buildIntervalSchema(
     90,
     'Seconds between refreshes of stage and readiness. A Talos event triggers a refresh at once. While events cannot be received, this interval is a third as long.',
   ),
-  services: buildSecondsSchema(
-    1,
-    secondsPerDay,
+  services: buildIntervalSchema(
     90,
     'Seconds between refreshes of the services. Talos events affect it in the same way.',
   ),
-  kubernetes: buildSecondsSchema(
-    1,
-    secondsPerDay,
+  kubernetes: buildIntervalSchema(
     30,
     'Seconds between refreshes of the Ready and cordoned state in Kubernetes. Talos sends no events for these.',
   ),
-  etcd: buildSecondsSchema(
-    1,
-    secondsPerDay,
+  etcd: buildIntervalSchema(
     30,
     'Seconds between refreshes of etcd status and alarms. The member list is refreshed every tenth time, and when these change.',
   ),
-  resources: buildSecondsSchema(
-    1,
-    secondsPerDay,
+  resources: buildIntervalSchema(
     90,
     'Seconds between refreshes of CPU and memory usage. Talos itself updates them every 30 seconds.',
   ),
-  inventory: buildSecondsSchema(
-    1,
-    secondsPerDay,
+  inventory: buildIntervalSchema(
     600,
     'Seconds between refreshes of versions, extensions and members. A reboot triggers an immediate refresh.',
   ),

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { formatConfigLocation } from '../domain/drift/difference.ts';
 import { resolvePlaceholders } from '../domain/drift/placeholder-values.ts';
+import { toTalosctlProcess } from '../talosctl/commands.ts';
 import { parseConfigDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile } from '../talosctl/private-file.ts';
 import { isUnknownKindError, type ValidationTools } from '../talosctl/validate-configuration.ts';
@@ -28,14 +29,7 @@ async function runTalosctl(
   errorPrefix: string,
   { talosctl, run, signal }: ValidationTools,
 ): Promise<string> {
-  const result = await run({
-    file: talosctl.file,
-    arguments: [...talosctl.leadingArguments, ...args],
-    environment: talosctl.environment,
-    folder: '/',
-    timeoutMs: talosctlTimeoutMs,
-    signal,
-  });
+  const result = await run({ ...toTalosctlProcess(talosctl, args), folder: '/', timeoutMs: talosctlTimeoutMs, signal });
   const failure = getRendererError(result);
   if (failure === null) return result.stdout;
   const hint = 'This talosctl does not know that document yet: use one that is as new as the cluster.';

@@ -13,7 +13,7 @@ import type {
 } from '../domain/drift/drift-state.ts';
 import { hasInstallSetting } from '../domain/drift/left-to-node.ts';
 import { listDeletions } from '../domain/drift/merge-patches.ts';
-import type { TalosctlExecutable } from '../talosctl/commands.ts';
+import { type TalosctlExecutable, toTalosctlProcess } from '../talosctl/commands.ts';
 import { parseConfigDocuments, stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import type { PatchFolder } from './cluster-values.ts';
 import {
@@ -186,13 +186,7 @@ function createConfigRenderer(
     const args = buildGenConfigArgs(folder, own, role, given, Boolean(bundle.cluster?.id));
     const made = await renderer.render(
       {
-        program: {
-          file: talosctl.file,
-          arguments: [...talosctl.leadingArguments, ...args],
-          environment: talosctl.environment,
-          folder: folder.path,
-          timeoutMs: genConfigTimeoutMs,
-        },
+        program: { ...toTalosctlProcess(talosctl, args), folder: folder.path, timeoutMs: genConfigTimeoutMs },
         state: [state, ...own.map((patch) => patch.state)].join(),
         getFailureReason: (response) => getRendererError(response, hidden),
         decrypted: [{ path, text: accepted ?? secrets.text }, ...own].flatMap(({ path: file, text }) =>

@@ -61,3 +61,12 @@ export function waitForState<T>(store: DataSource<T>, test: (state: T) => boolea
     signal?.removeEventListener('abort', check);
   });
 }
+
+/** Settles with the work, or with null as soon as the signal is aborted. The work then continues in the background. */
+export function raceWithAbort<T>(work: Promise<T>, signal: AbortSignal): Promise<T | null> {
+  const { promise, resolve } = Promise.withResolvers<null>();
+  const stop = (): void => resolve(null);
+  signal.addEventListener('abort', stop);
+  if (signal.aborted) stop();
+  return Promise.race([work, promise]).finally(() => signal.removeEventListener('abort', stop));
+}

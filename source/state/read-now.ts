@@ -5,7 +5,7 @@ import type { Failure } from '../domain/failure.ts';
 import { type FactName, getNodeRole, isUnresponsive, type NodeRecord } from '../domain/node.ts';
 import type { ContactTracker } from './contact-tracker.ts';
 import type { ClusterListReader } from './lists.ts';
-import { abortableDelay } from './pause.ts';
+import { abortableDelay, raceWithAbort } from './pause.ts';
 import { selectNodes } from './selectors.ts';
 import type { FactReader } from './startup-reader.ts';
 import { type ClusterStore, updateStore } from './store.ts';
@@ -42,15 +42,6 @@ const canEtcdReadBlock = (node: NodeRecord): boolean =>
   isResponding(node) &&
   getNodeRole(node) !== 'worker' &&
   (isEtcdNotRunning(node) || node.facts.services.status === 'loading');
-
-/** Settles with the work, or as soon as the signal is aborted. The work then continues in the background. */
-function raceWithAbort(work: Promise<unknown>, signal: AbortSignal): Promise<unknown> {
-  const aborted = Promise.withResolvers<void>();
-  const end = (): void => aborted.resolve();
-  signal.addEventListener('abort', end, { once: true });
-  if (signal.aborted) end();
-  return Promise.race([work, aborted.promise]).finally(() => signal.removeEventListener('abort', end));
-}
 
 /**
  * The returned function freshly reads and stores everything that a preflight needs from all nodes. A node that fails

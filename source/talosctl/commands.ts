@@ -100,6 +100,14 @@ export interface TalosctlExecutable {
   readonly start?: (args: readonly string[]) => RunningChild;
 }
 
+/** Returns the program, arguments and environment that run talosctl with these arguments. */
+export function toTalosctlProcess(
+  { file, leadingArguments, environment }: TalosctlExecutable,
+  args: readonly string[],
+) {
+  return { file, arguments: [...leadingArguments, ...args], environment };
+}
+
 /** The talosconfig and context are passed explicitly to every call, so that the environment has no influence on them. */
 export interface TalosctlIdentity {
   readonly talosconfig: string;

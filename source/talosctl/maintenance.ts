@@ -13,7 +13,7 @@ import { buildDiskViews } from '../domain/disks.ts';
 import type { InsecureProbeResult } from '../domain/machine.ts';
 import { type ActionOutcome, toActionOutcome } from './action-client.ts';
 import type { ProgramRunner } from './child-process.ts';
-import type { TalosctlExecutable } from './commands.ts';
+import { type TalosctlExecutable, toTalosctlProcess } from './commands.ts';
 import { classifyFailure, isNonTalosServerError } from './failures.ts';
 import { readPciDevices } from './parse/hardware.ts';
 import { quoteOutput } from './parse/quote-output.ts';
@@ -118,14 +118,7 @@ const buildInsecureArguments = (
 
 export function createMaintenanceClient(program: TalosctlExecutable, run: ProgramRunner): MaintenanceClient {
   const start = (args: readonly string[], signal: AbortSignal, limitMs = readTimeoutMs): Promise<CallResult> =>
-    run({
-      file: program.file,
-      arguments: [...program.leadingArguments, ...args],
-      environment: program.environment,
-      folder: '/',
-      timeoutMs: limitMs,
-      signal,
-    });
+    run({ ...toTalosctlProcess(program, args), folder: '/', timeoutMs: limitMs, signal });
 
   return {
     async look(address, signal) {

@@ -4,7 +4,7 @@ import { isLikelySecret } from '../domain/tabs/secrets.ts';
 import { sanitizeLine, sanitizeText } from '../text/sanitize.ts';
 import { truncate } from '../text/width.ts';
 import type { ProgramRunner } from './child-process.ts';
-import type { TalosctlExecutable } from './commands.ts';
+import { type TalosctlExecutable, toTalosctlProcess } from './commands.ts';
 import { type ConfigParseError, createLineFinder, parseConfigDocuments } from './parse/configuration-documents.ts';
 import { toEditableConfiguration } from './parse/editable-configuration.ts';
 import { withPrivateFile } from './private-file.ts';
@@ -169,9 +169,7 @@ export async function validateConfiguration(
 ): Promise<readonly ValidationError[] | { readonly problem: string }> {
   const { exitCode, failure, stderr } = await withPrivateFile('configuration.yaml', text, (file) =>
     run({
-      file: talosctl.file,
-      arguments: [...talosctl.leadingArguments, 'validate', '--mode', getValidationMode(platform), '--config', file],
-      environment: talosctl.environment,
+      ...toTalosctlProcess(talosctl, ['validate', '--mode', getValidationMode(platform), '--config', file]),
       folder: '/',
       timeoutMs: validateTimeoutMs,
       signal,

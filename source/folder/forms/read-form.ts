@@ -11,7 +11,7 @@ import type {
 } from '../../domain/drift/drift-state.ts';
 import { listDeletions, withPlaceholderFields } from '../../domain/drift/merge-patches.ts';
 import type { SourceLocator } from '../cluster-values.ts';
-import { createEmptyEntry, findLineInPatch, formatTrustRemedy, toPartialReadReason } from '../complete-configs.ts';
+import { createEmptyEntry, formatTrustRemedy, locateInPatches, toPartialReadReason } from '../complete-configs.ts';
 import { matchesNodeNameOrAddress, type RunningCluster, type RunningNode } from '../running-cluster.ts';
 import type { ParsedToolFolder, ToolFolderNode } from './form.ts';
 import { findToolSetting } from './layer.ts';
@@ -31,12 +31,8 @@ const formatLocation = ({ file, line }: FolderLocation): string => `${file}:${li
 const createDifferenceLocator =
   (node: ToolFolderNode) =>
   (difference: ConfigDifference): FolderLocation => {
-    for (const layer of node.layers.toReversed()) {
-      const line = findLineInPatch(layer, difference);
-      if (line !== null) return { file: layer.file, line };
-    }
     const subject = findToolSetting(difference);
-    return (subject && node.own[subject]) ?? node.place;
+    return locateInPatches(node.layers, difference) ?? (subject && node.own[subject]) ?? node.place;
   };
 
 /** Strips the domain, unless the node is named by its IP address. */

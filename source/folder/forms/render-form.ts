@@ -4,7 +4,7 @@ import { readTextFile } from '../../config/read-file.ts';
 import type { ConfigDocument } from '../../domain/drift/difference.ts';
 import type { FolderFileError } from '../../domain/drift/drift-state.ts';
 import type { LocalProgram, ProgramRunner } from '../../talosctl/child-process.ts';
-import type { TalosctlExecutable } from '../../talosctl/commands.ts';
+import { type TalosctlExecutable, toTalosctlProcess } from '../../talosctl/commands.ts';
 import { parseConfigDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { withPrivateFile, withPrivateFolder } from '../../talosctl/private-file.ts';
 import type { CallResult } from '../../talosctl/runner.ts';
@@ -178,8 +178,7 @@ async function validateOutputs(
   for (const { name } of rendered.outputs) {
     const words = ['validate', '--mode', 'cloud', '--config', path.join(directory, `${name}.yaml`)];
     const answer = await run({
-      ...talosctl,
-      arguments: [...talosctl.leadingArguments, ...words],
+      ...toTalosctlProcess(talosctl, words),
       folder: job.folder,
       timeoutMs: renderTimeoutMs,
       signal,
@@ -224,13 +223,7 @@ async function applyNodeFilePatch(
 ): Promise<CallResult> {
   return withPrivateFile('base.yaml', text, (base) => {
     const words = ['machineconfig', 'patch', base, '--patch', `@${path.join(job.folder, node.place.file)}`];
-    return run({
-      ...talosctl,
-      arguments: [...talosctl.leadingArguments, ...words],
-      folder: job.folder,
-      timeoutMs: renderTimeoutMs,
-      signal,
-    });
+    return run({ ...toTalosctlProcess(talosctl, words), folder: job.folder, timeoutMs: renderTimeoutMs, signal });
   });
 }
 

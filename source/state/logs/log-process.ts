@@ -1,6 +1,7 @@
 import { createLineSplitter } from '../../talosctl/line-splitter.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
 import { defaultCallTimeoutMs, type FailoverChannel } from '../channel.ts';
+import { raceWithAbort } from '../pause.ts';
 import { buildLogCommand } from './commands.ts';
 import { getLongTailPerLog } from './log-resumer.ts';
 import { createLogDispatcher } from './output-parser.ts';
@@ -26,15 +27,6 @@ export interface LogProcessOptions {
   readonly onError: (line: string) => void;
   /** This is called if the output does not go back far enough, so a new process must read a longer backlog. */
   readonly onTooShort: () => void;
-}
-
-/** Resolves to null as soon as the stream is cancelled, because a stalled process takes a moment to exit. */
-export function waitForStreamEnd(end: Promise<StreamResult>, signal: AbortSignal): Promise<StreamResult | null> {
-  const { promise, resolve } = Promise.withResolvers<null>();
-  const stop = (): void => resolve(null);
-  signal.addEventListener('abort', stop);
-  if (signal.aborted) stop();
-  return Promise.race([end, promise]).finally(() => signal.removeEventListener('abort', stop));
 }
 
 /** Tells logs that are still matching their backlog to the known lines when output pauses, or after a timeout. */
@@ -120,7 +112,8 @@ export async function runFollowProcess(options: LogProcessOptions): Promise<Stre
     },
   );
   try {
-    return await waitForStreamEnd(end, signal);
+    // The exit is not awaited after a cancellation, because a stalled process takes a moment to exit.
+    return await raceWithAbort(end, signal);
   } finally {
     clearTimeout(quiet);
     silence.stop();

@@ -1,8 +1,8 @@
 import type { LogSource } from '../../domain/logs/source.ts';
 import type { FailoverChannel } from '../channel.ts';
+import { raceWithAbort } from '../pause.ts';
 import { buildLogCommand } from './commands.ts';
 import { createOverlapFinder, type LogLineKey, type OverlapResult, toLogLineKey } from './log-overlap.ts';
-import { waitForStreamEnd } from './log-process.ts';
 import { longTailLineCount } from './log-resumer.ts';
 import { createOutputParser } from './output-parser.ts';
 import type { LogTrack } from './track.ts';
@@ -47,7 +47,7 @@ export async function readLogTail(
       else intake.push(chunk);
     },
   });
-  const end = await waitForStreamEnd(reading, combinedSignal);
+  const end = await raceWithAbort(reading, combinedSignal);
   clearTimeout(timer);
   if (signal.aborted) return { lines, outcome: 'failed' };
   if (!end) return { lines, outcome: 'hung' };
@@ -65,7 +65,7 @@ async function measureResponseTime(
   const limit = new AbortController();
   const timer = setTimeout(() => limit.abort(), timeoutMs);
   const combinedSignal = AbortSignal.any([signal, limit.signal]);
-  const end = await waitForStreamEnd(
+  const end = await raceWithAbort(
     follow([address], { command: ['version'], signal: combinedSignal, onBytes() {} }),
     combinedSignal,
   );
