@@ -26,7 +26,7 @@ export interface ProgramOptions {
 }
 
 /** Holds the command-line options that select nodes, by name or address. */
-export interface NodeArguments {
+export interface NodeArgs {
   /** Lists the nodes to upgrade. An empty list means all nodes. */
   readonly nodes: readonly string[];
   readonly leaveOut: readonly string[];
@@ -36,7 +36,7 @@ export interface NodeArguments {
 }
 
 /** Holds the upgrade options as typed. Nodes are given by name or address. */
-export interface UpgradeArgs extends NodeArguments {
+export interface UpgradeArgs extends NodeArgs {
   /** This is a full version, or a minor version that stands for its latest patch. */
   readonly to: string | null;
   readonly image: string | null;

@@ -76,7 +76,11 @@ const findMentionedKind = (sentence: string): string | null => /\b([A-Z]\w+Confi
  * @param text - the configuration
  * @param secrets - values to redact from the messages
  */
-export function parseErrors(stderr: string, text: string, secrets: readonly string[]): readonly ValidationError[] {
+export function parseValidationErrors(
+  stderr: string,
+  text: string,
+  secrets: readonly string[],
+): readonly ValidationError[] {
   const findLine = createLineFinder(text);
   const redact = (words: string): string => {
     const masked = secrets
@@ -177,7 +181,7 @@ export async function validateConfiguration(
   );
   if (failure !== null) return { problem: failure.message };
   if (exitCode === 0) return [];
-  const errors = parseErrors(stderr, text, listSecretLines(text));
+  const errors = parseValidationErrors(stderr, text, listSecretLines(text));
   return errors.length > 0 ? errors : [{ reason: 'talosctl validate refuses it', line: null }];
 }
 

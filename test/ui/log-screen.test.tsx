@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { LogMark } from '../../source/domain/logs/ring.ts';
-import { createServiceLogSource, kernelLogSource } from '../../source/domain/logs/source.ts';
+import { createKernelLogSource, createServiceLogSource } from '../../source/domain/logs/source.ts';
 import { openLogAt } from '../../source/ui/logs/open-at.ts';
 import { type AppFrame, type AppFrameOptions, renderApp } from '../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
@@ -12,7 +12,7 @@ afterEach(unmountAllFrames);
 
 const etcd = createServiceLogSource('192.168.1.101', 'etcd');
 const kubelet = createServiceLogSource('192.168.1.101', 'kubelet');
-const kernel = kernelLogSource('192.168.1.102');
+const kernel = createKernelLogSource('192.168.1.102');
 const homelab = clusterOf([...homelabNodes]);
 const escapeKey = '\u001b';
 const clear = '\u0015';

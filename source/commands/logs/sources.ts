@@ -3,9 +3,9 @@ import {
   createContainerLogSource,
   createEarlierBootLogSource,
   createEventLogSource,
+  createKernelLogSource,
   createServiceLogSource,
   getLogSourceKey,
-  kernelLogSource,
   type LogSource,
 } from '../../domain/logs/source.ts';
 import type { ContainerLogSource } from '../../talosctl/parse/containers.ts';
@@ -168,7 +168,7 @@ export async function resolveLogSources(
     ...services
       .filter((name) => nodesByService.get(name)?.has(node))
       .map((name) => createServiceLogSource(node.address, name)),
-    ...(kernel ? [kernelLogSource(node.address)] : []),
+    ...(kernel ? [createKernelLogSource(node.address)] : []),
     ...(previous ? [createEarlierBootLogSource(node.address)] : []),
     ...(events ? [createEventLogSource(node.address)] : []),
     ...inContainers.filter(({ address }) => address === node.address),

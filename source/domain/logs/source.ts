@@ -23,7 +23,7 @@ export function createServiceLogSource(address: string, name: string): LogSource
 }
 
 /** These messages come from `talosctl dmesg`. */
-export function kernelLogSource(address: string): LogSource {
+export function createKernelLogSource(address: string): LogSource {
   return { kind: 'kernel', address, name: 'kernel' };
 }
 

@@ -34,7 +34,10 @@ export function formatApiServerProblem({ name, state, reason }: ApiServerStatus)
  * Explains why the Kubernetes API would stop with this node. Returns null if another server is serving, if this one is
  * already down, or if it is the only control plane, which the etcd check already warns about.
  */
-export function findLastApiBlocker(servers: readonly ApiServerStatus[], node: StoppingControlPlane): string | null {
+export function findLastApiServerBlocker(
+  servers: readonly ApiServerStatus[],
+  node: StoppingControlPlane,
+): string | null {
   const others = listRemainingServers(servers, node);
   const isDown = servers.some((server) => isServerOnNode(server, node) && server.state === 'down');
   if (isDown || others.length === 0 || others.some(({ state }) => state === 'serving')) return null;
@@ -64,7 +67,7 @@ export function checkApiServers(input: PlanInput, nodes: readonly StoppingContro
   const remedy = `repair another API server first; to find the cause, run: ${talosTuiLine('doctor')}`;
   const blockers = nodes.flatMap((node) => {
     const reason = servers
-      ? findLastApiBlocker(servers, node)
+      ? findLastApiServerBlocker(servers, node)
       : `unknown whether an API server serves without ${node.name}: ${(getLoadError(apiServers) ?? input.trouble)?.message}`;
     const about = { address: node.address, key: lastApiServerBlockerKey };
     return reason === null ? [] : [makeFinding('blocked', reason, remedy, about)];

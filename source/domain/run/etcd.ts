@@ -1,7 +1,7 @@
 import type { EtcdSummary } from '../etcd.ts';
 import { isEtcdMemberLost, listNodesGoingDown, type NodeTakenDown } from '../power/going-down.ts';
 import type { PowerOverride, PowerTask } from '../power/types.ts';
-import { findLastApiBlocker } from '../preflight/api-servers.ts';
+import { findLastApiServerBlocker } from '../preflight/api-servers.ts';
 import { etcdUnknownFindingKey, findEtcdBlockers } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { ApiServerStatus } from '../preflight/survey.ts';
@@ -105,5 +105,8 @@ export function findApiServerBlocker(
   );
   // A user who accepts losing quorum also accepts losing the API.
   if (isOverridden || !isMemberListRequired(run, node, etcd)) return null;
-  return findLastApiBlocker(servers, { ...node, gone: listNodesTakenDown(run, etcd).map(({ address }) => address) });
+  return findLastApiServerBlocker(servers, {
+    ...node,
+    gone: listNodesTakenDown(run, etcd).map(({ address }) => address),
+  });
 }

@@ -7,7 +7,7 @@ import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type Engine, waitForAllNodesRead } from '../engine.ts';
 import { findClosestName, formatNodeList, hasNameOrAddress, pickNodeByName } from '../node-names.ts';
-import type { NodeArguments } from '../program-options.ts';
+import type { NodeArgs } from '../program-options.ts';
 
 function createUnknownNodeError(name: string, nodes: readonly NodeRecord[]): AppError {
   const suggestion = findClosestName(name, nodes.map(nodeName));
@@ -30,7 +30,7 @@ export function resolveNodeAddress(name: string, nodes: readonly NodeRecord[]): 
  */
 export function buildUpgradeChoices(
   target: UpgradeTarget,
-  typed: NodeArguments,
+  typed: NodeArgs,
   configured: Pick<Settings['upgrade'], 'order' | 'drainTimeout'>,
   nodes: readonly NodeRecord[],
 ): UpgradeChoices {
@@ -69,7 +69,7 @@ export const nodeDiscoveryTimeoutMs = 120_000;
 export async function readCommandLineChoices(
   engine: Pick<Engine, 'store' | 'kubernetesNodes'>,
   target: UpgradeTarget,
-  typed: NodeArguments,
+  typed: NodeArgs,
   configured: Settings['upgrade'],
 ): Promise<UpgradeChoices> {
   const hasNodeArguments = typed.nodes.length > 0 || typed.leaveOut.length > 0 || typed.canary !== null;

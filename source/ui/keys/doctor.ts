@@ -3,7 +3,7 @@ import { actionKeyLabel } from '../../domain/custom-keys.ts';
 import { type FindingFix, listRemedyCommands } from '../../domain/doctor/finding.ts';
 import { getMuteId } from '../../domain/doctor/mute.ts';
 import { findingNames } from '../../domain/finding-kinds.ts';
-import { createServiceLogSource, kernelLogSource } from '../../domain/logs/source.ts';
+import { createKernelLogSource, createServiceLogSource } from '../../domain/logs/source.ts';
 import { shouldShowNotice } from '../../domain/releases/notices.ts';
 import { findPermissionBlocker, type GuardedCommand } from '../../domain/roles.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
@@ -37,7 +37,7 @@ function openFindingDetails(screen: Screen): void {
   else if ('log' in opens) {
     screen.view.setState({ selected: address });
     // Before Talos 1.12, only dmesg has the kernel's log.
-    const source = opens.log === 'kernel' ? kernelLogSource(address) : createServiceLogSource(address, opens.log);
+    const source = opens.log === 'kernel' ? createKernelLogSource(address) : createServiceLogSource(address, opens.log);
     showTabLog(screen, source);
   } else {
     if ('type' in opens) updateTabChoices(screen, 'resources', { type: opens.type, id: opens.id, isWatched: false });

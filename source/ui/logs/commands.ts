@@ -7,7 +7,7 @@ import { initialLogView, isSameLinePosition, type LogView } from '../core/log-vi
 import type { Screen } from '../core/screen.ts';
 import { describeLogMark, parseLogLineAt } from './format.ts';
 import { buildLineBody } from './line-rows.ts';
-import { findNextMark, iterateExported, iteratePositions, listKeptMarks, withMarkToggled } from './range.ts';
+import { findNextMark, iterateExportPositions, iteratePositions, listKeptMarks, withMarkToggled } from './range.ts';
 import { describeLevelFilter } from './title.ts';
 
 export function updateLogView(screen: Screen, change: Partial<LogView>): void {
@@ -179,7 +179,7 @@ export async function* iterateLinesToSave(screen: Screen, shouldSaveAll: boolean
   const { reader } = screen;
   const log = getLogView(screen);
   if (shouldSaveAll) yield* exportLineTexts(screen, iteratePositions(reader.everything));
-  else if (hasSelectedOrMarkedLines(screen)) yield* exportLineTexts(screen, iterateExported(reader, log));
+  else if (hasSelectedOrMarkedLines(screen)) yield* exportLineTexts(screen, iterateExportPositions(reader, log));
   else yield* exportLineTexts(screen, iteratePositions(await reader.allLines(log)));
 }
 
@@ -194,7 +194,7 @@ export async function copyLogLines(screen: Screen): Promise<void> {
   if (!hasSelectedOrMarkedLines(screen)) pauseAtNewestLine(screen);
   const log = getLogView(screen);
   const texts: string[] = [];
-  for (const text of exportLineTexts(screen, iterateExported(screen.reader, log))) {
+  for (const text of exportLineTexts(screen, iterateExportPositions(screen.reader, log))) {
     if (texts.push(text) <= maxCopiedLines) continue;
     screen.showNote(
       `more than ${maxCopiedLines.toLocaleString('en-US')} lines; select fewer, or press ${actionKeyLabel('save', 's')} to save them`,

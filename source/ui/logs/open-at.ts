@@ -1,8 +1,8 @@
 import {
   createEarlierBootLogSource,
   createEventLogSource,
+  createKernelLogSource,
   createServiceLogSource,
-  kernelLogSource,
   type LogMoment,
   type LogSource,
 } from '../../domain/logs/source.ts';
@@ -18,7 +18,7 @@ export const isEarlierBootShown = (screen: Screen): boolean =>
 /** Switches the shown nodes between the kernel log of the previous boot and that of the current one. */
 export function togglePreviousBoot(screen: Screen): void {
   const addresses = new Set(screen.log().sources.map(({ source }) => source.address));
-  const createSource = isEarlierBootShown(screen) ? kernelLogSource : createEarlierBootLogSource;
+  const createSource = isEarlierBootShown(screen) ? createKernelLogSource : createEarlierBootLogSource;
   updateLogView(screen, { picked: [...addresses].map((address) => createSource(address)), isFull: true });
 }
 
@@ -30,7 +30,7 @@ function getLogSourceForTime(screen: Screen, address: string, id: string, moment
     return createEarlierBootLogSource(address, moment);
   const source =
     id === 'kernel'
-      ? kernelLogSource(address)
+      ? createKernelLogSource(address)
       : id === 'events'
         ? createEventLogSource(address)
         : createServiceLogSource(address, id);

@@ -3,9 +3,9 @@ import { getLastValue } from '../../domain/loaded.ts';
 import {
   createContainerLogSource,
   createEventLogSource,
+  createKernelLogSource,
   createServiceLogSource,
   getLogSourceKey,
-  kernelLogSource,
   type LogSource,
   logsWithoutService,
   parseContainerId,
@@ -43,7 +43,7 @@ function multiNodeChoices(nodes: readonly NodeRecord[], allLabel = 'all nodes'):
     createChoice(
       'kernel',
       allLabel,
-      nodes.map(({ address }) => kernelLogSource(address)),
+      nodes.map(({ address }) => createKernelLogSource(address)),
     ),
     createChoice(
       'events',
@@ -91,7 +91,7 @@ function sameNameContainerChoices(containers: LogPickerState['containers']): rea
 function singleNodeChoices(node: NodeRecord, containers: ContainerListState | undefined): readonly LogPickerEntry[] {
   const { address } = node;
   const name = nodeName(node);
-  const own = [...listServiceLogs(node), kernelLogSource(address), createEventLogSource(address)];
+  const own = [...listServiceLogs(node), createKernelLogSource(address), createEventLogSource(address)];
   const more = logsWithoutService.map((log) => createServiceLogSource(address, log));
   return [
     createChoice('all logs', name, [...own, ...more]),

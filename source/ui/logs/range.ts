@@ -40,7 +40,7 @@ export function* iteratePositions(order: LogSequence, after: LinePosition | null
 }
 
 /** Yields the lines to copy or save. A selection wins over marked lines, and marked lines win over the cursor's line. */
-export function* iterateExported(reader: LogReader, view: LogView): Generator<LinePosition> {
+export function* iterateExportPositions(reader: LogReader, view: LogView): Generator<LinePosition> {
   const { archive, lines, cursor } = reader;
   const bounds = getSelectionBounds(reader, view);
   if (bounds) {

@@ -1,4 +1,9 @@
-import { createServiceLogSource, getLogSourceKey, kernelLogSource, type LogSource } from '../../domain/logs/source.ts';
+import {
+  createKernelLogSource,
+  createServiceLogSource,
+  getLogSourceKey,
+  type LogSource,
+} from '../../domain/logs/source.ts';
 import type { NodeRecord, TalosService } from '../../domain/node.ts';
 import { resetForNewLogs } from '../core/log-view.ts';
 import { getServiceCursorIndex } from '../core/services.ts';
@@ -37,7 +42,7 @@ export function createLogSync(options: LogSyncOptions): () => void {
   function getRequiredLogs(): readonly LogSource[] {
     const { picked } = view.getState().log;
     const address = runNode();
-    if (address !== null) return dedupeSources([...(picked ?? []), kernelLogSource(address)]);
+    if (address !== null) return dedupeSources([...(picked ?? []), createKernelLogSource(address)]);
     if (picked) return picked;
     const source = otherLog() ?? getSelectedLog();
     return source && isLogShown() ? [source] : [];

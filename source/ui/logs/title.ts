@@ -9,7 +9,7 @@ import type { FollowedLog } from '../../state/logs/track.ts';
 import { displayWidth, truncate } from '../../text/width.ts';
 import { formatClockTime } from '../../views/format.ts';
 import type { LogReader, LogView, ScanProgress, VisibleLogPage } from '../core/log-view.ts';
-import { iterateExported, listKeptMarks } from './range.ts';
+import { iterateExportPositions, listKeptMarks } from './range.ts';
 import { buildSourceLabels, describeSources } from './source-names.ts';
 
 type NodeNameLookup = (address: string) => string;
@@ -84,7 +84,7 @@ const maxCountedLines = 1000;
 
 export function describeSelectedLines(reader: LogReader, view: LogView): string {
   let chosen = 0;
-  for (const _ of iterateExported(reader, view))
+  for (const _ of iterateExportPositions(reader, view))
     if (++chosen > maxCountedLines) return `over ${formatLineCount(maxCountedLines)} lines`;
   return chosen === 1 ? '1 line' : `${formatLineCount(chosen)} lines`;
 }

@@ -1,6 +1,6 @@
 import { Box, Text } from 'ink';
 import { type ReactElement, useMemo } from 'react';
-import { getLogSourceKey, kernelLogSource } from '../../domain/logs/source.ts';
+import { createKernelLogSource, getLogSourceKey } from '../../domain/logs/source.ts';
 import type { RunPlanNode } from '../../domain/run/types.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { truncate } from '../../text/width.ts';
@@ -32,7 +32,7 @@ function KernelLogPane({ node, columns, rows }: PaneSizeProps & { readonly node:
   const clock = useCluster((state) => state.clock);
   const nodeNames = useCluster(selectNodeNameLookup);
   const draw = useMemo(() => createLineRenderer(reader, nodeNames), [reader, nodeNames]);
-  const source = kernelLogSource(node.address);
+  const source = createKernelLogSource(node.address);
   const own = log.sources.filter((one) => getLogSourceKey(one.source) === getLogSourceKey(source));
   const ring = reader.archive.ring(source);
   const maxLines = rows - 1;

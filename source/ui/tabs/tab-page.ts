@@ -84,7 +84,11 @@ function failureDetails(
 }
 
 /** Says since when data has been outdated, and why it cannot be read now. */
-function staleLines(sections: readonly SheetSection[], readings: ReadingsByKey, columns: number): readonly Line[] {
+function staleWarningLines(
+  sections: readonly SheetSection[],
+  readings: ReadingsByKey,
+  columns: number,
+): readonly Line[] {
   const keys = [...new Set(sections.flatMap(({ from = [] }) => from))];
   const stale = keys.flatMap((key) => {
     const { loaded, at } = readings[key] ?? {};
@@ -173,7 +177,7 @@ function headerLines(screen: Screen, tab: TabName, sheet: Sheet, columns: number
   return [
     [span(` ${sheet.summary}`), span(filterText, 'bold'), span(describeTabSource(screen, tab, left), 'dim')],
     ...sheet.notes.flatMap((note) => sheetDetailLines(note, columns)),
-    ...staleLines(sheet.sections, readings, columns),
+    ...staleWarningLines(sheet.sections, readings, columns),
     ...(isOne && section.columns.some(({ title }) => title !== '')
       ? [[cursorIndentSpan, ...getSectionLines(section, getTableWidth(columns), sheet.sections).titles]]
       : []),

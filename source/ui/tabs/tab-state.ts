@@ -18,7 +18,7 @@ export function getOpenNode(screen: Screen): NodeRecord | null {
 }
 
 /** Returns how the node's configuration compares with the configuration folder. */
-const getComparison = (screen: Screen, address: string | null): NodeComparison | undefined =>
+const getConfigComparison = (screen: Screen, address: string | null): NodeComparison | undefined =>
   address === null ? undefined : screen.sources.drift.getState().nodes[address];
 
 function buildTabInput(screen: Screen): TabInput | null {
@@ -34,7 +34,7 @@ function buildTabInput(screen: Screen): TabInput | null {
     choices: screen.view.getState().node.choices,
     read: (part, args) => getPartReading(own, part, args),
     now: cluster.clock,
-    comparison: getComparison(screen, node.address),
+    comparison: getConfigComparison(screen, node.address),
   };
 }
 
@@ -50,7 +50,14 @@ const sheetCache = new WeakMap<Screen, CachedSheet>();
 export function getTabSheet(screen: Screen, tab: TabName): Sheet | null {
   const { filter } = getPageViewState(screen, toTabPageName(tab));
   const { node } = screen.view.getState();
-  const of = [tab, filter, node, screen.cluster(), screen.sources.tabs.getState(), getComparison(screen, node.address)];
+  const of = [
+    tab,
+    filter,
+    node,
+    screen.cluster(),
+    screen.sources.tabs.getState(),
+    getConfigComparison(screen, node.address),
+  ];
   const before = sheetCache.get(screen);
   if (before?.of.every((one, at) => one === of[at])) return before.sheet;
   const input = buildTabInput(screen);

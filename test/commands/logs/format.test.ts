@@ -5,8 +5,8 @@ import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { parseTimeAndLevel } from '../../../source/domain/logs/line.ts';
 import {
   createContainerLogSource,
+  createKernelLogSource,
   createServiceLogSource,
-  kernelLogSource,
   type LogSource,
 } from '../../../source/domain/logs/source.ts';
 import { formatLogTime } from '../../../source/domain/logs/times.ts';
@@ -33,14 +33,14 @@ function printed(source: LogSource, texts: readonly string[], others: readonly L
 describe('a line in the output', () => {
   it('stands alone with one log, and says whose it is with several', () => {
     expect(printed(kubelet, [error], [], { ...plain, isOne: true })).toEqual([error]);
-    expect(printed(kubelet, [error], [kernelLogSource('192.0.2.2')], plain)).toEqual([`ryzen kubelet: ${error}`]);
-    expect(printed(kernelLogSource('192.0.2.2'), ['x'], [kubelet], plain)).toEqual(['192.0.2.2 kernel: x']);
+    expect(printed(kubelet, [error], [createKernelLogSource('192.0.2.2')], plain)).toEqual([`ryzen kubelet: ${error}`]);
+    expect(printed(createKernelLogSource('192.0.2.2'), ['x'], [kubelet], plain)).toEqual(['192.0.2.2 kernel: x']);
     const container = createContainerLogSource('192.0.2.1', 'kube-system/proxy:proxy:9a88fd68edf1');
     expect(printed(container, ['x'], [kubelet], plain)).toEqual(['ryzen kube-system/proxy:proxy: x']);
   });
 
   it('is coloured by its log and its level where that is wanted', () => {
-    const [line = ''] = printed(kubelet, [error], [kernelLogSource('192.0.2.2')], { ...plain, colours: true });
+    const [line = ''] = printed(kubelet, [error], [createKernelLogSource('192.0.2.2')], { ...plain, colours: true });
     expect(line).toMatch(/^\u001b\[\d+mryzen kubelet:\u001b\[39m \u001b\[31mE1123 .*\u001b\[39m$/);
     const [info = ''] = printed(kubelet, ['plain words'], [], { ...plain, colours: true, isOne: true });
     expect(info).toBe('plain words');
@@ -74,14 +74,16 @@ describe('a line in the output', () => {
         `${' '.repeat(15)}\tat its place`,
         '',
       ]);
-      expect(printed(kubelet, [error], [kernelLogSource('192.0.2.1')], columns)).toEqual([`${time} E kubelet ${rest}`]);
+      expect(printed(kubelet, [error], [createKernelLogSource('192.0.2.1')], columns)).toEqual([
+        `${time} E kubelet ${rest}`,
+      ]);
       const json = '{"level":"info","ts":"2026-11-23T04:48:21.670Z","msg":"a\\u001b[31mb","x":1}';
       const others = [createServiceLogSource('192.0.2.2', 'kubelet')];
       expect(printed(kubelet, [json], others, columns)).toEqual([`${time} I ryzen     a\\u{1b}[31mb  x=1`]);
     });
 
     it('has the colours of its log and its level, and dims the rest', () => {
-      const [line = ''] = printed(kubelet, [error], [kernelLogSource('192.0.2.1')], {
+      const [line = ''] = printed(kubelet, [error], [createKernelLogSource('192.0.2.1')], {
         ...columns,
         colours: true,
       });

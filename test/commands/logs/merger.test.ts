@@ -4,7 +4,7 @@ import { createLogArchive, type LogArchive } from '../../../source/domain/logs/a
 import { apiRequestLevel, type StoredLineLevel } from '../../../source/domain/logs/chunk.ts';
 import { compileLogFilter, parseSearch } from '../../../source/domain/logs/filter.ts';
 import type { LogRing } from '../../../source/domain/logs/ring.ts';
-import { createServiceLogSource, kernelLogSource } from '../../../source/domain/logs/source.ts';
+import { createKernelLogSource, createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import { seededRandom } from '../../../source/simulator/seeded-random.ts';
 
 const everything = compileLogFilter({ include: [], exclude: [], level: 0 }, null);
@@ -138,7 +138,7 @@ describe('lines of several logs', () => {
 
   it('of the kernel, which tells everything, are the last ones', () => {
     const archive = createLogArchive(1_000_000);
-    const rings = ['192.0.2.1', '192.0.2.2'].map((address) => archive.open(kernelLogSource(address)));
+    const rings = ['192.0.2.1', '192.0.2.2'].map((address) => archive.open(createKernelLogSource(address)));
     const [a, b] = rings as [LogRing, LogRing];
     for (const at of [1, 2, 3]) put(archive, a, `a${at}`, at);
     put(archive, b, 'b1', 1);
@@ -190,7 +190,7 @@ describe('lines of several logs', () => {
 
   it('of a time before any that are kept are not missed where only later ones were asked for', () => {
     const archive = createLogArchive(40_000);
-    const ring = archive.open(kernelLogSource('192.0.2.1'));
+    const ring = archive.open(createKernelLogSource('192.0.2.1'));
     for (let at = 1; at <= 2000; at++) put(archive, ring, `line ${at} ${'x'.repeat(50)}`, at);
     expect(taken(createLogMerger({ ...all, since: 1999 }), [ring])).toHaveLength(2);
     expect(taken(createLogMerger({ ...all, tail: 2 }), [ring])).toHaveLength(2);

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { readAllLogs } from '../../../source/commands/logs/read-all.ts';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
-import { createServiceLogSource, kernelLogSource } from '../../../source/domain/logs/source.ts';
+import { createKernelLogSource, createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import { createFailoverChannel } from '../../../source/state/channel.ts';
 import { createEndpointSelector } from '../../../source/state/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
@@ -71,7 +71,7 @@ describe('the same log of many nodes', () => {
     for (const node of nodes) expect(many.shown(node)).toEqual(bothOf(node));
     const few = nodes.slice(0, 8).map((node) => createServiceLogSource(node, 'etcd'));
     expect((await read((call) => ({ stdout: linesOf(call.nodes) }), few)).asked).toEqual(Array(8).fill(1));
-    expect((await read(() => ({}), nodes.map(kernelLogSource))).asked).toEqual(Array(30).fill(1));
+    expect((await read(() => ({}), nodes.map(createKernelLogSource))).asked).toEqual(Array(30).fill(1));
   });
 
   it('lacks those that are down, and no others', async () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { LogsConnection } from '../../../source/commands/logs/cluster.ts';
 import { readLog } from '../../../source/commands/logs/read-log.ts';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
-import { createServiceLogSource, kernelLogSource } from '../../../source/domain/logs/source.ts';
+import { createKernelLogSource, createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import { createFailoverChannel } from '../../../source/state/channel.ts';
 import { createEndpointSelector } from '../../../source/state/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
@@ -52,7 +52,9 @@ describe('a log that is read once', () => {
     expect(whole.shown).toEqual(['a', 'b']);
     expect(whole.calls).toEqual([`logs etcd -e ${first} -n 192.0.2.9`]);
     expect((await read(() => ({}), etcd, 5)).calls).toEqual([`logs etcd --tail 5 -e ${first} -n 192.0.2.9`]);
-    expect((await read(() => ({}), kernelLogSource('192.0.2.9'), 5)).calls).toEqual([`dmesg -e ${first} -n 192.0.2.9`]);
+    expect((await read(() => ({}), createKernelLogSource('192.0.2.9'), 5)).calls).toEqual([
+      `dmesg -e ${first} -n 192.0.2.9`,
+    ]);
   });
 
   it('comes through the next endpoint where one fails, without a repeated line', async () => {

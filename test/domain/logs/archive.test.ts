@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
-import { createServiceLogSource, kernelLogSource } from '../../../source/domain/logs/source.ts';
+import { createKernelLogSource, createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import { appendText, arrivedAt, createLab, memoryBytes, someMark, steps } from './archive-lab.ts';
 
 const etcd = createServiceLogSource('10.0.0.1', 'etcd');
@@ -50,7 +50,7 @@ describe('archive', () => {
     const archive = createLogArchive(1_000_000);
     const quiet = archive.open(etcd);
     appendText(archive, quiet, 'all is well', null);
-    const loud = archive.open(kernelLogSource('10.0.0.1'));
+    const loud = archive.open(createKernelLogSource('10.0.0.1'));
     for (let line = 0; line < 50_000; line++) appendText(archive, loud, `noise ${'x'.repeat(100)}`, null);
     expect(quiet.text(0)).toBe('all is well');
     expect(loud.dropped).toBeGreaterThan(40_000);
@@ -63,7 +63,7 @@ describe('archive', () => {
       archive.open(createServiceLogSource(`10.0.0.${number}`, 'etcd')),
     );
     for (const ring of rings) for (let line = 0; line < 12; line++) appendText(archive, ring, `line ${line}`, null);
-    const more = Array.from({ length: 12 }, (_, number) => archive.open(kernelLogSource(`10.0.0.${number}`)));
+    const more = Array.from({ length: 12 }, (_, number) => archive.open(createKernelLogSource(`10.0.0.${number}`)));
     for (const ring of more) appendText(archive, ring, 'line 0', null);
     const halved = rings.filter((ring) => ring.first > 0 && ring.first < 12);
     expect(halved.length).toBeGreaterThan(0);

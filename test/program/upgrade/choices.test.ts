@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { NodeArguments } from '../../../source/program/program-options.ts';
+import type { NodeArgs } from '../../../source/program/program-options.ts';
 import { buildUpgradeChoices } from '../../../source/program/upgrade/choices.ts';
 import { AppError } from '../../../source/text/errors.ts';
 import { homelabNode, makeNode } from '../../helpers/nodes.ts';
@@ -8,9 +8,9 @@ const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'
 const nodes = [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac')];
 const target = { version: 'v1.13.9', image: null };
 const configured = { order: 'controlplanes-first', drainTimeout: 120 } as const;
-const all: NodeArguments = { nodes: [], leaveOut: [], canary: null, order: null };
+const all: NodeArgs = { nodes: [], leaveOut: [], canary: null, order: null };
 
-const choose = (typed: Partial<NodeArguments>, known = nodes) =>
+const choose = (typed: Partial<NodeArgs>, known = nodes) =>
   buildUpgradeChoices(target, { ...all, ...typed }, configured, known);
 
 describe('choices', () => {

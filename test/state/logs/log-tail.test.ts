@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   createContainerLogSource,
   createEventLogSource,
+  createKernelLogSource,
   createServiceLogSource,
-  kernelLogSource,
 } from '../../../source/domain/logs/source.ts';
 import type { LogTailerOptions } from '../../../source/state/logs/log-tail.ts';
 import { ended, marksOf, openSpokenTail, shownOf } from '../../helpers/log-lab.ts';
@@ -47,7 +47,7 @@ describe('the log tail', () => {
   });
 
   it.each([
-    [kernelLogSource(ryzen), ['dmesg', '-f']],
+    [createKernelLogSource(ryzen), ['dmesg', '-f']],
     [createEventLogSource(ryzen), ['events', '--tail', '500']],
     [createContainerLogSource(ryzen, 'a/b:c:1'), ['logs', '-k', 'a/b:c:1', '-f', '--tail', '500']],
   ])('asks for %o', async (source, command) => {
@@ -333,7 +333,7 @@ describe('a follower that ends', () => {
     expect(shownOf(archive, kubelet).slice(10)).toEqual(['<reboot>', ...numbered(100, 105)]);
   });
 
-  it.each([kubelet, kernelLogSource(ryzen)])(
+  it.each([kubelet, createKernelLogSource(ryzen)])(
     'shows a busy log that has begun again within seconds: %o',
     async (source) => {
       const isKernel = source.kind === 'kernel';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import {
   createContainerLogSource,
+  createKernelLogSource,
   createServiceLogSource,
   getLogSourceKey,
-  kernelLogSource,
   type LogSource,
 } from '../../../source/domain/logs/source.ts';
 import { planLogProcesses } from '../../../source/state/logs/commands.ts';
@@ -28,7 +28,7 @@ describe('who follows what', () => {
   it('is one child for the same log of many nodes, where there are many; the others stay alone', () => {
     expect(sizes([...on(20, service('kubelet')), ...on(3, service('etcd'))])).toEqual([20, 1, 1, 1]);
     expect(sizes([...on(20, service('kubelet')), ...on(16, service('etcd'))])).toEqual([20, 16]);
-    expect(sizes([...on(500, kernelLogSource), ...on(500, service('kubelet'))])).toEqual([500, 500]);
+    expect(sizes([...on(500, createKernelLogSource), ...on(500, service('kubelet'))])).toEqual([500, 500]);
   });
 
   it('never mixes commands, and keeps every source once', () => {

@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   createContainerLogSource,
   createEventLogSource,
+  createKernelLogSource,
   createServiceLogSource,
-  kernelLogSource,
   type LogSource,
 } from '../../../source/domain/logs/source.ts';
 import type { Scenario } from '../../../source/simulator/scenario.ts';
@@ -120,7 +120,7 @@ describe('logs that break off again and again', () => {
     })();
     const sources = [
       createContainerLogSource(ryzen, /└─ (default\/\S+)/.exec(stdout)?.[1] ?? ''),
-      kernelLogSource(ryzen),
+      createKernelLogSource(ryzen),
       createServiceLogSource(m1mac, 'kubelet'),
     ];
     lab.runner.fault({ name: 'log-cut', node: null });
@@ -166,7 +166,11 @@ describe('events that break off again and again', () => {
 describe('a node that boots', () => {
   it('is named in its logs, and events and kernel messages go on', async () => {
     const lab = openLab();
-    const sources = [createServiceLogSource(m1mac, 'machined'), kernelLogSource(m1mac), createEventLogSource(m1mac)];
+    const sources = [
+      createServiceLogSource(m1mac, 'machined'),
+      createKernelLogSource(m1mac),
+      createEventLogSource(m1mac),
+    ];
     lab.tail.show(sources);
     await pass(60 * second);
     lab.runner.fault({ name: 'rebooting', node: 'm1mac' });

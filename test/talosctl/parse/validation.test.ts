@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { parseErrors } from '../../../source/talosctl/validate-configuration.ts';
+import { parseValidationErrors } from '../../../source/talosctl/validate-configuration.ts';
 import { recorded } from '../../helpers/configurations.ts';
 
 const added = (document: string) => (text: string) => `${text.trimEnd()}\n---\napiVersion: v1alpha1\n${document}`;
@@ -25,7 +25,7 @@ const read = (version: string, name: string) => {
   const text = mistakes[name]?.(recorded(version, 'controlplane.yaml')) ?? '';
   const path = `../../fixtures/talosctl/${version}/validate/${name}.json`;
   const { stderr } = JSON.parse(readFileSync(new URL(path, import.meta.url), 'utf8')) as { stderr: string };
-  return parseErrors(stderr, text, ['SECRET-VALUE']).map(({ reason, line }) => [
+  return parseValidationErrors(stderr, text, ['SECRET-VALUE']).map(({ reason, line }) => [
     reason,
     line === null ? null : text.split('\n')[line - 1]?.trim(),
   ]);
@@ -43,7 +43,7 @@ describe('what talosctl says against a configuration', () => {
 
 `;
     const text = 'machine:\n  type: worker\n  kubelet:\n    extraArgs: {max-pods: 110}\n';
-    expect(parseErrors(stderr, text, [])).toEqual([
+    expect(parseValidationErrors(stderr, text, [])).toEqual([
       { reason: 'kubelet config is already set in v1alpha1 config (.machine.kubelet)', line: 3 },
     ]);
   });
@@ -52,8 +52,10 @@ describe('what talosctl says against a configuration', () => {
 it('talosctl before 1.12.3 does not name the document, and means the same', () => {
   const text = 'machine:\n  type: worker\n  sysctl:\n    a: b\n---\napiVersion: v1alpha1\nkind: NewConfig\n';
   const field = 'unknown keys found during decoding:\nmachine:\n    sysctl:\n        a: b\n';
-  expect(parseErrors(field, text, [])).toEqual([{ reason: 'unknown field machine.sysctl', line: 3, isUnknown: true }]);
-  expect(parseErrors('"NewConfig" "v1alpha1": not registered\n', text, [])).toMatchObject([
+  expect(parseValidationErrors(field, text, [])).toEqual([
+    { reason: 'unknown field machine.sysctl', line: 3, isUnknown: true },
+  ]);
+  expect(parseValidationErrors('"NewConfig" "v1alpha1": not registered\n', text, [])).toMatchObject([
     { reason: expect.stringContaining('NewConfig'), line: expect.any(Number), isUnknown: true },
   ]);
 });

@@ -3,7 +3,7 @@ import type { LogSequence } from '../../../source/domain/logs/order.ts';
 import {
   findNextMark,
   getSelectionBounds,
-  iterateExported,
+  iterateExportPositions,
   iteratePositions,
   listKeptMarks,
   withMarkToggled,
@@ -17,7 +17,7 @@ function setUp(count = 10, memoryBytes?: number) {
   const at = (line: number) => ({ ring, line });
   const seen = { all: count, passed: count, order: 1 };
   const pausedAt = (line: number) => ({ top: at(0), cursor: at(line), seen });
-  const taken = (change: Parameters<typeof lab.view>[0]) => texts(iterateExported(lab.reader, lab.view(change)));
+  const taken = (change: Parameters<typeof lab.view>[0]) => texts(iterateExportPositions(lab.reader, lab.view(change)));
   return { ...lab, at, pausedAt, taken };
 }
 
@@ -72,7 +72,7 @@ describe('the lines that are taken', () => {
     const other = { ring: archive.open(etcd), line: 1 };
     const chosen = view({ pause: { ...pausedAt(0), cursor: other }, selectionStart: at(1) });
     expect(getSelectionBounds(reader, chosen)).toEqual([at(1), other]);
-    expect(texts(iterateExported(reader, chosen)).map((line) => line.slice(25))).toEqual(['line 1', 'etcd 1']);
+    expect(texts(iterateExportPositions(reader, chosen)).map((line) => line.slice(25))).toEqual(['line 1', 'etcd 1']);
   });
 });
 

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import {
   createContainerLogSource,
   createEventLogSource,
+  createKernelLogSource,
   createServiceLogSource,
   getLogSourceKey,
-  kernelLogSource,
   type LogSource,
 } from '../../../source/domain/logs/source.ts';
 import { buildSourceLabels, describeSources } from '../../../source/ui/logs/source-names.ts';
@@ -22,7 +22,7 @@ describe('the names of logs', () => {
     ['of one', [createServiceLogSource('a', 'etcd')], ['etcd']],
     [
       'of one node',
-      [createServiceLogSource('a', 'etcd'), kernelLogSource('a'), createEventLogSource('a')],
+      [createServiceLogSource('a', 'etcd'), createKernelLogSource('a'), createEventLogSource('a')],
       ['etcd', 'kernel', 'events'],
     ],
     ['of one service', [createServiceLogSource('a', 'etcd'), createServiceLogSource('b', 'etcd')], ['ryzen', 'intel']],
@@ -53,7 +53,7 @@ describe('the names of logs', () => {
     ],
     [
       'of a pod alone',
-      [createContainerLogSource('a', 'kube-system/etcd-ryzen'), kernelLogSource('a')],
+      [createContainerLogSource('a', 'kube-system/etcd-ryzen'), createKernelLogSource('a')],
       ['etcd-ryzen', 'kernel'],
     ],
     ['of none', [], []],
@@ -81,7 +81,7 @@ describe('the logs in words', () => {
     [[createEventLogSource('a')], 'ryzen · events'],
     [[createContainerLogSource('a', pod('apiserver', '9a8'))], 'ryzen · apiserver log'],
     [[createServiceLogSource('a', 'etcd'), createServiceLogSource('b', 'etcd')], '2 logs: etcd of ryzen, intel'],
-    [[createServiceLogSource('a', 'etcd'), kernelLogSource('a')], '2 logs: etcd, kernel of ryzen'],
+    [[createServiceLogSource('a', 'etcd'), createKernelLogSource('a')], '2 logs: etcd, kernel of ryzen'],
   ])('%j', (sources, words) => {
     expect(describeSources(sources, nodeNames)).toBe(words);
   });

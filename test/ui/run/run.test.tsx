@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { setCustomKeys } from '../../../source/domain/custom-keys.ts';
-import { kernelLogSource } from '../../../source/domain/logs/source.ts';
+import { createKernelLogSource } from '../../../source/domain/logs/source.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import type { PracticeFaults } from '../../../source/ui/core/screen.ts';
 import { getFocus } from '../../../source/ui/core/view-state.ts';
@@ -441,7 +441,9 @@ describe('the logs of the run', () => {
     await app.press('l');
     expect(app.lastFrame()).toContain('talosctl says');
     await app.press('l');
-    app.showLines(kernelLogSource(intel), ['192.168.1.102: kern:    info: [2026-11-23T04:21:07Z]: nvme nvme0: ready']);
+    app.showLines(createKernelLogSource(intel), [
+      '192.168.1.102: kern:    info: [2026-11-23T04:21:07Z]: nvme nvme0: ready',
+    ]);
     await app.press('');
     expect(app.lastFrame()).toContain('kernel log · intel');
     expect(app.lastFrame()).toContain('nvme nvme0: ready');
