@@ -77,5 +77,4 @@ export function setCustomKeys(custom: CustomKeysByAction): void {
 }
 
 /** Returns an action's current key for a text such as "press s to sort". */
-export const actionKeyLabel = (name: string, defaultKey: string): string =>
-  formatKey(activeCustomKeys[name] ?? defaultKey);
+export const keyLabel = (name: string, defaultKey: string): string => formatKey(activeCustomKeys[name] ?? defaultKey);

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { talosTuiLine } from '../domain/command-line.ts';
-import { actionKeyLabel } from '../domain/custom-keys.ts';
+import { keyLabel } from '../domain/custom-keys.ts';
 import { compareConfigurations } from '../domain/drift/compare.ts';
 import { type ConfigFacts, getConfigFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import type { ConfigDifference, ConfigDocument } from '../domain/drift/difference.ts';
@@ -89,10 +89,10 @@ export const formatFolderError = ({ file, line, reason }: FolderFileError): stri
 export const correctFileRemedy = 'Correct it there.';
 
 /** Says how to retry once a cause outside the folder is fixed. It suits both the UI and CLI commands. */
-export const formatRefreshHint = (): string => `press ${actionKeyLabel('refresh', 'r')}, or run the command again.`;
+export const formatRefreshHint = (): string => `press ${keyLabel('refresh', 'r')}, or run the command again.`;
 
 /** Names the keys that lead to the prompt for allowing the folder's program. */
-export const formatAllowKeys = (): string => `${actionKeyLabel('compare', 'c')}, then ${actionKeyLabel('allow', 't')}`;
+export const formatAllowKeys = (): string => `${keyLabel('compare', 'c')}, then ${keyLabel('allow', 't')}`;
 
 export const formatTrustRemedy = (program: string): string =>
   `Allow ${program}: press ${formatAllowKeys()}, or run ${talosTuiLine('trust', '--folder')}.`;

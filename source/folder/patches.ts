@@ -1,5 +1,5 @@
 import { parse, stringify } from 'yaml';
-import { actionKeyLabel } from '../domain/custom-keys.ts';
+import { keyLabel } from '../domain/custom-keys.ts';
 import { getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import { buildFixPatch, type ConfigDifference } from '../domain/drift/difference.ts';
 import type { FolderFileError, PartialReadReason } from '../domain/drift/drift-state.ts';
@@ -138,7 +138,7 @@ export function buildPatchForNode(
   return { text: stringify(fix, { lineWidth: 0 }) };
 }
 
-const formatOpenFileHint = (): string => `${actionKeyLabel('open-file', 'o')} opens the file`;
+const formatOpenFileHint = (): string => `${keyLabel('open-file', 'o')} opens the file`;
 
 /** Returns the YAML patch that gives the folder a node's value, or the reason why there is none. */
 export function buildPatchForFolder(
@@ -146,7 +146,7 @@ export function buildPatchForFolder(
 ): { readonly text: string } | { readonly problem: string } {
   const { kind, folder, node, isSecret } = difference;
   if (kind === 'running')
-    return { problem: `this is a version: ${actionKeyLabel('write-versions', 'v')} writes it into the folder` };
+    return { problem: `this is a version: ${keyLabel('write-versions', 'v')} writes it into the folder` };
   if (isSecret) return { problem: 'this is a secret: it is not copied' };
   if (node === undefined) return { problem: `the node does not have it: ${formatOpenFileHint()}, to remove it there` };
   const patch = buildPatchForNode({ ...difference, folder: node, node: folder });

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { talosTuiLine } from '../domain/command-line.ts';
-import { actionKeyLabel } from '../domain/custom-keys.ts';
+import { keyLabel } from '../domain/custom-keys.ts';
 import { isGuessedAssignment } from '../domain/drift/assignment.ts';
 import { getConfigFacts } from '../domain/drift/configuration-facts.ts';
 import type { ConfigDifference, ConfigDocument } from '../domain/drift/difference.ts';
@@ -136,7 +136,7 @@ const findPatchBlocker = (folder: PatchFolder, own: readonly PatchFile[]): Parti
 function findGuessedPatchBlocker({ assignments }: PatchFolder): PartialReadReason | null {
   const guess = assignments?.patches.find(isGuessedAssignment);
   if (!guess) return null;
-  const keys = `${actionKeyLabel('compare', 'c')}, then ${actionKeyLabel('assign-patches', 'P')}`;
+  const keys = `${keyLabel('compare', 'c')}, then ${keyLabel('assign-patches', 'P')}`;
   return {
     reason: `the folder does not say which nodes get ${guess.file}`,
     next: `Assign the patches: press ${keys}, or run ${talosTuiLine('apply')}.`,

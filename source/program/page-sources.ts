@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../domain/custom-keys.ts';
+import { keyLabel } from '../domain/custom-keys.ts';
 import { infoByAction } from '../domain/run/kinds.ts';
 import { getTaskAt } from '../domain/run/transitions.ts';
 import type { NodeCondition } from '../domain/run/types.ts';
@@ -146,7 +146,7 @@ function getNodeBusyReason({ upgrade }: UpgradeServices, address: string): strin
   const { plan, at } = view.run.state;
   const node = plan.nodes[at];
   return node?.address === address
-    ? `the ${infoByAction[getTaskAt(plan, at).kind].noun} of ${node.name} is in progress; press ${actionKeyLabel('upgrade', 'u')} to see it`
+    ? `the ${infoByAction[getTaskAt(plan, at).kind].noun} of ${node.name} is in progress; press ${keyLabel('upgrade', 'u')} to see it`
     : null;
 }
 

@@ -1,7 +1,7 @@
 import { formatTimeSince } from '../domain/age.ts';
 import { talosTuiLine } from '../domain/command-line.ts';
 import { formatNameList, pluralize } from '../domain/count-text.ts';
-import { actionKeyLabel } from '../domain/custom-keys.ts';
+import { keyLabel } from '../domain/custom-keys.ts';
 import type { RecentChange } from '../domain/doctor/changes-before.ts';
 import type { Diagnosis, FindingGroup } from '../domain/doctor/diagnose.ts';
 import {
@@ -116,7 +116,7 @@ function rowDetails({ finding, group, isCause }: DoctorRow, input: DoctorInput):
 function pageRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLine[] {
   const all = row.nodes.join(', ');
   const { fix } = row.finding;
-  const press = fix?.does === 'restart' ? ` Press ${actionKeyLabel('fix', 'f')} to restart ${fix.service}.` : '';
+  const press = fix?.does === 'restart' ? ` Press ${keyLabel('fix', 'f')} to restart ${fix.service}.` : '';
   const details = rowDetails({ ...row, finding: { ...row.finding, next: row.finding.next + press } }, input);
   return [...details, ...(all === formatNameList(row.nodes) ? [] : [{ label: 'nodes', text: all }])];
 }

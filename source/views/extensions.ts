@@ -1,5 +1,5 @@
 import { formatNameList, pluralize } from '../domain/count-text.ts';
-import { actionKeyLabel } from '../domain/custom-keys.ts';
+import { keyLabel } from '../domain/custom-keys.ts';
 import { listKernelArgs } from '../domain/extensions/edit-schematic.ts';
 import { vanillaSchematicId } from '../domain/image-reference.ts';
 import { getLastValue } from '../domain/loaded.ts';
@@ -152,7 +152,7 @@ export const extensionsView: ViewDefinition<ExtensionRow, ExtensionsDraft> & Com
     const text =
       unread.length > 0
         ? `Waiting for ${formatNameList(unread)}.`
-        : `No node has an extension. Press ${actionKeyLabel('add-extension', 'a')} to add one.`;
+        : `No node has an extension. Press ${keyLabel('add-extension', 'a')} to add one.`;
     return [{ label: null, text }];
   },
   actions: [],

@@ -1,12 +1,12 @@
 import { talosTuiLine } from '../domain/command-line.ts';
-import { actionKeyLabel } from '../domain/custom-keys.ts';
+import { keyLabel } from '../domain/custom-keys.ts';
 import { type ReleaseNotice, shouldShowNotice } from '../domain/releases/notices.ts';
 import { formatPatchesBehind } from '../domain/releases/version-lag.ts';
 
 export const upgradeCommandText = ({ product }: ReleaseNotice): string =>
   talosTuiLine(product === 'Talos' ? 'upgrade' : 'upgrade-k8s');
 
-export const upgradeKeyHint = (): string => `press ${actionKeyLabel('upgrade', 'u')} to plan an upgrade`;
+export const upgradeKeyHint = (): string => `press ${keyLabel('upgrade', 'u')} to plan an upgrade`;
 
 function shortNoticeText(notice: ReleaseNotice): string {
   const { product, version, notices } = notice;

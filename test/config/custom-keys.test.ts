@@ -95,7 +95,7 @@ describe('own keys', () => {
 it('texts name the standard key of an action', () => {
   const files = readdirSync('source', { recursive: true, encoding: 'utf8' }).filter((file) => /\.tsx?$/.test(file));
   const named = files.flatMap((file) =>
-    [...readFileSync(join('source', file), 'utf8').matchAll(/actionKeyLabel\('([^']+)', '([^']+)'\)/g)].map(
+    [...readFileSync(join('source', file), 'utf8').matchAll(/keyLabel\('([^']+)', '([^']+)'\)/g)].map(
       ([, name = '', key = '']) => ({ name, key }),
     ),
   );

@@ -117,7 +117,7 @@ it('the footer has every key that is only offered now and then', () => {
 it('texts name keys by actions that have them', () => {
   const named = readdirSync('source', { recursive: true, encoding: 'utf8' })
     .filter((name) => /\.tsx?$/.test(name))
-    .flatMap((name) => [...readFileSync(join('source', name), 'utf8').matchAll(/actionKeyLabel\('([\w-]+)', '(.)'\)/g)])
+    .flatMap((name) => [...readFileSync(join('source', name), 'utf8').matchAll(/keyLabel\('([\w-]+)', '(.)'\)/g)])
     .map(([, name, key]) => `${name} ${key}`);
   const there = defaultBindings.flatMap(({ name, keys }) => keys.map((key) => `${name} ${key}`));
   expect(named.length).toBeGreaterThan(50);

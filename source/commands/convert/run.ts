@@ -7,7 +7,7 @@ import {
   listChangedFiles,
 } from '../../domain/convert/conversion.ts';
 import { backupNoticeLines, conversionPreviewLines, conversionWarningLines } from '../../domain/convert/lines.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { isGuessedAssignment } from '../../domain/drift/assignment.ts';
 import { type ClusterSetup, resolveClusterSetup } from '../../program/cluster-setup.ts';
 import { type PreparedConversion, prepareConversion } from '../../program/convert/convert.ts';
@@ -40,7 +40,7 @@ const nextStepLines = (): readonly string[] => [
 /** A practice cluster is discarded when this command exits, so the user is pointed to the live view. */
 const practiceHintLines = (): readonly string[] => [
   'To practise the rest, including the reboot that verifies it: talos-tui --demo=1.14',
-  `There, ${actionKeyLabel('compare', 'c')} opens the page of differences, and ${actionKeyLabel('convert', 'D')} converts.`,
+  `There, ${keyLabel('compare', 'c')} opens the page of differences, and ${keyLabel('convert', 'D')} converts.`,
 ];
 
 /** Returns the exit code. */

@@ -1,5 +1,5 @@
 import { formatNameList, pluralize } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { formatConfigLocation } from '../../domain/drift/difference.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { getFolderVersionUpdate } from '../../domain/drift/meaning.ts';
@@ -70,7 +70,7 @@ export async function offerToUpdateVersions(
   if (missing.length > 0) {
     await dialogue.say([
       `${folder.path} does not set the images of ${formatNameList(missing)}. talos-tui apply leaves them as they are; other tools would revert them.`,
-      `To add them, press ${actionKeyLabel('compare', 'c')} in the live view, then ${actionKeyLabel('copy-for-folder', 'Y')} on each.`,
+      `To add them, press ${keyLabel('compare', 'c')} in the live view, then ${keyLabel('copy-for-folder', 'Y')} on each.`,
     ]);
   }
   if (listOutdatedVersions(source.getState()).length === 0) return;

@@ -1,5 +1,5 @@
 import { formatBytes } from '../bytes.ts';
-import { actionKeyLabel } from '../custom-keys.ts';
+import { keyLabel } from '../custom-keys.ts';
 import { formatDuration, minuteMs } from '../duration.ts';
 import { formatLastEvent, hasServiceFailed } from '../health.ts';
 import type { TalosService } from '../node.ts';
@@ -73,7 +73,7 @@ function evaluateMemberRemoval(memberId: string, observation: EvaluationContext)
 }
 
 /** Tells the user how to open the log of a failed service in the live view. */
-export const serviceLogKeyHint = (): string => `press ${actionKeyLabel('service-log', 'l')} for its log`;
+export const serviceLogKeyHint = (): string => `press ${keyLabel('service-log', 'l')} for its log`;
 
 /** A service without a health check counts as healthy after it has run for this long. */
 const minUncheckedUptimeMs = 5000;

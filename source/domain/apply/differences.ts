@@ -1,6 +1,6 @@
 import { talosTuiLine } from '../command-line.ts';
 import { formatNameList } from '../count-text.ts';
-import { actionKeyLabel } from '../custom-keys.ts';
+import { keyLabel } from '../custom-keys.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
 import { type ConfigDifference, type ConfigDocument, formatConfigLocation } from '../drift/difference.ts';
 import { extractVersion, findOlderSide, getEffectTiming } from '../drift/meaning.ts';
@@ -83,7 +83,7 @@ export function findNeededUpgrade(
   const tag = image === null ? null : (parseImage(image)?.tag ?? null);
   return {
     target: { version: tag !== null && isFullVersion(tag) ? tag : null, image },
-    note: `needs an upgrade (${formatNameList(changes)}): press ${actionKeyLabel('upgrade', 'u')}, or run ${command}`,
+    note: `needs an upgrade (${formatNameList(changes)}): press ${keyLabel('upgrade', 'u')}, or run ${command}`,
   };
 }
 

@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../custom-keys.ts';
+import { keyLabel } from '../custom-keys.ts';
 import { getMinorDistance, getMinorVersion } from '../minor-versions.ts';
 import { builtInReleases, describeWithdrawal, findRelease, type ReleaseTable } from '../releases.ts';
 import { isSingleIpAddress } from './addresses.ts';
@@ -135,7 +135,7 @@ const validateNewCluster = (choices: DeployChoices, context: ValidationContext):
 
 /** Requires these parts to have been read. Guessing could erase the wrong disk, or lose extensions or the network. */
 function buildReadFailureRules({ network }: MachineChoices, machine: BareMachine): readonly ValidationRule[] {
-  const retryRemedy = `remove it (Esc, ${actionKeyLabel('exclude', 'x')}) and add it again`;
+  const retryRemedy = `remove it (Esc, ${keyLabel('exclude', 'x')}) and add it again`;
   const rule = (
     what: ValidationRule[0],
     remedy: string,
@@ -165,7 +165,7 @@ function validateMachine(
     [
       'hostname',
       machine?.talos === null,
-      `the Talos version of its image is unknown: boot it from a newer image, or remove it (Esc, ${actionKeyLabel('exclude', 'x')}) and add it again`,
+      `the Talos version of its image is unknown: boot it from a newer image, or remove it (Esc, ${keyLabel('exclude', 'x')}) and add it again`,
     ],
     ['hostname', !hostnamePattern.test(hostname), 'use lowercase letters, digits and hyphens'],
     ['hostname', isDuplicate, `another machine has the name ${hostname}, too`],

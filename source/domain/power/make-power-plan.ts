@@ -1,5 +1,5 @@
 import { kubectlLine, talosctlLine } from '../command-line.ts';
-import { actionKeyLabel } from '../custom-keys.ts';
+import { keyLabel } from '../custom-keys.ts';
 import { getLastValue } from '../loaded.ts';
 import { getNodeRole } from '../node.ts';
 import { findLeaderAddress, getTalosVersion } from '../node-facts.ts';
@@ -44,12 +44,12 @@ function listFollowUps(task: PowerTask, going: readonly NodeGoingDown[]): readon
     const sentences = [
       ...(isMember
         ? [
-            `The etcd member of ${name} stays. Remove it from another control plane: ${talosctlLine('etcd', 'remove-member', loss.memberId)} (${actionKeyLabel('etcd', 'e')}, then ${actionKeyLabel('remove-member', 'x')}).`,
+            `The etcd member of ${name} stays. Remove it from another control plane: ${talosctlLine('etcd', 'remove-member', loss.memberId)} (${keyLabel('etcd', 'e')}, then ${keyLabel('remove-member', 'x')}).`,
           ]
         : []),
       ...(isGone && kubernetes !== null
         ? [
-            `The Node object ${kubernetes} stays in Kubernetes. Delete it: ${kubectlLine('delete', 'node', kubernetes)}, or ${actionKeyLabel('delete-node', 'D')} on its row.`,
+            `The Node object ${kubernetes} stays in Kubernetes. Delete it: ${kubectlLine('delete', 'node', kubernetes)}, or ${keyLabel('delete-node', 'D')} on its row.`,
           ]
         : []),
     ];

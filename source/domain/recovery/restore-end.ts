@@ -1,6 +1,6 @@
 import { formatTimeSince } from '../age.ts';
 import { kubectlLine, talosTuiLine } from '../command-line.ts';
-import { actionKeyLabel } from '../custom-keys.ts';
+import { keyLabel } from '../custom-keys.ts';
 import { hasSingleControlPlane } from '../etcd-members.ts';
 import type { MessageLine } from '../lines.ts';
 import { joinNodeNames, nodeName } from '../node.ts';
@@ -12,7 +12,7 @@ import { getRecoveryKeyLabel } from './session.ts';
 type RestoreEndOfKind<Kind extends RestoreOutcome['kind']> = Extract<RestoreOutcome, { readonly kind: Kind }>;
 
 const formatRetryHint = (uiMode: RecoveryUiMode): string =>
-  uiMode === 'screen' ? `press ${actionKeyLabel('retry', 'r')} to start again` : 'run this again';
+  uiMode === 'screen' ? `press ${keyLabel('retry', 'r')} to start again` : 'run this again';
 
 const formatReplaceKeyHint = (): string => `select it in the node list and press ${getRecoveryKeyLabel('replace')}`;
 
@@ -64,7 +64,7 @@ function describeQuorumReturned(
     'A wiped machine rejoins automatically. If that takes more than 5 minutes, remove its old member on the etcd page';
   const advice =
     uiMode === 'screen'
-      ? [`${rejoins} (${actionKeyLabel('etcd', 'e')} in the node list).`]
+      ? [`${rejoins} (${keyLabel('etcd', 'e')} in the node list).`]
       : [`${rejoins}. To see the members:`, talosTuiCommandLine('etcd')];
   const wipes = planes.map((node) => {
     const ago = formatTimeSince(observation.orders.wipes.get(node.address) ?? null, observation.now);
@@ -95,7 +95,7 @@ export function describeRestoreOutcome(
         isOnScreen
           ? `To replace a dead control plane, ${formatReplaceKeyHint()}.`
           : `If a control plane is dead, replace it: ${talosTuiLine('replace', 'NODE')}`,
-        `A control plane that was off during a restore cannot join with its old data: ${isOnScreen ? `the doctor (${actionKeyLabel('health', 'h')})` : talosTuiLine('doctor')} says how to wipe it.`,
+        `A control plane that was off during a restore cannot join with its old data: ${isOnScreen ? `the doctor (${keyLabel('health', 'h')})` : talosTuiLine('doctor')} says how to wipe it.`,
       ];
     case 'quorum returned':
       return describeQuorumReturned(observation, end, uiMode);

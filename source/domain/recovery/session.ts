@@ -1,5 +1,5 @@
 import { talosTuiLine } from '../command-line.ts';
-import { actionKeyLabel } from '../custom-keys.ts';
+import { keyLabel } from '../custom-keys.ts';
 import type { MessageLine } from '../lines.ts';
 import {
   type RecoveryChange,
@@ -115,11 +115,7 @@ export function endRecoverySession(session: RecoverySession, result: RecoveryRes
 export const recoveryNounByTask = { backup: 'backup', restore: 'restore', replace: 'replacement' } as const;
 
 export const getRecoveryKeyLabel = (task: RecoveryTask): string =>
-  ({
-    backup: actionKeyLabel('backup', 'b'),
-    restore: actionKeyLabel('restore', 'V'),
-    replace: actionKeyLabel('replace', 'P'),
-  })[task];
+  ({ backup: keyLabel('backup', 'b'), restore: keyLabel('restore', 'V'), replace: keyLabel('replace', 'P') })[task];
 
 export function formatRecoveryCommand(request: RecoveryRequest): string {
   if (request.task === 'replace') return talosTuiLine('replace', request.name);

@@ -1,5 +1,5 @@
 import { formatNameList } from '../count-text.ts';
-import { actionKeyLabel } from '../custom-keys.ts';
+import { keyLabel } from '../custom-keys.ts';
 import { getLastValue } from '../loaded.ts';
 import { getMinorDistance, getMinorVersion } from '../minor-versions.ts';
 import { getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
@@ -99,4 +99,4 @@ export function findKubeDefaultChanges<T extends TalosVersionChange>(
 }
 
 export const formatPinImagesRemedy = (): string =>
-  `first set those images to the running version in the machine configuration (${actionKeyLabel('edit', 'E')})`;
+  `first set those images to the running version in the machine configuration (${keyLabel('edit', 'E')})`;

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
 import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type {
@@ -192,7 +192,7 @@ async function findRenderBlocker(job: RenderJob, options: ToolFolderOptions): Pr
   }
   if (options.isWanted() || !wouldPromptUser(job, options)) return null;
   const blocker = 'may ask for a password or a fingerprint, so it is not run in the background';
-  return createRenderBlocker(form, blocker, `Press ${actionKeyLabel('refresh', 'r')} to run it.`);
+  return createRenderBlocker(form, blocker, `Press ${keyLabel('refresh', 'r')} to run it.`);
 }
 
 function explainMissingOutput({ program }: ParsedToolFolder, [mistake]: RenderResult['mistakes']): PartialReadReason {

@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { nodeName } from '../../domain/node.ts';
 import type { ApplyTask, PowerRequest } from '../../domain/power/types.ts';
@@ -62,7 +62,7 @@ export function openPendingConfigurations(
     async editedText(address, currentText) {
       const edited = await readEditedConfiguration(fileFor(address), currentText);
       if ('text' in edited) return { ...edited, notes: [] };
-      return { kind: 'blocked', reason: edited.problem, remedy: `edit it again: ${actionKeyLabel('edit', 'E')}` };
+      return { kind: 'blocked', reason: edited.problem, remedy: `edit it again: ${keyLabel('edit', 'E')}` };
     },
   });
   async function prepareForTask(task: ApplyTask, addresses: readonly string[], signal: AbortSignal): Promise<void> {

@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { listChangedFiles } from '../../domain/convert/conversion.ts';
 import { pluralize } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { isAtLeastMinor } from '../../domain/minor-versions.ts';
@@ -152,7 +152,7 @@ export function openConversionSource(
       store.setState({ oldForm: null });
       void read();
       const files = pluralize(listChangedFiles(opened.shown).length, 'file');
-      return `${files} written; apply to one node first (${actionKeyLabel('apply', 'A')}), then reboot it`;
+      return `${files} written; apply to one node first (${keyLabel('apply', 'A')}), then reboot it`;
     },
   };
 }

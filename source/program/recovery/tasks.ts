@@ -1,5 +1,5 @@
 import { pluralize } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { nodeName } from '../../domain/node.ts';
 import type { RecoveryResult } from '../../domain/recovery/guide.ts';
 import type { RecoveryRequest } from '../../domain/recovery/session.ts';
@@ -49,7 +49,7 @@ function getFullClusterEngine({ engine, setup }: RecoveryTaskContext): Engine {
 
 /** The hint points to the node list, because the recovery page has no key that opens a log. */
 const formatLogHint = (_service: string, node: string): string =>
-  `for its log, select ${node} in the node list and press ${actionKeyLabel('logs', 'L')}`;
+  `for its log, select ${node} in the node list and press ${keyLabel('logs', 'L')}`;
 
 /** Handles a request from the screen with the same steps that the commands use. */
 export async function runRecoveryTask(request: RecoveryRequest, context: RecoveryTaskContext): Promise<RecoveryResult> {

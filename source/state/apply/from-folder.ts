@@ -4,7 +4,7 @@ import { withNodeSecrets, withNodeValues, withNodeValuesAt } from '../../domain/
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { planToMatchFolder } from '../../domain/convert/result.ts';
 import { formatNameList } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
 import { type ConfigDifference, type ConfigDocument, formatConfigLocation } from '../../domain/drift/difference.ts';
@@ -66,7 +66,7 @@ function explainUnusableFolder(reading: Exclude<MatchedFolder, { readonly kind: 
     case 'unconfirmed':
       return toBlockedStatus(
         'you have not confirmed which nodes get which patch',
-        `press ${actionKeyLabel('compare', 'c')}, then ${actionKeyLabel('assign-patches', 'P')}, or run ${talosTuiLine('apply')}; for scripts, ${talosTuiLine('drift')} prints the lines for config.json`,
+        `press ${keyLabel('compare', 'c')}, then ${keyLabel('assign-patches', 'P')}, or run ${talosTuiLine('apply')}; for scripts, ${talosTuiLine('drift')} prints the lines for config.json`,
       );
     case 'untrusted':
       return toBlockedStatus('the folder needs its own program', `allow it: ${talosTuiLine('trust', '--folder')}`);

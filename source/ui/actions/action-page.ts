@@ -1,7 +1,7 @@
 import { describeStepPurpose } from '../../domain/actions/purpose.ts';
 import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import type { ActionState, ActionStep } from '../../domain/actions/types.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { formatDuration } from '../../domain/duration.ts';
 import { fitToWidth, maxWidth, padEnd, truncateMiddle } from '../../text/width.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
@@ -68,13 +68,13 @@ function failureChoiceLines({ screen, columns }: StepDetailsContext): readonly L
   return [
     blankLine,
     toLine(' What you can do:', 'bold'),
-    ...keyHintLines(actionKeyLabel('retry', 'r'), 'retry; checks and asks again', columns),
+    ...keyHintLines(keyLabel('retry', 'r'), 'retry; checks and asks again', columns),
     ...(skipStepAction.unavailable(screen) === null
-      ? keyHintLines(actionKeyLabel('skip', 's'), 'skip this one', columns)
+      ? keyHintLines(keyLabel('skip', 's'), 'skip this one', columns)
       : []),
     ...(findSelectedStepLog(screen) === null
       ? []
-      : keyHintLines(actionKeyLabel('service-log', 'l'), 'open the log', columns)),
+      : keyHintLines(keyLabel('service-log', 'l'), 'open the log', columns)),
   ];
 }
 
@@ -190,7 +190,7 @@ function promptLines(screen: Screen, state: ActionState, columns: number): reado
   const isSingleStep = state.plan.steps.length === 1;
   if (status === 'refused' || status === 'failed') {
     if (isSingleStep) return [toLine(' Esc goes back.', 'dim')];
-    const choices = `${actionKeyLabel('retry', 'r')} retries, ${actionKeyLabel('skip', 's')} skips, Esc cancels the rest`;
+    const choices = `${keyLabel('retry', 'r')} retries, ${keyLabel('skip', 's')} skips, Esc cancels the rest`;
     return wrapHanging(' ', `${current.step.name}: ${choices}`, columns, 'bold');
   }
   if (status !== 'confirming') {
@@ -217,7 +217,7 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
       rows: [],
       keys: [],
       title: '',
-      details: [toLine(` No action is running. Press ${actionKeyLabel('actions', 'a')} on a node to see its actions.`)],
+      details: [toLine(` No action is running. Press ${keyLabel('actions', 'a')} on a node to see its actions.`)],
     };
   }
   const steps = listActionSteps(state);

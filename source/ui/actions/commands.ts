@@ -1,6 +1,6 @@
 import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import type { ActionRequest, ActionState, ServiceTarget } from '../../domain/actions/types.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { createServiceLogSource } from '../../domain/logs/source.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
@@ -22,9 +22,7 @@ import { getSelectedServiceId, getTargetAddresses } from './marks.ts';
 
 export function findRunningActionBlocker(screen: Screen): string | null {
   const state = getUnfinishedAction(screen);
-  return state === null
-    ? null
-    : `${state.plan.title} is in progress; press ${actionKeyLabel('actions', 'a')} to see it`;
+  return state === null ? null : `${state.plan.title} is in progress; press ${keyLabel('actions', 'a')} to see it`;
 }
 
 /** Starts a request and opens its page. Nothing runs until the user confirms it. */
@@ -131,7 +129,7 @@ export function onActionPageClose(screen: Screen): void {
   if (!state) return;
   const current = getCurrentActionStep(state);
   if (current && isActionInProgress(state)) {
-    screen.showNote(`${state.plan.title} continues; press ${actionKeyLabel('actions', 'a')} to see it`);
+    screen.showNote(`${state.plan.title} continues; press ${keyLabel('actions', 'a')} to see it`);
     return;
   }
   const remaining = current

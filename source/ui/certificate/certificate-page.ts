@@ -1,5 +1,5 @@
 import { describeCertificateExpiry, formatRemainingValidity } from '../../domain/age.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { talosconfigPlaceholder } from '../../domain/talosconfig.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -19,10 +19,7 @@ const isRenewKeyActive = (focus: KeyboardFocus): boolean => focus === 'table' ||
 export function withRenewKeyHint(state: ClusterState, focus: KeyboardFocus): ClusterState {
   const { trouble } = state;
   if (trouble?.kind !== 'certificate-expired' || !isRenewKeyActive(focus)) return state;
-  return {
-    ...state,
-    trouble: { ...trouble, hint: `press ${actionKeyLabel('renew-certificate', 'N')} to create a new one` },
-  };
+  return { ...state, trouble: { ...trouble, hint: `press ${keyLabel('renew-certificate', 'N')} to create a new one` } };
 }
 
 /** The warning starts 30 days before expiry. After expiry, the failing connections report the problem. */
@@ -34,7 +31,7 @@ export function certificateExpiryNotice(
   const expiryText = describeCertificateExpiry(notAfter, clock);
   return expiryText === null
     ? null
-    : `the client ${expiryText} → press ${actionKeyLabel('renew-certificate', 'N')} to renew it`;
+    : `the client ${expiryText} → press ${keyLabel('renew-certificate', 'N')} to renew it`;
 }
 
 /** An expired certificate can no longer be used to renew itself. */

@@ -1,6 +1,6 @@
 import { Box } from 'ink';
 import { type ReactElement, useRef } from 'react';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { ListPageContent } from '../format/layout.ts';
 import { getRowsAroundCursor, layoutListPage } from '../format/layout.ts';
 import { blankLine, type Line } from '../text/lines.ts';
@@ -41,7 +41,7 @@ export function ListPage({ content, first, scrolled, columns, rows }: ListPagePr
   const moreHint = isText
     ? formatVisibleRange(from, to, content.details.length)
     : to < content.details.length
-      ? `${actionKeyLabel('details', 'd')}: the rest`
+      ? `${keyLabel('details', 'd')}: the rest`
       : '';
   const gap = layout.hasGaps ? [blankLine] : [];
   const head = content.head.slice(0, layout.head);

@@ -1,7 +1,7 @@
 import { Text } from 'ink';
 import type { ReactElement } from 'react';
 import { andMore } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { EtcdSummary } from '../../domain/etcd.ts';
 import { assessEtcd } from '../../domain/health/cluster.ts';
 import { isClientSideFailure } from '../../domain/health.ts';
@@ -40,7 +40,7 @@ function unhealthyNodeNotice({ nodes }: ClusterState, hiddenBy: HiddenNodeCause)
   const unhealthy = selectNodes(nodes).filter((node) => selectNodeVerdict(node).health === 'unhealthy');
   const [first, ...others] = unhealthy;
   if (!first) return null;
-  const remedy = hiddenBy === 'order' ? ` → press ${actionKeyLabel('sort', 's')} to sort by health` : '';
+  const remedy = hiddenBy === 'order' ? ` → press ${keyLabel('sort', 's')} to sort by health` : '';
   return `▲ ${nodeName(first)} is unhealthy${andMore(others.length, ', ')}${remedy}`;
 }
 
@@ -58,7 +58,7 @@ function jumpHostNotice({ jump }: ClusterState): string | null {
   if (jump?.state.kind !== 'lost') return null;
   const { failure, retryInSeconds } = jump.state;
   const next =
-    retryInSeconds === null ? `press ${actionKeyLabel('refresh', 'r')} to retry` : `retrying in ${retryInSeconds} s`;
+    retryInSeconds === null ? `press ${keyLabel('refresh', 'r')} to retry` : `retrying in ${retryInSeconds} s`;
   return `${errorGlyph} ${failure.message}: ${next}${failure.hint ? ` → ${failure.hint}` : ''}`;
 }
 

@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { isSingleIpAddress, parseEndpointHost, withLeadingV } from '../../domain/deploy/addresses.ts';
 import {
   buildDefaultChoices,
@@ -67,7 +67,7 @@ function clusterChoiceRows({ choices, releases, problems, machines }: ChoicesCon
             key: 'virtual',
             label: 'virtual IP',
             value: isVirtual ? 'yes, the control planes share this address' : 'no, a load balancer has this address',
-            help: `A virtual IP works if all control planes are in one network. It responds once the cluster is running. Until then, it must be unused: ${actionKeyLabel('continue', 'c')} checks whether a machine responds there, but does not notice one that is off. Keep it out of the range of your DHCP server.`,
+            help: `A virtual IP works if all control planes are in one network. It responds once the cluster is running. Until then, it must be unused: ${keyLabel('continue', 'c')} checks whether a machine responds there, but does not notice one that is off. Keep it out of the range of your DHCP server.`,
             problem: null,
             next: () => change({ isVirtual: !isVirtual }),
           },
@@ -200,11 +200,7 @@ function headerLines({ choices, problems, skipped }: ChoicesContext, columns: nu
   const count = problems.length === 1 ? 'one choice needs' : `${problems.length} choices need`;
   return [
     ...(problems.length === 0
-      ? wrapHanging(
-          ' ',
-          `No changes are needed: press ${actionKeyLabel('continue', 'c')} to continue.${tolerance}`,
-          columns,
-        )
+      ? wrapHanging(' ', `No changes are needed: press ${keyLabel('continue', 'c')} to continue.${tolerance}`, columns)
       : wrapHanging(' ✖ ', `${count} a change`, columns, 'blocked')),
     ...(skipped.length === 0
       ? []

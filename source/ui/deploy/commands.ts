@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { parseTypedAddresses } from '../../domain/deploy/addresses.ts';
 import { buildDefaultChoices, buildPreparedChoices, type DeployChoices } from '../../domain/deploy/choices.ts';
 import type { BareMachine } from '../../domain/deploy/machine.ts';
@@ -36,9 +36,7 @@ export const isDeployDetailsExpanded = (screen: Screen): boolean => {
 export function findDeployKeyBlocker(screen: Screen): string | null {
   const { busy } = getDeployState(screen);
   if (busy !== null) return `${busy} …`;
-  return isDeployDetailsExpanded(screen)
-    ? `press ${actionKeyLabel('details', 'd')} first to go back to the list`
-    : null;
+  return isDeployDetailsExpanded(screen) ? `press ${keyLabel('details', 'd')} first to go back to the list` : null;
 }
 
 export function getSelectedDeployAddress(screen: Screen): string | undefined {
@@ -233,5 +231,5 @@ export function collapseDetailsOrQuit(screen: Screen): void {
 export function findDeployBackBlocker(screen: Screen): string | null {
   return isDeployDetailsExpanded(screen) || screen.view.getState().pages.length > 1
     ? null
-    : `this is the first page; press ${actionKeyLabel('quit', 'q')} to quit`;
+    : `this is the first page; press ${keyLabel('quit', 'q')} to quit`;
 }

@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { DeployChoices } from '../../domain/deploy/choices.ts';
 import { type DeployFile, isChangedDeployFile, isNewDeployFile } from '../../domain/deploy/patches.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
@@ -50,7 +50,7 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
   const { choices } = screen.view.getState().deploy;
   const head = deployStatusLines(source.store.getState(), columns);
   if (!choices || choices.cluster.isPrepared) {
-    const message = `The configurations come from ${source.folder}. Nothing is written there. Press ${actionKeyLabel('write', 'w')} to continue.`;
+    const message = `The configurations come from ${source.folder}. Nothing is written there. Press ${keyLabel('write', 'w')} to continue.`;
     return { head, rows: [], keys: [], title: 'files', details: wrapHanging(' ', message, columns) };
   }
   const files = source.store.getState().files ?? [];
@@ -64,7 +64,7 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
       ...head,
       ...wrapHanging(
         ' ',
-        `Press ${actionKeyLabel('write', 'w')} to write these files${secrets} to ${source.folder}.`,
+        `Press ${keyLabel('write', 'w')} to write these files${secrets} to ${source.folder}.`,
         columns,
       ),
       ...wrapHanging(' ', describeSideEffects(source, choices), columns, 'dim'),

@@ -1,5 +1,5 @@
 import { pluralize } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { listOtherCustomizations } from '../../domain/deploy/extensions.ts';
 import {
   type BareMachine,
@@ -103,19 +103,19 @@ const noDiskText =
 
 /** Machines booted from Talos 1.9 or older do not report their version. */
 const describeUnknownVersion = (): string =>
-  `It cannot get a configuration, because the Talos version of its image is unknown. Boot it from a newer image, or remove it (${actionKeyLabel('exclude', 'x')}) and add it again.`;
+  `It cannot get a configuration, because the Talos version of its image is unknown. Boot it from a newer image, or remove it (${keyLabel('exclude', 'x')}) and add it again.`;
 
 /** Only the first problem is quoted, because a machine that stops responding fails every read the same way. */
 function describeFailedReads({ unread: [first, ...rest] }: BareMachine): string {
   const others = rest.length === 0 ? '' : ` Also unknown: ${rest.map(({ part }) => part).join(', ')}.`;
-  return `talos-tui ${first && describeReadFailure(first)}.${others} To read it again, remove it (${actionKeyLabel('exclude', 'x')}) and add it again. If that does not help, use a talosctl that matches its Talos version.`;
+  return `talos-tui ${first && describeReadFailure(first)}.${others} To read it again, remove it (${keyLabel('exclude', 'x')}) and add it again. If that does not help, use a talosctl that matches its Talos version.`;
 }
 
 /** This is shown until the first address has been added. */
 const getIntroParagraphs = () => [
   'Boot each machine from the Talos ISO or a USB stick. Its console then shows its address.',
   'https://factory.talos.dev builds the image: choose "Bare-metal Machine", and for a Mac the ARM64 image for a virtual machine.',
-  `Then press ${actionKeyLabel('add', 'a')} and type the addresses, e.g. 192.168.1.21-23. Only these are contacted.`,
+  `Then press ${keyLabel('add', 'a')} and type the addresses, e.g. 192.168.1.21-23. Only these are contacted.`,
 ];
 
 /** Returns the row's status text and tone, and any warning beyond the usual explanation of the situation. */

@@ -1,4 +1,4 @@
-import { actionKeyLabel, formatKey } from '../../domain/custom-keys.ts';
+import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
 import { hasDisk, hasTalosPartitions } from '../../domain/deploy/machine.ts';
 import { type DeployStep, deployStateTexts } from '../../domain/deploy/next-step.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
@@ -83,7 +83,7 @@ function stuckStepLines(
   const isBack = situation === 'returned';
   const machine = machines[address];
   const next = isBack
-    ? `Then select ${hostname} and press ${actionKeyLabel('add', 'a')} to send the configuration again.`
+    ? `Then select ${hostname} and press ${keyLabel('add', 'a')} to send the configuration again.`
     : `This continues as soon as ${hostname} responds.`;
   const canExclude = record?.machines.some((one) => one.address !== address && !one.isLeftOut);
   return [
@@ -93,9 +93,7 @@ function stuckStepLines(
       ? wrapHanging(' ▲ ', describeMissingDisk(hostname), columns, 'warning')
       : []),
     blankLine,
-    ...text(
-      canExclude ? `${next} To continue without it, select it and press ${actionKeyLabel('exclude', 'x')}.` : next,
-    ),
+    ...text(canExclude ? `${next} To continue without it, select it and press ${keyLabel('exclude', 'x')}.` : next),
   ];
 }
 
@@ -137,7 +135,7 @@ function bootstrapStepLines(
   columns: number,
 ): readonly Line[] {
   const splitClusterWarning = (name: string): string =>
-    `${name} was told to start etcd before. If it has done so, you get two clusters with the same secrets. Press Esc, then select ${name} and press ${actionKeyLabel('add', 'a')} to include it again. Continue only if ${name} was reset or never starts again.`;
+    `${name} was told to start etcd before. If it has done so, you get two clusters with the same secrets. Press Esc, then select ${name} and press ${keyLabel('add', 'a')} to include it again. Continue only if ${name} was reset or never starts again.`;
   const risk = `Not responding: ${silent.join(', ')}. If one of them already runs etcd for this cluster, you get two clusters with the same secrets. Continue only if you are sure that none was bootstrapped before.`;
   return [
     ...wrapHanging(
@@ -155,7 +153,7 @@ function bootstrapStepLines(
 function finishedStepLines({ record }: DeployState, columns: number): readonly Line[] {
   const isAddition = record?.isAddition === true;
   const headline = isAddition ? 'The new machines are part of the cluster.' : 'The cluster is running.';
-  const then = isAddition ? '' : `; there, ${actionKeyLabel('kubeconfig', 'K')} writes your kubeconfig`;
+  const then = isAddition ? '' : `; there, ${keyLabel('kubeconfig', 'K')} writes your kubeconfig`;
   const facts = record
     ? ([
         ['files', record.folder],
@@ -175,7 +173,7 @@ export function deployStepLines(state: DeployState, step: DeployStep, columns: n
   if (step.kind === 'wait') return waitStepLines(state, step, columns);
   if (step.kind === 'finished') return finishedStepLines(state, columns);
   if (step.kind === 'empty') {
-    const message = `No control plane is left for this cluster. Select a machine and press ${actionKeyLabel('add', 'a')} to include it again.`;
+    const message = `No control plane is left for this cluster. Select a machine and press ${keyLabel('add', 'a')} to include it again.`;
     return wrapHanging(' ', message, columns);
   }
   const machine = state.record?.machines.find(({ address }) => address === step.address);

@@ -1,5 +1,5 @@
 import { pluralize } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type { FolderLocation, NodeComparison } from '../../domain/drift/drift-state.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
@@ -40,7 +40,7 @@ function findPatchBlocker(comparison: NodeComparison | undefined, { kind }: Conf
   if (missing) return 'only part of the folder was read';
   // Talos refuses a configuration that has the same setting in both its old and its new form.
   return oldForm?.includes(kind)
-    ? `the node has ${kind} in the old form: apply the folder (${actionKeyLabel('apply', 'A')})`
+    ? `the node has ${kind} in the old form: apply the folder (${keyLabel('apply', 'A')})`
     : null;
 }
 

@@ -1,5 +1,5 @@
 import { isTalosUpgradeDifference } from '../../domain/apply/differences.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { formatAssignments, reassignHint } from '../../domain/drift/assignment.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { getShortHostname } from '../../domain/drift/match-nodes.ts';
@@ -166,13 +166,13 @@ function getQuestionDetails(screen: Screen): readonly DetailLine[] | null {
 }
 
 function describeFix({ difference }: Extract<DriftRow['finding'], { kind: 'difference' }>): string {
-  const apply = actionKeyLabel('apply', 'A');
+  const apply = keyLabel('apply', 'A');
   if (findOlderSide(difference) === 'folder')
-    return `press ${actionKeyLabel('write-versions', 'v')} to write the newer version into the folder; you see the line first`;
+    return `press ${keyLabel('write-versions', 'v')} to write the newer version into the folder; you see the line first`;
   if (isSchematicDifference(difference))
-    return `press ${actionKeyLabel('write-versions', 'v')} to write the running schematic into the folder; or ${apply}, then ${actionKeyLabel('upgrade', 'u')}, to install that of the folder`;
+    return `press ${keyLabel('write-versions', 'v')} to write the running schematic into the folder; or ${apply}, then ${keyLabel('upgrade', 'u')}, to install that of the folder`;
   if (isTalosUpgradeDifference(difference))
-    return `press ${apply}, then ${actionKeyLabel('upgrade', 'u')}, to upgrade to the image that the folder names`;
+    return `press ${apply}, then ${keyLabel('upgrade', 'u')}, to upgrade to the image that the folder names`;
   if (difference.folder === undefined && canChangeKubernetesVersion(difference))
     return `add the image to the folder; applying never removes it, because that would change the Kubernetes version`;
   return difference.folder === undefined
@@ -191,7 +191,7 @@ function fixAdviceLines(screen: Screen, columns: number): readonly Line[] {
     ...fixLines,
     ...labelledLines(
       'or',
-      `press ${actionKeyLabel('copy', 'y')} to copy a patch that gives the node what the folder has; save it as FILE and run${patch.each}:`,
+      `press ${keyLabel('copy', 'y')} to copy a patch that gives the node what the folder has; save it as FILE and run${patch.each}:`,
       columns,
     ),
     ...fullCommandLines(patch.command, columns),

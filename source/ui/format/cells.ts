@@ -1,5 +1,5 @@
 import { formatTimeSince, formatUptime, parseBootTime } from '../../domain/age.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { type DriftState, formatComparison, type NodeComparison } from '../../domain/drift/drift-state.ts';
 import { type EtcdMember, type EtcdSummary, findEtcdMemberId } from '../../domain/etcd.ts';
 import { countServices, type Health } from '../../domain/health.ts';
@@ -39,7 +39,7 @@ function summarizeDrift(nodes: readonly NodeComparison[]): string | null {
     [count(({ pending }) => pending === 'trial'), 'on trial'],
   ] as const;
   const phrases = parts.flatMap(([number, text]) => (number === 0 ? [] : `${number} ${text}`));
-  return phrases.length === 0 ? null : `${phrases.join(', ')}: ${actionKeyLabel('compare', 'c')} lists them`;
+  return phrases.length === 0 ? null : `${phrases.join(', ')}: ${keyLabel('compare', 'c')} lists them`;
 }
 
 /** Returns true if no configuration could be read, e.g. for lack of a role. This is reported once, not in each row. */
@@ -59,7 +59,7 @@ export const selectDriftTexts = memoize(({ folder, nodes }: DriftState): DriftTe
   if (compared.length > 0 && compared.every(isOtherCluster)) return null;
   const texts = Object.entries(nodes).map(([address, one]) => [address, formatComparison(one)]);
   const partialText = folder.asks
-    ? `the configurations are compared in part: ${actionKeyLabel('compare', 'c')} shows why`
+    ? `the configurations are compared in part: ${keyLabel('compare', 'c')} shows why`
     : null;
   return { texts: Object.fromEntries(texts), summary: summarizeDrift(all) ?? partialText };
 });

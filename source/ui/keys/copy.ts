@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { Check } from '../../domain/preflight/plan.ts';
 import { containsSecret } from '../../domain/tabs/resources.ts';
 import { truncate } from '../../text/width.ts';
@@ -60,7 +60,7 @@ function selectedFaultText({ view }: Screen): string {
 function findSecretBlocker({ view }: Screen, text: string): string | null {
   const { configuration, resources } = view.getState().node.choices;
   if (configuration.showsSecrets || resources.showsSecrets) {
-    return `press ${actionKeyLabel('secrets', 'v')} to hide the secrets first`;
+    return `press ${keyLabel('secrets', 'v')} to hide the secrets first`;
   }
   // The arguments of a process, for example, may contain a secret.
   return containsSecret(text) ? 'this may contain a secret, so it is not copied' : null;

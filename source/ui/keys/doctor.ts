@@ -1,5 +1,5 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { type FindingFix, listRemedyCommands } from '../../domain/doctor/finding.ts';
 import { getMuteId } from '../../domain/doctor/mute.ts';
 import { findingNames } from '../../domain/finding-kinds.ts';
@@ -111,8 +111,7 @@ const muteFindingAction = defineKeyAction((screen) => {
   const finding = row.group.each.find(({ node }) => node === address) ?? row.finding;
   if (finding.cannotBeMuted) return 'a kernel oops cannot be muted';
   const nodeText = finding.node === null ? '' : ` on ${selectNodeNameLookup(screen.cluster())(finding.node)}`;
-  return () =>
-    saveMuteChange(screen, getMuteId(finding), `muted${nodeText}; ${actionKeyLabel('unmute', 'M')} unmutes all`);
+  return () => saveMuteChange(screen, getMuteId(finding), `muted${nodeText}; ${keyLabel('unmute', 'M')} unmutes all`);
 });
 
 const unmuteAllAction = defineKeyAction((screen) =>

@@ -1,4 +1,4 @@
-import { actionKeyLabel, formatKey } from '../../domain/custom-keys.ts';
+import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
 import { runActionByKey } from '../actions/actions-page.ts';
 import type { FieldState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
@@ -135,7 +135,7 @@ function handleUnboundKey(key: KeyName, focus: KeyboardFocus, screen: Screen): v
   if (focus === 'sources') handleQueryKey(screen, key);
   else if (focus === 'actions' && runActionByKey(screen, key)) return;
   else if (isTextKey(key) && key.trim() !== '')
-    screen.showNote(`${key} does nothing here; press ${actionKeyLabel('help', '?')} for the keys`);
+    screen.showNote(`${key} does nothing here; press ${keyLabel('help', '?')} for the keys`);
 }
 
 /**

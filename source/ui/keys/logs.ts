@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { focusPane } from '../core/commands.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import type { KeyboardFocus } from '../core/view-state.ts';
@@ -70,7 +70,7 @@ const defineLogLineAction = (action: (screen: Screen) => void): Pick<KeyBinding,
 const isSearching = (screen: Screen): boolean => getLogView(screen).search !== '';
 
 const findNoSearchBlocker = (screen: Screen): string | null =>
-  getLogView(screen).search === '' ? `no search yet; press ${actionKeyLabel('search', '/')} to search` : null;
+  getLogView(screen).search === '' ? `no search yet; press ${keyLabel('search', '/')} to search` : null;
 
 const findWrapModeBlocker = (screen: Screen): string | null =>
   getLogView(screen).wrap ? 'long lines are wrapped' : null;

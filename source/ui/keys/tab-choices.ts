@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { ProcessSortKey } from '../../domain/tabs/processes.ts';
 import type { SheetRow } from '../../views/sheet.ts';
 import {
@@ -40,7 +40,7 @@ async function openConfigInPager(screen: Screen): Promise<void> {
 /** A pager needs a file, and secrets must never be written to one. */
 function findPagerBlocker(screen: Screen): string | null {
   if (screen.view.getState().node.choices.configuration.showsSecrets)
-    return `press ${actionKeyLabel('secrets', 'v')} to hide the secrets first, because a pager reads a file`;
+    return `press ${keyLabel('secrets', 'v')} to hide the secrets first, because a pager reads a file`;
   return getVisibleConfigLines(screen).length === 0 ? 'nothing to open' : null;
 }
 
@@ -217,7 +217,7 @@ function goToParentResource(screen: Screen): void {
 function findWatchBlocker(screen: Screen): string | null {
   const { type, id } = getResourceChoices(screen);
   if (type === null) return 'only a type can be watched; press Enter to open one';
-  return id === null ? null : `only a type can be watched; press ${actionKeyLabel('parent', '-')} to go back to it`;
+  return id === null ? null : `only a type can be watched; press ${keyLabel('parent', '-')} to go back to it`;
 }
 
 /** The sheet has secrets if a note above its rows says that they are hidden or shown. */

@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { KubernetesUpgradeStep } from '../../domain/preflight/plan.ts';
 import { type WizardPage, wizardPages, wizardStepPageNames } from '../core/page-names.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
@@ -257,8 +257,7 @@ const pageBindings: readonly KeyBinding[] = [
     focus: ['commands'],
     footer: null,
     description: 'show which key starts the run',
-    run: (screen) =>
-      screen.showNote(`Enter starts nothing; press ${actionKeyLabel('start-run', 'R')} to start the run`),
+    run: (screen) => screen.showNote(`Enter starts nothing; press ${keyLabel('start-run', 'R')} to start the run`),
   },
   {
     name: 'copy',

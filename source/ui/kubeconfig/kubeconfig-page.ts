@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import {
   describeCertExpiry,
   describeKubeconfigPlan,
@@ -54,10 +54,10 @@ function describeStatus(
   if (isTyping) return ['answer below, or press Esc', 'plain'];
   return look.plan?.replaces
     ? [
-        `${statusGlyphs.warning} press ${actionKeyLabel('write', 'w')} to write it; it replaces an entry, so it asks for y`,
+        `${statusGlyphs.warning} press ${keyLabel('write', 'w')} to write it; it replaces an entry, so it asks for y`,
         'warning',
       ]
-    : [`${statusGlyphs.passed} ready; press ${actionKeyLabel('write', 'w')} to write it`, 'passed'];
+    : [`${statusGlyphs.passed} ready; press ${keyLabel('write', 'w')} to write it`, 'passed'];
 }
 
 const errorLines = (text: string, columns: number): readonly Line[] =>

@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { LogLevel } from '../../domain/logs/level.ts';
 import type { LinePosition } from '../../domain/logs/order.ts';
 import { getLogSourceKey } from '../../domain/logs/source.ts';
@@ -50,7 +50,7 @@ export function explainNoMatch(screen: Screen, searchDirection: 1 | -1): string 
   const { count, progress } = screen.reader.hits(log) ?? { count: 0, progress: 1 };
   if (progress < 1) return 'still searching; press the key again';
   if (count > 0)
-    return `no more matches ${searchDirection === 1 ? `below; ${actionKeyLabel('previous-match', 'N')} searches up` : `above; ${actionKeyLabel('next-match', 'n')} searches down`}`;
+    return `no more matches ${searchDirection === 1 ? `below; ${keyLabel('previous-match', 'N')} searches up` : `above; ${keyLabel('next-match', 'n')} searches down`}`;
   const subject = screen.reader.passed(log) ? 'no filtered line' : 'no line';
   return `${subject} matches ${log.search}`;
 }
@@ -121,7 +121,7 @@ export function toggleLineMark(screen: Screen): void {
 export function findNoMarksBlocker(screen: Screen): string | null {
   return listKeptMarks(screen.reader.archive, getLogView(screen)).length > 0
     ? null
-    : `no marked lines; press ${actionKeyLabel('mark-line', 'm')} to mark one`;
+    : `no marked lines; press ${keyLabel('mark-line', 'm')} to mark one`;
 }
 
 export function goToNextMark(screen: Screen): void {
@@ -197,7 +197,7 @@ export async function copyLogLines(screen: Screen): Promise<void> {
   for (const text of exportLineTexts(screen, iterateExportPositions(screen.reader, log))) {
     if (texts.push(text) <= maxCopiedLines) continue;
     screen.showNote(
-      `more than ${maxCopiedLines.toLocaleString('en-US')} lines; select fewer, or press ${actionKeyLabel('save', 's')} to save them`,
+      `more than ${maxCopiedLines.toLocaleString('en-US')} lines; select fewer, or press ${keyLabel('save', 's')} to save them`,
     );
     return;
   }

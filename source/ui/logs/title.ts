@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { NodeInventory } from '../../domain/inventory.ts';
 import { getLoadError } from '../../domain/loaded.ts';
 import { type LogLevel, levelNames } from '../../domain/logs/level.ts';
@@ -147,12 +147,12 @@ export function describeLogErrors(sources: readonly FollowedLog[], nodeNames: No
 }
 
 /** Raw mode shows every line as it was written. */
-const getRawModeKey = (): string => actionKeyLabel('raw', 'o');
+const getRawModeKey = (): string => keyLabel('raw', 'o');
 
 export function explainMissingLog(node: NodeRecord | undefined): string {
   if (!node) return 'No node is selected.';
   const name = nodeName(node);
-  const others = `${actionKeyLabel('logs', 'L')} lists other logs.`;
+  const others = `${keyLabel('logs', 'L')} lists other logs.`;
   if (isUnresponsive(node)) return `${name} is not responding, so it has no log to show. ${others}`;
   if (getLoadError(node.facts.services)) return `The services of ${name} could not be read. ${others}`;
   return `Waiting for the services of ${name} …`;

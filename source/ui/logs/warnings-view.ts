@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { hasServiceFailed } from '../../domain/health.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { LogLevel } from '../../domain/logs/level.ts';
@@ -22,12 +22,12 @@ export const isLogUntouched = ({ pane, service, log }: ViewState): boolean =>
 export const isServiceBrokenOnNode = (node: NodeRecord | undefined, id: string): boolean =>
   (node && getLastValue(node.facts.services)?.some((one) => one.id === id && isBrokenService(one))) ?? false;
 
-export const formatWarningsOnlyLabel = (): string => `warnings only (${actionKeyLabel('log-pane', 'l')} shows all)`;
+export const formatWarningsOnlyLabel = (): string => `warnings only (${keyLabel('log-pane', 'l')} shows all)`;
 
 /** Returns the notice for a pane whose lines are all filtered out, or null if the log is empty or still being scanned. */
 export function formatNoWarningsNotice({ everything }: LogReader, progress: number): string | null {
   const [first] = everything.after(null, 1);
   if (!first || progress < 1) return null;
   const since = formatClockTime(first.ring.time(first.line));
-  return `No warnings or errors since ${since}. Press ${actionKeyLabel('log-pane', 'l')} to see every line.`;
+  return `No warnings or errors since ${since}. Press ${keyLabel('log-pane', 'l')} to see every line.`;
 }

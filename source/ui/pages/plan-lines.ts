@@ -1,5 +1,5 @@
 import { pluralize } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { PowerPlan } from '../../domain/power/types.ts';
 import type { PathStep, TalosUpgradeStep, UpgradePath, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
@@ -14,7 +14,7 @@ export function findingLines(finding: Finding, name: string | null, columns: num
   const isNamed = name !== null && finding.concerns.length > 0 && !reason.startsWith(name);
   const isOverridable = canOverride && !isOverridden && address !== null;
   const help = (isOverridable && finding.fix) || remedy;
-  const override = `to override it, press ${actionKeyLabel('override-blocker', '!')} on page 3 (preflight)`;
+  const override = `to override it, press ${keyLabel('override-blocker', '!')} on page 3 (preflight)`;
   return [
     ...wrapHanging(` ${statusGlyphs[status]} `, findingText(finding, isNamed ? name : null), columns, status),
     ...(help === null ? [] : wrapHanging('   → ', help, columns)),

@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { UpgradeChoices, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -83,7 +83,7 @@ export function findRunStartBlocker(screen: Screen): string | null {
   if (view.kind === 'ours') {
     return isOwnRunInProgress(view)
       ? 'a run is already in progress; press 5 to see it'
-      : `a run has ended; press 5, then ${actionKeyLabel('new-plan', 'n')} to close it`;
+      : `a run has ended; press 5, then ${keyLabel('new-plan', 'n')} to close it`;
   }
   return getUpgradeView(screen).unknownNodes?.reason ?? findVerdictBlocker(screen.plan().verdict);
 }

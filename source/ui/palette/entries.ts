@@ -1,5 +1,5 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { actionKeyLabel, formatKey } from '../../domain/custom-keys.ts';
+import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
 import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
 import { actionCatalogue } from '../actions/actions-page.ts';
 import { focusPane } from '../core/commands.ts';
@@ -112,8 +112,7 @@ export const isPaletteAction = ({ focus, footer, keys }: KeyBinding): boolean =>
   (footer !== null || !focus.includes('dialog')) && !keys.includes('escape');
 
 /** If the binding's key was reassigned to something else, returns the key of the action list, which also has the action. */
-const getBindingKeyLabel = ({ keys: [key] }: KeyBinding): string =>
-  key ? formatKey(key) : actionKeyLabel('actions', 'a');
+const getBindingKeyLabel = ({ keys: [key] }: KeyBinding): string => (key ? formatKey(key) : keyLabel('actions', 'a'));
 
 const getKeyLocation = (binding: KeyBinding, target: KeyboardFocus) => ({
   page: keyGroupByFocus[target],

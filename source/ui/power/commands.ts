@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import type { PowerTask } from '../../domain/power/types.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
@@ -20,7 +20,7 @@ function describeExistingRun(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
   if (view.kind === 'broken') return view.words;
   if (view.kind === 'theirs' && getRunProgress(view)?.state.phase !== 'ended') return view.words;
-  return isOwnRunInProgress(view) ? `a run is in progress; press ${actionKeyLabel('upgrade', 'u')} to see it` : null;
+  return isOwnRunInProgress(view) ? `a run is in progress; press ${keyLabel('upgrade', 'u')} to see it` : null;
 }
 
 export function findPowerPageBlocker(screen: Screen, kind: PowerKind): string | null {
@@ -70,7 +70,7 @@ export function refreshPowerPlan(screen: Screen): void {
 
 export function findPowerOptionBlocker(screen: Screen): string | null {
   if (getPageViewState(screen, 'power').isWhole)
-    return `press ${actionKeyLabel('details', 'd')} first to go back to the list`;
+    return `press ${keyLabel('details', 'd')} first to go back to the list`;
   return findChoiceBlocker(getSelectedOption(screen));
 }
 
@@ -124,7 +124,7 @@ export function startPowerRun(screen: Screen): void {
   if (!current) return;
   const problem = screen.sources.power.begin(current.request);
   if (problem !== null) {
-    screen.showNote(`${actionKeyLabel('start-run', 'R')}: ${problem}`);
+    screen.showNote(`${keyLabel('start-run', 'R')}: ${problem}`);
     return;
   }
   showRunPage(screen);

@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { formatTrialDuration } from '../../domain/duration.ts';
 import { type ApplyTask, isEphemeralWiped, type PowerTask, type ResetTask } from '../../domain/power/types.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
@@ -66,7 +66,7 @@ const buildShutdownOption = (task: PowerTaskOfKind<'shutdown'>) =>
   ]);
 
 const formatDeadMemberWarning = (): string =>
-  `Its dead etcd member stays in the list and counts for quorum until you remove it from another control plane (${actionKeyLabel('etcd', 'e')}).`;
+  `Its dead etcd member stays in the list and counts for quorum until you remove it from another control plane (${keyLabel('etcd', 'e')}).`;
 
 function buildGracefulOption(task: ResetTask, { hasControlPlane }: PowerCapabilities) {
   const help = hasControlPlane

@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { PowerCheck, PowerOverride } from '../../domain/power/types.ts';
 import { pickNextBlockerPerNode } from '../../domain/preflight/finding.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
@@ -31,7 +31,7 @@ function getPowerOverrideWord(screen: Screen, check: PowerCheck, { address }: Fi
 /** Returns null if the finding cannot be overridden or is already overridden. */
 export function formatOverrideHint(screen: Screen, check: PowerCheck, finding: Finding): string | null {
   if (!listOverridableFindings(check).includes(finding)) return null;
-  return `to override it, press ${actionKeyLabel('override', 'o')} and type ${getPowerOverrideWord(screen, check, finding)}`;
+  return `to override it, press ${keyLabel('override', 'o')} and type ${getPowerOverrideWord(screen, check, finding)}`;
 }
 
 export function listOverrideWords(screen: Screen, check: PowerCheck): readonly string[] {
@@ -54,7 +54,7 @@ const getOverrides = (screen: Screen): readonly PowerOverride[] =>
 
 export function findPowerOverrideBlocker(screen: Screen): string | null {
   const check = getSelectedCheck(screen);
-  if (!check) return `no check selected; press ${actionKeyLabel('next-finding', 'n')} for the next blocker or warning`;
+  if (!check) return `no check selected; press ${keyLabel('next-finding', 'n')} for the next blocker or warning`;
   return listOverridableFindings(check).length > 0 ? null : 'this check cannot be overridden';
 }
 

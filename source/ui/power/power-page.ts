@@ -1,5 +1,5 @@
 import { pluralize } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { PowerCheck, PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import { listOverriddenFindings } from '../../views/check-text.ts';
@@ -150,19 +150,19 @@ function describeNextStep(screen: Screen, { plan, request }: PowerPageData): str
   const isApply = request.task.kind === 'apply';
   if (startBlocker === null) {
     const which = plan.nodes.length === 1 ? 'the' : 'each';
-    return `${actionKeyLabel('start-run', 'R')} starts the run; you confirm ${which} node before it ${isApply ? 'changes' : 'goes down'}`;
+    return `${keyLabel('start-run', 'R')} starts the run; you confirm ${which} node before it ${isApply ? 'changes' : 'goes down'}`;
   }
   const target = findFolderUpgradeTarget(screen);
   if (plan.nodes.length === 0 && target) {
-    return `${actionKeyLabel('upgrade', 'u')} opens the upgrade${target.image === null ? '' : ` to ${target.image}`}`;
+    return `${keyLabel('upgrade', 'u')} opens the upgrade${target.image === null ? '' : ` to ${target.image}`}`;
   }
   if (plan.verdict === 'nothing to do') return null;
   // The blocking check is named because its row may be off screen.
   const blocker = plan.checks.find(({ status }) => status === 'blocked');
   if (!blocker) return startBlocker;
   const overrideSuffix =
-    listOverrideWords(screen, blocker).length > 0 ? `, then ${actionKeyLabel('override', 'o')} overrides it` : '';
-  return `blocked by the check "${blocker.title}"; ${actionKeyLabel('next-finding', 'n')} shows why${overrideSuffix}`;
+    listOverrideWords(screen, blocker).length > 0 ? `, then ${keyLabel('override', 'o')} overrides it` : '';
+  return `blocked by the check "${blocker.title}"; ${keyLabel('next-finding', 'n')} shows why${overrideSuffix}`;
 }
 
 /** Explains why no node gets a new configuration. */

@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { hasSecretKey } from '../../domain/recovery/secret-key.ts';
 import { formatRecoveryCommand } from '../../domain/recovery/session.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -119,7 +119,7 @@ function buildPlanContent(screen: Screen, columns: number): PageContent {
   const [draft, rows, row] = [getRecoveryDraft(screen), listDraftRows(screen), getSelectedDraftRow(screen)];
   if (!draft || !row) return { head: [], rows: [], keys: [], title: '', details: [] };
   const { title, start, notes } = planTextsByTask[draft.task];
-  const idle = draft.path ? `${actionKeyLabel('continue', 'c')} to start` : '↵ to choose a snapshot';
+  const idle = draft.path ? `${keyLabel('continue', 'c')} to start` : '↵ to choose a snapshot';
   const next = getPageViewState(screen, 'recovery-plan').field ? '↵ to accept, or Esc to cancel' : idle;
   const steps = [
     { title: 'The plan', notes, commands: [] },

@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { MessageLine } from '../../domain/lines.ts';
 import type { RecoveryChange, RecoveryNoteKind, RecoveryResult } from '../../domain/recovery/guide.ts';
 import { type RecoveryNote, type RecoverySession, recoveryNounByTask } from '../../domain/recovery/session.ts';
@@ -71,13 +71,8 @@ function sessionResultLines(
   const next = [
     ...(isComplete
       ? []
-      : [
-          {
-            key: actionKeyLabel('retry', 'r'),
-            does: `start again${isHalfDone ? '; what is done is not repeated' : ''}`,
-          },
-        ]),
-    ...(notes.length === 0 ? [] : [{ key: actionKeyLabel('details', 'd'), does: 'show all messages' }]),
+      : [{ key: keyLabel('retry', 'r'), does: `start again${isHalfDone ? '; what is done is not repeated' : ''}` }]),
+    ...(notes.length === 0 ? [] : [{ key: keyLabel('details', 'd'), does: 'show all messages' }]),
   ];
   // If the session was stopped, its last notes are shown as they say why. For other results, only warnings are
   // repeated.

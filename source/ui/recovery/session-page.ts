@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { RecoveryPhase } from '../../domain/recovery/guide.ts';
 import type { RecoveryRequest, RecoverySession } from '../../domain/recovery/session.ts';
 import type { PageField } from '../core/page-states.ts';
@@ -47,7 +47,7 @@ function buildSessionContent(screen: Screen, columns: number): PageContent {
   if (getPageViewState(screen, 'recovery').isWhole) {
     return {
       ...empty,
-      title: `history · ${actionKeyLabel('details', 'd')}: back`,
+      title: `history · ${keyLabel('details', 'd')}: back`,
       details: recoveryHistoryLines(session, columns),
     };
   }

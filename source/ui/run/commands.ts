@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
@@ -30,13 +30,13 @@ const getRunState = (screen: Screen) => getRunProgress(screen.upgrade.run.getSta
 export function startPlannedRun(screen: Screen): void {
   const problem = screen.upgrade.run.begin(getUpgradeView(screen).choices);
   if (problem === null) goToWizardPage(screen, 'run');
-  else screen.showNote(`${actionKeyLabel('start-run', 'R')}: ${problem}`);
+  else screen.showNote(`${keyLabel('start-run', 'R')}: ${problem}`);
 }
 
 export function findRunControlBlocker(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
   if (view.kind === 'looking') return 'still looking for an unfinished run of this cluster';
-  if (view.kind === 'none') return `no run yet; press ${actionKeyLabel('start-run', 'R')} on page 4 to start one`;
+  if (view.kind === 'none') return `no run yet; press ${keyLabel('start-run', 'R')} on page 4 to start one`;
   if (view.kind !== 'ours') return view.words;
   if (view.run.state.phase === 'ended') return 'the run has ended';
   const readOnlyReason = findReadOnlyBlocker(screen);

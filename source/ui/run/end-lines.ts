@@ -1,5 +1,5 @@
 import { joinFirst, pluralize } from '../../domain/count-text.ts';
-import { actionKeyLabel, formatKey } from '../../domain/custom-keys.ts';
+import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
 import { formatDuration } from '../../domain/duration.ts';
 import { describeDowngradeOption, describeNextUpgradeStep, type RunReport } from '../../domain/run/report.ts';
 import { describeRunPhase } from '../../domain/run/run-text.ts';
@@ -30,22 +30,18 @@ function listNextSteps(screen: Screen, { state, report }: RunProgress): ResultSu
   const isUnfinished = !isRunComplete(state) && (state.plan.task.kind === 'upgrade' || isKubernetes);
   const canPlan = findDismissBlocker(screen) === null;
   const steps = [
-    [
-      findRunUncordonBlocker(screen) === null,
-      actionKeyLabel('uncordon', 'U'),
-      'uncordon the nodes that a run left cordoned',
-    ],
+    [findRunUncordonBlocker(screen) === null, keyLabel('uncordon', 'U'), 'uncordon the nodes that a run left cordoned'],
     [
       canPlan && isKubernetes && isRunComplete(state),
-      actionKeyLabel('manifests', 'm'),
+      keyLabel('manifests', 'm'),
       'update the manifests of kube-proxy, CoreDNS and the network',
     ],
-    [canPlan && isOnPath, actionKeyLabel('new-plan', 'n'), 'plan the next step of the upgrade path'],
-    [canPlan && isUnfinished, actionKeyLabel('new-plan', 'n'), 'plan the rest of the upgrade'],
+    [canPlan && isOnPath, keyLabel('new-plan', 'n'), 'plan the next step of the upgrade path'],
+    [canPlan && isUnfinished, keyLabel('new-plan', 'n'), 'plan the rest of the upgrade'],
     [
       folder !== null,
-      actionKeyLabel('compare', 'c'),
-      `compare with ${folder}, which may contain the old versions; ${actionKeyLabel('write-versions', 'v')} updates them there`,
+      keyLabel('compare', 'c'),
+      `compare with ${folder}, which may contain the old versions; ${keyLabel('write-versions', 'v')} updates them there`,
     ],
     [report !== null, formatKey('enter'), 'read the full report'],
   ] as const;

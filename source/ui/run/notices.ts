@@ -1,5 +1,5 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { getNodeRole, nodeName } from '../../domain/node.ts';
 import {
@@ -96,7 +96,7 @@ export function createRunNoticeGetter({
     if (cached?.of !== of || isStale) cached = { of, at: now(), words: run.unfinished(name) };
     return cached.words === null
       ? null
-      : `${cached.words}${hasKey() ? `; press ${actionKeyLabel('upgrade', 'u')} to see it` : ''}`;
+      : `${cached.words}${hasKey() ? `; press ${keyLabel('upgrade', 'u')} to see it` : ''}`;
   };
 }
 

@@ -1,6 +1,6 @@
 import { formatBytes } from '../../domain/bytes.ts';
 import { joinFirst } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
@@ -46,10 +46,7 @@ function availableChoiceLines({ screen, run, columns }: RunBodyInput): readonly 
   const told = step?.ticket === state.step?.ticket ? (step?.told ?? null) : null;
   const choices = listAvailableChoices(state).map((choice) => {
     const { label, does } = describeRunChoice(choice, state, told);
-    return {
-      key: actionKeyLabel(getChoiceBindingName(choice), defaultKeysByChoice[choice]),
-      does: `${label}: ${does}`,
-    };
+    return { key: keyLabel(getChoiceBindingName(choice), defaultKeysByChoice[choice]), does: `${label}: ${does}` };
   });
   return nextKeyLines(choices, columns);
 }
@@ -174,7 +171,7 @@ function pausedLines(input: RunBodyInput): readonly Line[] {
   const choices = availableChoiceLines(input);
   return [
     ...bulletLines(run.state.reasons, columns, '▲', 'warning'),
-    ...(choices.length === 0 ? [] : nextKeyLines([{ key: actionKeyLabel('pause', 'p'), does: continueHint }], columns)),
+    ...(choices.length === 0 ? [] : nextKeyLines([{ key: keyLabel('pause', 'p'), does: continueHint }], columns)),
     ...choices,
     ...checkSummaryLines(
       run.checks.filter(({ status }) => status === 'blocked'),
@@ -197,7 +194,7 @@ function betweenNodesLines(input: RunBodyInput): readonly Line[] {
   const { screen, run, columns } = input;
   if (isInFinalCheck(run.state)) return finalCheckLines(input);
   const canOverride = findRunControlBlocker(screen) === null && listAvailableChoices(run.state).includes('override');
-  const override = `${actionKeyLabel(getChoiceBindingName('override'), defaultKeysByChoice.override)} overrides the wait, at the risk of losing data.`;
+  const override = `${keyLabel(getChoiceBindingName('override'), defaultKeysByChoice.override)} overrides the wait, at the risk of losing data.`;
   const awaited = getAwaitedBlockers(run.state);
   // A talos-tui that only watches the run reads its journal, which has no live progress.
   const summary =
@@ -208,7 +205,7 @@ function betweenNodesLines(input: RunBodyInput): readonly Line[] {
     ...summary,
     ...bulletLines(listDistinctRemedies(awaited), columns, '→', 'plain'),
     ...(canOverride ? wrapHanging(' ', override, columns, 'dim') : []),
-    toLine(` ${actionKeyLabel('pause', 'p')} pauses. Nothing starts before you confirm it.`, 'dim'),
+    toLine(` ${keyLabel('pause', 'p')} pauses. Nothing starts before you confirm it.`, 'dim'),
   ];
 }
 

@@ -1,6 +1,6 @@
 import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { describeUnfinishedWork, recoveryNounByTask } from '../../domain/recovery/session.ts';
 import type { RecoveryManager } from '../../state/recovery/recoveries.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -82,7 +82,7 @@ export function quitDialogLines(screen: Screen, columns: number): readonly strin
       ? []
       : [`"${action}" is in progress. If you quit now, its talosctl is stopped and the result is not checked.`]),
     '',
-    `${actionKeyLabel('quit', 'q')} or Ctrl+C quits. Escape stays.`,
+    `${keyLabel('quit', 'q')} or Ctrl+C quits. Escape stays.`,
   ];
   return texts.flatMap((text) => wrapWords(text, columns - 2).map((line) => (line === '' ? '' : ` ${line}`)));
 }

@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { formatCoarseDuration, minuteMs } from '../../domain/duration.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
 import { formatRunHeading, getRunUnit } from '../../domain/run/kinds.ts';
@@ -89,7 +89,7 @@ function buildBodyWithoutRun(view: Exclude<RunView, { readonly kind: 'ours' }>, 
         title: 'no run',
         lines: wrapHanging(
           ' ',
-          `No run yet. Press ${actionKeyLabel('start-run', 'R')} on page 4 (commands) to start one: etcd snapshot and images first; then you confirm each node.`,
+          `No run yet. Press ${keyLabel('start-run', 'R')} on page 4 (commands) to start one: etcd snapshot and images first; then you confirm each node.`,
           columns,
         ),
       };

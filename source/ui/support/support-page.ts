@@ -1,5 +1,5 @@
 import { pluralize } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { describeBundle } from '../../domain/support/bundle-summary.ts';
 import { bundleContentLines, encryptionHelpText, sharingWarningText } from '../../domain/support/bundle-texts.ts';
@@ -198,7 +198,7 @@ function describeProgress(screen: Screen): string {
   const count = (state: BundleStatus['state']): number => parts.filter((part) => part.state === state).length;
   if (getPageViewState(screen, 'support').field) return 'answer below, or press Esc';
   if (parts.length === 0)
-    return `press ${actionKeyLabel('write', 'w')} to collect; takes up to a few minutes per node and changes nothing`;
+    return `press ${keyLabel('write', 'w')} to collect; takes up to a few minutes per node and changes nothing`;
   const failed = count('failed') === 0 ? '' : `, ${count('failed')} failed`;
   const busyGlyph = isRunning ? `${statusGlyphs.reading} ` : '';
   return `${busyGlyph}${count('done')} of ${parts.length} collected${failed}`;

@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import {
   type DetailLine,
@@ -117,7 +117,7 @@ export function sheetDetailLines(
     const [mark = ''] = /^ *([✔▲✖…→+-] )?/.exec(text) ?? [];
     return wrapHanging(` ${mark}`, text.slice(mark.length), columns, tonesBySheetTone[tone]);
   }
-  const rest = (lines: number): string => `… ${lines} lines: ${actionKeyLabel('details', 'd')}`;
+  const rest = (lines: number): string => `… ${lines} lines: ${keyLabel('details', 'd')}`;
   return splitDetailLines(detail, maxLines, rest).flatMap((line, at) =>
     labelledLines(at === 0 ? label : '', line, columns, tonesBySheetTone[tone], width),
   );

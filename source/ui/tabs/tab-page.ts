@@ -1,5 +1,5 @@
 import { formatNameList, pluralize } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { getLastValue, loadingState } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
@@ -210,7 +210,7 @@ function buildTabContent(screen: Screen, tab: TabName, columns: number): PageCon
   const name = screen.nodeName(node?.address ?? '–');
   const bar = tabBarLine(name, tab, columns);
   if (sheet === null) {
-    const gone = toLine(` this node no longer exists; press ${actionKeyLabel('back', 'q')} to go back`);
+    const gone = toLine(` this node no longer exists; press ${keyLabel('back', 'q')} to go back`);
     return { head: [bar, gone], rows: [], keys: [], title: '', details: [] };
   }
   const rows = buildTabRows(screen, tab, sheet, columns);

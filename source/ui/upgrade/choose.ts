@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { Screen } from '../core/screen.ts';
 import { openPageField, updatePageView } from '../pages/commands.ts';
 import { findReadOnlyBlocker, getUpgradeView, updateUpgradeChoices } from '../pages/upgrade-view.ts';
@@ -22,7 +22,7 @@ export function findMoveBlocker(screen: Screen, direction: 1 | -1): string | nul
   const to = order.indexOf(node.address) + direction;
   if (to < 0 || to >= order.length) return direction === 1 ? 'already the last' : 'already the first';
   if (canary !== null && (canary === node.address || canary === order[to])) {
-    return `the canary goes first; press ${actionKeyLabel('canary', 'c')} to change that`;
+    return `the canary goes first; press ${keyLabel('canary', 'c')} to change that`;
   }
   return null;
 }

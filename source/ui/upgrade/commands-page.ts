@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { NodePlan, PlannedStep, UpgradePlan } from '../../domain/preflight/plan.ts';
 import { talosTuiProgramName } from '../../domain/preflight/planned-commands.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
@@ -43,11 +43,7 @@ const describePlannedStep = (screen: Screen, plan: UpgradePlan, step: PlannedSte
 
 /** Explains what the start key does, or why a run cannot start. */
 function startKeyHint(screen: Screen): { readonly text: string; readonly tone: Tone } {
-  const [start, copy, write] = [
-    actionKeyLabel('start-run', 'R'),
-    actionKeyLabel('copy', 'y'),
-    actionKeyLabel('write', 'w'),
-  ];
+  const [start, copy, write] = [keyLabel('start-run', 'R'), keyLabel('copy', 'y'), keyLabel('write', 'w')];
   const isKubernetes = getKubernetesPlan(screen) !== null;
   if (!isKubernetes && isKubernetesFirst(screen.plan())) {
     return { text: `${start} plans this Kubernetes upgrade. Talos comes after it.`, tone: 'accent' };

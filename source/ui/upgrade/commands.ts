@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { isTargetSet, type UpgradeChoices } from '../../domain/preflight/plan.ts';
 import { wizardPages } from '../core/page-names.ts';
@@ -70,8 +70,7 @@ export function cleanUpWizard(screen: Screen): void {
   const isPulling = Object.values(pulls).some(({ pull }) => pull.state === 'pulling');
   screen.upgrade.stop();
   const view = screen.upgrade.run.getState();
-  if (isOwnRunInProgress(view))
-    screen.showNote(`the run continues; press ${actionKeyLabel('upgrade', 'u')} to return to it`);
+  if (isOwnRunInProgress(view)) screen.showNote(`the run continues; press ${keyLabel('upgrade', 'u')} to return to it`);
   else if (isPulling) screen.showNote('stopped pulling the images');
 }
 

@@ -1,5 +1,5 @@
 import { pluralize } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import type { PowerCheck } from '../../domain/power/types.ts';
 import { pickNextBlockerPerNode } from '../../domain/preflight/finding.ts';
 import type { Check, NodePlan, PlannedCommand, UpgradePlan } from '../../domain/preflight/plan.ts';
@@ -196,7 +196,7 @@ function checkDetailLines(screen: Screen, check: AnyCheck, columns: number): rea
   const next = pickNextBlockerPerNode(findings);
   const words = listCheckOverrideWords(screen);
   const typed = words.length === 1 ? words[0] : 'the node’s name';
-  const hint = `to override it, press ${actionKeyLabel('override-blocker', '!')} and type ${typed}`;
+  const hint = `to override it, press ${keyLabel('override-blocker', '!')} and type ${typed}`;
   // If several nodes in a row have the same problem, its remedy is shown only once.
   const remedies = findings.map(({ fix, remedy }) => fix ?? remedy);
   const remedyAt = (index: number): string | null =>

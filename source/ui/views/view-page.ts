@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { displayWidth } from '../../text/width.ts';
 import type { DetailLine } from '../../views/sheet.ts';
 import type { ViewVerdict } from '../../views/view.ts';
@@ -55,7 +55,7 @@ function titleLines(screen: Screen, name: ViewName, columns: number): readonly L
 /** Shows what each key would do to the selected row. Blocked keys come last, grouped by reason. */
 function actionPreviewLines(screen: Screen, name: ViewName, columns: number): readonly Line[] {
   const previews = getViewDefinition(name).actions.map((action) => ({
-    key: actionKeyLabel(action.name, action.key),
+    key: keyLabel(action.name, action.key),
     words: action.description,
     footer: action.footer,
     ...previewViewAction(screen, name, action),

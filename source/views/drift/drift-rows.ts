@@ -1,5 +1,5 @@
 import { pluralize } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { type ConfigDifference, formatConfigLocation } from '../../domain/drift/difference.ts';
 import {
   type DriftState,
@@ -95,7 +95,7 @@ export function getDriftAdvice(
           ]
         : [
             'The configuration on disk is newer than the one in use.',
-            `Reboot the node to use it: ${actionKeyLabel('reboot', 'R')} in the list of nodes checks first.`,
+            `Reboot the node to use it: ${keyLabel('reboot', 'R')} in the list of nodes checks first.`,
             'Do not patch the node before that: a patch drops what is staged.',
           ];
     case 'no file':
@@ -116,19 +116,19 @@ export function getDriftAdvice(
     case 'unread':
       return [
         finding.reason,
-        isAdmin ? `Press ${actionKeyLabel('refresh', 'r')} to try again.` : 'Use a talosconfig with the role os:admin.',
+        isAdmin ? `Press ${keyLabel('refresh', 'r')} to try again.` : 'Use a talosconfig with the role os:admin.',
       ];
     case 'part':
       return [finding.missing.reason, finding.missing.next];
     case 'old form':
       return [
         `The node has these settings in the pre-1.14 form, with the same values: ${finding.documents.join(', ')}.`,
-        `${actionKeyLabel('apply', 'A')} applies the new form. Then reboot the node to verify that it behaves the same.`,
+        `${keyLabel('apply', 'A')} applies the new form. Then reboot the node to verify that it behaves the same.`,
       ];
     case 'mistake':
       return [
         folderErrorText(finding.mistake),
-        finding.mistake.next ?? `Correct it there; ${actionKeyLabel('open-file', 'o')} opens the file.`,
+        finding.mistake.next ?? `Correct it there; ${keyLabel('open-file', 'o')} opens the file.`,
       ];
     case 'note':
       return [folderErrorText(finding.note), finding.note.next];

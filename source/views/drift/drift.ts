@@ -1,6 +1,6 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { joinFirst, pluralize } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { formatAssignments, formatConfigSnippet, type PatchAssignments } from '../../domain/drift/assignment.ts';
 import { type ConfigDifference, formatConfigLocation, type KeyPathSegment } from '../../domain/drift/difference.ts';
 import {
@@ -94,7 +94,7 @@ function explainMissingFolder(folder: Exclude<FolderView, { readonly kind: 'read
         ...(folder.error.hint === null ? [] : [{ label: null, text: `  → ${sanitizeLine(folder.error.hint)}` }]),
       ];
     case 'untrusted':
-      return [...trustPromptDetails(folder), textDetail(`Press ${actionKeyLabel('allow', 't')} to allow it.`)];
+      return [...trustPromptDetails(folder), textDetail(`Press ${keyLabel('allow', 't')} to allow it.`)];
   }
 }
 
@@ -131,7 +131,7 @@ function oldFormNoticeText({ oldForm }: DriftState): string | null {
   const hint =
     files === 0
       ? `to see what to write there, run: ${talosTuiLine('convert', '--dry-run')}`
-      : `press ${actionKeyLabel('convert', 'D')} to convert ${files === 1 ? 'it' : 'them'}`;
+      : `press ${keyLabel('convert', 'D')} to convert ${files === 1 ? 'it' : 'them'}`;
   return `▲ ${pluralize(files || byHand, 'file')} in the pre-1.14 form: ${hint}`;
 }
 
@@ -151,17 +151,12 @@ function headerRemarks({ own }: DriftInput): readonly DetailLine[] {
     ),
     ...(given.length === 0 ? [] : [textDetail(`not in the folder, taken from the nodes: ${given.join(', ')}`)]),
     ...(folder.assignments?.isConfirmed === false
-      ? [
-          textDetail(
-            `▲ press ${actionKeyLabel('assign-patches', 'P')} to confirm which nodes get which patch`,
-            'warning',
-          ),
-        ]
+      ? [textDetail(`▲ press ${keyLabel('assign-patches', 'P')} to confirm which nodes get which patch`, 'warning')]
       : []),
     ...(asks
       ? [
           textDetail(
-            `▲ only partly compared: press ${actionKeyLabel('allow', 't')} to allow ${asks[0]} for the rest`,
+            `▲ only partly compared: press ${keyLabel('allow', 't')} to allow ${asks[0]} for the rest`,
             'warning',
           ),
         ]

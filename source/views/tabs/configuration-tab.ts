@@ -1,5 +1,5 @@
 import { pluralize } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { type ConfigDifference, formatKeyPath, type KeyPathSegment } from '../../domain/drift/difference.ts';
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
 import { explainDifference } from '../../domain/drift/meaning.ts';
@@ -81,20 +81,20 @@ function comparisonSuffixText(comparison: NodeComparison | undefined): string {
   if (pending !== null) return pending === 'trial' ? ', on trial' : ', another one is staged for the next reboot';
   if (differences.length === 0)
     return comparison.isPart ? ', partly compared with the folder' : ', same as in the folder';
-  return `, ${pluralize(differences.length, 'difference')} from the folder: ${actionKeyLabel('compare', 'c')} ${differences.length === 1 ? 'shows it' : 'lists them'}`;
+  return `, ${pluralize(differences.length, 'difference')} from the folder: ${keyLabel('compare', 'c')} ${differences.length === 1 ? 'shows it' : 'lists them'}`;
 }
 
 const secretsHiddenNote: DetailLine = {
   label: null,
   get text() {
-    return `secrets and comments are hidden; ${actionKeyLabel('secrets', 'v')} shows them`;
+    return `secrets and comments are hidden; ${keyLabel('secrets', 'v')} shows them`;
   },
   tone: 'dim',
 };
 const unparsableConfigNote: DetailLine = {
   label: null,
   get text() {
-    return `▲ hidden, because this is not valid YAML or is too long, so its secrets cannot be found; ${actionKeyLabel('secrets', 'v')} shows everything`;
+    return `▲ hidden, because this is not valid YAML or is too long, so its secrets cannot be found; ${keyLabel('secrets', 'v')} shows everything`;
   },
   tone: 'warning',
 };

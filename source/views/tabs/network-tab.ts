@@ -1,7 +1,7 @@
 import type { LinkAddress } from '../../domain/address.ts';
 import { formatBytes } from '../../domain/bytes.ts';
 import { pluralize } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue, getLoadError } from '../../domain/loaded.ts';
 import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import type {
@@ -291,7 +291,7 @@ function buildNotes({ read, node, choices }: TabInput, { hidden }: VisibleLinks)
       : [
           {
             label: null,
-            text: `${actionKeyLabel('all-links', 'v')} shows ${pluralize(hidden, 'more link')} made by Kubernetes and the kernel`,
+            text: `${keyLabel('all-links', 'v')} shows ${pluralize(hidden, 'more link')} made by Kubernetes and the kernel`,
             tone: 'dim' as const,
           },
         ]),

@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import {
   containsSecret,
@@ -41,14 +41,14 @@ const commonColumnCount = 4;
 export const secretsVisibleNote: DetailLine = {
   label: null,
   get text() {
-    return `▲ secrets are visible; ${actionKeyLabel('secrets', 'v')} hides them`;
+    return `▲ secrets are visible; ${keyLabel('secrets', 'v')} hides them`;
   },
   tone: 'warning',
 };
 export const secretsMaskedNote: DetailLine = {
   label: null,
   get text() {
-    return `secrets are hidden; ${actionKeyLabel('secrets', 'v')} shows them`;
+    return `secrets are hidden; ${keyLabel('secrets', 'v')} shows them`;
   },
   tone: 'dim',
 };

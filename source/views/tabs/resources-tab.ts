@@ -1,6 +1,6 @@
 import { isPair, isScalar, isSeq, parseDocument, type Scalar, visit } from 'yaml';
 import { pluralize } from '../../domain/count-text.ts';
-import { actionKeyLabel } from '../../domain/custom-keys.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { compareNames } from '../../domain/order.ts';
 import {
@@ -58,7 +58,7 @@ function resourceTypeRow({ name, title, aliases, namespace, isSensitive, columns
         ? [
             {
               label: 'secret',
-              text: `may contain secrets, so its values are hidden until you press ${actionKeyLabel('secrets', 'v')}`,
+              text: `may contain secrets, so its values are hidden until you press ${keyLabel('secrets', 'v')}`,
             },
           ]
         : []),

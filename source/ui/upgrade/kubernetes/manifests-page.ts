@@ -1,4 +1,4 @@
-import { actionKeyLabel } from '../../../domain/custom-keys.ts';
+import { keyLabel } from '../../../domain/custom-keys.ts';
 import { formatDuration } from '../../../domain/duration.ts';
 import { recoveryNounByTask } from '../../../domain/recovery/session.ts';
 import type { ManifestsOutcome, ManifestsQuestion } from '../../../domain/upgrade-k8s/manifests-prompter.ts';
@@ -41,7 +41,7 @@ function answerHintLines(
   if (isTyping) return wrapHanging(' ', `Type ${word} below to ${purpose}. Esc cancels.`, columns, 'accent');
   const decline = key === 'delete objects' ? 'delete nothing' : 'leave the manifests as they are';
   const agree = word === null ? `Press Enter to ${purpose}` : `Press Enter, then type ${word} to ${purpose}`;
-  return wrapHanging(' ', `${agree}. Press ${actionKeyLabel('decline', 'n')} to ${decline}.`, columns, 'accent');
+  return wrapHanging(' ', `${agree}. Press ${keyLabel('decline', 'n')} to ${decline}.`, columns, 'accent');
 }
 
 /** Shows the open question, the work in progress or the result. */
@@ -52,9 +52,9 @@ function statusLines(screen: Screen, columns: number): readonly Line[] {
     const elapsed = formatDuration(Math.max(0, screen.now() - work.since));
     return wrapHanging(` ${statusGlyphs.reading} `, `${work.words} · ${elapsed}`, columns, 'reading');
   }
-  if (end === null) return wrapHanging(' ', `Press ${actionKeyLabel('refresh', 'r')} to check the manifests.`, columns);
+  if (end === null) return wrapHanging(' ', `Press ${keyLabel('refresh', 'r')} to check the manifests.`, columns);
   const isComplete = end === 'updated' || end === 'current';
-  const next = isComplete ? [] : [{ key: actionKeyLabel('refresh', 'r'), does: 'check again' }];
+  const next = isComplete ? [] : [{ key: keyLabel('refresh', 'r'), does: 'check again' }];
   return resultSummaryLines({ isComplete, headline: headlineByOutcome[end], left: [], facts: [], next }, columns);
 }
 

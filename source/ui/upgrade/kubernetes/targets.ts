@@ -1,5 +1,5 @@
 import { pluralize } from '../../../domain/count-text.ts';
-import { actionKeyLabel } from '../../../domain/custom-keys.ts';
+import { keyLabel } from '../../../domain/custom-keys.ts';
 import { getMinorVersion } from '../../../domain/minor-versions.ts';
 import { getKubernetesVersion, getTalosVersion } from '../../../domain/node-facts.ts';
 import { findRelease } from '../../../domain/releases.ts';
@@ -54,7 +54,7 @@ export function kubernetesPathLines(screen: Screen, goal: string, columns: numbe
   const notes = [
     ...supported,
     ...(stages.length > 1 ? ['You plan and run one step at a time.'] : []),
-    `After the upgrade, ${actionKeyLabel('manifests', 'm')} updates the manifests of kube-proxy, CoreDNS and the network.`,
+    `After the upgrade, ${keyLabel('manifests', 'm')} updates the manifests of kube-proxy, CoreDNS and the network.`,
   ];
   const end = areKubeletsAtVersion(screen, goal)
     ? 'All kubelets run this version.'
