@@ -360,6 +360,11 @@ const linePageBindings: readonly KeyBinding[] = [
   },
 ];
 
+function definePickerMove(keys: KeyBinding['keys'], description: string, getSteps: typeof getPageStepSize): KeyBinding {
+  const run = (screen: Screen): void => movePickerCursor(screen, getSteps(screen));
+  return { keys, focus: ['sources'], footer: null, description, run };
+}
+
 /** Only non-text keys and Space are bound here, because typed text goes into the picker's search field. */
 const logPickerBindings: readonly KeyBinding[] = [
   {
@@ -391,34 +396,10 @@ const logPickerBindings: readonly KeyBinding[] = [
     description: 'cancel',
     run: closeLogPicker,
   },
-  {
-    keys: ['down', 'ctrl+n'],
-    focus: ['sources'],
-    footer: null,
-    description: 'move down',
-    run: (screen) => movePickerCursor(screen, 1),
-  },
-  {
-    keys: ['up', 'ctrl+p'],
-    focus: ['sources'],
-    footer: null,
-    description: 'move up',
-    run: (screen) => movePickerCursor(screen, -1),
-  },
-  {
-    keys: ['pagedown'],
-    focus: ['sources'],
-    footer: null,
-    description: 'move down one page',
-    run: (screen) => movePickerCursor(screen, getPageStepSize(screen)),
-  },
-  {
-    keys: ['pageup'],
-    focus: ['sources'],
-    footer: null,
-    description: 'move up one page',
-    run: (screen) => movePickerCursor(screen, -getPageStepSize(screen)),
-  },
+  definePickerMove(['down', 'ctrl+n'], 'move down', () => 1),
+  definePickerMove(['up', 'ctrl+p'], 'move up', () => -1),
+  definePickerMove(['pagedown'], 'move down one page', getPageStepSize),
+  definePickerMove(['pageup'], 'move up one page', (screen) => -getPageStepSize(screen)),
 ];
 
 export const logBindings: readonly KeyBinding[] = [

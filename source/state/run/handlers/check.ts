@@ -76,11 +76,8 @@ async function readCheckData(
     const { takesDown } = infoByAction[action];
     // Pods are listed only if the node goes down, because listing them is slow in a large cluster.
     const podFacts = takesDown ? (['kubernetes'] as const) : [];
-    await refreshClusterFacts(
-      options,
-      [...podFacts, ...(node.role === 'worker' ? [] : (['apiServers'] as const))],
-      signal,
-    );
+    const apiFacts = node.role === 'worker' ? [] : (['apiServers'] as const);
+    await refreshClusterFacts(options, [...podFacts, ...apiFacts], signal);
     // The checks of a node that goes down need its configuration, which a resumed run has not read yet.
     const isRead = (survey: PlanSurvey): boolean =>
       !takesDown || getNodeSurvey(survey, node.address).configuration.status !== 'loading';
