@@ -335,7 +335,7 @@ describe('the header and the exit code of the doctor', () => {
 
   it('call a starting machine no problem, although the cluster is not healthy yet', () => {
     const now = onIntel(status({ stage: 'booting', bootMarker: iso(1) }));
-    expect(verdicts(now)).toEqual(['○ 1 starting', 0]);
+    expect(verdicts(now)).toEqual(['▲ 1 starting', 0]);
     expect(selectClusterVerdict(now.cluster).health).toBe('degraded');
   });
 

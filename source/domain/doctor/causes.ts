@@ -75,7 +75,7 @@ export function groupByRootCause(findings: readonly DoctorFinding[]): readonly C
 /** Checks whether a notice that is not a known cause is still worth quoting under this problem. */
 export const mayExplain = (notice: DoctorFinding, problem: DoctorFinding): boolean =>
   notice.name === 'log-errors'
-    ? problem.node === null || problem.node === notice.node
+    ? !isApplicationFinding(problem) && (problem.node === null || problem.node === notice.node)
     : problem.node === notice.node && findingRulesByName[problem.name].causes?.includes(notice.name) === true;
 
 /** Returns true if the cause or any effect is a problem. A notice that causes a problem thus counts as one. */

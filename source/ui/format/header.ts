@@ -130,8 +130,8 @@ function etcdParts(etcd: EtcdSummary): HeaderPart[] {
 function healthParts(state: ClusterState, health: Health): HeaderPart[] {
   const excuse = selectExcuse(state);
   if (excuse) {
-    const prefix = excuse.kind === 'starting' ? healthGlyphs.unknown : `${healthGlyphs[health]} ${health},`;
-    return optionalPart('health', 'right', `${prefix} ${excuse.count} ${excuse.kind}`);
+    const text = `${excuse.kind === 'muted' ? `${health}, ` : ''}${excuse.count} ${excuse.kind}`;
+    return optionalPart('health', 'right', `${healthGlyphs[health]} ${text}`);
   }
   const counts = new Map<Health, number>();
   for (const node of selectNodes(state.nodes)) {
@@ -201,7 +201,7 @@ export const selectHeader: (state: ClusterState) => HeaderContent = memoizeStabl
     nodes.every(({ contact }) => ['unasked', 'waiting'].includes(contact.state)) &&
     Object.keys(answeredAt).length === 0 &&
     (jump === null || jump.state.kind === 'up');
-  const health = selectExcuse(state)?.kind === 'starting' ? 'unknown' : selectClusterVerdict(state).health;
+  const { health } = selectClusterVerdict(state);
   return { isAsking: isConnecting, health, parts: buildHeaderParts(state, isConnecting, health) };
 });
 

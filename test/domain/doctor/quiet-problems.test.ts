@@ -135,6 +135,14 @@ describe('the logs of a node that looks healthy', () => {
     expect(logged('failed to purge', 1)).toMatchObject([{ evidence: [{ text: 'failed to purge' }] }]);
     expect([...logged('failed to purge', 8), ...logged('CPUAccounting not enabled', 1)]).toEqual([]);
   });
+
+  it('are not quoted under the problem of an application, which they do not explain', () => {
+    const etcdLog = every(0.5, 20).map((at) => JSON.stringify({ level: 'error', ts: iso(at), msg: 'failed to purge' }));
+    const run = { namespace: 'a', object: 'Job/b', reason: 'BackoffLimitExceeded', message: 'gave up', at: ago(1) };
+    const failing = { read: { ryzen: { etcdLog } }, warnings: ok([run, run, run]) };
+    expect(noticesOf(failing)).toMatchObject([{ name: 'log-errors' }]);
+    expect(causesOf(failing)).toMatchObject([{ name: 'application', evidence: [{ label: 'event' }] }]);
+  });
 });
 
 describe('a system pod that runs', () => {
