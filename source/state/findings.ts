@@ -7,17 +7,18 @@ import { listEtcdMemberProblems } from '../domain/doctor/etcd.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import { isAwaitingResponse } from '../domain/doctor/unexplained.ts';
 import { getImpliedHealth } from '../domain/finding-kinds.ts';
-import { describeUnknownStorage, listUnavailableData, listUnreadStorage } from '../domain/health/storage-checks.ts';
+import { describeUnknownStorage, listUnavailableData } from '../domain/health/storage-checks.ts';
 import { getWorstHealth, type HealthVerdict } from '../domain/health.ts';
 import { getLastValue, type Loaded, loadingState } from '../domain/loaded.ts';
 import type { NodeRecord } from '../domain/node.ts';
+import { listUnreadStorage } from '../domain/storage/blockers.ts';
 import type { DataDamage } from '../domain/storage/types.ts';
 import { isMemoryFull } from '../domain/tabs/diagnostics.ts';
 import type { ClusterState } from './cluster.ts';
-import { selectFullDisk } from './meters/select-meters.ts';
 import {
   memoize,
   selectEtcd,
+  selectFullDisk,
   selectMachinesVerdict,
   selectMembers,
   selectNodeNameLookup,

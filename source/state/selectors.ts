@@ -9,6 +9,7 @@ import type { HealthVerdict } from '../domain/health.ts';
 import { assessNode } from '../domain/health.ts';
 import { explainIncompleteList, explainUncertainList } from '../domain/incomplete-list.ts';
 import { getLastValue, getLoadError, type Loaded, loadingState, withError } from '../domain/loaded.ts';
+import { type DiskMeter, emptyMeters, getNodeMeters } from '../domain/meters/meters.ts';
 import { type NodeRecord, nodeName } from '../domain/node.ts';
 import { isNonNodeEndpoint } from '../domain/own-endpoint.ts';
 import type { RemovalRequest, ReplacementObservation } from '../domain/recovery/replacement.ts';
@@ -160,3 +161,9 @@ export function findNodeRemains(
 export const selectMembers: (state: ClusterState) => readonly EtcdMemberView[] = memoize((state) =>
   buildMemberViews(selectNodes(state.nodes), state.etcdMembers, selectEtcd(state)),
 );
+
+/** Returns the gauge of /var if that is full or filling up, and otherwise null. */
+export function selectFullDisk({ meters = emptyMeters }: ClusterState, address: string): DiskMeter | null {
+  const { disk } = getNodeMeters(meters, address);
+  return disk?.fullness ? disk : null;
+}

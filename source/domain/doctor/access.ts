@@ -4,7 +4,7 @@ import { isClientSideFailure } from '../health.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
 import { formatConfigNewCommand, formatTalosconfigCommand } from '../talosconfig.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { buildCheck, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { createCheck, type DoctorCheck, type DoctorFinding } from './finding.ts';
 
 export interface ClusterAccessState {
   readonly now: number;
@@ -48,9 +48,9 @@ export function checkClientCertificate(
         }),
     since: isExpired ? notAfter : null,
   };
-  if (notAfter === null) return buildCheck('talosconfig', 'config info', null, { state: 'not read' });
+  if (notAfter === null) return createCheck('talosconfig', 'config info', null, { state: 'not read' });
   const fine = `valid until ${new Date(notAfter).toISOString().slice(0, 10)}`;
-  return buildCheck('talosconfig', 'config info', expiryText !== null && finding, { fine });
+  return createCheck('talosconfig', 'config info', expiryText !== null && finding, { fine });
 }
 
 /** Several machines rarely fail at once, so the cause is probably the connection to them. */
@@ -95,5 +95,5 @@ export function checkClusterAccess(
       (isClientSideFailure(failure) ? 'Nothing can be read until this works.' : 'Check the network to the cluster.'),
   });
   const isFound = trouble !== null && !isAlreadyReported && !isExplainedByNodes(trouble, diagnosedNodes);
-  return buildCheck('connection to the cluster', 'version', isFound && finding(trouble), { fine: 'open' });
+  return createCheck('connection to the cluster', 'version', isFound && finding(trouble), { fine: 'open' });
 }

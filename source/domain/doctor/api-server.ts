@@ -1,6 +1,6 @@
 import { describeApiServerProblem, getApiServerProblem } from '../api-server.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { buildCheck, type DoctorCheck } from './finding.ts';
+import { createCheck, type DoctorCheck } from './finding.ts';
 
 /** This equals the key of the static pod's finding, which this more detailed finding replaces. */
 export const apiServerFindingKey = 'static-pod:kube-apiserver';
@@ -11,7 +11,7 @@ export function checkApiServer({ node }: Pick<DiagnosedNode, 'node'>): readonly 
   if (problem === null) return [];
   if (problem.kind === 'unread') {
     const error = { kind: 'other', message: problem.message, hint: null } as const;
-    return [buildCheck('API server', 'containers -k', null, { state: 'not read', error })];
+    return [createCheck('API server', 'containers -k', null, { state: 'not read', error })];
   }
   const finding = {
     name: 'static-pods',
@@ -22,5 +22,5 @@ export function checkApiServer({ node }: Pick<DiagnosedNode, 'node'>): readonly 
     next: 'Check the kube-apiserver log, and undo the last change to its configuration.',
     opens: { tab: 'containers' },
   } as const;
-  return [buildCheck('API server', 'containers -k', finding)];
+  return [createCheck('API server', 'containers -k', finding)];
 }

@@ -5,7 +5,7 @@ import { getLastValue } from '../loaded.ts';
 import { getTalosVersion } from '../node-facts.ts';
 import { getBootTime } from '../transitions.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { buildCheck, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { createCheck, type DoctorCheck, type DoctorFinding } from './finding.ts';
 
 /**
  * Reports a boot loader whose default is not the running version. Returns null if the default is unknown, which is
@@ -44,5 +44,5 @@ export function checkBootDefault(
       { label: 'default version', text: version },
     ],
   };
-  return buildCheck('boot loader', 'get bootedentry', finding);
+  return createCheck('boot loader', 'get bootedentry', finding);
 }

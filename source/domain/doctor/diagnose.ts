@@ -1,10 +1,10 @@
 import type { EtcdMember, EtcdSummary } from '../etcd.ts';
 import { type FindingName, isApplicationFinding, isProblemFinding } from '../finding-kinds.ts';
-import { listUnreadStorage } from '../health/storage-checks.ts';
 import type { PastChange } from '../history.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import { getLastValue, type Loaded } from '../loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
+import { listUnreadStorage } from '../storage/blockers.ts';
 import type { StorageReading } from '../storage/types.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { type ClusterAccessState, checkClientCertificate, checkClusterAccess, findIssuerAddress } from './access.ts';

@@ -10,7 +10,7 @@ import { getNodeRole, isUnresponsive } from '../node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { buildAlarmProblem, buildUnhealthyProblem, type EtcdMemberProblem, learnerProblem } from './etcd.ts';
 import { findForeignEtcdData } from './etcd-data.ts';
-import { buildCheck, type DoctorCheck, type DoctorFinding, etcdTabLink, type Findings } from './finding.ts';
+import { createCheck, type DoctorCheck, type DoctorFinding, etcdTabLink, type Findings } from './finding.ts';
 import { getWaitingServiceRemedy } from './service-waits.ts';
 import { tryAgainRemedy } from './unexplained.ts';
 
@@ -34,7 +34,7 @@ const etcdStartTimeoutMs = 2 * 60_000;
 export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): DoctorCheck {
   const controlPlanes = diagnosedNodes.filter(({ node }) => getNodeRole(node) === 'controlplane');
   const [first] = controlPlanes;
-  if (!first) return buildCheck('bootstrap', 'service etcd', null, { state: 'not read' });
+  if (!first) return createCheck('bootstrap', 'service etcd', null, { state: 'not read' });
   const since = Math.max(...controlPlanes.map((one) => getPreparingSince(one) ?? 0));
   const isDue = isAwaitingBootstrap(controlPlanes.map(({ node }) => node)) && first.now - since > etcdStartTimeoutMs;
   const finding: DoctorFinding = {
@@ -48,7 +48,7 @@ export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): Doctor
     opens: etcdTabLink,
     since: since || null,
   };
-  return buildCheck('bootstrap', 'service etcd', isDue && finding, { fine: 'done' });
+  return createCheck('bootstrap', 'service etcd', isDue && finding, { fine: 'done' });
 }
 
 /** Explains why a control plane without data cannot join. Its etcd has never run, so there is no log. */
@@ -172,7 +172,7 @@ export function checkEtcdMember(diagnosed: DiagnosedNode): readonly DoctorCheck[
   const { standing, reason } = member;
   const isRead = standing === 'healthy' || standing === 'unhealthy';
   return [
-    buildCheck('etcd', 'etcd status', findMemberProblems(diagnosed, member), {
+    createCheck('etcd', 'etcd status', findMemberProblems(diagnosed, member), {
       state: isRead ? 'read' : standing === 'reading' ? 'reading' : 'not read',
       fine: isRead ? 'healthy' : standing === 'not known' ? reason : null,
       error: standing === 'not allowed' ? { kind: 'permission', message: etcdNotAllowedMessage, hint: null } : null,

@@ -13,7 +13,7 @@ import {
 } from '../etcd-text.ts';
 import type { Failure } from '../failure.ts';
 import { createHealthReason, type HealthReason } from '../health.ts';
-import { buildCheck, buildCheckIfFound, type DoctorCheck, type DoctorFinding, etcdTabLink } from './finding.ts';
+import { buildCheckIfFound, createCheck, type DoctorCheck, type DoctorFinding, etcdTabLink } from './finding.ts';
 
 /** Returns the reason why etcd cannot be assessed yet, or null if it can. */
 export function explainUnknownEtcdState(etcd: EtcdSummary): Failure | null {
@@ -153,7 +153,7 @@ export function checkEtcdQuorum(etcd: EtcdSummary): DoctorCheck {
     next: getLostQuorumRemedy(missing, missing.length === 0 && (etcd.list === 'read' || unhealthy.length > 2)),
     concerns: unhealthy.flatMap(({ address }) => address ?? []),
   };
-  return buildCheck('etcd quorum', 'etcd status', quorum?.held === false && finding, {
+  return createCheck('etcd quorum', 'etcd status', quorum?.held === false && finding, {
     state: isReading ? 'reading' : error ? 'not read' : 'read',
     fine: members === null ? null : describeEtcd(etcd).text,
     error,

@@ -127,7 +127,7 @@ export interface DoctorCheck {
 }
 
 /** Unless `rest` says otherwise, the check's data was read. */
-export const buildCheck = (
+export const createCheck = (
   name: string,
   command: string,
   found: Findings<DoctorFinding>,
@@ -144,7 +144,7 @@ export const buildCheck = (
 
 /** Returns a check only if there are findings, so that it is hidden otherwise. */
 export const buildCheckIfFound = (name: string, command: string, found: Findings<DoctorFinding>): DoctorCheck[] =>
-  [buildCheck(name, command, found)].filter(({ findings }) => findings.length > 0);
+  [createCheck(name, command, found)].filter(({ findings }) => findings.length > 0);
 
 export const mapFindings = (check: DoctorCheck, change: (finding: DoctorFinding) => DoctorFinding): DoctorCheck =>
   check.findings.length === 0 ? check : { ...check, findings: check.findings.map(change) };
@@ -168,10 +168,10 @@ export function buildNodeCheck<T>(node: NodeRecord, spec: NodeCheckSpec<T>): Doc
   const error = getLoadError(loaded);
   if (!isRead || isUnresponsive(node)) {
     const state = loaded.status === 'loading' && !isUnresponsive(node) ? 'reading' : 'not read';
-    return buildCheck(name, command, null, { state, error });
+    return createCheck(name, command, null, { state, error });
   }
   const state = error === null ? 'read' : 'not read';
-  return buildCheck(name, command, assignToNode(node, findings(loaded.value)), {
+  return createCheck(name, command, assignToNode(node, findings(loaded.value)), {
     state,
     fine: fine(loaded.value),
     error,

@@ -7,7 +7,7 @@ import { isUnresponsive, nodeName } from '../node.ts';
 import { getBootTime } from '../transitions.ts';
 import { compareVersions } from '../versions.ts';
 import { type DiagnosedNode, getUnresponsiveSince } from './diagnosed-node.ts';
-import { buildCheck, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { createCheck, type DoctorCheck, type DoctorFinding } from './finding.ts';
 import { isGoingDown } from './machine.ts';
 
 /** Evictions can be ignored because every drain also records a cordon. */
@@ -88,7 +88,7 @@ export function checkRemovedNode(
     opens: { tab: 'overview' },
     since: last.at,
   };
-  return buildCheck('Talos API', 'version', finding);
+  return createCheck('Talos API', 'version', finding);
 }
 
 /** These changes determine which Talos version a machine runs. */
@@ -126,5 +126,5 @@ export function checkUpgradeApplied({ node }: DiagnosedNode, own: readonly PastC
     opens: { tab: 'events' },
     since: startedAt,
   };
-  return buildCheck('Talos version', 'version', isOld && finding, version ? { fine: version } : { state: 'reading' });
+  return createCheck('Talos version', 'version', isOld && finding, version ? { fine: version } : { state: 'reading' });
 }

@@ -10,8 +10,8 @@ import { type Diagnostic, getDiagnosticDocsUrl } from '../tabs/diagnostics.ts';
 import { type DiagnosedNode, getNotReadySince, type NodeContext } from './diagnosed-node.ts';
 import { cleanLogLine, cleanMessage } from './evidence-line.ts';
 import {
-  buildCheck,
   buildNodeCheck,
+  createCheck,
   type DoctorCheck,
   type DoctorFinding,
   type FindingLink,
@@ -212,7 +212,7 @@ export function checkNodeObjects(
 ): DoctorCheck {
   const stale = [...findStaleNodeObjects(getLastValue(machines) ?? [], nodes).values()];
   const reading = describeReading(machines, ({ length }) => pluralize(length, 'node'));
-  return buildCheck('Node objects', 'kubectl get nodes', [stale, more], reading);
+  return createCheck('Node objects', 'kubectl get nodes', [stale, more], reading);
 }
 
 /** A pod that is waiting for its image, or a warning event about a controller that creates pods. */
@@ -300,7 +300,7 @@ export function checkPodStartFailures(
       }),
     );
   });
-  return buildCheck(
+  return createCheck(
     'pods that cannot start',
     'kubectl get events',
     [findings, more],

@@ -15,8 +15,8 @@ import {
   type OomAction,
 } from './diagnosed-node.ts';
 import {
-  buildCheck,
   buildNodeCheck,
+  createCheck,
   type DoctorCheck,
   type DoctorFinding,
   type FindingLink,
@@ -88,7 +88,7 @@ export function checkTalosApiContact(
     ...probeFields,
   };
   const state = contact.state === 'answering' || contact.state === 'failing' ? 'read' : 'reading';
-  return buildCheck('Talos API', 'version', isUnresponsive(node) && finding, { state, fine: 'responding' });
+  return createCheck('Talos API', 'version', isUnresponsive(node) && finding, { state, fine: 'responding' });
 }
 
 /** The condition names come from machined's runtime/machine_status.go. */

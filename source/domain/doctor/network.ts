@@ -5,8 +5,8 @@ import { getHostname, getNodeRole, isUnresponsive, type NodeRecord } from '../no
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import type { DiagnosedNode, KubeSpanPeer, NameServer } from './diagnosed-node.ts';
 import {
-  buildCheck,
   buildNodeCheck,
+  createCheck,
   type DoctorCheck,
   type DoctorFinding,
   type Findings,
@@ -114,5 +114,5 @@ export function checkVirtualIp(diagnosedNodes: readonly DiagnosedNode[]): Doctor
   );
   const state = isUnknown ? 'not read' : isRead ? 'read' : 'reading';
   const fine = shared.join(', ') || 'not in use';
-  return buildCheck('virtual IP', 'get addresses', state === 'read' && findings, { state, fine, error });
+  return createCheck('virtual IP', 'get addresses', state === 'read' && findings, { state, fine, error });
 }

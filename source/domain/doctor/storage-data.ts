@@ -6,7 +6,7 @@ import { isUnresponsive } from '../node.ts';
 import { getStorageReadProblem } from '../storage/blockers.ts';
 import type { DataDamage, StorageReading } from '../storage/types.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
-import { buildCheck, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
+import { createCheck, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
 import { isDownForRestart } from './history.ts';
 
 /** A drained node is expected to restart within this time. */
@@ -57,7 +57,7 @@ export function checkStorageData(
   changes: readonly PastChange[],
 ): readonly DoctorCheck[] {
   const buildSystemCheck = (name: string, error: Failure | null, found: Findings<DoctorFinding> = null) =>
-    buildCheck(name, '', found, error === null ? { fine: 'no data is missing' } : { state: 'not read', error });
+    createCheck(name, '', found, error === null ? { fine: 'no data is missing' } : { state: 'not read', error });
   const [systems, error] = [getLastValue(storage) ?? [], getLoadError(storage)];
   if (systems.length === 0) return error === null ? [] : [buildSystemCheck('storage', error)];
   const inMaintenance = diagnosedNodes.filter((one) => isInMaintenance(one, changes));

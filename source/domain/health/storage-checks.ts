@@ -12,12 +12,6 @@ const listDamages = (storage: LoadedStorage): readonly DataDamage[] =>
 export const listUnavailableData = (storage: LoadedStorage): readonly DataDamage[] =>
   listDamages(storage).filter(({ gravity }) => gravity === 'unavailable');
 
-/** Returns the titles of the storage systems that are known to be installed, but cannot be read. */
-export const listUnreadStorage = (storage: LoadedStorage): readonly string[] =>
-  (getLastValue(storage) ?? [])
-    .filter((system) => getStorageReadProblem(system) !== null || getLoadError(storage) !== null)
-    .map(({ title }) => title);
-
 /** Returns a sentence for each system whose state is unknown, or a single one if the last reading failed. */
 export function describeUnknownStorage(storage: LoadedStorage): readonly string[] {
   const error = getLoadError(storage);

@@ -1,4 +1,5 @@
 import { limitLines } from '../count-text.ts';
+import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
 import type { DataDamage, NodeHazard, StorageReading } from './types.ts';
 
 /** This is a storage-related reason not to take a node down yet. */
@@ -103,3 +104,9 @@ export function findOutdatedStatuses(
   });
   return { obstacles: blockers, marks };
 }
+
+/** Returns the titles of the storage systems that are known to be installed, but cannot be read. */
+export const listUnreadStorage = (storage: Loaded<readonly StorageReading[]>): readonly string[] =>
+  (getLastValue(storage) ?? [])
+    .filter((system) => getStorageReadProblem(system) !== null || getLoadError(storage) !== null)
+    .map(({ title }) => title);

@@ -12,10 +12,10 @@ import type { Reading } from '../../talosctl/reading.ts';
 import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
 import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
-import { selectNodes } from '../selectors.ts';
+import { selectFullDisk, selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { type CpuTemperatureSensor, findCpuSensor, type NodePartReader, readCpuTemperature } from './read-sensor.ts';
-import { selectFullDisk, selectMeters } from './select-meters.ts';
+import { selectMeters } from './select-meters.ts';
 
 type GaugeName = Exclude<keyof NodeGauges, 'recent'>;
 

@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ReadyzResult } from '../../../source/domain/upgrade-k8s/serving.ts';
-import { selectClusterVerdict } from '../../../source/state/findings.ts';
+import { selectClusterVerdict, selectProblems } from '../../../source/state/findings.ts';
 import { waitUntilFullyRead } from '../../../source/state/fully-read.ts';
 import { watchApiServers } from '../../../source/state/health/api-servers.ts';
+import { selectMachinesVerdict } from '../../../source/state/selectors.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { startLab } from '../../helpers/feed-lab.ts';
 
@@ -66,13 +67,14 @@ describe('the API servers', () => {
     expect(health()).toBe('healthy');
   });
 
-  it('that this computer cannot reach are no fault of the cluster', async () => {
-    const { lab, server, probeApiServers, health } = await watched();
+  it('that this computer cannot reach are no fault of their nodes, so only the endpoint is a problem', async () => {
+    const { lab, server, probeApiServers } = await watched();
     server.readyz = { kind: 'silent', problem: 'refused' };
     lab.feed.saveKubernetesNodes(refused);
     await vi.advanceTimersByTimeAsync(10_000);
     expect(probeApiServers).toHaveBeenCalledOnce();
-    expect(health()).toBe('healthy');
+    expect(selectMachinesVerdict(lab.store.getState()).health).toBe('healthy');
+    expect(selectProblems(lab.store.getState())).toMatchObject([{ name: 'api-down', node: null, gravity: 'warning' }]);
   });
 
   it.each<[Watched, string]>([
@@ -102,6 +104,8 @@ describe('the API servers', () => {
     expect(health()).toBe('unhealthy');
     server.readyz = { kind: 'serving' };
     await vi.advanceTimersByTimeAsync(minute);
+    expect(health()).toBe('degraded');
+    lab.feed.saveKubernetesNodes({ value: [] });
     expect(health()).toBe('healthy');
   });
 });

@@ -8,6 +8,7 @@ import {
 import { outageMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
 import { createFleetScenario } from '../../../source/simulator/clusters.ts';
 import { startAttentionTracker } from '../../../source/state/attention.ts';
+import { selectProblems } from '../../../source/state/findings.ts';
 import { GaugeReader } from '../../../source/state/meters/gauge-reader.ts';
 import { startLoadSampler } from '../../../source/state/meters/load-sampler.ts';
 import { startMeterRecorder } from '../../../source/state/meters/meter-recorder.ts';
@@ -122,6 +123,20 @@ describe('the series', () => {
 });
 
 describe('the gauges', () => {
+  it('keep reading a full disk that is off the screen, which is a problem until it has space again', async () => {
+    const lab = start();
+    const problems = () => selectProblems(lab.state()).map(({ name, node }) => [name, node]);
+    lab.runner.fault({ name: 'disk-full', node: intel });
+    lab.want({ rows: addresses, card: ryzen });
+    await pass(6000);
+    lab.want({ rows: [], card: null });
+    await pass(12 * minute);
+    expect([problems(), lab.of(ryzen).disk]).toEqual([[['disk-full', intel]], null]);
+    lab.runner.clear();
+    await pass(7 * minute);
+    expect(problems()).toEqual([]);
+  });
+
   it('of three nodes come within seconds, and then cost less than 1.5 starts a minute', async () => {
     const lab = start();
     lab.want({ rows: addresses, card: ryzen });

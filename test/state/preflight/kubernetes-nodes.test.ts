@@ -109,3 +109,15 @@ it('finds a worker that comes back with another address, by the list of Kubernet
   expect(lab.state().nodes.ids).toHaveLength(5);
   expect(lab.state().moved).toEqual({ [before]: now });
 });
+
+it.each([
+  ['refused', 2],
+  ['timeout', 1],
+] as const)('after a request that has %s, there are %i within a minute', async (kind, count) => {
+  start(() => {
+    if (asked === 1) throw new AppError(kind, 'no list');
+    return machines;
+  });
+  await pass(60);
+  expect(asked).toBe(count);
+});
