@@ -1,4 +1,5 @@
 import { sanitizeLine } from '../text/sanitize.ts';
+import { detectMultiplexer } from './multiplexer.ts';
 
 interface ClipboardSequence {
   /** This is null if copying is not possible, in which case `note` gives the reason. */
@@ -40,13 +41,12 @@ export function buildClipboardSequence(
     return { sequence: null, note: `too long for the clipboard of a terminal (over ${limit} kB)` };
   }
   const sequence = `\x1b]52;c;${payload}\x07`;
-  if (environment.TMUX || terminal.startsWith('tmux')) {
+  const multiplexer = detectMultiplexer(environment);
+  if (multiplexer === 'tmux') {
     return { sequence, note: 'to tmux, which needs `set -g set-clipboard on`' };
   }
-  if (environment.STY || terminal.startsWith('screen')) {
-    // Over SSH, tmux may be mistaken for GNU screen. Each mishandles a long copy meant for the other, hence the hint.
-    const hint = environment.STY ? '' : ' (in tmux, set TERM=tmux-256color)';
-    return { sequence: wrapForGnuScreen(sequence), note: `to the clipboard, through GNU screen${hint}` };
+  if (multiplexer === 'screen') {
+    return { sequence: wrapForGnuScreen(sequence), note: 'to the clipboard, through GNU screen' };
   }
   return { sequence, note: 'to the clipboard' };
 }

@@ -1,6 +1,7 @@
 import type { ReadStream, WriteStream } from 'node:tty';
 import { disableFocusSequence, enableFocusSequence } from './focus.ts';
 import { disableMouseSequence, enableMouseSequence, type MouseEvent, parseMouseReport } from './mouse.ts';
+import { recordTerminalType } from './multiplexer.ts';
 import { type TerminalOutput, withOverrides } from './output.ts';
 import type { TerminalQueries } from './queries.ts';
 
@@ -28,6 +29,7 @@ const terminalReportPattern = new RegExp(
     /\x1b?\[<(?<mouse>\d+;\d+;\d+[Mm])/,
     /\x1b\[M[\s\S]{3}/,
     /\x1b?\[\?2026;(?<mode>\d)\$y/,
+    /\x1b?\[>(?<type>\d+);[\d;]*c/,
     /\x1b?(?<status>\[[03]n)/,
     /\x1b\[(?<focus>[IO])/,
   ]
@@ -38,7 +40,7 @@ const terminalReportPattern = new RegExp(
 
 /** An incomplete report is held back, because Ink would take it for typed text after 20 ms. */
 const partialReportPattern =
-  /\x1b(?:\](?:1(?:1(?:;[^\x07\x1b]*\x1b?)?)?)?|\[(?:<[\d;]*|M[\s\S]{0,2}|\?[\d;]*\$?|[03])?)$/;
+  /\x1b(?:\](?:1(?:1(?:;[^\x07\x1b]*\x1b?)?)?)?|\[(?:[<>][\d;]*|M[\s\S]{0,2}|\?[\d;]*\$?|[03])?)$/;
 
 /** Removes reports from the input, even if they arrive split or late. Pasted text is left unchanged. */
 export function createReportFilter(reports: ReportHandlers): (chunk: string) => string {
@@ -47,11 +49,12 @@ export function createReportFilter(reports: ReportHandlers): (chunk: string) => 
   let endedInEscape = false;
 
   const dispatch = (groups: Readonly<Record<string, string | undefined>>): void => {
-    const { colour, mouse, mode, status, focus } = groups;
+    const { colour, mouse, mode, type, status, focus } = groups;
     const event = mouse === undefined ? null : parseMouseReport(mouse);
     if (colour !== undefined) reports.background(colour);
     if (event) reports.mouse(event);
     if (mode !== undefined) reports.synchronized(mode);
+    if (type !== undefined) recordTerminalType(type);
     if (status !== undefined) reports.status();
     if (focus !== undefined) reports.focus(focus === 'I');
   };

@@ -1,5 +1,6 @@
 import { sanitizeLine } from '../text/sanitize.ts';
 import { isBasicConsole, wrapForGnuScreen } from './clipboard.ts';
+import { detectMultiplexer } from './multiplexer.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -40,12 +41,12 @@ export function buildNotificationSequence(
   requested: NotificationProtocol | 'auto',
   environment: Environment,
 ): string | null {
-  const { TERM = '', TMUX, STY } = environment;
-  if (isBasicConsole(TERM)) return null;
+  if (isBasicConsole(environment.TERM ?? '')) return null;
   const sequence = buildProtocolSequence(
     requested === 'auto' ? detectProtocol(environment) : requested,
     sanitizeLine(text),
   );
-  if (TMUX || TERM.startsWith('tmux')) return wrapForTmux(sequence);
-  return STY || TERM.startsWith('screen') ? wrapForGnuScreen(sequence) : sequence;
+  const multiplexer = detectMultiplexer(environment);
+  if (multiplexer === 'tmux') return wrapForTmux(sequence);
+  return multiplexer === 'screen' ? wrapForGnuScreen(sequence) : sequence;
 }

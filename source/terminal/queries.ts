@@ -1,3 +1,5 @@
+import { getTerminalTypeQuery } from './multiplexer.ts';
+
 /** Each query ends with a status request. Once the terminal has responded to that, no other response is pending. */
 export interface TerminalQueries {
   /** Returns the query to write once the program reads its input. It may be empty. */
@@ -65,7 +67,7 @@ export function createTerminalQueries(environment: Readonly<Record<string, strin
     atStart() {
       if (noColourQueryTermPattern.test(environment.TERM ?? '')) return '';
       recordQuery(false);
-      return backgroundColourQuery + statusQuery;
+      return backgroundColourQuery + getTerminalTypeQuery(environment) + statusQuery;
     },
     next() {
       if (isPaused || now() - sentAt < (pendingCount > 0 ? unansweredRetryDelayMs : queryIntervalMs)) return '';

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';
 import process from 'node:process';
 import { afterAll, describe, expect, it } from 'vitest';
+import { getTerminalTypeQuery } from '../../source/terminal/multiplexer.ts';
 import { backgroundColourQuery } from '../../source/terminal/queries.ts';
 import { closeLabs, type Lab, openLab } from '../helpers/lab.ts';
 import { programPath } from '../helpers/program.ts';
@@ -79,6 +80,27 @@ describe('in another terminal', () => {
     expect(await terminal.waitForExit()).toMatchObject({ exitCode: 0 });
   });
 
+  it.runIf(tmux)('tmux gets a copy meant for it, although SSH has left only TERM=screen', async () => {
+    const lab = openLab();
+    const settings = lab.sandbox.put(
+      'tmux.conf',
+      'set -g status off\nset -g destroy-unattached on\nset -g set-clipboard on\n',
+    );
+    const terminal = openIn(lab, tmux ?? '', [
+      '-f',
+      settings,
+      'new-session',
+      '/usr/bin/env',
+      '-u',
+      'TMUX',
+      'TERM=screen-256color',
+    ]);
+    await lookAround(terminal);
+    terminal.write('y');
+    await terminal.waitFor('to tmux');
+    await terminal.waitFor(() => terminal.raw().includes('\x1b]52;'));
+  });
+
   it.runIf(gnuScreen)('GNU screen does too', async () => {
     const lab = openLab();
     const settings = lab.sandbox.put('screenrc', 'startup_message off\nautodetach off\n');
@@ -97,10 +119,12 @@ describe.concurrent('a terminal of the type', () => {
   it.concurrent.each(['vt100', 'linux', 'screen-256color'])('%s gets only what it knows', async (name) => {
     const terminal = openLab().view({ environment: { TERM: name }, ...size });
     await lookAround(terminal);
-    // GNU screen passes this question on.
+    // GNU screen passes the first query on, and responds to the second.
     const isAsked = name === 'screen-256color';
     const unknown = terminal.raw().replace(ofVt100, '');
-    expect(unknown.replace(isAsked ? backgroundColourQuery : '', '')).not.toContain('\x1b');
+    expect(
+      unknown.replace(isAsked ? backgroundColourQuery + getTerminalTypeQuery({ TERM: name }) : '', ''),
+    ).not.toContain('\x1b');
     expect(/\x1b\[[\d;]+m/.test(terminal.raw())).toBe(name !== 'vt100');
     terminal.write('q');
     expect(await terminal.waitForExit()).toEqual({ exitCode: 0, signal: 0 });

@@ -47,7 +47,6 @@ describe('OSC 52', () => {
       expect(Math.max(...pieces.map((piece) => piece.length))).toBeLessThan(256);
       expect(pieces.join('')).toBe(buildClipboardSequence(long, { TERM: 'xterm' }).sequence);
       expect(note).toContain('GNU screen');
-      expect(note?.includes('TERM=tmux')).toBe(!('STY' in environment));
     },
   );
 

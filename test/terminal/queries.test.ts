@@ -41,12 +41,19 @@ describe('the question at the start', () => {
   it.each([
     ['xterm-256color', true],
     ['tmux-256color', true],
-    ['screen', true],
     ['linux', false],
     ['vt220', false],
     ['', false],
   ])('is for the background of TERM=%s: %s', (name, isAsked) => {
     expect(createTerminalQueries({ TERM: name }).atStart()).toBe(isAsked ? backgroundColourQuery + status : '');
+  });
+
+  it.each([
+    [{}, '\x1b[>c'],
+    [{ STY: '1.pts' }, ''],
+    [{ TMUX: '/tmp/tmux' }, ''],
+  ])('is also for the type of TERM=screen, unless the environment tells it: %j', (rest, query) => {
+    expect(createTerminalQueries({ TERM: 'screen', ...rest }).atStart()).toBe(backgroundColourQuery + query + status);
   });
 
   it('says nothing about the distance of the terminal, and the next question can follow at once', () => {

@@ -1,0 +1,21 @@
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** This is DA2. GNU screen responds with the terminal type 83 ("S"), and tmux with 84 ("T"). */
+const terminalTypeQuery = '\x1b[>c';
+const tmuxTerminalType = '84';
+
+/** A process has only one terminal, so its response is kept here. */
+let reportedType = '';
+
+export function recordTerminalType(type: string): void {
+  reportedType = type;
+}
+
+/** tmux often sets TERM to "screen", and SSH passes on neither TMUX nor STY. */
+export const getTerminalTypeQuery = ({ TERM = '', TMUX, STY }: Environment): string =>
+  TERM.startsWith('screen') && !TMUX && !STY ? terminalTypeQuery : '';
+
+export function detectMultiplexer({ TERM = '', TMUX, STY }: Environment): 'tmux' | 'screen' | null {
+  if (TMUX || TERM.startsWith('tmux') || reportedType === tmuxTerminalType) return 'tmux';
+  return STY || TERM.startsWith('screen') ? 'screen' : null;
+}
