@@ -22,6 +22,7 @@ export type AuditedOperation =
   | { readonly kind: 'delete node' | 'cordon' | 'uncordon' | 'evict'; readonly name: string }
   /** A read changes nothing that runs. Examples are an etcd snapshot, an image pull and a dry run. */
   | { readonly kind: 'read'; readonly isSnapshot?: true }
+  | { readonly kind: 'service'; readonly service: string; readonly verb: string }
   /** `install` applies a machine's first configuration. */
   | {
       readonly kind: 'reboot' | 'shutdown' | 'rollback' | 'install' | 'manifests' | 'restore' | 'other';
@@ -113,7 +114,7 @@ const readOnlyCommands = ['support', 'kubeconfig', 'config', 'image pull'];
 
 function parseOperation(args: readonly string[], line: AuditLine): AuditedOperation {
   const { member = null, hosts = [] } = line;
-  const [command, verb] = args;
+  const [command, verb = '', serviceVerb = ''] = args;
   if (command === 'etcd' && verb === 'snapshot') return { kind: 'read', isSnapshot: true };
   const isRead = readOnlyCommands.includes(command ?? '') || readOnlyCommands.includes(`${command} ${verb}`);
   if (isRead || isFlagSet(args, '--dry-run')) return { kind: 'read' };
@@ -134,6 +135,8 @@ function parseOperation(args: readonly string[], line: AuditLine): AuditedOperat
       return parseConfigure(args, line);
     case 'upgrade-k8s':
       return { kind: 'manifests' };
+    case 'service':
+      return { kind: 'service', service: verb, verb: serviceVerb };
     case 'bootstrap':
       return { kind: getFlagValues(args, '--recover-from').length > 0 ? 'restore' : 'other' };
     case 'etcd':

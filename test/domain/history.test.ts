@@ -34,7 +34,7 @@ it.each([
   ['bootstrap --recover-from=/etcd.db', { kind: 'restore' }],
   ['bootstrap', { kind: 'other' }],
   ['etcd snapshot /reboot', { kind: 'read', isSnapshot: true }],
-  ['service kubelet restart', { kind: 'other', restarts: false }],
+  ['service kubelet restart', { kind: 'service', service: 'kubelet', verb: 'restart', restarts: false }],
   ['DELETE /api/v1/nodes/lab-3', { kind: 'delete node', name: 'lab-3', what: 'Node object lab-3 deleted' }],
   ['PATCH /api/v1/nodes/lab-3 {"spec":{"unschedulable":true}}', { kind: 'cordon', what: 'cordoned' }],
   ['PATCH /api/v1/nodes/lab-3 {"spec":{"unschedulable":null}}', { kind: 'uncordon', what: 'uncordoned' }],

@@ -139,6 +139,7 @@ const formatVersionSuffix = (version: string | null): string => (version === nul
 
 function describeFailedCommand(one: PastChange): CommandDescription {
   if (one.kind === 'read' && one.isSnapshot) return ['snapshot', 'etcd snapshot failed'];
+  if (one.kind === 'service') return ['service', `${one.service} ${one.verb} failed`];
   return one.kind === 'upgrade' ? ['upgrade', `Talos upgrade${formatVersionSuffix(one.version)} failed`] : null;
 }
 
@@ -149,6 +150,8 @@ function describeCommand(one: PastChange): CommandDescription {
       return one.isSnapshot ? ['snapshot', 'etcd snapshot saved'] : null;
     case 'configure':
       return ['configuration', `configuration ${one.mode === 'staged' ? 'staged' : 'changed'}, by you`];
+    case 'service':
+      return ['service', `${one.service} ${one.verb}, by you`];
     case 'restore':
       return ['etcd', 'etcd restored from a snapshot, by you'];
     case 'upgrade':

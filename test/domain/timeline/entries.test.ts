@@ -231,6 +231,8 @@ describe('what was planned', () => {
       ours('apply-config', 300),
       ours('etcd snapshot /a', 50),
       pastChange(ago(9), addresses.intel, 'etcd snapshot /b', failed),
+      ours('service kubelet restart', 7),
+      pastChange(ago(5), addresses.intel, 'service kubelet restart', failed),
     ];
     expect(
       lines([configured(300), spell('intel', 'service', 299.9, 299.5, kubelet), configured(200)], changes),
@@ -239,6 +241,8 @@ describe('what was planned', () => {
       'calm [intel] configuration changed outside talos-tui',
       'calm [] etcd snapshot saved',
       'warning [] etcd snapshot failed',
+      'calm [intel] kubelet restart, by you',
+      'warning [intel] kubelet restart failed',
     ]);
   });
 });
