@@ -9,7 +9,7 @@ import {
   groupReadResults,
   type NodeLabel,
 } from './answers.ts';
-import { chooseEndpointForNode, getVirtualIps, listUnknownRoleEndpoints } from './endpoint.ts';
+import { chooseEndpointForNode, getVirtualIps, listUndecidedEndpoints } from './endpoint.ts';
 import { makeFinding } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
 import type { NodeDownPolicy, RuleResult } from './policy.ts';
@@ -120,7 +120,7 @@ export function checkEndpoints(input: PlanInput, nodes: readonly RoutedNode[], p
   const { reading, unread } = findMissingVirtualIpReads(policy.needsOtherEndpoint ? routes : [], controlPlanes, input);
   const lost = routes.filter(({ kind }) => kind === 'none' || kind === 'the node itself');
   const blocking = lost.filter(({ kind }) => kind === 'none' || policy.needsOtherEndpoint);
-  const undecided = new Set(blocking.flatMap(({ address }) => listUnknownRoleEndpoints(address, input)));
+  const undecided = new Set(blocking.flatMap(({ address }) => listUndecidedEndpoints(address, input)));
   return {
     findings: [
       ...(undecided.size > 0 ? [] : checkLostRoutes(lost, isSingle, policy)),
@@ -137,7 +137,7 @@ export function checkEndpoints(input: PlanInput, nodes: readonly RoutedNode[], p
     ],
     reading:
       describePendingRead(
-        'the role',
+        'the status',
         controlPlanes.filter(({ address }) => undecided.has(address)),
       ) ?? describePendingRead(virtualIpsSubjectText, reading),
   };

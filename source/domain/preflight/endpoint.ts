@@ -109,13 +109,15 @@ function canForwardCalls(node: NodeRecord, isInUse: boolean): boolean {
   return node.contact.state === 'answering' && (role === 'controlplane' || (role === null && isInUse));
 }
 
-/** Lists the other endpoint nodes whose role is still being read. They may turn out to be usable. */
-export function listUnknownRoleEndpoints(address: string, input: PlanInput): readonly string[] {
+/** Lists the other endpoint nodes that are slow to respond, or whose role is still being read. They may turn out to be usable. */
+export function listUndecidedEndpoints(address: string, input: PlanInput): readonly string[] {
   const { owners } = getHostIndex(input);
   const target = owners.get(toCanonicalHost(address));
   return input.endpoints.flatMap((endpoint) => {
     const owner = owners.get(toCanonicalHost(endpoint));
-    if (!owner || owner === target || getNodeRole(owner) !== null) return [];
+    if (!owner || owner === target) return [];
+    const role = getNodeRole(owner);
+    if (role !== null) return role === 'controlplane' && owner.contact.state === 'waiting' ? [owner.address] : [];
     const isLoading = owner.facts.machineType.status === 'loading' && owner.contact.failures < failureThreshold;
     return isLoading ? [owner.address] : [];
   });

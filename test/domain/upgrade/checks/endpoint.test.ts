@@ -45,7 +45,7 @@ it('does not block while another endpoint has not told its role: it may be the w
   };
   expect(withIntel(1)).toMatchObject({
     status: 'reading',
-    summary: 'reading the role of intel',
+    summary: 'reading the status of intel',
     findings: [],
   });
   // One that stays silent is none.
@@ -154,4 +154,13 @@ it('takes a node for a control plane behind a virtual IP as long as its role is 
   const input = makeInput({ survey: surveyWith({ configuration: withVip }), ...through('192.168.1.50') });
   const draft = makeDraft(input, () => ({ role: null }));
   expect(endpointCheck(input, draft).status).toBe('blocked');
+});
+
+it('waits for another control plane that is slow to respond, and does not ask for a new endpoint', () => {
+  const contact = { state: 'waiting', failures: 0, error: null, since: 0 } as const;
+  const nodes = [homelabNode('ryzen'), homelabNode('intel', {}, { contact }), homelabNode('m1mac')];
+  expect(check({ nodes, ...through('192.168.1.101', '192.168.1.102') })).toMatchObject({
+    status: 'reading',
+    findings: [],
+  });
 });
