@@ -2,7 +2,7 @@ import { Box } from 'ink';
 import { type ReactElement, useRef } from 'react';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import type { ListPageContent } from '../format/layout.ts';
-import { getRowsAroundCursor, layoutListPage } from '../format/layout.ts';
+import { getRowsAroundCursor, layoutListPage, listFollowingSections } from '../format/layout.ts';
 import { blankLine, type Line } from '../text/lines.ts';
 import { LineList, LineText, TitleRule } from './lines.tsx';
 import { findRowTarget, findTextTarget, rowWheelSteps, scrollWheelSteps, useMouseArea } from './mouse-areas.tsx';
@@ -78,6 +78,14 @@ export function ListPage({ content, first, scrolled, columns, rows }: ListPagePr
         />
       ) : null}
       <LineList lines={content.details.slice(from, to)} />
+      {listFollowingSections(content, layout.hasGaps ? layout.details - content.details.length : 0).map(
+        ({ title, details }) => (
+          <Box key={title} flexDirection="column" marginTop={1}>
+            <TitleRule title={title} columns={columns} />
+            <LineList lines={details} />
+          </Box>
+        ),
+      )}
     </Box>
   );
 }

@@ -11,6 +11,7 @@ import { displayWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import { getCursorIndex } from '../core/view-state.ts';
 import { fitNodeNames, roleText, unknownCellText } from '../format/cells.ts';
+import type { DetailSection } from '../format/layout.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
 import { findingLines, listNodeFindings, pathSummaryLines, summarizeNodeFindings } from '../pages/plan-lines.ts';
@@ -201,17 +202,15 @@ export function nodesPageContent(screen: Screen, columns: number): PageContent {
   const kubernetes = getKubernetesPlan(screen);
   if (kubernetes) return kubernetesNodesContent(screen, kubernetes, columns);
   const plan = screen.plan();
-  const node = getSelectedNodePlan(screen);
-  const title = node
-    ? node.name === node.address
-      ? node.name
-      : `${node.name} · ${node.address}`
-    : 'no nodes found yet';
+  const describe = (node: NodePlan | undefined): DetailSection => ({
+    title: node ? [...new Set([node.name, node.address])].join(' · ') : 'no nodes found yet',
+    details: node ? nodeDetailLines(screen, node, columns) : [],
+  });
   return {
     head: headerLines(screen, plan, columns),
     rows: nodeRows(plan, columns),
     keys: plan.nodes.map(({ address }) => address),
-    title,
-    details: node ? nodeDetailLines(screen, node, columns) : [],
+    ...describe(getSelectedNodePlan(screen)),
+    describeRow: (index) => describe(plan.nodes[index]),
   };
 }

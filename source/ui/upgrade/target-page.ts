@@ -14,6 +14,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { type WizardPage, wizardPages } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
+import type { DetailSection } from '../format/layout.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
 import { findingLines, shortVerdictLabel, upgradePathLines } from '../pages/plan-lines.ts';
@@ -242,13 +243,17 @@ function targetDetailLines(screen: Screen, row: TargetRow | undefined, columns: 
 export function targetPageContent(screen: Screen, columns: number): PageContent {
   const rows = listTargetRows(screen);
   const row = rows[getTargetCursorIndex(screen)];
+  const describe = (one: TargetRow | undefined): DetailSection => ({
+    title: one?.target || one?.kubernetes ? `path to ${getRowKey(one)}` : 'another target',
+    details: targetDetailLines(screen, one, columns),
+  });
   return {
     head: headerLines(screen, columns),
     rows: targetListLines(screen, columns),
     keys: rows.map(getRowKey),
     ...(row && { initial: getRowKey(row) }),
-    title: row?.target || row?.kubernetes ? `path to ${getRowKey(row)}` : 'another target',
-    details: targetDetailLines(screen, row, columns),
+    ...describe(row),
+    describeRow: (index) => (rows[index]?.target || rows[index]?.kubernetes ? describe(rows[index]) : null),
   };
 }
 

@@ -2,7 +2,12 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatTimeSince } from '../../../source/domain/age.ts';
 import { serviceStateLine } from '../../../source/ui/core/services.ts';
-import { layoutScreen, panesInTabOrder, type ScreenLayoutInput } from '../../../source/ui/format/layout.ts';
+import {
+  layoutScreen,
+  listFollowingSections,
+  panesInTabOrder,
+  type ScreenLayoutInput,
+} from '../../../source/ui/format/layout.ts';
 import { lineToText } from '../../../source/ui/text/lines.ts';
 
 const needs: ScreenLayoutInput = {
@@ -105,4 +110,12 @@ describe('the texts of a service', () => {
     expect(lineToText(serviceStateLine({ ...up, health: '?' }, 44)).trimEnd()).toBe('● running');
     expect(lineToText(serviceStateLine({ ...up, state: 'Finished' }, 44)).trimEnd()).toBe('○ finished · fine');
   });
+});
+
+it('spare room shows the details of the following rows, but never a part of them', () => {
+  const lines = (count: number) => Array.from({ length: count }, () => []);
+  const describeRow = (index: number) => (index === 2 ? null : { title: `row ${index}`, details: lines(3) });
+  const content = { head: [], rows: lines(500), cursor: 0, title: '', details: [], describeRow };
+  const titlesIn = (height: number) => listFollowingSections(content, height).map(({ title }) => title);
+  expect([4, 5, 9, 10].map(titlesIn)).toEqual([[], ['row 1'], ['row 1'], ['row 1', 'row 3']]);
 });
