@@ -1,6 +1,5 @@
 import type { EtcdSummary } from './etcd.ts';
-import type { Failure } from './failure.ts';
-import { getLastValue } from './loaded.ts';
+import { getLastValue, getLoadError, type Loaded } from './loaded.ts';
 import { type ApiServerProblem, getNodeRole, type NodeRecord } from './node.ts';
 
 /** Returns null while the machine is starting or going down, because its stage already explains that. */
@@ -21,9 +20,14 @@ export function describeApiServerProblem(problem: ApiServerProblem): readonly [s
   return [short, problem.exitCode === null ? null : `exit code ${problem.exitCode}`];
 }
 
-/** A timeout proves nothing about the cluster's endpoint, because many firewalls let only the Talos API through. */
-export const isEndpointFailure = (error: Failure | null): error is Failure =>
-  error?.kind === 'refused' || error?.kind === 'unavailable';
+/**
+ * Checks the last read of the Node objects. Many firewalls let only the Talos API through, so a timeout proves
+ * nothing, and a refusal only counts if an earlier read succeeded.
+ */
+export function hasApiEndpointFailed(list: Loaded<unknown>): boolean {
+  const kind = getLoadError(list)?.kind;
+  return kind === 'unavailable' || (kind === 'refused' && list.status === 'stale');
+}
 
 export const noApiServerMessage = 'the Kubernetes API is down: no API server is serving';
 

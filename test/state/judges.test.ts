@@ -10,7 +10,7 @@ import {
   getImpliedHealth,
 } from '../../source/domain/finding-kinds.ts';
 import { getHealthSeverity } from '../../source/domain/health.ts';
-import { getLastValue } from '../../source/domain/loaded.ts';
+import { getLastValue, withError } from '../../source/domain/loaded.ts';
 import type { InsecureProbeResult } from '../../source/domain/machine.ts';
 import { toDiskMeter } from '../../source/domain/meters/gauges.ts';
 import { emptyMeters } from '../../source/domain/meters/meters.ts';
@@ -343,8 +343,16 @@ describe('the header and the exit code of the doctor', () => {
     ['refused', '▲ degraded', 1],
     ['timeout', '● healthy', 0],
   ] as const)('agree on a Kubernetes endpoint that has %s', (kind, ...expected) => {
-    const kubernetesNodes = { ...noStatus, error: { ...noStatus.error, kind } };
-    expect(verdicts(examined({}, { kubernetesNodes }))).toEqual(expected);
+    const error = { ...noStatus.error, kind };
+    const neverReached = examined({}, { kubernetesNodes: { ...noStatus, error } });
+    expect(verdicts(neverReached)).toEqual(expected);
+
+    // Without the doctor's own request, only an endpoint that has responded before counts.
+    neverReached.stop();
+    expect(selectClusterVerdict(neverReached.live.getState()).health).toBe('healthy');
+    const lost = examined({}, { kubernetesNodes: withError(ok([]), error, readAt) });
+    lost.stop();
+    expect(verdicts({ ...lost, cluster: lost.live.getState() })).toEqual(expected);
   });
 
   it('agree on storage that cannot be read', () => {

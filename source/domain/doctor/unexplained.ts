@@ -1,4 +1,4 @@
-import { isEndpointFailure, isKubernetesApiDown, noApiServerMessage } from '../api-server.ts';
+import { hasApiEndpointFailed, isKubernetesApiDown, noApiServerMessage } from '../api-server.ts';
 import { getEtcdService } from '../bootstrap.ts';
 import { pluralize } from '../count-text.ts';
 import type { EtcdSummary } from '../etcd.ts';
@@ -15,6 +15,7 @@ interface LiveClusterState {
   readonly nodes: readonly NodeRecord[];
   readonly etcd: EtcdSummary;
   readonly machines: Loaded<unknown>;
+  readonly warnings: Loaded<unknown>;
 }
 
 export const tryAgainRemedy =
@@ -98,7 +99,7 @@ function findUnexplainedInEtcd(
 }
 
 function findApiOutage(
-  { nodes, etcd, machines }: LiveClusterState,
+  { nodes, etcd, machines, warnings }: LiveClusterState,
   controlPlanes: readonly NodeRecord[],
 ): Findings<DoctorFinding> {
   const common = {
@@ -113,7 +114,9 @@ function findApiOutage(
     return { ...common, gravity: 'bad', text: noApiServerMessage, next };
   }
   const error = getLoadError(machines);
-  if (!isEndpointFailure(error) || controlPlanes.every(isUnresponsive)) return [];
+  // If the endpoint has never responded here, its refusal counts only once the doctor has made its own request.
+  const hasFailed = hasApiEndpointFailed(machines) || (error?.kind === 'refused' && warnings.status !== 'loading');
+  if (!error || !hasFailed || controlPlanes.every(isUnresponsive)) return [];
   return [
     {
       ...common,

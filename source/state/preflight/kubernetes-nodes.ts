@@ -1,7 +1,7 @@
-import { isEndpointFailure } from '../../domain/api-server.ts';
+import { hasApiEndpointFailed } from '../../domain/api-server.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { KubernetesMachine } from '../../domain/kubernetes-nodes.ts';
-import { getLastValue, getLoadError } from '../../domain/loaded.ts';
+import { getLastValue } from '../../domain/loaded.ts';
 import { failureThreshold } from '../../domain/node.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
@@ -113,7 +113,7 @@ export function createKubernetesNodePoller(options: NodePollerOptions): Kubernet
     // Polling is also faster while the endpoint or a Node has problems, so that the header notices when they clear.
     const { kubernetesNodes: list } = cluster.getState();
     const hasProblem =
-      isEndpointFailure(getLoadError(list)) || getLastValue(list)?.some(({ problems = [] }) => problems.length > 0);
+      hasApiEndpointFailed(list) || getLastValue(list)?.some(({ problems = [] }) => problems.length > 0);
     timer = setTimeout(() => void refresh(), isLost || hasProblem ? fastPollIntervalMs : pollIntervalMs);
   }
 

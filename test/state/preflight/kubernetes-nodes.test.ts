@@ -111,9 +111,10 @@ it('finds a worker that comes back with another address, by the list of Kubernet
 });
 
 it.each([
-  ['refused', 2],
+  ['unavailable', 2],
+  ['refused', 1],
   ['timeout', 1],
-] as const)('after a request that has %s, there are %i within a minute', async (kind, count) => {
+] as const)('after a first request that fails as %s, there are %i within a minute', async (kind, count) => {
   start(() => {
     if (asked === 1) throw new AppError(kind, 'no list');
     return machines;
