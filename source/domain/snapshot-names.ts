@@ -101,7 +101,10 @@ const fileRolePrefixPattern = /^(?:admin|operator|reader|etcd-backup)-/;
 /** `likely` means that only the cluster name matches, which another cluster may share. */
 export type SnapshotOwnership = 'proven' | 'likely' | 'other' | 'unknown';
 
-export function getOwnership({ cluster, fingerprint }: ParsedSnapshotName, owner: SnapshotOwner): SnapshotOwnership {
+export function getSnapshotOwnership(
+  { cluster, fingerprint }: ParsedSnapshotName,
+  owner: SnapshotOwner,
+): SnapshotOwnership {
   const own = getClusterFingerprint(owner);
   if (fingerprint !== null && own !== null) return fingerprint === own ? 'proven' : 'other';
   const names = [owner.name, ...owner.aliases];

@@ -1,8 +1,8 @@
 import {
+  buildUnchangedResource,
   findActiveConfigChange,
   type ResourceBuildersByType,
   type SimulatedResource,
-  staticResource,
 } from './resource-specs.ts';
 import { buildStaticPodResources } from './static-pods.ts';
 import type { NodeState } from './world-state.ts';
@@ -60,7 +60,7 @@ const listNodeLabelSpecs = (state: NodeState): readonly SimulatedResource[] =>
 
 /** A status holds only the file's version, never its content. */
 function listEtcFileStatuses(state: NodeState): readonly SimulatedResource[] {
-  const others = ['machine-id', 'resolv.conf'].map((id) => staticResource(state, id, { specVersion: '1' }));
+  const others = ['machine-id', 'resolv.conf'].map((id) => buildUnchangedResource(state, id, { specVersion: '1' }));
   const change = findActiveConfigChange(state, ({ hostname }) => hostname);
   return [{ id: 'hosts', change, spec: { specVersion: String(change.version) } }, ...others];
 }

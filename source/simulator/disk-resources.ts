@@ -1,6 +1,6 @@
 import { getPartitionDevice, listSimulatedDisks, listSystemPartitions, listUserDisks } from './disks.ts';
 import { humanizeBytes } from './go-format.ts';
-import { type ResourceBuildersByType, type SimulatedResource, staticResource } from './resource-specs.ts';
+import { buildUnchangedResource, type ResourceBuildersByType, type SimulatedResource } from './resource-specs.ts';
 import type { AttachedDisk, SimulatedDisk } from './scenario.ts';
 import type { NodeState } from './world-state.ts';
 
@@ -8,7 +8,7 @@ export const diskResourcesByType: ResourceBuildersByType = {
   disks: (state) => listSimulatedDisks(state).map((disk) => toDiskResource(state, disk)),
   systemdisks: (state) => {
     const diskID = findSystemDiskName(state);
-    return diskID === '' ? [] : [staticResource(state, 'system-disk', { devPath: `/dev/${diskID}`, diskID })];
+    return diskID === '' ? [] : [buildUnchangedResource(state, 'system-disk', { devPath: `/dev/${diskID}`, diskID })];
   },
   volumestatuses: listVolumeStatuses,
   discoveredvolumes: listDiscoveredVolumes,
@@ -37,7 +37,7 @@ function toDiskResource(state: NodeState, disk: SimulatedDisk): SimulatedResourc
     ...(isRotational ? { rotational: true } : {}),
     ...Object.fromEntries(knownFields),
   };
-  return staticResource(state, id, spec);
+  return buildUnchangedResource(state, id, spec);
 }
 
 /** The volumes are sorted by name. A bootloader's own partitions are not Talos volumes. */
@@ -61,12 +61,15 @@ function listVolumeStatuses(state: NodeState): readonly SimulatedResource[] {
         size: bytes,
         type: 'partition',
       };
-      return staticResource(state, label, spec);
+      return buildUnchangedResource(state, label, spec);
     });
   if (!state.has('volume-failed')) return systemVolumes;
   const errorMessage =
     'no disks matched for volume (1 matched selector): 1 have not enough space, 0 have wrong format, 0 have other issues';
-  return [...systemVolumes, staticResource(state, 'u-data', { errorMessage, phase: 'failed', type: 'partition' })];
+  return [
+    ...systemVolumes,
+    buildUnchangedResource(state, 'u-data', { errorMessage, phase: 'failed', type: 'partition' }),
+  ];
 }
 
 /** Returns no fields for an unencrypted volume, or with `life` off, as the recorded machines reported none. */
@@ -146,7 +149,7 @@ function toDiscoveredVolume(
     ...(label === undefined ? {} : { label }),
     ...partition,
   };
-  return staticResource(state, id, spec);
+  return buildUnchangedResource(state, id, spec);
 }
 
 function listMountStatuses(state: NodeState): readonly SimulatedResource[] {
@@ -154,6 +157,12 @@ function listMountStatuses(state: NodeState): readonly SimulatedResource[] {
   return Object.entries(mountPoints).map(([label, target]) => {
     const partition = listSystemPartitions(state.installed).find((one) => one.label === label);
     const source = partition ? `/dev/${getPartitionDevice(state.installed, partition)}` : '';
-    return staticResource(state, label, { encrypted: false, filesystemType: 'xfs', options: [], source, target });
+    return buildUnchangedResource(state, label, {
+      encrypted: false,
+      filesystemType: 'xfs',
+      options: [],
+      source,
+      target,
+    });
   });
 }

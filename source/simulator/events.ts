@@ -2,7 +2,7 @@ import { findFaultIntervals, subtractIntervals } from './periods.ts';
 import { seededRandom } from './seeded-random.ts';
 import { restartDelaysMs } from './service-restarts.ts';
 import {
-  healthyMessage,
+  healthCheckPassedMessage,
   listAutoRestartEvents,
   listKubeletCrashEvents,
   listKubeletRecoveryEvents,
@@ -153,7 +153,7 @@ function listServiceCommandEvents(sequence: ServiceTransition): readonly EventWi
   const { service, at, settledAt, phase, events, coming } = sequence;
   const [first, ...rest] = [...events, ...coming].map((event) => createServiceEvent(service, event));
   if (!first) return [];
-  const isHealthy = phase === 'runs' || coming.some(({ message }) => message === healthyMessage);
+  const isHealthy = phase === 'runs' || coming.some(({ message }) => message === healthCheckPassedMessage);
   const unready = statusEvent('RUNNING', ['services'], at);
   return [first, unready, ...rest, ...(isHealthy ? [statusEvent('RUNNING', [], settledAt)] : [])];
 }
@@ -192,7 +192,7 @@ function listEventsWhileRunning(world: World, state: NodeState): readonly EventW
   const commanded = state.serviceTransitions.flatMap(listServiceCommandEvents);
   const quorumChanges = listQuorumEvents(state).flatMap((event) => [
     createServiceEvent('etcd', event),
-    statusEvent('RUNNING', event.message === healthyMessage ? [] : ['services', 'staticPods'], event.at),
+    statusEvent('RUNNING', event.message === healthCheckPassedMessage ? [] : ['services', 'staticPods'], event.at),
   ]);
   const stopped = listShutdowns(world, address).flatMap((shutdownInfo) => listShutdownEvents(state, shutdownInfo));
   return [...failures, ...completed, ...commanded, ...quorumChanges, ...stopped];

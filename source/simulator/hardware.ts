@@ -1,4 +1,4 @@
-import { type ResourceBuildersByType, type SimulatedResource, staticResource } from './resource-specs.ts';
+import { buildUnchangedResource, type ResourceBuildersByType, type SimulatedResource } from './resource-specs.ts';
 import type { PciDevice, SmbiosBoardInfo } from './scenario.ts';
 import { pickBySeed, seededRandom } from './seeded-random.ts';
 import type { NodeState } from './world-state.ts';
@@ -73,7 +73,7 @@ function toPciDeviceResource(state: NodeState, device: PciDevice): SimulatedReso
     product_id: productId,
     ...(device.driver === undefined ? {} : { driver: device.driver }),
   };
-  return staticResource(state, device.id, spec);
+  return buildUnchangedResource(state, device.id, spec);
 }
 
 function listMemoryModules(state: NodeState): readonly SimulatedResource[] {
@@ -87,7 +87,7 @@ function listMemoryModules(state: NodeState): readonly SimulatedResource[] {
       sizeMiB,
       speed: isRyzen ? 3600 : 3200,
     };
-    return staticResource(state, deviceLocator, spec);
+    return buildUnchangedResource(state, deviceLocator, spec);
   });
 }
 
@@ -95,7 +95,7 @@ export const hardwareResourcesByType: ResourceBuildersByType = {
   systeminformations: (state) => {
     const { processor: _, ...machine } = getSystemInformation(state);
     const spec = { ...machine, version: '1.0', wakeUpType: 'Power Switch' };
-    return [staticResource(state, 'systeminformation', spec)];
+    return [buildUnchangedResource(state, 'systeminformation', spec)];
   },
   processors: (state) => {
     const { processor } = getSystemInformation(state);
@@ -109,7 +109,7 @@ export const hardwareResourcesByType: ResourceBuildersByType = {
       socket: 'CPU-0',
       threadCount: threads,
     };
-    return [staticResource(state, 'CPU-0', spec)];
+    return [buildUnchangedResource(state, 'CPU-0', spec)];
   },
   pcidevices: (state) => (state.node.hardware?.devices ?? []).map((device) => toPciDeviceResource(state, device)),
   memorymodules: listMemoryModules,

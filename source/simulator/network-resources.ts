@@ -1,5 +1,5 @@
 import { getUplinkName, listSimulatedLinks } from './network-links.ts';
-import { type ResourceBuildersByType, type SimulatedResource, staticResource } from './resource-specs.ts';
+import { buildUnchangedResource, type ResourceBuildersByType, type SimulatedResource } from './resource-specs.ts';
 import type { SimulatedLink } from './scenario.ts';
 import { seededRandom } from './seeded-random.ts';
 import { hourMs, minuteMs } from './units.ts';
@@ -49,7 +49,7 @@ function buildLinkStatus(state: NodeState, link: SimulatedLink): SimulatedResour
     ...(hardware === undefined ? {} : { driver: hardware.driver, product: hardware.product }),
     ...(hardware?.speed === undefined || !isUp ? {} : { speedMbit: hardware.speed }),
   };
-  return staticResource(state, name, spec);
+  return buildUnchangedResource(state, name, spec);
 }
 
 /** Only links that the configuration sets up have a spec. Talos does not manage the links of pods. */
@@ -59,7 +59,7 @@ function buildLinkSpecs(world: World, state: NodeState): readonly SimulatedResou
     .map(({ name, kind, mtu }) => ({ name, kind, mtu, layer: name === 'lo' ? 'default' : 'configuration' }));
   const renamedLink = { name: 'eth0', kind: '', mtu: 0, layer: 'configuration' };
   return (state.has('link-renamed') ? [...links, renamedLink] : links).map(({ name, ...rest }) =>
-    staticResource(state, name, { logical: rest.kind !== '', name, type: 'netrom', up: true, ...rest }),
+    buildUnchangedResource(state, name, { logical: rest.kind !== '', name, type: 'netrom', up: true, ...rest }),
   );
 }
 
@@ -76,7 +76,7 @@ function buildOperatorSpecs(state: NodeState): readonly SimulatedResource[] {
   if (ip === null || state.node.role !== 'controlplane') return [];
   const vip = { gratuitousARP: true, ip };
   const spec = { layer: 'configuration', linkName, operator: 'vip', requireUp: true, vip };
-  return [staticResource(state, `vip/${linkName}`, spec)];
+  return [buildUnchangedResource(state, `vip/${linkName}`, spec)];
 }
 
 /** KubeSpan is only in use during the `kubespan-down` fault, in which the first peer is down. */
@@ -85,7 +85,7 @@ function buildKubeSpanPeers(state: NodeState, { nodes, now }: World): readonly S
   return (state.has('kubespan-down') ? others : []).map(({ node, hostname }, at) => {
     const handshake = new Date(now - (at === 0 ? hourMs : minuteMs)).toISOString();
     const endpoint = `${node.address}:51820`;
-    return staticResource(state, `${node.nodeId}=`, {
+    return buildUnchangedResource(state, `${node.nodeId}=`, {
       endpoint,
       label: hostname,
       lastEndpointChange: handshake,
@@ -140,7 +140,7 @@ function buildAddressStatus(
   const family = address.includes(':') ? 'inet6' : 'inet4';
   const flags = state.life ? 'permanent' : '';
   const spec = { address, family, flags, linkIndex, linkName, priority: 0, scope };
-  return staticResource(state, `${linkName}/${address}`, spec);
+  return buildUnchangedResource(state, `${linkName}/${address}`, spec);
 }
 
 /** In the fleet scenario (10.64.x.x), the address .1 belongs to a node, so the gateway is .254. */
@@ -193,7 +193,7 @@ function buildRouteStatus(state: NodeState, { dst, gateway, link, metric, table 
     type: state.life ? (table === 'local' ? 'local' : 'unicast') : 'unspec',
   };
   const id = `${table === 'main' ? '' : `${table}/`}inet4/${gateway}/${dst}/${metric}`;
-  return staticResource(state, id, spec);
+  return buildUnchangedResource(state, id, spec);
 }
 
 export const networkResourceBuilders: ResourceBuildersByType = {
@@ -202,19 +202,27 @@ export const networkResourceBuilders: ResourceBuildersByType = {
     listLinkAddresses(state, world).map((one) => buildAddressStatus(state, world, one)),
   nodeaddresses: (state) =>
     ['accumulative', 'current', 'default', 'routed'].map((id) =>
-      staticResource(state, id, { addresses: [`${state.node.address}/24`], sortAlgorithm: 'v1' }),
+      buildUnchangedResource(state, id, { addresses: [`${state.node.address}/24`], sortAlgorithm: 'v1' }),
     ),
   routestatuses: (state, world) => listRoutes(state, world).map((one) => buildRouteStatus(state, one)),
   resolverstatuses: (state) => [
-    staticResource(state, 'resolvers', { dnsServers: [getGatewayAddress(state), '1.1.1.1'], searchDomains: [] }),
+    buildUnchangedResource(state, 'resolvers', {
+      dnsServers: [getGatewayAddress(state), '1.1.1.1'],
+      searchDomains: [],
+    }),
   ],
   dnsupstreams: (state) =>
     [getGatewayAddress(state), '1.1.1.1'].map((server, at) => {
       const healthy = String(!state.has('name-servers-down'));
-      return staticResource(state, `#${String(at).padStart(3, '0')} ${server}`, { addr: `${server}:53`, healthy });
+      return buildUnchangedResource(state, `#${String(at).padStart(3, '0')} ${server}`, {
+        addr: `${server}:53`,
+        healthy,
+      });
     }),
   linkspecs: (state, world) => buildLinkSpecs(world, state),
   operatorspecs: buildOperatorSpecs,
   kubespanpeerstatuses: buildKubeSpanPeers,
-  timeserverstatuses: (state) => [staticResource(state, 'timeservers', { timeServers: ['time.cloudflare.com'] })],
+  timeserverstatuses: (state) => [
+    buildUnchangedResource(state, 'timeservers', { timeServers: ['time.cloudflare.com'] }),
+  ],
 };

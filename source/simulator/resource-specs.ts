@@ -21,7 +21,7 @@ export type ResourceBuildersByType = Readonly<
 >;
 
 /** Builds a resource that has not changed since boot. */
-export function staticResource(state: NodeState, id: string | number, spec: unknown): SimulatedResource {
+export function buildUnchangedResource(state: NodeState, id: string | number, spec: unknown): SimulatedResource {
   return { id, change: { version: 1, at: state.bootedAt }, spec };
 }
 
@@ -171,7 +171,7 @@ export function buildExtensionStatuses(state: NodeState): readonly SimulatedReso
     const { name } = extension;
     const compatibility = { talos: { version: '>= v1.0.0' } };
     const metadata = { author: 'Sidero Labs', compatibility, ...extension };
-    return staticResource(state, index, { image: `${index}.${name}.sqsh`, metadata });
+    return buildUnchangedResource(state, index, { image: `${index}.${name}.sqsh`, metadata });
   });
 }
 
@@ -193,7 +193,7 @@ export function buildMemberResources(state: NodeState, { nodes, faults }: World)
         nodeId: node.nodeId,
         operatingSystem,
       };
-      return staticResource(state, hostname, spec);
+      return buildUnchangedResource(state, hostname, spec);
     });
 }
 

@@ -13,12 +13,12 @@ import {
   buildMemberResources,
   buildMemoryStatResource,
   buildNodeStatus,
+  buildUnchangedResource,
   controlPlanePodNames,
   findActiveConfigChange,
   findLastConfigChange,
   type ResourceBuildersByType,
   type SimulatedResource,
-  staticResource,
 } from './resource-specs.ts';
 import { findTypeByName, findTypesByAlias, type ResourceType, resourceDefinitions } from './resource-types.ts';
 import { parseMinorVersion } from './scenario.ts';
@@ -32,9 +32,9 @@ const faultsHidingPodStatus = ['static-pods-missing', 'image-missing'] as const;
 
 /** A type that is missing here has no resources on any node, because the app never requests it. */
 const resourceBuildersByType: ResourceBuildersByType = {
-  resourcedefinitions: (state) => resourceDefinitions.map(({ id, spec }) => staticResource(state, id, spec)),
+  resourcedefinitions: (state) => resourceDefinitions.map(({ id, spec }) => buildUnchangedResource(state, id, spec)),
   machinestatuses: (state) => [buildMachineStatus(state)],
-  machinetypes: (state) => [staticResource(state, 'machine-type', state.node.role)],
+  machinetypes: (state) => [buildUnchangedResource(state, 'machine-type', state.node.role)],
   kubeletspecs: (state) => {
     // The port changes at each boot. The app reads this URL only when it converts a configuration.
     const staticPodURL = `http://127.0.0.1:${32_768 + (Math.floor(state.bootedAt / 1000) % 28_000)}`;
@@ -48,39 +48,50 @@ const resourceBuildersByType: ResourceBuildersByType = {
   },
   etcdmembers: (state) => {
     const memberID = state.node.etcdMemberId;
-    return memberID === null || state.booting || state.etcdLost ? [] : [staticResource(state, 'local', { memberID })];
+    return memberID === null || state.booting || state.etcdLost
+      ? []
+      : [buildUnchangedResource(state, 'local', { memberID })];
   },
   nodestatuses: (state) => (state.nodeDeleted ? [] : [buildNodeStatus(state)]),
   nodenames: (state) => [
-    staticResource(state, 'nodename', { hostnameVersion: '1', nodename: state.hostname, skipNodeRegistration: false }),
+    buildUnchangedResource(state, 'nodename', {
+      hostnameVersion: '1',
+      nodename: state.hostname,
+      skipNodeRegistration: false,
+    }),
   ],
   cpustats: (state, world) => [buildCpuStatResource(state, world.now)],
   memorystats: (state, world) => [buildMemoryStatResource(state, world.now)],
   extensionstatuses: buildExtensionStatuses,
-  identities: (state) => [staticResource(state, 'local', { nodeId: state.node.nodeId })],
+  identities: (state) => [buildUnchangedResource(state, 'local', { nodeId: state.node.nodeId })],
   hostnamestatuses: (state) => {
     const change = findActiveConfigChange(state, (node) => node.hostname);
     return [{ id: 'hostname', change, spec: { domainname: '', hostname: state.hostname } }];
   },
   members: buildMemberResources,
   infos: (state, { scenario: { clusterId, clusterName } }) => [
-    staticResource(state, 'current', { clusterId, clusterName }),
+    buildUnchangedResource(state, 'current', { clusterId, clusterName }),
   ],
   kubeprismendpoints: (state, { scenario }) => {
     const { hostname, port } = new URL(scenario.clusterEndpoint);
-    return [staticResource(state, 'k8s-cluster', { endpoints: [{ host: hostname, port: Number(port || 443) }] })];
+    return [
+      buildUnchangedResource(state, 'k8s-cluster', { endpoints: [{ host: hostname, port: Number(port || 443) }] }),
+    ];
   },
-  nodeipconfigs: (state) => [staticResource(state, 'kubelet', { excludeSubnets: ['10.244.0.0/16', '10.96.0.0/12'] })],
-  platformmetadatas: (state, { scenario: { platform } }) => [
-    staticResource(state, 'platformmetadata', { hostname: state.hostname, platform }),
+  nodeipconfigs: (state) => [
+    buildUnchangedResource(state, 'kubelet', { excludeSubnets: ['10.244.0.0/16', '10.96.0.0/12'] }),
   ],
-  versions: (state) => [staticResource(state, 'version', { name: 'Talos', version: state.node.talosVersion })],
+  platformmetadatas: (state, { scenario: { platform } }) => [
+    buildUnchangedResource(state, 'platformmetadata', { hostname: state.hostname, platform }),
+  ],
+  versions: (state) => [buildUnchangedResource(state, 'version', { name: 'Talos', version: state.node.talosVersion })],
   timestatuses: (state) => {
     const synced = !state.booting && !state.clockOff;
-    return [staticResource(state, 'node', { epoch: 1, syncDisabled: false, synced })];
+    return [buildUnchangedResource(state, 'node', { epoch: 1, syncDisabled: false, synced })];
   },
   services: buildServiceResources,
-  nodeips: (state) => (state.life ? [staticResource(state, 'kubelet', { addresses: [state.node.address] })] : []),
+  nodeips: (state) =>
+    state.life ? [buildUnchangedResource(state, 'kubelet', { addresses: [state.node.address] })] : [],
   staticpodstatuses: (state, world) =>
     state.node.role !== 'controlplane' || state.booting || faultsHidingPodStatus.some(state.has)
       ? []
@@ -89,14 +100,16 @@ const resourceBuildersByType: ResourceBuildersByType = {
   oomactions: buildOomActions,
   bootedentries: (state) =>
     state.installed.bootedWithUki
-      ? [staticResource(state, 'bootedentry', { bootedEntry: `talos-${state.node.talosVersion}.efi` })]
+      ? [buildUnchangedResource(state, 'bootedentry', { bootedEntry: `talos-${state.node.talosVersion}.efi` })]
       : [],
   securitystates: (state) => [buildSecurityState(state)],
-  kernelcmdlines: (state, world) => [staticResource(state, 'cmdline', { cmdline: formatProcCmdline(world, state) })],
+  kernelcmdlines: (state, world) => [
+    buildUnchangedResource(state, 'cmdline', { cmdline: formatProcCmdline(world, state) }),
+  ],
   machineconfigs: buildMachineConfigs,
   imagefactoryschematics: (state, world) => {
     const spec = getFactorySchematicSpec(world, state);
-    return spec === null ? [] : [staticResource(state, 'schematic', spec)];
+    return spec === null ? [] : [buildUnchangedResource(state, 'schematic', spec)];
   },
   ...diskResourcesByType,
   ...networkResourceBuilders,
@@ -137,7 +150,7 @@ function buildDiagnostics(state: NodeState, { faults }: World): readonly Simulat
   const message = 'kubelet server certificate rotation is enabled, but CSR is not approved';
   const request = seededRandom(state.node.nodeId, 'request').toString(36).padStart(5, 'x').slice(0, 5);
   const details = ['kubelet API error: remote error: tls: internal error', `pending CSRs: csr-${request}`];
-  return [staticResource(state, 'kubelet-csr', { details, message })];
+  return [buildUnchangedResource(state, 'kubelet-csr', { details, message })];
 }
 
 /** Lists the processes that Talos killed to free memory (controllers/runtime/oom.go). */
@@ -173,7 +186,7 @@ function buildSecurityState(state: NodeState): SimulatedResource {
     secureBoot,
     ...getExtraSecurityFields(state),
   };
-  return staticResource(state, 'securitystate', spec);
+  return buildUnchangedResource(state, 'securitystate', spec);
 }
 
 /** Returns the saved configuration (Talos 1.10 and later) and the active one. A request with no ID gets both. */

@@ -1,5 +1,5 @@
 import type { FaultAction, RecordedAction, ServiceAction, ServiceVerb } from './actions.ts';
-import { buildCrashEvent, buildTaskStartedEvent, healthyMessage } from './services.ts';
+import { buildCrashEvent, buildTaskStartedEvent, healthCheckPassedMessage } from './services.ts';
 import type { ServiceEvent, ServiceTransition } from './world-state.ts';
 
 export const serviceSettleTimesMs = { healthy: 3000, failed: 1000 } as const;
@@ -61,7 +61,7 @@ function buildStartEvents({ at, node, service, ending, settles, message }: Servi
   }
   // Extension services have no health check.
   if (service !== 'kubelet') return events;
-  return [...events, { state: 'Running', message: healthyMessage, at: at + settles }];
+  return [...events, { state: 'Running', message: healthCheckPassedMessage, at: at + settles }];
 }
 
 /** An action on the kubelet clears the `service-failed` fault, and sets it again if the kubelet fails. */

@@ -38,7 +38,7 @@ const builtInServices: readonly ServiceDefinition[] = [
 
 const controlPlaneServiceIds: readonly string[] = ['etcd', 'trustd'];
 
-export const healthyMessage = 'Health check successful';
+export const healthCheckPassedMessage = 'Health check successful';
 const deadlineExceededMessage = 'context deadline exceeded';
 const healthCheckFailedMessage = `Health check failed: ${deadlineExceededMessage}`;
 const kubeletRefusedMessage =
@@ -48,7 +48,7 @@ const kubeletRefusedMessage =
 export const listQuorumEvents = ({ etcdUnhealthy }: Pick<NodeState, 'etcdUnhealthy'>): readonly ServiceEvent[] =>
   etcdUnhealthy.flatMap(({ from, to }) => [
     { state: 'Running', message: healthCheckFailedMessage, at: from },
-    ...(Number.isFinite(to) ? [{ state: 'Running', message: healthyMessage, at: to }] : []),
+    ...(Number.isFinite(to) ? [{ state: 'Running', message: healthCheckPassedMessage, at: to }] : []),
   ]);
 
 function listServiceDefinitions({ role, extensions }: SimulatedNode): readonly ServiceDefinition[] {
@@ -91,7 +91,7 @@ function buildService({ id }: ServiceDefinition, state: NodeState, now: number):
   return {
     id,
     state: last?.state ?? 'Starting',
-    health: last?.message === healthyMessage ? 'OK' : healthError === null ? '?' : 'Fail',
+    health: last?.message === healthCheckPassedMessage ? 'OK' : healthError === null ? '?' : 'Fail',
     healthError,
     events,
   };
@@ -236,7 +236,7 @@ export function listKubeletRecoveryEvents(at: number): readonly ServiceEvent[] {
     { state: 'Preparing', message: 'Running pre state', at },
     { state: 'Preparing', message: 'Creating service runner', at },
     { state: 'Running', message: 'Started task kubelet (PID 4412) for container kubelet', at },
-    { state: 'Running', message: healthyMessage, at },
+    { state: 'Running', message: healthCheckPassedMessage, at },
   ];
 }
 
@@ -245,7 +245,7 @@ export function listAutoRestartEvents({ node }: NodeState, id: string, at: numbe
   return [
     buildCrashEvent(id, at, 255),
     buildTaskStartedEvent(node.address, id, at + restartDelaysMs.started),
-    { state: 'Running', message: healthyMessage, at: at + restartDelaysMs.healthy },
+    { state: 'Running', message: healthCheckPassedMessage, at: at + restartDelaysMs.healthy },
   ];
 }
 
@@ -267,7 +267,7 @@ function buildStartupEvents(entry: ServiceDefinition, bootedAt: number): readonl
     return [event('Running', started, 0), event('Starting', 'Starting service', 1)];
   }
   return [
-    ...(entry.unchecked ? [] : [event('Running', healthyMessage, 0)]),
+    ...(entry.unchecked ? [] : [event('Running', healthCheckPassedMessage, 0)]),
     event('Running', `Started task ${id} (PID ${pid}) for container ${id}`, 2),
     event('Preparing', 'Creating service runner', 2),
     event('Preparing', 'Running pre state', 3),

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
+  buildUnchangedResource,
   controlPlanePodNames,
   findActiveConfigChange,
   hasNoQuorum,
   listUnreadyStaticPods,
   type SimulatedResource,
-  staticResource,
 } from './resource-specs.ts';
 import { parseMinorVersion, type SimulatedNode } from './scenario.ts';
 import type { NodeState, World } from './world-state.ts';
@@ -166,7 +166,7 @@ export function buildStaticPodStatus(state: NodeState, name: StaticPodName, worl
       }
     : {};
   const spec = { conditions: [{ status, type: 'Ready', ...unready }], phase: 'Running', ...own };
-  return staticResource(state, `kube-system/${name}-${state.hostname}`, spec);
+  return buildUnchangedResource(state, `kube-system/${name}-${state.hostname}`, spec);
 }
 
 /** Returns whether the node's API server responds, regardless of the status that the kubelet reports. */

@@ -3,7 +3,7 @@ import {
   buildBackupFileName,
   buildOneOffFileName,
   buildUnfinishedFileName,
-  getOwnership,
+  getSnapshotOwnership,
   parseSnapshotName,
   withoutRolePrefix,
 } from '../../source/domain/snapshot-names.ts';
@@ -46,13 +46,13 @@ it.each([
   ['etcd-homelab-2026-99-01T02-30-05Z-r5.db', null],
 ])('%s: %s', (file, ownership) => {
   const name = parseSnapshotName(file);
-  expect(name && getOwnership(name, owner)).toBe(ownership);
+  expect(name && getSnapshotOwnership(name, owner)).toBe(ownership);
 });
 
 it('without a CA nothing is proven', () => {
   const keyless = { ...owner, key: null };
   const name = parseSnapshotName(buildBackupFileName(keyless, { at, revision: 5 }, false));
-  expect(name && getOwnership(name, keyless)).toBe('likely');
+  expect(name && getSnapshotOwnership(name, keyless)).toBe('likely');
 });
 
 it('the role that Talos puts before a context is no part of the name', () => {

@@ -5,7 +5,12 @@ import { maxRaftLagEntries } from '../etcd.ts';
 import { type EtcdMemberView, pickMemberToQuery } from '../etcd-members.ts';
 import { getKubernetesName } from '../kubernetes-nodes.ts';
 import type { NodeRecord } from '../node.ts';
-import { getOwnership, type ParsedSnapshotName, parseSnapshotName, type SnapshotOwner } from '../snapshot-names.ts';
+import {
+  getSnapshotOwnership,
+  type ParsedSnapshotName,
+  parseSnapshotName,
+  type SnapshotOwner,
+} from '../snapshot-names.ts';
 import { type DatedSnapshot, isDatedInFuture, sortSnapshotsByAge } from '../snapshot-order.ts';
 
 /** Judging by its name, this file is a snapshot of this cluster. */
@@ -17,7 +22,7 @@ export interface BackupFile extends ParsedSnapshotName {
 function parseOwnSnapshotFiles(files: readonly string[], owner: SnapshotOwner): readonly BackupFile[] {
   return files.flatMap((file) => {
     const name = parseSnapshotName(file);
-    const ownership = name && getOwnership(name, owner);
+    const ownership = name && getSnapshotOwnership(name, owner);
     const isProven = ownership === 'proven';
     return name && (isProven || ownership === 'likely') ? [{ ...name, isProven }] : [];
   });
@@ -32,7 +37,7 @@ export const listClusterBackups = (files: readonly string[], owner: SnapshotOwne
 /** Whether the file looks like a snapshot but its name does not identify a cluster. */
 export function isUnattributedSnapshot(file: string, owner: SnapshotOwner): boolean {
   const name = parseSnapshotName(file);
-  if (name) return name.kind !== 'unfinished' && getOwnership(name, owner) === 'unknown';
+  if (name) return name.kind !== 'unfinished' && getSnapshotOwnership(name, owner) === 'unknown';
   return /^etcd[-.]/.test(file) && !/\.(?:decrypted|unverified|part|log|sha256)$/.test(file);
 }
 
@@ -110,7 +115,11 @@ export function listSupersededSaves(all: readonly BackupFile[], now: number): re
 const maxSnapshotDurationMs = 60 * 60_000;
 
 /** Lists the unfinished files left behind by snapshot jobs that were killed. */
-export const listAbandoned = (files: readonly string[], owner: SnapshotOwner, now: number): readonly string[] =>
+export const listAbandonedSnapshots = (
+  files: readonly string[],
+  owner: SnapshotOwner,
+  now: number,
+): readonly string[] =>
   parseOwnSnapshotFiles(files, owner)
     .filter(({ kind, at }) => kind === 'unfinished' && at < now - maxSnapshotDurationMs)
     .map(({ file }) => file);

@@ -3,16 +3,21 @@ import { isDowngrade } from '../upgrade/path.ts';
 import { kubernetesPartLabels } from '../upgrade-k8s/images.ts';
 import { applyStepDefinition, keepActionInfo } from './kinds/apply.ts';
 import type { ActionInfo, RunTitleInput, StepKindDefinition } from './kinds/kind.ts';
-import { rebootStep, resetStep, rollbackStep, shutdownStep } from './kinds/power.ts';
+import {
+  rebootStepDefinition,
+  resetStepDefinition,
+  rollbackStepDefinition,
+  shutdownStepDefinition,
+} from './kinds/power.ts';
 import { upgradeStepDefinition } from './kinds/upgrade.ts';
 import type { PowerStepTask, RunAction, RunPlan, RunTask } from './types.ts';
 
 export const stepDefinitionByKind: Readonly<Record<RunTask['kind'], StepKindDefinition>> = {
   upgrade: upgradeStepDefinition,
-  reboot: rebootStep,
-  shutdown: shutdownStep,
-  rollback: rollbackStep,
-  reset: resetStep,
+  reboot: rebootStepDefinition,
+  shutdown: shutdownStepDefinition,
+  rollback: rollbackStepDefinition,
+  reset: resetStepDefinition,
   apply: applyStepDefinition,
 };
 

@@ -27,7 +27,8 @@ interface IntermediateVersions {
   readonly reachesTarget: boolean;
 }
 
-const addReleaseRemedy = (minor: string) => `add the latest patch of Talos ${minor} to the releases in config.json`;
+const formatAddReleaseRemedy = (minor: string) =>
+  `add the latest patch of Talos ${minor} to the releases in config.json`;
 
 /** Lists the latest patch of the running minor, then of each minor in between (Talos docs, Upgrading Talos). */
 function findIntermediateVersions(from: string, target: string, table: ReleaseTable): IntermediateVersions {
@@ -42,7 +43,10 @@ function findIntermediateVersions(from: string, target: string, table: ReleaseTa
   }
   const latest = findLatestStablePatch(table, source);
   const versions = latest !== null && compareVersions(from, latest) < 0 ? [latest] : [];
-  const unknownPatch = makeClusterWarning(`the latest patch of Talos ${source} is unknown`, addReleaseRemedy(source));
+  const unknownPatch = makeClusterWarning(
+    `the latest patch of Talos ${source} is unknown`,
+    formatAddReleaseRemedy(source),
+  );
   const problems = latest === null ? [unknownPatch] : [];
   for (let count = 1; count < distance; count++) {
     const minor = getNextMinor(source, count) ?? source;
@@ -50,7 +54,7 @@ function findIntermediateVersions(from: string, target: string, table: ReleaseTa
     if (intermediate === null) {
       const gap = makeClusterBlocker(
         `no release of Talos ${minor}, an intermediate step, is known`,
-        addReleaseRemedy(minor),
+        formatAddReleaseRemedy(minor),
       );
       return { versions, problems: [...problems, gap], reachesTarget: false };
     }

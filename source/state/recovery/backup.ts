@@ -1,7 +1,7 @@
 import { readdir, rm, stat, statfs } from 'node:fs/promises';
 import path from 'node:path';
 import { formatBytes } from '../../domain/bytes.ts';
-import { listAbandoned, listClusterBackups } from '../../domain/recovery/snapshots.ts';
+import { listAbandonedSnapshots, listClusterBackups } from '../../domain/recovery/snapshots.ts';
 import type { RunSnapshot } from '../../domain/run/types.ts';
 import {
   buildBackupFileName,
@@ -155,7 +155,7 @@ export async function takeBackup(job: BackupJob): Promise<CompletedBackup | Snap
       return { problem: describeExistingFile(target.file), isRefused: true };
     for (const one of new Set([folder, at])) {
       makePrivateFolderSync(one);
-      await removeFiles(one, listAbandoned(await readdir(one), cluster, now));
+      await removeFiles(one, listAbandonedSnapshots(await readdir(one), cluster, now));
     }
     const taken = await takeEtcdSnapshot({ ...job, path: path.join(at, buildUnfinishedFileName(cluster, now)) });
     if ('snapshot' in taken) return await finalizeBackup(job, taken);

@@ -23,7 +23,7 @@ import { getPartRequestKey, type PartRequest, partRequest } from './part-request
 import type { TabChoices, TabInput } from './tab.ts';
 
 /** Returns e.g. "88 ESTABLISHED, 12 LISTEN". */
-export const statesText = (connections: readonly Connection[]): string =>
+export const connectionStatesText = (connections: readonly Connection[]): string =>
   countSocketStates(connections)
     .map(([state, count]) => `${count} ${state}`)
     .join(', ');
@@ -68,7 +68,7 @@ function connectionGroupDetails(
   const facts: readonly DetailLine[] = [
     { label: 'unanswered', text: unanswered === 0 ? '' : `▲ by ${unresponsivePeers}`, tone: 'warning' },
     { label: 'listens on', text: listeners.map(({ local }) => endpointText(local)).join(', ') },
-    { label: 'states', text: statesText(connections) },
+    { label: 'states', text: connectionStatesText(connections) },
     { label: 'programs', text: programs.join(', ') },
   ];
   return facts.filter(({ text }) => text !== '');
@@ -123,7 +123,7 @@ function peerGroupRow(group: PeerGroup, resolveName: NameResolver): SheetRow {
       machine,
       String(connections.length),
       `${unansweredText(group)}${[...new Set(ports.map(portPurposeText))].join(' · ')}`,
-      statesText(connections),
+      connectionStatesText(connections),
       listProgramNames(connections).join(', ') || unknownText,
     ],
     words: ports.map(portText).join(' '),

@@ -25,7 +25,12 @@ import {
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import { byteRateText, explainMissingValue, linkSpeedText, linkStateText, unknownText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
-import { connectionsSection, getConnections, listConnectionParts, statesText } from './network-connections.ts';
+import {
+  connectionStatesText,
+  connectionsSection,
+  getConnections,
+  listConnectionParts,
+} from './network-connections.ts';
 import { getPartRequestKey, partRequest } from './part-requests.ts';
 import type { TabDefinition, TabInput } from './tab.ts';
 
@@ -303,7 +308,9 @@ function summaryText(input: TabInput, { links }: VisibleLinks): string {
   const up = links.filter((link) => isLinkUp(link) !== false).length;
   const phrases = [
     links.length === 0 ? 'network' : `${up} of ${pluralize(links.length, 'link')} up`,
-    ...(connections.length === 0 ? [] : [`${pluralize(connections.length, 'socket')}: ${statesText(connections)}`]),
+    ...(connections.length === 0
+      ? []
+      : [`${pluralize(connections.length, 'socket')}: ${connectionStatesText(connections)}`]),
   ];
   return phrases.join(', ');
 }

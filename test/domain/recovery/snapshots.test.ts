@@ -6,7 +6,7 @@ import {
   findNewerBackup,
   hasUpToDateMember,
   isUnattributedSnapshot,
-  listAbandoned,
+  listAbandonedSnapshots,
   listClusterBackups,
   listSupersededSaves,
   rankSnapshotSources,
@@ -51,9 +51,9 @@ it('the snapshots of a cluster are those with its CA, and old ones with its name
 it('what a killed job has left is known after an hour', () => {
   const name = buildUnfinishedFileName(homelab, first);
   const files = [name, `${name}.unverified`, `${name}.unverified.part`, nameOf(0, 5), 'etcd.db.unverified'];
-  expect(listAbandoned(files, homelab, first + day)).toEqual(files.slice(0, 3));
-  expect(listAbandoned(files, homelab, first + 60_000)).toEqual([]);
-  expect(listAbandoned(files, namesake, first + day)).toEqual([]);
+  expect(listAbandonedSnapshots(files, homelab, first + day)).toEqual(files.slice(0, 3));
+  expect(listAbandonedSnapshots(files, homelab, first + 60_000)).toEqual([]);
+  expect(listAbandonedSnapshots(files, namesake, first + day)).toEqual([]);
 });
 
 describe('whom to ask', () => {

@@ -44,7 +44,7 @@ const powerStepDefaults = {
     }),
 };
 
-export const rebootStep: StepKindDefinition<PowerTaskOfKind<'reboot'>> = {
+export const rebootStepDefinition: StepKindDefinition<PowerTaskOfKind<'reboot'>> = {
   ...powerStepDefaults,
   noun: 'reboot',
   participle: 'rebooted',
@@ -53,7 +53,7 @@ export const rebootStep: StepKindDefinition<PowerTaskOfKind<'reboot'>> = {
   wanted: 'rebooted',
 };
 
-export const shutdownStep: StepKindDefinition<PowerTaskOfKind<'shutdown'>> = {
+export const shutdownStepDefinition: StepKindDefinition<PowerTaskOfKind<'shutdown'>> = {
   ...powerStepDefaults,
   noun: 'shutdown',
   participle: 'shut down',
@@ -73,7 +73,7 @@ export function describeRollbackResult(from: string, seen: NodeObservation | nul
   return `went ${isRolledForward(from, seen) ? 'forward' : 'back'} to ${seen.version}`;
 }
 
-export const rollbackStep: StepKindDefinition<PowerTaskOfKind<'rollback'>> = {
+export const rollbackStepDefinition: StepKindDefinition<PowerTaskOfKind<'rollback'>> = {
   ...powerStepDefaults,
   noun: 'rollback',
   participle: 'rolled back',
@@ -87,7 +87,7 @@ export const rollbackStep: StepKindDefinition<PowerTaskOfKind<'rollback'>> = {
   },
 };
 
-export const resetStep: StepKindDefinition<PowerTaskOfKind<'reset'>> = {
+export const resetStepDefinition: StepKindDefinition<PowerTaskOfKind<'reset'>> = {
   ...powerStepDefaults,
   noun: 'reset',
   participle: 'reset',
