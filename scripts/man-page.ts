@@ -24,7 +24,7 @@ const examplesOf = (name: string): string =>
   (examplesByHelpPage[name] ?? []).map(([purpose, line]) => term(`$ ${line}`, purpose)).join('');
 
 function commandPart(page: HelpPage): string {
-  const { name, words = '', summary, details } = page;
+  const { name, text: words = '', summary, details } = page;
   const text = [summary, ...(details?.split('\n') ?? [])].map(plain).join('\n.br\n');
   return `.SS ${plain(`${name} ${words}`.trim())}\n${text}\n${optionsOf(getOwnOptions(page))}${examplesOf(name)}`;
 }

@@ -26,9 +26,9 @@ function setUpCompileCache(): void {
 
 async function runCli(argv: readonly string[]): Promise<void> {
   const args = readArguments(argv);
-  const { instead, page } = args;
-  if (instead === 'version') process.stdout.write(`${packageJson.version}\n`);
-  else if (instead === 'help') process.stdout.write((await import('./commands/help.ts')).formatHelp(page));
+  const { infoRequest, page } = args;
+  if (infoRequest === 'version') process.stdout.write(`${packageJson.version}\n`);
+  else if (infoRequest === 'help') process.stdout.write((await import('./commands/help.ts')).formatHelp(page));
   else await (await import('./commands/main.ts')).main(args);
 }
 

@@ -9,9 +9,9 @@ const namesOf = (options: OptionSpecs): string =>
     .join(', ');
 
 function commandRow(page: HelpPage): string {
-  const { name, words = '', summary } = page;
+  const { name, text = '', summary } = page;
   const own = namesOf(getOwnOptions(page));
-  return `- \`${`${name} ${words}`.trim()}\`: ${summary}${own && ` (${own})`}`;
+  return `- \`${`${name} ${text}`.trim()}\`: ${summary}${own && ` (${own})`}`;
 }
 
 /** One line for each command and exit code. Options are only named, because `--help` explains them. */

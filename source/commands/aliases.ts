@@ -36,7 +36,7 @@ const etcdCommandBySynonym: Readonly<Record<string, readonly [name: string, word
 const formatPressKeyHint = (key: string): string => `start talos-tui, choose the node and press ${key}`;
 const formatTalosctlHint = (command: string): string => `not a talos-tui command; run talosctl ${command}`;
 const formatKubectlHint = (command: string): string => `not a talos-tui command; run kubectl ${command}`;
-const formatCommandHint = (words: string): string => `run: talos-tui ${words}`;
+const formatCommandHint = (text: string): string => `run: talos-tui ${text}`;
 
 /** Maps commands that people know from talosctl, kubectl and k9s to advice on what to use instead. */
 const hintByForeignCommand: Readonly<Record<string, string>> = {

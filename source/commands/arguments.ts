@@ -25,7 +25,7 @@ export interface ParsedArguments {
   readonly request: unknown;
   readonly program: ProgramOptions;
   /** Names the output to print instead of running the command. If it is null, the command runs. */
-  readonly instead: 'help' | 'version' | null;
+  readonly infoRequest: 'help' | 'version' | null;
 }
 
 function parseDemoOption(name: string | undefined): DemoChoice | null {
@@ -126,25 +126,25 @@ function findHelpPage([first = '', second]: readonly string[]): HelpPage | null 
 }
 
 function parseCommandLine(argv: readonly string[], page: HelpPage | null): ParsedArguments {
-  const { values, words } = parseOptions(argv, (page ?? liveViewCommand).options);
-  const instead = values.help ? 'help' : values.version ? 'version' : null;
+  const { values, args } = parseOptions(argv, (page ?? liveViewCommand).options);
+  const infoRequest = values.help ? 'help' : values.version ? 'version' : null;
   // Help is printed even if the rest of the line is wrong.
-  if (instead !== null) {
-    const command = allCommands.find((one) => one.name === words[0]) ?? liveViewCommand;
-    return { command, page, request: null, program: toProgramOptions({}, liveViewCommand), instead };
+  if (infoRequest !== null) {
+    const command = allCommands.find((one) => one.name === args[0]) ?? liveViewCommand;
+    return { command, page, request: null, program: toProgramOptions({}, liveViewCommand), infoRequest };
   }
   const program = toProgramOptions(values, liveViewCommand);
-  const command = findCommand(words);
+  const command = findCommand(args);
   rejectOtherCommandsOptions(command, values);
   if (values.once) rejectOnceOption(command);
-  const request = command.read(values, words.slice(1));
-  return { command, page, request, program: { ...program, flags: toConfigFlags(values, command) }, instead };
+  const request = command.read(values, args.slice(1));
+  return { command, page, request, program: { ...program, flags: toConfigFlags(values, command) }, infoRequest };
 }
 
 /** @throws AppError `configuration` for invalid usage (exit code 64) */
 export function readArguments(typed: readonly string[]): ParsedArguments {
   const argv = expandAliases(normalizeArgv(typed));
-  const page = findHelpPage(parsePartialCommandLine(argv).words);
+  const page = findHelpPage(parsePartialCommandLine(argv).args);
   try {
     return parseCommandLine(argv, page);
   } catch (error) {

@@ -42,7 +42,7 @@ export type CommandGroup = 'cluster' | 'change' | 'machine' | 'setup';
 export interface HelpPage<T extends OptionSpecs = OptionSpecs> {
   readonly name: string;
   /** The positional arguments in the usage line, e.g. `[NODE…]`. */
-  readonly words?: string;
+  readonly text?: string;
   readonly summary: string;
   readonly options: T;
   /** Extra paragraphs, one per line, that appear only in this command's own help. */

@@ -49,8 +49,8 @@ const titleByCommandGroup: Readonly<Record<CommandGroup, string>> = {
   setup: 'Setup',
 };
 
-const formatCommandRow = ({ name, words = '', summary }: HelpPage): string =>
-  formatHelpRow(`${name} ${words}`.trim(), summary);
+const formatCommandRow = ({ name, text = '', summary }: HelpPage): string =>
+  formatHelpRow(`${name} ${text}`.trim(), summary);
 
 /** Returns a heading, its lines and a blank line. An empty section is left out. */
 const sectionLines = (title: string, lines: readonly string[]): readonly string[] =>
@@ -99,11 +99,11 @@ function formatProgramHelp(): string {
 }
 
 function formatCommandHelp(page: HelpPage): string {
-  const { name, words = '', summary, details, subcommands = [] } = page;
+  const { name, text = '', summary, details, subcommands = [] } = page;
   return [
     ...wrapWords(`talos-tui ${name}: ${summary}`, helpWidth),
     '',
-    ...sectionLines('Usage', [`  talos-tui ${[name, words, '[OPTIONS]'].filter((word) => word !== '').join(' ')}`]),
+    ...sectionLines('Usage', [`  talos-tui ${[name, text, '[OPTIONS]'].filter((word) => word !== '').join(' ')}`]),
     ...(details?.split('\n') ?? []).flatMap((paragraph) => [...wrapWords(paragraph, helpWidth), '']),
     ...sectionLines('Subcommands', subcommands.map(formatCommandRow)),
     ...sectionLines('Options', optionRows(getOwnOptions(page))),

@@ -138,7 +138,7 @@ function findOptionError({ name, rawName, value, inlineValue }: OptionToken, own
 interface ParsedOptions {
   /** The values by option name, covering the options of all commands. */
   readonly values: OptionValues<OptionSpecs> & OptionValues<typeof sharedOptions>;
-  readonly words: readonly string[];
+  readonly args: readonly string[];
 }
 
 /** A command line whose last word is incomplete, as in shell completion. */
@@ -148,7 +148,7 @@ interface PartialCommandLine {
   /** The values of the other options. */
   readonly values: Readonly<Record<string, unknown>>;
   /** The positional arguments. */
-  readonly words: readonly string[];
+  readonly args: readonly string[];
 }
 
 export function parsePartialCommandLine(argv: readonly string[]): PartialCommandLine {
@@ -160,10 +160,10 @@ export function parsePartialCommandLine(argv: readonly string[]): PartialCommand
   } as const;
   const { tokens, values, positionals } = parseArgs({ ...config, tokens: true });
   const last = tokens.at(-1);
-  if (last?.kind !== 'option') return { option: null, values, words: positionals };
+  if (last?.kind !== 'option') return { option: null, values, args: positionals };
   const { [last.name]: _, ...others } = values;
   const option = last.value === undefined ? null : (allOptions[last.name] ?? null);
-  return { option, values: others, words: positionals };
+  return { option, values: others, args: positionals };
 }
 
 /** Returns null if there is no positional argument. `argv` must have passed through `normalizeArgv`. */
@@ -185,5 +185,5 @@ export function parseOptions(argv: readonly string[], own: OptionSpecs): ParsedO
     if (problem !== null) throw usageError(problem);
   }
   const { values, positionals } = parseArgs({ ...config, strict: true });
-  return { values: values as ParsedOptions['values'], words: positionals };
+  return { values: values as ParsedOptions['values'], args: positionals };
 }

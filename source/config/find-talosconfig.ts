@@ -13,10 +13,10 @@ export interface SearchedLocation {
   /** The name of a flag or an environment variable, or a path. */
   readonly place: string;
   /** The result of the search there, e.g. "no such file". */
-  readonly found: string;
+  readonly result: string;
 }
 
-export const formatSearchedLocation = ({ place, found }: SearchedLocation): string => `${place}: ${found}`;
+export const formatSearchedLocation = ({ place, result }: SearchedLocation): string => `${place}: ${result}`;
 
 export interface TalosconfigSearch {
   /** The path is absolute. `file` is null if no talosconfig was found. */
@@ -50,21 +50,21 @@ export async function findTalosconfig(places: HostEnv, names: TalosconfigPathOpt
     if (name && names.newFile && (await readConfigurationFile(names.newFile, 'talosconfig')) === null)
       return { file: null, searched };
     if (name) return { file: await readExplicitFile(places, name, namedBy, searched), searched };
-    searched.push({ place: namedBy, found: unsetText });
+    searched.push({ place: namedBy, result: unsetText });
   }
   for (const path of listDefaultPaths(places, names.configDirectory)) {
     const text = await readConfigurationFile(path, 'talosconfig');
     // talosctl itself creates an empty talosconfig when it contacts a machine without having one.
     const isEmpty = text !== null && parseContextNames(text)?.length === 0;
     if (text !== null && !isEmpty) return { file: { path, text }, searched };
-    searched.push({ place: sanitizeLine(path), found: isEmpty ? 'no contexts in it' : 'no such file' });
+    searched.push({ place: sanitizeLine(path), result: isEmpty ? 'no contexts in it' : 'no such file' });
   }
   return { file: null, searched };
 }
 
 /** Considers only `--talosconfig`, because a practice cluster must never find a real talosconfig. */
 export async function findNamedTalosconfig(places: HostEnv, flag: string | undefined): Promise<TalosconfigSearch> {
-  if (!flag) return { file: null, searched: [{ place: '--talosconfig', found: 'not given' }] };
+  if (!flag) return { file: null, searched: [{ place: '--talosconfig', result: 'not given' }] };
   return { file: await readExplicitFile(places, flag, '--talosconfig', []), searched: [] };
 }
 
@@ -89,7 +89,7 @@ async function readExplicitFile(places: HostEnv, name: string, namedBy: string, 
   const path = expandPath(name, places.workingDirectory, places.homeDirectory);
   const text = await readConfigurationFile(path, 'talosconfig');
   if (text !== null) return { path, text };
-  const allSearched = [...before, { place: namedBy, found: `${sanitizeLine(path)}, no such file` }];
+  const allSearched = [...before, { place: namedBy, result: `${sanitizeLine(path)}, no such file` }];
   throw new AppError(
     'configuration',
     [

@@ -137,11 +137,11 @@ class LenientJsonParser {
 }
 
 class JsonSyntaxError extends Error {
-  readonly mistake: JsonErrorDetails;
+  readonly details: JsonErrorDetails;
 
   constructor(details: JsonErrorDetails) {
     super(details.what);
-    this.mistake = details;
+    this.details = details;
   }
 }
 
@@ -150,7 +150,7 @@ export function parseJsonWithComments(source: string): { value: unknown } | { pr
   try {
     return { value: new LenientJsonParser(source).document() };
   } catch (error) {
-    if (error instanceof JsonSyntaxError) return { problem: error.mistake };
+    if (error instanceof JsonSyntaxError) return { problem: error.details };
     throw error;
   }
 }

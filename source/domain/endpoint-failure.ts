@@ -55,12 +55,12 @@ export function explainEndpointFailure(
  * it and it is also an endpoint. The state of all other nodes is unknown.
  */
 export function attributeNodeFailure(
-  { trouble, endpoints }: { readonly trouble: Failure | null; readonly endpoints: readonly string[] },
+  { accessFailure, endpoints }: { readonly accessFailure: Failure | null; readonly endpoints: readonly string[] },
   node: Pick<NodeRecord, 'address' | 'sources'>,
   failure: Failure,
 ): Failure {
-  if (!trouble || !perEndpointFailureKinds.includes(failure.kind)) return failure;
+  if (!accessFailure || !perEndpointFailureKinds.includes(failure.kind)) return failure;
   const isEndpoint = endpoints.some((endpoint) => toCanonicalHost(endpoint) === toCanonicalHost(node.address));
   if (isEndpoint && isExplicitNode(node)) return failure;
-  return { ...trouble, kind: 'endpoint' };
+  return { ...accessFailure, kind: 'endpoint' };
 }

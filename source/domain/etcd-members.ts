@@ -17,7 +17,7 @@ export interface EtcdMemberView {
   /** The address of the member's node, as passed to `-n`, or null if no known node runs it. */
   readonly address: string | null;
   readonly role: 'leader' | 'member' | 'learner';
-  readonly standing: EtcdMemberHealth;
+  readonly health: EtcdMemberHealth;
   /** A phrase such as "is not responding", or null if the member is healthy. */
   readonly reason: string | null;
   /** The reason worded for a table column, e.g. "not responding", or null if the member is healthy. */
@@ -55,15 +55,15 @@ function canRunEtcd(node: NodeRecord): boolean {
 }
 
 interface MemberAssessment {
-  readonly standing: EtcdMemberHealth;
+  readonly health: EtcdMemberHealth;
   readonly reason: string | null;
   /** The label is only set if it differs from the reason. */
   readonly label?: string;
 }
 
-const notStartedAssessment: MemberAssessment = { standing: 'unhealthy', reason: 'has not started' };
+const notStartedAssessment: MemberAssessment = { health: 'unhealthy', reason: 'has not started' };
 const noResponseAssessment: MemberAssessment = {
-  standing: 'not known',
+  health: 'not known',
   reason: 'is not responding',
   label: 'not responding',
 };
@@ -71,36 +71,36 @@ const noResponseAssessment: MemberAssessment = {
 /** This is the fallback if etcd as a whole cannot be assessed. */
 function assessFromOwnStatus(node: NodeRecord, { summary }: MemberContext): MemberAssessment {
   const { etcdStatus } = node.facts;
-  if (isNotAllowed(etcdStatus)) return { standing: 'not allowed', reason: 'not allowed' };
+  if (isNotAllowed(etcdStatus)) return { health: 'not allowed', reason: 'not allowed' };
   const canRespond = node.contact.failures < failureThreshold;
   if (etcdStatus.status === 'loading' && canRespond && summary.isPending) {
-    return { standing: 'reading', reason: 'is still loading', label: 'still loading' };
+    return { health: 'reading', reason: 'is still loading', label: 'still loading' };
   }
   const status = getFreshEtcdStatus(node);
   if (status === null) return hasNoEtcdYet(node) ? notStartedAssessment : noResponseAssessment;
   const problem = status.errors[0] ?? (status.leaderId === null ? 'sees no leader' : null);
-  return problem === null ? { standing: 'not known', reason: 'responds' } : { standing: 'unhealthy', reason: problem };
+  return problem === null ? { health: 'not known', reason: 'responds' } : { health: 'unhealthy', reason: problem };
 }
 
 /** Assesses a control plane that is missing from a successfully read member list. */
 function assessUnlistedNode(id: string | null, node: NodeRecord): MemberAssessment {
-  if (id === null) return { standing: 'unhealthy', reason: 'is not an etcd member', label: 'not an etcd member' };
+  if (id === null) return { health: 'unhealthy', reason: 'is not an etcd member', label: 'not an etcd member' };
   // The node may have just joined, since its status and the member list were read at different times.
   return getFreshEtcdStatus(node) === null
-    ? { standing: 'unhealthy', reason: 'is no longer an etcd member', label: 'no longer an etcd member' }
-    : { standing: 'not known', reason: 'is not in the member list', label: 'not in the member list' };
+    ? { health: 'unhealthy', reason: 'is no longer an etcd member', label: 'no longer an etcd member' }
+    : { health: 'not known', reason: 'is not in the member list', label: 'not in the member list' };
 }
 
 function assessMember(id: string | null, node: NodeRecord | null, context: MemberContext): MemberAssessment {
   const { members, list } = context.summary;
   const condition = members?.find((one) => one.id === id);
-  if (condition?.healthy) return { standing: 'healthy', reason: null };
+  if (condition?.healthy) return { health: 'healthy', reason: null };
   // A member is silent if it has started but reports no status.
   const isSilent =
     !(node && getFreshEtcdStatus(node)) && context.members.some((one) => one.id === id && one.hostname !== '');
-  if (condition && isSilent) return { ...noResponseAssessment, standing: 'unhealthy' };
-  if (condition) return { standing: 'unhealthy', reason: condition.reason };
-  if (node === null) return { standing: 'not known', reason: 'has no known node' };
+  if (condition && isSilent) return { ...noResponseAssessment, health: 'unhealthy' };
+  if (condition) return { health: 'unhealthy', reason: condition.reason };
+  if (node === null) return { health: 'not known', reason: 'has no known node' };
   // If the list is complete, this node cannot be a member.
   return list === 'read' && members !== null ? assessUnlistedNode(id, node) : assessFromOwnStatus(node, context);
 }
@@ -131,7 +131,7 @@ function buildMemberView(
   const status = node && getLastValue(node.facts.etcdStatus);
   const fresh = node && getFreshEtcdStatus(node);
   const isLearner = fresh?.learner ?? member?.learner ?? status?.learner ?? false;
-  const { standing, reason, label = reason } = assessMember(id, node, context);
+  const { health, reason, label = reason } = assessMember(id, node, context);
   const raised = alarms ?? fresh?.alarms ?? [];
   return {
     key: id ?? node?.address ?? '',
@@ -139,7 +139,7 @@ function buildMemberView(
     name: getDisplayName(id, member, node, context),
     address: node?.address ?? null,
     role: isLearner ? 'learner' : id !== null && id === leaderId ? 'leader' : 'member',
-    standing,
+    health,
     reason,
     label,
     status,
@@ -186,9 +186,9 @@ export function buildMemberViews(
 
 /** Members whose health is more certain are preferred for cluster-wide queries. */
 const memberPreferenceTiers: readonly ((view: EtcdMemberView) => boolean)[] = [
-  ({ standing }) => standing === 'healthy',
-  ({ standing, status, silentSince }) => standing === 'not known' && status !== null && silentSince === null,
-  ({ standing }) => standing === 'not allowed',
+  ({ health }) => health === 'healthy',
+  ({ health, status, silentSince }) => health === 'not known' && status !== null && silentSince === null,
+  ({ health }) => health === 'not allowed',
 ];
 
 /**

@@ -4,28 +4,28 @@ import type { EtcdAlarm } from './node.ts';
 
 export interface EtcdStatusText {
   readonly text: string;
-  readonly gravity: 'fine' | 'warning' | 'grave' | 'not known';
+  readonly severity: 'fine' | 'warning' | 'grave' | 'not known';
 }
 
 /** Returns e.g. "3 of 3 members healthy, can lose 1". */
 export function describeEtcd(etcd: EtcdSummary): EtcdStatusText {
   const { members, quorum, healthyVoters, alarms, learners } = etcd;
-  if (etcd.notAllowed) return { text: 'not allowed to read its status', gravity: 'not known' };
+  if (etcd.notAllowed) return { text: 'not allowed to read its status', severity: 'not known' };
   if (members === null || quorum === null) {
     return {
       text: etcd.isPending ? 'waiting for the control planes' : explainMissingStatus(etcd),
-      gravity: 'not known',
+      severity: 'not known',
     };
   }
   const voters = members.length - (learners ?? 0);
   const learnersText = learners ? ` + ${learners} learner${learners === 1 ? '' : 's'}` : '';
-  if (!quorum.held) return { text: `no quorum: ${describeLostQuorum(etcd, voters, quorum.needed)}`, gravity: 'grave' };
+  if (!quorum.held) return { text: `no quorum: ${describeLostQuorum(etcd, voters, quorum.needed)}`, severity: 'grave' };
   const few = describeTooFewRead(etcd);
-  if (few !== null) return { text: few, gravity: 'warning' };
+  if (few !== null) return { text: few, severity: 'warning' };
   const healthy = `${healthyVoters} of ${voters} member${voters === 1 ? '' : 's'} healthy${learnersText}`;
   // A learner causes a warning, because it is either waiting to be promoted or stuck.
   const isFine = members.every(({ healthy: well, learner }) => well && !learner) && alarms?.length === 0;
-  return { text: `${healthy}, can lose ${quorum.tolerates}`, gravity: isFine ? 'fine' : 'warning' };
+  return { text: `${healthy}, can lose ${quorum.tolerates}`, severity: isFine ? 'fine' : 'warning' };
 }
 
 /** Without a leader no member is healthy, so the running members are counted instead. */

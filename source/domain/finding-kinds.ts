@@ -295,20 +295,20 @@ export const findingNames = Object.keys(rulesByName) as [FindingName, ...Finding
 
 interface ClassifiedFinding {
   readonly name: FindingName;
-  readonly gravity: 'bad' | 'warning' | 'notice';
+  readonly severity: 'bad' | 'warning' | 'notice';
 }
 
 /** A problem means that something does not work or is about to fail. Every other finding is a notice. */
-export const isProblemFinding = ({ name, gravity }: ClassifiedFinding): boolean =>
-  gravity !== 'notice' && findingRulesByName[name].health !== 'notice';
+export const isProblemFinding = ({ name, severity }: ClassifiedFinding): boolean =>
+  severity !== 'notice' && findingRulesByName[name].health !== 'notice';
 
 /** Returns true if an application fails while the cluster itself may be fine. */
 export const isApplicationFinding = ({ name }: Pick<ClassifiedFinding, 'name'>): boolean =>
   findingRulesByName[name].health === 'apart';
 
 /** Returns the best health that a cluster with this finding can have. A warning only degrades it. */
-export function getImpliedHealth({ name, gravity }: ClassifiedFinding): Health {
+export function getImpliedHealth({ name, severity }: ClassifiedFinding): Health {
   const { health } = findingRulesByName[name];
-  if (gravity === 'notice' || health === 'notice' || health === 'apart') return 'healthy';
-  return gravity === 'warning' && name !== 'unknown' ? 'degraded' : health;
+  if (severity === 'notice' || health === 'notice' || health === 'apart') return 'healthy';
+  return severity === 'warning' && name !== 'unknown' ? 'degraded' : health;
 }

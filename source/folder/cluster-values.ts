@@ -27,20 +27,20 @@ interface ClusterValuesResult {
   /** This is null if the file is missing or unreadable. */
   readonly file: ParsedFile | null;
   readonly values: ClusterValues;
-  readonly mistakes: readonly FolderFileError[];
+  readonly fileErrors: readonly FolderFileError[];
 }
 
 export function parseClusterValues(files: readonly FileReadResult[]): ClusterValuesResult {
   const file = files.find((one) => one.file === clusterValuesFileName);
-  if (!file) return { file: null, values: {}, mistakes: [] };
-  if (!isParsedFile(file)) return { file: null, values: {}, mistakes: [file.mistake] };
+  if (!file) return { file: null, values: {}, fileErrors: [] };
+  if (!isParsedFile(file)) return { file: null, values: {}, fileErrors: [file.fileError] };
   const content = file.documents[0]?.value ?? {};
   const present = valueFieldNames.filter((field) => content[field] !== undefined);
   const isValid = (field: keyof ClusterValues): boolean => rulesByField[field].pattern.test(String(content[field]));
   return {
     file,
     values: Object.fromEntries(present.filter(isValid).map((field) => [field, String(content[field])])),
-    mistakes: present
+    fileErrors: present
       .filter((field) => !isValid(field))
       .map((field) => ({
         file: clusterValuesFileName,
@@ -106,7 +106,7 @@ export interface PatchFolder {
   readonly patches: readonly PatchFile[];
   /** This is set if a patch cannot be read or its nodes are unknown. No node's configuration is then complete. */
   readonly lost: FolderFileError | null;
-  readonly mistakes: readonly FolderFileError[];
+  readonly fileErrors: readonly FolderFileError[];
   readonly written: ClusterValues;
   readonly valuesFile: ParsedFile | null;
   /** This says which nodes get which patch, and why. It is absent for the standard layout with secrets. */

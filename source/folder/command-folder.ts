@@ -86,11 +86,11 @@ export function createCommandFolder(command: readonly string[], renderer: Render
       // Files that the command itself writes to the folder do not count as a change.
       state = await hashFolderState(folder, signal);
       const problems = [...new Set(entries.flatMap(({ problem }) => problem ?? []))];
-      const mistakes = problems.map((reason) => {
+      const fileErrors = problems.map((reason) => {
         const { file = '' } = entries.find(({ problem }) => problem === reason) ?? {};
         return { file, line: null, reason };
       });
-      return { entries, mistakes, given: [] };
+      return { entries, fileErrors, given: [] };
     },
   };
 }

@@ -78,7 +78,7 @@ function findLineInConfig(file: LocatableDocuments, difference: ConfigDifference
 
 export interface FolderEntries {
   readonly entries: readonly FolderConfig[];
-  readonly mistakes: readonly FolderFileError[];
+  readonly fileErrors: readonly FolderFileError[];
   readonly given: readonly string[];
 }
 
@@ -97,10 +97,10 @@ export const formatAllowKeys = (): string => `${keyLabel('compare', 'c')}, then 
 export const formatTrustRemedy = (program: string): string =>
   `Allow ${program}: press ${formatAllowKeys()}, or run ${talosTuiLine('trust', '--folder')}.`;
 
-export const toPartialReadReason = (mistake: FolderFileError): PartialReadReason => ({
-  reason: formatFolderError(mistake),
-  next: mistake.next ?? correctFileRemedy,
-  reportedAt: mistake.file,
+export const toPartialReadReason = (fileError: FolderFileError): PartialReadReason => ({
+  reason: formatFolderError(fileError),
+  next: fileError.next ?? correctFileRemedy,
+  reportedAt: fileError.file,
 });
 
 const emptyConfigFacts: ConfigFacts = {
@@ -118,12 +118,12 @@ export const createEmptyEntry = (entry: Pick<FolderConfig, 'file'> & Partial<Fol
   ...entry,
 });
 
-function createUnreadableEntry({ file, mistake }: UnreadableFile): FolderConfig {
+function createUnreadableEntry({ file, fileError }: UnreadableFile): FolderConfig {
   const role = /(?:^|[\\/])(controlplane|worker)\.ya?ml$/i.exec(file)?.[1]?.toLowerCase();
   return createEmptyEntry({
     file,
     role: role === 'controlplane' || role === 'worker' ? role : null,
-    problem: formatFolderError(mistake),
+    problem: formatFolderError(fileError),
   });
 }
 
@@ -146,8 +146,8 @@ function rejectInvalidMachineType(file: FileReadResult): FileReadResult {
   );
   if (type === undefined || (version !== 'v1alpha1' && cluster === undefined)) return file;
   const line = file.lineOf(mainDocumentId, ['machine', 'type']);
-  const mistake = { file: file.file, line, reason: 'machine.type must be controlplane or worker' };
-  return { file: file.file, path: file.path, mistake, isLikely: true };
+  const fileError = { file: file.file, line, reason: 'machine.type must be controlplane or worker' };
+  return { file: file.file, path: file.path, fileError, isLikely: true };
 }
 
 /** Explains why a folder has no configuration and what to do, naming an empty file if there is one. */
@@ -194,7 +194,7 @@ export function findCompleteConfigs(allFiles: readonly FileReadResult[]): Folder
   });
   return {
     entries: [...entries, ...broken.filter((file) => !isPatch(file)).map(createUnreadableEntry)],
-    mistakes: broken.map(({ mistake }) => mistake),
+    fileErrors: broken.map(({ fileError }) => fileError),
     given: isEncrypted ? [sopsSecretsText] : [],
   };
 }
@@ -237,14 +237,14 @@ export function withAdjacentPatches(
   const entries = whole.entries.map((entry): FolderConfig => {
     const unapplied = entry.problem === undefined ? patches.filter((patch) => isUnapplied(entry, patch)) : [];
     const parsed = unapplied.filter(isParsedFile);
-    const mistake = lost ?? unapplied.find((one): one is UnreadableFile => !isParsedFile(one))?.mistake;
+    const fileError = lost ?? unapplied.find((one): one is UnreadableFile => !isParsedFile(one))?.fileError;
     const [first] = parsed;
-    if (!mistake && !first) return entry;
+    if (!fileError && !first) return entry;
     return {
       ...entry,
       layers: [entry.documents, ...parsed.map(({ documents }) => withoutSopsMetadata(documents))],
-      missing: mistake
-        ? toPartialReadReason(mistake)
+      missing: fileError
+        ? toPartialReadReason(fileError)
         : {
             reason: `${entry.file} does not have what ${first?.file} says`,
             next: 'Write it into that file, too, or set a command that prints the merged configuration: configCommand in config.json.',

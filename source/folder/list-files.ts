@@ -17,7 +17,7 @@ export interface ListedFile {
 }
 
 type FileListResult =
-  | { readonly files: readonly ListedFile[]; readonly mistakes: readonly FolderFileError[] }
+  | { readonly files: readonly ListedFile[]; readonly fileErrors: readonly FolderFileError[] }
   | { readonly problem: string };
 
 /** These hidden files are read at the top of a folder, because templates get values from them. */
@@ -51,12 +51,12 @@ export async function listFiles(
 ): Promise<FileListResult> {
   const top = await realpath(root);
   const files: ListedFile[] = [];
-  const mistakes: FolderFileError[] = [];
+  const fileErrors: FolderFileError[] = [];
   const visited = new Set<string>([top]);
   let entries = 0;
 
   function recordError(relativePath: string, reason: string): void {
-    mistakes.push({ file: sanitizeLine(relativePath), line: null, reason });
+    fileErrors.push({ file: sanitizeLine(relativePath), line: null, reason });
   }
 
   /** A broken link is reported if it may have pointed to a matching file or to a folder. */
@@ -108,7 +108,7 @@ export async function listFiles(
   const isOverLimit = (): boolean => entries > folderLimits.entries || files.length > folderLimits.files;
 
   await walk(top, 1);
-  if (!isOverLimit()) return { files, mistakes };
+  if (!isOverLimit()) return { files, fileErrors };
   const { entries: maxEntries, files: maxFiles } = folderLimits;
   return { problem: `it has more than ${maxFiles} files of configuration, or ${maxEntries} files in all` };
 }

@@ -153,9 +153,9 @@ function listStaleOutputNotes({ entries }: FolderEntries): readonly FolderNote[]
   ];
 }
 
-const getRequiredUserActions = ({ lacksValues, asks }: PatchFolderEntries) => ({
+const getRequiredUserActions = ({ lacksValues, untrustedCommand }: PatchFolderEntries) => ({
   ...(lacksValues && { lacksValues }),
-  ...(asks && { asks }),
+  ...(untrustedCommand && { untrustedCommand }),
 });
 
 /** Returns a reader for the machine configurations in the user's folder. */
@@ -190,11 +190,11 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
     const files = await readFiles(list.files, signal);
     const whole = findCompleteConfigs(files);
     const known = { ...cluster, answers: await (options.answers ?? emptyAnswerStore).read(path) };
-    plain = await readPatchFolder(path, files, list.mistakes, known, signal);
+    plain = await readPatchFolder(path, files, list.fileErrors, known, signal);
     const rendered = plain && (await renderPatchFolder(plain, cluster, formOptions, signal));
     values = rendered?.values ?? null;
-    const { entries, mistakes, given } =
-      rendered ?? (await applyAdjacentPatches(path, whole, files, list.mistakes, known, signal));
+    const { entries, fileErrors, given } =
+      rendered ?? (await applyAdjacentPatches(path, whole, files, list.fileErrors, known, signal));
     if (entries.length === 0 && !plain?.assignments) return createFailedFolderReading(path, ...explainNoConfigs(files));
     written = createFileLocator(path, plain, entries, cluster.nodes);
     const notes = rendered ? [...rendered.notes, ...listStaleOutputNotes(whole)] : [];
@@ -203,7 +203,7 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
       path,
       entries,
       given,
-      mistakes: [...list.mistakes, ...mistakes],
+      fileErrors: [...list.fileErrors, ...fileErrors],
       ...(notes.length > 0 && { notes }),
       ...(plain?.assignments && { assignments: plain.assignments }),
       ...(rendered && getRequiredUserActions(rendered)),

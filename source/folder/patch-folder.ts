@@ -34,7 +34,7 @@ export const toFileWithProblem = (file: FileReadResult): FolderSecretsFile =>
         documents: [],
         lineOf: () => null,
         isJsonPatch: false,
-        problem: formatFolderError(file.mistake),
+        problem: formatFolderError(file.fileError),
       };
 
 /** An unreadable secrets file is recognised by its name. It may be locked, e.g. by git-crypt. */
@@ -55,7 +55,7 @@ export function parsePatchFolder(
   for (const file of files) {
     const target = parsePatchTarget(file.file);
     if (target) patches.push({ ...toFileWithProblem(file), target });
-    else if (target === null && !isParsedFile(file)) lost.push(file.mistake);
+    else if (target === null && !isParsedFile(file)) lost.push(file.fileError);
     else if (target === null && isParsedFile(file) && file.documents.some(isTalosDocument))
       lost.push(createUnknownTargetError(file.file));
   }
@@ -63,11 +63,11 @@ export function parsePatchFolder(
     files.filter(isSecretsBundle).find(({ file }) => !/[\\/]/.test(file)) ??
     (patches.length > 0 ? findUnreadableSecrets(files) : undefined);
   if (!secrets) return null;
-  const { file: valuesFile, values: written, mistakes: valueErrors } = parseClusterValues(files);
-  const broken = files.flatMap((file) => (parsePatchTarget(file.file) && !isParsedFile(file) ? file.mistake : []));
-  const mistakes = [...valueErrors, ...broken, ...lost.filter((one) => !unlisted.includes(one))];
-  const own = isParsedFile(secrets) ? secrets : { ...toFileWithProblem(secrets), problem: secrets.mistake.reason };
-  return { path, secrets: own, patches, lost: lost[0] ?? null, mistakes, written, valuesFile };
+  const { file: valuesFile, values: written, fileErrors: valueErrors } = parseClusterValues(files);
+  const broken = files.flatMap((file) => (parsePatchTarget(file.file) && !isParsedFile(file) ? file.fileError : []));
+  const fileErrors = [...valueErrors, ...broken, ...lost.filter((one) => !unlisted.includes(one))];
+  const own = isParsedFile(secrets) ? secrets : { ...toFileWithProblem(secrets), problem: secrets.fileError.reason };
+  return { path, secrets: own, patches, lost: lost[0] ?? null, fileErrors, written, valuesFile };
 }
 
 /** Returns the first unreadable patch that may apply to a node, or null. `own` holds the node's patches. */
@@ -116,10 +116,10 @@ export interface DecryptionTools {
   isInstalled(file: string): boolean;
 }
 
-/** Either the user has not allowed the decrypting program yet (`asks`), or `note` explains the failure. */
+/** Either the user has not allowed the decrypting program yet (`untrustedCommand`), or `note` explains the failure. */
 interface DecryptionFailure {
   readonly missing: PartialReadReason;
-  readonly asks?: readonly string[];
+  readonly untrustedCommand?: readonly string[];
   readonly note?: FolderNote;
 }
 
@@ -161,7 +161,7 @@ async function decryptFile(
   }
   if (!(await isTrusted(folder.path, ['sops', '--decrypt', file]))) {
     return {
-      asks: buildSopsCommand(folder),
+      untrustedCommand: buildSopsCommand(folder),
       missing: { reason: `${file} is encrypted`, next: formatTrustRemedy('sops') },
     };
   }

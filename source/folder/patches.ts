@@ -134,7 +134,7 @@ export function buildPatchForNode(
   difference: ConfigDifference,
 ): { readonly text: string } | { readonly problem: string } {
   const fix = buildFixPatch(difference);
-  if (typeof fix.why === 'string') return { problem: fix.why };
+  if (typeof fix.reason === 'string') return { problem: fix.reason };
   return { text: stringify(fix, { lineWidth: 0 }) };
 }
 

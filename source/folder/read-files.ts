@@ -7,7 +7,7 @@ import type { ListedFile, ParsedFile } from './list-files.ts';
 import { parsePatchTarget, readJsonPatch } from './patches.ts';
 
 export interface UnreadableFile extends ListedFile {
-  readonly mistake: FolderFileError;
+  readonly fileError: FolderFileError;
   /** This is true if the file looks like a complete configuration rather than, say, a template. */
   readonly isLikely: boolean;
 }
@@ -30,7 +30,7 @@ async function readConfigFile(listedFile: ListedFile, state: string): Promise<Fi
   const found = await readTextFile(path);
   if (found === null) return null;
   if ('problem' in found) {
-    return { ...listedFile, mistake: { file, line: null, reason: found.problem }, isLikely: true };
+    return { ...listedFile, fileError: { file, line: null, reason: found.problem }, isLikely: true };
   }
   const text = normalizeLineEndings(found.text);
   if (!mayBeTalosFile(file, text))
@@ -42,7 +42,7 @@ async function readConfigFile(listedFile: ListedFile, state: string): Promise<Fi
   }
   const patch = readJsonPatch(text);
   if (patch) return { ...listedFile, state, ...patch, isJsonPatch: true };
-  return { ...listedFile, mistake: { file, ...read }, isLikely: machineConfigPattern.test(text) };
+  return { ...listedFile, fileError: { file, ...read }, isLikely: machineConfigPattern.test(text) };
 }
 
 /** Reads the files, using cached results for unchanged ones. Files that no longer exist are omitted. */

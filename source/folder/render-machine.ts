@@ -50,7 +50,7 @@ async function withDecryptedFolder<T>(
   const list = await listFiles(folder, /\.ya?ml$/i, tools.signal);
   if ('problem' in list) throw new AppError('configuration', `${folder} cannot be read: ${list.problem}`);
   const files = await createFileReader()(list.files, tools.signal);
-  const plain = parsePatchFolder(folder, files, list.mistakes);
+  const plain = parsePatchFolder(folder, files, list.fileErrors);
   if (!plain) throw new AppError('configuration', `${folder} has no secrets.yaml`);
   const { file, problem } = plain.secrets;
   if (problem !== undefined) throw new AppError('configuration', `${file} cannot be read: ${problem}`);

@@ -71,7 +71,7 @@ export interface PatchFolderEntries extends FolderEntries {
   readonly lacksValues: boolean;
   readonly notes: readonly FolderNote[];
   /** This is the command that would decrypt the secrets, set until the user allows it. */
-  readonly asks?: readonly string[];
+  readonly untrustedCommand?: readonly string[];
 }
 
 /** Returns every string in the value that is long enough to be a secret. */
@@ -150,7 +150,7 @@ interface NodeRenderResult {
 
 interface NodeRenderJob {
   readonly own: readonly PatchFile[];
-  readonly its: Pick<FolderConfig, 'file' | 'addresses' | 'locate'>;
+  readonly identity: Pick<FolderConfig, 'file' | 'addresses' | 'locate'>;
   readonly role: 'controlplane' | 'worker';
   /** Builds a partial configuration from only the values in these patches. */
   toPartial(subset: readonly PatchFile[], missing: PartialReadReason, refused?: PatchFile): FolderConfig;
@@ -202,7 +202,7 @@ function createConfigRenderer(
 
 /** Combines the values that the nodes report with those in `cluster.yaml`. */
 async function readClusterInputs(folder: PatchFolder, cluster: RunningCluster, signal: AbortSignal) {
-  const response: NodeConfigReport | { readonly problem: string } = await cluster.ask(signal);
+  const response: NodeConfigReport | { readonly problem: string } = await cluster.readConfig(signal);
   const isKnown = 'documents' in response;
   return {
     given: withFolderValues(isKnown ? getGenConfigInputs(response) : { missing: response.problem }, folder.written),
@@ -244,7 +244,7 @@ export async function renderPatchFolder(
   const { patches, closed: closedPatch } = await decryptPatches(found, tools, signal);
   const folder = { ...found, patches };
   const closed = 'missing' in secrets ? secrets.missing : null;
-  const { asks, note } = 'missing' in secrets && !folder.secrets.isAbsent ? secrets : { ...closedPatch };
+  const { untrustedCommand, note } = 'missing' in secrets && !folder.secrets.isAbsent ? secrets : { ...closedPatch };
   const { given, notes, documents: running } = await readClusterInputs(folder, cluster, signal);
   const used = 'documents' in secrets ? secrets : await extractClusterSecrets(running, tools, signal);
   const render = used && !('missing' in given) ? createConfigRenderer(folder, used, given, tools, signal) : null;
@@ -254,10 +254,10 @@ export async function renderPatchFolder(
   const uncertainty = locked ?? findGuessedPatchBlocker(folder);
 
   /** If talosctl refuses one patch, the node is compared with the remaining patches only. */
-  async function renderComplete({ own, its, role, toPartial }: NodeRenderJob): Promise<NodeRenderResult> {
+  async function renderComplete({ own, identity, role, toPartial }: NodeRenderJob): Promise<NodeRenderResult> {
     const fail = (problem: string): NodeRenderResult => {
       const reason = folder.secrets.isAbsent && render ? { reason: problem, next: correctFileRemedy } : closed;
-      const entry = reason ? toPartial(own, reason) : createEmptyEntry({ ...its, problem });
+      const entry = reason ? toPartial(own, reason) : createEmptyEntry({ ...identity, problem });
       return { entry, refused: null };
     };
     if (!render) return fail('missing' in given ? given.missing : '');
@@ -272,7 +272,7 @@ export async function renderPatchFolder(
       const found = { documents, leftToNode, deletes, hasDefaults: true } as const;
       const entry = {
         ...{ ...getConfigFacts(documents), hostname: null },
-        ...its,
+        ...identity,
         ...found,
         ...(uncertainty && { missing: uncertainty }),
       };
@@ -291,17 +291,17 @@ export async function renderPatchFolder(
     const { address, role } = node;
     if (role === null) return null;
     const own = listPatchesForNode(patches, node);
-    const its = {
+    const identity = {
       file: own.at(-1)?.file ?? folder.secrets.file,
       addresses: [address],
       locate: (difference: ConfigDifference) => locateDifference(folder, own, difference),
     };
     const toPartial: NodeRenderJob['toPartial'] = (subset, missing, refused) =>
-      createEmptyEntry({ ...its, ...buildPartialConfig(folder, node, subset, refused), missing });
+      createEmptyEntry({ ...identity, ...buildPartialConfig(folder, node, subset, refused), missing });
     const missing = findPatchBlocker(folder, own);
     return missing
       ? { entry: toPartial(own, locked ?? missing), refused: null }
-      : renderComplete({ own, its, role, toPartial });
+      : renderComplete({ own, identity, role, toPartial });
   }
 
   const made = (await Promise.all(cluster.nodes.map(renderNode))).filter((one) => one !== null);
@@ -316,7 +316,7 @@ export async function renderPatchFolder(
     'missing' in given ? { ofCluster: [], ofNodes: [] } : describeInferredInputs(given, folder.written, patched, left);
   return {
     entries: [...made.map(({ entry }) => entry), ...orphaned],
-    mistakes: [...folder.mistakes, ...refused.values()],
+    fileErrors: [...folder.fileErrors, ...refused.values()],
     notes: note ? [note, ...notes] : notes,
     values: 'missing' in given ? null : given,
     lacksValues: ofCluster.length > 0,
@@ -326,6 +326,6 @@ export async function renderPatchFolder(
       ...(folder.secrets.isAbsent ? ['secrets'] : []),
       ...encrypted.map(({ file }) => `encrypted values of ${file}`),
     ],
-    ...(asks && { asks }),
+    ...(untrustedCommand && { untrustedCommand }),
   };
 }

@@ -67,7 +67,7 @@ export interface Renderer {
   /** Runs a task once per key and caches its result. Use it for several programs, or to render all nodes at once. */
   keep<T>(task: CachedTask<T>, signal: AbortSignal): Promise<T>;
   /** Returns true if the task with this key has finished or is running. */
-  knows(key: string): boolean;
+  has(key: string): boolean;
   /** Drops the cached results that have not been requested since the last call. */
   prune(): void;
   retryFailures(): void;
@@ -124,7 +124,7 @@ export function createRenderer(run: ProgramRunner): Renderer {
 
   return {
     keep,
-    knows: (key) => cache.has(key),
+    has: (key) => cache.has(key),
     render(request, signal) {
       const { file, arguments: words, folder } = request.program;
       const task: CachedTask<RenderOutcome> = {
@@ -181,7 +181,7 @@ function extractSafeErrorLine(stderr: string, secrets: readonly string[] = []): 
   if (line === undefined) return null;
   const cause = /errors? occurred:$/.test(line) && next !== undefined ? next.replace(/^\* /, '') : line;
   const hidden = secrets
-    .reduce((words, secret) => words.replaceAll(secret, '…'), cause)
+    .reduce((text, secret) => text.replaceAll(secret, '…'), cause)
     .replace(secretTokenPattern, '…')
     .replace(/unknown keys? found during decoding:$/, (words) => {
       const field = parseUnknownField(text);

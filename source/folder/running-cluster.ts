@@ -22,7 +22,7 @@ export interface RunningCluster {
   /** This value changes when the user asks for everything to be read again. */
   readonly refreshed: number;
   /** Reads the configuration of one of the nodes, or returns the reason why that failed. */
-  ask(signal: AbortSignal): Promise<NodeConfigReport | { readonly problem: string }>;
+  readConfig(signal: AbortSignal): Promise<NodeConfigReport | { readonly problem: string }>;
   /** Reads the configurations of all nodes that respond, keyed by address. */
   readFromNodes?(signal: AbortSignal): Promise<ReadonlyMap<string, readonly ConfigDocument[]>>;
 }

@@ -101,7 +101,7 @@ export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): Ssh
         check = () => {
           check = null;
           pingedAt = performance.now();
-          started.ask();
+          started.ping();
           schedule(pingTimeoutMs, started.kill);
         };
         schedule(roundTripMs === null && isTimed ? 0 : pingIntervalMs, check);
@@ -120,7 +120,7 @@ export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): Ssh
       : startSshMaster(sshTarget, folder, isInteractive, events);
     master = started;
     if (talosconfig !== null) started.sendTalosconfig(talosconfig);
-    if (!isForwardOnly) started.ask();
+    if (!isForwardOnly) started.ping();
   }
 
   return {

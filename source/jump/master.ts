@@ -17,7 +17,7 @@ export interface SshMaster {
   /** This is true if the time until a response measures one round trip. */
   readonly isTimed: boolean;
   /** Pings the jump host. The first response shows that the connection is up. */
-  ask(): void;
+  ping(): void;
   sendTalosconfig(text: string): void;
   kill(): void;
   /** Lets the remote script clean up, and ends the connection once nobody else uses it. It waits only briefly. */
@@ -83,7 +83,7 @@ export function startSshMaster(
   );
   return {
     isTimed: true,
-    ask: () => void ssh.stdin.write('look\n'),
+    ping: () => void ssh.stdin.write('look\n'),
     sendTalosconfig: (text) => void ssh.stdin.write(`talosconfig\n${encodeFileLines(text)}`),
     kill: () => void ssh.kill('SIGKILL'),
     async leave() {
@@ -149,7 +149,7 @@ export function startForwardMaster(sshTarget: SshTarget, isInteractive: boolean,
   });
   return {
     isTimed: false,
-    async ask() {
+    async ping() {
       // Even a refusal of the command is a response from the jump host.
       await runRemoteCommand({ ...sshTarget, isOnlyShared: true }, 'true');
       if (!isOver) events.onAnswer();

@@ -48,7 +48,7 @@ export function createRemoteRunner(
   /** Returns an ssh session, or null if the call was aborted in the meantime. */
   async function take(signal: AbortSignal): ReturnType<RemoteWorkerPool['take']> {
     const worker = await workers.take(signal);
-    if (!signal.aborted || worker === null || 'said' in worker) return worker;
+    if (!signal.aborted || worker === null || 'output' in worker) return worker;
     workers.giveBack(worker);
     return null;
   }
@@ -67,8 +67,8 @@ export function createRemoteRunner(
     const abortSignal = AbortSignal.any([stopping.signal, ...(call.signal ? [call.signal] : [])]);
     const worker = await take(abortSignal);
     if (worker === null) return cancelledStreamResult;
-    if ('said' in worker)
-      return { ...cancelledStreamResult, stderr: worker.said, exitCode: sshFailureExitCode, failure: null };
+    if ('output' in worker)
+      return { ...cancelledStreamResult, stderr: worker.output, exitCode: sshFailureExitCode, failure: null };
     const startedAt = performance.now();
     let ending: TerminationReason | null = null;
     const timers: NodeJS.Timeout[] = [];

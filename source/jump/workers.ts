@@ -149,7 +149,7 @@ export interface RemoteWorkerPool {
 
 /** This result means that no session could be opened. */
 interface SessionFailure {
-  readonly said: string;
+  readonly output: string;
 }
 
 type WorkerWaiter = (given: RemoteWorker | SessionFailure | null) => void;
@@ -204,7 +204,7 @@ export function createWorkerPool(
         free.delete(worker);
         if (!isStarting) return;
         started();
-        next()?.({ said: errorOutput });
+        next()?.({ output: errorOutput });
       },
     });
     const limit = setTimeout(worker.kill, loginTimeoutMs);

@@ -46,7 +46,7 @@ export function getSearchedPathsIfMissing(file: string, searchPath: string | und
 /** Gives access to the other clusters in the same talosconfig. */
 export interface OtherContexts {
   /** Works out how to reach this cluster, without connecting. Throws an AppError if it cannot be opened. */
-  look(context: string): Promise<{ readonly settings: Settings; readonly transport: Transport }>;
+  resolve(context: string): Promise<{ readonly settings: Settings; readonly transport: Transport }>;
   /** Opens the cluster in the same way as at startup. Throws an AppError on failure. */
   open(context: string): Promise<ClusterSetup>;
 }
@@ -176,7 +176,7 @@ async function resolveRealCluster(
     practiceConfiguration: null,
     reopen: () => resolveRealCluster(options, places, handOver, origin),
     others: {
-      async look(context) {
+      async resolve(context) {
         const otherSettings = await resolveSettings({ ...places, flags: getContextFlags(first, settings, context) });
         return {
           settings: otherSettings,
@@ -214,7 +214,7 @@ export function checkTalosctlInstalled(file: string): MissingPrerequisite | null
       : 'Install talosctl, or set its path with --talosctl PATH or in config.json.',
     searched: [...new Set(places)].map((candidate) => ({
       place: sanitizeLine(candidate),
-      found: existsSync(candidate) ? 'not executable' : 'no such file',
+      result: existsSync(candidate) ? 'not executable' : 'no such file',
     })),
   };
 }

@@ -128,7 +128,7 @@ function openLogs(
     onRenewal: (address, callback) => onStreamRestartNeeded(store, address, callback),
     bootMarker: (address) => getBootMarker(nodeOf(address)),
     isAnswering: (address) => nodeOf(address)?.contact.state === 'answering',
-    listContainers: async (address) => (await feed.ask(address, client.readContainers)).values.get(address) ?? null,
+    listContainers: async (address) => (await feed.request(address, client.readContainers)).values.get(address) ?? null,
     tailLines: logs.tailLines,
   });
   return { log, archive, logTail };
@@ -281,7 +281,7 @@ export function startEngine(options: EngineOptions): Engine {
     client,
     audit,
     async readContainers(address) {
-      const { values, errors } = await feed.ask(address, client.readContainers);
+      const { values, errors } = await feed.request(address, client.readContainers);
       return values.get(address) ?? errors.get(address) ?? [];
     },
     beforeStop: (run) => stopHooks.push(run),

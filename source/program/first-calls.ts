@@ -40,13 +40,13 @@ export interface PrefetchedCalls {
 }
 
 export function prefetchCalls(runner: TalosctlRunner, calls: readonly [RunnerCall, ...RunnerCall[]]): PrefetchedCalls {
-  const started = new Map<string, { readonly answer: Promise<CallResult>; readonly abort: AbortController }>();
+  const started = new Map<string, { readonly result: Promise<CallResult>; readonly abort: AbortController }>();
   const responses = calls.map((call) => {
     const abort = new AbortController();
     const response = runner.run({ ...call, signal: abort.signal });
     // A failed prefetch is dropped. The real call then runs again and reports the error itself.
     response.catch(() => started.delete(getCallKey(call)));
-    started.set(getCallKey(call), { answer: response, abort });
+    started.set(getCallKey(call), { result: response, abort });
     return response;
   });
   const prefetching: TalosctlRunner = {
@@ -58,7 +58,7 @@ export function prefetchCalls(runner: TalosctlRunner, calls: readonly [RunnerCal
       const stop = (): void => known.abort.abort();
       if (call.signal?.aborted) stop();
       call.signal?.addEventListener('abort', stop, { once: true });
-      return known.answer.finally(() => call.signal?.removeEventListener('abort', stop));
+      return known.result.finally(() => call.signal?.removeEventListener('abort', stop));
     },
   };
   return { runner: prefetching, firstAnswer: responses[0] as Promise<CallResult> };

@@ -106,7 +106,7 @@ function createNewestSnapshotCache({ store }: Pick<Engine, 'store'>, snapshots: 
     refresh();
   });
   return {
-    look: refresh,
+    refresh,
     get() {
       if (checkedAt > 0 && Date.now() - checkedAt > snapshotCheckIntervalMs) refresh();
       return newest;
@@ -127,7 +127,7 @@ function openFileSources(
     snapshotPath: snapshots.suggestedPath,
     async takeSnapshot(address, path) {
       const taken = await snapshots.take(address, path);
-      newest.look();
+      newest.refresh();
       return 'snapshot' in taken ? { sentences: describeSavedSnapshot(taken) } : taken;
     },
     kubeconfig: openKubeconfigSource(engine, setup),
@@ -135,7 +135,7 @@ function openFileSources(
   };
   return {
     files,
-    recovery: openRecoveries(engine, setup, (address) => getNodeBusyReason(opened, address), newest.look),
+    recovery: openRecoveries(engine, setup, (address) => getNodeBusyReason(opened, address), newest.refresh),
   };
 }
 

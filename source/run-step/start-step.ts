@@ -28,7 +28,7 @@ function createStepFolder(folder: string, command: StepCommand): StepFiles {
 /** Searches for the line with the error, because Node.js prints a stack trace and its own version after it. */
 function readSupervisorError(files: StepFiles): string | null {
   try {
-    const text = readFileSync(files.complaints, 'utf8').trim();
+    const text = readFileSync(files.supervisorErrors, 'utf8').trim();
     if (/Cannot find (?:module|package)/.test(text)) {
       return 'talos-tui was updated or removed while it was running: quit, and start it again';
     }
@@ -46,7 +46,7 @@ function startSupervisor(
   input: number | null,
   onEnd: (reason: string) => void,
 ): void {
-  const logDescriptor = openSync(files.complaints, 'ax', 0o600);
+  const logDescriptor = openSync(files.supervisorErrors, 'ax', 0o600);
   try {
     const supervisor = spawn(process.execPath, [getSupervisorPath(), folder], {
       detached: true,

@@ -38,7 +38,7 @@ export interface StepFiles {
   readonly stdout: string;
   readonly stderr: string;
   /** Holds errors of the supervisor itself. */
-  readonly complaints: string;
+  readonly supervisorErrors: string;
 }
 
 export function getStepFiles(folder: string): StepFiles {
@@ -52,7 +52,7 @@ export function getStepFiles(folder: string): StepFiles {
     exit: at('exit.json'),
     stdout: at('stdout'),
     stderr: at('stderr'),
-    complaints: at('supervisor.log'),
+    supervisorErrors: at('supervisor.log'),
   };
 }
 

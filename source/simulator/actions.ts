@@ -27,7 +27,7 @@ export interface ApplyAction {
   /** `no-reboot` is saved and active at once, `staged` is active after the next boot, and `try` is temporary. */
   readonly mode: 'no-reboot' | 'staged' | 'try';
   /** This is how long a trial lasts, in ms. */
-  readonly lasts?: number;
+  readonly trialMs?: number;
   /** If this is set, the kubelet is unhealthy while this configuration is active. */
   readonly breaksKubelet?: true;
 }

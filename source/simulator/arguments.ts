@@ -48,7 +48,7 @@ function parsePowerFlags(values: ReadonlyMap<string, readonly string[]>): PowerF
 /** Covers only the part of talosctl's command line that talos-tui uses. */
 export interface CommandLine {
   /** Holds the command and its arguments, without flags. */
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   readonly endpoints: readonly string[];
   readonly nodes: readonly string[];
   readonly talosconfig: string | null;
@@ -202,17 +202,17 @@ const switchKeysByFlag: Readonly<Record<string, string>> = {
   '--tail': 'onlyNew',
 };
 
-type ParserState = { readonly words: string[]; readonly values: Map<string, string[]> };
+type ParserState = { readonly args: string[]; readonly values: Map<string, string[]> };
 
 /** Parses arguments as cobra does: flags anywhere, `--flag=value`, and comma-separated or repeated lists. */
 export function parseTalosctlArguments(argv: readonly string[]): CommandLine | { readonly problem: string } {
-  const parserState: ParserState = { words: [], values: new Map() };
+  const parserState: ParserState = { args: [], values: new Map() };
   for (let at = 0; at < argv.length; ) {
     const consumed = consumeArgument(argv, at, parserState);
     if (typeof consumed === 'string') return { problem: consumed };
     at += consumed;
   }
-  const { words, values } = parserState;
+  const { args, values } = parserState;
   const list = (name: string) => (values.get(name) ?? []).flatMap((value) => value.split(','));
   const last = (name: string) => values.get(name)?.at(-1) ?? null;
   const tail = last('tail');
@@ -231,7 +231,7 @@ export function parseTalosctlArguments(argv: readonly string[]): CommandLine | {
     return createInvalidFlagError(`--${flag}`, durationText, `time: invalid duration ${JSON.stringify(durationText)}`);
   }
   return {
-    words,
+    args,
     endpoints: list('endpoints'),
     nodes: list('nodes'),
     talosconfig: last('talosconfig'),
@@ -306,7 +306,7 @@ function findValueKey(flag: string, argv: readonly string[]): string | undefined
 }
 
 /** Returns how many arguments were consumed from position `at`, or an error message. */
-function consumeArgument(argv: readonly string[], at: number, { words, values }: ParserState): number | string {
+function consumeArgument(argv: readonly string[], at: number, { args, values }: ParserState): number | string {
   const word = argv[at] ?? '';
   const [flag = '', ...rest] = word.startsWith('--') ? word.split('=') : [word];
   const name = findValueKey(flag, argv);
@@ -319,7 +319,7 @@ function consumeArgument(argv: readonly string[], at: number, { words, values }:
   const choice = findSwitchKey(word, argv);
   if (choice) values.set(choice, ['true']);
   else if (word.startsWith('-') && word !== '-') return formatUnknownFlag(word);
-  else words.push(word);
+  else args.push(word);
   return 1;
 }
 

@@ -13,7 +13,7 @@ import type { NodeState } from './world-state.ts';
 
 /** Prints talosctl's progress lines while it waits for a node. */
 export interface ProgressTracker {
-  readonly say: (lines: readonly string[]) => void;
+  readonly print: (lines: readonly string[]) => void;
   /** Returns whether the timeout has expired. */
   readonly over: () => boolean;
   /** Prints talosctl's notice that a signal was received. */
@@ -29,8 +29,8 @@ export function startProgressTracker(call: TalosctlCall, target: string, since: 
   const timeout = (call.line.timeout ?? defaultWaitTimeoutMs) * call.world.scenario.pace;
   print(['waiting for actor ID', `actor ID: ${crypto.randomUUID()}`]);
   return {
-    say: print,
-    over: () => call.look().now - since >= timeout,
+    print,
+    over: () => call.readActionLog().now - since >= timeout,
     ended: () => {
       call.stderr(signalMessage.repeat(2));
       return 'ended';
@@ -48,7 +48,7 @@ interface ShutdownSequence {
   /** This is when the request was sent, in ms since the epoch. */
   readonly at: number;
   /** This is how long the machine takes to go down, in ms. */
-  readonly takes: number;
+  readonly durationMs: number;
   readonly lines: readonly (readonly string[])[];
   /** `down`: the machine goes down. `hangs`: the last group of lines is never printed. An array: a failure's lines. */
   readonly ending: 'down' | 'hangs' | readonly string[];
@@ -63,8 +63,8 @@ export async function waitForNodeDown(
   sequence: ShutdownSequence,
 ): Promise<boolean> {
   const progress = startProgressTracker(call, target, sequence.at);
-  const { say: print, over, ended } = progress;
-  const step = Math.ceil(sequence.takes / (sequence.lines.length + 1));
+  const { print, over, ended } = progress;
+  const step = Math.ceil(sequence.durationMs / (sequence.lines.length + 1));
   const reached = sequence.ending === 'hangs' ? sequence.lines.slice(0, -1) : sequence.lines;
   for (const lines of reached) {
     print(lines);
@@ -89,7 +89,7 @@ async function waitUntilNodeIsBack(
   call: TalosctlCall,
   target: string,
   intervalMs: number,
-  { say: print, over }: ProgressTracker,
+  { print, over }: ProgressTracker,
 ): Promise<boolean> {
   const before = call.world.byName.get(target)?.bootedAt;
   for (;;) {

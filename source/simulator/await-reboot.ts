@@ -24,7 +24,7 @@ export function buildRebootAction(
   const times = upgrades === 'here' ? upgradeRebootDelaysMs : rebootDelaysMs;
   const paced = (time: number) => Math.round(time * pace);
   return {
-    at: call.look().now,
+    at: call.readActionLog().now,
     node: state.node.address,
     reboot: getRebootOutcome(world, state, upgrades !== null),
     away: paced(times.away),
@@ -66,7 +66,7 @@ export async function waitForReboot(
   reboot: RebootAction,
   options: { readonly upgrades: boolean; readonly powerCycle?: boolean },
 ): Promise<'back' | 'not back' | 'ended'> {
-  const { say: print, over, ended } = startProgressTracker(call, target, reboot.at);
+  const { print, over, ended } = startProgressTracker(call, target, reboot.at);
   const down = buildRebootSequenceLines(call.world.scenario, options);
   for (const lines of down) {
     print(lines);
@@ -81,7 +81,7 @@ export async function waitForReboot(
     if (over()) return 'not back';
     if (!isHung) print(['unavailable, retrying...']);
   }
-  return waitForBoot(call, { target, reboot, say: print, over, ended });
+  return waitForBoot(call, { target, reboot, print, over, ended });
 }
 
 interface RebootWaitContext extends ProgressTracker {
@@ -90,7 +90,7 @@ interface RebootWaitContext extends ProgressTracker {
 }
 
 /** Prints the node's boot messages and waits for it to become ready. */
-async function waitForBoot(call: TalosctlCall, { target, reboot, say: print, over, ended }: RebootWaitContext) {
+async function waitForBoot(call: TalosctlCall, { target, reboot, print, over, ended }: RebootWaitContext) {
   const { world } = withCurrentWorld(call);
   const state = connectToNode(world, target);
   const isHealthy = reboot.reboot !== 'not ready';

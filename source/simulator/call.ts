@@ -41,7 +41,7 @@ export interface TalosctlCall {
   /** An infinite wait never ends, and ignores SIGTERM. */
   readonly wait: (milliseconds: number) => Promise<void>;
   /** Returns the recorded actions and the current time. Streaming commands call this repeatedly. */
-  readonly look: () => ActionLogSnapshot;
+  readonly readActionLog: () => ActionLogSnapshot;
   /** Returns the kubeconfig that Talos hands out, or null if there is no Kubernetes API to connect to. */
   readonly kubeconfig: () => string | null;
   readonly files: CallerFileSystem;
@@ -83,7 +83,7 @@ export function formatDialError(host: string, reachability: Exclude<Reachability
 }
 
 export function withCurrentWorld(call: TalosctlCall): TalosctlCall {
-  const { actions, now } = call.look();
+  const { actions, now } = call.readActionLog();
   return { ...call, world: getWorldAt(call.world.scenario, actions, now) };
 }
 

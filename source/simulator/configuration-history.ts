@@ -59,7 +59,7 @@ function applyEvent(history: ConfigurationHistory, event: ConfigurationEvent): C
   if ('keepsTrial' in event) return { ...history, trial: null };
   if (event.mode === 'staged') return appendState(history, at, { disk: event });
   if (event.mode === 'no-reboot') return appendState(history, at, { active: event, disk: event });
-  const trial = { ends: at + (event.lasts ?? 0), before: active };
+  const trial = { ends: at + (event.trialMs ?? 0), before: active };
   return { ...appendState(history, at, { active: event }), trial };
 }
 

@@ -73,8 +73,11 @@ function listVolumeStatuses(state: NodeState): readonly SimulatedResource[] {
 }
 
 /** Returns no fields for an unencrypted volume, or with `life` off, as the recorded machines reported none. */
-function getEncryptionFields({ life, installed }: NodeState, label: string): Readonly<Record<string, unknown>> {
-  const isEncrypted = life && installed.encryptionKey && (label === 'STATE' || label === 'EPHEMERAL');
+function getEncryptionFields(
+  { hasVaryingLoad, installed }: NodeState,
+  label: string,
+): Readonly<Record<string, unknown>> {
+  const isEncrypted = hasVaryingLoad && installed.encryptionKey && (label === 'STATE' || label === 'EPHEMERAL');
   return isEncrypted ? { configuredEncryptionKeys: [installed.encryptionKey], encryptionProvider: 'luks2' } : {};
 }
 

@@ -55,7 +55,9 @@ const loopDeviceFields = { bytes: 78_643_200, isReadOnly: true, busPath: '/virtu
 const emptyDiskIdentity = { model: '', serial: '', wwid: '', transport: '' } as const;
 
 /** Lists the mounted images first, then the system disk, then the user's disks. */
-export function listSimulatedDisks(state: Pick<NodeState, 'node' | 'installed' | 'life'>): readonly SimulatedDisk[] {
+export function listSimulatedDisks(
+  state: Pick<NodeState, 'node' | 'installed' | 'hasVaryingLoad'>,
+): readonly SimulatedDisk[] {
   const images = ['loop0', 'loop1', 'loop2'].map((id) => ({ id, ...loopDeviceFields, ...emptyDiskIdentity }));
   const attached = state.node.hardware?.disks;
   if (attached) return [...images, ...attached.map(toSimulatedDisk)];
@@ -70,10 +72,10 @@ function toSimulatedDisk({ content: _, partitions: __, ...disk }: AttachedDisk):
 export function listUserDisks({
   node,
   installed,
-  life,
-}: Pick<NodeState, 'node' | 'installed' | 'life'>): readonly SimulatedDisk[] {
+  hasVaryingLoad,
+}: Pick<NodeState, 'node' | 'installed' | 'hasVaryingLoad'>): readonly SimulatedDisk[] {
   if (node.hardware) return node.hardware.disks.filter(({ id }) => id !== installed.systemDisk).map(toSimulatedDisk);
-  return (life ? (installed.userDisks ?? []) : []).map((id) => ({
+  return (hasVaryingLoad ? (installed.userDisks ?? []) : []).map((id) => ({
     id,
     model: 'WDC WD20EFZX-68A',
     bytes: 2_000_398_934_016,

@@ -13,16 +13,16 @@ export async function drainFromClient(call: TalosctlCall, state: NodeState): Pro
   const { hostname } = state;
   if (reportIfApiDown(call, state, 'cordoning')) return false;
   call.stderr(`${hostname}: cordoning node\n`);
-  call.record({ at: call.look().now, fault: 'cordoned', node: state.node.address });
+  call.record({ at: call.readActionLog().now, fault: 'cordoned', node: state.node.address });
   call.stderr(`${hostname}: node cordoned\n${hostname}: draining node\n`);
   const pods = listEvictablePods(withCurrentWorld(call).world, state);
   for (const { name, isFollowed } of pods) {
     call.stderr(`${hostname}: evicting pod ${name}\n`);
     if (!(await waitForEviction(call, state, name))) return false;
-    if (isFollowed) call.record({ at: call.look().now, node: state.node.address, evictedPod: name });
+    if (isFollowed) call.record({ at: call.readActionLog().now, node: state.node.address, evictedPod: name });
     call.stderr(`${hostname}: evicted pod ${name}\n`);
   }
-  call.record({ at: call.look().now, node: state.node.address, evicted: true });
+  call.record({ at: call.readActionLog().now, node: state.node.address, evicted: true });
   call.stderr(`${hostname}: node drained\n`);
   return true;
 }
@@ -68,7 +68,7 @@ export async function uncordonFromClient(call: TalosctlCall, target: string, isB
   const current = withCurrentWorld(call);
   if (reportIfApiDown(current, getInitialNodeState(call, target), 'uncordoning')) return false;
   call.stderr(`${hostname}: uncordoning node\n`);
-  call.record({ at: call.look().now, clear: 'cordoned', node: node.address });
+  call.record({ at: call.readActionLog().now, clear: 'cordoned', node: node.address });
   call.stderr(`${hostname}: node uncordoned\n`);
   return true;
 }

@@ -35,7 +35,7 @@ const isEtcdWrite = (action: RecordedAction): boolean =>
  * bootstrapped etcd.
  */
 export function getRevisionAt(
-  { startedAt, life }: Scenario,
+  { startedAt, hasVaryingLoad }: Scenario,
   actions: readonly RecordedAction[],
   leaderless: readonly TimeInterval[],
   now: number,
@@ -46,7 +46,7 @@ export function getRevisionAt(
   const writeCount = actions.filter((action) => isEtcdWrite(action) && action.at > since && action.at <= now).length;
   const idle = leaderless.map(({ from: start, to }) => Math.min(to, now) - Math.max(start, since));
   const msWithLeader = now - since - idle.reduce((sum, one) => sum + Math.max(0, one), 0);
-  return from + writeCount + (life ? Math.floor(msWithLeader / revisionIntervalMs) : 0);
+  return from + writeCount + (hasVaryingLoad ? Math.floor(msWithLeader / revisionIntervalMs) : 0);
 }
 
 export function getMemberEtcdData(

@@ -150,10 +150,10 @@ function listShutdownEvents({ node }: NodeState, { at, ...shutdownInfo }: Shutdo
 
 /** If the kubelet fails after the command, its final events come from the `service-failed` fault instead. */
 function listServiceCommandEvents(sequence: ServiceTransition): readonly EventWithoutBoot[] {
-  const { service, at, settledAt, phase, events, coming } = sequence;
-  const [first, ...rest] = [...events, ...coming].map((event) => createServiceEvent(service, event));
+  const { service, at, settledAt, phase, events, upcoming } = sequence;
+  const [first, ...rest] = [...events, ...upcoming].map((event) => createServiceEvent(service, event));
   if (!first) return [];
-  const isHealthy = phase === 'runs' || coming.some(({ message }) => message === healthCheckPassedMessage);
+  const isHealthy = phase === 'runs' || upcoming.some(({ message }) => message === healthCheckPassedMessage);
   const unready = statusEvent('RUNNING', ['services'], at);
   return [first, unready, ...rest, ...(isHealthy ? [statusEvent('RUNNING', [], settledAt)] : [])];
 }

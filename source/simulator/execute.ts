@@ -40,7 +40,7 @@ const hostileOutputText =
  * `faultLogGenerators`).
  */
 async function runWithGarbageOutput(call: TalosctlCall, run: (call: TalosctlCall) => Promise<number>): Promise<number> {
-  const [command] = call.line.words;
+  const [command] = call.line.args;
   if (command === 'logs') return run(call);
   if (command === 'events') return run({ ...call, stdout: (text) => call.stdout(`${hostileOutputText}\n${text}`) });
   let output = '';
@@ -57,7 +57,7 @@ async function runWithGarbageOutput(call: TalosctlCall, run: (call: TalosctlCall
 }
 
 function corruptOutput(text: string, { line }: TalosctlCall): string {
-  const [command, type = ''] = line.words;
+  const [command, type = ''] = line.args;
   if (command === 'get' && line.output === 'json') {
     if (!['cpustat', 'extensions'].includes(type)) return text;
     return text.slice(0, Math.floor(text.length / 2)) + hostileOutputText;
@@ -119,7 +119,7 @@ export async function executeTalosctl(argv: readonly string[], environment: Simu
   const { scenario, line, hasTalosconfig } = declared.bare
     ? await applyTalosconfigContext(declared, parsed, effects.files.read(talosconfig))
     : { scenario: declared, line: parsed, hasTalosconfig: checkTalosconfig(parsed) };
-  const { actions, now } = effects.look();
+  const { actions, now } = effects.readActionLog();
   const world = getWorldAt(scenario, actions, now);
   let failsInPart = false;
   const failInPart = (): void => {
@@ -145,7 +145,7 @@ async function applyTalosconfigContext(declared: Scenario, line: CommandLine, te
 }
 
 async function dispatchCommand(call: TalosctlCall): Promise<number> {
-  const [name = ''] = call.line.words;
+  const [name = ''] = call.line.args;
   const command = Object.hasOwn(commandHandlers, name) ? commandHandlers[name] : undefined;
   return command ? command(call) : failCall(call, `unknown command ${JSON.stringify(name)} for "talosctl"`);
 }

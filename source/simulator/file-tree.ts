@@ -115,9 +115,14 @@ const getPodFolderName = ({ pod }: SimulatedContainer, { node }: NodeState): str
   `${pod.replace('/', '_')}_${getSimulatedPodUid(node, pod)}`;
 
 /** The web server's log grows without limit. The kubelet rotates the others. */
-function getPodLogBytes(container: SimulatedContainer, { bootedAt, life }: NodeState, now: number, fillBytes: number) {
+function getPodLogBytes(
+  container: SimulatedContainer,
+  { bootedAt, hasVaryingLoad }: NodeState,
+  now: number,
+  fillBytes: number,
+) {
   if (container.pod.startsWith('default/web')) return Math.round(fillBytes * diskUsageShares.log);
-  const written = life ? Math.round((now - bootedAt) / 10) : 4_200_000;
+  const written = hasVaryingLoad ? Math.round((now - bootedAt) / 10) : 4_200_000;
   return 200_000 + (written % 10_000_000);
 }
 
@@ -227,7 +232,7 @@ function buildUserDataFolder(make: FileTreeBuilder, fillBytes: number): Simulate
 /** /var is as full as `mounts` reports, mostly with images and one log that is never rotated. */
 function buildVarFolder(world: World, state: NodeState): SimulatedFile {
   const { totalBytes, availableBytes } = state.installed.ephemeral;
-  const make = createFileTreeBuilder(state.life ? world.now - 40_000 : state.bootedAt, ephemeralSelinuxLabel);
+  const make = createFileTreeBuilder(state.hasVaryingLoad ? world.now - 40_000 : state.bootedAt, ephemeralSelinuxLabel);
   const build = (fillBytes: number): SimulatedFile =>
     make.folder(
       'var',

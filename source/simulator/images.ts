@@ -34,12 +34,12 @@ const initialPullLeadMs = 4000;
 const maxUnusedImageAgeMs = hourMs;
 
 /** In the recordings all images have the same size. With `life` on, each has its own. */
-const getImageBytes = (name: string, { life }: NodeState): number =>
-  life ? 8_000_000 + (seededRandom(name, 'bytes') % 140_000_000) : 54_000_000;
+const getImageBytes = (name: string, { hasVaryingLoad }: NodeState): number =>
+  hasVaryingLoad ? 8_000_000 + (seededRandom(name, 'bytes') % 140_000_000) : 54_000_000;
 
 /** With `life` on, a node also has the images of its containers, and leftovers from earlier ones. */
 function listWorkloadImages(world: World, state: NodeState): readonly string[] {
-  if (!state.life) return [];
+  if (!state.hasVaryingLoad) return [];
   const running = new Set(listSimulatedContainers(world, state).map(({ image }) => image));
   return [...running, 'registry.k8s.io/web:v0', 'registry.k8s.io/coredns/coredns:v1.11.1'];
 }
@@ -110,7 +110,7 @@ function isImagePublished(image: string): boolean {
 }
 
 export async function simulateImage(call: TalosctlCall): Promise<number> {
-  const [, subcommand = '', reference, ...rest] = call.line.words;
+  const [, subcommand = '', reference, ...rest] = call.line.args;
   const namespace = call.line.namespace ?? 'cri';
   if (namespace !== 'cri' && namespace !== 'system') {
     return failCall(call, `unsupported namespace ${JSON.stringify(namespace)}`);
@@ -120,7 +120,7 @@ export async function simulateImage(call: TalosctlCall): Promise<number> {
     return failCall(call, `unknown command ${JSON.stringify(subcommand)} for "talosctl image"`);
   }
   if (reference !== undefined && rest.length === 0) return simulateImagePull(call, namespace, reference);
-  return failCall(call, `accepts 1 arg(s), received ${call.line.words.length - 2}`);
+  return failCall(call, `accepts 1 arg(s), received ${call.line.args.length - 2}`);
 }
 
 async function simulateImageList(call: TalosctlCall, namespace: ImageNamespace): Promise<number> {
@@ -158,9 +158,9 @@ async function simulateImagePull(call: TalosctlCall, namespace: ImageNamespace, 
   const problem = findPullRpcError(call, state, reference, isNewCall);
   if (problem !== null) return failCall(call, `${errorPrefix}: ${problem}`);
   const { address } = state.node;
-  if (call.world.scenario.life)
+  if (call.world.scenario.hasVaryingLoad)
     await call.wait(pullDurationMs.min + (seededRandom(address, reference) % pullDurationMs.spread));
-  call.record({ at: call.look().now, image: reference, namespace, node: address });
+  call.record({ at: call.readActionLog().now, image: reference, namespace, node: address });
   if (isNewCall) call.stderr(`${target}: pulled image ${reference}@${getFakeImageDigest(reference)}\n`);
   return 0;
 }

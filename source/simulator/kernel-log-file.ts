@@ -13,7 +13,7 @@ interface BootRecord {
   readonly at: number;
   readonly version: string;
   /** Says how and when the previous boot ended. It is null for the first boot. */
-  readonly after: { readonly way: ShutdownCause; readonly at: number } | null;
+  readonly after: { readonly shutdownCause: ShutdownCause; readonly at: number } | null;
 }
 
 /** The earlier boots are the installation, an upgrade from the previous patch, and possibly a crash. */
@@ -26,8 +26,8 @@ function listBootsBeforeScenario(
   const older = version.replace(/\d+$/, (patch) => String(Math.max(0, Number(patch) - 1)));
   return [
     { at: at - 40 * dayMs, version: older, after: null },
-    { at, version, after: { way: 'reboot', at: at - 40_000 } },
-    ...(crash ? [{ at: bootedAt, version, after: { way: 'crash', at: crash.at } } as const] : []),
+    { at, version, after: { shutdownCause: 'reboot', at: at - 40_000 } },
+    ...(crash ? [{ at: bootedAt, version, after: { shutdownCause: 'crash', at: crash.at } } as const] : []),
   ];
 }
 
@@ -42,18 +42,21 @@ const shutdownCauseByFault: readonly (readonly [FaultName, ShutdownCause])[] = [
 function listBootsDuringScenario({ history, actions }: World, node: SimulatedNode): readonly BootRecord[] {
   return findFaultIntervals(history, 'booting', node.address).map(({ from: at }, index, all) => {
     const before = all[index - 1]?.from ?? node.bootedAt;
-    const [after = { way: 'reboot' as ShutdownCause, at: at - 20_000 }] = shutdownCauseByFault.flatMap(
+    const [after = { shutdownCause: 'reboot' as ShutdownCause, at: at - 20_000 }] = shutdownCauseByFault.flatMap(
       ([fault, cause]) =>
         findFaultIntervals(history, fault, node.address)
           .filter(({ from }) => from > before && from <= at)
-          .map(({ from }) => ({ way: cause, at: from })),
+          .map(({ from }) => ({ shutdownCause: cause, at: from })),
     );
     const past = history.filter((period) => period.at <= at);
     return { at, version: getMachineReleases(node, actions, past, at).running.talosVersion, after };
   });
 }
 
-function buildShutdownLogLines({ way: cause, at }: NonNullable<BootRecord['after']>): readonly SimulatedLogLine[] {
+function buildShutdownLogLines({
+  shutdownCause: cause,
+  at,
+}: NonNullable<BootRecord['after']>): readonly SimulatedLogLine[] {
   if (cause === 'crash') return [createDmesgLine(at, 'kern: info', 'cni0: port 3(veth1a2b) entered forwarding state')];
   const request = cause === 'reset' ? 'reset request received. actorID' : `${cause} via API received. actor id`;
   return [

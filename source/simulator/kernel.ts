@@ -28,9 +28,9 @@ export function getSimulatedBootId({ node, bootedAt }: NodeState): string {
 }
 
 /** The load average fluctuates only with `life` on. */
-export function formatProcLoadavg({ now }: World, { node, life, bootedAt }: NodeState): string {
+export function formatProcLoadavg({ now }: World, { node, hasVaryingLoad, bootedAt }: NodeState): string {
   const minutes = (now - bootedAt) / 60_000;
-  const swing = (period: number): number => (life ? 0.4 * Math.sin((2 * Math.PI * minutes) / period) : 0);
+  const swing = (period: number): number => (hasVaryingLoad ? 0.4 * Math.sin((2 * Math.PI * minutes) / period) : 0);
   const average = (period: number): string => (node.cores * node.load * (1 + swing(period))).toFixed(2);
   return `${average(3)} ${average(9)} ${average(23)} 2/1213 40112`;
 }
@@ -53,10 +53,12 @@ interface ProcessorTime {
 }
 
 /** The load is constant unless `life` is on. */
-export function getProcessorTime({ node, bootedAt, life }: NodeState, now: number): ProcessorTime {
+export function getProcessorTime({ node, bootedAt, hasVaryingLoad }: NodeState, now: number): ProcessorTime {
   const { cores, load } = node;
   const uptime = Math.max(0, (now - bootedAt) / 1000);
-  const busy = life ? cores * getBusySeconds(node, bootedAt, bootedAt + 1000 * uptime) : cores * load * uptime;
+  const busy = hasVaryingLoad
+    ? cores * getBusySeconds(node, bootedAt, bootedAt + 1000 * uptime)
+    : cores * load * uptime;
   return { user: busy * 0.75, system: busy * 0.25, idle: cores * uptime - busy, uptime };
 }
 
@@ -82,7 +84,7 @@ interface MemoryUsageKilobytes {
 /** About a third of the memory is in use. */
 export function getSimulatedMemoryUsage(state: NodeState, now: number): MemoryUsageKilobytes {
   const total = state.node.memoryMegabytes * 1024;
-  const share = state.life ? getUsedMemoryShare(state.node, now - state.bootedAt, now) : 0.35;
+  const share = state.hasVaryingLoad ? getUsedMemoryShare(state.node, now - state.bootedAt, now) : 0.35;
   const available = Math.floor(total * (1 - share));
   return {
     total,

@@ -189,7 +189,7 @@ function routineSeries(world: World, state: NodeState, service: string, generato
   const { scenario } = world;
   const { address } = state.node;
   const silences = listSilentPeriods(world, state, service);
-  const end = scenario.life ? Number.POSITIVE_INFINITY : scenario.startedAt;
+  const end = scenario.hasVaryingLoad ? Number.POSITIVE_INFINITY : scenario.startedAt;
   const random = (number: number) => seededRandom(scenario.clusterId, address, service, number);
   const at = (number: number) => number * every + (random(number) % spread);
   return {

@@ -55,7 +55,7 @@ const hostNetworkPodPattern = /^kube-system\/(kube-(flannel|proxy|apiserver|cont
 
 /** With `life` on, each pod that has its own network has one end of a veth pair in the bridge. */
 function listVethLinks(world: World, state: NodeState, from: number, bridge: number): readonly SimulatedLink[] {
-  if (!state.life) return [];
+  if (!state.hasVaryingLoad) return [];
   return listSimulatedContainers(world, state)
     .filter(({ pod }) => !hostNetworkPodPattern.test(pod))
     .map(({ pod }, at) => ({

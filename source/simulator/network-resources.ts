@@ -17,7 +17,7 @@ function makeMacAddress({ node }: NodeState, { name, kind, hardware }: Simulated
 
 /** Returns fields that are blank in the recordings. They are filled in only if the scenario has `life` set. */
 function getExtraLinkFields(state: NodeState, link: SimulatedLink) {
-  if (!state.life) return { hardwareAddr: '', kind: '', type: 'ether' };
+  if (!state.hasVaryingLoad) return { hardwareAddr: '', kind: '', type: 'ether' };
   const { name, kind, masterIndex } = link;
   return {
     hardwareAddr: makeMacAddress(state, link),
@@ -35,7 +35,7 @@ function buildLinkStatus(state: NodeState, link: SimulatedLink): SimulatedResour
   const spec = {
     ...fields,
     broadcastAddr: '',
-    duplex: state.life && hardware?.speed !== undefined ? 'Full' : 'Half',
+    duplex: state.hasVaryingLoad && hardware?.speed !== undefined ? 'Full' : 'Half',
     flags: '',
     index,
     linkIndex: 0,
@@ -109,7 +109,7 @@ type LinkAddress = readonly [address: string, link: string, scope: string];
 function listLinkAddresses(state: NodeState, world: World): readonly LinkAddress[] {
   const uplink = getUplinkName(state);
   const own: LinkAddress = [`${state.node.address}/24`, uplink, 'global'];
-  if (!state.life) return [own];
+  if (!state.hasVaryingLoad) return [own];
   const { virtualAddress } = state.installed;
   const loopback: LinkAddress = ['127.0.0.1/8', 'lo', 'host'];
   if (state.reachability === 'maintenance') return [own, loopback];
@@ -138,7 +138,7 @@ function buildAddressStatus(
 ): SimulatedResource {
   const linkIndex = listSimulatedLinks(world, state).find(({ name }) => name === linkName)?.index ?? 0;
   const family = address.includes(':') ? 'inet6' : 'inet4';
-  const flags = state.life ? 'permanent' : '';
+  const flags = state.hasVaryingLoad ? 'permanent' : '';
   const spec = { address, family, flags, linkIndex, linkName, priority: 0, scope };
   return buildUnchangedResource(state, `${linkName}/${address}`, spec);
 }
@@ -166,7 +166,7 @@ function listRoutes(state: NodeState, world: World): readonly SimulatedRoute[] {
     table,
   });
   const hasPods = state.reachability !== 'maintenance';
-  const others = state.life
+  const others = state.hasVaryingLoad
     ? [
         makeRoute(`${network}0/24`, uplink),
         ...(hasPods ? [makeRoute(`${getPodSubnetPrefix(state, world)}.0/24`, 'cni0')] : []),
@@ -186,11 +186,11 @@ function buildRouteStatus(state: NodeState, { dst, gateway, link, metric, table 
     gateway,
     outLinkName: link,
     priority: metric,
-    protocol: state.life ? (isDefault ? 'dhcp' : 'kernel') : 'unspec',
+    protocol: state.hasVaryingLoad ? (isDefault ? 'dhcp' : 'kernel') : 'unspec',
     scope: isDefault ? 'global' : 'link',
     src: isDefault ? '' : link === 'lo' ? '127.0.0.1' : state.node.address,
     table,
-    type: state.life ? (table === 'local' ? 'local' : 'unicast') : 'unspec',
+    type: state.hasVaryingLoad ? (table === 'local' ? 'local' : 'unicast') : 'unspec',
   };
   const id = `${table === 'main' ? '' : `${table}/`}inet4/${gateway}/${dst}/${metric}`;
   return buildUnchangedResource(state, id, spec);

@@ -111,7 +111,7 @@ export function openPracticeEnvironment(
   return {
     scenario,
     talosconfigOf,
-    look: createActionObserver(createActionReader(directory), Date.now),
+    readActionLog: createActionObserver(createActionReader(directory), Date.now),
     hasTalosconfig: (line) => existsSync(talosconfigOf(line)),
     kubeconfig: () => (existsSync(kubeconfig) ? readFileSync(kubeconfig, 'utf8') : null),
     files: {

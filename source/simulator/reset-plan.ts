@@ -47,7 +47,7 @@ export function findResetRejection(flags: PowerFlags, { node, installed }: NodeS
 }
 
 interface ResetPlan {
-  readonly course: ResetSequenceOptions;
+  readonly sequence: ResetSequenceOptions;
   readonly reboots: boolean;
   /** The labels of the partitions that are empty afterwards. */
   readonly wiped: readonly string[];
@@ -67,7 +67,7 @@ export function planReset(world: World, state: NodeState, flags: PowerFlags): Re
   const wipeTask = system === 'partitions' ? 'resetSystemDiskSpec' : 'resetSystemDisk';
   const isBusy = has('reset-fails') && system !== null;
   return {
-    course: { graceful, leaves, system, userDisks: userDisks.length > 0 },
+    sequence: { graceful, leaves, system, userDisks: userDisks.length > 0 },
     reboots: flags.reboots,
     wiped: wipesDisk ? listSystemPartitions(installed).map(({ label }) => label) : systemLabels,
     leavesEtcd: member !== null && !has('etcd-stays'),
@@ -87,7 +87,7 @@ interface ResetTiming {
   /** The start time, in ms since the epoch. */
   readonly at: number;
   /** The time until the machine goes offline, in ms. */
-  readonly takes: number;
+  readonly durationMs: number;
   /** The interval for checking whether the machine is back, or null if it does not reboot. */
   readonly returnPollIntervalMs: number | null;
 }
@@ -95,17 +95,17 @@ interface ResetTiming {
 export function recordReset(call: TalosctlCall, state: NodeState, plan: ResetPlan): ResetTiming {
   const { address: node, etcdMemberId } = state.node;
   const { pace } = withCurrentWorld(call).world.scenario;
-  const { course, failure } = plan;
-  const at = call.look().now;
-  const leadMs = Math.round(((course.graceful ? shutdownDurationsMs.drain : 0) + resetExtraDelayMs) * pace);
+  const { sequence, failure } = plan;
+  const at = call.readActionLog().now;
+  const leadMs = Math.round(((sequence.graceful ? shutdownDurationsMs.drain : 0) + resetExtraDelayMs) * pace);
   const durationMs = leadMs + Math.round(shutdownDurationsMs.down * pace);
-  if (course.graceful) recordSelfDrain(call, state, at);
+  if (sequence.graceful) recordSelfDrain(call, state, at);
   if (plan.leavesEtcd && etcdMemberId !== null && failure?.task !== 'leaveEtcd') {
     call.record({ at: at + leadMs, node, removedMember: etcdMemberId });
   }
   if (failure) {
     call.record({ at, node, descent: 'reset', off: null });
-    return { at, takes: durationMs, returnPollIntervalMs: null };
+    return { at, durationMs, returnPollIntervalMs: null };
   }
   // A member that leaves etcd always deletes its etcd data (internal/pkg/etcd, LeaveCluster).
   const wiped = plan.leavesEtcd ? [...plan.wiped, etcdWipeLabel] : plan.wiped;
@@ -114,7 +114,7 @@ export function recordReset(call: TalosctlCall, state: NodeState, plan: ResetPla
   if (!plan.reboots) {
     call.record({ at, node, descent: 'reset', off: durationMs });
     if (losesConfig) call.record({ at: at + durationMs, fault: 'maintenance', node });
-    return { at, takes: durationMs, returnPollIntervalMs: null };
+    return { at, durationMs, returnPollIntervalMs: null };
   }
   const boot = buildRebootAction(call, state, null);
   const action: RebootAction = {
@@ -127,9 +127,9 @@ export function recordReset(call: TalosctlCall, state: NodeState, plan: ResetPla
     reboot: losesConfig && boot.reboot !== 'never' ? 'maintenance' : boot.reboot,
   };
   call.record(action);
-  const isOwnCordon = course.graceful && !state.cordoned;
+  const isOwnCordon = sequence.graceful && !state.cordoned;
   if (isOwnCordon && !losesConfig && boot.reboot !== 'never') {
     call.record({ at: at + action.running, clear: 'cordoned', node });
   }
-  return { at, takes: durationMs, returnPollIntervalMs: Math.ceil((action.booting - action.away) / 4) };
+  return { at, durationMs, returnPollIntervalMs: Math.ceil((action.booting - action.away) / 4) };
 }

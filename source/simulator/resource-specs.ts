@@ -159,7 +159,7 @@ function findSchematicText({ installed: { extensions, schematic }, releases }: N
 
 export function buildExtensionStatuses(state: NodeState): readonly SimulatedResource[] {
   const { extensions, schematic } = state.installed;
-  const contents = state.life ? findSchematicText(state) : null;
+  const contents = state.hasVaryingLoad ? findSchematicText(state) : null;
   const virtual = {
     ...(contents !== null && { extraInfo: contents }),
     name: 'schematic',

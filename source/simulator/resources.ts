@@ -39,7 +39,7 @@ const resourceBuildersByType: ResourceBuildersByType = {
     // The port changes at each boot. The app reads this URL only when it converts a configuration.
     const staticPodURL = `http://127.0.0.1:${32_768 + (Math.floor(state.bootedAt / 1000) % 28_000)}`;
     const spec = {
-      config: state.life && parseMinorVersion(state.node.talosVersion) >= 14 ? { staticPodURL } : {},
+      config: state.hasVaryingLoad && parseMinorVersion(state.node.talosVersion) >= 14 ? { staticPodURL } : {},
       expectedNodename: state.hostname,
       image: `ghcr.io/siderolabs/kubelet:${state.node.kubernetesVersion}`,
     };
@@ -91,7 +91,7 @@ const resourceBuildersByType: ResourceBuildersByType = {
   },
   services: buildServiceResources,
   nodeips: (state) =>
-    state.life ? [buildUnchangedResource(state, 'kubelet', { addresses: [state.node.address] })] : [],
+    state.hasVaryingLoad ? [buildUnchangedResource(state, 'kubelet', { addresses: [state.node.address] })] : [],
   staticpodstatuses: (state, world) =>
     state.node.role !== 'controlplane' || state.booting || faultsHidingPodStatus.some(state.has)
       ? []
@@ -171,7 +171,7 @@ const factoryKeyFingerprint = [0, 1, 2, 3, 4, 5, 6, 7]
 
 /** Returns fields that the recordings lack. They are added only to a cluster that simulates activity (`life`). */
 function getExtraSecurityFields(state: NodeState): Readonly<Record<string, string>> {
-  if (!state.life) return {};
+  if (!state.hasVaryingLoad) return {};
   return {
     ...(state.installed.secureBoot ? { pcrSigningKeyFingerprint: factoryKeyFingerprint } : {}),
     ...(parseMinorVersion(state.node.talosVersion) >= 10 ? { selinuxState: 'enabled, permissive' } : {}),
@@ -203,7 +203,7 @@ function buildMachineConfigs(state: NodeState, world: World): readonly Simulated
 }
 
 export interface ResolvedResourceType extends ResourceType {
-  readonly of: (state: NodeState, world: World) => readonly SimulatedResource[];
+  readonly list: (state: NodeState, world: World) => readonly SimulatedResource[];
 }
 
 /** Returns null if the name is unknown to this node's Talos version or is an ambiguous alias. */
@@ -213,5 +213,5 @@ export function findResourceType(name: string, state: NodeState): ResolvedResour
   if (type === undefined || another !== undefined) return null;
   const [key = ''] = type.type.toLowerCase().split('.');
   if ((firstMinorByType[key] ?? 0) > parseMinorVersion(state.node.talosVersion)) return null;
-  return { ...type, of: resourceBuildersByType[key] ?? (() => []) };
+  return { ...type, list: resourceBuildersByType[key] ?? (() => []) };
 }

@@ -187,7 +187,7 @@ export interface Scenario {
    * If true, load and memory vary, services write log lines, and a service restarts occasionally. If false, only faults
    * and the cluster's age change anything.
    */
-  readonly life: boolean;
+  readonly hasVaryingLoad: boolean;
   /** This factor scales the durations and timeouts of upgrades, drains and reboots. The practice default is 1. */
   readonly pace: number;
 }
@@ -218,7 +218,7 @@ export function createHomelabScenario(now: number): Scenario {
     dialTimeout: 20_000,
     startedAt: now,
     faults: [],
-    life: false,
+    hasVaryingLoad: false,
     pace: 1,
   };
 }

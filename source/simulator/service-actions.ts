@@ -36,7 +36,7 @@ function toServiceTransition(action: ServiceAction, now: number, until: number):
     settledAt,
     phase: now < settledAt ? 'starting' : ending,
     events: events.filter((event) => event.at <= now),
-    coming: events.filter((event) => event.at > now),
+    upcoming: events.filter((event) => event.at > now),
   };
 }
 

@@ -17,7 +17,7 @@ const restartScheduleMs = { first: 120_000, every: 450_000, spread: 90_000 } as 
 /** Returns the restarts up to the time `until`, oldest first. There are none unless `scenario.life` is set. */
 export function listServiceRestarts(scenario: Scenario, until: number): readonly ServiceRestart[] {
   const result: ServiceRestart[] = [];
-  if (!scenario.life || scenario.nodes.length === 0) return result;
+  if (!scenario.hasVaryingLoad || scenario.nodes.length === 0) return result;
   for (let count = 0; ; count += 1) {
     const restart = getNthRestart(scenario, count);
     if (restart.at > until) return result;

@@ -212,12 +212,12 @@ const kubeletCrashIntervalMs = 7000;
  * included. If the scenario's `life` is off, only the first exit is reported.
  */
 export function listKubeletCrashEvents(
-  { node, life }: NodeState,
+  { node, hasVaryingLoad }: NodeState,
   from: number,
   to: number,
   maxStarts: number,
 ): readonly ServiceEvent[] {
-  const starts = life ? Math.max(0, Math.floor((to - from) / kubeletCrashIntervalMs)) : 0;
+  const starts = hasVaryingLoad ? Math.max(0, Math.floor((to - from) / kubeletCrashIntervalMs)) : 0;
   const restartTimes = Array.from(
     { length: Math.min(starts, maxStarts) },
     (_, back) => from + (starts - back) * kubeletCrashIntervalMs,

@@ -154,7 +154,7 @@ function listRecordedSockets({ node: { address } }: NodeState): readonly Simulat
 }
 
 function listNodeSockets(state: NodeState, world: World, isAll: boolean): readonly SimulatedSocket[] {
-  if (!state.life) return listRecordedSockets(state);
+  if (!state.hasVaryingLoad) return listRecordedSockets(state);
   return [...(isAll ? listListeningSockets(state) : []), ...listConnectedSockets(state, world)];
 }
 

@@ -60,8 +60,8 @@ export function buildStaticPodResources(state: NodeState): readonly SimulatedRes
   });
 }
 
-/** After a change, the pod keeps its old status for `told` ms and is then unready until `done`. `pace` scales both. */
-const podRestartTimesMs = { told: 12_000, done: 25_000 } as const;
+/** After a change, the pod keeps its old status for `started` ms and is then unready until `done`. `pace` scales both. */
+const podRestartTimesMs = { started: 12_000, done: 25_000 } as const;
 
 /** A pod restarts when its container or the kubelet changes. An API server also does so for a new scheduler image. */
 function findLastPodRestart(state: NodeState, name: StaticPodName) {
@@ -131,13 +131,13 @@ export function buildStaticPodStatus(state: NodeState, name: StaticPodName, worl
   const { now, scenario } = world;
   const restart = findLastPodRestart(state, name);
   const age = (now - restart.at) / scenario.pace;
-  const isRestarting = age >= podRestartTimesMs.told && age < podRestartTimesMs.done;
+  const isRestarting = age >= podRestartTimesMs.started && age < podRestartTimesMs.done;
   const hasQuorum = !(hasNoQuorum(state) && name === 'kube-scheduler');
   const isReady =
     !listUnreadyStaticPods(state).includes(name) && !isRestarting && !(state.kubeletFailed && restart.at > 0);
   const status = isReady ? 'True' : 'False';
   const unready = isReady ? {} : { reason: 'ContainersNotReady', message: `containers with unready status: [${name}]` };
-  const isOld = restart.isOwn && (now - restart.ownAt) / scenario.pace < podRestartTimesMs.told;
+  const isOld = restart.isOwn && (now - restart.ownAt) / scenario.pace < podRestartTimesMs.started;
   const before = state.configHistory.findLast(({ at }) => at < restart.ownAt)?.active?.applied.components;
   const image = buildContainerSpec(
     state,
@@ -145,7 +145,10 @@ export function buildStaticPodStatus(state: NodeState, name: StaticPodName, worl
     isOld ? { ...state.declared, components: before ?? {} } : state.node,
   ).image;
   const hasDetails =
-    state.has('api-server-crashes') || state.life || restart.at > 0 || state.declared.components !== undefined;
+    state.has('api-server-crashes') ||
+    state.hasVaryingLoad ||
+    restart.at > 0 ||
+    state.declared.components !== undefined;
   const own = hasDetails
     ? {
         containerStatuses: [

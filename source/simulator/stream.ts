@@ -90,7 +90,7 @@ export async function followStream(
     if (reported.size === subscriptions.length) return 'last node';
     if (!(await call.pause(streamPollIntervalMs))) return 'signal';
     const before = snapshot;
-    snapshot = advanceSnapshot(before, call.look());
+    snapshot = advanceSnapshot(before, call.readActionLog());
     const { world } = snapshot;
     await readSubscriptions(subscriptions, reader, world, before.now, snapshot.now);
     if (reader.isCut?.(world, snapshot.now)) return 'endpoint';
@@ -121,8 +121,8 @@ interface WorldSnapshot extends ActionLogSnapshot {
   readonly changesAt: number;
 }
 
-function createInitialSnapshot({ world, look }: TalosctlCall): WorldSnapshot {
-  const { actions } = look();
+function createInitialSnapshot({ world, readActionLog }: TalosctlCall): WorldSnapshot {
+  const { actions } = readActionLog();
   return { actions, now: world.now, world, changesAt: findNextChangeTime(world.scenario, actions, world.now) };
 }
 

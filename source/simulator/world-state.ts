@@ -39,7 +39,7 @@ export interface ServiceTransition {
   /** The events so far, oldest first. */
   readonly events: readonly ServiceEvent[];
   /** The future events. A kubelet failure is not among them, because a separate fault causes it. */
-  readonly coming: readonly ServiceEvent[];
+  readonly upcoming: readonly ServiceEvent[];
 }
 
 /** The state of one machine at a point in time. All times are in ms since the epoch. */
@@ -68,7 +68,7 @@ export interface NodeState {
   /** The latest automatic restart of a crashed service since the boot. */
   readonly restart: ObservedRestart | null;
   /** Whether the load and memory use vary over time. */
-  readonly life: boolean;
+  readonly hasVaryingLoad: boolean;
   readonly kubeletFailed: boolean;
   /** The time at which the kubelet last failed or recovered, or null if it has run since the boot. */
   readonly kubeletChangedAt: number | null;

@@ -79,11 +79,13 @@ const staticPodStartupMs = 8000;
 
 /** Returns the time in ms since the epoch, or null if the pods have been ready since the simulation started. */
 export function getStaticPodsReadyTime(
-  { node: { role }, life }: Pick<NodeState, 'node' | 'life'>,
+  { node: { role }, hasVaryingLoad }: Pick<NodeState, 'node' | 'hasVaryingLoad'>,
   { pace }: Scenario,
   bootFinishedAt: number | null,
 ): number | null {
-  return life && role === 'controlplane' && bootFinishedAt !== null ? bootFinishedAt + staticPodStartupMs * pace : null;
+  return hasVaryingLoad && role === 'controlplane' && bootFinishedAt !== null
+    ? bootFinishedAt + staticPodStartupMs * pace
+    : null;
 }
 
 const rebootingFaults: readonly FaultName[] = ['rebooting', 'reboot-hangs'];
@@ -124,7 +126,8 @@ function buildNodeState(original: SimulatedNode, past: WorldHistory): NodeState 
   const restart = kubeletFailed ? null : findLastServiceRestart(past, address, bootedAt);
   const etcdUnhealthy = listEtcdUnhealthyIntervals(bootedAt, past, membership);
   const bootFinishedAt = getIntervalEnd(boot);
-  const podsAt = getStaticPodsReadyTime({ node, life: scenario.life }, scenario, bootFinishedAt) ?? bootedAt;
+  const podsAt =
+    getStaticPodsReadyTime({ node, hasVaryingLoad: scenario.hasVaryingLoad }, scenario, bootFinishedAt) ?? bootedAt;
   return {
     node,
     declared,
@@ -139,7 +142,7 @@ function buildNodeState(original: SimulatedNode, past: WorldHistory): NodeState 
     bootFinishedAt,
     arePodsStarting: past.now < podsAt,
     restart,
-    life: scenario.life,
+    hasVaryingLoad: scenario.hasVaryingLoad,
     serviceTransitions: transitions,
     kubeletFailed,
     kubeletChangedAt: changes('service-failed').at(-1) ?? null,
@@ -183,7 +186,8 @@ const blackholeAfterPowerOffMs = 20_000;
 /** As recorded, packets to a powered-off machine are dropped at first, and later there is no route to it. */
 function getCurrentReachability({ scenario, history, faults, now }: WorldHistory, address: string): Reachability {
   const fromFaults = getReachability(faults, address);
-  if (fromFaults !== 'no-route' || !scenario.life || !isFaultActive(faults, 'powered-off', address)) return fromFaults;
+  if (fromFaults !== 'no-route' || !scenario.hasVaryingLoad || !isFaultActive(faults, 'powered-off', address))
+    return fromFaults;
   const since = findFaultIntervals(history, 'powered-off', address).at(-1)?.from ?? now;
   return now - since < blackholeAfterPowerOffMs * scenario.pace ? 'blackholed' : fromFaults;
 }
@@ -195,7 +199,7 @@ function listEtcdUnhealthyIntervals(
 ): readonly TimeInterval[] {
   if (membership?.state === 'stranded') return [{ from: bootedAt, to: Number.POSITIVE_INFINITY }];
   const isMember = membership?.state === 'member' && findUnstartedComponent(scenario, now) === null;
-  if (!scenario.life || !isMember) return [];
+  if (!scenario.hasVaryingLoad || !isMember) return [];
   return listUnhealthyPeriods(etcd, now).filter(({ from }) => from > bootedAt);
 }
 

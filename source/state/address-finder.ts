@@ -130,7 +130,7 @@ export function createAddressFinder(options: AddressFinderOptions): AddressFinde
 
   async function searchLost(address: string): Promise<void> {
     const node = nodeAt(address);
-    if (!node || store.getState().trouble !== null) return;
+    if (!node || store.getState().accessFailure !== null) return;
     const hasMoved = getLastValue(node.facts.identity) !== null && node.contact.failures > 1;
     if (hasMoved && performance.now() - listsReadAt > minListRefreshIntervalMs) {
       listsReadAt = performance.now();

@@ -25,7 +25,7 @@ export interface FailoverChannel {
     options?: { readonly signal?: AbortSignal; readonly timeoutMs?: number; readonly endpoint?: string },
   ): Promise<Reading<FactValues[K]>>;
   /** Runs any other read on one node. */
-  ask<T>(node: string, read: (node: string, via: RequestOptions) => Promise<Reading<T>>): Promise<Reading<T>>;
+  request<T>(node: string, read: (node: string, via: RequestOptions) => Promise<Reading<T>>): Promise<Reading<T>>;
   /** Runs a read on several nodes in one call, with a timeout. */
   readFromNodes<T>(
     nodes: readonly string[],
@@ -53,7 +53,7 @@ export function createFailoverChannel(
   /** `isRequired` is false for optional reads, whose failure is not reported as a general failure of talosctl. */
   function recordOutcome<T>(reading: Reading<T>, endpoint: string, isRequired = true): void {
     if (reading.endpointAnswered) {
-      endpoints.answered(endpoint, Date.now());
+      endpoints.recordResponse(endpoint, Date.now());
       events.onAnswer();
       return;
     }
@@ -107,7 +107,7 @@ export function createFailoverChannel(
       return reading;
     },
     follow: (nodes, stream) => client.follow({ ...stream, nodes, endpoint: endpoints.for(nodes[0] ?? '') }),
-    ask: (node, read) =>
+    request: (node, read) =>
       readWithFailover(listCandidateEndpoints([node]), (endpoint) =>
         read(node, { endpoint, timeoutMs: defaultCallTimeoutMs }),
       ),

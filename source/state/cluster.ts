@@ -58,7 +58,7 @@ export interface ClusterState {
   /** This maps the old address of each machine that has moved to its new one. */
   readonly moved: Readonly<Record<string, string>>;
   /** The reason why nothing can be read, such as a missing talosctl, an expired certificate or no endpoint. */
-  readonly trouble: Failure | null;
+  readonly accessFailure: Failure | null;
   /** The reason why a replaced talosconfig cannot be used, or null if it can. */
   readonly reloadFailure: Failure | null;
   /** This is null if no jump host is used. */
@@ -114,7 +114,7 @@ export function createInitialClusterState(start: InitialClusterOptions): Cluster
     kubernetesNodes: loadingState,
     answeredAt: {},
     moved: {},
-    trouble: null,
+    accessFailure: null,
     reloadFailure: null,
     jump: null,
     roles,

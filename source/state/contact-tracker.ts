@@ -13,13 +13,13 @@ import { applyContactStatuses, applyReading } from './updates.ts';
 /** Tracks which nodes respond. Only those are read in batches; the others are retried one by one. */
 export interface ContactTracker {
   /** Probes a single node now. */
-  ask(address: string): Promise<void>;
+  probe(address: string): Promise<void>;
   /** Reports that a batch could not reach this node, which is read on its own from then on. */
   lost(address: string, error: NodeFailure): void;
   /** Probes a single node, but resolves early if the response is slow. */
   probeUntilSlow(address: string): Promise<void>;
   /** Records the result of a batch read. Nodes that did not respond will be tried individually. */
-  heard(addresses: readonly string[], reading: ProbeResult): void;
+  recordResponses(addresses: readonly string[], reading: ProbeResult): void;
   isSlow(address: string): boolean;
   /** Records how long a read of this node alone took, which decides whether the node counts as slow. */
   recordSoloResponse(address: string, durationMs: number): void;
@@ -51,7 +51,7 @@ export function isUnreachableError(error: NodeFailure): boolean {
  * or an unparsable reply counts as a response.
  */
 export function isNoResponseError(error: NodeFailure): boolean {
-  return !error.answered && error.kind !== 'parse';
+  return !error.isFromNode && error.kind !== 'parse';
 }
 
 function getContactAfterFailure(state: ClusterState, node: NodeRecord, error: NodeFailure): ContactStatus {
@@ -83,8 +83,9 @@ export function createContactTracker(options: ContactTrackerOptions): ContactTra
   const pendingProbes = new Map<string, Promise<void>>();
   let stopped = false;
 
-  const isCutOff = (): boolean => store.getState().trouble !== null;
-  const retries = createRetryScheduler({ ask: (address) => nodeAt(address) && void ask(address), isCutOff, random });
+  const isCutOff = (): boolean => store.getState().accessFailure !== null;
+  const probeIfListed = (address: string) => nodeAt(address) && void probe(address);
+  const retries = createRetryScheduler({ probe: probeIfListed, isCutOff, random });
   const nodeAt = (address: string): NodeRecord | undefined => store.getState().nodes.byId[address];
   const setContact = (address: string, contact: ContactStatus): void =>
     updateStore(store, (state) => applyContactStatuses(state, new Map([[address, contact]])));
@@ -148,7 +149,7 @@ export function createContactTracker(options: ContactTrackerOptions): ContactTra
     }
   }
 
-  function ask(address: string): Promise<void> {
+  function probe(address: string): Promise<void> {
     // One request counts as one attempt, however many callers wait for it.
     const request = pendingProbes.get(address) ?? probeOnce(address);
     pendingProbes.set(address, request);
@@ -156,14 +157,14 @@ export function createContactTracker(options: ContactTrackerOptions): ContactTra
   }
 
   return {
-    ask,
+    probe,
     lost(address, error) {
       const node = nodeAt(address);
       // One outage counts as one failed attempt, however many reads it affected.
       if (node && node.contact.state !== 'failing') fail(node, error);
     },
-    probeUntilSlow: (address) => Promise.race([ask(address), prober.whenSlow(address)]),
-    heard(addresses, { values, durationMs }) {
+    probeUntilSlow: (address) => Promise.race([probe(address), prober.whenSlow(address)]),
+    recordResponses(addresses, { values, durationMs }) {
       const before = addresses.flatMap((address) => (values.has(address) ? (nodeAt(address) ?? []) : []));
       updateStore(store, (state) => applyReading(state, 'machineStatus', values, new Map(), Date.now()));
       markResponding(before);
@@ -175,7 +176,7 @@ export function createContactTracker(options: ContactTrackerOptions): ContactTra
     isSlow: (address) => slowNodes.has(address),
     recordSoloResponse: recordDuration,
     retryUnresponsive() {
-      for (const address of retries.takeWaiting()) void ask(address);
+      for (const address of retries.takeWaiting()) void probe(address);
     },
     takeParked: retries.takeParked,
     slow(address) {

@@ -13,18 +13,18 @@ interface EndpointSwitcherOptions {
 }
 
 /** Switches from a virtual IP to a node's own address if one responds. */
-export function createEndpointSwitcher(options: EndpointSwitcherOptions): { improve(): Promise<void> } {
+export function createEndpointSwitcher(options: EndpointSwitcherOptions): { switchIfBetter(): Promise<void> } {
   const { store, channel, endpoints, timeoutMs } = options;
   return {
-    async improve() {
+    async switchIfBetter() {
       const { nodes, members } = store.getState();
       const listed = getLastValue(members);
       if (!listed) return;
-      const better = endpoints.better((one) => !isNonNodeEndpoint(one, selectNodes(nodes), listed));
+      const better = endpoints.findPreferred((one) => !isNonNodeEndpoint(one, selectNodes(nodes), listed));
       const node = nodes.ids.find((id) => nodes.byId[id]?.contact.state === 'answering');
       if (better === null || node === undefined) return;
       // The endpoint is marked as failed in advance, so that only one caller tries it and none retries it too soon.
-      endpoints.distrust(better);
+      endpoints.avoid(better);
       const reading = await channel.readFact('machineStatus', [node], { endpoint: better, timeoutMs });
       if (reading.values.size === 0) return;
       endpoints.use(better);

@@ -14,14 +14,14 @@ export interface EndpointSelector {
   alternatives(node: string, tried: string): readonly string[];
   /** Returns whether the endpoint has responded at or after this time, in ms since the epoch. */
   answeredSince(endpoint: string, time: number): boolean;
-  answered(endpoint: string, at: number): void;
+  recordResponse(endpoint: string, at: number): void;
   /** Records that the endpoint itself failed, so that another is used from now on. */
   failed(endpoint: string): void;
   /** If the current endpoint fails `isPreferred`, returns one that passes it. Returns null if there is no better one. */
-  better(isPreferred: (endpoint: string) => boolean): string | null;
+  findPreferred(isPreferred: (endpoint: string) => boolean): string | null;
   use(endpoint: string): void;
   /** Avoids a failed endpoint for a while, and for longer after each failure. */
-  distrust(endpoint: string): void;
+  avoid(endpoint: string): void;
   /** Replaces the list of endpoints. The current one stays in use if it is in the new list. */
   replace(endpoints: readonly string[]): void;
 }
@@ -62,7 +62,7 @@ export function createEndpointSelector(configured: readonly string[]): EndpointS
     return Date.now() >= since + ms;
   }
 
-  function distrust(endpoint: string): void {
+  function avoid(endpoint: string): void {
     const before = distrusted.get(endpoint)?.ms ?? initialBackoffMs / 2;
     distrusted.set(endpoint, { since: Date.now(), ms: Math.min(maxBackoffMs, 2 * before) });
   }
@@ -76,7 +76,7 @@ export function createEndpointSelector(configured: readonly string[]): EndpointS
       return own && own !== tried ? [own, ...others.filter((endpoint) => endpoint !== own)] : others;
     },
     answeredSince: (endpoint, time) => (lastResponseAt.get(endpoint) ?? -1) >= time,
-    answered(endpoint, at) {
+    recordResponse(endpoint, at) {
       lastResponseAt.set(endpoint, at);
       // A replaced endpoint may still respond to earlier requests.
       if (!all.includes(endpoint)) return;
@@ -87,11 +87,11 @@ export function createEndpointSelector(configured: readonly string[]): EndpointS
       if (current === null || (isStart && isEarlier)) current = endpoint;
     },
     failed(endpoint) {
-      if (!distrusted.has(endpoint)) distrust(endpoint);
+      if (!distrusted.has(endpoint)) avoid(endpoint);
       if (current === endpoint) current = null;
       if (preferred === endpoint) preferred = rotation(endpoint)[0] ?? endpoint;
     },
-    better(isPreferred) {
+    findPreferred(isPreferred) {
       if (current === null || isPreferred(current)) return null;
       return all.find((one) => isPreferred(one) && isTrusted(one)) ?? null;
     },
@@ -100,7 +100,7 @@ export function createEndpointSelector(configured: readonly string[]): EndpointS
       preferred = endpoint;
       current = endpoint;
     },
-    distrust,
+    avoid,
     replace(endpoints) {
       all = endpoints;
       distrusted.clear();

@@ -72,7 +72,7 @@ interface ActiveStream {
    * This maps each covered node to its boot marker. A node that goes offline or reboots does not rejoin the stream
    * (docs/dev/talos.md, "Events and logs").
    */
-  readonly heard: Map<string, string | null>;
+  readonly lastEventIds: Map<string, string | null>;
   readonly endpoint: string | null;
   readonly refreshed: number;
   readonly abort: AbortController;
@@ -101,11 +101,11 @@ function listRespondingNodes({ nodes: { ids, byId } }: ClusterState): readonly s
 }
 
 /** Removes nodes from `heard` that the stream no longer covers. */
-function dropUncoveredNodes({ heard }: ActiveStream, state: ClusterState): void {
-  for (const [node, marker] of heard) {
+function dropUncoveredNodes({ lastEventIds }: ActiveStream, state: ClusterState): void {
+  for (const [node, marker] of lastEventIds) {
     const now = getBootMarker(state.nodes.byId[node]);
     const hasBooted = marker !== null && now !== null && marker !== now;
-    if (hasBooted || state.nodes.byId[node]?.contact.state === 'failing') heard.delete(node);
+    if (hasBooted || state.nodes.byId[node]?.contact.state === 'failing') lastEventIds.delete(node);
   }
 }
 
@@ -130,7 +130,7 @@ export function createEventFeed({ store, channel, onEvents, onGap }: EventFeedOp
     const state = store.getState();
     const nodes = listRespondingNodes(state);
     if (nodes.length === 0) return false;
-    return !open || hasPossibleGap(open, state) || nodes.some((node) => !open?.heard.has(node));
+    return !open || hasPossibleGap(open, state) || nodes.some((node) => !open?.lastEventIds.has(node));
   }
 
   function checkStream(): void {
@@ -161,9 +161,17 @@ export function createEventFeed({ store, channel, onEvents, onGap }: EventFeedOp
     const gap = Math.ceil((startedAt - coveredUntil) / 1000) + replayOverlapSeconds;
     const state = store.getState();
     const { endpoint, refreshed } = state;
-    const heard = new Map(nodes.map((node) => [node, getBootMarker(state.nodes.byId[node])]));
+    const lastEventIds = new Map(nodes.map((node) => [node, getBootMarker(state.nodes.byId[node])]));
     const abort = new AbortController();
-    const stream: ActiveStream = { heard, endpoint, refreshed, abort, startedAt, hasLines: false, isStale: false };
+    const stream: ActiveStream = {
+      lastEventIds,
+      endpoint,
+      refreshed,
+      abort,
+      startedAt,
+      hasLines: false,
+      isStale: false,
+    };
     open = stream;
     const end = await followEvents(channel, nodes, {
       past: ['--duration', `${gap}s`],

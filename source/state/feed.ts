@@ -63,7 +63,7 @@ export interface ClusterFeed {
   /** Other streams, such as logs, also use the current endpoint. */
   readonly follow: FailoverChannel['follow'];
   /** One-off reads also use the current endpoint. */
-  readonly ask: FailoverChannel['ask'];
+  readonly request: FailoverChannel['request'];
   readonly readFromNodes: FailoverChannel['readFromNodes'];
   stop(): void;
 }
@@ -115,7 +115,7 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     onFound(address) {
       // The node is read again, because results from its old address no longer count.
       if (store.getState().nodes.byId[address]?.contact.state === 'answering') arrivals.add(address);
-      else void contacts.ask(address);
+      else void contacts.probe(address);
     },
   });
   const contacts = createContactTracker({ store, prober, pace, arrivals, random, onLost: finder.lost });
@@ -153,13 +153,13 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
       void facts.read('services');
     },
   });
-  const transitions = pollTransitioningNodes(store, contacts.ask);
+  const transitions = pollTransitioningNodes(store, contacts.probe);
   const unwatchEtcdList = watchEtcdList(store, () => void lists.read('etcdMembers').then(afterLists));
 
   const readArrived = createArrivalReader({ ...options, arrivals, facts, lists, opening, afterLists });
 
   function afterLists(): void {
-    void endpointSwitcher.improve();
+    void endpointSwitcher.switchIfBetter();
     finder.review();
     askNew();
   }
@@ -202,13 +202,13 @@ function listUnprobedNodes({ nodes }: ClusterState): readonly string[] {
 
 function withEndpointFailure(state: ClusterState, failure: Failure, tried: readonly string[]): ClusterState {
   const { kind, message, hint } = explainEndpointFailure(failure, tried, selectNodes(state.nodes));
-  const isSame = state.trouble?.message === message && state.trouble.hint === hint;
-  return isSame ? state : { ...state, trouble: { kind, message, hint } };
+  const isSame = state.accessFailure?.message === message && state.accessFailure.hint === hint;
+  return isSame ? state : { ...state, accessFailure: { kind, message, hint } };
 }
 
 function withWorkingEndpoint(state: ClusterState, endpoint: string | null): ClusterState {
-  const same = state.trouble === null && state.endpoint === endpoint;
-  return same ? state : { ...state, trouble: null, endpoint };
+  const same = state.accessFailure === null && state.endpoint === endpoint;
+  return same ? state : { ...state, accessFailure: null, endpoint };
 }
 
 export function createClusterFeed(options: FeedOptions): ClusterFeed {
@@ -255,7 +255,7 @@ export function createClusterFeed(options: FeedOptions): ClusterFeed {
       refresh();
     },
     follow: channel.follow,
-    ask: channel.ask,
+    request: channel.request,
     readFromNodes: channel.readFromNodes,
     stop() {
       schedule.stop();

@@ -80,7 +80,7 @@ async function readStableAddresses(
   signal: AbortSignal,
 ): Promise<readonly string[] | TargetProblem> {
   const via = { endpoint, timeoutMs: callTimeoutMs, signal };
-  const read = (part: PartName, words: readonly string[]) => client.readPart({ part, words }, [node], via);
+  const read = (part: PartName, args: readonly string[]) => client.readPart({ part, args }, [node], via);
   const { values, errors } = await read('addresses', []);
   if (!values.has(node)) {
     return { problem: `cannot read the addresses of ${node}: ${errors.get(node)?.message ?? 'no response'}` };

@@ -46,7 +46,7 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
   });
   return {
     now: cluster.clock,
-    trouble: cluster.trouble,
+    accessFailure: cluster.accessFailure,
     certificateNotAfter: cluster.certificateNotAfter,
     diagnosedNodes,
     etcd,
@@ -55,7 +55,7 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
     warnings: loadingState,
     storage: cluster.storage ?? loadingState,
     changes: [],
-    wayBack: null,
+    kubernetesRollback: null,
   };
 }
 
@@ -71,10 +71,10 @@ let cached: { readonly from: readonly unknown[]; readonly diagnosis: LiveDiagnos
 
 const selectLiveDiagnosis = memoize((state: ClusterState): LiveDiagnosis => {
   // The result is cached: the rules are slow with many nodes, and most state changes are only load and timing data.
-  const { etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted } = state;
+  const { etcdMembers, kubernetesNodes, storage, accessFailure, certificateNotAfter, clock, muted } = state;
   const nodes = selectNodes(state.nodes).map(toProblemCacheKey);
   const disks = state.nodes.ids.map((address) => selectFullDisk(state, address));
-  const from = [nodes, disks, etcdMembers, kubernetesNodes, storage, trouble, certificateNotAfter, clock, muted];
+  const from = [nodes, disks, etcdMembers, kubernetesNodes, storage, accessFailure, certificateNotAfter, clock, muted];
   const diagnosis =
     cached && isDeepStrictEqual(cached.from, from) ? cached.diagnosis : findProblems(toDoctorInput(state), muted ?? []);
   cached = { from, diagnosis };

@@ -246,7 +246,7 @@ function dedupeErrors(errors: readonly ReportedError[]): readonly ReportedError[
 export function buildJsonSnapshot(state: ClusterState, now: number): JsonSnapshot {
   const nodes = selectNodes(state.nodes);
   const clusterErrors = [
-    state.trouble,
+    state.accessFailure,
     getLoadError(state.clusterName),
     getLoadError(state.members),
     getLoadError(state.etcdMembers),

@@ -42,7 +42,7 @@ export function createClusterListReader({ store, channel, client, fixedNodes }: 
 
   /** `isOver` is true if the endpoint failed, in which case no other node can be read either. */
   async function readFromNode<T>(node: string, read: (node: string, via: RequestOptions) => Promise<Reading<T>>) {
-    const { values, errors, endpointFailure } = await channel.ask(node, read);
+    const { values, errors, endpointFailure } = await channel.request(node, read);
     return { value: values.get(node), error: errors.get(node), isOver: Boolean(endpointFailure) };
   }
 

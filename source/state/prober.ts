@@ -70,7 +70,7 @@ export function createNodeProber(options: NodeProberOptions): NodeProber {
     const reading = await readStatus(address, other, signal);
     if (reading.values.size > 0) {
       endpoints.failed(primary);
-      endpoints.answered(other, Date.now());
+      endpoints.recordResponse(other, Date.now());
     }
     return reading;
   }

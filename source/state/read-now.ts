@@ -120,7 +120,7 @@ export function createPreflightRefresher(options: ReadNowOptions): (signal: Abor
         reading,
         // Nodes that the lists reveal are read in the next round.
         round === 0 ? readLists(reading) : null,
-        ...others.map(({ address }) => contacts.ask(address)),
+        ...others.map(({ address }) => contacts.probe(address)),
       ]);
       for (const address of done) read.add(address);
     }

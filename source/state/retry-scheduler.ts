@@ -64,13 +64,13 @@ interface RetryScheduler {
 }
 
 interface RetrySchedulerOptions {
-  readonly ask: (address: string) => void;
+  readonly probe: (address: string) => void;
   /** Returns true while nothing can be read (no endpoint responds, or talosctl is gone). Only one node is then retried. */
   readonly isCutOff: () => boolean;
   readonly random: () => number;
 }
 
-export function createRetryScheduler({ ask, isCutOff, random }: RetrySchedulerOptions): RetryScheduler {
+export function createRetryScheduler({ probe, isCutOff, random }: RetrySchedulerOptions): RetryScheduler {
   const timers = new Map<string, NodeJS.Timeout>();
   const parked = new Set<string>();
   let probedNode: string | null = null;
@@ -89,7 +89,7 @@ export function createRetryScheduler({ ask, isCutOff, random }: RetrySchedulerOp
       const silent = probedNode === address ? 1 : timers.size + 1;
       const retry = (): void => {
         timers.delete(address);
-        ask(address);
+        probe(address);
       };
       timers.set(address, setTimeout(retry, getRetryDelayMs(failures, silent, random, isRestarting)));
     },

@@ -125,7 +125,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
     const abort = new AbortController();
     for (const address of addresses) arrivals.expect(address);
     const pending = channel.readFact('machineStatus', addresses, { signal: abort.signal }).then((reading) => {
-      contacts.heard(addresses, reading);
+      contacts.recordResponses(addresses, reading);
       return addresses.filter((address) => !reading.values.has(address));
     });
     const silent = await Promise.race([pending, delayExcludingStalls(groupRequestTimeoutMs).then(() => addresses)]);
@@ -150,7 +150,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
     const timer = setTimeout(() => abort.abort(), timeoutMs);
     const reading = await channel.readFact('machineStatus', addresses, { signal: abort.signal });
     clearTimeout(timer);
-    contacts.heard(addresses, reading);
+    contacts.recordResponses(addresses, reading);
     for (const address of addresses) waiting.delete(address);
     await requestEach(addresses.filter((address) => !reading.values.has(address)));
   }
@@ -193,15 +193,15 @@ export function createRollCall(options: RollCallOptions): RollCall {
     const pending = first.every(isNew) ? requestFirstNodes(first) : requestEach(first);
     if (rest.length === 0) return pending;
     if (!isOneUp) await waitForFirstResponse(first, pending);
-    const { trouble } = store.getState();
-    if (trouble === null || isOneUp || first.some(isResponding)) await requestMany(rest);
-    else markAllLost(rest, trouble);
+    const { accessFailure } = store.getState();
+    if (accessFailure === null || isOneUp || first.some(isResponding)) await requestMany(rest);
+    else markAllLost(rest, accessFailure);
     await pending;
   }
 
   /** If nothing can be read at all, the first failure applies to every node. */
-  function markAllLost(addresses: readonly string[], trouble: Failure): void {
-    for (const address of addresses) contacts.lost(address, { ...trouble, connection: true, answered: false });
+  function markAllLost(addresses: readonly string[], failure: Failure): void {
+    for (const address of addresses) contacts.lost(address, { ...failure, connection: true, isFromNode: false });
   }
 
   return {

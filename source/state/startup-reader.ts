@@ -67,7 +67,7 @@ export function createStartupReader({ client, channel, note, noteMembers }: Star
   }
 
   async function readMembers(address: string): Promise<void> {
-    const members = (await channel.ask(address, client.readMembers)).values.get(address);
+    const members = (await channel.request(address, client.readMembers)).values.get(address);
     if (members === undefined) return;
     noteMembers(members);
     result = { ...result, members: true };

@@ -26,7 +26,7 @@ export function applyReloadedTalosconfig(state: ClusterState, reloaded: Reloaded
     endpoints,
     roles,
     certificateNotAfter,
-    trouble: null,
+    accessFailure: null,
     reloadFailure: null,
     nodes: withAddedNodes(state, nodes, source),
   };
@@ -34,18 +34,18 @@ export function applyReloadedTalosconfig(state: ClusterState, reloaded: Reloaded
 
 /** A node's stream must restart when this snapshot changes, which happens on an endpoint switch, reboot or refresh. */
 interface ConnectionSnapshot {
-  readonly way: string;
+  readonly transport: string;
   /** This is the node's boot marker, or null while it is unknown. */
   readonly boot: string | null;
 }
 
 function getConnectionSnapshot({ endpoint, nodes, refreshed }: ClusterState, address: string): ConnectionSnapshot {
-  return { way: `${endpoint} ${refreshed}`, boot: getBootMarker(nodes.byId[address]) };
+  return { transport: `${endpoint} ${refreshed}`, boot: getBootMarker(nodes.byId[address]) };
 }
 
 /** A boot marker that only just became known does not count as a reboot. */
 const isSameConnection = (before: ConnectionSnapshot, now: ConnectionSnapshot): boolean =>
-  before.way === now.way && (before.boot === null || now.boot === null || before.boot === now.boot);
+  before.transport === now.transport && (before.boot === null || now.boot === null || before.boot === now.boot);
 
 /**
  * Calls back when a stream from this node should restart because it may have died silently. It never does so while the
@@ -56,7 +56,7 @@ export function onStreamRestartNeeded(store: ClusterStore, address: string, call
   return store.subscribe((state) => {
     if (state.endpoint === null) return;
     if (state.nodes.byId[address]?.contact.state === 'failing') {
-      snapshot = { ...snapshot, way: 'away' };
+      snapshot = { ...snapshot, transport: 'away' };
       return;
     }
     const now = getConnectionSnapshot(state, address);

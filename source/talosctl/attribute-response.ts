@@ -33,7 +33,7 @@ function findEndpointFailure(
     );
     const certain = (isUnnamed && !mayBePassedOn) || failure.dialled === host;
     const possible = isUnnamed || certain || (!isIpAddress(host) && !nodes.has(failure.dialled ?? ''));
-    if (possible) return { ...toPlainFailure(failure), connection: true, answered: false, certain };
+    if (possible) return { ...toPlainFailure(failure), connection: true, isFromNode: false, certain };
   }
   return null;
 }
@@ -65,19 +65,19 @@ function createParseFailure(message: string): NodeFailure {
     message,
     hint: 'check that this talosctl is version 1.6 or newer',
     connection: false,
-    answered: false,
+    isFromNode: false,
   };
 }
 
 /** A timeout does not count as a response, even if a server reported it. */
 function fromClassifiedFailure(failure: ClassifiedFailure): NodeFailure {
-  const answered = failure.remote && !failure.connection && failure.kind !== 'timeout';
-  return { ...toPlainFailure(failure), connection: failure.connection, answered };
+  const isFromNode = failure.remote && !failure.connection && failure.kind !== 'timeout';
+  return { ...toPlainFailure(failure), connection: failure.connection, isFromNode };
 }
 
 function toNodeFailure(failure: Failure): NodeFailure {
   const connection = failure.kind === 'timeout' || failure.kind === 'certificate-expired';
-  return { ...toPlainFailure(failure), connection, answered: false };
+  return { ...toPlainFailure(failure), connection, isFromNode: false };
 }
 
 function toPlainFailure({ kind, message, hint }: Failure): Failure {

@@ -55,14 +55,14 @@ export function startEarlyChild(file: string, args: readonly string[]): Promise<
   const { pid } = child;
   // The output is buffered, because Node would discard it if the child ended before `takeEarlyChild` is called.
   const [stdout, stderr] = [child.stdout.pipe(new PassThrough()), child.stderr.pipe(new PassThrough())];
-  const pieces: Buffer[] = [];
-  child.stdout.on('data', (piece: Buffer) => pieces.push(piece));
+  const parts: Buffer[] = [];
+  child.stdout.on('data', (part: Buffer) => parts.push(part));
   earlyChild = {
     command: toCommandKey(file, args),
     child: { pid, stdout, stderr, ended },
     forget: killGroupOnExit(pid),
   };
-  return ended.then(() => Buffer.concat(pieces).toString());
+  return ended.then(() => Buffer.concat(parts).toString());
 }
 
 /** Returns the early child, at most once, if it was started with this command. */

@@ -30,7 +30,7 @@ const applyTimeoutMs = 60_000;
 
 /** Talks to machines in maintenance mode. They have no secrets yet, so no client certificate is needed. */
 export interface MaintenanceClient {
-  look(address: string, signal: AbortSignal): Promise<InsecureProbeResult>;
+  probe(address: string, signal: AbortSignal): Promise<InsecureProbeResult>;
   read(address: string, signal: AbortSignal): Promise<BareMachine>;
   /**
    * Sends a machine its configuration, upon which it installs Talos and restarts. `file` must be private, because it
@@ -121,7 +121,7 @@ export function createMaintenanceClient(program: TalosctlExecutable, run: Progra
     run({ ...toTalosctlProcess(program, args), folder: '/', timeoutMs: limitMs, signal });
 
   return {
-    async look(address, signal) {
+    async probe(address, signal) {
       return classifyInsecureResponse(
         await start(buildInsecureArguments(address, ['get', 'machinestatus', '-o', 'json']), signal),
       );

@@ -7,7 +7,7 @@ export interface NodeFailure extends Failure {
   /** This is true if the node could not be reached. */
   readonly connection: boolean;
   /** This is true if the node itself responded with this error. */
-  readonly answered: boolean;
+  readonly isFromNode: boolean;
 }
 
 export interface EndpointFailure extends NodeFailure {

@@ -27,11 +27,11 @@ export interface SnapshotInfo {
  */
 function parseSavedSnapshot(stdout: string): SavedSnapshot {
   const bytes = /^etcd snapshot saved to .* \((\d{1,15}) bytes\)$/m.exec(stdout)?.[1];
-  const told = /^snapshot info: hash (\w{1,64}), revision (\d{1,15}), total keys (\d{1,15})\b/m.exec(stdout);
-  const [, hash = '', revision, keys] = told ?? [];
+  const match = /^snapshot info: hash (\w{1,64}), revision (\d{1,15}), total keys (\d{1,15})\b/m.exec(stdout);
+  const [, hash = '', revision, keys] = match ?? [];
   return {
     bytes: bytes === undefined ? null : Number(bytes),
-    info: told && { hash: sanitizeLine(hash), revision: Number(revision), keys: Number(keys) },
+    info: match && { hash: sanitizeLine(hash), revision: Number(revision), keys: Number(keys) },
   };
 }
 
@@ -165,10 +165,10 @@ export function createRunClient({ runner, read, refusal }: ClientOptions): RunCl
     command: RunnerCall['command'],
     via: RequestOptions,
     writes: string,
-    told: (stdout: string) => T,
+    match: (stdout: string) => T,
   ): Promise<Reading<T>> {
     const response = await runner.run({ command, writes, nodes: [node], ...via }).catch(refusal);
-    const reader = { fanOut: 'proxied', parse: createExitCodeParser(response, told) } as const;
+    const reader = { fanOut: 'proxied', parse: createExitCodeParser(response, match) } as const;
     return splitResponseByNode(response, [node], via.endpoint, reader, Date.now()).reading;
   }
 

@@ -153,7 +153,7 @@ interface SurveyClientOptions extends ClientOptions {
 
 /** Lists the nodes whose Talos lacks the request. The same error from talosctl itself means that talosctl is too old. */
 function listUnsupportedNodes<T>({ errors }: Reading<T>): readonly string[] {
-  return [...errors].flatMap(([node, { kind, answered }]) => (kind === 'unimplemented' && answered ? [node] : []));
+  return [...errors].flatMap(([node, { kind, isFromNode }]) => (kind === 'unimplemented' && isFromNode ? [node] : []));
 }
 
 export function createSurveyClient({ runner, read, readIndividually, refusal }: SurveyClientOptions): SurveyClient {

@@ -52,8 +52,8 @@ const goErrorRewrites: readonly (readonly [RegExp, string])[] = [
   [/^strconv\.\w+: .*$/, 'not a valid number or size'],
 ];
 
-const simplifyGoError = (words: string): string =>
-  goErrorRewrites.reduce((output, [pattern, plain]) => output.replace(pattern, plain), words);
+const simplifyGoError = (text: string): string =>
+  goErrorRewrites.reduce((output, [pattern, plain]) => output.replace(pattern, plain), text);
 
 /** Some messages refer to a field without giving its path. */
 const impliedFieldPaths: readonly (readonly [RegExp, readonly string[]])[] = [
@@ -66,7 +66,7 @@ const impliedFieldPaths: readonly (readonly [RegExp, readonly string[]])[] = [
 /** Returns the path of the field that a sentence refers to, as in `(.cluster.ca)`. */
 function findMentionedField(sentence: string): readonly string[] | null {
   const named = /\.((?:machine|cluster)(?:\.\w+)+)/.exec(sentence)?.[1];
-  return named?.split('.') ?? impliedFieldPaths.find(([words]) => words.test(sentence))?.[1] ?? null;
+  return named?.split('.') ?? impliedFieldPaths.find(([pattern]) => pattern.test(sentence))?.[1] ?? null;
 }
 
 const findMentionedKind = (sentence: string): string | null => /\b([A-Z]\w+Config)\b/.exec(sentence)?.[1] ?? null;
@@ -82,9 +82,9 @@ export function parseValidationErrors(
   secrets: readonly string[],
 ): readonly ValidationError[] {
   const findLine = createLineFinder(text);
-  const redact = (words: string): string => {
+  const redact = (text: string): string => {
     const masked = secrets
-      .reduce((all, secret) => all.replaceAll(secret, '…'), words)
+      .reduce((all, secret) => all.replaceAll(secret, '…'), text)
       // Go quotes a value that it cannot parse in backticks, and that value may be a secret.
       .replace(/`[^`]*`/g, '…')
       .replace(/[^\s"'(),:]+/g, (word) => (isLikelySecret(word) ? '…' : word));
@@ -115,8 +115,8 @@ export function parseValidationErrors(
   }
   const errors = [...output.matchAll(/\bline (\d+): (.+)/g)];
   if (errors.length > 0) {
-    return errors.map(([, line, words = '']) => ({
-      reason: simplifyGoError(redact(words)),
+    return errors.map(([, line, text = '']) => ({
+      reason: simplifyGoError(redact(text)),
       line: Number(line),
     }));
   }

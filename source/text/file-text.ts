@@ -54,11 +54,11 @@ export function explainError(error: unknown): string {
 }
 
 /** Like `explainError`, for a message from another talos-tui process, such as "spawn make ENOENT". */
-export function explainErrorMessage(words: string): string {
-  const [, program, spawnCode, fileCode] = /^(?:spawn (?:(.+) )?(E[A-Z\d]+)|(E[A-Z\d]+): .*)$/s.exec(words) ?? [];
+export function explainErrorMessage(text: string): string {
+  const [, program, spawnCode, fileCode] = /^(?:spawn (?:(.+) )?(E[A-Z\d]+)|(E[A-Z\d]+): .*)$/s.exec(text) ?? [];
   const code = spawnCode ?? fileCode;
-  if (code === undefined) return sanitizeLine(words);
-  const reason = explainError(Object.assign(new Error(words), { code }));
+  if (code === undefined) return sanitizeLine(text);
+  const reason = explainError(Object.assign(new Error(text), { code }));
   return program === undefined ? reason : sanitizeLine(`${program}: ${reason}`);
 }
 

@@ -87,7 +87,7 @@ export type WelcomeChoice = 'practice' | 'deploy' | 'quit';
 
 export interface MissingSetupInfo {
   readonly message: string;
-  readonly searched: readonly { readonly place: string; readonly found: string }[];
+  readonly searched: readonly { readonly place: string; readonly result: string }[];
   /** This says how to fix the problem, or is null if the list of locations is enough. */
   readonly hint: string | null;
   /** This is true if creating a cluster would help. */
@@ -114,12 +114,12 @@ function Paragraph({ text, columns }: { readonly text: string; readonly columns:
 function SearchedLocations({ missing, columns }: Pick<WelcomeScreenProps, 'missing'> & { readonly columns: number }) {
   const table = {
     headings: ['searched, in this order', 'found'],
-    rows: missing.searched.map(({ place, found }) => [place, found]),
+    rows: missing.searched.map(({ place, result }) => [place, result]),
     columns,
   };
   if (canTableFit(table)) return <ShortTable {...table} />;
-  return missing.searched.map(({ place, found }) => (
-    <Paragraph key={place} text={`- ${place}: ${found}`} columns={columns} />
+  return missing.searched.map(({ place, result }) => (
+    <Paragraph key={place} text={`- ${place}: ${result}`} columns={columns} />
   ));
 }
 

@@ -71,7 +71,7 @@ function certificateDetail({ certificateNotAfter: notAfter }: ContextEntry, now:
 function contextDetails(entry: ContextEntry, check: ContextCheck, now: number): readonly DetailLine[] {
   const { problem, endpoints, nodes } = entry;
   const healthText =
-    check.kind === 'checked' ? check.summary : check.kind === 'unknown' ? `unknown: ${check.why}` : 'checking';
+    check.kind === 'checked' ? check.summary : check.kind === 'unknown' ? `unknown: ${check.reason}` : 'checking';
   const versions = check.kind === 'checked' ? check.versions.join(', ') : '';
   return [
     ...(problem === null ? [] : [{ label: null, text: sanitizeLine(problem), tone: 'bad' } as const]),
@@ -101,7 +101,7 @@ function toContextRow(cluster: ClusterState, entry: ContextEntry, hasMarks: bool
       formatRemainingValidity(certificateNotAfter, cluster.clock),
       `${sanitizeLine(first)}${others.length === 0 ? '' : ` +${others.length}`}`,
     ],
-    words: [...nodes, ...endpoints].join(' '),
+    text: [...nodes, ...endpoints].join(' '),
     tone: getCheckTone(check),
     details: () => contextDetails(entry, check, cluster.clock),
   };
@@ -116,18 +116,18 @@ export const contextsView: ViewDefinition<ContextEntry, ContextListState> = {
   description: 'switch cluster: list the contexts of the talosconfig',
   refresh: 'read the talosconfig and check all clusters again',
   filter: 'filter by name or address',
-  rows: ({ own: { entries } }) => (entries ?? []).toSorted((a, b) => (a.name < b.name ? -1 : 1)),
+  rows: ({ viewState: { entries } }) => (entries ?? []).toSorted((a, b) => (a.name < b.name ? -1 : 1)),
   getKey: ({ name }) => name,
   getNodes: () => [],
   getTitle: ({ name }) => sanitizeLine(name),
   isInitial: ({ isCurrent }) => isCurrent,
   none: 'no context selected',
   waiting: () => [],
-  verdict: ({ own: { entries } }) => ({
+  verdict: ({ viewState: { entries } }) => ({
     text: entries === null ? 'reading the talosconfig' : `${entries.length} in the talosconfig`,
-    gravity: 'plain',
+    severity: 'plain',
   }),
-  remarks: ({ own: { failure } }) =>
+  remarks: ({ viewState: { failure } }) =>
     failure === null ? [] : [{ label: null, text: `✖ ${sanitizeLine(failure)}`, tone: 'bad' }],
   table(input) {
     const rows = contextsView.rows(input);

@@ -38,7 +38,7 @@ export interface DoctorRow {
   readonly isCause: boolean;
 }
 
-const toDiagnosis = ({ cluster, own }: DoctorInput): Diagnosis => selectDiagnosis(cluster, own);
+const toDiagnosis = ({ cluster, viewState }: DoctorInput): Diagnosis => selectDiagnosis(cluster, viewState);
 
 /** Returns the groups that concern the requested nodes or the whole cluster. */
 function listFindingGroups(input: DoctorInput, list: 'groups' | 'notices' = 'groups'): readonly FindingGroup[] {
@@ -116,13 +116,13 @@ function rowDetails({ finding, group, isCause }: DoctorRow, input: DoctorInput):
 function pageRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLine[] {
   const all = row.nodes.join(', ');
   const { fix } = row.finding;
-  const press = fix?.does === 'restart' ? ` Press ${keyLabel('fix', 'f')} to restart ${fix.service}.` : '';
+  const press = fix?.action === 'restart' ? ` Press ${keyLabel('fix', 'f')} to restart ${fix.service}.` : '';
   const details = rowDetails({ ...row, finding: { ...row.finding, next: row.finding.next + press } }, input);
   return [...details, ...(all === formatNameList(row.nodes) ? [] : [{ label: 'nodes', text: all }])];
 }
 
 const buildColumns = (rows: readonly DoctorRow[]): readonly SheetColumn[] => [
-  { title: rows[0]?.finding.gravity === 'notice' ? 'NOTICE' : 'PROBLEM', grows: true, min: 40 },
+  { title: rows[0]?.finding.severity === 'notice' ? 'NOTICE' : 'PROBLEM', grows: true, min: 40 },
   { title: 'SINCE', align: 'right', dropOrder: 1 },
 ];
 
@@ -131,7 +131,7 @@ function toSheetRow(row: DoctorRow, input: DoctorInput, details: typeof rowDetai
   const { glyph, tone } = isCause ? getFindingStyle(finding) : ({ glyph: '  ↳', tone: 'dim' } as const);
   const kind = !isCause
     ? ''
-    : finding.gravity === 'notice'
+    : finding.severity === 'notice'
       ? 'notice: '
       : isApplicationFinding(finding)
         ? 'application: '
@@ -231,7 +231,9 @@ const getCheckCoverage = (input: DoctorInput) => ({
 });
 
 function pendingCheckDetails(input: DoctorInput): readonly DetailLine[] {
-  const open = summarizeChecks(toDiagnosis(input)).filter(({ reading }) => reading > 0 && input.own.readAt === null);
+  const open = summarizeChecks(toDiagnosis(input)).filter(
+    ({ reading }) => reading > 0 && input.viewState.readAt === null,
+  );
   return open.length === 0 ? [] : [{ label: 'reading', text: pluralize(open.length, 'more check') }];
 }
 
@@ -265,29 +267,29 @@ function allClearDetails(input: DoctorInput): readonly DetailLine[] {
   ];
 }
 
-const isReadingComplete = ({ cluster, own }: DoctorInput): boolean =>
-  own.readAt !== null && !selectEtcd(cluster).isPending && !selectNodes(cluster.nodes).some(isAwaitingResponse);
+const isReadingComplete = ({ cluster, viewState }: DoctorInput): boolean =>
+  viewState.readAt !== null && !selectEtcd(cluster).isPending && !selectNodes(cluster.nodes).some(isAwaitingResponse);
 
 /** A cluster-wide outage is named in the headline, regardless of its position in the list. */
 function outageSuffixText(findings: readonly DoctorFinding[]): string {
   if (findings.some(({ name }) => name === 'etcd-quorum')) return '; etcd has no quorum';
-  const isDown = findings.some(({ name, gravity }) => name === 'api-down' && gravity === 'bad');
+  const isDown = findings.some(({ name, severity }) => name === 'api-down' && severity === 'bad');
   return isDown ? '; the Kubernetes API is down' : '';
 }
 
 function getDoctorVerdict(input: DoctorInput): ViewVerdict {
   const groups = listFindingGroups(input);
   if (groups.length === 0) {
-    if (!isReadingComplete(input)) return { text: 'looking …', gravity: 'not known' };
+    if (!isReadingComplete(input)) return { text: 'looking …', severity: 'not known' };
     const { starting, unreadStorage } = toDiagnosis(input);
     if (unreadStorage.length > 0)
-      return { text: `cannot read ${formatNameList(unreadStorage)}; no other problem found`, gravity: 'not known' };
+      return { text: `cannot read ${formatNameList(unreadStorage)}; no other problem found`, severity: 'not known' };
     const { length } = starting;
     return length === 0
-      ? { text: 'nothing is wrong', gravity: 'fine' }
+      ? { text: 'nothing is wrong', severity: 'fine' }
       : {
           text: `too early to assess ${pluralize(length, 'node')}; nothing else is wrong`,
-          gravity: 'not known',
+          severity: 'not known',
         };
   }
   const findings = listDoctorRows(input).map(({ finding }) => finding);
@@ -299,7 +301,7 @@ function getDoctorVerdict(input: DoctorInput): ViewVerdict {
       : 'no problem with the cluster',
     ...(applicationCount > 0 ? [pluralize(applicationCount, 'application problem')] : []),
   ];
-  return { text: `${counts.join('; ')}${outageSuffixText(findings)}`, gravity: isSevere ? 'grave' : 'warning' };
+  return { text: `${counts.join('; ')}${outageSuffixText(findings)}`, severity: isSevere ? 'grave' : 'warning' };
 }
 
 /** This view shows what is wrong with the cluster, why, and what to do about it. */
@@ -316,10 +318,10 @@ export const doctorView: ViewDefinition<DoctorRow, DoctorState> = {
   getTitle: ({ finding }) => finding.text,
   table: (input) => buildTable(input, listPageRows(input), pageRowDetails),
   verdict(input) {
-    const { text, gravity } = getDoctorVerdict(input);
+    const { text, severity } = getDoctorVerdict(input);
     // Progress goes in the title, because a line that appears and disappears would move the rows.
     const isPending = listFindingGroups(input).length > 0 && pendingCheckDetails(input).length > 0;
-    return { text: isPending ? `${text}; still looking …` : text, gravity };
+    return { text: isPending ? `${text}; still looking …` : text, severity };
   },
   remarks: (input) =>
     listPageRows(input).length === 0 ? [] : [...caveatDetails(input), ...dueReleaseDetails(input, true)],
@@ -330,7 +332,7 @@ export const doctorView: ViewDefinition<DoctorRow, DoctorState> = {
 
 const findingToJson = ({ since, ...finding }: DoctorFinding) => ({
   name: finding.name,
-  gravity: finding.gravity,
+  gravity: finding.severity,
   text: finding.text,
   next: finding.next,
   run: finding.run,

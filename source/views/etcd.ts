@@ -36,14 +36,14 @@ const styleByMemberStatus: Readonly<Record<EtcdMemberHealth, readonly [glyph: st
 
 const percentText = (share: number): string => `${Math.round(share * 100)} %`;
 
-const hasAlarm = ({ standing, alarms }: EtcdMemberView): boolean => standing === 'healthy' && alarms.length > 0;
+const hasAlarm = ({ health, alarms }: EtcdMemberView): boolean => health === 'healthy' && alarms.length > 0;
 
 /** Returns e.g. "✖ does not respond, 12 min". `clock` is the cluster's coarse clock. */
 function memberStateText(view: EtcdMemberView, clock: number): string {
-  const { standing, label, silentSince, alarms } = view;
-  const age = silentSince === null || standing === 'healthy' ? '' : `, ${formatTimeSince(silentSince, clock)}`;
+  const { health, label, silentSince, alarms } = view;
+  const age = silentSince === null || health === 'healthy' ? '' : `, ${formatTimeSince(silentSince, clock)}`;
   if (hasAlarm(view)) return `▲ alarm ${alarms.join(', ')}`;
-  return `${styleByMemberStatus[standing][0]} ${label ?? 'healthy'}${age}`;
+  return `${styleByMemberStatus[health][0]} ${label ?? 'healthy'}${age}`;
 }
 
 function dbInUseText(status: EtcdStatus): string {
@@ -107,23 +107,21 @@ function memberProblemDetails(
   clock: number,
   all: readonly EtcdMemberView[],
 ): readonly DetailLine[] {
-  const { standing, reason, label, status, alarms, silentSince } = view;
+  const { health, reason, label, status, alarms, silentSince } = view;
   const hasResponded = silentSince !== null && status !== null;
   const since = hasResponded ? `; last seen ${formatTimeSince(silentSince, clock)} ago` : '';
   const getAdvice = (alarm: string): string =>
     alarm === 'CORRUPT' && all.every((one) => one.alarms.includes(alarm)) ? allCorruptRemedy : getAlarmRemedy(alarm);
   const others = status?.errors.filter((error) => error !== reason) ?? [];
-  const [glyph, tone] = styleByMemberStatus[standing];
+  const [glyph, tone] = styleByMemberStatus[health];
   const textDetail = (text: string, lineTone: SheetTone = 'plain'): DetailLine => ({
     label: null,
     text,
     tone: lineTone,
   });
   return [
-    ...(standing === 'not allowed' ? [textDetail(`– ${etcdNotAllowedMessage}`)] : []),
-    ...(standing === 'healthy' || standing === 'not allowed'
-      ? []
-      : [textDetail(`${glyph} ${label ?? ''}${since}`, tone)]),
+    ...(health === 'not allowed' ? [textDetail(`– ${etcdNotAllowedMessage}`)] : []),
+    ...(health === 'healthy' || health === 'not allowed' ? [] : [textDetail(`${glyph} ${label ?? ''}${since}`, tone)]),
     ...others.map((error) => textDetail(`✖ ${error}`, 'bad')),
     ...alarms.flatMap((alarm) => [textDetail(`▲ alarm ${alarm}`, 'warning'), textDetail(`  → ${getAdvice(alarm)}`)]),
   ];
@@ -152,7 +150,7 @@ function memberStatusSection(members: readonly EtcdMemberView[], clock: number, 
     return {
       key: view.key,
       cells: [view.address === ownAddress ? `${name} (this node)` : name, ...others],
-      tone: hasAlarm(view) ? 'warning' : styleByMemberStatus[view.standing][1],
+      tone: hasAlarm(view) ? 'warning' : styleByMemberStatus[view.health][1],
       ...(view.silentSince === null ? {} : { isOld: true }),
       details: () => memberDetails(view, clock, members),
     };
@@ -228,14 +226,14 @@ function buildSummaryRemark(cluster: ClusterState): DetailLine {
 }
 
 function memberToJson(view: EtcdMemberView, now: number): object {
-  const { id, name, address, role, standing, reason, status, silentSince, lag } = view;
+  const { id, name, address, role, health, reason, status, silentSince, lag } = view;
   const fragmentation = status && getFragmentationRatio(status);
   return {
     id,
     name,
     node: address,
     role,
-    state: standing,
+    state: health,
     reason,
     dbBytes: status?.dbBytes ?? null,
     inUseBytes: status?.inUseBytes ?? null,
@@ -337,7 +335,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
   exitCode({ cluster }) {
     const hasStatus = selectMembers(cluster).some(({ status }) => status !== null);
     if (getLastValue(cluster.etcdMembers) === null && !hasStatus) return exitCodes.nothingRead;
-    return describeEtcd(selectEtcd(cluster)).gravity === 'fine' ? exitCodes.healthy : exitCodes.notHealthy;
+    return describeEtcd(selectEtcd(cluster)).severity === 'fine' ? exitCodes.healthy : exitCodes.notHealthy;
   },
   actions: [
     {

@@ -42,7 +42,7 @@ function listInstalledNames({ facts }: NodeRecord, kind: SchematicEdit['kind']):
 
 /** Lists the entries that are installed or marked for a change first, then the Image Factory's other extensions. */
 function listExtensionRows(input: ExtensionsInput): readonly ExtensionRow[] {
-  const { edits, official } = input.own;
+  const { edits, official } = input.viewState;
   const installed = listNodesInView(input).flatMap((node) =>
     (['extension', 'argument'] as const).flatMap((kind) =>
       (listInstalledNames(node, kind) ?? []).map((name) => ({ kind, name, node })),
@@ -143,9 +143,9 @@ export const extensionsView: ViewDefinition<ExtensionRow, ExtensionsDraft> & Com
   table: buildExtensionsTable,
   verdict: ({ nodes, cluster }) => ({
     text: pluralize(nodes.length, nodes.length < cluster.nodes.ids.length ? 'marked node' : 'node'),
-    gravity: 'plain',
+    severity: 'plain',
   }),
-  remarks: ({ own }) => [buildDraftRemark(own)],
+  remarks: ({ viewState }) => [buildDraftRemark(viewState)],
   none: 'no extensions or kernel arguments',
   waiting(input) {
     const unread = listUnreadNodes(input).map(nodeName);

@@ -8,12 +8,12 @@ const styleBySeverity = {
 } as const;
 
 type FindingStyle = (typeof styleBySeverity)[keyof typeof styleBySeverity];
-type StyleableFinding = Pick<DoctorFinding, 'name' | 'key' | 'gravity'>;
+type StyleableFinding = Pick<DoctorFinding, 'name' | 'key' | 'severity'>;
 
 /** A finding that only degrades health is styled as a warning, as in the live view, even if the doctor ranks it as bad. */
-export function getFindingStyle({ name, key, gravity }: StyleableFinding): FindingStyle {
+export function getFindingStyle({ name, key, severity }: StyleableFinding): FindingStyle {
   const isDegrading = key.startsWith('service:') || findingRulesByName[name].health === 'degraded';
-  return styleBySeverity[gravity === 'bad' && isDegrading ? 'warning' : gravity];
+  return styleBySeverity[severity === 'bad' && isDegrading ? 'warning' : severity];
 }
 
 export const getMostSevereStyle = (problems: readonly StyleableFinding[]): FindingStyle =>

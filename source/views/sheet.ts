@@ -79,7 +79,7 @@ export interface SheetRow {
   /** This is the nesting level, 0 by default. A filter retains the parents of a matching row. */
   readonly depth?: number;
   /** The filter searches this text as well as the cells. */
-  readonly words?: string;
+  readonly text?: string;
   /** The files tab can open this path on the node. */
   readonly path?: string;
   readonly opens?: LinkTarget;
@@ -113,7 +113,7 @@ export interface Sheet {
   readonly notes: readonly DetailLine[];
 }
 
-const getSearchText = ({ cells, words = '' }: SheetRow): string => `${cells.join(' ')} ${words}`.toLowerCase();
+const getSearchText = ({ cells, text = '' }: SheetRow): string => `${cells.join(' ')} ${text}`.toLowerCase();
 
 /** Returns the rows that contain all the words, together with their parent rows. */
 function filterRows(rows: readonly SheetRow[], words: readonly string[]): readonly SheetRow[] {

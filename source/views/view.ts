@@ -6,7 +6,7 @@ import type { DetailLine, SheetSection, TabName } from './sheet.ts';
 /** `Own` is the data that only this view needs. It is read while the view's page is open, or once for its command. */
 export interface ViewInput<Own = null> {
   readonly cluster: ClusterState;
-  readonly own: Own;
+  readonly viewState: Own;
   /** These are the addresses of the nodes marked on screen or named on the command line, or of all nodes if none are. */
   readonly nodes: readonly string[];
   /** The time is in ms since the epoch. On the screen it comes from the coarse clock. */
@@ -39,7 +39,7 @@ export interface CommandReport<Own = null> {
 
 export interface ViewVerdict {
   readonly text: string;
-  readonly gravity: 'fine' | 'warning' | 'grave' | 'not known' | 'plain';
+  readonly severity: 'fine' | 'warning' | 'grave' | 'not known' | 'plain';
 }
 
 /** An action is a key that changes the cluster. The change is planned, shown and confirmed elsewhere. */

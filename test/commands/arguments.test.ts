@@ -148,8 +148,8 @@ describe('the command line', () => {
     [['--help'], 'view', 'help'],
     [['-v'], 'view', 'version'],
     [['-h', 'nonsense'], 'view', 'help'],
-  ])('%j is the command %s, printed instead: %s', (argv, name, instead) => {
-    expect(readArguments(argv)).toMatchObject({ command: { name }, instead });
+  ])('%j is the command %s, printed instead: %s', (argv, name, infoRequest) => {
+    expect(readArguments(argv)).toMatchObject({ command: { name }, infoRequest });
   });
 
   it.each([

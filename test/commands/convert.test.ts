@@ -63,7 +63,7 @@ const shown: ConversionReport = {
     { name: 'a', refused: null, unchecked: null },
     { name: 'b', refused: 'something is wrong', unchecked: null },
   ],
-  mistakes: [],
+  fileErrors: [],
   unexamined: [],
   guesses: [],
   unread: [],
@@ -94,10 +94,10 @@ talosctl accepts the new configuration of a
 });
 
 it('does not take a folder that cannot be read for one that is converted', () => {
-  const mistakes = [{ file: 'a.yaml', line: 1, reason: 'a tab' }];
+  const fileErrors = [{ file: 'a.yaml', line: 1, reason: 'a tab' }];
   const nothing = { ...shown, files: [], machines: [] };
   expect(conversionPreviewLines(nothing).map(({ text }) => text)).toContain('nothing to convert');
-  expect(conversionPreviewLines({ ...nothing, mistakes }).map(({ text }) => text)).toContain(
+  expect(conversionPreviewLines({ ...nothing, fileErrors }).map(({ text }) => text)).toContain(
     'no configuration could be read',
   );
 });
@@ -105,7 +105,7 @@ it('does not take a folder that cannot be read for one that is converted', () =>
 it.each<Partial<ConversionReport>>([
   { unexamined: ['all.yaml.j2'] },
   { unread: ['ryzen: timed out'] },
-  { files: [file('a.yaml')], mistakes: [{ file: 'b.yaml', line: 1, reason: 'a tab' }] },
+  { files: [file('a.yaml')], fileErrors: [{ file: 'b.yaml', line: 1, reason: 'a tab' }] },
 ])('does not say "nothing to convert" with %j', (more) => {
   expect(conversionPreviewLines({ ...shown, files: [], machines: [], ...more }).at(-1)?.text).toBe(
     'not everything could be examined, so the folder may still have the old form',

@@ -67,16 +67,16 @@ describe('resolveSettings', () => {
         ],
         "searched": [
           {
-            "found": "not given",
             "place": "--talosconfig",
+            "result": "not given",
           },
           {
-            "found": "not set",
             "place": "TALOSCONFIG",
+            "result": "not set",
           },
           {
-            "found": "not set",
             "place": "talosconfig in config.json",
+            "result": "not set",
           },
         ],
         "talosconfig": {

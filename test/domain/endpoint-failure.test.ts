@@ -41,10 +41,12 @@ describe('when no endpoint can be used', () => {
     ['10.0.0.9', 'endpoint', true],
     ['10.0.0.9', 'talosconfig', false],
   ])('%s from %s is unknown: %s', (address, source, isUnknown) => {
-    const trouble = explainEndpointFailure(refused, ['10.0.0.9'], [{ sources: [source] }]);
-    const state = { trouble, endpoints: ['10.0.0.9:50000'] };
-    const expected = isUnknown ? { ...trouble, kind: 'endpoint' } : refused;
+    const accessFailure = explainEndpointFailure(refused, ['10.0.0.9'], [{ sources: [source] }]);
+    const state = { accessFailure, endpoints: ['10.0.0.9:50000'] };
+    const expected = isUnknown ? { ...accessFailure, kind: 'endpoint' } : refused;
     expect(attributeNodeFailure(state, { address, sources: [source] }, refused)).toEqual(expected);
-    expect(attributeNodeFailure({ ...state, trouble: null }, { address, sources: [source] }, refused)).toBe(refused);
+    expect(attributeNodeFailure({ ...state, accessFailure: null }, { address, sources: [source] }, refused)).toBe(
+      refused,
+    );
   });
 });

@@ -30,7 +30,7 @@ const words = (nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[
 describe('the members of etcd', () => {
   it('stand in the order of the nodes, with their roles and hosts', () => {
     const shown = views([...homelabNodes].reverse());
-    expect(shown.map(({ name, role, standing }) => `${name} ${role} ${standing}`)).toEqual([
+    expect(shown.map(({ name, role, health }) => `${name} ${role} ${health}`)).toEqual([
       'm1mac member healthy',
       'intel member healthy',
       'ryzen leader healthy',
@@ -50,7 +50,7 @@ describe('the members of etcd', () => {
     const [, , dead] = views([homelabNode('ryzen'), homelabNode('intel'), silentNode('m1mac')]);
     expect(dead).toMatchObject({
       name: 'm1mac',
-      standing: 'unhealthy',
+      health: 'unhealthy',
       reason: 'is not responding',
       silentSince: readAt - 60_000,
       lag: null,
@@ -60,9 +60,9 @@ describe('the members of etcd', () => {
 
   it('that no known node runs come last', () => {
     const shown = views(homelabNodes.slice(0, 2));
-    expect(shown.at(-1)).toMatchObject({ name: 'm1mac', address: null, standing: 'not known' });
+    expect(shown.at(-1)).toMatchObject({ name: 'm1mac', address: null, health: 'not known' });
     expect(shown.at(-1)?.reason).toBe('has no known node');
-    expect(shown[0]).toMatchObject({ standing: 'not known', reason: 'responds' });
+    expect(shown[0]).toMatchObject({ health: 'not known', reason: 'responds' });
   });
 
   it('may not be asked: that is no fault of theirs', () => {
@@ -70,13 +70,13 @@ describe('the members of etcd', () => {
       ...node,
       facts: { ...node.facts, etcdStatus: denied },
     }));
-    expect(views(nodes).map(({ standing }) => standing)).toEqual(Array(3).fill('not allowed'));
-    expect(words(nodes)).toEqual({ text: 'not allowed to read its status', gravity: 'not known' });
+    expect(views(nodes).map(({ health }) => health)).toEqual(Array(3).fill('not allowed'));
+    expect(words(nodes)).toEqual({ text: 'not allowed to read its status', severity: 'not known' });
   });
 
   it('are being asked at first', () => {
     const nodes = homelabNodes.map((node) => ({ ...node, facts: { ...node.facts, etcdStatus: loadingState } }));
-    expect(views(nodes).map(({ standing }) => standing)).toEqual(Array(3).fill('reading'));
+    expect(views(nodes).map(({ health }) => health)).toEqual(Array(3).fill('reading'));
     expect(words(nodes).text).toBe('waiting for the control planes');
   });
 
@@ -95,7 +95,7 @@ describe('the members of etcd', () => {
       key: '192.168.1.104',
       id: null,
       name: 'new',
-      standing: 'unhealthy',
+      health: 'unhealthy',
       reason: 'is not an etcd member',
     });
   });
@@ -103,12 +103,12 @@ describe('the members of etcd', () => {
   it('that were taken out are none any more', () => {
     const two = ok(homelabMembers.slice(0, 2));
     const shown = views([...homelabNodes.slice(0, 2), silentNode('m1mac')], two);
-    expect(shown[2]).toMatchObject({ standing: 'unhealthy', reason: 'is no longer an etcd member' });
+    expect(shown[2]).toMatchObject({ health: 'unhealthy', reason: 'is no longer an etcd member' });
     expect(words([...homelabNodes.slice(0, 2), silentNode('m1mac')], two).text).toBe(
       '2 of 2 members healthy, can lose 0',
     );
     expect(views(homelabNodes, two)[2]).toMatchObject({
-      standing: 'not known',
+      health: 'not known',
       reason: 'is not in the member list',
     });
   });
@@ -218,8 +218,8 @@ describe('how etcd stands, in words', () => {
     ],
     ['some nodes only', words(homelabNodes.slice(0, 2)), 'the status of some members is unknown', 'not known'],
     ['nobody', words([], loadingState), 'unknown', 'not known'],
-  ] as const)('%s', (_, reported, text, gravity) => {
-    expect(reported).toEqual({ text, gravity });
+  ] as const)('%s', (_, reported, text, severity) => {
+    expect(reported).toEqual({ text, severity });
   });
 
   it.each(['NOSPACE', 'CORRUPT', 'OTHER'])('what to do about %s', (alarm) => {

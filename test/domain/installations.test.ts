@@ -100,8 +100,8 @@ describe('a plan', () => {
 
 describe('the doctor', () => {
   function found(defaultVersion: string, ...changes: readonly PastChange[]) {
-    const { cluster, own } = doctorInput({ read: { intel: { defaultVersion } }, changes });
-    return selectDiagnosis(cluster, own).groups.map(({ cause }) => `${cause.gravity} ${cause.name}`);
+    const { cluster, viewState } = doctorInput({ read: { intel: { defaultVersion } }, changes });
+    return selectDiagnosis(cluster, viewState).groups.map(({ cause }) => `${cause.severity} ${cause.name}`);
   }
 
   it('names a default that did not boot, and does not advise another upgrade', () => {

@@ -114,7 +114,7 @@ function withEndpoints(text: string, endpoints: readonly string[]): string {
 
 describe.concurrent('a talosconfig that is replaced', () => {
   it.concurrent('changes the endpoint; a broken one says so, and the next good one heals it', async () => {
-    const lab = openLab({ ...standard, scenario: { life: true } });
+    const lab = openLab({ ...standard, scenario: { hasVaryingLoad: true } });
     const file = lab.practice.talosconfigPath;
     const replace = (text: string) => {
       writeFileSync(`${file}.new`, text, { mode: 0o600 });

@@ -31,7 +31,7 @@ const poll = { machineStatus: 1, services: 1, kubernetes: 2, etcd: 2, probeTimeo
 describe.concurrent('a node that reboots', () => {
   // With the standard intervals, as users have them.
   it.concurrent('is seen going and away, comes back by itself, begins again, and is heard again', async () => {
-    const lab = openLab({ poll: {}, scenario: { life: true } });
+    const lab = openLab({ poll: {}, scenario: { hasVaryingLoad: true } });
     const terminal = lab.view(size);
     await whenHealthy(terminal);
     await terminal.waitFor(/intel .* 2 d$/m);

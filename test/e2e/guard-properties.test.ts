@@ -155,7 +155,7 @@ async function play(kind: RunKind, { breakage, at, killAt }: Trouble) {
   const clock = (): number => (Date.now() - begunAt) / 1000;
   const moments: Moments = {};
   const parts = clusterParts(lab, (one) => one === breakage && clock() >= at, moments, clock);
-  let program = lab.open(parts, { look: 5000 });
+  let program = lab.open(parts, { observe: 5000 });
   const { task } = kind;
   const plan = await (task.kind === 'upgrade'
     ? talosRun(lab, program, task.to, others)
@@ -179,7 +179,7 @@ async function play(kind: RunKind, { breakage, at, killAt }: Trouble) {
   await lab.until(() => isStopped() || (killAt !== null && clock() >= killAt), 'stopped');
   if (!isStopped()) {
     await passUntil(program.close());
-    program = lab.open(parts, { look: 5000 });
+    program = lab.open(parts, { observe: 5000 });
     program.runner.open(plan.clusterId);
     await lab.until(isStopped, 'stopped');
   }

@@ -37,7 +37,7 @@ async function openKubelet(lab: Lab, view: Parameters<Lab['view']>[0] = size): P
 
 describe.concurrent('the log page', () => {
   it.concurrent('shows the last lines before the reboot, and this boot again', async () => {
-    const terminal = await openKubelet(openLab({ scenario: { life: true } }));
+    const terminal = await openKubelet(openLab({ scenario: { hasVaryingLoad: true } }));
     terminal.write('P');
     await terminal.waitFor(
       () => title(terminal) === 'ryzen · previous-boot log' && /stopAllPods/.test(lines(terminal).at(-1) ?? ''),
@@ -49,7 +49,7 @@ describe.concurrent('the log page', () => {
   });
 
   it.concurrent('is paused, searched and filtered, and goes back step by step', async () => {
-    const lab = openLab({ scenario: { life: true } });
+    const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const terminal = await openKubelet(lab);
     terminal.write('/cleaned up');
     await terminal.waitFor(/paused.* · \/ cleaned up: [\d,]+ lines/);
@@ -84,7 +84,7 @@ describe.concurrent('the log page', () => {
   });
 
   it.concurrent('copies lines to the clipboard and to a file, and saves all', async () => {
-    const lab = openLab({ scenario: { life: true } });
+    const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const terminal = await openKubelet(lab);
     terminal.write('kkkvkky');
     await terminal.waitFor('copied 3 lines to the clipboard; also in ');
@@ -109,7 +109,7 @@ describe.concurrent('the log page', () => {
   });
 
   it.concurrent('hands the terminal to the pager and takes it back', async () => {
-    const lab = openLab({ scenario: { life: true } });
+    const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const script = [
       `#!${process.execPath}`,
       "const { readFileSync, statSync } = require('node:fs');",
@@ -136,7 +136,7 @@ describe.concurrent('the log page', () => {
   });
 
   it.concurrent('merges what was chosen, and names each line', async () => {
-    const lab = openLab({ scenario: { life: true } });
+    const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const terminal = lab.view(size);
     await whenHealthy(terminal);
     terminal.write('L');
@@ -161,7 +161,7 @@ describe.concurrent('the log page', () => {
   });
 
   it.concurrent('sees that talosctl has stalled at a line of 64 KiB, says so and goes on behind it', async () => {
-    const lab = openLab({ scenario: { life: true } });
+    const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const terminal = await openKubelet(lab);
     lab.fault('log-stall:ryzen');
     await terminal.waitFor(/── a line of 64 KiB or more stalled talosctl; lines are missing \(/);
@@ -178,7 +178,7 @@ describe.concurrent('the log page', () => {
   });
 
   it.concurrent('goes on through streams that break off, with every line once', async () => {
-    const lab = openLab({ scenario: { life: true }, faults: ['log-cut:ryzen'] });
+    const lab = openLab({ scenario: { hasVaryingLoad: true }, faults: ['log-cut:ryzen'] });
     const terminal = await openKubelet(lab);
     await terminal.waitFor(/── interrupted; no lines missing \(/);
     const all = lines(terminal);
@@ -192,7 +192,7 @@ describe.concurrent('the log page', () => {
   });
 
   it.concurrent('shows hostile lines as harmless text, each in its own row', async () => {
-    const lab = openLab({ scenario: { life: true }, faults: ['garbage'] });
+    const lab = openLab({ scenario: { hasVaryingLoad: true }, faults: ['garbage'] });
     const terminal = lab.view(size);
     await terminal.waitFor(/^─ .* log · following/m);
     terminal.write('l');

@@ -18,7 +18,7 @@ const whenEachLine = (terminal: Terminal, pattern: RegExp): Promise<void> =>
 
 describe.concurrent('the log pane', () => {
   it.concurrent('follows the service under the cursor, of the node under the cursor', async () => {
-    const terminal = openLab({ scenario: { life: true } }).view(size);
+    const terminal = openLab({ scenario: { hasVaryingLoad: true } }).view(size);
     await whenHealthy(terminal);
     await whenLogShown(terminal, 'ryzen · kubelet log · following');
     terminal.write('j');
@@ -39,7 +39,7 @@ describe.concurrent('the log pane', () => {
   });
 
   it.concurrent('scrolled up stays where it is and counts what comes, until it follows again', async () => {
-    const terminal = openLab({ scenario: { life: true } }).view(size);
+    const terminal = openLab({ scenario: { hasVaryingLoad: true } }).view(size);
     await whenHealthy(terminal);
     await whenLogShown(terminal, 'ryzen · kubelet log · following');
     // To the top: below the last line on the screen there may be room, where a new one is seen at once.
@@ -63,7 +63,7 @@ describe.concurrent('the log pane', () => {
   });
 
   it.concurrent('joins up where it was when its node was away', async () => {
-    const lab = openLab({ scenario: { life: true } });
+    const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const terminal = lab.view(size);
     await whenHealthy(terminal);
     terminal.write('G');

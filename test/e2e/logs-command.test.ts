@@ -162,7 +162,7 @@ describe.concurrent('lines of logs, once', () => {
   });
 
   it.concurrent('go on behind a line that stalls talosctl', async () => {
-    const lab = openLab({ faults: ['log-stall:ryzen'], scenario: { life: true } });
+    const lab = openLab({ faults: ['log-stall:ryzen'], scenario: { hasVaryingLoad: true } });
     const { exitCode, stdout, stderr } = await lab.run('logs', 'ryzen', 'intel', '-s', 'kubelet');
     expect(exitCode).toBe(1);
     // What stalled it is known only if the node answers other questions quickly meanwhile.
@@ -182,7 +182,7 @@ describe.concurrent('lines of logs, once', () => {
   });
 
   it.concurrent('carry no control byte, whatever stands in the log', async () => {
-    const lab = openLab({ faults: ['garbage'], scenario: { life: true } });
+    const lab = openLab({ faults: ['garbage'], scenario: { hasVaryingLoad: true } });
     const running = start(lab, 'logs', '--json', '-f', '-s', 'apid,etcd', '--dmesg', '--tail', '100');
     await running.waitFor(() =>
       ['osc title', 'rtl override', 'alt screen', 'invalid'].every((one) => running.stdout().includes(one)),
@@ -244,7 +244,7 @@ describe.concurrent('wrong usage of logs', () => {
 
 describe.concurrent('lines of logs, followed', () => {
   it.concurrent('are the past by time, then what comes, until Ctrl+C', async () => {
-    const lab = openLab({ scenario: { life: true } });
+    const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const running = start(lab, 'logs', '-s', 'kubelet', '-f', '--tail', '20');
     const count = (): number => linesOf(running.stdout()).length;
     await running.waitFor(() => count() >= 60);
@@ -264,7 +264,7 @@ describe.concurrent('lines of logs, followed', () => {
   });
 
   it.concurrent('go on without a gap when a node was away, and say so', async () => {
-    const lab = openLab({ scenario: { life: true } });
+    const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const running = start(lab, 'logs', 'm1mac', '-s', 'kubelet', '-f', '--tail', '5');
     await running.waitFor(() => linesOf(running.stdout()).length >= 5);
     lab.fault('node-down:m1mac');
@@ -282,7 +282,7 @@ describe.concurrent('lines of logs, followed', () => {
   });
 
   it.concurrent('go on over a reboot, which is told', async () => {
-    const lab = openLab({ scenario: { life: true } });
+    const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const running = start(lab, 'logs', 'm1mac', 'intel', '-s', 'machined', '--dmesg', '-f', '--tail', '5');
     await running.waitFor(() => linesOf(running.stdout()).length >= 20);
     const reboot = rebootOf(lab, '192.168.1.103');
@@ -358,7 +358,7 @@ describe.concurrent('the output of logs', () => {
   });
 
   it.concurrent('ends with Ctrl+C in a terminal, too', async () => {
-    const lab = openLab({ scenario: { life: true } });
+    const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const terminal = openTerminal({
       args: [programPath, 'logs', '-s', 'kubelet', '-f', '--tail', '2'],
       cwd: lab.sandbox.workingDirectory,

@@ -59,7 +59,7 @@ async function labWithDeadPlane(): Promise<Lab> {
   const scenario = createBareScenario(Date.now() - hour);
   // The fourth machine has no Talos on its disk.
   const bare = scenario.bare?.map((one) => (one.kind === 'halted' ? { ...one, kind: 'waiting' as const } : one));
-  const lab = openLab({ scenario: { ...scenario, ...(bare && { bare }), life: true, pace: 0.1 } });
+  const lab = openLab({ scenario: { ...scenario, ...(bare && { bare }), hasVaryingLoad: true, pace: 0.1 } });
   const { directory, talosconfigPath } = lab.practice;
   for (const action of actions) appendAction(directory, action);
   writeFileSync(getPracticePaths(directory).talosconfig, talosconfig);

@@ -33,7 +33,7 @@ const cluster: RunningCluster = {
     { hostname: 'ash', address: '127.0.0.3', role: 'worker' },
   ],
   refreshed: 0,
-  ask: async () => ({ documents: documentsOf(whole), talos: 'v1.13.3', kubernetes: null }),
+  readConfig: async () => ({ documents: documentsOf(whole), talos: 'v1.13.3', kubernetes: null }),
   readFromNodes: async () => new Map([['127.0.0.3', documentsOf(sysctl('gpu'))]]),
 };
 

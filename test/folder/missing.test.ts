@@ -90,7 +90,7 @@ describe('what is missing of a configuration that was not read whole', () => {
       }).compare();
       expect(compared.states).toEqual({ ryzen: 'in part', intel: 'in part', m1mac: 'in part' });
       expect(compared.folder).toMatchObject({
-        mistakes: [
+        fileErrors: [
           { file: 'patches/worker', reason: 'a broken symbolic link' },
           { file: 'patches/nodes/ntp.yaml', reason: 'a broken symbolic link' },
         ],

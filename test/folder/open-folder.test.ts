@@ -35,7 +35,7 @@ const rendered = (name: string): string => readFileSync(`${plain}/expected/${nam
 const clusterOf = (some: readonly RunningNode[], own?: NodeConfigReport): RunningCluster => ({
   nodes: some,
   refreshed: 0,
-  ask: async () => own ?? { documents: documentsOf(rendered('ryzen')), talos: 'v1.13.3', kubernetes: null },
+  readConfig: async () => own ?? { documents: documentsOf(rendered('ryzen')), talos: 'v1.13.3', kubernetes: null },
 });
 
 /** Answers each start of a program, and notes it: as it is typed, with the folder left out. */
@@ -95,7 +95,7 @@ describe('a folder of complete configurations', () => {
         'machines/m1mac.yaml: controlplane m1mac',
         'machines/ryzen.yaml: controlplane ryzen',
       ],
-      mistakes: [],
+      fileErrors: [],
       given: [],
     });
   });
@@ -128,7 +128,7 @@ describe('a folder of complete configurations', () => {
     put('latin.yaml', Buffer.from('machine:\n  type: worker # für', 'latin1'));
     const reading = await readWith(open());
     expect(reading).toMatchObject({
-      mistakes: [
+      fileErrors: [
         { file: 'latin.yaml', line: null, reason: 'line 2 is not valid UTF-8' },
         { file: 'ryzen.yaml', line: 3, reason: 'a tab is used where YAML needs spaces' },
         { file: 'worker.yaml', line: 4, reason: 'a quote or a bracket is not closed' },
@@ -145,7 +145,7 @@ describe('a folder of complete configurations', () => {
     symlinkSync(tmpdir(), join(top, 'elsewhere'));
     expect(await readWith(open())).toMatchObject({
       entries: ['current.yaml: controlplane '],
-      mistakes: [{ file: 'elsewhere', reason: 'a link to a folder elsewhere is not followed' }],
+      fileErrors: [{ file: 'elsewhere', reason: 'a link to a folder elsewhere is not followed' }],
     });
   });
 
@@ -174,7 +174,7 @@ it('a type of machine that does not exist is a mistake, with its line', async ()
   put('ryzen.yaml', 'version: v1alpha1\nmachine:\n  type: master\n');
   put('values.yaml', 'machine: {type: n2-standard}\n');
   expect(await readWith(open())).toMatchObject({
-    mistakes: [{ file: 'ryzen.yaml', line: 3, reason: 'machine.type must be controlplane or worker' }],
+    fileErrors: [{ file: 'ryzen.yaml', line: 3, reason: 'machine.type must be controlplane or worker' }],
   });
 });
 
@@ -212,7 +212,7 @@ describe('secrets with patches', () => {
         'patches/all.yaml: controlplane 127.0.0.31',
         'patches/all.yaml: controlplane 127.0.0.32',
       ],
-      mistakes: [],
+      fileErrors: [],
       lacksValues: true,
       given: [
         'cluster name attic',
@@ -251,7 +251,7 @@ describe('secrets with patches', () => {
     expect(await folder.saveClusterSettings()).toBeNull();
     put('cluster.yaml', written.replace('v1.36.1', '1.35.0').replace('https://', ''));
     expect(await readWith(folder)).toMatchObject({
-      mistakes: [{ file: 'cluster.yaml', reason: 'endpoint must be an address, e.g. https://10.0.0.10:6443' }],
+      fileErrors: [{ file: 'cluster.yaml', reason: 'endpoint must be an address, e.g. https://10.0.0.10:6443' }],
     });
     expect(started.at(-1)).toContain(' --kubernetes-version 1.35.0 ');
   });
@@ -275,7 +275,7 @@ describe('secrets with patches', () => {
         'patches/nodes/intel.yaml: controlplane 127.0.0.22',
         'patches/nodes/raspi.yaml:  raspi',
       ],
-      mistakes: [{ file: 'patches/nodes/intel.yaml', line: 3 }],
+      fileErrors: [{ file: 'patches/nodes/intel.yaml', line: 3 }],
     });
   });
 
@@ -335,7 +335,7 @@ describe('a command of the user', () => {
     const reason = 'its message has a secret in it: run it yourself to read it';
     expect(reading).toMatchObject({
       entries: [`just render ryzen: ${reason}`, `just render intel: ${reason}`, `just render ryzen: ${reason}`],
-      mistakes: [{ file: 'just render ryzen', reason }],
+      fileErrors: [{ file: 'just render ryzen', reason }],
     });
   });
 
@@ -344,7 +344,7 @@ describe('a command of the user', () => {
       'age: error: could not read passphrase for "key.age": standard input is not a terminal, and /dev/tty is not available\n';
     const { run } = programs(() => ({ exitCode: 1, stderr }));
     expect(await readWith(open({ command, run }))).toMatchObject({
-      mistakes: [{ reason: expect.stringMatching(/^it asks for a passphrase.* unlock the key first/) }],
+      fileErrors: [{ reason: expect.stringMatching(/^it asks for a passphrase.* unlock the key first/) }],
     });
   });
 
@@ -360,7 +360,7 @@ describe('a command of the user', () => {
         },
     );
     expect(await readWith(open({ command, run }), clusterOf(nodes.slice(0, 1)))).toMatchObject({
-      mistakes: [{ file: 'just render ryzen', reason: expect.stringContaining(reason) }],
+      fileErrors: [{ file: 'just render ryzen', reason: expect.stringContaining(reason) }],
     });
   });
 });

@@ -63,7 +63,7 @@ describe('the place of a difference', () => {
         .findIndex((one) => one.includes('user_instances')) + 1;
     expect(of('intel')).toContainEqual(expect.stringContaining(`"8192" / "1" (intel.yaml:${line})`));
     const cluster = clusterOf([makeNode('127.0.0.22', { hostname: 'intel' })]);
-    const input = { cluster, own: state, nodes: cluster.nodes.ids, now: readAt };
+    const input = { cluster, viewState: state, nodes: cluster.nodes.ids, now: readAt };
     expect(buildReportText(driftView, input).text).toMatch(
       new RegExp(`max_user_instances"\\]\\n +folder +8192\\n +node +1\\n +file +intel\\.yaml:${line}\\n`),
     );
@@ -83,7 +83,7 @@ describe('a patch that talosctl refuses', () => {
     const run = talosctl((line) => (line.includes('patches/controlplane.yaml') ? unknown : null));
     const { folder, states, of } = await openCompared(top, changed, { run }).compare();
     expect(folder).toMatchObject({
-      mistakes: [
+      fileErrors: [
         {
           file: 'patches/controlplane.yaml',
           line: 4,
@@ -102,12 +102,12 @@ describe('a patch that talosctl refuses', () => {
     const { top, put } = open();
     put('patches/all.yaml', '- op: add\n  path: /machine/sysctls/fs.inotify.max_user_instances\n  value: "8192"\n');
     const { of, folder } = await openCompared(top, changed, { run: talosctl() }).compare();
-    expect(folder).toMatchObject({ mistakes: [] });
+    expect(folder).toMatchObject({ fileErrors: [] });
     expect(of('intel')).toContainEqual(expect.stringContaining('"8192" / "1" (patches/all.yaml:2)'));
     const words = 'error patching configs: JSON6902 patches are not supported for multi-document machine configuration';
     const run = talosctl((line) => (line.includes('all.yaml') ? words : null));
     expect((await openCompared(top, changed, { run }).compare()).folder).toMatchObject({
-      mistakes: [{ file: 'patches/all.yaml', next: expect.stringContaining('strategic merge patch') }],
+      fileErrors: [{ file: 'patches/all.yaml', next: expect.stringContaining('strategic merge patch') }],
     });
   });
 });
@@ -172,7 +172,7 @@ describe('secrets that SOPS has encrypted', () => {
     expect(await findSecrets(top)).toMatchObject({ path: join(top, 'secrets.yaml'), isEncrypted: true });
     const { folder, states, of } = await openCompared(top, changed, { trust }).compare();
     expect(folder).toMatchObject({
-      asks: ['sops', '--decrypt', 'secrets.yaml'],
+      untrustedCommand: ['sops', '--decrypt', 'secrets.yaml'],
       given: ['encrypted values of secrets.yaml'],
     });
     expect(states.intel).toBe('2 differences');
@@ -203,7 +203,7 @@ describe('secrets that SOPS has encrypted', () => {
     expect(await getFolderDecryptCommand(top)).toEqual(command);
     const trust = { isTrusted: async () => false, add: async () => {} };
     const before = await openCompared(top, made, { trust }).compare();
-    expect(before.folder).toMatchObject({ asks: command });
+    expect(before.folder).toMatchObject({ untrustedCommand: command });
     expect(before.states.ryzen).toBe('in part');
     const given: string[] = [];
     const run = async (program: LocalProgram): Promise<CallResult> => {
@@ -220,7 +220,7 @@ describe('secrets that SOPS has encrypted', () => {
     const refusing = talosctl((line) => (line.includes('all.yaml') ? words : null));
     const old = (program: LocalProgram) => (program.file === 'sops' ? run(program) : refusing(program));
     expect((await openCompared(top, made, { run: old }).compare()).folder).toMatchObject({
-      mistakes: [{ file: 'patches/all.yaml', reason: `talosctl refuses it: ${words}` }],
+      fileErrors: [{ file: 'patches/all.yaml', reason: `talosctl refuses it: ${words}` }],
     });
   });
 
@@ -235,7 +235,7 @@ describe('secrets that SOPS has encrypted', () => {
     const { folder, states } = await openCompared(top, made, options).compare();
     expect(states).toEqual({ ryzen: 'in part', intel: 'in sync', m1mac: 'in sync' });
     expect(folder).toMatchObject({
-      asks: ['sops', '--decrypt', 'secrets.yaml', 'patches/nodes/ryzen.yaml'],
+      untrustedCommand: ['sops', '--decrypt', 'secrets.yaml', 'patches/nodes/ryzen.yaml'],
     });
     // A JSON patch may add to a list that another one fills.
     put('patches/all.yaml', 'machine: {time: {servers: [one]}}\n');

@@ -23,7 +23,7 @@ export function clusterOf(nodes: readonly NodeRecord[], changes: Partial<Cluster
     kubernetesNodes: loadingState,
     moved: {},
     answeredAt: Object.fromEntries(nodes.map(({ address }) => [address, readAt])),
-    trouble: null,
+    accessFailure: null,
     reloadFailure: null,
     jump: null,
     roles: ['os:admin'],

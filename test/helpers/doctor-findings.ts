@@ -11,11 +11,11 @@ export const every = (gap: number, count: number, last = 1): number[] =>
   Array.from({ length: count }, (_, index) => last + (count - 1 - index) * gap);
 
 export function causesOf(wanted: Case) {
-  const { cluster, own } = doctorInput(wanted);
-  return selectDiagnosis(cluster, own).groups.map(({ cause }) => cause);
+  const { cluster, viewState } = doctorInput(wanted);
+  return selectDiagnosis(cluster, viewState).groups.map(({ cause }) => cause);
 }
 
 export function noticesOf(wanted: Case) {
-  const { cluster, own } = doctorInput(wanted);
-  return selectDiagnosis(cluster, own).notices.map(({ cause }) => cause);
+  const { cluster, viewState } = doctorInput(wanted);
+  return selectDiagnosis(cluster, viewState).notices.map(({ cause }) => cause);
 }

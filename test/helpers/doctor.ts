@@ -31,7 +31,7 @@ const healthy: Partial<NodeDetails> = {
 /** A part with an argument is written "containerLog ID". */
 function readOf(address: string, exam: Partial<NodeDetails>): TabsState {
   const entries = Object.entries({ ...healthy, ...exam }).map(([name, value]) => [
-    getPartKey({ part: name.split(' ')[0] as 'links', words: name.split(' ').slice(1) }),
+    getPartKey({ part: name.split(' ')[0] as 'links', args: name.split(' ').slice(1) }),
     { loaded: { status: 'ok', value, at: readAt }, at: readAt, previous: null },
   ]);
   return { address, readings: Object.fromEntries(entries) };
@@ -44,7 +44,7 @@ export interface Case {
   readonly insecureResponses?: Readonly<Record<string, InsecureProbeResult>>;
   readonly warnings?: DoctorState['warnings'];
   readonly changes?: DoctorState['changes'];
-  readonly wayBack?: DoctorState['wayBack'];
+  readonly kubernetesRollback?: DoctorState['kubernetesRollback'];
 }
 
 /** What the doctor has of the three control planes; all is well but for what is given. */
@@ -55,7 +55,7 @@ export function doctorInput({
   insecureResponses = {},
   warnings,
   changes = [],
-  wayBack = null,
+  kubernetesRollback = null,
 }: Case) {
   const nodes = new Map(
     Object.entries(addresses).map(([name, address]) => [address, readOf(address, read[name as Name] ?? {})]),
@@ -67,9 +67,9 @@ export function doctorInput({
     warnings: warnings ?? none,
     insecureResponses,
     changes,
-    wayBack,
+    kubernetesRollback,
     muted,
     readAt,
   };
-  return { cluster: cluster ?? clusterOf(homelabNodes), own: state };
+  return { cluster: cluster ?? clusterOf(homelabNodes), viewState: state };
 }

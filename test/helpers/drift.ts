@@ -12,7 +12,7 @@ const running = { talos: 'v1.13.3', kubernetes: null, schematic: null };
 export const folderRead = {
   kind: 'read',
   path: '/home/anna/homelab/infrastructure/talos',
-  mistakes: [],
+  fileErrors: [],
   given: [],
   unmatched: [],
   comparedAt: readAt,

@@ -22,12 +22,12 @@ export async function fileReadings(
 ): Promise<Readings> {
   const readings = await Promise.all(
     parts.map(async (part) => {
-      const wanted: PartRequest = { part, words: part === 'mounts' ? [] : [path] };
+      const wanted: PartRequest = { part, args: part === 'mounts' ? [] : [path] };
       const { stdout, exitCode } = await simulate(`${getPartCommand(wanted).join(' ')} -n ${ryzen}`);
       const isFile = part === 'usage' && exitCode === 0 && stdout.split('\n').length < 3;
       return isFile
         ? []
-        : [[getPartRequestKey(part, ...wanted.words), reported(partValue(wanted, stdout, start))] as const];
+        : [[getPartRequestKey(part, ...wanted.args), reported(partValue(wanted, stdout, start))] as const];
     }),
   );
   return Object.fromEntries(readings.flat());

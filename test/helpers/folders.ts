@@ -105,7 +105,7 @@ export function openCompared(
     const running = {
       nodes: nodes.map(({ record }) => toMatchedNode(record)),
       refreshed: 0,
-      ask: async () => ({ documents: nodes[0]?.documents ?? [], talos: null, kubernetes: null }),
+      readConfig: async () => ({ documents: nodes[0]?.documents ?? [], talos: null, kubernetes: null }),
     };
     const reading = await folder.read(running, signal);
     if (reading.kind !== 'read') throw new Error(JSON.stringify(reading));

@@ -67,6 +67,6 @@ export const machineOf = ({ address = '192.168.1.101', ...change }: Partial<Bare
  */
 export const loopbackMachines = (pace: number): Scenario => ({
   ...(JSON.parse(JSON.stringify(createBareScenario(Date.now())).replaceAll('192.168.1.', '127.0.0.')) as Scenario),
-  life: true,
+  hasVaryingLoad: true,
   pace,
 });

@@ -127,7 +127,7 @@ export function makeInput(options: InputOptions = {}): PlanInput {
     certificateNotAfter: readAt + 300 * 86_400_000,
     readOnly: false,
     production: false,
-    trouble: null,
+    accessFailure: null,
     survey: {
       nodes: Object.fromEntries(nodes.map(({ address }) => [address, surveys[address] ?? readSurvey(survey)])),
       cluster: { ...readCluster(nodes), ...cluster },

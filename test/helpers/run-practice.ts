@@ -67,7 +67,7 @@ const size = { columns: 120, rows: 40 };
 export async function openRunPractice(options: RunPracticeOptions = {}): Promise<RunPractice> {
   const { faults = [], pace = 0.1, config = {} } = options;
   const sandbox = openSandbox();
-  const scenario = { ...createHomelabScenario(Date.now()), ...options.scenario, pace, life: false };
+  const scenario = { ...createHomelabScenario(Date.now()), ...options.scenario, pace, hasVaryingLoad: false };
   const practice = createPracticeCluster({ faults: faults.map(parseFault), scenario });
   const api = await startKubernetesApi(practice.directory);
   const talosctl = installSimulator(sandbox, practice.directory);

@@ -168,7 +168,7 @@ async function openSurvivor(): Promise<Survivor> {
       await user.asked(turn.node.name);
       answered.add(state.ticket);
       await user.confirm(turn.node.name);
-    } else await mend(user, terminal, turn.own.condition);
+    } else await mend(user, terminal, turn.nodeState.condition);
   }
 
   return {
@@ -190,7 +190,7 @@ async function openSurvivor(): Promise<Survivor> {
 
 /** Whether the installer goes on without its talosctl is not known: it is waited for, for ten minutes. */
 const isLongWait = (state: RunState | null): boolean =>
-  state?.phase === 'working' && getCurrentStep(state)?.own.condition === 'perhaps installed';
+  state?.phase === 'working' && getCurrentStep(state)?.nodeState.condition === 'perhaps installed';
 
 const isLeft = (kills: readonly Victim[]): boolean => kills.includes('talos-tui') || kills.includes('terminal');
 

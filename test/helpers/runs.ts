@@ -52,7 +52,7 @@ export function progressOf(state: RunState, patch: Partial<RunProgress> = {}): R
     meanwhile: [],
     alsoLeft: [],
     report: null,
-    trouble: null,
+    problem: null,
     ...patch,
   };
 }

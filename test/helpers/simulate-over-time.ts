@@ -49,7 +49,7 @@ export async function simulateOverTime(command: string, lab: Lab): Promise<Run> 
   };
   const run = executeTalosctl(command.split(' '), {
     scenario: lab.scenario,
-    look: createActionObserver(
+    readActionLog: createActionObserver(
       () => actions,
       () => now,
     ),

@@ -38,7 +38,7 @@ export async function simulate(command: string, lab: Lab = {}): Promise<Simulate
   let at = 0;
   const run = executeTalosctl(command.split(' '), {
     scenario: lab.scenario ?? createHomelabScenario(start),
-    look: createActionObserver(
+    readActionLog: createActionObserver(
       () => moments[at]?.actions ?? [],
       () => moments[at]?.now ?? start,
     ),

@@ -69,7 +69,7 @@ export function simulatedRunner(
   const calls: SimulatedRunner['calls'] = [];
 
   const stopping = new AbortController();
-  const look = () => ({ actions, now: Date.now() });
+  const readActionLog = () => ({ actions, now: Date.now() });
   const record = (action: RecordedAction): void => {
     actions = [...actions, action];
   };
@@ -95,7 +95,7 @@ export function simulatedRunner(
       await pause(latencyMs, signal);
       const exitCode = await executeTalosctl(argv, {
         scenario,
-        look,
+        readActionLog,
         hasTalosconfig: () => true,
         talosconfigOf: () => 'talosconfig',
         kubeconfig: () => 'kind: Config\n',
@@ -147,7 +147,7 @@ export function simulatedRunner(
       await pause(latencyMs, signal);
       const exitCode = await executeTalosctl(argv, {
         scenario,
-        look: createActionObserver(() => actions, Date.now),
+        readActionLog: createActionObserver(() => actions, Date.now),
         hasTalosconfig: () => true,
         talosconfigOf: () => 'talosconfig',
         kubeconfig: () => 'kind: Config\n',
@@ -189,7 +189,7 @@ export function simulatedRunner(
       const signal = killed ? AbortSignal.any([killed, stopping.signal]) : stopping.signal;
       return executeTalosctl(argv, {
         scenario,
-        look: createActionObserver(() => actions, Date.now),
+        readActionLog: createActionObserver(() => actions, Date.now),
         hasTalosconfig: () => true,
         talosconfigOf: () => 'talosconfig',
         kubeconfig: () => 'kind: Config\n',

@@ -10,7 +10,7 @@ const unexpected = (what: string) => (): never => {
   throw new Error(`unexpected: ${what}`);
 };
 
-const noKubeconfig = { isReading: false, offered: null, failure: null, look: null } as const;
+const noKubeconfig = { isReading: false, offered: null, failure: null, preview: null } as const;
 /** Without a configuration folder. */
 export const noDrift = { folder: { kind: 'none' }, nodes: {} } as const;
 const noContexts = { entries: null, failure: null } as const;
@@ -57,7 +57,7 @@ export function fakeSources(given: Partial<PageSources> = {}): PageSources {
         subscribe: () => () => {},
         paths: unexpected('kubeconfig paths'),
         open: unexpected('open the kubeconfig'),
-        look: unexpected('look at the kubeconfig'),
+        loadPreview: unexpected('look at the kubeconfig'),
         write: unexpected('write the kubeconfig'),
         close: () => {},
       },

@@ -81,7 +81,7 @@ export const states: Readonly<Record<string, ClusterState>> = {
   'the view lost': clusterOf(
     homelabNodes.map((node) => ({ ...node, contact: failingContact(3) })),
     {
-      trouble: {
+      accessFailure: {
         kind: 'certificate-expired',
         message: 'remote error: tls: expired certificate',
         hint: 'renew it',

@@ -26,7 +26,7 @@ export interface StepLab {
   /** How often talosctl was started. */
   readonly starts: () => number;
   readonly letGo: () => void;
-  readonly read: (file: 'stdout' | 'stderr' | 'complaints') => string;
+  readonly read: (file: 'stdout' | 'stderr' | 'supervisorErrors') => string;
   readonly identity: (file: 'supervisor' | 'child') => ProcessIdentity;
   /** Until talosctl has printed that it waits. */
   readonly untilWaiting: () => Promise<void>;

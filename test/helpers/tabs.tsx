@@ -21,14 +21,14 @@ export type Readings = Record<string, PartReading<unknown>>;
 
 /** What a part reads out of what talosctl has printed. @throws Error where it reads nothing */
 export function partValue(
-  { part, words }: PartRequest,
+  { part, args }: PartRequest,
   stdout: string,
   now: number = readAt,
   asked: readonly string[] = [ryzen],
 ): unknown {
   const own = getPart(part);
   if (own.kind === 'stream') return own.take(own.initial, stdout);
-  const parsed = own.reader(words).parse(stdout, asked, () => true, now);
+  const parsed = own.reader(args).parse(stdout, asked, () => true, now);
   const value = parsed.values.get(ryzen);
   if (value === undefined) throw new Error(`${part}: ${[...parsed.unreadable.values()].join() || 'nothing'}`);
   return value;
@@ -68,12 +68,12 @@ export function recordedReadings(
   return Object.fromEntries(
     wanted.flatMap((one) => {
       const own = getPart(one.part);
-      const command = own.kind === 'stream' ? own.command(one.words) : own.reader(one.words).command;
+      const command = own.kind === 'stream' ? own.command(one.args) : own.reader(one.args).command;
       const words = command.join(' ');
       const found = recordings.find(({ argv }) => withoutNodes(argv) === words);
       if (!found) return [];
       const value = partValue(one, found.stdout, readAt, nodesOf(found.argv));
-      return [[getPartRequestKey(one.part, ...one.words), reported(value)]];
+      return [[getPartRequestKey(one.part, ...one.args), reported(value)]];
     }),
   );
 }

@@ -104,7 +104,7 @@ export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<Wh
     drained,
     stuck,
     close,
-    open(more, limits = { look: 15_000, members: 30_000 }) {
+    open(more, limits = { observe: 15_000, members: 30_000 }) {
       const opened = openHandlers(feedLab, folder, {
         readKubernetes,
         releases: builtInReleases,

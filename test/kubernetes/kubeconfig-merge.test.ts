@@ -9,7 +9,7 @@ import { failureOf } from './lab.ts';
 const server = 'https://192.168.1.101:6443';
 const secret = 'bm90LWEtc2VjcmV0';
 const offer = parseClusterKubeconfig(kubeconfigOf({ server, client: null, authority: null, token: secret }));
-const wishes: KubeconfigWriteOptions = { way: 'merge', contextName: null, makesCurrent: false, overwrites: false };
+const wishes: KubeconfigWriteOptions = { mode: 'merge', contextName: null, makesCurrent: false, overwrites: false };
 
 /** The file as it would be written. @throws AppError where it is not */
 function merged(before: string | null, wanted: Partial<KubeconfigWriteOptions> = {}): string {

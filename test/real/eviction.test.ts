@@ -273,7 +273,7 @@ describe.skipIf(lacksKubernetes)('with a real API server and real disruption bud
     const { said, ended } = startDrain(place, reader);
     expect(await ended).toEqual({
       kind: 'refused',
-      words: expect.stringContaining('cannot create resource "pods/eviction"'),
+      text: expect.stringContaining('cannot create resource "pods/eviction"'),
     });
     expect(said).toEqual([]);
   });

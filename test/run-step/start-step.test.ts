@@ -30,9 +30,9 @@ describe('a step', () => {
 
   it('is for its user only', async () => {
     await startStep(lab.folder, lab.command);
-    const { begun, stdout, stderr, child, supervisor, complaints } = getStepFiles(lab.folder);
+    const { begun, stdout, stderr, child, supervisor, supervisorErrors } = getStepFiles(lab.folder);
     expect(modeOf(lab.folder)).toBe(0o700);
-    for (const file of [begun, stdout, stderr, child, supervisor, complaints]) expect(modeOf(file)).toBe(0o600);
+    for (const file of [begun, stdout, stderr, child, supervisor, supervisorErrors]) expect(modeOf(file)).toBe(0o600);
     lab.letGo();
     await lab.untilState('ended');
     expect(modeOf(getStepFiles(lab.folder).exit)).toBe(0o600);

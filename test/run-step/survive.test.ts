@@ -162,6 +162,6 @@ describe('on a full disk', () => {
     expect(lab.identity('child').pid).toBeGreaterThan(1);
     lab.letGo();
     expect(await outcomeOf(lab)).toEqual({ kind: 'ended', end: { kind: 'code', code: 7 } });
-    expect(lab.read('complaints')).toBe('');
+    expect(lab.read('supervisorErrors')).toBe('');
   });
 });

@@ -4,7 +4,7 @@ import { documents, simulate, start } from '../helpers/simulate.ts';
 
 const all = '192.168.1.101,192.168.1.102,192.168.1.103';
 const second = 1000;
-const living = { ...createHomelabScenario(start), life: true };
+const living = { ...createHomelabScenario(start), hasVaryingLoad: true };
 
 interface ProcessorSample {
   readonly metadata: { readonly version: number };

@@ -22,7 +22,7 @@ import { documents, start } from '../helpers/simulate.ts';
 const folder = mkdtempSync(join(tmpdir(), 'practice-convert-'));
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const scenario = { ...createUpgradedScenario(start), life: true };
+const scenario = { ...createUpgradedScenario(start), hasVaryingLoad: true };
 const talosctl = { file: 'talosctl', leadingArguments: [], environment: {} };
 const { signal } = new AbortController();
 
@@ -43,7 +43,7 @@ it('a practice cluster of Talos 1.14 takes its converted configuration, and make
   const tools = { talosctl, run, signal };
   const source = await readSourceFolder(folder, {
     nodes,
-    ask: async () => ({ problem: 'not asked' }),
+    readConfig: async () => ({ problem: 'not asked' }),
     tools,
   });
   const { files, machines } = await planFolderConversion(source, null, {

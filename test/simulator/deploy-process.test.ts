@@ -10,7 +10,9 @@ import { compileCache } from '../helpers/sandbox.ts';
 
 const program = join(import.meta.dirname, '..', '..', 'source', 'simulator', 'main.ts');
 const folder = mkdtempSync(join(tmpdir(), 'talos-tui-deploy-'));
-const practice = createPracticeCluster({ scenario: { ...createBareScenario(Date.now()), life: true, pace: 0.02 } });
+const practice = createPracticeCluster({
+  scenario: { ...createBareScenario(Date.now()), hasVaryingLoad: true, pace: 0.02 },
+});
 
 afterEach(() => {
   practice.remove();

@@ -28,8 +28,8 @@ describe('the fleet', () => {
   });
 
   it('is healthy and still where it is measured', () => {
-    const { nodes, faults, life } = createFleetScenario(20, start);
-    expect({ faults, life, count: nodes.length }).toEqual({ faults: [], life: false, count: 20 });
+    const { nodes, faults, hasVaryingLoad } = createFleetScenario(20, start);
+    expect({ faults, hasVaryingLoad, count: nodes.length }).toEqual({ faults: [], hasVaryingLoad: false, count: 20 });
     expect(new Set(nodes.map(({ talosVersion }) => talosVersion)).size).toBe(1);
   });
 });

@@ -4,7 +4,7 @@ import { createAgedScenario, withOvernightIncidents } from '../../source/simulat
 import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
-const scenario = { ...withOvernightIncidents(createHomelabScenario(start)), life: true };
+const scenario = { ...withOvernightIncidents(createHomelabScenario(start)), hasVaryingLoad: true };
 const minute = 60_000;
 
 async function bootsOf(node: string, options: Parameters<typeof simulate>[1] = {}) {

@@ -8,7 +8,7 @@ import { documents, fieldsOf, simulate, start } from '../helpers/simulate.ts';
 
 const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'] as const;
 const all = [ryzen, intel, m1mac].join();
-const scenario: Scenario = { ...createHomelabScenario(start), life: true };
+const scenario: Scenario = { ...createHomelabScenario(start), hasVaryingLoad: true };
 const minute = 60_000;
 
 const on = (fault: FaultName, node = ryzen as string): RecordedAction => ({ at: start, fault, node });

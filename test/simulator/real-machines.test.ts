@@ -4,7 +4,7 @@ import { readRecordings } from '../helpers/recordings.ts';
 import { documents, fieldsOf, simulate, start } from '../helpers/simulate.ts';
 
 const ryzen = '192.168.1.101';
-const practice: Scenario = { ...createHomelabScenario(start - 3_600_000), life: true };
+const practice: Scenario = { ...createHomelabScenario(start - 3_600_000), hasVaryingLoad: true };
 const minute = 60_000;
 
 /** What a real machine printed, with the names of the practice cluster and without times and numbers. */

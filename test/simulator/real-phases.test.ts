@@ -58,7 +58,7 @@ it("shows an installer's line that lacks the node's prefix", () => {
   const { argv, stderr } = recorded('upgrade');
   const following = createUpgradeProgressParser(getCommandTraits('upgrade', argv), 0);
   following.push('stderr', stderr.replace(/(?<=as default entry\n).*/s, ''), 0);
-  expect(following.progress().steps[1]?.words).toBe('sd-boot: using Talos-v1.13.3.efi as default entry');
+  expect(following.progress().steps[1]?.text).toBe('sd-boot: using Talos-v1.13.3.efi as default entry');
 });
 
 describe.each(['upgrade', 'reset'] as const)('the practice cluster in %s', (action) => {

@@ -6,7 +6,7 @@ import { all, minute, on } from '../helpers/fault-actions.ts';
 import { inSource } from '../helpers/in-source.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
-const scenario = { ...createHomelabScenario(start), life: true };
+const scenario = { ...createHomelabScenario(start), hasVaryingLoad: true };
 const hour = 60 * minute;
 
 const every200 = (from: number, to: number) =>
@@ -105,7 +105,7 @@ describe('a living cluster', () => {
   });
 
   it('lives in a fleet as well', async () => {
-    const fleet = { ...createFleetScenario(500, start), life: true };
+    const fleet = { ...createFleetScenario(500, start), hasVaryingLoad: true };
     const [restart] = listServiceRestarts(fleet, start + hour);
     const names = new Set(fleet.nodes.map(({ address }) => address));
     expect(names.has(restart?.address ?? '')).toBe(true);

@@ -7,9 +7,9 @@ import { practised } from '../helpers/practised.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 const scenarios: Readonly<Record<string, Scenario>> = {
-  homelab: { ...createHomelabScenario(start), life: true },
-  fleet: { ...createFleetWithFaults(start), life: true },
-  aged: { ...createAgedScenario(start), life: true },
+  homelab: { ...createHomelabScenario(start), hasVaryingLoad: true },
+  fleet: { ...createFleetWithFaults(start), hasVaryingLoad: true },
+  aged: { ...createAgedScenario(start), hasVaryingLoad: true },
 };
 
 async function list(path: string, scenario: Scenario, now = start): Promise<FolderListing | undefined> {

@@ -8,9 +8,9 @@ import { getPart, type PartName } from '../../source/talosctl/tabs/parts.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 const scenarios: Readonly<Record<string, Scenario>> = {
-  homelab: { ...createHomelabScenario(start), life: true },
-  fleet: { ...createFleetWithFaults(start), life: true },
-  aged: { ...createAgedScenario(start), life: true },
+  homelab: { ...createHomelabScenario(start), hasVaryingLoad: true },
+  fleet: { ...createFleetWithFaults(start), hasVaryingLoad: true },
+  aged: { ...createAgedScenario(start), hasVaryingLoad: true },
 };
 
 /** What talos-tui reads out of what the practice cluster says of one node. */
@@ -76,7 +76,7 @@ it('a member of etcd that is away does not answer', async () => {
   const faults = [{ name: 'node-down', node: 'm1mac' }] as const;
   const all = await read<readonly Connection[]>('connections', '192.168.1.101', {
     ...createHomelabScenario(start),
-    life: true,
+    hasVaryingLoad: true,
     faults,
   });
   const away = all.filter(({ remote }) => remote.address === '192.168.1.103');

@@ -6,9 +6,9 @@ import { getPart, type PartName } from '../../source/talosctl/tabs/parts.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 const scenarios: Readonly<Record<string, Scenario>> = {
-  homelab: { ...createHomelabScenario(start), life: true },
-  fleet: { ...createFleetWithFaults(start), life: true },
-  aged: { ...createAgedScenario(start), life: true },
+  homelab: { ...createHomelabScenario(start), hasVaryingLoad: true },
+  fleet: { ...createFleetWithFaults(start), hasVaryingLoad: true },
+  aged: { ...createAgedScenario(start), hasVaryingLoad: true },
 };
 
 /** What talos-tui reads out of what the practice cluster says of one node. */

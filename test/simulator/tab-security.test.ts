@@ -4,8 +4,8 @@ import { createHomelabScenario, type Scenario } from '../../source/simulator/sce
 import { getPart, type PartName } from '../../source/talosctl/tabs/parts.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
-const lived: Scenario = { ...createHomelabScenario(start), life: true };
-const aged: Scenario = { ...createAgedScenario(start), life: true };
+const lived: Scenario = { ...createHomelabScenario(start), hasVaryingLoad: true };
+const aged: Scenario = { ...createAgedScenario(start), hasVaryingLoad: true };
 
 /** What talos-tui reads out of what the practice cluster says of one node. */
 async function read(name: PartName, node: string, scenario: Scenario): Promise<unknown> {

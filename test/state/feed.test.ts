@@ -227,11 +227,11 @@ describe('endpoints', () => {
   it('that all fail are a trouble of the cluster, gone when one answers', async () => {
     lab = startLab({ faults: [on('certificate-expired', null)] });
     await pass(10 * second);
-    expect(lab.state().trouble).toMatchObject({ kind: 'certificate-expired' });
-    expect(lab.state().trouble?.hint).toContain('talos-tui talosconfig');
+    expect(lab.state().accessFailure).toMatchObject({ kind: 'certificate-expired' });
+    expect(lab.state().accessFailure?.hint).toContain('talos-tui talosconfig');
     lab.runner.clear();
     await pass(20 * second);
-    expect(lab.state().trouble).toBeNull();
+    expect(lab.state().accessFailure).toBeNull();
     expect(selectClusterVerdict(lab.state()).health).toBe('healthy');
   });
 });
@@ -304,12 +304,12 @@ describe('what the view itself has lost', () => {
     for (const address of addresses) {
       expect(['unhealthy', 'unknown']).toContain(selectNodeVerdict(lab.node(address)).health);
     }
-    expect(lab.state().trouble).not.toBeNull();
+    expect(lab.state().accessFailure).not.toBeNull();
     expect(selectClusterVerdict(lab.state()).reasons.join()).not.toContain('quorum');
     broke = false;
     await pass(minute);
     expect(selectClusterVerdict(lab.state())).toEqual({ health: 'healthy', reasons: [] });
-    expect(lab.state().trouble).toBeNull();
+    expect(lab.state().accessFailure).toBeNull();
   });
 
   it('answers that make no sense any more are unknown, not healthy', async () => {

@@ -152,16 +152,16 @@ function examined(faultOf: Partial<Record<Name, Fault>>, state: Partial<ClusterS
       faultOf[name]?.insecureResponse ? [[addresses[name], faultOf[name].insecureResponse]] : [],
     ),
   );
-  const { cluster, own } = doctorInput({
+  const { cluster, viewState } = doctorInput({
     cluster: clusterOf(nodes, state),
     read,
     insecureResponses,
     muted: state.muted ?? [],
   });
-  const [live, doctor] = [createStore(() => cluster), createStore(() => own)];
+  const [live, doctor] = [createStore(() => cluster), createStore(() => viewState)];
   const stop = publishDoctorProblems(live, doctor);
   doctor.setState({ readAt });
-  return { cluster: live.getState(), own, live, stop, faultOf };
+  return { cluster: live.getState(), viewState, live, stop, faultOf };
 }
 
 type Examined = ReturnType<typeof examined>;
@@ -206,7 +206,7 @@ function plans({ cluster }: Examined, name: Name) {
 }
 
 /** Why the node would not be verified after its step. */
-function verdictOn({ cluster, own, faultOf }: Examined, name: Name): readonly string[] {
+function verdictOn({ cluster, viewState, faultOf }: Examined, name: Name): readonly string[] {
   const [record, index] = [recordOf(cluster, name), names.indexOf(name)];
   const { machineStatus, services, kubernetes } = record.facts;
   const member = selectEtcd(cluster).members?.find(({ address }) => address === record.address);
@@ -228,8 +228,8 @@ function verdictOn({ cluster, own, faultOf }: Examined, name: Name): readonly st
       server: (one.apiServer ? { kind: 'down', why: 'x' } : { kind: 'serving' }) as never,
     });
   const [before, after] = [
-    selectDiagnosedNodes(healthy.cluster, healthy.own)[index],
-    selectDiagnosedNodes(cluster, own)[index],
+    selectDiagnosedNodes(healthy.cluster, healthy.viewState)[index],
+    selectDiagnosedNodes(cluster, viewState)[index],
   ];
   if (!before || !after) return expect.unreachable();
   return [
@@ -273,8 +273,8 @@ function expectNamed(now: Examined, name: Name, problem: DoctorFinding): void {
     expect(pausesRun(now) || names.some((one) => recordOf(cluster, one).contact.failures > 0), 'pause').toBe(true);
 }
 
-const problemOn = ({ cluster, own }: Examined, name: Name, kind: FindingName) =>
-  selectDiagnosis(cluster, own).problems.find((one) => one.name === kind && one.node === addresses[name]);
+const problemOn = ({ cluster, viewState }: Examined, name: Name, kind: FindingName) =>
+  selectDiagnosis(cluster, viewState).problems.find((one) => one.name === kind && one.node === addresses[name]);
 
 const everywhere = (facts: Fault['facts']) => Object.fromEntries(names.map((name) => [name, { kind: null, facts }]));
 const preparingEtcd = { id: 'etcd', state: 'Preparing', health: '?', message: '', changedAt: ago(60) } as const;

@@ -108,7 +108,7 @@ describe('an outage of the network', () => {
     const began = Date.now();
     await pass(3 * minute);
     expect(answering()).toBe(0);
-    expect(lab.state().trouble).toMatchObject({ kind: 'refused' });
+    expect(lab.state().accessFailure).toMatchObject({ kind: 'refused' });
     expect(startsSince(began)).toBeLessThan(120);
     const later = Date.now();
     await pass(120 * minute);
@@ -116,7 +116,7 @@ describe('an outage of the network', () => {
     lab.runner.clear();
     await pass(75_000);
     expect(answering()).toBe(count);
-    expect(lab.state().trouble).toBeNull();
+    expect(lab.state().accessFailure).toBeNull();
   });
 });
 
@@ -153,7 +153,7 @@ describe('a certificate that has expired', () => {
     await pass(5 * minute);
     const states = () => lab.state().nodes.ids.map((id) => lab.node(id).contact.state);
     expect(states()).toEqual(['failing', 'failing', 'failing']);
-    expect(lab.state().trouble).toMatchObject({ kind: 'certificate-expired' });
+    expect(lab.state().accessFailure).toMatchObject({ kind: 'certificate-expired' });
     lab.runner.clear();
     const { endpoints } = lab.state();
     const replaced = {
@@ -167,7 +167,7 @@ describe('a certificate that has expired', () => {
     lab.feed.replaceEndpoints(endpoints);
     await pass(10_000);
     expect(states()).toEqual(['answering', 'answering', 'answering']);
-    expect(lab.state().trouble).toBeNull();
+    expect(lab.state().accessFailure).toBeNull();
   });
 });
 

@@ -57,14 +57,14 @@ describe('talosctl 1.14, which asks no node where one is away', () => {
 });
 
 it('without a quorum, nothing waits for the list of members, which each one refuses after seconds', async () => {
-  lab = startLab({ scenario: { life: true }, faults: [{ name: 'quorum-lost', node: null }] });
+  lab = startLab({ scenario: { hasVaryingLoad: true }, faults: [{ name: 'quorum-lost', node: null }] });
   await vi.advanceTimersByTimeAsync(3000);
   expect(lab.state().etcdMembers.status).toBe('loading');
   for (const address of addresses) expect(lab.node(address).facts.cpu.status).toBe('ok');
 });
 
 it('without a quorum, control planes refuse the list of members together, not one after the other', async () => {
-  lab = startLab({ scenario: { life: true }, faults: [{ name: 'quorum-lost', node: null }] });
+  lab = startLab({ scenario: { hasVaryingLoad: true }, faults: [{ name: 'quorum-lost', node: null }] });
   await vi.advanceTimersByTimeAsync(8000);
   expect(lab.state().etcdMembers).toMatchObject({ status: 'failed' });
 });

@@ -75,28 +75,28 @@ describe('endpoints', () => {
   it('ask an endpoint through itself until one has answered, then all through that one', () => {
     const endpoints = createEndpointSelector(['a', 'b']);
     expect([endpoints.for('b'), endpoints.for('x'), endpoints.current()]).toEqual(['b', 'a', null]);
-    endpoints.answered('b', 1);
+    endpoints.recordResponse('b', 1);
     expect([endpoints.for('a'), endpoints.for('x'), endpoints.current()]).toEqual(['b', 'b', 'b']);
-    endpoints.answered('a', 5000);
+    endpoints.recordResponse('a', 5000);
     expect(endpoints.current()).toBe('b');
   });
 
   it('of those that answer at the start the first of the list is used, not the quickest', () => {
     const endpoints = createEndpointSelector(['a', 'b', 'c']);
-    endpoints.answered('b', 1);
-    endpoints.answered('c', 2);
-    endpoints.answered('a', 900);
+    endpoints.recordResponse('b', 1);
+    endpoints.recordResponse('c', 2);
+    endpoints.recordResponse('a', 900);
     expect(endpoints.current()).toBe('a');
     // Not so after a failure: it would go to and fro.
     endpoints.failed('a');
-    endpoints.answered('b', 1000);
-    endpoints.answered('a', 1100);
+    endpoints.recordResponse('b', 1000);
+    endpoints.recordResponse('a', 1100);
     expect(endpoints.current()).toBe('b');
   });
 
   it('go on to the next when one fails, and round', () => {
     const endpoints = createEndpointSelector(['a', 'b', 'c']);
-    endpoints.answered('a', 1);
+    endpoints.recordResponse('a', 1);
     endpoints.failed('a');
     expect(endpoints.for('x')).toBe('b');
     endpoints.failed('b');
@@ -108,7 +108,7 @@ describe('endpoints', () => {
 
   it('keep the one in use when another fails', () => {
     const endpoints = createEndpointSelector(['a', 'b']);
-    endpoints.answered('a', 5);
+    endpoints.recordResponse('a', 5);
     endpoints.failed('b');
     expect(endpoints.current()).toBe('a');
     expect([endpoints.answeredSince('a', 5), endpoints.answeredSince('a', 6), endpoints.answeredSince('b', 0)]).toEqual(

@@ -82,41 +82,41 @@ describe('endpoints', () => {
   it('offer a better one to try, but not one that has just failed, and ever less often', () => {
     const endpoints = createEndpointSelector(['vip', 'own-1', 'own-2']);
     const isOwn = (endpoint: string) => endpoint.startsWith('own');
-    expect(endpoints.better(isOwn)).toBeNull();
-    endpoints.answered('vip', 0);
-    expect(endpoints.better(isOwn)).toBe('own-1');
-    endpoints.distrust('own-1');
-    expect(endpoints.better(isOwn)).toBe('own-2');
-    endpoints.distrust('own-2');
-    expect(endpoints.better(isOwn)).toBeNull();
+    expect(endpoints.findPreferred(isOwn)).toBeNull();
+    endpoints.recordResponse('vip', 0);
+    expect(endpoints.findPreferred(isOwn)).toBe('own-1');
+    endpoints.avoid('own-1');
+    expect(endpoints.findPreferred(isOwn)).toBe('own-2');
+    endpoints.avoid('own-2');
+    expect(endpoints.findPreferred(isOwn)).toBeNull();
     const wait = (minutes: number) => vi.setSystemTime(Date.now() + minutes * minute);
     wait(6);
-    expect(endpoints.better(isOwn)).toBe('own-1');
-    endpoints.distrust('own-1');
-    endpoints.distrust('own-2');
+    expect(endpoints.findPreferred(isOwn)).toBe('own-1');
+    endpoints.avoid('own-1');
+    endpoints.avoid('own-2');
     wait(6);
-    expect(endpoints.better(isOwn)).toBeNull();
+    expect(endpoints.findPreferred(isOwn)).toBeNull();
     wait(5);
-    expect(endpoints.better(isOwn)).toBe('own-1');
+    expect(endpoints.findPreferred(isOwn)).toBe('own-1');
     endpoints.use('own-1');
-    expect([endpoints.current(), endpoints.for('x'), endpoints.better(isOwn)]).toEqual(['own-1', 'own-1', null]);
+    expect([endpoints.current(), endpoints.for('x'), endpoints.findPreferred(isOwn)]).toEqual(['own-1', 'own-1', null]);
   });
 
   it('offer none where none is better', () => {
     const endpoints = createEndpointSelector(['vip', 'vip-2']);
-    endpoints.answered('vip-2', 0);
-    expect(endpoints.better(() => false)).toBeNull();
+    endpoints.recordResponse('vip-2', 0);
+    expect(endpoints.findPreferred(() => false)).toBeNull();
   });
 
   it('may be replaced: the one in use stays where it is still named', () => {
     const endpoints = createEndpointSelector(['a', 'b']);
-    endpoints.answered('b', 0);
+    endpoints.recordResponse('b', 0);
     endpoints.replace(['b', 'c']);
     expect([endpoints.current(), endpoints.alternatives('x', 'b')]).toEqual(['b', ['c']]);
     endpoints.replace(['c', 'd']);
     expect([endpoints.current(), endpoints.for('x')]).toEqual([null, 'c']);
     // What was asked before may be answered through one that is no longer named.
-    endpoints.answered('b', 0);
+    endpoints.recordResponse('b', 0);
     expect(endpoints.current()).toBeNull();
   });
 
@@ -142,7 +142,7 @@ describe('endpoints', () => {
 describe('a replaced talosconfig', () => {
   it('brings its endpoints, certificate and new nodes, and takes nothing away', () => {
     const before = clusterOf(homelabNodes, {
-      trouble: { kind: 'certificate-expired', message: 'expired', hint: null },
+      accessFailure: { kind: 'certificate-expired', message: 'expired', hint: null },
     });
     const after = applyReloadedTalosconfig(before, {
       endpoints: ['192.168.1.104'],
@@ -155,7 +155,7 @@ describe('a replaced talosconfig', () => {
       endpoints: ['192.168.1.104'],
       roles: ['os:reader'],
       certificateNotAfter: 5,
-      trouble: null,
+      accessFailure: null,
     });
     expect(after.nodes.ids).toEqual(['192.168.1.101', '192.168.1.102', '192.168.1.103', '192.168.1.104']);
     expect(after.nodes.byId['192.168.1.101']).toBe(before.nodes.byId['192.168.1.101']);

@@ -185,7 +185,7 @@ describe('as talosctl 1.13.3 says it', () => {
     const reader = { fanOut: 'proxied', parse: parseServices } as const;
     const { reading } = splitResponseByNode(answer({ stderr, exitCode: 1 }), [node], endpoint, reader, 0);
     expect(reading.endpointFailure).toEqual(ofEndpoint && expect.objectContaining(ofEndpoint));
-    expect(reading.errors.get(node)).toMatchObject({ kind: 'name', answered: false });
+    expect(reading.errors.get(node)).toMatchObject({ kind: 'name', isFromNode: false });
   });
 });
 
@@ -225,7 +225,7 @@ describe('a node whose apid has outlived machined', () => {
       const reader = { fanOut: 'proxied', parse: parseServices } as const;
       const { reading } = splitResponseByNode(answer({ exitCode: 1, stderr }), ['10.0.0.2'], '10.0.0.1', reader, 0);
       expect(reading).toMatchObject({ endpointFailure: null, endpointAnswered: true });
-      expect(reading.errors.get('10.0.0.2')).toMatchObject({ connection: true, answered: false });
+      expect(reading.errors.get('10.0.0.2')).toMatchObject({ connection: true, isFromNode: false });
     },
   );
 });

@@ -37,7 +37,7 @@ function recorded(version: string) {
 describe('a machine in maintenance mode', () => {
   it.each(['v1.13.3', 'v1.14.0-rc.1'])('tells talosctl %s what is in it', async (version) => {
     const client = createMaintenanceClient(program, recorded(version));
-    expect(await client.look('127.0.0.21', signal)).toBe('answers');
+    expect(await client.probe('127.0.0.21', signal)).toBe('answers');
     const machine = await client.read('127.0.0.21', signal);
     expect(machine).toMatchObject({
       talos: version,
@@ -135,7 +135,7 @@ describe('a machine in maintenance mode', () => {
     ['dial tcp 10.0.0.1:50000: connect: no route to host', 'silent'],
   ])('%s means: %s', async (stderr, standing) => {
     const client = createMaintenanceClient(program, async () => answer({ stderr }));
-    expect(await client.look('10.0.0.1', signal)).toBe(standing);
+    expect(await client.probe('10.0.0.1', signal)).toBe(standing);
   });
 
   it('gets its configuration from a file, and only with the certificate that the user has seen', async () => {

@@ -69,17 +69,17 @@ describe('real machines', () => {
   });
 
   it.each<PartRequest>([
-    { part: 'addresses', words: [] },
-    { part: 'routes', words: [] },
-    { part: 'resolvers', words: [] },
-    { part: 'timeStatus', words: [] },
-    { part: 'volumes', words: [] },
-    { part: 'encryption', words: [] },
-    { part: 'diagnostics', words: [] },
-    { part: 'staticPods', words: [] },
-    { part: 'talosContainers', words: [] },
-    { part: 'serviceEvents', words: ['etcd'] },
-    { part: 'images', words: ['system'] },
+    { part: 'addresses', args: [] },
+    { part: 'routes', args: [] },
+    { part: 'resolvers', args: [] },
+    { part: 'timeStatus', args: [] },
+    { part: 'volumes', args: [] },
+    { part: 'encryption', args: [] },
+    { part: 'diagnostics', args: [] },
+    { part: 'staticPods', args: [] },
+    { part: 'talosContainers', args: [] },
+    { part: 'serviceEvents', args: ['etcd'] },
+    { part: 'images', args: ['system'] },
   ])('fill the tabs: $part $words', async (part) => {
     const reading = await clientOf('real-healthy').readPart(part, [first], via);
     expect([...reading.errors]).toEqual([]);
@@ -107,7 +107,7 @@ describe('real machines', () => {
   });
 
   it('list their containers of Kubernetes, and the images of these', async () => {
-    const { values } = await clientOf('real-healthy').readPart({ part: 'pods', words: [] }, all, via);
+    const { values } = await clientOf('real-healthy').readPart({ part: 'pods', args: [] }, all, via);
     const pods = [...values].map(([node, rows]) => [node, (rows as readonly unknown[]).length]);
     expect(pods.toSorted()).toMatchSnapshot();
     const images = readRecordings('v1.13.3', 'real-healthy').find(
@@ -148,7 +148,7 @@ describe('real machines that are starting', () => {
       ready: false,
       unmetConditions: [{ name: 'staticPods' }],
     });
-    const pods = await client.readPart({ part: 'staticPods', words: [] }, [first], via);
+    const pods = await client.readPart({ part: 'staticPods', args: [] }, [first], via);
     expect(pods.values.get(first)).toMatchSnapshot();
   });
 });
@@ -164,7 +164,7 @@ describe('a real control plane without quorum', () => {
     expect(members.errors.get(first)).toMatchObject({
       message: 'etcdserver: no leader',
       connection: false,
-      answered: true,
+      isFromNode: true,
     });
     expect(members.endpointFailure).toBeNull();
   });
@@ -195,8 +195,8 @@ describe('real machines with troubles', () => {
   });
 
   it.each<PartRequest>([
-    { part: 'diagnostics', words: [] },
-    { part: 'nameServers', words: [] },
+    { part: 'diagnostics', args: [] },
+    { part: 'nameServers', args: [] },
   ])('tell $part', async (part) => {
     const reading = await clientOf('real-troubles').readPart(part, [worker], via);
     expect([...reading.errors]).toEqual([]);
@@ -260,7 +260,7 @@ describe('real etcd members with faults', () => {
     const client = clientOf('real-quorum-lost');
     const { values } = await client.readFact('etcdStatus', [first], via);
     expect(values.get(first)).toMatchObject({ leaderId: null, errors: ['etcdserver: no leader'] });
-    expect((await client.readEtcdMembers(first, via)).errors.get(first)).toMatchObject({ answered: true });
+    expect((await client.readEtcdMembers(first, via)).errors.get(first)).toMatchObject({ isFromNode: true });
   });
 });
 

@@ -111,7 +111,7 @@ describe('the containers of Kubernetes', () => {
 
   it('are named so by whatever the client reads', async () => {
     const runner = expectCalls([version('v1.15.0'), [asked('containers --namespace cri'), answer({})]]);
-    await createTalosClient(runner).readPart({ part: 'pods', words: [] }, [node], call);
+    await createTalosClient(runner).readPart({ part: 'pods', args: [] }, [node], call);
     runner.verify();
   });
 

@@ -56,7 +56,7 @@ const each = <Name extends string>(all: Record<Name, unknown>, read: (name: Name
 const reads: readonly (readonly [string, Read])[] = [
   ...each(facts, (fact) => (client) => client.readFact(fact, [node], via)),
   ...each(surveys, (fact) => (client) => client.readSurvey(fact, [node], via)),
-  ...each(partsByName, (part) => (client) => client.readPart({ part, words: ['word'] }, [node], via)).filter(
+  ...each(partsByName, (part) => (client) => client.readPart({ part, args: ['word'] }, [node], via)).filter(
     ([part]) => getPart(part).kind !== 'stream' && !freeText.includes(part),
   ),
   ...(

@@ -39,7 +39,7 @@ const wide = clusterOf([
 const troubled = clusterOf(
   homelabNodes.map((node) => ({ ...node, contact: failingContact(3) })),
   {
-    trouble: {
+    accessFailure: {
       kind: 'certificate-expired',
       message: 'remote error: tls: expired certificate',
       hint: 'renew it',

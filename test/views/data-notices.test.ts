@@ -24,7 +24,7 @@ const oneAway = [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac'
 
 function examine(wanted: Case) {
   const input = { ...doctorInput(wanted), nodes: [], now: readAt };
-  const { groups, recovering } = selectDiagnosis(input.cluster, input.own);
+  const { groups, recovering } = selectDiagnosis(input.cluster, input.viewState);
   return {
     groups,
     recovering,

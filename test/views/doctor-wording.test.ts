@@ -17,8 +17,8 @@ const each = (read: (name: string) => Partial<NodeDetails>) =>
   Object.fromEntries(names.map((name) => [name, read(name)]));
 
 function groupsOf(wanted: Case) {
-  const { cluster, own } = doctorInput(wanted);
-  const { groups, notices } = selectDiagnosis(cluster, own);
+  const { cluster, viewState } = doctorInput(wanted);
+  const { groups, notices } = selectDiagnosis(cluster, viewState);
   return [...groups, ...notices];
 }
 
@@ -26,7 +26,7 @@ const finding = (name: DoctorFinding['name'], rest: Partial<DoctorFinding> = {})
   name,
   key: name,
   node: 'a',
-  gravity: 'warning',
+  severity: 'warning',
   text: '',
   next: '',
   opens: { tab: 'overview' },
@@ -126,9 +126,9 @@ describe('causes', () => {
 });
 
 it('has one line for a change on all nodes, and offers to undo it only if the problem began soon after', () => {
-  const { cluster, own } = doctorInput({ read: each(() => ({ configurationAt: ago(50) })) });
+  const { cluster, viewState } = doctorInput({ read: each(() => ({ configurationAt: ago(50) })) });
   const before = (since: number) =>
-    listChangesBeforeProblem({ cause: { since }, addresses: [] }, [], selectDiagnosedNodes(cluster, own), readAt);
+    listChangesBeforeProblem({ cause: { since }, addresses: [] }, [], selectDiagnosedNodes(cluster, viewState), readAt);
   expect(before(ago(48))).toMatchObject([{ what: expect.stringMatching(/^3 nodes, /), undo: expect.any(String) }]);
   expect(before(ago(1)).map(({ undo }) => undo)).toEqual([undefined]);
 });

@@ -22,7 +22,7 @@ const peer = { name: 'm1mac', state: 'down', handshakeAt: readAt };
 describe('the page of the doctor', () => {
   it('is short if nothing is wrong, and says what was checked', () => {
     const input = inputOf({});
-    expect(doctorView.verdict(input)).toEqual({ text: 'nothing is wrong', gravity: 'fine' });
+    expect(doctorView.verdict(input)).toEqual({ text: 'nothing is wrong', severity: 'fine' });
     expect(doctorView.rows(input)).toEqual([]);
     expect(doctorView.waiting(input)).toMatchObject([
       { label: 'checked', text: '3 nodes' },
@@ -62,7 +62,7 @@ describe('the command', () => {
 
   it('does not call a cluster healthy that was not read to the end', () => {
     const input = inputOf({});
-    const cut = { ...input, own: { ...input.own, readAt: null } };
+    const cut = { ...input, viewState: { ...input.viewState, readAt: null } };
     expect(doctorReport.exitCode(cut)).toBe(1);
     expect(doctorReport.warnings?.(cut)).toHaveLength(1);
     expect(doctorReport.warnings?.(input)).toEqual([]);

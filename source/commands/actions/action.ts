@@ -76,7 +76,7 @@ const repeatProgressIntervalMs = 60_000;
 /** Prints the step's progress and its result. Returns a function that stops the reporting. */
 function reportProgress(actions: ActionsSource, { target: { name }, prompter }: NodeChangeContext): () => void {
   const progressLines = (): readonly string[] => {
-    const text = actions.getState()?.progress[0]?.words ?? null;
+    const text = actions.getState()?.progress[0]?.text ?? null;
     return text === null ? [] : [`${name}: ${text}`];
   };
   let lastPrinted = '';
@@ -84,11 +84,11 @@ function reportProgress(actions: ActionsSource, { target: { name }, prompter }: 
     const lines = progressLines();
     if (lines.join() === lastPrinted) return;
     lastPrinted = lines.join();
-    void prompter.say(lines);
+    void prompter.print(lines);
   };
   prompter.setStatusLines(progressLines);
   const timer = setInterval(() => {
-    if (Date.now() - prompter.printedAt() >= repeatProgressIntervalMs) void prompter.say(progressLines());
+    if (Date.now() - prompter.printedAt() >= repeatProgressIntervalMs) void prompter.print(progressLines());
   }, repeatProgressIntervalMs / 10);
   const unsubscribe = actions.subscribe(printIfChanged);
   return () => {
@@ -109,7 +109,7 @@ async function previewAndConfirm(
     if (!step) throw new Error('a request has a step');
     const isRefused = getActionPhase(actionState) === 'failed' && step.blocked.length === 0;
     const preview = isRefused
-      ? blockedPreview(actionState.progress[0]?.words ?? 'it cannot be done')
+      ? blockedPreview(actionState.progress[0]?.text ?? 'it cannot be done')
       : buildActionPreview(step, (command) => formatPlannedCommand(command, setup.transport.identity), warnings);
     const exitCode = await confirmPreview(preview);
     // `confirm` fails if the step's check expired while the user was answering, and the loop then checks again.

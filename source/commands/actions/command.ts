@@ -94,7 +94,7 @@ const changeCommandDefaults = {
 const rebootCommand = defineCommand({
   ...changeCommandDefaults,
   name: 'reboot',
-  words: 'NODE',
+  text: 'NODE',
   summary: 'drain and reboot a node, then wait until it is Ready',
   details: `Checks etcd health and quorum first. Ctrl+C does not stop a reboot that has started; run the same command again to keep watching it.\n${exitCodesText}`,
   options: rebootOptions,
@@ -116,7 +116,7 @@ const rebootCommand = defineCommand({
 const restartCommand = defineCommand({
   ...changeCommandDefaults,
   name: 'restart',
-  words: 'NODE SERVICE',
+  text: 'NODE SERVICE',
   summary: 'restart a service and wait until it is healthy',
   details: `Talos allows restarting the kubelet and extension services (ext-…).\n${exitCodesText}`,
   options: changeOptions,
@@ -135,7 +135,7 @@ function defineSchedulingCommand(kind: 'cordon' | 'drain' | 'uncordon', summary:
   return defineCommand({
     ...changeCommandDefaults,
     name: kind,
-    words: 'NODE',
+    text: 'NODE',
     summary,
     details: `${details}\n${exitCodesText}`,
     options: changeOptions,

@@ -123,7 +123,7 @@ export function previewJson({ kind }: RequestedChange, { name, address }: NodeLa
   return formatJson({ action: kind, verdict, node: { name, address }, command, does, findings });
 }
 
-export interface Prompter extends Pick<Dialogue, 'say' | 'printedAt' | 'setStatusLines'> {
+export interface Prompter extends Pick<Dialogue, 'print' | 'printedAt' | 'setStatusLines'> {
   /**
    * Resolves when the user has typed the name, or immediately if it was given with `--yes`.
    * @param purpose - e.g. "reboot it"

@@ -72,7 +72,7 @@ function createAutoDialogue(
   function endsStalledRun(intent: AnswerIntent): boolean {
     const view = run.getState();
     if (view.kind !== 'ours') return false;
-    if (view.run.trouble !== null) return intent.kind === 'quit';
+    if (view.run.problem !== null) return intent.kind === 'quit';
     const isStopped = ['failed', 'paused'].includes(view.run.state.phase);
     return isStopped && 'choice' in intent && intent.choice === 'abort';
   }
@@ -80,7 +80,7 @@ function createAutoDialogue(
   async function answerTo({ typed, options }: RunQuestion): Promise<TypedAnswer | null> {
     if (typed?.kind === 'confirm') {
       const lines = listChanges();
-      await prompter.say(lines);
+      await prompter.print(lines);
       if (lines.length > 0) await prompter.confirm(name, confirmPurposeByKind.reboot);
     }
     if (typed !== null) return { kind: 'typed' };
@@ -90,7 +90,7 @@ function createAutoDialogue(
 
   return {
     isUnattended: true,
-    say: prompter.say,
+    print: prompter.print,
     printedAt: prompter.printedAt,
     setStatusLines: prompter.setStatusLines,
     openKey: () => key,
@@ -112,7 +112,7 @@ function createAutoDialogue(
  */
 function listChangesSincePreview(before: ChangePreview | null, { run, shown }: UpgradeSource): readonly string[] {
   const view = run.getState();
-  const asked = view.kind === 'ours' ? view.run.state.asked : null;
+  const asked = view.kind === 'ours' ? view.run.state.pendingConfirmation : null;
   if (!asked) return [];
   const command = shown(asked.command);
   const known = before?.findings.map(({ reason }) => reason) ?? [];
@@ -152,7 +152,7 @@ export async function runNodeReboot(
   let request: PowerRequest = { task, addresses: [target.address], overrides: [] };
   let preview: ChangePreview | null = null;
   if (earlier === 'same') {
-    await prompter.say([`the reboot of ${target.name} is already in progress`]);
+    await prompter.print([`the reboot of ${target.name} is already in progress`]);
     run.open();
   } else {
     if (earlier === null) {
@@ -164,7 +164,7 @@ export async function runNodeReboot(
     if (exitCode !== null) return exitCode;
     const refusal = power.begin(request);
     if (refusal !== null) {
-      await prompter.say([`nothing was changed: ${refusal}`]);
+      await prompter.print([`nothing was changed: ${refusal}`]);
       return exitCodes.notHealthy;
     }
   }

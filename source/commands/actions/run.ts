@@ -25,7 +25,7 @@ export function openScriptPrompter(shutdown: Shutdown): Prompter {
   const print = openStdoutPrinter(shutdown);
   let printedAt = Date.now();
   return {
-    async say(lines) {
+    async print(lines) {
       if (lines.length === 0) return;
       printedAt = Date.now();
       await print(joinPlainLines(lines));
@@ -43,7 +43,7 @@ export function openTerminalPrompter(shutdown: Shutdown): Prompter {
   shutdown.onCleanUp('processes', dialogue.stop);
   let questionCount = 0;
   return {
-    say: dialogue.say,
+    print: dialogue.print,
     printedAt: dialogue.printedAt,
     setStatusLines: dialogue.setStatusLines,
     async confirm(name, purpose) {
@@ -125,7 +125,7 @@ async function changeNode(
 
   async function confirmPreview(preview: ChangePreview): Promise<number | null> {
     if (program.json) await openStdoutPrinter(shutdown)(previewJson(change, target, preview));
-    else await prompter.say(previewLines(change, target, preview));
+    else await prompter.print(previewLines(change, target, preview));
     if (dryRun || preview.verdict !== 'ready') return getExitCode(preview);
     await prompter.confirm(target.name, confirmPurposeByKind[change.kind]);
     return null;
@@ -137,7 +137,7 @@ async function changeNode(
     if (isOver) return;
     const words = exitNoticeLines();
     // The empty line is needed because Ctrl+C leaves "^C" on the current line.
-    await prompter.say(['', ...(setup.faults === null ? words : ['the practice cluster is discarded on exit'])]);
+    await prompter.print(['', ...(setup.faults === null ? words : ['the practice cluster is discarded on exit'])]);
   });
   const setExitNotice = (words: () => readonly string[]): void => {
     exitNoticeLines = words;

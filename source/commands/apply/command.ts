@@ -66,7 +66,7 @@ async function runApplyCommand(...[program, request, shutdown]: Parameters<AnyCo
 export const applyCliCommand = defineCommand({
   name: 'apply',
   group: 'cluster',
-  words: '[NODE…]',
+  text: '[NODE…]',
   summary: 'apply your configuration files, one node at a time',
   details:
     'Changes that take effect immediately are tried first: Talos reverts them unless you confirm.\nExit codes with --dry-run: 0 ready or nothing to apply; 1 blocked; 2 something could not be read.\nSee also: talos-tui docs machine-config',

@@ -77,11 +77,14 @@ export async function runApplyDryRun(
     const engine = startEngine({ ...setup, keepUpdated: false });
     shutdown.onCleanUp('processes', engine.stop);
     const opened = openUpgradeServices(engine, setup, null, createFolderOpener(setup, true));
-    const { plan, changes, outlook } = await readApplyPlan(engine, opened, request);
+    const { plan, changes, versionOverview } = await readApplyPlan(engine, opened, request);
     const { shown: formatCommand } = opened.upgrade;
-    const lines = [...(outlook ? kubernetesOverviewLines(outlook) : []), ...applyPlanLines(plan, formatCommand)];
+    const lines = [
+      ...(versionOverview ? kubernetesOverviewLines(versionOverview) : []),
+      ...applyPlanLines(plan, formatCommand),
+    ];
     const text = program.json
-      ? formatPlanJson(plan, changes, outlook, formatCommand)
+      ? formatPlanJson(plan, changes, versionOverview, formatCommand)
       : `${lines.map(sanitizeText).join('\n')}\n`;
     const isUnread = Object.values(changes).some((one) => one.kind === 'blocked' && one.isUnread);
     if (plan.verdict === 'reading' || isUnread) return { text, exitCode: exitCodes.nothingRead };

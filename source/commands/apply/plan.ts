@@ -25,7 +25,7 @@ interface ApplyPlanResult {
   /** The status of each node's new configuration, by address. */
   readonly changes: Readonly<Record<string, ConfigChangeStatus>>;
   /** This is null unless Kubernetes is being upgraded. */
-  readonly outlook: KubernetesVersionOverview | null;
+  readonly versionOverview: KubernetesVersionOverview | null;
 }
 
 /**
@@ -36,7 +36,7 @@ async function planKubernetesStep(
   { to: typed, drain, workersInRow }: NonNullable<ApplyRequest['upgrade']>,
   { store }: Engine,
   { releases, releaseList }: UpgradeServices['upgrade'],
-): Promise<{ readonly upgrade: KubernetesUpgrade; readonly outlook: KubernetesVersionOverview }> {
+): Promise<{ readonly upgrade: KubernetesUpgrade; readonly versionOverview: KubernetesVersionOverview }> {
   const nodes = selectNodes(store.getState().nodes);
   const kubernetes = nodes.map(getKubernetesVersion);
   // The fresh release list is awaited only if the target version cannot be resolved from the current list.
@@ -47,7 +47,7 @@ async function planKubernetesStep(
   }
   const running = { talos: nodes.map(getTalosVersion), kubernetes };
   const upgrade = planNextKubernetesUpgrade(target.to, running, releases, { drain, workersInRow });
-  return { upgrade, outlook: buildKubernetesOverview(running, releases, Date.now()) };
+  return { upgrade, versionOverview: buildKubernetesOverview(running, releases, Date.now()) };
 }
 
 /**
@@ -79,7 +79,7 @@ export async function readApplyPlan(
     request: overriding,
     plan: overriding.overrides.length > 0 ? power.plan(overriding) : read,
     changes: engine.surveyStore.getState().changes ?? {},
-    outlook: step?.outlook ?? null,
+    versionOverview: step?.versionOverview ?? null,
   };
 }
 

@@ -32,23 +32,26 @@ async function confirmAndStartRun(
   const { engine, opened, dialogue, conclude } = session;
   const { power, upgrade } = opened;
   const first = applyRequest.upgrade ? 'reading the images on the nodes' : 'comparing the nodes with the folder';
-  if (!isUpgradeFinished) await dialogue.say([first]);
+  if (!isUpgradeFinished) await dialogue.print([first]);
   const read = await readApplyPlan(engine, opened, applyRequest);
   const isAssigned =
     !applyRequest.upgrade &&
     read.plan.verdict !== 'ready' &&
     (await askAboutPatches(dialogue, await findUnconfirmedPatches(engine, setup)));
-  const { request, plan, outlook } = isAssigned ? await readApplyPlan(engine, opened, applyRequest) : read;
+  const { request, plan, versionOverview } = isAssigned ? await readApplyPlan(engine, opened, applyRequest) : read;
   if (isUpgradeFinished && plan.nodes.length === 0) return exitCodes.healthy;
-  await dialogue.say([...(outlook ? kubernetesOverviewLines(outlook) : []), ...applyPlanLines(plan, upgrade.shown)]);
+  await dialogue.print([
+    ...(versionOverview ? kubernetesOverviewLines(versionOverview) : []),
+    ...applyPlanLines(plan, upgrade.shown),
+  ]);
   if (plan.nodes.length === 0) return exitCodes.healthy;
   if (plan.verdict !== 'ready') {
-    await dialogue.say(['nothing was started: see above']);
+    await dialogue.print(['nothing was started: see above']);
     conclude();
     return exitCodes.notHealthy;
   }
   if (!(await confirmOverrides(dialogue, plan))) {
-    await dialogue.say(['nothing was started']);
+    await dialogue.print(['nothing was started']);
     conclude();
     return exitCodes.notHealthy;
   }
@@ -67,7 +70,7 @@ async function confirmAndStartRun(
   if (answer.kind !== 'option' || answer.index !== 0) return exitCodes.notHealthy;
   const refusal = power.begin(request);
   if (refusal === null) return null;
-  await dialogue.say([`nothing was started: ${refusal}`]);
+  await dialogue.print([`nothing was started: ${refusal}`]);
   conclude();
   return exitCodes.notHealthy;
 }
@@ -87,7 +90,7 @@ async function finishInterruptedRun(
   const found = run.unfinished(getLastValue(clusterName) ?? context) ?? 'another run has not ended yet';
   const next = nodes.length === 0 ? 'the nodes are' : `${nodes.join(', ')} ${nodes.length === 1 ? 'is' : 'are'}`;
   const then = applyRequest ? 'the images on the nodes are read' : `${next} compared with the folder`;
-  await dialogue.say([found, `this comes first; then ${then}`]);
+  await dialogue.print([found, `this comes first; then ${then}`]);
   const exitCode = await followRunToExitCode(upgrade, dialogue, Date.now);
   const isUpgraded = exitCode === exitCodes.healthy && hasUpgraded(run.getState());
   run.dismiss();

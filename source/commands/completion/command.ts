@@ -11,7 +11,7 @@ export type CompletionRequest =
 export const completionCommand: AnyCommand = defineCommand({
   name: 'completion',
   group: 'setup',
-  words: 'bash|zsh|fish',
+  text: 'bash|zsh|fish',
   choices: supportedShells,
   summary: 'print a shell completion script',
   options: {},

@@ -65,8 +65,8 @@ export async function listCompletions(
   known: CompletionNameSource,
 ): Promise<readonly CompletionCandidate[]> {
   const current = line.at(-1) ?? '';
-  const { option, values, words } = parsePartialCommandLine(line);
-  const command = allCommands.find(({ name }) => name === words[0]);
+  const { option, values, args } = parsePartialCommandLine(line);
+  const command = allCommands.find(({ name }) => name === args[0]);
   const listAllCandidates = async (): Promise<readonly CompletionCandidate[]> => {
     if (current.startsWith('-') && !current.includes('=')) return listOptionCandidates(command);
     if (option !== null) {
@@ -74,11 +74,11 @@ export async function listCompletions(
       const names = option.choices ?? (await listNamesForPlaceholder(option.value ?? '', known, values));
       return toCandidates(completeCommaList(names, current.slice(inline.length)).map((name) => inline + name));
     }
-    if (words.length <= 1) return allCommands.map(({ name, summary }) => ({ word: name, help: summary }));
-    if (words.length === 2 && command?.choices) return toCandidates(command.choices);
-    const { words: placeholders = '' } = command ?? {};
+    if (args.length <= 1) return allCommands.map(({ name, summary }) => ({ word: name, help: summary }));
+    if (args.length === 2 && command?.choices) return toCandidates(command.choices);
+    const { text: placeholders = '' } = command ?? {};
     // `NODE SERVICE` has a placeholder for each word, while `[NODE…]` covers all words.
-    const placeholder = placeholders.split(' ')[words.length - 2] ?? placeholders;
+    const placeholder = placeholders.split(' ')[args.length - 2] ?? placeholders;
     return toCandidates(completeCommaList(await listNamesForPlaceholder(placeholder, known, values), current));
   };
   return (await listAllCandidates()).filter(({ word }) => word.startsWith(current));

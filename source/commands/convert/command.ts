@@ -104,7 +104,7 @@ function parseConvertRequest(
 export const convertCommand = defineCommand({
   name: 'convert',
   group: 'cluster',
-  words: '[--verify [NODE…]]',
+  text: '[--verify [NODE…]]',
   summary: 'convert your configuration files to the Talos 1.14 format',
   details:
     'Shows which settings move to the new documents, and asks before it writes any file. No node is changed.\nExit codes with --dry-run: 0 nothing to convert; 1 something can be converted; 2 something could not be read.\nSee also: talos-tui docs machine-config',

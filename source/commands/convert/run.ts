@@ -113,7 +113,7 @@ export async function runConvert(
 
   async function finishConversion(conversion: PreparedConversion): Promise<number> {
     const { shown } = conversion;
-    for (const { file, line, reason } of shown.mistakes) {
+    for (const { file, line, reason } of shown.fileErrors) {
       printWarning(`${file}${line === null ? '' : `:${line}`}: ${reason}`);
     }
     for (const reason of shown.unread) printWarning(reason);

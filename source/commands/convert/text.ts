@@ -4,7 +4,7 @@ import { formatJson } from '../shared/print.ts';
 
 /** The fields are listed in docs/dev/json.md. */
 export function formatConversionJson(shown: ConversionReport): string {
-  const { folder, files, machines, mistakes, unexamined, guesses, unread, others } = shown;
+  const { folder, files, machines, fileErrors, unexamined, guesses, unread, others } = shown;
   return formatJson({
     folder,
     files: files.map(({ file, moves, stays, change, fixed, byHand }) => ({
@@ -20,7 +20,7 @@ export function formatConversionJson(shown: ConversionReport): string {
     })),
     // `differs` is kept for scripts. It is always empty, because a setting is not converted if its effect would change.
     machines: machines.map((machine) => ({ ...machine, differs: [] })),
-    mistakes,
+    mistakes: fileErrors,
     unexamined,
     guesses,
     unread,

@@ -5,7 +5,7 @@ import { requireCursorControl, requireTerminal, usageError } from '../usage.ts';
 export const deployCliCommand = defineCommand({
   name: 'deploy',
   group: 'setup',
-  words: '[ADDRESS…]',
+  text: '[ADDRESS…]',
   summary: 'create a cluster from machines booted from the Talos ISO',
   details:
     'Give single addresses (192.168.1.21) or ranges (192.168.1.21-23). No other address is contacted.\n' +

@@ -6,7 +6,7 @@ import { findManualPage, type ManualPage, manualPages } from './pages.ts';
 export const docsCommand = defineCommand({
   name: 'docs',
   group: 'setup',
-  words: '[PAGE]',
+  text: '[PAGE]',
   choices: manualPages,
   summary: 'read a page of the manual, or list the pages',
   details: 'On a terminal, the page is formatted to fit its width. Pipes and files get Markdown.',

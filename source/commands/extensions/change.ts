@@ -126,7 +126,7 @@ async function confirmAndSendSchematics(
     });
     return answer.kind === 'option' && answer.index === 0;
   };
-  await dialogue.say(formatSchematicProposal(proposal, false));
+  await dialogue.print(formatSchematicProposal(proposal, false));
   if (listChangedSchematics(proposal).length === 0) {
     if (proposal.problems.length > 0) return exitCodes.notHealthy;
     return version === null ? exitCodes.healthy : toUpgradeChoices(proposal, given, version);
@@ -134,7 +134,7 @@ async function confirmAndSendSchematics(
   if (!(await confirm('send', [...notes, formatUploadNotice(proposal)]))) return exitCodes.notHealthy;
   const sent = await registerProposal(factory, proposal);
   if (!('problem' in sent)) return toUpgradeChoices(sent, given, version);
-  await dialogue.say([sent.problem]);
+  await dialogue.print([sent.problem]);
   // The lines are written directly to stdout, because `dialogue.say` would drop the indentation of the YAML.
   await writeToStream(
     process.stdout,

@@ -60,7 +60,7 @@ function parseExtensionsRequest(
 export const extensionsCommand = defineCommand({
   name: 'extensions',
   group: 'cluster',
-  words: '[add|remove|search] [NAME…]',
+  text: '[add|remove|search] [NAME…]',
   choices: extensionsSubcommands,
   summary: 'list, add or remove system extensions',
   details:

@@ -41,7 +41,12 @@ export function printExtensions(
     const { engine, nodes } = await readNamedNodes(setup, request.nodes, shutdown);
     if (request.search) return searchFactoryExtensions(setup, nodes, request.search, program.json);
     const addresses = nodes.map(({ address }) => address);
-    const input = { cluster: engine.store.getState(), own: emptyExtensionsDraft, nodes: addresses, now: Date.now() };
+    const input = {
+      cluster: engine.store.getState(),
+      viewState: emptyExtensionsDraft,
+      nodes: addresses,
+      now: Date.now(),
+    };
     for (const warning of extensionsView.warnings?.(input) ?? []) printWarning(warning);
     return (program.json ? buildReportJson : buildReportText)(extensionsView, input);
   });

@@ -46,11 +46,11 @@ interface HealthCheckOptions {
   readonly engine: Engine;
   readonly talosOnly: boolean;
   /** Prints lines as they become available. It is null for JSON, which is printed once at the end. */
-  readonly say: ((lines: readonly string[]) => void) | null;
+  readonly print: ((lines: readonly string[]) => void) | null;
 }
 
 /** Runs the Talos checks, then `talosctl health`. Each check is printed as soon as its result is known. */
-async function runHealthChecks({ engine, talosOnly, say: printLines }: HealthCheckOptions): Promise<HealthOutcome> {
+async function runHealthChecks({ engine, talosOnly, print: printLines }: HealthCheckOptions): Promise<HealthOutcome> {
   const state = engine.store.getState();
   const nameOf = selectNodeNameLookup(state);
   const isMuted = selectUnavailableData(state).length === 0;
@@ -75,7 +75,7 @@ async function runHealthChecks({ engine, talosOnly, say: printLines }: HealthChe
 function createLinePrinter(
   print: StdoutPrinter,
   shutdown: Shutdown,
-): { say(lines: readonly string[]): void; done(): Promise<unknown> } {
+): { print(lines: readonly string[]): void; done(): Promise<unknown> } {
   let last: Promise<boolean> = Promise.resolve(true);
   async function write(before: Promise<boolean>, text: string): Promise<boolean> {
     if (!(await before)) return false;
@@ -84,7 +84,7 @@ function createLinePrinter(
     return isOpen;
   }
   return {
-    say(lines) {
+    print(lines) {
       if (lines.length > 0) last = write(last, `${lines.join('\n')}\n`);
     },
     done: () => last,
@@ -105,8 +105,8 @@ export async function runHealthCommand(program: ProgramOptions, talosOnly: boole
     await engine.storage.whenRead();
     if (!talosOnly && process.stderr.isTTY)
       printWarning('talosctl health waits up to a minute if something is unhealthy');
-    const outcome = await runHealthChecks({ engine, talosOnly, say: program.json ? null : printer.say });
-    printer.say(program.json ? [formatHealthJson(outcome).trimEnd()] : ['', healthSummary(outcome)]);
+    const outcome = await runHealthChecks({ engine, talosOnly, print: program.json ? null : printer.print });
+    printer.print(program.json ? [formatHealthJson(outcome).trimEnd()] : ['', healthSummary(outcome)]);
     await printer.done();
     return healthExitCode(outcome);
   }, shutdown);

@@ -37,7 +37,7 @@ export type KubeconfigFlags = Readonly<ReturnType<typeof parseKubeconfigFlags>>;
 export const kubeconfigCliCommand = defineCommand({
   name: 'kubeconfig',
   group: 'cluster',
-  words: '[PATH]',
+  text: '[PATH]',
   summary: 'add the cluster to your kubeconfig, or write one to PATH',
   options: kubeconfigOptions,
   read: parseKubeconfigFlags,

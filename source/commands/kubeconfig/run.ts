@@ -35,7 +35,7 @@ function toKubeconfigRequest(flags: KubeconfigFlags, { faults }: ClusterSetup): 
   const { workingDirectory, homeDirectory } = places;
   return {
     path: path === null ? findUserKubeconfig(places) : expandPath(path, workingDirectory, homeDirectory),
-    way: path === null || merge ? 'merge' : 'own',
+    mode: path === null || merge ? 'merge' : 'own',
     contextName,
     makesCurrent: false,
     overwrites: force,
@@ -80,13 +80,13 @@ async function writeKubeconfigFile(
   offered: AdminKubeconfigInfo,
   isJson: boolean,
 ): Promise<CommandOutput> {
-  await files.look(request);
-  const { look } = files.getState();
-  if (!look?.plan) {
-    printWarning(`${look?.problem ?? 'the file could not be checked'} (${request.path})`);
+  await files.loadPreview(request);
+  const { preview } = files.getState();
+  if (!preview?.plan) {
+    printWarning(`${preview?.problem ?? 'the file could not be checked'} (${request.path})`);
     return emptyOutput(exitCodes.notHealthy);
   }
-  if (look.plan.blocked !== null) return reportBlocker(look.plan, look.plan.blocked);
+  if (preview.plan.blocked !== null) return reportBlocker(preview.plan, preview.plan.blocked);
   const result = await files.write();
   if ('problem' in result) {
     printWarning(result.problem);

@@ -28,7 +28,7 @@ export function withEndpointErrorHints(
   return {
     ...channel,
     readFact: async (fact, addresses, options) => explain(await channel.readFact(fact, addresses, options)),
-    ask: async (node, read) => explain(await channel.ask(node, read)),
+    request: async (node, read) => explain(await channel.request(node, read)),
   };
 }
 

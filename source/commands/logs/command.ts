@@ -81,7 +81,7 @@ export type LogsRequest = Readonly<ReturnType<typeof parseLogsRequest>>;
 export const logsCommand = defineCommand({
   name: 'logs',
   group: 'cluster',
-  words: '[NODE…]',
+  text: '[NODE…]',
   summary: 'print logs from one or more nodes, merged by time',
   details:
     'Choose logs with --service, --dmesg, --events or --container. You can also name a service directly, as with talosctl: logs kubelet -n NODE.\nSee also: talos-tui docs logs',

@@ -79,7 +79,7 @@ function createLogErrorReporter(nodeNames: (address: string) => string, note: (t
   }
 
   return {
-    look({ sources }: LogState): void {
+    check({ sources }: LogState): void {
       for (const { source, status, error } of sources) {
         const key = getLogSourceKey(source);
         if (status === 'following') reported.delete(key);
@@ -99,12 +99,12 @@ function createLogErrorReporter(nodeNames: (address: string) => string, note: (t
 function createStartupErrorReporter(store: ClusterStore, note: (text: string) => void): () => void {
   let isOver = false;
   return () => {
-    const { trouble, answeredAt } = store.getState();
+    const { accessFailure, answeredAt } = store.getState();
     isOver ||= Object.keys(answeredAt).length > 0;
-    if (isOver || trouble === null) return;
+    if (isOver || accessFailure === null) return;
     isOver = true;
-    note(trouble.message);
-    if (trouble.hint !== null) note(`→ ${trouble.hint}`);
+    note(accessFailure.message);
+    if (accessFailure.hint !== null) note(`→ ${accessFailure.hint}`);
   };
 }
 
@@ -115,7 +115,7 @@ export async function printFollowedLogs(options: FollowLogsOptions): Promise<voi
   const readyRings = createBacklogGate();
   const errorReporter = createLogErrorReporter(nodeNames, note);
   const reportStartupError = createStartupErrorReporter(engine.store, note);
-  log.subscribe(errorReporter.look);
+  log.subscribe(errorReporter.check);
   logTail.show(sources);
   for (;;) {
     await abortableDelay(mergeIntervalMs, signal);

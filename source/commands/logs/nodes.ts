@@ -56,7 +56,7 @@ async function readMembers(
 ): Promise<readonly DiscoveryMember[] | NodeFailure> {
   const readings: Reading<readonly DiscoveryMember[]>[] = [];
   const responses = nodesToQuery.slice(0, maxMemberListRequests).map(async (node) => {
-    const reading = await channel.ask(node, client.readMembers);
+    const reading = await channel.request(node, client.readMembers);
     readings.push(reading);
     const members = reading.values.get(node);
     if (members === undefined) throw new Error(node);
@@ -71,7 +71,7 @@ async function readMembers(
       message: 'no request was sent',
       hint: null,
       connection: false,
-      answered: false,
+      isFromNode: false,
     }
   );
 }

@@ -44,7 +44,7 @@ function findMissingLogs(
   if (!first || anonymous.length !== silent.length) return null;
   if (!anonymous.every(({ message }) => isNoLogMessage(message))) return null;
   const { kind, message, hint } = first;
-  return new Map(silent.map((capture) => [capture, { kind, message, hint, connection: false, answered: true }]));
+  return new Map(silent.map((capture) => [capture, { kind, message, hint, connection: false, isFromNode: true }]));
 }
 
 function classifyGroup(captures: readonly LogCapture[], endpoint: string, { end }: LogProcessResult): GroupOutcome {
@@ -84,7 +84,7 @@ async function readLogGroup(captures: readonly LogCapture[], options: ReadLogOpt
     return hasLines ? { ...reading, endpointFailure: null, endpointAnswered: true } : reading;
   }
 
-  const { errors, endpointFailure } = await options.cluster.channel.ask(nodes[0] ?? '', read);
+  const { errors, endpointFailure } = await options.cluster.channel.request(nodes[0] ?? '', read);
   const isEndpointDown = endpointFailure?.certain === true;
   const toLogReading = (capture: LogCapture): LogReadResult | null => {
     const { source } = capture;

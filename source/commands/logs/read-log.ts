@@ -154,7 +154,7 @@ export async function readLog(
     return toReading(address, endpoint, end, isComplete, silentSince !== null);
   }
 
-  const reading = await cluster.channel.ask(address, read);
+  const reading = await cluster.channel.request(address, read);
   // If one line made talosctl stall, the later lines can still be fetched by reading from the end of the log.
   if (stalledSince !== null && kind !== 'kernel') {
     await recoverStalledLog(capture.track(), cluster.channel.follow, stalledSince, signal);
@@ -191,12 +191,12 @@ async function readPreviousBootLog(
       message: boot.problem,
       hint: null,
       connection: false,
-      answered: true,
+      isFromNode: true,
     } as const;
     return { ...reading, errors: new Map([[address, failure]]) };
   }
 
-  const { errors } = await cluster.channel.ask(address, read);
+  const { errors } = await cluster.channel.request(address, read);
   return { source, failure: errors.get(address) ?? null };
 }
 

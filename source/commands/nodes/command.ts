@@ -4,7 +4,7 @@ import { parseNodeArguments } from '../usage.ts';
 export const nodesCommand = defineCommand({
   name: 'nodes',
   group: 'cluster',
-  words: '[NODE…]',
+  text: '[NODE…]',
   summary: 'list nodes and their health',
   options: {},
   refusesOnce: null,

@@ -78,7 +78,7 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
     ...(reasons.length > 0 ? ['', ...reasons] : []),
     ...(data.length > 0 ? ['', ...data] : []),
     ...(incomplete === null ? [] : ['', `The node list may be incomplete: ${incomplete}.`]),
-    ...(state.trouble?.hint ? [`→ ${state.trouble.hint}`] : []),
+    ...(state.accessFailure?.hint ? [`→ ${state.accessFailure.hint}`] : []),
     ...(due.length > 0 ? ['', ...due] : []),
   ];
   return { text: `${lines.join('\n')}\n`, exitCode: getExitCode(state, now) };
@@ -88,7 +88,7 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
 function markTalosctlMissing(state: ClusterState, { kind, message, hint }: Failure): ClusterState {
   const error = { kind, message, hint };
   const contact = { state: 'failing', failures: 1, error, since: Date.now() } as const;
-  return applyContactStatuses({ ...state, trouble: error }, new Map(state.nodes.ids.map((id) => [id, contact])));
+  return applyContactStatuses({ ...state, accessFailure: error }, new Map(state.nodes.ids.map((id) => [id, contact])));
 }
 
 /**

@@ -4,7 +4,7 @@ import { parseNodeArguments, requireTerminal, usageError } from '../usage.ts';
 export const replaceCommand = defineCommand({
   name: 'replace',
   group: 'change',
-  words: 'NODE',
+  text: 'NODE',
   summary: 'remove a dead node from etcd and Kubernetes, so that a new one can join',
   details:
     'First checks that the node is dead. If Kubernetes still reports it as Ready, the command waits up to two minutes for that to change.\nIt then saves an etcd snapshot and removes the etcd member and the Node object. You confirm each removal by typing the name. If the command is interrupted, run it again.\nSee also: talos-tui docs backup',

@@ -16,7 +16,7 @@ export async function restoreWithPlainOutput(
   const prompter = withProgressHeartbeat(job.prompter);
   signal.addEventListener('abort', prompter.stop);
   const result = await restoreFromSnapshot(
-    { ...job, guide: createPlainRecoveryUi(prompter, prompter.doing) },
+    { ...job, guide: createPlainRecoveryUi(prompter, prompter.setActivity) },
     snapshot,
     signal,
   );

@@ -6,7 +6,7 @@ const heartbeatIntervalMs = 15_000;
 
 interface HeartbeatPrompter extends RecoveryPrompter {
   /** Sets the current activity, e.g. "waiting for intel to restart". */
-  doing(words: string): void;
+  setActivity(text: string): void;
   stop(): void;
 }
 
@@ -19,7 +19,7 @@ export function withProgressHeartbeat(prompter: RecoveryPrompter): HeartbeatProm
     isAsking ? [] : [`still ${current.words} (${formatDuration(Date.now() - current.since)})`];
   const timer = setInterval(() => {
     if (!isAsking && Date.now() - Math.max(activeAt, prompter.printedAt()) >= heartbeatIntervalMs)
-      void prompter.say(lines());
+      void prompter.print(lines());
   }, 1000);
   prompter.setStatusLines(lines);
 
@@ -36,8 +36,8 @@ export function withProgressHeartbeat(prompter: RecoveryPrompter): HeartbeatProm
     ...prompter,
     confirm: (name, purpose) => whileAsking(() => prompter.confirm(name, purpose)),
     request: (description, skipLabel) => whileAsking(() => prompter.request(description, skipLabel)),
-    doing(words) {
-      if (words !== current.words) current = { words, since: Date.now() };
+    setActivity(text) {
+      if (text !== current.words) current = { words: text, since: Date.now() };
     },
     stop: () => clearInterval(timer),
   };

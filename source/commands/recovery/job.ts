@@ -15,8 +15,8 @@ import { printWarning, runWithCluster } from '../shared/print.ts';
 import { withAllNodes } from '../shared/read-cluster.ts';
 
 /** A prompter that prints both sentences and commands for the user to copy. */
-export interface RecoveryPrompter extends Omit<Prompter, 'say'> {
-  say(lines: readonly MessageLine[]): Promise<void>;
+export interface RecoveryPrompter extends Omit<Prompter, 'print'> {
+  print(lines: readonly MessageLine[]): Promise<void>;
 }
 
 /** The context of a dialogue that changes a cluster, one confirmed step at a time. */
@@ -31,7 +31,7 @@ function withLineWrapping(prompter: Prompter): RecoveryPrompter {
     if (typeof line !== 'string') return [`command: ${line.command}`];
     return line === '' ? [line] : wrapWords(line, process.stdout.columns || 80);
   };
-  return { ...prompter, say: (lines) => prompter.say(lines.flatMap(wrapped)) };
+  return { ...prompter, print: (lines) => prompter.print(lines.flatMap(wrapped)) };
 }
 
 const interruptedMessage = 'Completed steps are not undone. To continue, run the same command again.';
@@ -67,7 +67,7 @@ export async function withRecoveryJob(
     const left = setup.faults === null ? interruptedMessage : practiceExitMessage;
     shutdown.onCleanUp('screen', async () => {
       // The empty line is needed because Ctrl+C leaves "^C" on the current line.
-      if (!isOver) await prompter.say(['', left]);
+      if (!isOver) await prompter.print(['', left]);
     });
     const exitCode = await work({ engine, setup, prompter, actions, warnings, left, conclude });
     conclude();

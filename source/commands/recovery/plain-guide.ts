@@ -12,36 +12,36 @@ const prefixByNoteKind: Partial<Record<RecoveryNoteKind, string>> = {
 };
 
 /** Prints plain lines, for scripts and screen readers. `onActivity` is called with the current activity. */
-export function createPlainRecoveryUi(prompter: RecoveryPrompter, onActivity?: (words: string) => void): RecoveryUi {
+export function createPlainRecoveryUi(prompter: RecoveryPrompter, onActivity?: (text: string) => void): RecoveryUi {
   let current = { words: '', since: 0 };
 
-  function doing(words: string): void {
-    if (words !== current.words) current = { words, since: Date.now() };
-    onActivity?.(words);
+  function setActivity(text: string): void {
+    if (text !== current.words) current = { words: text, since: Date.now() };
+    onActivity?.(text);
   }
 
   return {
     place: 'shell',
     phase: () => {},
-    doing,
-    async announce(words) {
-      if (words !== current.words) {
-        doing(words);
-        await prompter.say([words]);
+    setActivity,
+    async announce(text) {
+      if (text !== current.words) {
+        setActivity(text);
+        await prompter.print([text]);
       } else if (Date.now() - prompter.printedAt() >= stillWaitingIntervalMs) {
-        await prompter.say([`still waiting after ${formatDuration(Date.now() - current.since)}`]);
+        await prompter.print([`still waiting after ${formatDuration(Date.now() - current.since)}`]);
       }
     },
-    progress: (words) => void prompter.say([words]),
+    progress: (text) => void prompter.print([text]),
     async notify(kind, ...lines) {
       const prefix = prefixByNoteKind[kind] ?? '';
       if (kind !== 'warning')
-        await prompter.say(lines.map((line) => (typeof line === 'string' ? prefix + line : line)));
+        await prompter.print(lines.map((line) => (typeof line === 'string' ? prefix + line : line)));
       else for (const line of lines) printWarning(typeof line === 'string' ? line : line.command);
     },
     confirm: prompter.confirm,
     async confirmChange({ title, word, does, command, warnings }) {
-      await prompter.say([
+      await prompter.print([
         title,
         ...does,
         ...(command === null ? [] : [{ command }]),
@@ -64,7 +64,7 @@ export async function printRecoveryResult(
   prompter: RecoveryPrompter,
   { kind, lines }: RecoveryResult,
 ): Promise<number> {
-  if (lines.length > 0) await prompter.say(lines);
+  if (lines.length > 0) await prompter.print(lines);
   if (kind === 'unreachable') return exitCodes.nothingRead;
   return kind === 'complete' ? exitCodes.healthy : exitCodes.notHealthy;
 }

@@ -41,7 +41,7 @@ async function askForNewMachine({ prompter, setup }: PlainRecoveryContext): Prom
     if (typed === null) break;
     const read = parseTypedAddresses(typed);
     if (!('problem' in read)) return read.addresses;
-    await prompter.say([read.problem]);
+    await prompter.print([read.problem]);
   }
   return [];
 }

@@ -49,7 +49,7 @@ export async function runRestoreDryRun(
     return { text: '', exitCode: exitCodes.notHealthy };
   }
   const reader = openRestoreReader(engine, setup, opened, signal);
-  const observation = await reader.look();
+  const observation = await reader.observe();
   const memory = updateRestoreProgress(
     createRestoreProgress(reader.answers.read(observation.orders, observation.now)),
     observation,
@@ -57,7 +57,7 @@ export async function runRestoreDryRun(
   let preview = previewRestore(observation, memory);
   if (preview.step.kind === 'measure') {
     if (process.stderr.isTTY) printWarning('checking what else a wipe would delete');
-    preview = previewRestore(observation, await reader.measure(observation, memory, preview.step.planes));
+    preview = previewRestore(observation, await reader.measure(observation, memory, preview.step.controlPlanes));
   }
   const lines = [
     ...(opened.why === null ? [] : [opened.why]),

@@ -16,7 +16,8 @@ export async function runEtcdSnapshot(
   isJson: boolean,
 ): Promise<CommandOutput> {
   const cluster = engine.store.getState();
-  const isUnread = etcdView.exitCode({ cluster, own: null, nodes: [], now: Date.now() }) === exitCodes.nothingRead;
+  const isUnread =
+    etcdView.exitCode({ cluster, viewState: null, nodes: [], now: Date.now() }) === exitCodes.nothingRead;
   if (process.stderr.isTTY) printWarning('saving an etcd snapshot');
   const saved = await backUpEtcd(engine, setup, request, printWarning);
   if (saved === null) return { text: '', exitCode: isUnread ? exitCodes.nothingRead : exitCodes.notHealthy };

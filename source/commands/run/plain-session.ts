@@ -53,7 +53,7 @@ async function startSessionNotifications(
       actions: null,
       typedAt: () => typedAt,
       write: (sequence) => process.stdout.write(sequence),
-      onFailure: (text) => void dialogue.say([text]),
+      onFailure: (text) => void dialogue.print([text]),
     },
     shutdown,
   );
@@ -86,7 +86,7 @@ export function openPlainSession(setup: ClusterSetup, typed: UpgradeArgs | null,
     dialogue.stop();
     const lines = isConcluded ? [] : exitNoticeLinesForRun(run.getState(), run.leftRunning());
     // The empty line is needed because Ctrl+C leaves "^C" on the current line.
-    if (lines.length > 0) await dialogue.say(['', ...lines]);
+    if (lines.length > 0) await dialogue.print(['', ...lines]);
   });
   const conclude = (): void => {
     isConcluded = true;

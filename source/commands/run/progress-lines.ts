@@ -12,30 +12,30 @@ import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';
 
 /** Returns text such as "drain: done after 14 s", or null if the step's state is not worth printing. */
-function describeStepRow({ name, state, startedAt, endedAt, words }: StepRow): string | null {
+function describeStepRow({ name, state, startedAt, endedAt, text }: StepRow): string | null {
   const took = startedAt === null || endedAt === null ? '' : ` after ${formatDuration(endedAt - startedAt)}`;
-  const said = words === null || words === '' ? '' : `: ${words}`;
+  const printed = text === null || text === '' ? '' : `: ${text}`;
   switch (state) {
     case 'waiting':
       return null;
     case 'running':
-      return `${name}${said === '' ? ': started' : said}`;
+      return `${name}${printed === '' ? ': started' : printed}`;
     case 'done':
       return `${name}: done${took}`;
     case 'failed':
-      return `${name}: failed${took}${said}`;
+      return `${name}: failed${took}${printed}`;
     case 'not seen':
       return null;
   }
 }
 
 /** Numbers are masked so that a growing count does not print a new line. */
-const maskNumbers = (words: string | null): string | null => words?.replaceAll(/\d+([.,]\d+)*/g, '#') ?? null;
+const maskNumbers = (text: string | null): string | null => text?.replaceAll(/\d+([.,]\d+)*/g, '#') ?? null;
 
 function hasStepChanged(old: StepRow | undefined, row: StepRow): boolean {
   if (old === undefined) return row.state !== 'waiting';
   if (old.state !== row.state) return true;
-  return row.state === 'running' && maskNumbers(old.words) !== maskNumbers(row.words);
+  return row.state === 'running' && maskNumbers(old.text) !== maskNumbers(row.text);
 }
 
 /** Lists the current node's progress and the errors that talosctl printed. */
@@ -53,8 +53,8 @@ function stepProgressLines(before: RunProgress | null, now: RunProgress): readon
   const unseen = changedRows.filter(({ state }) => state === 'not seen').map(({ name }) => name);
   return [
     ...changedRows.flatMap((row) => {
-      const words = describeStepRow(row);
-      return words === null ? [] : [`${turn.node.name}: ${words}`];
+      const text = describeStepRow(row);
+      return text === null ? [] : [`${turn.node.name}: ${text}`];
     }),
     ...(unseen.length === 0 ? [] : [`${turn.node.name}: not seen: ${unseen.join(', ')}`]),
     ...talosctlErrorLines(before, now),
@@ -63,9 +63,9 @@ function stepProgressLines(before: RunProgress | null, now: RunProgress): readon
 
 function talosctlErrorLines(before: RunProgress | null, { step, state }: RunProgress): readonly string[] {
   if (!step) return [];
-  const known = before?.step?.ticket === step.ticket ? before.step.told.problems.length : 0;
+  const known = before?.step?.ticket === step.ticket ? before.step.reported.problems.length : 0;
   const name = state.plan.nodes.find(({ address }) => address === step.address)?.name ?? step.address;
-  return step.told.problems
+  return step.reported.problems
     .slice(known)
     .flatMap(({ message, hint }) => [
       `${name}: talosctl says: ${message}`,
@@ -74,8 +74,8 @@ function talosctlErrorLines(before: RunProgress | null, { step, state }: RunProg
 }
 
 /** Prefixes the text with the node's name, unless the text already contains it. */
-export const prefixWithNodeName = (name: string, words: string): string =>
-  words.includes(name) ? words : `${name}: ${words}`;
+export const prefixWithNodeName = (name: string, text: string): string =>
+  text.includes(name) ? text : `${name}: ${text}`;
 
 /** A progress line lists at most this many reasons. Pressing Enter shows the rest. */
 const maxReasonsPerLine = 3;
@@ -89,7 +89,7 @@ function viewKindChangeLines(before: RunView, now: RunView): readonly string[] {
       return ['looking for an unfinished upgrade'];
     case 'theirs':
     case 'broken':
-      return [now.words];
+      return [now.text];
     default:
       return [];
   }
@@ -120,16 +120,16 @@ function nodeDoneLines({ state, turns }: RunProgress, index: number, node: RunPl
   const { startedAt = null, endedAt = null } = turns[index] ?? {};
   const took = startedAt === null || endedAt === null ? null : formatDuration(endedAt - startedAt);
   const from = own.before?.version ?? node.fromVersion;
-  const words = `${node.name}: ${describeRunNode(state, index)}`;
-  if (from === node.toVersion) return [took === null ? words : `${words}; took ${took}`];
-  return [`${node.name}: from ${from} to ${node.toVersion}${took === null ? '' : ` after ${took}`}`, words];
+  const text = `${node.name}: ${describeRunNode(state, index)}`;
+  if (from === node.toVersion) return [took === null ? text : `${text}; took ${took}`];
+  return [`${node.name}: from ${from} to ${node.toVersion}${took === null ? '' : ` after ${took}`}`, text];
 }
 
 function nodeVerdictLines(run: RunProgress, index: number, node: RunPlanNode, own: RunNodeState): readonly string[] {
   if (own.state === 'done') return nodeDoneLines(run, index, node, own);
   if (own.state === 'skipped') return [`${node.name}: ${describeRunNode(run.state, index)}`];
   if (own.state !== 'failed') return [];
-  const isReportedDone = run.step?.ticket === run.state.step?.ticket && run.step?.told.isPostCheckPassed === true;
+  const isReportedDone = run.step?.ticket === run.state.step?.ticket && run.step?.reported.isPostCheckPassed === true;
   const { heading, explanation } = describeStepCondition(run.state, index, isReportedDone);
   return [
     `${node.name}: ${heading}`,
@@ -167,14 +167,14 @@ function phaseChangeLines(before: RunState | null, run: RunProgress, isUnattende
   const turn = getCurrentStep(state);
   if (state.phase === 'ended' || !turn) return endedRunLines(run);
   if (isUnattended && state.phase === 'confirming') return [];
-  const words = describeRunPhase(state);
-  if (isInFinalCheck(state)) return [words];
+  const text = describeRunPhase(state);
+  if (isInFinalCheck(state)) return [text];
   const { length } = state.plan.nodes;
   const position = length === 1 ? '' : `${getRunUnit(state.plan.nodes)} ${state.at + 1} of ${length}: `;
   // The node's verdict has already been printed on its own line.
-  if (state.phase === 'failed') return isUnattended ? state.reasons : [...state.reasons, words];
+  if (state.phase === 'failed') return isUnattended ? state.reasons : [...state.reasons, text];
   if (state.phase === 'paused') return ['paused', ...state.reasons.map((reason) => `paused: ${reason}`)];
-  return [`${position}${prefixWithNodeName(turn.node.name, words)}`];
+  return [`${position}${prefixWithNodeName(turn.node.name, text)}`];
 }
 
 /** A run's report is written next to its journal, as Markdown and as JSON. */
@@ -216,15 +216,15 @@ function newEtcdSnapshotLines(before: RunState | null, { snapshot }: RunState): 
 }
 
 function newActivityLines(before: RunProgress | null, { activity }: RunProgress, at: number): readonly string[] {
-  if (!activity || before?.activity?.words === activity.words) return [];
-  const { words, until } = activity;
-  return [until === null || until <= at ? words : `${words}, for ${formatDuration(until - at)} at most`];
+  if (!activity || before?.activity?.text === activity.text) return [];
+  const { text, until } = activity;
+  return [until === null || until <= at ? text : `${text}, for ${formatDuration(until - at)} at most`];
 }
 
 function newRemedyLines(before: RunState | null, now: RunState): readonly string[] {
-  const said = before ? listDistinctRemedies(getAwaitedBlockers(before)) : [];
+  const printed = before ? listDistinctRemedies(getAwaitedBlockers(before)) : [];
   return listDistinctRemedies(getAwaitedBlockers(now)).flatMap((remedy) =>
-    said.includes(remedy) ? [] : [`what to do: ${remedy}`],
+    printed.includes(remedy) ? [] : [`what to do: ${remedy}`],
   );
 }
 
@@ -246,7 +246,7 @@ function progressChangeLines(
     ...nodeChangeLines(old, now),
     ...phaseChangeLines(old, now, isUnattended),
     ...newReportLines(before, now),
-    ...(now.trouble === null || now.trouble === before?.trouble ? [] : [`the run cannot continue: ${now.trouble}`]),
+    ...(now.problem === null || now.problem === before?.problem ? [] : [`the run cannot continue: ${now.problem}`]),
   ];
 }
 

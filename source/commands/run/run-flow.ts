@@ -18,7 +18,7 @@ import {
 import { createTrialReminder, fullRunStatusLines, heartbeatLinesForRun } from './status-lines.ts';
 
 /** Prints a run's progress and provides the answers to its questions. */
-export interface RunDialogue extends Pick<Dialogue, 'say' | 'printedAt' | 'setStatusLines' | 'openKey' | 'close'> {
+export interface RunDialogue extends Pick<Dialogue, 'print' | 'printedAt' | 'setStatusLines' | 'openKey' | 'close'> {
   /** `meaning` says what each answer does, so that a dialogue can answer without the user. */
   open(question: Question, onAnswer: (answer: TypedAnswer) => void, meaning: RunQuestion): void;
   /** If true, questions are answered immediately, so no line says that the run is waiting for an answer. */
@@ -55,7 +55,7 @@ function getFollowResult(view: RunView, isReportAwaited: boolean): FollowRunResu
   const { run } = view;
   if (!run) return view.kind === 'theirs' ? null : 'incomplete';
   if (run.state.phase !== 'ended') return null;
-  const isReportComing = run.report === null && run.trouble === null && isReportAwaited && view.kind === 'ours';
+  const isReportComing = run.report === null && run.problem === null && isReportAwaited && view.kind === 'ours';
   if (isReportComing) return null;
   return hasRunSucceeded(run.state) ? 'complete' : 'incomplete';
 }
@@ -90,15 +90,15 @@ export function followRun({
     };
 
     const collectSupport = async (): Promise<void> => {
-      await dialogue.say(['collecting a support bundle; this may take minutes']);
-      await dialogue.say([await run.collectSupport()]);
+      await dialogue.print(['collecting a support bundle; this may take minutes']);
+      await dialogue.print([await run.collectSupport()]);
     };
 
     const handleIntent = (intent: AnswerIntent): void => {
       const view = run.getState();
       switch (intent.kind) {
         case 'confirm':
-          if (!run.confirm(intent.ticket, intent.word)) void dialogue.say([staleConfirmationMessage]);
+          if (!run.confirm(intent.ticket, intent.word)) void dialogue.print([staleConfirmationMessage]);
           break;
         case 'want':
           if (view.kind === 'ours')
@@ -136,7 +136,7 @@ export function followRun({
       const view = run.getState();
       const lines = describeRunChanges(printedView, view, now(), dialogue.isUnattended);
       printedView = view;
-      void dialogue.say(lines);
+      void dialogue.print(lines);
       const end = getFollowResult(view, isReportAwaited);
       if (end !== null) {
         finish(end);
@@ -155,11 +155,11 @@ export function followRun({
     };
 
     const unsubscribe = run.subscribe(show);
-    const reportTrial = createTrialReminder((line) => void dialogue.say([line]));
+    const reportTrial = createTrialReminder((line) => void dialogue.print([line]));
     const heartbeatTimer = setInterval(() => {
       reportTrial(run.getState(), now());
       if (now() - dialogue.printedAt() >= heartbeatIntervalMs)
-        void dialogue.say(heartbeatLinesForRun(run.getState(), statusContext()));
+        void dialogue.print(heartbeatLinesForRun(run.getState(), statusContext()));
     }, statusCheckIntervalMs);
     dialogue.setStatusLines(() => fullRunStatusLines(run.getState(), statusContext()));
     show();

@@ -60,8 +60,8 @@ type CommandFormatter = (command: PlannedCommand) => string;
 
 function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: CommandFormatter): RunQuestion | null {
   const [turn, confirm] = [getCurrentStep(state), getRunConfirmationText(state)];
-  const { asked } = state;
-  if (!turn || !confirm || !asked) return null;
+  const { pendingConfirmation } = state;
+  if (!turn || !confirm || !pendingConfirmation) return null;
   const { name } = turn.node;
   const offers: readonly OptionWithIntent[] = [
     ...listAvailableChoices(state)
@@ -73,10 +73,10 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
   const change = infoByAction[state.action].takesDown ? 'goes down' : 'is changed';
   const text = [
     ...(checks.length === 0 ? [] : [`Before ${name} ${change}: checks: ${checkCountsText(checks, 'unknown')}.`]),
-    ...asked.warnings.map((warning) => `Warning: ${warning}`),
-    ...asked.does,
-    ...asked.meanwhile.map((sentence) => `While ${name} is down: ${sentence}`),
-    `Will run: ${formatCommand(asked.command)}`,
+    ...pendingConfirmation.warnings.map((warning) => `Warning: ${warning}`),
+    ...pendingConfirmation.does,
+    ...pendingConfirmation.meanwhile.map((sentence) => `While ${name} is down: ${sentence}`),
+    `Will run: ${formatCommand(pendingConfirmation.command)}`,
     confirm.scope,
   ];
   const { question, options } = buildQuestion(`confirm ${state.ticket}`, text, offers);
@@ -90,7 +90,7 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
 function failureQuestion({ state, step }: RunProgress): RunQuestion {
   const choices = listAvailableChoices(state);
   const offers = choices.map((choice): OptionWithIntent => {
-    const { does } = describeRunChoice(choice, state, step?.told ?? null);
+    const { does } = describeRunChoice(choice, state, step?.reported ?? null);
     return [createOption(choice, does), toIntent(choice)];
   });
   const support: OptionWithIntent = [
@@ -120,7 +120,7 @@ function buildChoiceConfirmation({ state, step }: RunProgress, choice: RunUserCh
   const { word, purpose } = needsTypedConfirmation(choice)
     ? getChoicePrompt(choice, state)
     : { word: choice, purpose: `${choice} ${name}` };
-  const { does } = describeRunChoice(choice, state, step?.told ?? null);
+  const { does } = describeRunChoice(choice, state, step?.reported ?? null);
   const { question, options } = buildQuestion(
     `${word} ${getRunStateKey(state)}`,
     [does],
@@ -138,8 +138,8 @@ function ownRunQuestion(
   pendingChoice: PendingRunChoice | null,
   formatCommand: CommandFormatter,
 ): RunQuestion | null {
-  const { state, trouble } = run;
-  if (trouble !== null) return buildQuestion('trouble', [], [[createOption('quit'), { kind: 'quit' }]]);
+  const { state, problem } = run;
+  if (problem !== null) return buildQuestion('trouble', [], [[createOption('quit'), { kind: 'quit' }]]);
   const isChoicePending =
     pendingChoice !== null &&
     pendingChoice.stateKey === getRunStateKey(state) &&

@@ -21,14 +21,14 @@ function trialCountdownLine(view: RunView, now: number): string | null {
 
 /** Returns a function to call often. It periodically prints the time left until an unconfirmed change is reverted. */
 export function createTrialReminder(print: (line: string) => void): (view: RunView, now: number) => void {
-  let said = '';
+  let lastPrinted = '';
   return (view, now) => {
     const run = getRunProgress(view);
     const ends = run?.trialEndsAt ?? now;
     const step = `${Math.ceil((ends - now) / trialReminderIntervalMs)} ${run?.state.step?.isRevertChosen}`;
     const line = trialCountdownLine(view, now);
-    if (step !== said && line !== null) print(line);
-    said = step;
+    if (step !== lastPrinted && line !== null) print(line);
+    lastPrinted = step;
   };
 }
 
@@ -45,7 +45,7 @@ function drainStatusLines(
   includeOptions: boolean,
 ): readonly string[] {
   if (!step || step.endedAt !== null) return [];
-  const { pods, options } = describeDrainDelay(filterSlowEvictions(step.told.evictions, at), blocked, at);
+  const { pods, options } = describeDrainDelay(filterSlowEvictions(step.reported.evictions, at), blocked, at);
   return [...pods.map((pod) => `drain: ${pod}`), ...(includeOptions ? options : [])];
 }
 
@@ -55,10 +55,10 @@ function currentStepLines(run: RunProgress, at: number): readonly string[] {
   const row = buildNodeStepRows(run).find(({ state }) => state === 'running');
   if (name === undefined || !row || run.state.phase !== 'working') return [];
   const since = row.startedAt === null ? '' : ` since ${formatDuration(at - row.startedAt)}`;
-  const said = row.words === null || row.words === '' ? '' : `: ${row.words}`;
+  const lastPrinted = row.text === null || row.text === '' ? '' : `: ${row.text}`;
   const isAway = row.name === 'down' || row.name === 'boot' || row.name === 'reboot';
   return [
-    `${name}: ${row.name}${since}${said}`,
+    `${name}: ${row.name}${since}${lastPrinted}`,
     ...(isAway
       ? [
           `${name}: ${describeLastSeen(run.milestones?.answeredAt ?? null, at, !isDownAfterTask(getTaskAt(run.state.plan, run.state.at)))}`,
@@ -68,7 +68,7 @@ function currentStepLines(run: RunProgress, at: number): readonly string[] {
 }
 
 function currentActivityLines({ activity }: RunProgress, at: number): readonly string[] {
-  return activity ? [`${activity.words}, since ${formatDuration(at - activity.since)}`] : [];
+  return activity ? [`${activity.text}, since ${formatDuration(at - activity.since)}`] : [];
 }
 
 /** Returns a short progress report, or no lines if nothing is in progress. */
@@ -93,13 +93,13 @@ const listDoneNodeDurations = ({ state, turns }: RunProgress): readonly number[]
 export function fullRunStatusLines(view: RunView, context: RunStatusContext): readonly string[] {
   if (view.kind === 'looking') return ['looking for an unfinished upgrade'];
   const run = getRunProgress(view);
-  if (!run) return 'words' in view ? [view.words] : [];
-  const { state, step, trouble } = run;
+  if (!run) return 'text' in view ? [view.text] : [];
+  const { state, step, problem } = run;
   const isWorking = state.phase === 'working';
   const trial = trialCountdownLine(view, context.at);
-  const said = isWorking && step?.endedAt === null ? step.output.at(-1) : undefined;
+  const lastPrinted = isWorking && step?.endedAt === null ? step.output.at(-1) : undefined;
   return [
-    ...(view.kind === 'theirs' ? [view.words] : []),
+    ...(view.kind === 'theirs' ? [view.text] : []),
     ...(trial === null ? [] : [trial]),
     ...state.plan.nodes.map(({ name }, index) => prefixWithNodeName(name, describeRunNode(state, index))),
     ...(isWorking
@@ -108,7 +108,7 @@ export function fullRunStatusLines(view: RunView, context: RunStatusContext): re
     ...currentStepLines(run, context.at),
     ...currentActivityLines(run, context.at),
     ...drainStatusLines(run, context, true),
-    ...(said === undefined ? [] : [`last output of talosctl: ${said}`]),
-    ...(trouble === null ? [] : [`the run cannot continue: ${trouble}`]),
+    ...(lastPrinted === undefined ? [] : [`last output of talosctl: ${lastPrinted}`]),
+    ...(problem === null ? [] : [`the run cannot continue: ${problem}`]),
   ];
 }

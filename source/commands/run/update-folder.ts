@@ -50,7 +50,7 @@ export interface FolderVersionSource extends Pick<DriftSource, 'getState' | 'fin
  * that cannot be changed safely are listed.
  */
 export async function offerToUpdateVersions(
-  dialogue: Pick<Dialogue, 'say' | 'ask'>,
+  dialogue: Pick<Dialogue, 'print' | 'ask'>,
   source: FolderVersionSource,
 ): Promise<void> {
   await source.read();
@@ -58,17 +58,17 @@ export async function offerToUpdateVersions(
   if (folder.kind === 'none' || folder.kind === 'reading') return;
   if (folder.kind !== 'read') {
     const reason = folder.kind === 'failed' ? folder.error.message : 'its program is not allowed yet';
-    await dialogue.say([`${folder.path} may contain the old versions, but cannot be read: ${reason}`]);
+    await dialogue.print([`${folder.path} may contain the old versions, but cannot be read: ${reason}`]);
     return;
   }
   const [unread, ...more] = Object.values(source.getState().nodes).filter(({ kind }) => kind === 'unread');
   if (unread?.kind === 'unread') {
     const count = pluralize(more.length + 1, 'node');
-    await dialogue.say([`${folder.path} could not be compared with ${count}: ${unread.reason}`]);
+    await dialogue.print([`${folder.path} could not be compared with ${count}: ${unread.reason}`]);
   }
   const missing = listUnsetKubernetesParts(source.getState());
   if (missing.length > 0) {
-    await dialogue.say([
+    await dialogue.print([
       `${folder.path} does not set the images of ${formatNameList(missing)}. talos-tui apply leaves them as they are; other tools would revert them.`,
       `To add them, press ${keyLabel('compare', 'c')} in the live view, then ${keyLabel('copy-for-folder', 'Y')} on each.`,
     ]);
@@ -77,12 +77,12 @@ export async function offerToUpdateVersions(
   const reason = (await source.findVersions()) ?? (await confirmAndWriteVersions(dialogue, source, folder.path));
   if (reason === null) return;
   const left = listOutdatedVersions(source.getState());
-  if (left.length > 0) await dialogue.say([`${folder.path} still has older versions: ${reason}`, ...left]);
+  if (left.length > 0) await dialogue.print([`${folder.path} still has older versions: ${reason}`, ...left]);
 }
 
 /** Writes the edits if the user confirms them. Returns why old versions may remain, or null if the user declines. */
 async function confirmAndWriteVersions(
-  dialogue: Pick<Dialogue, 'say' | 'ask'>,
+  dialogue: Pick<Dialogue, 'print' | 'ask'>,
   source: FolderVersionSource,
   path: string,
 ): Promise<string | null> {
@@ -102,7 +102,7 @@ async function confirmAndWriteVersions(
   });
   if (answer.kind !== 'option' || answer.index !== 0) return null;
   const { isWritten, message } = await source.writeVersions();
-  await dialogue.say([message]);
+  await dialogue.print([message]);
   await source.read();
   return isWritten
     ? 'these lines cannot be changed safely: change them by hand'

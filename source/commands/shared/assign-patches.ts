@@ -22,14 +22,14 @@ export async function askAboutPatches(
     if (answer.kind === 'option') return false;
     if (answer.kind === 'typed') break;
     const changed = reassignPatch(patches, answer.text, unconfirmed.nodes);
-    if ('problem' in changed) await dialogue.say([changed.problem]);
+    if ('problem' in changed) await dialogue.print([changed.problem]);
     else patches = changed;
   }
   try {
-    await dialogue.say([`saved in ${await unconfirmed.save(toNodesByPatch(patches))}`]);
+    await dialogue.print([`saved in ${await unconfirmed.save(toNodesByPatch(patches))}`]);
     return true;
   } catch (error) {
-    await dialogue.say([`not saved: ${explainError(error)}`]);
+    await dialogue.print([`not saved: ${explainError(error)}`]);
     return false;
   }
 }

@@ -63,10 +63,10 @@ function createLineReader<Tag>(
   };
   const take = (chunk: string): void => {
     partialLineTag ??= { tag: tag() };
-    const pieces = (partialLine + chunk).split(/\r\n|\r|\n/);
-    partialLine = (pieces.pop() ?? '').slice(0, maxInputLineLength);
-    if (pieces.length === 0) return;
-    burst = { tag: (burst ?? partialLineTag).tag, lines: [...(burst?.lines ?? []), ...pieces] };
+    const parts = (partialLine + chunk).split(/\r\n|\r|\n/);
+    partialLine = (parts.pop() ?? '').slice(0, maxInputLineLength);
+    if (parts.length === 0) return;
+    burst = { tag: (burst ?? partialLineTag).tag, lines: [...(burst?.lines ?? []), ...parts] };
     partialLineTag = partialLine === '' ? null : { tag: tag() };
     clearTimeout(timer ?? undefined);
     timer = setTimeout(deliver, pasteWindowMs);
@@ -115,7 +115,7 @@ export const joinPlainLines = (lines: readonly string[]): string =>
 /** Prints lines, asks one question at a time, and reads the answers. */
 export interface Dialogue {
   /** Prints lines, and resolves once the terminal has received them. */
-  say(lines: readonly string[]): Promise<void>;
+  print(lines: readonly string[]): Promise<void>;
   /** Asks a question, replacing any question that is still open. */
   open(question: Question, onAnswer: (answer: TypedAnswer) => void): void;
   /** Returns the key of the open question, or null if there is none. */
@@ -230,7 +230,7 @@ export function createDialogue({ source, write, onEnd, now }: DialogueOptions): 
   };
 
   return {
-    say: print,
+    print,
     open,
     openKey: () => current?.question.key ?? null,
     close() {

@@ -20,7 +20,7 @@ export interface NotifierOptions {
   readonly folder: string;
   readonly signal: AbortSignal;
   /** This is called with a message the first time that the command fails. */
-  readonly onFailure: (words: string) => void;
+  readonly onFailure: (text: string) => void;
 }
 
 /** Most desktops cut off notifications that are longer than this many columns. */
@@ -85,9 +85,9 @@ export function startNotifying(options: StartNotifyingOptions, shutdown: Shutdow
     signal: abortController.signal,
     onFailure,
   });
-  const notifyAboutCluster = (words: string): void => {
+  const notifyAboutCluster = (text: string): void => {
     const { clusterName, context } = cluster.getState();
-    notify(`Talos ${getLastValue(clusterName) ?? context}: ${words}`);
+    notify(`Talos ${getLastValue(clusterName) ?? context}: ${text}`);
   };
   const startedAt = Date.now();
   const getIdleMs = (): number => Date.now() - Math.max(startedAt, typedAt());

@@ -2,7 +2,7 @@ export interface QuestionOption {
   /** A short name, such as "skip". */
   readonly label: string;
   /** A sentence that describes the option, or null if the label is enough. */
-  readonly words: string | null;
+  readonly text: string | null;
 }
 
 export interface Question {
@@ -27,7 +27,7 @@ export type TypedAnswer =
   | { readonly kind: 'option'; readonly index: number }
   | { readonly kind: 'other'; readonly text: string };
 
-export const createOption = (label: string, words: string | null = null): QuestionOption => ({ label, words });
+export const createOption = (label: string, text: string | null = null): QuestionOption => ({ label, text });
 
 /** Option numbers get a "#" prefix if the confirmation word is itself a number, as for a node named "1". */
 function formatOptionNumber({ typed }: Question, index: number): string {
@@ -43,7 +43,7 @@ function isAnsweredByLabel({ isByLabel, typed, options }: Question): boolean {
   return isByLabel === true && options.length > 0 && labels.size === options.length;
 }
 
-const hasOptionDescriptions = ({ options }: Question): boolean => options.some(({ words }) => words !== null);
+const hasOptionDescriptions = ({ options }: Question): boolean => options.some(({ text }) => text !== null);
 
 /** The prompt repeats at most this many labels of options that are already listed above it. */
 const maxLabelsInPrompt = 10;
@@ -75,9 +75,9 @@ export function formatQuestionPrompt(question: Question): string {
 export function questionLines(question: Question): readonly string[] {
   const { text, options } = question;
   const isByLabel = isAnsweredByLabel(question);
-  const list = options.map(({ label, words }, index) => {
+  const list = options.map(({ label, text }, index) => {
     const head = isByLabel ? label : `${formatOptionNumber(question, index)} ${label}`;
-    return words === null ? head : `${head}: ${words}`;
+    return text === null ? head : `${head}: ${text}`;
   });
   return [...text, ...(hasOptionDescriptions(question) ? list : []), formatQuestionPrompt(question)];
 }

@@ -26,7 +26,7 @@ export type SupportFlags = Readonly<ReturnType<typeof parseSupportFlags>>;
 export const supportCliCommand = defineCommand({
   name: 'support',
   group: 'cluster',
-  words: '[NODE…]',
+  text: '[NODE…]',
   summary: 'collect a support bundle',
   options: supportOptions,
   read: parseSupportFlags,

@@ -20,20 +20,20 @@ interface TabCommandSpec<T extends OptionSpecs> {
   readonly section?: string;
   readonly options?: T;
   /** The positional arguments in the usage line. The default is a list of nodes. */
-  readonly words?: string;
-  /** Picks the node names from the arguments of a command with custom `words`. By default, it picks none. */
+  readonly text?: string;
+  /** Picks the node names from the arguments of a command with custom `args`. By default, it picks none. */
   nodesIn?(words: readonly string[]): readonly string[];
   /** Converts the command-line options to the choices that the user would make with keys in the tab. */
   choose?(values: OptionValues<T>, words: readonly string[]): Partial<TabChoices>;
 }
 
 function tabCommand<const T extends OptionSpecs>(tab: TabCommandSpec<T>): AnyCommand {
-  const { name, summary, section = null, words = '[NODE…]', choose } = tab;
-  const takesNodes = tab.words === undefined;
+  const { name, summary, section = null, text = '[NODE…]', choose } = tab;
+  const takesNodes = tab.text === undefined;
   return defineCommand({
     name,
     group: 'machine',
-    words,
+    text,
     summary,
     ...(takesNodes || tab.nodesIn ? {} : { details: 'Select nodes with --nodes.' }),
     options: tab.options ?? {},
@@ -145,7 +145,7 @@ export const tabCommandList: readonly AnyCommand[] = [
   tabCommand({ name: 'security', summary: 'show Secure Boot, encryption, roles and certificates', tab: 'security' }),
   tabCommand({
     name: 'files',
-    words: '[PATH [NODE…]]',
+    text: '[PATH [NODE…]]',
     nodesIn: withoutPaths,
     summary: 'list the files in a directory; default: /var',
     tab: 'files',
@@ -153,7 +153,7 @@ export const tabCommandList: readonly AnyCommand[] = [
   }),
   tabCommand({
     name: 'usage',
-    words: '[PATH [NODE…]]',
+    text: '[PATH [NODE…]]',
     nodesIn: withoutPaths,
     summary: 'show disk usage by directory; default: /var',
     tab: 'files',
@@ -164,7 +164,7 @@ export const tabCommandList: readonly AnyCommand[] = [
   }),
   tabCommand({
     name: 'get',
-    words: '[TYPE [ID]]',
+    text: '[TYPE [ID]]',
     summary: 'print any resource, like talosctl get',
     tab: 'resources',
     options: showSecretsOptions,

@@ -53,7 +53,7 @@ export function getSectionPartKeys(
 
 interface PartFailure extends Failure {
   /** The failed request, e.g. "get links" or "read /proc/loadavg". */
-  readonly asked: string;
+  readonly request: string;
   /** The part's key as space-separated words, e.g. "get links". */
   readonly part: string;
 }
@@ -72,7 +72,7 @@ function listPartFailures(node: NodeTabReadings): readonly PartFailure[] {
     const error = getLoadError(loaded);
     const words: readonly string[] = JSON.parse(key);
     return error
-      ? [{ part: words.join(' '), asked: partCommandText(key), ...error, hint: getFailureAdvice(error, node.node) }]
+      ? [{ part: words.join(' '), request: partCommandText(key), ...error, hint: getFailureAdvice(error, node.node) }]
       : [];
   });
   const known = all.filter(({ kind, message }) => kind !== 'unimplemented' || outdatedTalosctlPattern.test(message));
@@ -128,7 +128,7 @@ const isTreeSection = ({ rows }: SheetSection): boolean => rows.some(({ depth = 
 function nodeFailureMessages(node: NodeTabReadings): readonly string[] {
   const same = Map.groupBy(listPartFailures(node), ({ message }) => message);
   return [...same].map(([message, failures]) => {
-    const parts = formatNameList(failures.map(({ asked }) => asked));
+    const parts = formatNameList(failures.map(({ request }) => request));
     const hint = failures[0]?.hint ?? null;
     const what = isNodeRead(node) ? `${parts} could not be read` : 'could not be read';
     return `${what}: ${message}${hint === null ? '' : `\n→ ${hint}`}`;
@@ -142,8 +142,8 @@ const maxListedNodeNames = 10;
 function groupedFailureMessages(nodes: readonly NodeTabReadings[]): readonly string[] {
   const notes = nodes.flatMap((node) => nodeFailureMessages(node).map((note) => ({ name: nodeName(node.node), note })));
   return [...Map.groupBy(notes, ({ note }) => note)].map(([note, same]) => {
-    const areMost = same.length > maxListedNodeNames && same.length > nodes.length / 2;
-    const subject = areMost ? `${same.length} of ${nodes.length} nodes` : same.map(({ name }) => name).join(', ');
+    const isMajority = same.length > maxListedNodeNames && same.length > nodes.length / 2;
+    const subject = isMajority ? `${same.length} of ${nodes.length} nodes` : same.map(({ name }) => name).join(', ');
     return `${subject}: ${note}`;
   });
 }

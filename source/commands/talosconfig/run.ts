@@ -28,10 +28,10 @@ export async function runTalosconfig(
   const flags = { ...program.flags, talosconfig: renewed.path, context: renewed.context };
   await runWithCluster({ ...program, flags }, shutdown, async (setup) => {
     const { store } = await readClusterOnce(setup, shutdown);
-    const { trouble, nodes: all } = store.getState();
+    const { accessFailure, nodes: all } = store.getState();
     const nodes = selectNodes(all);
     const responding = nodes.filter(({ contact }) => contact.state === 'answering').length;
-    if (responding === 0) printWarning(`no node responds to it: ${trouble?.message ?? 'check the endpoints'}`);
+    if (responding === 0) printWarning(`no node responds to it: ${accessFailure?.message ?? 'check the endpoints'}`);
     const switchTo = ['talosctl', '--talosconfig', renewed.path, 'config', 'context', renewed.context];
     const lines = [
       `${renewed.isNew ? 'Added the context' : 'Renewed the certificate of the context'} ${renewed.context} in ${renewed.path}.`,

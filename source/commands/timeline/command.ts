@@ -11,7 +11,7 @@ export interface TimelineRequest {
 export const timelineCommand = defineCommand({
   name: 'timeline',
   group: 'cluster',
-  words: '[NODE…]',
+  text: '[NODE…]',
   summary: 'list outages, reboots and changes',
   details:
     'Shows the last 30 days, oldest first: what the live view recorded and what the nodes remember. Changes nothing in the cluster.\nExit codes: 0 the timeline was read; 2 no node responds.',

@@ -24,7 +24,7 @@ export async function runTimeline(
     const all = await readTimeline(engine, setup, timeout);
     const input = {
       cluster: engine.store.getState(),
-      own: { ...all, entries: all.entries.filter((entry) => isActiveSince(entry, since)) },
+      viewState: { ...all, entries: all.entries.filter((entry) => isActiveSince(entry, since)) },
       nodes: nodes.map(({ address }) => address),
       now: Date.now(),
     };

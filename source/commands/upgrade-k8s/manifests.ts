@@ -7,8 +7,8 @@ import type { Dialogue } from '../shared/dialogue.ts';
 import { createOption } from '../shared/question.ts';
 
 const createManifestsPrompter = (dialogue: Dialogue): ManifestsPrompter => ({
-  say: dialogue.say,
-  doing: (words) => dialogue.say([words]),
+  print: dialogue.print,
+  setActivity: (text) => dialogue.print([text]),
   async ask({ key, text, command, word, purpose, decline }) {
     const answer = await dialogue.ask({
       key,

@@ -130,7 +130,7 @@ export async function runLiveView(
   }
   const picture = hasCluster && firstPage === null ? (earlyTerminal === null ? 'wanted' : 'drawn') : 'none';
   await showClusters(
-    { setup, asked: initialRequests, first: firstPage, picture, warnings: [] },
+    { setup, prefetch: initialRequests, first: firstPage, picture, warnings: [] },
     { program, viewTerminal, shutdown },
   );
 }

@@ -41,17 +41,17 @@ async function startNotifications(
     actions,
     typedAt: keyPressedAt,
     write: (sequence) => process.stdout.write(sequence),
-    onFailure(words) {
+    onFailure(text) {
       // A user who is away would miss the message, so it waits for the next key press.
-      if (Date.now() - keyPressedAt() < userIdleTimeoutMs) showNote(words);
-      else onceKeyPressed(() => showNote(words));
+      if (Date.now() - keyPressedAt() < userIdleTimeoutMs) showNote(text);
+      else onceKeyPressed(() => showNote(text));
     },
   };
   startNotifying(options, shutdown);
 }
 
 interface PlaceholderOptions {
-  readonly asked: StartupPrefetch | null;
+  readonly prefetch: StartupPrefetch | null;
   readonly remembered: RememberedNodes;
   readonly taken: ViewTerminal;
   /** This is true if the first placeholder frame has already been drawn. */
@@ -63,7 +63,7 @@ interface PlaceholderOptions {
  * @returns a function to call once the screen has loaded
  */
 async function showPlaceholder({ settings }: ClusterSetup, placeholder: PlaceholderOptions): Promise<() => void> {
-  const { asked: initialRequests, remembered, taken: viewTerminal, isDrawn } = placeholder;
+  const { prefetch: initialRequests, remembered, taken: viewTerminal, isDrawn } = placeholder;
   const picture = { context: settings.context ?? '', nodes: getInitialNodes(settings).nodes, remembered };
   if (!isDrawn) drawPlaceholderFrame(viewTerminal, { ...picture, states: new Map() });
   let isOver = false;
@@ -93,7 +93,7 @@ interface LiveViewContext {
 interface ClusterToShow {
   readonly setup: ClusterSetup;
   /** The initial requests, or null if they have not been sent yet. */
-  readonly asked: StartupPrefetch | null;
+  readonly prefetch: StartupPrefetch | null;
   readonly first: FirstPage | null;
   /** The state of the placeholder frame that lists the nodes while the screen loads. */
   readonly picture: 'none' | 'wanted' | 'drawn';
@@ -123,7 +123,7 @@ const saveViewState = (
   saveRememberedCluster(stateFolder, settings, { names: toSavedNodeNames(store.getState(), Date.now()), before, view });
 
 async function startViewEngine(
-  { setup, asked: initialRequests, isSwitched }: ClusterToShow,
+  { setup, prefetch: initialRequests, isSwitched }: ClusterToShow,
   remembered: RememberedNodes,
   { program, shutdown }: LiveViewContext,
 ): Promise<Engine> {
@@ -150,14 +150,14 @@ async function showCluster(
   const { viewTerminal, shutdown } = viewContext;
   const remembered = readRememberedCluster(setup.stateFolder, setup.settings);
   const placeholder = {
-    asked: cluster.asked,
+    prefetch: cluster.prefetch,
     remembered: remembered.nodes,
     taken: viewTerminal,
     isDrawn: picture === 'drawn',
   };
   const stopPlaceholder = picture === 'none' ? () => {} : await showPlaceholder(setup, placeholder);
-  const initialRequests = cluster.asked ?? (await sendInitialRequests(setup));
-  const engine = await startViewEngine({ ...cluster, asked: initialRequests }, remembered.nodes, viewContext);
+  const initialRequests = cluster.prefetch ?? (await sendInitialRequests(setup));
+  const engine = await startViewEngine({ ...cluster, prefetch: initialRequests }, remembered.nodes, viewContext);
   // Yielding between the imports lets the responses of the nodes be processed.
   await setImmediate();
   const {
@@ -222,7 +222,7 @@ async function showCluster(
 
 /** Opens another talosconfig context. On failure, reopens the current one with a warning. @throws AppError */
 async function openOtherContext({ others, settings }: ClusterSetup, context: string): Promise<ClusterToShow> {
-  const cluster = { asked: null, first: null, picture: 'wanted', isSwitched: true, warnings: [] } as const;
+  const cluster = { prefetch: null, first: null, picture: 'wanted', isSwitched: true, warnings: [] } as const;
   try {
     return { ...cluster, setup: await others.open(context) };
   } catch (error) {

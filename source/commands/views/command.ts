@@ -28,7 +28,7 @@ function defineReportCommand(
 ): AnyCommand {
   return {
     group: 'cluster',
-    words: '[NODE…]',
+    text: '[NODE…]',
     options: {},
     read: (_values, words): ReportRequest => ({ nodes: parseNodeArguments(words) }),
     ...report,
@@ -151,13 +151,13 @@ export function parseEtcdRequest(
 
 export const etcdCliCommand = defineReportCommand({
   name: 'etcd',
-  words: `[${etcdSectionNames.join('|')}]`,
+  text: `[${etcdSectionNames.join('|')}]`,
   choices: [...etcdSectionNames, 'snapshot', 'restore'],
   summary: 'show etcd members, status and alarms',
   subcommands: [
     {
       name: 'etcd snapshot',
-      words: 'PATH',
+      text: 'PATH',
       summary: 'back up etcd and verify the snapshot',
       details:
         'PATH is a file or a directory. In a directory, the snapshot is named after the date and the etcd revision.\n' +
@@ -166,7 +166,7 @@ export const etcdCliCommand = defineReportCommand({
     },
     {
       name: 'etcd restore',
-      words: 'FILE',
+      text: 'FILE',
       summary: 'restore the cluster from a snapshot',
       details:
         'Use this command only if etcd has lost quorum permanently. Everything written to etcd since the snapshot is lost.\n' +

@@ -151,10 +151,10 @@ export async function runReportCommand(
     const isEnough = request.snapshot && canTakeBackup;
     const { engine, nodes } = await readNamedNodes(setup, request.nodes ?? [], shutdown, isWhole, isEnough);
     if (request.snapshot) return runEtcdSnapshot(engine, setup, request.snapshot, program.json);
-    const own = await read(engine, setup, request);
+    const viewState = await read(engine, setup, request);
     const input = {
       cluster: engine.store.getState(),
-      own,
+      viewState,
       nodes: nodes.map(({ address }) => address),
       now: Date.now(),
       listsChecks: request.listsChecks === true,

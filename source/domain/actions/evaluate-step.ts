@@ -9,8 +9,8 @@ import type { ActionRequest, ActionStep, ServiceTarget } from './types.ts';
 
 const lostResponsePrefix = 'the response was lost; checked again: ';
 
-const withLostResponsePrefix = (words: string, { isLost }: EvaluationContext): string =>
-  isLost ? `${lostResponsePrefix}${words}` : words;
+const withLostResponsePrefix = (text: string, { isLost }: EvaluationContext): string =>
+  isLost ? `${lostResponsePrefix}${text}` : text;
 
 /**
  * Passes once the member is healthy. If the response was lost, only a smaller database proves that the defragmentation
@@ -155,7 +155,7 @@ function evaluateServiceAction(name: string, verb: ServiceVerb, observation: Eva
   if (verb !== 'stop') return evaluateStart(service, verb, observation);
   const result = evaluateServiceStop(service);
   return result.is === 'so' && observation.isLost
-    ? goalReached(`the response was lost; checked again: ${result.words}`)
+    ? goalReached(`the response was lost; checked again: ${result.text}`)
     : result;
 }
 
@@ -171,8 +171,8 @@ function evaluateCordon(name: string, shouldBeCordoned: boolean, { now, isLost }
   if (now.cordoned === null) return goalPending('the Kubernetes API does not list its nodes');
   if (now.cordoned.includes(name) !== shouldBeCordoned)
     return goalPending(`the node is ${shouldBeCordoned ? 'not cordoned yet' : 'still cordoned'}`);
-  const words = `the node is ${shouldBeCordoned ? 'cordoned' : 'uncordoned'}`;
-  return goalReached(isLost ? `the response was lost; checked again: ${words}` : words);
+  const text = `the node is ${shouldBeCordoned ? 'cordoned' : 'uncordoned'}`;
+  return goalReached(isLost ? `the response was lost; checked again: ${text}` : text);
 }
 
 /** The pods were already gone when the command ended, so only the cordon is checked. */
@@ -269,6 +269,6 @@ export function describeStepTimeout(
   timeoutMs: number,
   forLog = serviceLogKeyHint(),
 ): string {
-  const words = `not done after ${formatDuration(timeoutMs)}: ${last.words}`;
-  return request.kind === 'service' ? `${words}; ${forLog}` : words;
+  const text = `not done after ${formatDuration(timeoutMs)}: ${last.text}`;
+  return request.kind === 'service' ? `${text}; ${forLog}` : text;
 }

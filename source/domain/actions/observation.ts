@@ -37,7 +37,7 @@ export function createEmptyObservation(at: number): StepObservation {
 export interface StepEvaluation {
   readonly is: 'so' | 'not yet' | 'never';
   /** Describes the result, or what the step is still waiting for. */
-  readonly words: string;
+  readonly text: string;
 }
 
 export interface EvaluationContext {
@@ -54,6 +54,6 @@ export interface EvaluationContext {
   readonly logHint?: string | undefined;
 }
 
-export const goalReached = (text: string): StepEvaluation => ({ is: 'so', words: text });
-export const goalPending = (text: string): StepEvaluation => ({ is: 'not yet', words: text });
-export const goalFailed = (text: string): StepEvaluation => ({ is: 'never', words: text });
+export const goalReached = (text: string): StepEvaluation => ({ is: 'so', text });
+export const goalPending = (text: string): StepEvaluation => ({ is: 'not yet', text });
+export const goalFailed = (text: string): StepEvaluation => ({ is: 'never', text });

@@ -10,7 +10,7 @@ import type {
 
 type ActionEventOfType<Type extends ActionEvent['type']> = Extract<ActionEvent, { readonly type: Type }>;
 
-const initialProgress: ActionStepProgress = { state: 'waiting', words: null, startedAt: null, endedAt: null };
+const initialProgress: ActionStepProgress = { state: 'waiting', text: null, startedAt: null, endedAt: null };
 
 const withoutEffects = (state: ActionState): ActionTransition => ({ state, effects: [] });
 
@@ -68,7 +68,7 @@ export function reduceActionEvent(state: ActionState, event: ActionEvent, now: n
     case 'watched':
       return handleWatchResult(state, event, now);
     case 'told':
-      return handleProgressText(state, event.words);
+      return handleProgressText(state, event.text);
     case 'outdated':
     case 'retried':
       return checkCurrentStep(state);
@@ -105,7 +105,7 @@ function handleChecked(state: ActionState, { step }: ActionEventOfType<'checked'
   const next = { ...state, plan: { ...state.plan, steps } };
   const blocked = findStepBlockers(step);
   if (blocked.length > 0) return withoutEffects(markStepFailed(next, blocked));
-  return withoutEffects(withProgress({ ...next, ticket: next.ticket + 1 }, { state: 'confirming', words: null }));
+  return withoutEffects(withProgress({ ...next, ticket: next.ticket + 1 }, { state: 'confirming', text: null }));
 }
 
 /** A step with neither a command nor an equivalent to show cannot be reviewed, so it must not run. */
@@ -117,14 +117,14 @@ function findStepBlockers({ blocked, command, instead, word }: ActionStep): read
 
 function markStepFailed(state: ActionState, reasons: readonly string[], endedAt: number | null = null): ActionState {
   const next = { ...state, ticket: state.ticket + 1 };
-  return withProgress(next, { state: 'failed', words: reasons.join('; '), endedAt });
+  return withProgress(next, { state: 'failed', text: reasons.join('; '), endedAt });
 }
 
 function handleConfirmed(state: ActionState, { typed }: ActionEventOfType<'confirmed'>, now: number): ActionTransition {
   const step = state.plan.steps[state.at];
   if (!step || step.word === '' || typed !== step.word) return withoutEffects(state);
   const ticket = state.ticket + 1;
-  const next = withProgress({ ...state, ticket }, { state: 'working', words: null, startedAt: now });
+  const next = withProgress({ ...state, ticket }, { state: 'working', text: null, startedAt: now });
   return { state: next, effects: [{ type: 'start', ticket, step }] };
 }
 
@@ -132,32 +132,32 @@ function handleCommandEnded(state: ActionState, end: ActionCommandOutcome, now: 
   const [step, { startedAt }] = [state.plan.steps[state.at], getCurrentProgress(state)];
   if (!step) return withoutEffects(state);
   if (end.kind === 'refused')
-    return withoutEffects(withProgress(markStepFailed(state, [end.words], now), { refusal: end.refusal }));
+    return withoutEffects(withProgress(markStepFailed(state, [end.text], now), { refusal: end.refusal }));
   const ticket = state.ticket + 1;
-  const lost = end.kind === 'lost' ? end.words : null;
-  const words = lost === null ? null : `the response was lost (${lost}); checking again`;
-  const next = withProgress({ ...state, ticket }, { state: 'watching', words });
+  const lost = end.kind === 'lost' ? end.text : null;
+  const text = lost === null ? null : `the response was lost (${lost}); checking again`;
+  const next = withProgress({ ...state, ticket }, { state: 'watching', text });
   return { state: next, effects: [{ type: 'watch', ticket, step, lost, startedAt: startedAt ?? now }] };
 }
 
 function handleWatchResult(
   state: ActionState,
-  { isGoalReached, words }: ActionEventOfType<'watched'>,
+  { isGoalReached, text }: ActionEventOfType<'watched'>,
   now: number,
 ): ActionTransition {
-  if (!isGoalReached) return withoutEffects(markStepFailed(state, [words], now));
-  return moveToNextStep(withProgress(state, { state: 'done', words, endedAt: now }));
+  if (!isGoalReached) return withoutEffects(markStepFailed(state, [text], now));
+  return moveToNextStep(withProgress(state, { state: 'done', text, endedAt: now }));
 }
 
-function handleProgressText(state: ActionState, words: string): ActionTransition {
-  return withoutEffects(getCurrentProgress(state).words === words ? state : withProgress(state, { words }));
+function handleProgressText(state: ActionState, text: string): ActionTransition {
+  return withoutEffects(getCurrentProgress(state).text === text ? state : withProgress(state, { text }));
 }
 
 /** Skips the current step. If its command was already attempted, the result text is kept. */
 function handleSkipped(state: ActionState, now: number): ActionTransition {
-  const { words, startedAt } = getCurrentProgress(state);
+  const { text, startedAt } = getCurrentProgress(state);
   return moveToNextStep(
-    withProgress(state, { state: 'skipped', words: startedAt === null ? null : words, endedAt: now }),
+    withProgress(state, { state: 'skipped', text: startedAt === null ? null : text, endedAt: now }),
   );
 }
 
@@ -167,7 +167,7 @@ function handleClosed(state: ActionState, now: number): ActionTransition {
   const from = isActionInProgress(state) ? state.at + 1 : state.at;
   const progress = state.progress.map((one, index): ActionStepProgress => {
     const isDropped = index >= from && (one.state !== 'failed' || one.startedAt === null);
-    return isDropped ? { ...one, state: 'skipped', words: null, endedAt: now } : one;
+    return isDropped ? { ...one, state: 'skipped', text: null, endedAt: now } : one;
   });
   // A new ticket makes pending responses be ignored. A running command keeps its ticket, so its result still counts.
   const ticket = isActionInProgress(state) ? state.ticket : state.ticket + 1;

@@ -80,7 +80,7 @@ export interface ActionPlan {
 export interface ActionStepProgress {
   readonly state: 'waiting' | 'checking' | 'confirming' | 'working' | 'watching' | 'done' | 'failed' | 'skipped';
   /** Describes what the step is waiting for, or its result. It is null if there is nothing to report. */
-  readonly words: string | null;
+  readonly text: string | null;
   /** The kind of failure, if the step failed because Talos refused the command. */
   readonly refusal?: FailureKind | undefined;
   /** The time is in ms since the epoch, or null if the step has not started. */
@@ -104,9 +104,9 @@ export interface ActionState {
 /** The command was accepted (`taken`) or refused, or its outcome is unknown (`lost`). */
 export type ActionCommandOutcome =
   | { readonly kind: 'taken' }
-  | { readonly kind: 'refused'; readonly words: string; readonly refusal?: FailureKind }
+  | { readonly kind: 'refused'; readonly text: string; readonly refusal?: FailureKind }
   /** The response was lost, so the command may have run. Its result must be checked, never guessed. */
-  | { readonly kind: 'lost'; readonly words: string };
+  | { readonly kind: 'lost'; readonly text: string };
 
 /** An event with a ticket answers the effect or question that has the same ticket. */
 export type ActionEvent =
@@ -118,9 +118,9 @@ export type ActionEvent =
   | { readonly type: 'outdated'; readonly ticket: number }
   | { readonly type: 'ended'; readonly ticket: number; readonly end: ActionCommandOutcome }
   /** Watching has ended, because the goal was reached or the time ran out. */
-  | { readonly type: 'watched'; readonly ticket: number; readonly isGoalReached: boolean; readonly words: string }
+  | { readonly type: 'watched'; readonly ticket: number; readonly isGoalReached: boolean; readonly text: string }
   /** This event reports what the step is waiting for. */
-  | { readonly type: 'told'; readonly ticket: number; readonly words: string }
+  | { readonly type: 'told'; readonly ticket: number; readonly text: string }
   | { readonly type: 'retried' }
   | { readonly type: 'skipped' }
   | { readonly type: 'closed' };

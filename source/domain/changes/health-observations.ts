@@ -40,7 +40,7 @@ function buildObservation(
     health,
     healthKey,
     key: [healthKey, subject.version, subject.isCordoned].join('; '),
-    gravity: getHealthSeverity(health),
+    severity: getHealthSeverity(health),
     reasons: reasons.map(({ text }) => text),
     short: reasons[0]?.short ?? null,
   };

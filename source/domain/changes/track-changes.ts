@@ -3,13 +3,13 @@ export interface KeyedObservation {
   /** Observations with the same key look the same to the user. */
   readonly key: string;
   /** A higher number is worse. */
-  readonly gravity: number;
+  readonly severity: number;
 }
 
 /** The state that was last reported to the user, and the state that has been observed since. */
 export interface TrackedChange<T extends KeyedObservation> {
   /** This is null if the subject is new and nothing has been reported yet. */
-  readonly told: T | null;
+  readonly reported: T | null;
   /** This is null if the subject no longer exists. */
   readonly now: T | null;
   /** The time when the current state started, in ms since the epoch. */
@@ -21,7 +21,7 @@ export interface TrackedChange<T extends KeyedObservation> {
 const hasSameKey = (a: KeyedObservation | null, b: KeyedObservation | null): boolean => a?.key === b?.key;
 
 const isWorse = (observation: KeyedObservation | null, reported: KeyedObservation | null): boolean =>
-  (observation?.gravity ?? -1) > (reported?.gravity ?? -1);
+  (observation?.severity ?? -1) > (reported?.severity ?? -1);
 
 /** Records a new observation. A state must last for `steadyMs` to count. */
 export function trackObservation<T extends KeyedObservation>(
@@ -30,26 +30,21 @@ export function trackObservation<T extends KeyedObservation>(
   at: number,
   steadyMs: number,
 ): TrackedChange<T> {
-  if (!before) return { told: null, now, since: at, worseSince: at };
+  if (!before) return { reported: null, now, since: at, worseSince: at };
   if (now === before.now) return before;
   if (hasSameKey(now, before.now)) return { ...before, now };
-  const wasCalm = hasSameKey(before.now, before.told) && at - before.since >= steadyMs;
+  const wasCalm = hasSameKey(before.now, before.reported) && at - before.since >= steadyMs;
   const worseSince = wasCalm ? null : before.worseSince;
   return {
     ...before,
     now,
     since: at,
-    worseSince: isWorse(now, before.told) ? (worseSince ?? at) : worseSince,
+    worseSince: isWorse(now, before.reported) ? (worseSince ?? at) : worseSince,
   };
 }
 
 /** Returns when the current state started or, for an intermittent problem, when it first appeared. */
-export function getChangeStartTime({
-  told: reported,
-  now,
-  since,
-  worseSince,
-}: TrackedChange<KeyedObservation>): number {
+export function getChangeStartTime({ reported, now, since, worseSince }: TrackedChange<KeyedObservation>): number {
   return isWorse(now, reported) ? (worseSince ?? since) : since;
 }
 
@@ -58,11 +53,11 @@ export function getChangeStartTime({
  * An intermittent problem is also reported, but only once.
  */
 export function getReportableTime(tracked: TrackedChange<KeyedObservation>, steadyMs: number): number | null {
-  return hasSameKey(tracked.now, tracked.told) ? null : getChangeStartTime(tracked) + steadyMs;
+  return hasSameKey(tracked.now, tracked.reported) ? null : getChangeStartTime(tracked) + steadyMs;
 }
 
 export const markReported = <T extends KeyedObservation>(tracked: TrackedChange<T>): TrackedChange<T> => ({
   ...tracked,
-  told: tracked.now,
+  reported: tracked.now,
   worseSince: null,
 });

@@ -5,7 +5,7 @@ import type { ContextCheck } from './types.ts';
 /** The data that a quick health check has read from a cluster. */
 export interface ContextReadings {
   /** These are the nodes that requests were sent to. */
-  readonly asked: readonly string[];
+  readonly requestedNodes: readonly string[];
   /** This maps each node that responded to its Talos version. */
   readonly versions: ReadonlyMap<string, string>;
   /** This holds whether Talos reports each node as ready. A node without an entry is unknown. */
@@ -13,11 +13,11 @@ export interface ContextReadings {
 }
 
 /** Derives a cluster's health from a quick check. Unknown values never count as healthy. */
-export function assessContext({ asked, versions, ready }: ContextReadings): ContextCheck {
-  if (versions.size === 0) return { kind: 'unknown', why: 'no node responded' };
-  const unresponsive = asked.filter((node) => !versions.has(node));
-  const notReady = asked.filter((node) => ready.get(node) === false);
-  const unknown = asked.filter((node) => versions.has(node) && !ready.has(node));
+export function assessContext({ requestedNodes, versions, ready }: ContextReadings): ContextCheck {
+  if (versions.size === 0) return { kind: 'unknown', reason: 'no node responded' };
+  const unresponsive = requestedNodes.filter((node) => !versions.has(node));
+  const notReady = requestedNodes.filter((node) => ready.get(node) === false);
+  const unknown = requestedNodes.filter((node) => versions.has(node) && !ready.has(node));
   const problems = [
     ...(unresponsive.length === 0 ? [] : [`not responding: ${formatNameList(unresponsive)}`]),
     ...(notReady.length === 0 ? [] : [`not ready: ${formatNameList(notReady)}`]),
@@ -27,7 +27,7 @@ export function assessContext({ asked, versions, ready }: ContextReadings): Cont
   return {
     kind: 'checked',
     health: isDegraded ? 'degraded' : unknown.length > 0 ? 'unknown' : 'healthy',
-    summary: problems.length === 0 ? `${pluralize(asked.length, 'node')} ready` : problems.join('; '),
+    summary: problems.length === 0 ? `${pluralize(requestedNodes.length, 'node')} ready` : problems.join('; '),
     versions: [...new Set(versions.values())].sort(compareVersions),
   };
 }

@@ -3,7 +3,7 @@ import type { Health } from '../health.ts';
 /** The result of a quick health check of another cluster. */
 export type ContextCheck =
   | { readonly kind: 'checking' }
-  | { readonly kind: 'unknown'; readonly why: string }
+  | { readonly kind: 'unknown'; readonly reason: string }
   | {
       readonly kind: 'checked';
       readonly health: Health;

@@ -83,9 +83,9 @@ function convertAuthorizers(old: OldFormReader, { isFirst, earlier }: Conversion
 
 const apiServerSubsystem: Subsystem = {
   name: 'api-server',
-  takes: [apiServerPath, 'cluster.controlPlane.localAPIServerPort'],
+  fieldPaths: [apiServerPath, 'cluster.controlPlane.localAPIServerPort'],
   isForControlPlanes: true,
-  makes(old, context) {
+  createDocuments(old, context) {
     const { isFirst } = context;
     const server = old.at(apiServerPath);
     refuseRelocatedArguments(old, server);
@@ -117,9 +117,9 @@ const createComponentSubsystem = (
   ...extraFields: readonly string[]
 ): Subsystem => ({
   name,
-  takes: [`cluster.${field}`, `machine.controlPlane.${field}`],
+  fieldPaths: [`cluster.${field}`, `machine.controlPlane.${field}`],
   isForControlPlanes: true,
-  makes: (old) =>
+  createDocuments: (old) =>
     buildDocument(kind, {
       enabled: readEnabledFlag(old.at(`machine.controlPlane.${field}`)),
       ...copyFields(old.at(`cluster.${field}`), 'image', ...extraFields, 'extraArgs', 'env', 'resources'),
@@ -128,9 +128,9 @@ const createComponentSubsystem = (
 
 const kubeProxySubsystem: Subsystem = {
   name: 'kube-proxy',
-  takes: ['cluster.proxy'],
+  fieldPaths: ['cluster.proxy'],
   isForControlPlanes: true,
-  makes(old) {
+  createDocuments(old) {
     const proxy = old.at('cluster.proxy');
     // The new form runs kube-proxy with a config file, so most arguments are ignored
     // (controllers/k8s/control_plane.go).
@@ -144,14 +144,14 @@ const kubeProxySubsystem: Subsystem = {
 const etcdEncryptionSubsystem: Subsystem = {
   // Existing Secrets become unreadable if the key names or their order change (k8stemplates/apiserver.go).
   name: 'secrets-encryption',
-  takes: ['cluster.secretboxEncryptionSecret', 'cluster.aescbcEncryptionSecret'],
+  fieldPaths: ['cluster.secretboxEncryptionSecret', 'cluster.aescbcEncryptionSecret'],
   isForControlPlanes: true,
-  makes(old, { earlier }) {
+  createDocuments(old, { earlier }) {
     const [secretbox, aescbc] = ['secretbox', 'aescbc'].map((name) =>
       omitIfUnset(old.at('cluster').take(`${name}EncryptionSecret`)),
     );
     if (!secretbox && !aescbc) return [];
-    if (etcdEncryptionSubsystem.takes.flatMap(earlier.values).some(Boolean))
+    if (etcdEncryptionSubsystem.fieldPaths.flatMap(earlier.values).some(Boolean))
       refuseSplitSetting(old, 'the encryption of Secrets');
     const providers = [
       ...(secretbox ? [{ secretbox: { keys: [{ name: 'key2', secret: secretbox }] } }] : []),
@@ -166,9 +166,9 @@ const etcdEncryptionSubsystem: Subsystem = {
 
 const serviceAccountSubsystem: Subsystem = {
   name: 'service-account',
-  takes: ['cluster.serviceAccount'],
+  fieldPaths: ['cluster.serviceAccount'],
   isForControlPlanes: true,
-  makes(old, { endpoint, others }) {
+  createDocuments(old, { endpoint, others }) {
     const privateKey = readPem(old, old.at('cluster.serviceAccount'), 'key');
     if (endpoint === null) old.refuse('the endpoint of the cluster, which issues the tokens, is not in this file');
     if (others.values('cluster.controlPlane.endpoint').some((other) => other !== endpoint)) {
@@ -186,9 +186,9 @@ export const controlPlaneSubsystems: readonly Subsystem[] = [
   serviceAccountSubsystem,
   {
     name: 'aggregator-ca',
-    takes: ['cluster.aggregatorCA'],
+    fieldPaths: ['cluster.aggregatorCA'],
     isForControlPlanes: true,
-    makes(old, { earlier }) {
+    createDocuments(old, { earlier }) {
       const authority = old.at('cluster.aggregatorCA');
       if (earlier.values('cluster.aggregatorCA').length > 0) refuseSplitSetting(old, 'cluster.aggregatorCA');
       const issuingCA = groupFields({ cert: readPem(old, authority, 'crt'), key: readPem(old, authority, 'key') });
@@ -201,9 +201,9 @@ export const controlPlaneSubsystems: readonly Subsystem[] = [
   kubeProxySubsystem,
   {
     name: 'core-dns',
-    takes: ['cluster.coreDNS'],
+    fieldPaths: ['cluster.coreDNS'],
     isForControlPlanes: true,
-    makes: (old) =>
+    createDocuments: (old) =>
       buildDocument('KubeCoreDNSConfig', {
         enabled: readEnabledFlag(old.at('cluster.coreDNS')),
         ...copyFields(old.at('cluster.coreDNS'), 'image'),
@@ -213,9 +213,9 @@ export const controlPlaneSubsystems: readonly Subsystem[] = [
   manifestsSubsystem,
   {
     name: 'talos-api-access',
-    takes: ['machine.features.kubernetesTalosAPIAccess'],
+    fieldPaths: ['machine.features.kubernetesTalosAPIAccess'],
     isForControlPlanes: true,
-    makes(old, context) {
+    createDocuments(old, context) {
       const path = 'machine.features.kubernetesTalosAPIAccess';
       const documents = buildDocument(
         'KubeTalosAPIAccessConfig',

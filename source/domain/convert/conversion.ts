@@ -29,7 +29,7 @@ export interface Conversion {
   readonly files: readonly ConvertedFile[];
   /** This covers machines whose files change (even by hand) and machines that talosctl rejects. */
   readonly machines: readonly MachineValidation[];
-  readonly mistakes: readonly FolderFileError[];
+  readonly fileErrors: readonly FolderFileError[];
   /** These files may contain old-form settings that could not be detected. */
   readonly unexamined: readonly string[];
   /** These assumptions were made because the folder lacks the information. */
@@ -56,5 +56,5 @@ export const hasAnythingToConvert = ({ files }: Conversion): boolean =>
   files.some(({ change, byHand }) => change !== null || byHand !== null);
 
 /** Returns true if a file or machine could not be read, or talosctl rejects a current configuration. */
-export const hasConversionProblems = ({ mistakes, unread, machines }: ConversionReport): boolean =>
-  mistakes.length + unread.length > 0 || machines.some(({ refused }) => refused !== null);
+export const hasConversionProblems = ({ fileErrors, unread, machines }: ConversionReport): boolean =>
+  fileErrors.length + unread.length > 0 || machines.some(({ refused }) => refused !== null);

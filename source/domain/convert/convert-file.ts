@@ -29,15 +29,15 @@ export interface ConversionAttempt {
 const isSubpath = (path: string, other: string): boolean => path.startsWith(`${other}.`);
 
 /** Lists other subsystems' paths that are nested in this one's, e.g. node settings under the kubelet. */
-const listNestedSubsystemPaths = ({ name, takes }: Subsystem): readonly string[] =>
+const listNestedSubsystemPaths = ({ name, fieldPaths }: Subsystem): readonly string[] =>
   convertibleSubsystems
     .filter((other) => other.name !== name)
-    .flatMap((other) => other.takes.filter((path) => takes.some((own) => isSubpath(path, own))));
+    .flatMap((other) => other.fieldPaths.filter((path) => fieldPaths.some((own) => isSubpath(path, own))));
 
 /** Lists the subsystem's paths in the document. An empty section counts, because Talos checks for presence. */
 export function listPresentPaths(main: PlainObject, subsystem: Subsystem): readonly string[] {
   const others = listNestedSubsystemPaths(subsystem);
-  return subsystem.takes.filter((path) => {
+  return subsystem.fieldPaths.filter((path) => {
     const value = getValueAtPath(main, parseFieldPath(path));
     if (!isPlainObject(value)) return value !== undefined;
     const names = Object.keys(value);
@@ -83,7 +83,7 @@ function tryConvertSubsystem(
   const kept = subsystem.keeps?.(old, context) ?? [];
   const places = listPresentPaths(main, subsystem).filter((path) => !kept.includes(path));
   if (places.length === 0) return null;
-  const documents = subsystem.makes(old, context);
+  const documents = subsystem.createDocuments(old, context);
   const deletes = places.find(old.deletes);
   const refusals = deletes
     ? [`${deletes} has a $patch: write that for the new documents by hand`]
@@ -98,9 +98,9 @@ function tryConvertSubsystem(
   return { subsystem, places, documents, refusals: [...new Set(refusals)] };
 }
 
-const listSubsystemKinds = ({ takes }: Subsystem): readonly string[] =>
+const listSubsystemKinds = ({ fieldPaths }: Subsystem): readonly string[] =>
   Object.keys(conflictingPathsByKind).filter((kind) =>
-    conflictingPathsByKind[kind]?.some((path) => takes.some((own) => path === own || isSubpath(path, own))),
+    conflictingPathsByKind[kind]?.some((path) => fieldPaths.some((own) => path === own || isSubpath(path, own))),
   );
 
 const hasSubsystem = (file: ConvertibleFile, subsystem: Subsystem): boolean =>

@@ -86,8 +86,8 @@ function canKeepKernelArguments(old: OldFormReader, { others, bootsWithUki }: Co
 /** This rule follows types/runtime/unattended_install.go in the Talos source. */
 export const installSubsystem: Subsystem = {
   name: 'install',
-  takes: [installPath],
-  makes(old, context) {
+  fieldPaths: [installPath],
+  createDocuments(old, context) {
     const section = old.at(installPath);
     if (section.in('extraKernelArgs').entries().length > 0) {
       old.refuse(

@@ -207,10 +207,10 @@ function convertInterface(
 /** This rule follows types/network, and link_config.go and operator_config.go in controllers/network. */
 export const interfacesSubsystem: Subsystem = {
   name: 'interfaces',
-  takes: [interfacesPath],
+  fieldPaths: [interfacesPath],
   // Any new link document turns off default DHCP on all other interfaces (Container.RunDefaultDHCPOperators).
   onRequest: 'afterwards, interfaces that are not listed stay down and get no address by DHCP',
-  makes: (old, { earlier }) =>
+  createDocuments: (old, { earlier }) =>
     old
       .at(interfacesPath)
       .entries()

@@ -48,7 +48,7 @@ function convertControlPlaneTaint(old: OldFormReader, { role, isFirst, earlier }
 const nodeSubsystem: Subsystem = {
   // This rule follows types/k8s/node.go and k8sNodeConfigShim in types/v1alpha1/v1alpha1_k8s_bridge.go.
   name: 'node',
-  takes: [
+  fieldPaths: [
     'machine.nodeLabels',
     'machine.nodeAnnotations',
     'machine.nodeTaints',
@@ -57,7 +57,7 @@ const nodeSubsystem: Subsystem = {
     'machine.kubelet.skipNodeRegistration',
     ...allowSchedulingPaths,
   ],
-  makes(old, context) {
+  createDocuments(old, context) {
     if (context.role === null && context.isFirst) {
       old.refuse('control planes need a label and a taint in the new form, but this file is also for workers');
     }
@@ -79,8 +79,8 @@ const nodeSubsystem: Subsystem = {
 const kubeletSubsystem: Subsystem = {
   // The new form has no extra mounts, which Longhorn needs, for example (types/k8s/kubelet.go).
   name: 'kubelet',
-  takes: ['machine.kubelet'],
-  makes(old, { earlier, others }) {
+  fieldPaths: ['machine.kubelet'],
+  createDocuments(old, { earlier, others }) {
     const kubelet = old.at('machine.kubelet');
     const isDisabled =
       kubelet.read('disableManifestsDirectory') ??
@@ -131,8 +131,8 @@ const defaultSubnets = { podSubnets: ['10.244.0.0/16'], serviceSubnets: ['10.96.
 
 const clusterNetworkSubsystem: Subsystem = {
   name: 'cluster-network',
-  takes: ['cluster.network'],
-  makes(old, context) {
+  fieldPaths: ['cluster.network'],
+  createDocuments(old, context) {
     const found = old.at('cluster.network');
     if (found.value === null) return [];
     const subnets = Object.entries(defaultSubnets).map(([name, fallback]) => {
@@ -179,9 +179,9 @@ export const kubernetesSubsystems: readonly Subsystem[] = [
   kubeletSubsystem,
   {
     name: 'static-pods',
-    takes: ['machine.pods'],
+    fieldPaths: ['machine.pods'],
     canCoexist: true,
-    makes: (old) =>
+    createDocuments: (old) =>
       old
         .at('machine.pods')
         .entries()
@@ -193,8 +193,8 @@ export const kubernetesSubsystems: readonly Subsystem[] = [
   },
   {
     name: 'kubeprism',
-    takes: ['machine.features.kubePrism'],
-    makes(old, context) {
+    fieldPaths: ['machine.features.kubePrism'],
+    createDocuments(old, context) {
       const port =
         omitIfUnset(old.at('machine.features.kubePrism').take('port')) ?? (context.isFirst ? 7445 : undefined);
       return isFeatureEnabled(old, 'machine.features.kubePrism', context)
@@ -204,8 +204,8 @@ export const kubernetesSubsystems: readonly Subsystem[] = [
   },
   {
     name: 'discovery-identity',
-    takes: ['cluster.id', 'cluster.secret'],
-    makes: (old) =>
+    fieldPaths: ['cluster.id', 'cluster.secret'],
+    createDocuments: (old) =>
       buildDocument('DiscoveryIdentityConfig', {
         clusterID: omitIfUnset(old.at('cluster').take('id')),
         clusterSecret: omitIfUnset(old.at('cluster').take('secret')),
@@ -214,8 +214,8 @@ export const kubernetesSubsystems: readonly Subsystem[] = [
   {
     // This rule follows types/v1alpha1/v1alpha1_discoveryconfig.go in the Talos source.
     name: 'discovery',
-    takes: ['cluster.discovery'],
-    makes(old, context) {
+    fieldPaths: ['cluster.discovery'],
+    createDocuments(old, context) {
       const { isFirst, earlier, others } = context;
       const registries = 'cluster.discovery.registries';
       const [hasKubernetes, hasService] = ['kubernetes', 'service'].map(
@@ -234,8 +234,8 @@ export const kubernetesSubsystems: readonly Subsystem[] = [
   },
   {
     name: 'cluster',
-    takes: ['cluster.clusterName', 'cluster.controlPlane.endpoint'],
-    makes(old, { role, others, has }) {
+    fieldPaths: ['cluster.clusterName', 'cluster.controlPlane.endpoint'],
+    createDocuments(old, { role, others, has }) {
       // Every control plane has a service account. If it is not in these files, it may be in the old form elsewhere.
       const isAccountKnown =
         old.at('cluster.serviceAccount').isPresent ||
@@ -260,7 +260,7 @@ export const kubernetesSubsystems: readonly Subsystem[] = [
   clusterNetworkSubsystem,
   {
     name: 'kubernetes-ca',
-    takes: ['cluster.ca', 'cluster.acceptedCAs'],
-    makes: (old, context) => buildDocument('KubeAPIServerCAConfig', convertKubernetesCa(old, context)),
+    fieldPaths: ['cluster.ca', 'cluster.acceptedCAs'],
+    createDocuments: (old, context) => buildDocument('KubeAPIServerCAConfig', convertKubernetesCa(old, context)),
   },
 ];

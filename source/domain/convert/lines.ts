@@ -103,8 +103,8 @@ export function backupNoticeLines({ folder }: ConversionReport, copied: readonly
 }
 
 function explainNothingToConvert(report: ConversionReport): string {
-  const { files, mistakes, unexamined } = report;
-  if (files.length === 0 && mistakes.length > 0) return 'no configuration could be read';
+  const { files, fileErrors, unexamined } = report;
+  if (files.length === 0 && fileErrors.length > 0) return 'no configuration could be read';
   const parts = new Set(files.flatMap(({ stays }) => stays.map(({ subsystem }) => subsystem)));
   if (parts.size > 0)
     return `${pluralize(parts.size, 'part')} in the old form cannot be converted yet, for the reasons above. Talos 1.14 still accepts the old form.`;

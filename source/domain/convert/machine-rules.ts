@@ -114,9 +114,9 @@ function convertRegistryConfig(
 const diskEncryptionSubsystem: Subsystem = {
   // The encryption keys have the same fields in both forms (types/block/volume_config.go).
   name: 'disk-encryption',
-  takes: ['machine.systemDiskEncryption'],
+  fieldPaths: ['machine.systemDiskEncryption'],
   since: '1.14',
-  makes(old, { earlier, others, has }) {
+  createDocuments(old, { earlier, others, has }) {
     const disks = old.at('machine.systemDiskEncryption');
     return [
       ['state', 'STATE'],
@@ -140,9 +140,9 @@ const diskEncryptionSubsystem: Subsystem = {
 
 const kernelModulesSubsystem: Subsystem = {
   name: 'kernel-modules',
-  takes: ['machine.kernel.modules'],
+  fieldPaths: ['machine.kernel.modules'],
   canCoexist: true,
-  makes: (old, { earlier }) =>
+  createDocuments: (old, { earlier }) =>
     old
       .at('machine.kernel.modules')
       .entries()
@@ -166,9 +166,9 @@ const createVerbatimSubsystem = (
   options: Pick<Subsystem, 'canCoexist'> = {},
 ): Subsystem => ({
   name,
-  takes: [place],
+  fieldPaths: [place],
   ...options,
-  makes: (old) => buildDocument(kind, { [field]: old.at(place).whole() as DocumentContent | undefined }),
+  createDocuments: (old) => buildDocument(kind, { [field]: old.at(place).whole() as DocumentContent | undefined }),
 });
 
 /** These rules cover the operating system except its network (types/runtime, types/cri and types/block). */
@@ -180,17 +180,17 @@ export const machineSubsystems: readonly Subsystem[] = [
   createVerbatimSubsystem('environment', 'machine.env', 'EnvironmentConfig', 'variables', { canCoexist: true }),
   {
     name: 'runtime-spec',
-    takes: [runtimeSpecPath],
-    makes(old, { earlier }) {
+    fieldPaths: [runtimeSpecPath],
+    createDocuments(old, { earlier }) {
       if (earlier.values(runtimeSpecPath).length > 0) refuseSplitSetting(old, runtimeSpecPath);
       return buildDocument('CRIBaseRuntimeSpecConfig', { overrides: old.at(runtimeSpecPath).whole() });
     },
   },
   {
     name: 'files',
-    takes: ['machine.files'],
+    fieldPaths: ['machine.files'],
     canCoexist: true,
-    makes: (old, { earlier }) =>
+    createDocuments: (old, { earlier }) =>
       old
         .at('machine.files')
         .entries()
@@ -199,8 +199,8 @@ export const machineSubsystems: readonly Subsystem[] = [
   {
     // A registry document overrides the old form (types/cri/registry_*.go).
     name: 'registries',
-    takes: ['machine.registries'],
-    makes: (old, { earlier }) => [
+    fieldPaths: ['machine.registries'],
+    createDocuments: (old, { earlier }) => [
       ...old
         .at('machine.registries.mirrors')
         .entries()
@@ -215,8 +215,8 @@ export const machineSubsystems: readonly Subsystem[] = [
   installSubsystem,
   {
     name: 'image-cache',
-    takes: ['machine.features.imageCache'],
-    makes: (old) =>
+    fieldPaths: ['machine.features.imageCache'],
+    createDocuments: (old) =>
       buildDocument('ImageCacheConfig', {
         local: groupFields({ enabled: old.at('machine.features.imageCache').take('localEnabled') }),
       }),

@@ -70,12 +70,12 @@ export const convertCniManifests = (old: OldFormReader, context: ConversionConte
 
 export const manifestsSubsystem: Subsystem = {
   name: 'manifests',
-  takes: [extra, headers, inline],
+  fieldPaths: [extra, headers, inline],
   canCoexist: true,
   // The network plugin may stay in the old form, and then still needs the headers.
   keeps: (old, { others }) =>
     [old.at(cniUrlsPath).value ?? [], ...others.values(cniUrlsPath)].flat().length > 0 ? [headers] : [],
-  makes(old, context) {
+  createDocuments(old, context) {
     if (omitIfUnset(old.at(headers).whole()) && context.others.values(extra).flat().length > 0) {
       refuseSplitSetting(old, `${extra} with ${headers}`);
     }

@@ -16,8 +16,8 @@ const networkPath = 'machine.network';
 export const networkSubsystems: readonly Subsystem[] = [
   {
     name: 'hostname',
-    takes: [`${networkPath}.hostname`, 'machine.features.stableHostname'],
-    makes(old, { isFirst, earlier }) {
+    fieldPaths: [`${networkPath}.hostname`, 'machine.features.stableHostname'],
+    createDocuments(old, { isFirst, earlier }) {
       const hostname = omitIfUnset(old.at(networkPath).take('hostname'));
       const isStable = old.at('machine.features').read('stableHostname');
       // Another file may enable the automatic host name, which conflicts with a static one.
@@ -29,8 +29,8 @@ export const networkSubsystems: readonly Subsystem[] = [
   },
   {
     name: 'resolver',
-    takes: ['nameservers', 'searchDomains', 'disableSearchDomain'].map((name) => `${networkPath}.${name}`),
-    makes(old) {
+    fieldPaths: ['nameservers', 'searchDomains', 'disableSearchDomain'].map((name) => `${networkPath}.${name}`),
+    createDocuments(old) {
       const section = old.at(networkPath);
       const servers = section.in('nameservers').entries();
       return buildDocument('ResolverConfig', {
@@ -45,9 +45,9 @@ export const networkSubsystems: readonly Subsystem[] = [
   {
     // Talos 1.13 has ResolverConfig, but not its `hostDNS` field.
     name: 'host-dns',
-    takes: ['machine.features.hostDNS'],
+    fieldPaths: ['machine.features.hostDNS'],
     since: '1.14',
-    makes: (old) =>
+    createDocuments: (old) =>
       buildDocument('ResolverConfig', {
         hostDNS: groupFields(
           copyFields(old.at('machine.features.hostDNS'), 'enabled', 'forwardKubeDNSToHost', 'resolveMemberNames'),
@@ -56,9 +56,9 @@ export const networkSubsystems: readonly Subsystem[] = [
   },
   {
     name: 'hosts',
-    takes: [`${networkPath}.extraHostEntries`],
+    fieldPaths: [`${networkPath}.extraHostEntries`],
     canCoexist: true,
-    makes: (old) =>
+    createDocuments: (old) =>
       old
         .at(`${networkPath}.extraHostEntries`)
         .entries()
@@ -69,8 +69,8 @@ export const networkSubsystems: readonly Subsystem[] = [
   },
   {
     name: 'kubespan',
-    takes: [`${networkPath}.kubespan`],
-    makes(old, { earlier }) {
+    fieldPaths: [`${networkPath}.kubespan`],
+    createDocuments(old, { earlier }) {
       const mtu = `${networkPath}.kubespan.mtu`;
       if (old.at(mtu).value === 0 && earlier.values(mtu).length > 0) refuseSplitSetting(old, mtu);
       return buildDocument(
@@ -89,8 +89,8 @@ export const networkSubsystems: readonly Subsystem[] = [
   },
   {
     name: 'time',
-    takes: ['machine.time'],
-    makes(old) {
+    fieldPaths: ['machine.time'],
+    createDocuments(old) {
       const time = old.at('machine.time');
       return buildDocument('TimeSyncConfig', {
         enabled: readEnabledFlag(time),

@@ -33,7 +33,7 @@ export const conflictingPathsByKind: Readonly<Record<string, readonly string[]>>
   ImageCacheConfig: ['machine.features.imageCache'],
   KubeletConfig: ['machine.kubelet'],
   KubeCredentialProviderConfig: ['machine.kubelet'],
-  KubeNodeConfig: convertibleSubsystems.find(({ name }) => name === 'node')?.takes ?? [],
+  KubeNodeConfig: convertibleSubsystems.find(({ name }) => name === 'node')?.fieldPaths ?? [],
   KubePrismConfig: ['machine.features.kubePrism'],
   KubeTalosAPIAccessConfig: ['machine.features.kubernetesTalosAPIAccess'],
   // The old `cluster.discovery` conflicts too, because it works only with the old `cluster.id` and `cluster.secret`.

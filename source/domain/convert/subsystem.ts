@@ -46,7 +46,7 @@ export interface ConversionContext {
 export interface Subsystem {
   readonly name: string;
   /** These are the subsystem's field paths in the main document. */
-  readonly takes: readonly string[];
+  readonly fieldPaths: readonly string[];
   /** The first Talos minor version that supports the subsystem. Set only if its document kinds are older than that. */
   readonly since?: string;
   /** Talos accepts both forms together, and the new form takes precedence. */
@@ -57,7 +57,7 @@ export interface Subsystem {
   readonly onRequest?: string;
   /** Returns the paths that are copied but not removed, because another subsystem also uses them. */
   keeps?(old: OldFormReader, context: ConversionContext): readonly string[];
-  makes(old: OldFormReader, context: ConversionContext): readonly NewDocument[];
+  createDocuments(old: OldFormReader, context: ConversionContext): readonly NewDocument[];
 }
 
 type DocumentFields = Readonly<Record<string, DocumentContent | undefined>>;

@@ -14,7 +14,7 @@ export const isPathWithin = (place: string, other: string): boolean =>
 
 export function isAffectedBy({ subsystem, documents }: ConversionAttempt, { places }: UnanalysableSettings): boolean {
   const needed = [
-    ...subsystem.takes,
+    ...subsystem.fieldPaths,
     ...documents.flatMap(({ kind }) => [kind, ...(conflictingPathsByKind[kind] ?? [])]),
   ];
   return needed.some((one) => places.some((place) => isPathWithin(one, place) || isPathWithin(place, one)));
@@ -22,18 +22,20 @@ export function isAffectedBy({ subsystem, documents }: ConversionAttempt, { plac
 
 export const listAffectedSubsystems = ({ places }: UnanalysableSettings): readonly string[] =>
   convertibleSubsystems
-    .filter(({ takes }) => takes.some((own) => places.some((place) => isPathWithin(place, own))))
+    .filter(({ fieldPaths }) => fieldPaths.some((own) => places.some((place) => isPathWithin(place, own))))
     .map(({ name }) => name);
 
 /** Returns true if a whole section cannot be analysed, so it is unknown which subsystems the file sets in it. */
 export function coversWholeSection({ places }: UnanalysableSettings): boolean {
-  const all = convertibleSubsystems.flatMap(({ takes }) => takes);
+  const all = convertibleSubsystems.flatMap(({ fieldPaths }) => fieldPaths);
   return places.some((place) => !all.includes(place) && all.some((own) => isPathWithin(own, place)));
 }
 
 /** Lists the old-form paths that a text may set when only its field names are known. */
 export const findPathsByFieldNames = (names: ReadonlySet<string>): readonly string[] =>
-  convertibleSubsystems.flatMap(({ takes }) => takes).filter((place) => names.has(place.replace(/^.*\./, '')));
+  convertibleSubsystems
+    .flatMap(({ fieldPaths }) => fieldPaths)
+    .filter((place) => names.has(place.replace(/^.*\./, '')));
 
 /** Flattens a value into path and value pairs. A list or a deleted section counts as one value. */
 export function listLeafValues(

@@ -147,9 +147,9 @@ export type DeployStep =
       /** These control planes are not responding, and may already run a cluster with these secrets. */
       readonly silent: readonly string[];
       /** These control planes were sent a bootstrap request earlier, and have since been left out. */
-      readonly told: readonly string[];
+      readonly alreadyBootstrapped: readonly string[];
     }
-  | { readonly kind: 'wait'; readonly words: string; readonly isEtcdStarting?: true }
+  | { readonly kind: 'wait'; readonly text: string; readonly isEtcdStarting?: true }
   /** The machine needs the user's attention. */
   | { readonly kind: 'stuck'; readonly address: string }
   /** The user has left out all machines, or all control planes of a new cluster. */
@@ -173,7 +173,7 @@ function getBootstrapStep(
   const controlPlanes = all.filter(({ role, isLeftOut }) => role === 'controlplane' && !isLeftOut);
   if (controlPlanes.some(({ etcd }) => etcd === 'running' || etcd === 'learner')) return null;
   if (bootstrap !== null && now - bootstrap.at < bootstrapTimeoutMs) {
-    return { kind: 'wait', words: 'etcd is starting; this takes about a minute', isEtcdStarting: true };
+    return { kind: 'wait', text: 'etcd is starting; this takes about a minute', isEtcdStarting: true };
   }
   const ready = controlPlanes.filter(({ etcd }) => etcd === 'waiting' || etcd === 'timed out');
   // A machine that got a bootstrap request may have started a cluster, so bootstrapping another is unsafe.
@@ -184,14 +184,14 @@ function getBootstrapStep(
   if (!first || unresolved.length > 0) {
     return {
       kind: 'wait',
-      words: `Waiting until ${joinHostnames(unresolved.length > 0 ? unresolved : controlPlanes)} can start etcd`,
+      text: `Waiting until ${joinHostnames(unresolved.length > 0 ? unresolved : controlPlanes)} can start etcd`,
     };
   }
   // A machine that is still installing cannot be running a cluster yet.
   const silent = controlPlanes.filter((one) => !ready.includes(one) && one.situation !== 'installing');
   const unknown = hasNewSecrets ? [] : [...silent.map(({ hostname }) => hostname), ...others];
   const before = requested.filter(({ isLeftOut }) => isLeftOut).map(({ hostname }) => hostname);
-  return { kind: 'bootstrap', address: first.address, silent: unknown, told: before };
+  return { kind: 'bootstrap', address: first.address, silent: unknown, alreadyBootstrapped: before };
 }
 
 /**
@@ -212,12 +212,12 @@ export function decideNextDeployStep(all: readonly DeployedMachine[], history: D
   const timedOut = machines.find(({ etcd }) => etcd === 'timed out');
   if (timedOut) return { kind: 'stuck', address: timedOut.address };
   const late = machines.filter(({ situation, isReady }) => situation !== 'member' || !isReady);
-  if (late.length > 0) return { kind: 'wait', words: `Waiting for ${joinHostnames(late)}` };
+  if (late.length > 0) return { kind: 'wait', text: `Waiting for ${joinHostnames(late)}` };
   const learners = machines.filter(({ etcd }) => etcd === 'learner');
   return learners.length === 0
     ? { kind: 'finished' }
     : {
         kind: 'wait',
-        words: `Waiting until ${joinHostnames(learners)} can vote in etcd; this can take a few minutes`,
+        text: `Waiting until ${joinHostnames(learners)} can vote in etcd; this can take a few minutes`,
       };
 }

@@ -9,7 +9,7 @@ import { createCheck, type DoctorCheck, type DoctorFinding } from './finding.ts'
 export interface ClusterAccessState {
   readonly now: number;
   /** The failure that prevents all reads, or null if something can be read. */
-  readonly trouble: Failure | null;
+  readonly accessFailure: Failure | null;
   /** The expiry time of the talosconfig's certificate in ms since the epoch, or null if unknown. */
   readonly certificateNotAfter: number | null;
 }
@@ -34,7 +34,7 @@ export function checkClientCertificate(
     ...clusterFindingFields,
     name: 'talosconfig',
     key: 'talosconfig',
-    gravity: isExpired ? 'bad' : (notAfter ?? 0) - now < expiryWarningMs ? 'warning' : 'notice',
+    severity: isExpired ? 'bad' : (notAfter ?? 0) - now < expiryWarningMs ? 'warning' : 'notice',
     text: `the talosconfig’s ${expiryText}`,
     ...(isExpired
       ? {
@@ -44,13 +44,13 @@ export function checkClientCertificate(
       : {
           next: 'Renew it before it expires.',
           run: formatConfigNewCommand('os:admin', controlPlane),
-          fix: { does: 'renew' },
+          fix: { action: 'renew' },
         }),
     since: isExpired ? notAfter : null,
   };
   if (notAfter === null) return createCheck('talosconfig', 'config info', null, { state: 'not read' });
-  const fine = `valid until ${new Date(notAfter).toISOString().slice(0, 10)}`;
-  return createCheck('talosconfig', 'config info', expiryText !== null && finding, { fine });
+  const summary = `valid until ${new Date(notAfter).toISOString().slice(0, 10)}`;
+  return createCheck('talosconfig', 'config info', expiryText !== null && finding, { summary });
 }
 
 /** Several machines rarely fail at once, so the cause is probably the connection to them. */
@@ -81,19 +81,19 @@ export function checkClusterAccess(
   { certificateNotAfter, now, ...access }: ClusterAccessState,
   diagnosedNodes: readonly DiagnosedNode[],
 ): DoctorCheck {
-  const trouble = access.trouble ?? explainTotalOutage(diagnosedNodes);
+  const trouble = access.accessFailure ?? explainTotalOutage(diagnosedNodes);
   // The certificate check already reports an expired certificate.
   const isAlreadyReported = trouble?.kind === 'certificate-expired' && (certificateNotAfter ?? now + 1) <= now;
   const finding = (failure: Failure): DoctorFinding => ({
     ...clusterFindingFields,
     name: failure.kind === 'certificate-expired' ? 'talosconfig' : 'access',
     key: 'access',
-    gravity: 'bad',
+    severity: 'bad',
     text: failure.message,
     next:
       failure.hint ??
       (isClientSideFailure(failure) ? 'Nothing can be read until this works.' : 'Check the network to the cluster.'),
   });
   const isFound = trouble !== null && !isAlreadyReported && !isExplainedByNodes(trouble, diagnosedNodes);
-  return createCheck('connection to the cluster', 'version', isFound && finding(trouble), { fine: 'open' });
+  return createCheck('connection to the cluster', 'version', isFound && finding(trouble), { summary: 'open' });
 }

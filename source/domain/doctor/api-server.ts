@@ -17,7 +17,7 @@ export function checkApiServer({ node }: Pick<DiagnosedNode, 'node'>): readonly 
     name: 'static-pods',
     key: apiServerFindingKey,
     node: node.address,
-    gravity: 'bad',
+    severity: 'bad',
     text: describeApiServerProblem(problem).filter(Boolean).join(': '),
     next: 'Check the kube-apiserver log, and undo the last change to its configuration.',
     opens: { tab: 'containers' },

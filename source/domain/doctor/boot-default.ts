@@ -30,7 +30,7 @@ export function checkBootDefault(
     name: 'boot-default',
     key: 'boot-default',
     node: node.address,
-    gravity: isCertain ? 'bad' : 'warning',
+    severity: isCertain ? 'bad' : 'warning',
     text: isCertain
       ? `${version} did not boot, but its next boot starts it again`
       : `runs ${running}, but its next boot starts ${version}`,

@@ -34,8 +34,8 @@ const compareByKind = (a: DoctorFinding, b: DoctorFinding): number =>
 
 /** Rank 0 is the most urgent. */
 function getUrgencyRank({ cause, follows }: CauseWithEffects): number {
-  const isBad = ({ gravity, name }: DoctorFinding): boolean =>
-    gravity === 'bad' && name !== 'dns' && name !== 'unknown';
+  const isBad = ({ severity, name }: DoctorFinding): boolean =>
+    severity === 'bad' && name !== 'dns' && name !== 'unknown';
   if (isApplicationFinding(cause)) return 3;
   if ([cause, ...follows].some(isBad)) return 0;
   return follows.length === 0 && hasTrait(cause.name, 'lasting') ? 2 : 1;
@@ -61,7 +61,7 @@ export function groupByRootCause(findings: readonly DoctorFinding[]): readonly C
   const suspects = findings
     .filter(isQuorumFinding)
     .flatMap((quorum) => listPossibleCauses(quorum, index))
-    .filter(({ gravity }) => gravity === 'bad');
+    .filter(({ severity }) => severity === 'bad');
   const quorumCauses = new Set(suspects.map((one) => findRoot(one)));
   const getRank = (problem: CauseWithEffects): number =>
     isQuorumFinding(problem.cause) ? -1 : quorumCauses.has(problem.cause) ? -2 : getUrgencyRank(problem);

@@ -40,7 +40,7 @@ const buildSettingFinding = (
   name: 'setting',
   key: `setting:${key}`,
   node: node.address,
-  gravity: 'bad',
+  severity: 'bad',
   opens: { tab: 'overview' },
   ...rest,
 });

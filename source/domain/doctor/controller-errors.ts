@@ -70,7 +70,7 @@ function buildControllerFinding(last: TalosMessage, since: number, verb: string,
     key: `controller:${last.controller}`,
     subject: getMessageSignature(quote),
     // If a controller that prepares Kubernetes crashes, the node is left with old settings and certificates.
-    gravity: explains && last.text === 'controller failed' ? 'warning' : 'notice',
+    severity: explains && last.text === 'controller failed' ? 'warning' : 'notice',
     text: `${last.controller} ${verb}${isShort ? `: ${quote}` : verb === 'reports' ? ' an error' : ''}`,
     evidence: [{ label: 'Talos log', text: quote }],
     next: 'Fix what the error names, usually in the machine config. Talos then retries automatically.',
@@ -108,7 +108,7 @@ function findTimeServerProblems(messages: readonly TalosMessage[], { getDetail, 
   return {
     name: 'clock',
     key: 'clock:servers',
-    gravity: 'warning',
+    severity: 'warning',
     isAlone: true,
     text: 'its time servers have stopped responding',
     next: 'Check that it can reach them on UDP port 123, or set others. Do that before you reboot it: etcd and the kubelet wait for the time.',
@@ -140,7 +140,7 @@ function findApiAccessProblems(messages: readonly TalosMessage[], diagnosed: Dia
   return {
     name: 'api-access',
     key: 'api-access',
-    gravity: host === '' ? 'notice' : 'warning',
+    severity: host === '' ? 'notice' : 'warning',
     ...(host === ''
       ? {
           text: `Talos' requests to Kubernetes keep failing: ${reason}`,

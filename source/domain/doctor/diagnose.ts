@@ -80,7 +80,7 @@ export interface DiagnosedCluster extends ClusterAccessState {
   /** The changes are oldest first, and matched to current addresses by `mapChangesToNodes`. */
   readonly changes: readonly PastChange[];
   /** This is null if there is no Kubernetes upgrade that can be undone. */
-  readonly wayBack: KubernetesRollback | null;
+  readonly kubernetesRollback: KubernetesRollback | null;
   /** This maps each address to the boots that followed an unexpected stop. */
   readonly stops?: ReadonlyMap<string, readonly KnownBoot[]>;
 }
@@ -141,7 +141,7 @@ function runKubernetesChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] 
 }
 
 export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] {
-  const { diagnosedNodes, etcd, warnings, changes, wayBack } = cluster;
+  const { diagnosedNodes, etcd, warnings, changes, kubernetesRollback } = cluster;
   const nodes = diagnosedNodes.map(({ node }) => node);
   const changesByNode = Map.groupBy(changes, ({ node }) => node);
   return [
@@ -159,7 +159,7 @@ export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorChec
           ]
         : runAllNodeChecks(diagnosed, nodes, changesByNode.get(diagnosed.node.address) ?? []).map((check) =>
             mapFindings(check, (one) =>
-              withRollbackRemedy(withTalosLogEvidence(one, diagnosed), diagnosed.node, wayBack),
+              withRollbackRemedy(withTalosLogEvidence(one, diagnosed), diagnosed.node, kubernetesRollback),
             ),
           ),
     ),
@@ -245,7 +245,7 @@ function buildFindingGroups(
       );
     const quoted = [...new Set(quotes)].slice(0, maxNoticesQuoted).map((text) => ({ label: 'notice', text }));
     const explains = !isProblemFinding(cause) && follows.some(isProblemFinding);
-    const shown: DoctorFinding = explains ? { ...cause, gravity: 'warning' } : cause;
+    const shown: DoctorFinding = explains ? { ...cause, severity: 'warning' } : cause;
     return {
       key: JSON.stringify([name, key, text]),
       cause: quoted.length === 0 ? shown : { ...shown, evidence: [...(shown.evidence ?? []), ...quoted] },

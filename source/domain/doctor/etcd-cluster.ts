@@ -81,7 +81,7 @@ function findSplitClusters(
     name: 'etcd-split',
     key: 'etcd:split',
     node: null,
-    gravity: 'bad',
+    severity: 'bad',
     text: `the control planes run ${sides.length} separate etcd clusters: more than one was bootstrapped`,
     next: 'Take a snapshot of each, and find out which one has your workloads. Then wipe the etcd data of the other control planes only, so that they join it.',
     run: sides
@@ -124,7 +124,7 @@ function findOrphanedMembers(
       name: 'etcd-leftover',
       key: `etcd:leftover:${id}`,
       node: own?.node.address ?? null,
-      gravity: 'bad',
+      severity: 'bad',
       text: `etcd member ${id} has no machine, but still counts for the quorum`,
       next: 'If its machine is permanently gone, remove the member. Otherwise, switch the machine on.',
       run: talosctlLine('-n', healthyNode.node.address, 'etcd', 'remove-member', id),

@@ -23,7 +23,7 @@ function getWipeInstructions({ node, getDetail }: DiagnosedNode) {
 const buildLogEvidenceFields = ({ node }: DiagnosedNode, { line }: EtcdLogEntry) =>
   ({
     node: node.address,
-    gravity: 'bad',
+    severity: 'bad',
     opens: { log: 'etcd' },
     evidence: [{ label: 'etcd log', text: cleanLogLine(line) }],
   }) as const;
@@ -66,7 +66,7 @@ function findRemovedMember(diagnosed: DiagnosedNode): Findings<DoctorFinding> {
   const base = { ...buildLogEvidenceFields(diagnosed, entry), name: 'etcd-data', key: 'etcd:removed' } as const;
   // `etcd leave` stops the service and deletes the data.
   if (getEtcdService(node)?.state === 'Finished') {
-    return { ...base, text: 'it has left etcd', next: 'To make it join again, reboot it.', fix: { does: 'reboot' } };
+    return { ...base, text: 'it has left etcd', next: 'To make it join again, reboot it.', fix: { action: 'reboot' } };
   }
   const text = 'it was removed from etcd, and cannot join again with its old data';
   if (!hasQuorumWithoutMember(diagnosed)) {

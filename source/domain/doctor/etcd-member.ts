@@ -41,14 +41,14 @@ export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): Doctor
     name: 'bootstrap',
     key: 'bootstrap',
     node: null,
-    gravity: 'bad',
+    severity: 'bad',
     text: 'etcd has not started on any control plane: a new cluster waits for its bootstrap',
     next: 'If the cluster is new, run this once, on one control plane. If it had data before, restore a snapshot instead.',
     run: talosctlLine('-n', first.node.address, 'bootstrap'),
     opens: etcdTabLink,
     since: since || null,
   };
-  return createCheck('bootstrap', 'service etcd', isDue && finding, { fine: 'done' });
+  return createCheck('bootstrap', 'service etcd', isDue && finding, { summary: 'done' });
 }
 
 /** Explains why a control plane without data cannot join. Its etcd has never run, so there is no log. */
@@ -90,7 +90,7 @@ function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): Docto
     name: 'etcd-join',
     key: since === null ? 'etcd:learner' : 'etcd:member',
     node: node.address,
-    gravity: isLate && since !== null ? 'bad' : 'warning',
+    severity: isLate && since !== null ? 'bad' : 'warning',
     text:
       since === null
         ? `its etcd member ${learnerProblem.wording}, without a vote`
@@ -116,7 +116,7 @@ function formatNoSpaceCommands({ members }: EtcdSummary): string {
 
 function findMemberProblems(
   diagnosed: DiagnosedNode,
-  { id, standing, reason, alarms, role, silentSince }: EtcdMemberView,
+  { id, health, reason, alarms, role, silentSince }: EtcdMemberView,
 ): Findings<DoctorFinding> {
   const { node, etcd } = diagnosed;
   const preparing = getPreparingSince(diagnosed);
@@ -128,7 +128,7 @@ function findMemberProblems(
     ...problem,
     ...rest,
     node: node.address,
-    gravity: 'bad',
+    severity: 'bad',
     text: problem.name === 'etcd-alarm' ? `etcd ${wording}` : `its etcd member ${wording}`,
   });
   const own = alarms.filter((alarm) => alarm !== 'CORRUPT' || !isCorruptEverywhere(etcd));
@@ -145,7 +145,7 @@ function findMemberProblems(
   const foreign = isListed ? null : findForeignEtcdData(diagnosed);
   if (foreign) return [raised, foreign];
   if (role === 'learner' || preparing !== null) return [raised, buildJoinFinding(diagnosed, preparing)];
-  if (standing !== 'unhealthy') return raised;
+  if (health !== 'unhealthy') return raised;
   // If no member has a leader, the quorum finding already reports it.
   if (getFreshEtcdStatus(node) !== null && etcd.leaderId === null && !etcd.isPending) return raised;
   // After 30 minutes Talos gives up joining.
@@ -157,7 +157,7 @@ function findMemberProblems(
     const text = 'the request for its etcd status timed out';
     return [
       raised,
-      { ...unhealthy, name: 'unknown', gravity: 'warning', text, next: tryAgainRemedy, evidenceLogs: [] },
+      { ...unhealthy, name: 'unknown', severity: 'warning', text, next: tryAgainRemedy, evidenceLogs: [] },
     ];
   }
   const unlistedFields = { text: problem.wording, next: 'Check its etcd log.' };
@@ -169,13 +169,13 @@ function findMemberProblems(
 export function checkEtcdMember(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
   const { node, member } = diagnosed;
   if (!member || isUnresponsive(node)) return [];
-  const { standing, reason } = member;
-  const isRead = standing === 'healthy' || standing === 'unhealthy';
+  const { health, reason } = member;
+  const isRead = health === 'healthy' || health === 'unhealthy';
   return [
     createCheck('etcd', 'etcd status', findMemberProblems(diagnosed, member), {
-      state: isRead ? 'read' : standing === 'reading' ? 'reading' : 'not read',
-      fine: isRead ? 'healthy' : standing === 'not known' ? reason : null,
-      error: standing === 'not allowed' ? { kind: 'permission', message: etcdNotAllowedMessage, hint: null } : null,
+      state: isRead ? 'read' : health === 'reading' ? 'reading' : 'not read',
+      summary: isRead ? 'healthy' : health === 'not known' ? reason : null,
+      error: health === 'not allowed' ? { kind: 'permission', message: etcdNotAllowedMessage, hint: null } : null,
     }),
   ];
 }

@@ -98,7 +98,7 @@ function buildPeerFinding(
       // cluster.
       node: unhealthy.length === 1 ? (unhealthy[0]?.node.address ?? null) : null,
       concerns: involved.map(({ node }) => node.address),
-      gravity: unhealthy.length === 0 ? 'warning' : 'bad',
+      severity: unhealthy.length === 0 ? 'warning' : 'bad',
       ...(unhealthy.length === 0 && { isAlone: true }),
       ...describe(new Intl.ListFormat('en-GB').format(involved.map(getName).toSorted())),
       opens: etcdTabLink,

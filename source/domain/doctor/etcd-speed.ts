@@ -59,7 +59,7 @@ function findSlownessProblems(diagnosed: DiagnosedNode): Findings {
   return {
     name: 'etcd-slow',
     key: 'etcd:slow',
-    gravity: isDisk || elections.length > 1 ? 'warning' : 'notice',
+    severity: isDisk || elections.length > 1 ? 'warning' : 'notice',
     text: isDisk ? 'its disk is too slow for etcd' : 'etcd keeps responding slowly',
     next: isDisk
       ? 'Move pods that write a lot to another disk. If there are none, give etcd a faster disk.'
@@ -80,5 +80,5 @@ export const checkEtcdSpeed = (diagnosed: DiagnosedNode): DoctorCheck =>
     command: 'logs etcd',
     loaded: diagnosed.getDetail('etcdLog'),
     findings: () => findSlownessProblems(diagnosed),
-    fine: () => 'fast enough',
+    summary: () => 'fast enough',
   });

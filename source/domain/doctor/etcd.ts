@@ -47,7 +47,7 @@ export const buildAlarmProblem = (alarm: string, address: string | null): EtcdMe
   wording: `alarm ${alarm}`,
   next: getAlarmRemedy(alarm),
   ...(alarm === 'NOSPACE' &&
-    address !== null && { run: talosctlLine('-n', address, 'etcd', 'defrag'), fix: { does: 'defragment' } }),
+    address !== null && { run: talosctlLine('-n', address, 'etcd', 'defrag'), fix: { action: 'defragment' } }),
 });
 
 export const learnerProblem: EtcdMemberProblem = {
@@ -137,7 +137,7 @@ export const lostQuorumFields = {
   name: 'etcd-quorum',
   key: 'etcd:quorum',
   node: null,
-  gravity: 'bad',
+  severity: 'bad',
   opens: etcdTabLink,
 } as const;
 
@@ -155,7 +155,7 @@ export function checkEtcdQuorum(etcd: EtcdSummary): DoctorCheck {
   };
   return createCheck('etcd quorum', 'etcd status', quorum?.held === false && finding, {
     state: isReading ? 'reading' : error ? 'not read' : 'read',
-    fine: members === null ? null : describeEtcd(etcd).text,
+    summary: members === null ? null : describeEtcd(etcd).text,
     error,
   });
 }
@@ -164,7 +164,7 @@ const allCorruptFinding = (): DoctorFinding => ({
   name: 'etcd-data',
   key: 'etcd:corrupt',
   node: null,
-  gravity: 'bad',
+  severity: 'bad',
   text: 'every etcd member has the alarm CORRUPT, so etcd refuses all requests',
   next: allCorruptRemedy,
   run: talosTuiLine('etcd', 'restore', 'SNAPSHOT', '--dry-run'),
@@ -180,7 +180,7 @@ export function checkClusterAlarms(etcd: EtcdSummary): readonly DoctorCheck[] {
         name,
         key: `etcd:${wording}:${member.id}`,
         node: null,
-        gravity: 'bad',
+        severity: 'bad',
         text: sentence,
         next,
         opens: etcdTabLink,

@@ -19,14 +19,14 @@ function listEvidenceLogs({ evidenceLogs, opens, key }: DoctorFinding, { node }:
 }
 
 function readErrorLines(
-  witness: EvidenceLog,
+  log: EvidenceLog,
   { since }: DoctorFinding,
   { node, now, getDetail }: NodeContext,
 ): readonly string[] {
-  const lines = getLastValue(getDetail(logPartByKind[witness.kind], witness.name));
+  const lines = getLastValue(getDetail(logPartByKind[log.kind], log.name));
   const clockOffsetMs = node.clockDifferenceMs;
   return lines
-    ? findKeyErrorLines(lines, { ...witness, now: now + clockOffsetMs, since: since && since + clockOffsetMs })
+    ? findKeyErrorLines(lines, { ...log, now: now + clockOffsetMs, since: since && since + clockOffsetMs })
     : [];
 }
 
@@ -35,12 +35,12 @@ const getLogLabel = ({ kind, name }: EvidenceLog): string => (kind === 'service'
 function withLogQuotes(finding: DoctorFinding, diagnosed: NodeContext): DoctorFinding {
   const { evidence = [] } = finding;
   const logs = listEvidenceLogs(finding, diagnosed);
-  for (const witness of logs) {
-    const errorLines = readErrorLines(witness, finding, diagnosed);
+  for (const log of logs) {
+    const errorLines = readErrorLines(log, finding, diagnosed);
     if (errorLines.length === 0) continue;
     const quotes = errorLines
       .filter((text) => !evidence.some((one) => one.text.includes(text)))
-      .map((text) => ({ label: getLogLabel(witness), text }));
+      .map((text) => ({ label: getLogLabel(log), text }));
     return { ...finding, evidence: [...quotes, ...evidence] };
   }
   const read = logs.find(

@@ -14,9 +14,9 @@ export type FindingLink =
 
 /** An action that talos-tui can run on the affected nodes, after the user confirms it. */
 export type FindingFix =
-  | { readonly does: 'restart'; readonly service: string }
-  | { readonly does: 'delete node'; readonly name: string }
-  | { readonly does: 'defragment' | 'reboot' | 'upgrade' | 'renew' };
+  | { readonly action: 'restart'; readonly service: string }
+  | { readonly action: 'delete node'; readonly name: string }
+  | { readonly action: 'defragment' | 'reboot' | 'upgrade' | 'renew' };
 
 export interface EvidenceLog {
   readonly kind: 'service' | 'container';
@@ -43,7 +43,7 @@ export interface DoctorFinding {
   readonly concerns?: readonly string[];
   readonly namespace?: string;
   /** A `notice` means that everything still works. It counts as a problem if it explains one, unless `isAlone` is set. */
-  readonly gravity: 'bad' | 'warning' | 'notice';
+  readonly severity: 'bad' | 'warning' | 'notice';
   /** The text omits the node's name, e.g. "its clock is 2 h behind". */
   readonly text: string;
   /** This sentence tells the user what to do. */
@@ -82,8 +82,8 @@ export const networkTabLink = { tab: 'network' } as const;
 
 /** Formats the remedy to follow a sentence, as in "…; wait until it catches up", for checks before an action. */
 export function formatRemedyClause({ next, run }: Pick<DoctorFinding, 'next' | 'run'>): string {
-  const words = next.replace(/^(?!Talos|Kubernetes)[A-Z]/, (first) => first.toLowerCase()).replace(/\.$/, '');
-  return run === undefined ? words : `${words}: ${run}`;
+  const text = next.replace(/^(?!Talos|Kubernetes)[A-Z]/, (first) => first.toLowerCase()).replace(/\.$/, '');
+  return run === undefined ? text : `${text}: ${run}`;
 }
 
 export const listRemedyCommands = ({ run }: { readonly run?: string | undefined }): readonly string[] =>
@@ -98,19 +98,19 @@ export function formatReadCommand({ command, node }: Pick<DoctorFinding, 'comman
     : talosctlLine(...words, ...(node === null ? [] : ['-n', node]));
 }
 
-const severityOrder: readonly DoctorFinding['gravity'][] = ['bad', 'warning', 'notice'];
+const severityOrder: readonly DoctorFinding['severity'][] = ['bad', 'warning', 'notice'];
 
 /** Sorts the most severe findings first. */
 export const compareBySeverity = (a: DoctorFinding, b: DoctorFinding): number =>
-  severityOrder.indexOf(a.gravity) - severityOrder.indexOf(b.gravity);
+  severityOrder.indexOf(a.severity) - severityOrder.indexOf(b.severity);
 
 /** Returns the evidence, plus a note if the finding's log had no errors. */
 export const listEvidence = ({ evidence = [], cleanLog }: Pick<DoctorFinding, 'evidence' | 'cleanLog'>) =>
   cleanLog === undefined ? evidence : [...evidence, { label: cleanLog, text: 'has no recent error' }];
 
 /** Returns true if waiting will not resolve the finding. */
-export const isPermanentFailure = ({ key, gravity, hasFailed }: DoctorFinding): boolean =>
-  hasFailed === true || key === 'etcd:other-data' || (key.startsWith('service:') && gravity === 'bad');
+export const isPermanentFailure = ({ key, severity, hasFailed }: DoctorFinding): boolean =>
+  hasFailed === true || key === 'etcd:other-data' || (key.startsWith('service:') && severity === 'bad');
 
 export interface DoctorCheck {
   /** The name shown to the user, e.g. "services". */
@@ -120,7 +120,7 @@ export interface DoctorCheck {
   /** A check that has only stale values counts as `not read`. */
   readonly state: 'read' | 'reading' | 'not read';
   /** The summary to show if nothing is wrong, e.g. "12 up", or null if the data could not be read. */
-  readonly fine: string | null;
+  readonly summary: string | null;
   /** The error of the latest read, or null if it succeeded. */
   readonly error: Failure | null;
   readonly findings: readonly DoctorFinding[];
@@ -136,7 +136,7 @@ export const createCheck = (
   name,
   command,
   state: 'read',
-  fine: null,
+  summary: null,
   error: null,
   findings: flattenFindings(found),
   ...rest,
@@ -155,7 +155,7 @@ export const collectFindings = (checks: readonly DoctorCheck[]): readonly Doctor
 interface NodeCheckSpec<T> extends Pick<DoctorCheck, 'name' | 'command'> {
   readonly loaded: Loaded<T>;
   findings(value: T): Findings;
-  fine(value: T): string;
+  summary(value: T): string;
 }
 
 /** Converts a time from the machine's clock to this computer's clock. */
@@ -163,7 +163,7 @@ export const toLocalClock = ({ clockDifferenceMs }: NodeRecord, at: number | nul
   at === null ? null : at - clockDifferenceMs;
 
 export function buildNodeCheck<T>(node: NodeRecord, spec: NodeCheckSpec<T>): DoctorCheck {
-  const { name, command, loaded, findings, fine } = spec;
+  const { name, command, loaded, findings, summary } = spec;
   const isRead = loaded.status === 'ok' || loaded.status === 'stale';
   const error = getLoadError(loaded);
   if (!isRead || isUnresponsive(node)) {
@@ -173,7 +173,7 @@ export function buildNodeCheck<T>(node: NodeRecord, spec: NodeCheckSpec<T>): Doc
   const state = error === null ? 'read' : 'not read';
   return createCheck(name, command, assignToNode(node, findings(loaded.value)), {
     state,
-    fine: fine(loaded.value),
+    summary: summary(loaded.value),
     error,
   });
 }

@@ -43,7 +43,7 @@ export function isDownForRestart(diagnosed: DiagnosedNode, changes: readonly Pas
 export function explainPlannedShutdown(
   diagnosed: DiagnosedNode,
   changes: readonly PastChange[],
-): Pick<DoctorFinding, 'text' | 'next' | 'gravity' | 'since'> | null {
+): Pick<DoctorFinding, 'text' | 'next' | 'severity' | 'since'> | null {
   const last = changes.findLast((change) => change.node === diagnosed.node.address && !isIgnoredChange(change));
   if (last?.kind !== 'shutdown' || last.end === 'failed') return null;
   const since = getUnresponsiveSince(diagnosed);
@@ -51,7 +51,7 @@ export function explainPlannedShutdown(
   return {
     text: 'is off: it was shut down with talos-tui',
     next: 'Switch it on when it is needed again.',
-    gravity: 'warning',
+    severity: 'warning',
     since: last.at,
   };
 }
@@ -79,7 +79,7 @@ export function checkRemovedNode(
     name: 'not-responding',
     key: 'removed',
     node: node.address,
-    gravity: 'warning',
+    severity: 'warning',
     text: `was removed from ${last.kind === 'delete node' ? 'the cluster' : 'etcd'}, and is still ${isListed ? `in ${file}` : 'listed as a node'}`,
     next: isListed
       ? `If it is permanently gone, remove its address from ${file}: nodes and endpoints.`
@@ -119,12 +119,17 @@ export function checkUpgradeApplied({ node }: DiagnosedNode, own: readonly PastC
     name: 'old-version',
     key: 'old-version',
     node: node.address,
-    gravity: 'bad',
+    severity: 'bad',
     text: `came back with ${version} after its upgrade to ${target}`,
     next: 'Watch its console while you upgrade it again: the new system did not start. Check image, schematic and UEFI settings.',
-    fix: { does: 'upgrade' },
+    fix: { action: 'upgrade' },
     opens: { tab: 'events' },
     since: startedAt,
   };
-  return createCheck('Talos version', 'version', isOld && finding, version ? { fine: version } : { state: 'reading' });
+  return createCheck(
+    'Talos version',
+    'version',
+    isOld && finding,
+    version ? { summary: version } : { state: 'reading' },
+  );
 }

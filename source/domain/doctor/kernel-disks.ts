@@ -53,12 +53,13 @@ interface DiskMessage extends KernelMessage {
   readonly device: string;
 }
 
-export const isDiskMessage = ({ text }: KernelMessage): boolean => diskEventRules.some(([, words]) => words.test(text));
+export const isDiskMessage = ({ text }: KernelMessage): boolean =>
+  diskEventRules.some(([, pattern]) => pattern.test(text));
 
 const parseDiskMessages = memoizeByLog((messages: readonly KernelMessage[]): readonly DiskMessage[] =>
   messages.flatMap((message) => {
-    const [event, words] = diskEventRules.find(([, words]) => words.test(message.text)) ?? [];
-    const device = words?.exec(message.text)?.[1];
+    const [event, pattern] = diskEventRules.find(([, words]) => words.test(message.text)) ?? [];
+    const device = pattern?.exec(message.text)?.[1];
     return event && device && event !== 'detail' ? { ...message, event, device } : [];
   }),
 );
@@ -91,7 +92,7 @@ function findPodVolumeProblem(
   return {
     name: broken.length > 0 ? 'file-system' : 'disk',
     key: `disk:${volume.id}`,
-    gravity: 'warning',
+    severity: 'warning',
     isAlone: true,
     text: volume.id === 'connection' ? 'iSCSI connections keep failing' : `${formatDiskLabel(volume)} ${what}`,
     next: 'Check the storage system that serves the volume, and the network to it. Then restart the pod that uses it, so that it is mounted again.',
@@ -194,7 +195,7 @@ function findLocalDiskProblem(
   return {
     ...words,
     key: `disk:${disk.id}`,
-    gravity: isOver ? 'notice' : 'bad',
+    severity: isOver ? 'notice' : 'bad',
     ...((isOver || disk.use !== 'system') && { isAlone: true }),
     ...quoted,
     evidence: [...quoted.evidence, ...buildDiskEvidence(disk)],

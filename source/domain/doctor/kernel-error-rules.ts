@@ -4,7 +4,7 @@ export interface KernelErrorRule {
   readonly name: FindingName;
   readonly key: string;
   /** The first capture group that matches is the subject, e.g. a link or a process. */
-  readonly words: RegExp;
+  readonly pattern: RegExp;
   /** The message is reported if it occurred this many times within `minutes`. The default is once. */
   readonly times?: number;
   /** On a healthy machine, the finding is a notice until it occurs this often. The default is `times`. */
@@ -27,7 +27,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'network-card',
     key: 'hang',
-    words: /(\S+): Detected (?:Hardware|Tx) Unit Hang/,
+    pattern: /(\S+): Detected (?:Hardware|Tx) Unit Hang/,
     problemTimes: 2,
     minutes: 30,
     atBoot: true,
@@ -37,7 +37,8 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'network-card',
     key: 'hang',
-    words: /NETDEV WATCHDOG: (\S+) \(|(\S+): (?:NETDEV WATCHDOG|Reset adapter|PCIe link lost|T[Xx] timeout|tx_timeout)/,
+    pattern:
+      /NETDEV WATCHDOG: (\S+) \(|(\S+): (?:NETDEV WATCHDOG|Reset adapter|PCIe link lost|T[Xx] timeout|tx_timeout)/,
     problemTimes: 2,
     minutes: 30,
     atBoot: true,
@@ -47,7 +48,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'network-card',
     key: 'flapping',
-    words: /([^\s:]+):? (?:NIC )?Link (?:is )?down/i,
+    pattern: /([^\s:]+):? (?:NIC )?Link (?:is )?down/i,
     times: 3,
     minutes: 30,
     text: (link) => `link ${link} keeps going down`,
@@ -57,7 +58,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     name: 'disk',
     key: 'reset',
     // Each iSCSI volume logs this once when it is attached, under a new address.
-    words: /^sd (\S+): Power-on or device reset/,
+    pattern: /^sd (\S+): Power-on or device reset/,
     times: 3,
     minutes: 60,
     isAlone: true,
@@ -67,7 +68,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'hardware',
     key: 'uncorrected',
-    words: /^EDAC .* UE |Hardware Error.*(?:[Uu]ncorrected|severity: fatal)|^Memory failure: |severity=Uncorrect/,
+    pattern: /^EDAC .* UE |Hardware Error.*(?:[Uu]ncorrected|severity: fatal)|^Memory failure: |severity=Uncorrect/,
     minutes: 6 * 60,
     lingers: true,
     text: () => 'its hardware reported an error that it could not correct',
@@ -76,7 +77,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'hardware',
     key: 'iommu',
-    words: /^DMAR: .*Request device \[(\S+)\]|(?:(\S+): )?AMD-Vi: .*IO_PAGE_FAULT/,
+    pattern: /^DMAR: .*Request device \[(\S+)\]|(?:(\S+): )?AMD-Vi: .*IO_PAGE_FAULT/,
     times: 3,
     problemTimes: Infinity,
     minutes: 30,
@@ -86,7 +87,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'hardware',
     key: 'machine-check',
-    words: /^mce: \[Hardware Error\]|^EDAC .* CE /,
+    pattern: /^mce: \[Hardware Error\]|^EDAC .* CE /,
     times: 3,
     problemTimes: Infinity,
     minutes: 60,
@@ -97,7 +98,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'hardware',
     key: 'critical-heat',
-    words: /critical temperature reached/,
+    pattern: /critical temperature reached/,
     minutes: 60,
     atBoot: true,
     text: () => 'it reached a critical temperature',
@@ -106,7 +107,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'hardware',
     key: 'heat',
-    words: /temperature (?:is )?above threshold/,
+    pattern: /temperature (?:is )?above threshold/,
     times: 3,
     problemTimes: Infinity,
     minutes: 30,
@@ -117,7 +118,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'hardware',
     key: 'power',
-    words: /Undervoltage detected/,
+    pattern: /Undervoltage detected/,
     times: 2,
     problemTimes: 5,
     minutes: 60,
@@ -128,7 +129,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'hardware',
     key: 'usb',
-    words: /HC died/,
+    pattern: /HC died/,
     minutes: 60,
     lingers: true,
     text: () => 'its USB controller stopped responding',
@@ -137,7 +138,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'kernel',
     key: 'oops',
-    words:
+    pattern:
       /^(?:BUG: (?:kernel NULL|unable to handle|Bad page)|kernel BUG at|Oops: |Internal error: |Unable to handle kernel|general protection fault)/,
     minutes: 6 * 60,
     lingers: true,
@@ -148,7 +149,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'kernel',
     key: 'lockup',
-    words: /soft lockup|hard LOCKUP|self-detected stall|detected stalls|workqueue lockup/,
+    pattern: /soft lockup|hard LOCKUP|self-detected stall|detected stalls|workqueue lockup/,
     problemTimes: 3,
     minutes: 30,
     lingers: true,
@@ -159,7 +160,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'driver',
     key: 'gpu',
-    words: /^NVRM: .*(?:RmInitAdapter|mismatch|fallen off the bus)/,
+    pattern: /^NVRM: .*(?:RmInitAdapter|mismatch|fallen off the bus)/,
     minutes: 60,
     atBoot: true,
     isAlone: true,
@@ -169,7 +170,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'kernel',
     key: 'nfs',
-    words: /^nfs: server (\S+) not responding/,
+    pattern: /^nfs: server (\S+) not responding/,
     times: 3,
     minutes: 10,
     isAlone: true,
@@ -179,7 +180,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'kernel',
     key: 'hung',
-    words: /^INFO: task .* blocked for more than/,
+    pattern: /^INFO: task .* blocked for more than/,
     problemTimes: 3,
     minutes: 30,
     lingers: true,
@@ -189,7 +190,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'kernel',
     key: 'conntrack',
-    words: /nf_conntrack: table full/,
+    pattern: /nf_conntrack: table full/,
     minutes: 15,
     atBoot: true,
     text: () => 'drops packets: its connection tracking table is full',
@@ -198,7 +199,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'kernel',
     key: 'neighbours',
-    words: /neighbor table overflow/,
+    pattern: /neighbor table overflow/,
     minutes: 15,
     atBoot: true,
     text: () => 'drops packets: its neighbour (ARP) table is full',
@@ -207,7 +208,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'kernel',
     key: 'files',
-    words: /file-max limit/,
+    pattern: /file-max limit/,
     minutes: 15,
     text: () => 'cannot open more files',
     next: 'Find the process that leaks files, or raise fs.file-max in machine.sysctls.',
@@ -215,7 +216,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
   {
     name: 'kernel',
     key: 'crash',
-    words:
+    pattern:
       /^(?:traps: )?(machined|apid|trustd|udevd|containerd[\w-]*|runc|kubelet|etcd|kube-[\w-]+)\[\d+\]:? (?:segfault at|trap |general protection)/,
     problemTimes: 3,
     minutes: 30,

@@ -51,7 +51,7 @@ const textsByLimit = {
   },
 };
 
-const applicationFindingFields = { name: 'application', gravity: 'warning', isAlone: true } as const;
+const applicationFindingFields = { name: 'application', severity: 'warning', isAlone: true } as const;
 
 /** A pod that hit its own limit only once or twice is not a cluster problem, and is not reported. */
 export function findKernelOomKills(messages: readonly KernelMessage[], diagnosed: DiagnosedNode): Findings {
@@ -65,11 +65,11 @@ export function findKernelOomKills(messages: readonly KernelMessage[], diagnosed
     if (limit !== 'machine' && countOccurrences(lately) < (isEssential ? 1 : 3)) return [];
     const { text, next } = textsByLimit[limit];
     const classification = isEssential
-      ? ({ name: 'out-of-memory', gravity: 'bad' } as const)
+      ? ({ name: 'out-of-memory', severity: 'bad' } as const)
       : applicationFindingFields;
     return {
       ...classification,
-      ...(!isCurrent && { gravity: 'notice', isAlone: true }),
+      ...(!isCurrent && { severity: 'notice', isAlone: true }),
       key: `out-of-memory:${key}`,
       text: text(formatProcessNames(kills)),
       next,

@@ -19,7 +19,7 @@ import {
 import { findKernelOomKills, isMemoryKill } from './kernel-memory.ts';
 
 interface MatchedKernelMessage extends KernelMessage {
-  readonly complaint: KernelErrorRule;
+  readonly rule: KernelErrorRule;
   readonly subject: string;
 }
 
@@ -32,16 +32,16 @@ const classifyMessages = memoizeByLog((messages: readonly KernelMessage[]) => {
   const known: MatchedKernelMessage[] = [];
   const unknown: KernelMessage[] = [];
   for (const message of messages) {
-    const complaint = kernelErrorRules.find(({ words }) => words.test(message.text));
-    if (complaint) {
-      const subject = complaint.words.exec(message.text)?.slice(1).find(Boolean) ?? '';
-      if (complaint.atBoot || !message.isDuringBoot) known.push({ ...message, complaint, subject });
+    const rule = kernelErrorRules.find(({ pattern }) => pattern.test(message.text));
+    if (rule) {
+      const subject = rule.pattern.exec(message.text)?.slice(1).find(Boolean) ?? '';
+      if (rule.atBoot || !message.isDuringBoot) known.push({ ...message, rule, subject });
     } else if (message.level >= warning && !message.isDuringBoot) {
       if (![isKernelNoise, isDiskMessage, isMemoryKill].some((is) => is(message))) unknown.push(message);
     }
   }
   return {
-    known: Map.groupBy(known, ({ complaint, subject }) => `${complaint.key}:${subject}`),
+    known: Map.groupBy(known, ({ rule, subject }) => `${rule.key}:${subject}`),
     unknown: Map.groupBy(unknown, getKernelMessageSignature),
   };
 });
@@ -51,7 +51,7 @@ const hasSymptoms = ({ node }: DiagnosedNode): boolean => listSymptoms(node).len
 function evaluateKnownError(key: string, all: readonly MatchedKernelMessage[], diagnosed: DiagnosedNode): Findings {
   const [first] = all;
   if (!first) return [];
-  const { name, times = 1, problemTimes = times, minutes, lingers, isAlone, text, next } = first.complaint;
+  const { name, times = 1, problemTimes = times, minutes, lingers, isAlone, text, next } = first.rule;
   const isUnhealthy = hasSymptoms(diagnosed);
   const recent = filterLastMinutes(all, lingers && isUnhealthy ? 24 * 60 : minutes, diagnosed);
   if (countOccurrences(recent) < times) return [];
@@ -61,8 +61,8 @@ function evaluateKnownError(key: string, all: readonly MatchedKernelMessage[], d
   return {
     name,
     key: `kernel:${key}`,
-    gravity: explains && isUnhealthy ? 'bad' : isBroken ? 'warning' : 'notice',
-    ...(first.complaint.key === 'oops' && { cannotBeMuted: true }),
+    severity: explains && isUnhealthy ? 'bad' : isBroken ? 'warning' : 'notice',
+    ...(first.rule.key === 'oops' && { cannotBeMuted: true }),
     ...(!explains && { isAlone: true }),
     text: text(first.subject),
     next,
@@ -101,7 +101,7 @@ function findMessageStorms(patterns: Iterable<readonly KernelMessage[]>, diagnos
       .toSorted()
       .join(),
     // The kernel reserves the critical level for real failures, such as a failed RAID disk.
-    gravity: first.level >= critical ? 'warning' : 'notice',
+    severity: first.level >= critical ? 'warning' : 'notice',
     isAlone: true,
     text: `the kernel ${worst.length > 1 ? 'keeps reporting' : 'reported'}: ${truncateHeadline(first.text)}`,
     next: 'If something does not work, check the device or driver that the message names.',
@@ -134,7 +134,7 @@ const findFailedDrivers = (messages: readonly KernelMessage[], diagnosed: Diagno
       return {
         name: 'driver',
         key: `driver:${driver}`,
-        gravity: 'warning',
+        severity: 'warning',
         isAlone: true,
         text: `the ${driver} driver could not start its device${firmware.length > 0 ? ': firmware is missing' : ''}`,
         next:
@@ -175,6 +175,6 @@ export const checkKernelLog = (diagnosed: DiagnosedNode): readonly DoctorCheck[]
           command: 'dmesg',
           loaded: diagnosed.getDetail('kernelLog'),
           findings: (lines) => findKernelProblems(lines, diagnosed),
-          fine: () => 'no errors',
+          summary: () => 'no errors',
         }),
       ];

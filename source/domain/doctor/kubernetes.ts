@@ -37,7 +37,7 @@ function describeCutOffKubelet(line: string, { object }: NodeContext): Pick<Node
     ? {
         text,
         next: 'The API server responds to others, so restart the kubelet. If that does not help, check the network between this node and the control plane.',
-        fix: { does: 'restart', service: 'kubelet' },
+        fix: { action: 'restart', service: 'kubelet' },
       }
     : {
         text,
@@ -53,7 +53,7 @@ function buildNotReadyFinding(diagnosed: NodeContext): NodeFinding {
     return {
       name: 'kubernetes',
       key: 'kubernetes',
-      gravity: 'warning',
+      severity: 'warning',
       text: 'not ready in Kubernetes',
       next: 'Check the kubelet log.',
       opens: { log: 'kubelet' },
@@ -64,7 +64,7 @@ function buildNotReadyFinding(diagnosed: NodeContext): NodeFinding {
   return {
     name: 'cni',
     key: 'kubernetes',
-    gravity: 'warning',
+    severity: 'warning',
     text: 'not ready in Kubernetes: there is no network for pods (CNI)',
     next: 'Install the CNI, e.g. Cilium, if the configuration says `cni: none`. Otherwise check the Flannel pods.',
     opens: { log: 'kubelet' },
@@ -79,7 +79,7 @@ function findNodeStatusProblems(diagnosed: NodeContext, status: KubernetesNode |
   const cordoned: NodeFinding = {
     name: 'cordon',
     key: 'cordon',
-    gravity: 'notice',
+    severity: 'notice',
     text: 'cordoned; no new pods are scheduled here',
     next: 'When the work on it is done, uncordon it.',
     run: kubectlLine('uncordon', status.name),
@@ -94,7 +94,7 @@ export const checkKubernetesNode = (diagnosed: NodeContext): DoctorCheck =>
     command: 'get nodestatus',
     loaded: diagnosed.node.facts.kubernetes,
     findings: (status) => findNodeStatusProblems(diagnosed, status),
-    fine: (status) => (status === null ? 'not registered' : 'Ready'),
+    summary: (status) => (status === null ? 'not registered' : 'Ready'),
   });
 
 /** A Kubernetes upgrade made with talos-tui that can be undone by returning to the older patch release. */
@@ -145,7 +145,7 @@ function diagnosticToFinding(diagnostic: Diagnostic, node: NodeRecord): NodeFind
   return {
     name: known?.name ?? 'diagnostic',
     key: `diagnostic:${id}`,
-    gravity: 'warning',
+    severity: 'warning',
     text: message,
     next: [known?.next.replace(/\.$/, ''), more].filter(Boolean).join('. ') || 'Talos gives no further details.',
     opens: known?.opens ?? { type: 'diagnostics.runtime.talos.dev', id },
@@ -162,7 +162,7 @@ export const checkTalosDiagnostics = ({ node, getDetail }: DiagnosedNode): Docto
     command: 'get diagnostics',
     loaded: getDetail('diagnostics'),
     findings: (diagnostics) => diagnostics.map((one) => diagnosticToFinding(one, node)),
-    fine: () => 'nothing found',
+    summary: () => 'nothing found',
   });
 
 /** A Kubernetes Node whose addresses may not have been read. */
@@ -186,11 +186,11 @@ export function findStaleNodeObjects(
           name: 'two-nodes',
           key: `two-nodes:${object.name}`,
           node: node.address,
-          gravity: 'warning',
+          severity: 'warning',
           text: `is in Kubernetes twice: ${object.name} is an earlier name of ${nodeName(node)}`,
           next: 'Set a fixed host name in its configuration. Then delete the old Node.',
           run: kubectlLine('delete', 'node', object.name),
-          fix: { does: 'delete node', name: object.name },
+          fix: { action: 'delete node', name: object.name },
           opens: { tab: 'overview' },
           since: object.changedAt ?? null,
         },
@@ -202,7 +202,7 @@ export function findStaleNodeObjects(
 /** Unlike a node's checks, a check of Kubernetes counts as read even if its last value is stale. */
 function describeReading<T>(loaded: Loaded<T>, fine: (value: T) => string): Partial<DoctorCheck> {
   const [value, error] = [getLastValue(loaded), getLoadError(loaded)];
-  return value === null ? { state: error ? 'not read' : 'reading', error } : { fine: fine(value), error };
+  return value === null ? { state: error ? 'not read' : 'reading', error } : { summary: fine(value), error };
 }
 
 export function checkNodeObjects(
@@ -289,7 +289,7 @@ export function checkPodStartFailures(
         key: `${common.name}:${namespace}`,
         node: null,
         namespace,
-        gravity: 'warning',
+        severity: 'warning',
         text: text(namespace),
         ...(command && validNamespacePattern.test(namespace) && { run: command(namespace) }),
         opens: { tab: 'containers' },

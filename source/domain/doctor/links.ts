@@ -9,7 +9,7 @@ const isPhysicalPort = (link: NetworkLink): boolean => !isVirtualLink(link) && l
 /** Finds ports that have an address but no signal, and ports at half duplex (a sign of failed auto-negotiation). */
 function findPortProblems(links: readonly NetworkLink[], { getDetail }: DiagnosedNode): Findings {
   const addresses = getLastList(getDetail('addresses')).filter(({ scope }) => scope === 'global');
-  const common = { name: 'network-card', gravity: 'warning', isAlone: true, opens: networkTabLink } as const;
+  const common = { name: 'network-card', severity: 'warning', isAlone: true, opens: networkTabLink } as const;
   return links.filter(isPhysicalPort).map((link): Findings => {
     const { name, duplex, speedMegabits } = link;
     const own = addresses.find((one) => one.link === name);
@@ -36,7 +36,7 @@ function findDownBondMembers(links: readonly NetworkLink[]): Findings {
       if (bond === undefined) return [];
       const text = `${name} is down; ${bond} runs without it`;
       const next = 'Check its cable and the switch port.';
-      return { name: 'bond', key: `link:${name}`, gravity: 'warning', text, next, opens: networkTabLink };
+      return { name: 'bond', key: `link:${name}`, severity: 'warning', text, next, opens: networkTabLink };
     });
 }
 
@@ -50,7 +50,7 @@ function findMtuMismatch(links: readonly NetworkLink[]): Findings {
   return {
     name: 'mtu',
     key: 'mtu',
-    gravity: 'notice',
+    severity: 'notice',
     isAlone: true,
     text: `large pod packets are fragmented in KubeSpan: ${overlay.name} has an MTU of ${overlay.mtu}, and kubespan ${outer}`,
     next: `If large transfers between pods stall, set the MTU of the pod network to ${outer - vxlanOverheadBytes} or less. Talos 1.14 does that for its own Flannel.`,
@@ -67,7 +67,7 @@ function findMissingLinks(links: readonly NetworkLink[], specs: readonly LinkSpe
     .map(({ name }) => ({
       name: 'link',
       key: `no link:${name}`,
-      gravity: 'warning',
+      severity: 'warning',
       text: `has no link ${name}, which its configuration sets up`,
       next: 'The kernel may have renamed it. Select it by its MAC address or bus path instead of its name.',
       opens: networkTabLink,
@@ -86,5 +86,5 @@ export const checkLinks = (diagnosed: DiagnosedNode): DoctorCheck =>
       findPortProblems(links, diagnosed),
       findMtuMismatch(links),
     ],
-    fine: (links) => `${links.filter((link) => !isVirtualLink(link) && isLinkUp(link)).length} up`,
+    summary: (links) => `${links.filter((link) => !isVirtualLink(link) && isLinkUp(link)).length} up`,
   });

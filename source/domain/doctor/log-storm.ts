@@ -131,7 +131,7 @@ function findStormInLog(
         key: `log-errors:${id}`,
         subject: getMessageSignature(quote),
         node: node.address,
-        gravity: 'notice',
+        severity: 'notice',
         text: `${id} is running, but keeps logging the same error`,
         next: 'If something does not work, start with this error.',
         opens: part === 'serviceLog' ? { log: id } : { tab: 'containers' },
@@ -151,7 +151,7 @@ export function findLogStorms(
   diagnosedNodes: readonly DiagnosedNode[],
   findings: readonly DoctorFinding[],
 ): Findings<DoctorFinding> {
-  if (findings.some(({ gravity }) => gravity === 'bad')) return [];
+  if (findings.some(({ severity }) => severity === 'bad')) return [];
   const explaining = findings.filter(({ isAlone }) => !isAlone);
   const unhealthy = new Set(explaining.map(({ node }) => node));
   const down = new Set(explaining.filter(({ name }) => !hasTrait(name, 'pod network')).map(({ node }) => node));

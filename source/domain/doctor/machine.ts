@@ -59,7 +59,7 @@ const stillReadyRemedy =
 /** Ignores a single failure, which may be a lost packet. `overrides` replaces fields of the resulting finding. */
 export function checkTalosApiContact(
   diagnosed: Pick<DiagnosedNode, 'node' | 'object' | 'withoutCredentials'>,
-  overrides: Partial<Pick<DoctorFinding, 'text' | 'next' | 'gravity' | 'since' | 'evidence'>> = {},
+  overrides: Partial<Pick<DoctorFinding, 'text' | 'next' | 'severity' | 'since' | 'evidence'>> = {},
 ): DoctorCheck {
   const { node, withoutCredentials } = diagnosed;
   const { contact } = node;
@@ -79,7 +79,7 @@ export function checkTalosApiContact(
     name: 'not-responding',
     key: 'contact',
     node: node.address,
-    gravity: 'bad',
+    severity: 'bad',
     text: `not responding: ${errorText}`,
     next: diagnosed.object?.ready === true ? `${stillReadyRemedy} ${advice}` : advice,
     opens: { tab: 'overview' },
@@ -88,7 +88,7 @@ export function checkTalosApiContact(
     ...probeFields,
   };
   const state = contact.state === 'answering' || contact.state === 'failing' ? 'read' : 'reading';
-  return createCheck('Talos API', 'version', isUnresponsive(node) && finding, { state, fine: 'responding' });
+  return createCheck('Talos API', 'version', isUnresponsive(node) && finding, { state, summary: 'responding' });
 }
 
 /** The condition names come from machined's runtime/machine_status.go. */
@@ -129,7 +129,7 @@ function buildConditionFinding(name: string, reason: string, { object }: NodeCon
   return {
     name: 'condition',
     key: `condition:${name}`,
-    gravity: 'warning',
+    severity: 'warning',
     text: `waiting for ${name}: ${reason}`,
     next,
     opens,
@@ -144,7 +144,7 @@ function findStageProblems(diagnosed: NodeContext): Findings {
     const [next, opens] = seeEventsAdvice;
     const stuck = isGoingDown(diagnosed.node) ? findStuckShutdown(diagnosed) : findStuckBoot(diagnosed);
     const text = symptom.kind === 'stage' ? `stage ${symptom.stage}` : 'not ready; Talos gives no reason';
-    return stuck ?? { name: 'stage', key: 'stage', gravity: 'warning', text, next, opens };
+    return stuck ?? { name: 'stage', key: 'stage', severity: 'warning', text, next, opens };
   });
 }
 
@@ -154,7 +154,7 @@ export const checkMachineStage = (diagnosed: NodeContext): DoctorCheck =>
     command: 'get machinestatus',
     loaded: diagnosed.node.facts.machineStatus,
     findings: () => findStageProblems(diagnosed),
-    fine: ({ stage, ready }) => (ready ? `${stage}, ready` : stage),
+    summary: ({ stage, ready }) => (ready ? `${stage}, ready` : stage),
   });
 
 export const checkMemoryUsage = ({ node }: DiagnosedNode): DoctorCheck =>
@@ -166,12 +166,12 @@ export const checkMemoryUsage = ({ node }: DiagnosedNode): DoctorCheck =>
       isMemoryFull(usedBytes, totalBytes) && {
         name: 'memory',
         key: 'memory',
-        gravity: 'bad',
+        severity: 'bad',
         text: `memory is nearly full: ${formatGibibytes(usedBytes)} of ${formatGibibytes(totalBytes)}`,
         next: 'Sort the processes by memory to see what uses it.',
         opens: { tab: 'processes' },
       },
-    fine: ({ usedBytes, totalBytes }) => `${formatGibibytes(usedBytes)} of ${formatGibibytes(totalBytes)} used`,
+    summary: ({ usedBytes, totalBytes }) => `${formatGibibytes(usedBytes)} of ${formatGibibytes(totalBytes)} used`,
   });
 
 const maxOomActionAgeMs = 6 * 60 * minuteMs;
@@ -183,7 +183,7 @@ function findRecentOomActions(actions: readonly OomAction[], now: number): Findi
   return {
     name: 'out-of-memory',
     key: 'out-of-memory',
-    gravity: recent.some(({ at }) => now - (at ?? 0) < 30 * minuteMs) ? 'warning' : 'notice',
+    severity: recent.some(({ at }) => now - (at ?? 0) < 30 * minuteMs) ? 'warning' : 'notice',
     text: 'out of memory: Talos killed processes in the last 6 h',
     next: 'Set memory limits for its pods. Talos 1.12 and 1.13 may also do this while the disk is busy: use the latest patch release.',
     opens: { tab: 'processes' },
@@ -200,13 +200,13 @@ export const checkOutOfMemory = ({ node, now, getDetail }: DiagnosedNode): Docto
     command: 'get oomactions',
     loaded: getDetail('memoryActions'),
     findings: (actions) => findRecentOomActions(actions, now),
-    fine: () => 'no process was killed',
+    summary: () => 'no process was killed',
   });
 
 const clockFindingFields = {
   name: 'clock',
   key: 'clock:off',
-  gravity: 'warning',
+  severity: 'warning',
   next: 'etcd and certificates need synchronised clocks. Check that it can reach its time servers.',
   opens: { tab: 'network' },
 } as const;
@@ -222,7 +222,7 @@ const unsyncedClockFinding: NodeFinding = {
 export function findClockSkew(node: NodeRecord): readonly DoctorFinding[] {
   const offset = describeClockSkew(node);
   if (offset === null) return [];
-  return [{ ...clockFindingFields, node: node.address, gravity: 'bad', text: `its clock is ${offset}` }];
+  return [{ ...clockFindingFields, node: node.address, severity: 'bad', text: `its clock is ${offset}` }];
 }
 
 export function checkClock({ node, getDetail }: DiagnosedNode): readonly DoctorCheck[] {
@@ -238,7 +238,7 @@ export function checkClock({ node, getDetail }: DiagnosedNode): readonly DoctorC
     command: 'get timestatus',
     loaded: sync,
     findings: ({ synced, syncDisabled }) => !(synced || syncDisabled || isMeasured) && unsyncedClockFinding,
-    fine: ({ syncDisabled }) => (syncDisabled ? 'disabled in the machine configuration' : 'synchronised'),
+    summary: ({ syncDisabled }) => (syncDisabled ? 'disabled in the machine configuration' : 'synchronised'),
   });
   // The offset is known even if the time status cannot be read.
   const time = { ...synchronised, findings: isUnresponsive(node) ? [] : [...synchronised.findings, ...skewFindings] };
@@ -251,7 +251,7 @@ export function checkClock({ node, getDetail }: DiagnosedNode): readonly DoctorC
     findings: (check) =>
       isClockSkewed(check) &&
       skewFindings.length === 0 && { ...clockFindingFields, text: `its clock is ${describeClockOffset(check)}` },
-    fine: describeClockOffset,
+    summary: describeClockOffset,
   });
   return [time, compared];
 }

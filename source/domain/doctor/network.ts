@@ -22,7 +22,7 @@ function findNameServerOutage(servers: readonly NameServer[], node: NodeRecord):
   return {
     name: 'dns',
     key: 'dns',
-    gravity: 'bad',
+    severity: 'bad',
     text: 'names do not resolve: no name server responds',
     next: 'Check that it can reach them, or set others in its configuration.',
     opens: networkTabLink,
@@ -38,7 +38,7 @@ export const checkNameServers = ({ node, getDetail }: DiagnosedNode): DoctorChec
     command: 'get dnsupstreams',
     loaded: getDetail('nameServers'),
     findings: (servers) => findNameServerOutage(servers, node),
-    fine: (servers) => `${pluralize(servers.filter(({ isHealthy }) => isHealthy).length, 'server')} healthy`,
+    summary: (servers) => `${pluralize(servers.filter(({ isHealthy }) => isHealthy).length, 'server')} healthy`,
   });
 
 /** A peer is "unknown" until its first handshake, which is due soon after both machines have booted. */
@@ -65,7 +65,7 @@ export const checkKubeSpan = (diagnosed: DiagnosedNode, others: readonly NodeRec
         .map(({ name, state, handshakeAt }) => ({
           name: 'kubespan',
           key: `kubespan:${name}`,
-          gravity: 'warning',
+          severity: 'warning',
           text: `KubeSpan has no connection to ${name}`,
           next: 'Open UDP port 51820 between them. If only large packets are lost, set a smaller MTU.',
           opens: networkTabLink,
@@ -73,7 +73,7 @@ export const checkKubeSpan = (diagnosed: DiagnosedNode, others: readonly NodeRec
           concerns: others.filter((other) => getHostname(other) === name).map(({ address }) => address),
           evidence: [{ label: 'state', text: state }],
         })),
-    fine: (peers) => (peers.length === 0 ? 'not in use' : `${pluralize(peers.length, 'peer')} up`),
+    summary: (peers) => (peers.length === 0 ? 'not in use' : `${pluralize(peers.length, 'peer')} up`),
   });
 
 /** Reports a virtual IP that no control plane holds. The result is unknown while a control plane is unresponsive. */
@@ -104,7 +104,7 @@ export function checkVirtualIp(diagnosedNodes: readonly DiagnosedNode[]): Doctor
       name: 'virtual-ip',
       key: `virtual-ip:${address}`,
       node: null,
-      gravity: 'bad',
+      severity: 'bad',
       text: `no control plane has the virtual IP ${address}`,
       next: `It needs etcd with a quorum, and the link ${link}. Never use it as an endpoint of talosctl.`,
       opens: networkTabLink,
@@ -113,6 +113,6 @@ export function checkVirtualIp(diagnosedNodes: readonly DiagnosedNode[]): Doctor
     }),
   );
   const state = isUnknown ? 'not read' : isRead ? 'read' : 'reading';
-  const fine = shared.join(', ') || 'not in use';
-  return createCheck('virtual IP', 'get addresses', state === 'read' && findings, { state, fine, error });
+  const summary = shared.join(', ') || 'not in use';
+  return createCheck('virtual IP', 'get addresses', state === 'read' && findings, { state, summary, error });
 }

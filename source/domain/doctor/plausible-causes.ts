@@ -46,7 +46,7 @@ function isPlausibleByKind(cause: DoctorFinding, effect: DoctorFinding): boolean
   // A node that goes down stops its services. It does not crash them.
   if (cause.name === 'stuck') return canResultFromShutdown(effect);
   // At warning level these explain nothing: the disk still has space, and the API may be down only for this computer.
-  if (cause.name === 'disk-full' || cause.name === 'api-down') return cause.gravity === 'bad';
+  if (cause.name === 'disk-full' || cause.name === 'api-down') return cause.severity === 'bad';
   // A cluster-wide pull failure concerns pod images, not the images of Talos services.
   if (cause.name === 'image-pull' && cause.node === null) return !isService && !isEtcdFinding(effect);
   if (isService && (cause.name === 'service' || cause.name === 'extension')) {
@@ -62,7 +62,7 @@ function isPlausibleByTime(cause: DoctorFinding, effect: DoctorFinding): boolean
   const lead = effect.since - cause.since;
   // A process that is killed repeatedly started failing long before the latest kill.
   if (cause.name === 'out-of-memory' && effect.evidenceLogs?.some(({ wasKilled }) => wasKilled)) return lead < hourMs;
-  if (cause.gravity !== 'bad' && hasTrait(cause.name, 'incident')) return Math.abs(lead) < hourMs;
+  if (cause.severity !== 'bad' && hasTrait(cause.name, 'incident')) return Math.abs(lead) < hourMs;
   return !hasTrait(cause.name, 'dated') || lead > -hourMs;
 }
 

@@ -3,7 +3,7 @@ import type { DoctorFinding } from './finding.ts';
 
 type WaitRemedy = Pick<DoctorFinding, 'next' | 'fix'>;
 
-const upgradeFix = { does: 'upgrade' } as const;
+const upgradeFix = { action: 'upgrade' } as const;
 
 function getMissingFileRemedy(path: string): WaitRemedy {
   if (path.startsWith('/dev/virtio-ports/')) {

@@ -24,7 +24,7 @@ import {
 import { getWaitingServiceRemedy } from './service-waits.ts';
 
 interface StartErrorRule {
-  readonly words: RegExp;
+  readonly pattern: RegExp;
   readonly name: FindingName;
   /** This text follows the service's name. */
   readonly text: string;
@@ -37,19 +37,19 @@ export const imagePullRemedy =
 /** These rules match Talos and containerd messages that explain why a service is not up. */
 const startErrorRules: readonly StartErrorRule[] = [
   {
-    words: /failed to pull|failed to resolve reference/,
+    pattern: /failed to pull|failed to resolve reference/,
     name: 'image-pull',
     text: 'cannot start: its image cannot be pulled',
     next: imagePullRemedy,
   },
   {
-    words: /error mounting .*MS_BIND.*no space left on device/,
+    pattern: /error mounting .*MS_BIND.*no space left on device/,
     name: 'service',
     text: 'cannot start: the node has too many mounts',
     next: 'For a bind mount, this error means that the kernel has reached fs.mount-max. Look for extraMounts with rshared, which multiply at each restart of the kubelet. A reboot clears them.',
   },
   {
-    words: /no space left on device/,
+    pattern: /no space left on device/,
     name: 'disk-full',
     text: 'cannot start: no space left on the disk',
     next: 'Free some space. The disks tab shows what fills it.',
@@ -103,7 +103,7 @@ function buildExitFinding(service: TalosService, loop: RestartLoop | null): Node
   const { id, changedAt } = service;
   const { message } = loop ?? service;
   const exit = describeExit(message);
-  const known = startErrorRules.find(({ words }) => words.test(message));
+  const known = startErrorRules.find(({ pattern }) => pattern.test(message));
   // Only the exit code or signal is used. Other errors may contain a process ID, and would look new each time.
   const code = /^(?:exit (?:code|status) \d+|signal: [a-z]+(?: [a-z]+)?)/.exec(exit)?.[0];
   const wasKilled = /\b(?:137|killed)$/.test(code ?? '');
@@ -112,7 +112,7 @@ function buildExitFinding(service: TalosService, loop: RestartLoop | null): Node
   return {
     name: known?.name ?? (isExtensionService(id) ? 'extension' : 'service'),
     key: `service:${id}`,
-    gravity: 'bad',
+    severity: 'bad',
     hasFailed: true,
     text: loop ? `${id} is in a restart loop${code ? `: ${code}` : ''}` : `${id} failed: ${exit}`,
     next: known?.next ?? `Talos restarts it automatically. Check its log for why it exits, and ${settings}.`,
@@ -151,13 +151,13 @@ function getDownServiceRemedy(
     const first = isFailed ? 'Fix this error, then' : 'Check its log. If it shows no cause,';
     return {
       next: `${first} restart the service.`,
-      fix: { does: 'restart', service: id },
+      fix: { action: 'restart', service: id },
     };
   }
   if (isFailed) {
     return {
       next: 'Fix this error, then reboot the node: Talos does not try again.',
-      fix: { does: 'reboot' },
+      fix: { action: 'reboot' },
     };
   }
   return id === 'etcd'
@@ -166,19 +166,19 @@ function getDownServiceRemedy(
       }
     : {
         next: 'Check its log, and whether the node lacks memory or waits for a disk. Only a reboot of the node restarts it.',
-        fix: { does: 'reboot' },
+        fix: { action: 'reboot' },
       };
 }
 
 function buildDownFinding(service: TalosService, { node, getDetail }: NodeContext): NodeFinding {
   const { id, state, message, changedAt } = service;
-  const known = startErrorRules.find(({ words }) => words.test(message));
+  const known = startErrorRules.find(({ pattern }) => pattern.test(message));
   // After a restart, the last event is the start, and a failing health check adds no new event.
   const health = state === 'Running' ? (getLastValue(getDetail('serviceHistory', id))?.healthError ?? '') : '';
   return {
     name: known?.name ?? (isExtensionService(id) ? 'extension' : 'service'),
     key: `service:${id}`,
-    gravity: hasServiceFailed(service) ? 'bad' : 'warning',
+    severity: hasServiceFailed(service) ? 'bad' : 'warning',
     // The whole event is in the evidence.
     text: known ? `${id} ${known.text}` : describeServiceProblem(service),
     ...(known ? { next: known.next } : getDownServiceRemedy(service, getLastList(node.facts.services))),
@@ -195,7 +195,7 @@ function buildStopStartFinding({ id }: TalosService, { times, since }: Recurrenc
   return {
     name: isExtensionService(id) ? 'extension' : 'service',
     key: `service:${id}`,
-    gravity: 'bad',
+    severity: 'bad',
     hasFailed: true,
     text: `${id} is in a restart loop: Talos keeps stopping and starting it`,
     next: 'Talos restarts a service when its settings change, such as an address, the host name or a certificate. Find what keeps changing in the Talos log, and set it in the machine config.',
@@ -215,7 +215,7 @@ function findFlappingService(service: TalosService, machine: NodeContext): Findi
     name: 'service',
     key: `service:${id}`,
     // Three failures may be just a few minutes of heavy load, so a warning needs more of them over a longer time.
-    gravity: flaps.times.length >= 5 && flaps.lastsMs >= 15 * 60_000 ? 'warning' : 'notice',
+    severity: flaps.times.length >= 5 && flaps.lastsMs >= 15 * 60_000 ? 'warning' : 'notice',
     text: `${id} is healthy now, but keeps failing its health check`,
     next: `Check its log, and the load on the node's CPU, memory and disk${id === 'etcd' ? ', and the network between the members' : ''}.`,
     opens: { log: id },
@@ -238,5 +238,5 @@ export const checkServices = (machine: NodeContext): DoctorCheck =>
     command: 'service',
     loaded: machine.node.facts.services,
     findings: (services) => services.map((service) => findServiceProblems(service, machine)),
-    fine: (services) => `${countServices(services).up} up`,
+    summary: (services) => `${countServices(services).up} up`,
   });

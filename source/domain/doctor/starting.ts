@@ -139,14 +139,14 @@ export function withoutTransientFindings(
   const isTransitioning = (address: string): boolean => transitioning.has(address);
   const silent = diagnosedNodes.filter(({ node }) => isUnresponsive(node)).map(({ node }) => node.address);
   function isExplained(finding: DoctorFinding): boolean {
-    const { name, node, gravity, concerns = [] } = finding;
+    const { name, node, severity, concerns = [] } = finding;
     // The endpoint may be the machine that restarts.
     if (name === 'access') return silent.length > 0 && silent.every(isTransitioning);
     const own = node === null ? undefined : transitioning.get(node);
     if (own && isExpectedFinding(finding, own.diagnosedNode, own.transition)) return true;
     if (!hasTrait(name, 'indirect') || concerns.length === 0 || isPermanentFailure(finding)) return false;
     // One restarting machine explains the warning, as a virtual IP stays with it while its API server restarts.
-    return name === 'api-down' && gravity === 'warning'
+    return name === 'api-down' && severity === 'warning'
       ? concerns.some(isTransitioning)
       : concerns.every(isTransitioning);
   }

@@ -60,7 +60,7 @@ function buildStaticPodFinding(
     name: 'static-pods',
     key: `static-pod:${name}`,
     // The scheduler and controller manager exit whenever they lose their lease, and another node takes over.
-    gravity:
+    severity:
       isReady && container !== 'kube-apiserver' && (lastExit?.ranMs ?? 0) >= minStableRunMs ? 'notice' : 'warning',
     ...getCrashFailureFields(id, diagnosed),
     text: `${name} ${hasCrashed && pod.waiting === undefined ? 'keeps crashing' : 'is not ready'}`,
@@ -72,10 +72,10 @@ function buildStaticPodFinding(
 const noStaticPodsFinding: NodeFinding = {
   name: 'static-pods',
   key: 'static-pods',
-  gravity: 'bad',
+  severity: 'bad',
   text: 'runs no control plane components: it has no static pods',
   next: 'Fix the error in the kubelet log or the machined log. If they show none, restart the kubelet, then the machine.',
-  fix: { does: 'restart', service: 'kubelet' },
+  fix: { action: 'restart', service: 'kubelet' },
   opens: { log: 'machined' },
   evidenceLogs: [
     // Without an API server, most kubelet errors are about its absence, so filtered logs are tried first.
@@ -143,7 +143,7 @@ export function checkStaticPods(diagnosed: DiagnosedNode): readonly DoctorCheck[
       command: 'get staticpodstatus',
       loaded: getDetail('staticPods'),
       findings,
-      fine: (pods) => (pods.length === 0 ? 'not reported by the kubelet' : `${pluralize(pods.length, 'pod')} ready`),
+      summary: (pods) => (pods.length === 0 ? 'not reported by the kubelet' : `${pluralize(pods.length, 'pod')} ready`),
     }),
   ];
 }

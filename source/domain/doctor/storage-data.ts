@@ -26,7 +26,7 @@ function isInMaintenance(diagnosed: DiagnosedNode, changes: readonly PastChange[
 const maxSeparateFindings = 3;
 const maxVolumesListed = 20;
 
-type SharedFindingFields = Pick<DoctorFinding, 'name' | 'gravity' | 'concerns'>;
+type SharedFindingFields = Pick<DoctorFinding, 'name' | 'severity' | 'concerns'>;
 
 function damagesToFindings(
   system: string,
@@ -43,7 +43,7 @@ function damagesToFindings(
   return [
     {
       ...first,
-      key: `${system}/${kind.name}/${kind.gravity}`,
+      key: `${system}/${kind.name}/${kind.severity}`,
       text: `${first.text}${andMore(findings.length - 1, ', ')}`,
       evidence: damages.slice(1, maxVolumesListed).map(({ message }) => ({ label: 'also', text: message })),
     },
@@ -57,7 +57,7 @@ export function checkStorageData(
   changes: readonly PastChange[],
 ): readonly DoctorCheck[] {
   const buildSystemCheck = (name: string, error: Failure | null, found: Findings<DoctorFinding> = null) =>
-    createCheck(name, '', found, error === null ? { fine: 'no data is missing' } : { state: 'not read', error });
+    createCheck(name, '', found, error === null ? { summary: 'no data is missing' } : { state: 'not read', error });
   const [systems, error] = [getLastValue(storage) ?? [], getLoadError(storage)];
   if (systems.length === 0) return error === null ? [] : [buildSystemCheck('storage', error)];
   const inMaintenance = diagnosedNodes.filter((one) => isInMaintenance(one, changes));
@@ -79,13 +79,13 @@ export function checkStorageData(
       gravity === 'degraded' && (isPlanned || isRebuilding) ? 'expected' : gravity,
     );
     return buildSystemCheck(system.title, failure, [
-      damagesToFindings(system.id, unavailable, { name: 'data-unavailable', gravity: 'bad' }),
-      damagesToFindings(system.id, degraded, { name: 'data-degraded', gravity: 'warning', concerns }),
-      damagesToFindings(system.id, expected, { name: 'data-degraded', gravity: 'notice' }),
+      damagesToFindings(system.id, unavailable, { name: 'data-unavailable', severity: 'bad' }),
+      damagesToFindings(system.id, degraded, { name: 'data-degraded', severity: 'warning', concerns }),
+      damagesToFindings(system.id, expected, { name: 'data-degraded', severity: 'notice' }),
       damagesToFindings(
         system.id,
         notice.filter(({ isUrgent }) => isUrgent && !isPlanned),
-        { name: 'storage', gravity: 'warning' },
+        { name: 'storage', severity: 'warning' },
       ),
     ]);
   });

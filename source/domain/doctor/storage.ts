@@ -28,7 +28,7 @@ function findDiskFullProblems(fileSystem: FileSystem): Findings {
   return {
     name: 'disk-full',
     key: `full:${mountPoint}`,
-    gravity: fullness !== 'full' ? filling : isPodVolume ? 'warning' : 'bad',
+    severity: fullness !== 'full' ? filling : isPodVolume ? 'warning' : 'bad',
     ...((isPodVolume || mountPoint.startsWith(userVolumePrefix)) && { isAlone: true }),
     text: `${mountPoint} ${words}: ${used} % used, ${freeText}`,
     next: 'Free some space. The usage command shows what fills it.',
@@ -42,7 +42,7 @@ export const checkFileSystems = ({ node, getDetail }: DiagnosedNode): DoctorChec
     command: 'mounts',
     loaded: getDetail('mounts'),
     findings: (mounts) => listFileSystems(mounts).map(findDiskFullProblems),
-    fine: (mounts) => `${pluralize(listFileSystems(mounts).length, 'file system')} with free space`,
+    summary: (mounts) => `${pluralize(listFileSystems(mounts).length, 'file system')} with free space`,
   });
 
 /** The patterns match errors from Talos' volume manager. The first match wins. */
@@ -74,10 +74,10 @@ function buildVolumeFinding({ name, phase, error, changedAt }: VolumeStatus, nod
   return {
     name: 'volume',
     key: `volume:${name}`,
-    gravity: hasFailed ? 'bad' : 'warning',
+    severity: hasFailed ? 'bad' : 'warning',
     text: `volume ${name} ${hasFailed ? 'has failed' : `is ${phase}`}${error === null ? '' : `: ${error}`}`,
     next:
-      volumeRemedies.find(([words]) => words.test(error ?? ''))?.[1] ??
+      volumeRemedies.find(([pattern]) => pattern.test(error ?? ''))?.[1] ??
       'Check that its disk is there, that the disk selector matches it, and that it has free space.',
     ...(!systemVolumeNames.includes(name) && !isBlockingBoot && { isAlone: true }),
     opens: { tab: 'disks' },
@@ -99,7 +99,7 @@ export const checkVolumes = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
       volumes
         .filter((one) => hasVolumeProblem(one) && !isContainerMetaVolume(node, one) && !isClosedOnPurpose(node, one))
         .map((one) => buildVolumeFinding(one, node)),
-    fine: (volumes) => `${pluralize(volumes.length, 'volume')} ready`,
+    summary: (volumes) => `${pluralize(volumes.length, 'volume')} ready`,
   });
 
 /** Checks the SMART status. A failing disk may still work, so it is not used to explain other findings. */
@@ -112,7 +112,7 @@ export function checkDiskHealth(diagnosed: DiagnosedNode): readonly DoctorCheck[
     return {
       name: 'disk',
       key: `smart:${id}`,
-      gravity: 'bad',
+      severity: 'bad',
       isAlone: true,
       text: `${formatDiskLabel(disk)} reports that it is failing (SMART)${message === null ? '' : `: ${message}`}`,
       next: 'Back up its data now, then replace the disk.',
@@ -126,7 +126,7 @@ export function checkDiskHealth(diagnosed: DiagnosedNode): readonly DoctorCheck[
       command: 'get smartstatuses',
       loaded,
       findings: (disks) => disks.filter(({ isHealthy }) => !isHealthy).map(toFinding),
-      fine: (disks) => `${pluralize(disks.length, 'disk')} healthy`,
+      summary: (disks) => `${pluralize(disks.length, 'disk')} healthy`,
     }),
   ];
 }

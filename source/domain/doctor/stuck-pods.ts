@@ -142,7 +142,7 @@ function buildPodGroupFindings(group: readonly StuckPod[], key: string): Finding
     key: `${name}:${key}`,
     subject: [...new Set(pods.map((one) => getWorkloadName(one.id)))].toSorted().join(),
     node: null,
-    gravity: 'warning',
+    severity: 'warning',
     text: `${subject} ${state}${reason && `: ${reason}`}`,
     ...getRemedy(first, pods.length),
     isAlone: true,
@@ -194,7 +194,7 @@ export function findRepeatedWarnings(warnings: readonly PodWarning[], now: numbe
       .toSorted()
       .join(),
     node: null,
-    gravity:
+    severity:
       /Fail/.test(reason) && group.some(({ object }) => platformObjectPattern.test(object)) ? 'warning' : 'notice',
     text: `Kubernetes keeps warning: ${reason}`,
     next: 'Fix the error that Kubernetes reports. It then retries automatically.',
@@ -221,7 +221,7 @@ export function findFailedJobs(warnings: readonly PodWarning[]): Findings<Doctor
     key: 'application:jobs',
     subject: job,
     node: null,
-    gravity: runs.length >= minFailedRuns ? 'warning' : 'notice',
+    severity: runs.length >= minFailedRuns ? 'warning' : 'notice',
     text: `job ${job} has failed${runs.length === 1 ? '' : ` ${runs.length} times`}`,
     next: 'Check the log of its last pod.',
     isAlone: true,

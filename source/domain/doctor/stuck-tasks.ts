@@ -115,7 +115,7 @@ export function findStuckShutdown(machine: NodeContext): NodeFinding | null {
   return {
     name: 'stuck',
     key: 'stage',
-    gravity: 'bad',
+    severity: 'bad',
     text: `hangs while ${stage}${formatTaskSuffix(task)}`,
     ...getRemedy(machine, stage, task),
     opens: { tab: 'events' },
@@ -135,7 +135,7 @@ export function findStuckBoot(machine: NodeContext): NodeFinding | null {
   return {
     name: 'stage',
     key: 'stage',
-    gravity: 'warning',
+    severity: 'warning',
     text: `still booting${formatTaskSuffix(task)}`,
     next: getTaskHint(task),
     opens: { tab: 'events' },

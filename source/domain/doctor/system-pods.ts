@@ -91,7 +91,7 @@ function findSystemPodProblems(diagnosed: DiagnosedNode, reported: readonly Fail
         key: `pod:${workload}`,
         node: node.address,
         namespace: pod.id.replace(/\/.*/, ''),
-        gravity: 'warning',
+        severity: 'warning',
         text: `${workload} ${hasCrashed ? 'keeps crashing' : 'is not ready'}`,
         since,
         ...(hasCrashed && (isPodCrashLooping(pod) || countCrashesInLog(pod.id, diagnosed) >= 5) && { hasFailed: true }),

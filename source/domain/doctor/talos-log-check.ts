@@ -57,7 +57,7 @@ function findFailedTasks(messages: TalosMessages, diagnosed: DiagnosedNode): Fin
   return {
     name: 'task',
     key: `task:${task}`,
-    gravity: isRunning ? 'warning' : 'bad',
+    severity: isRunning ? 'warning' : 'bad',
     text: `${isInstaller ? `the Talos ${operation}` : `the Talos task ${task}`} failed: ${reason}`,
     next: isInstaller
       ? 'Fix what the error names, then try again. The log of machined has the output of the installer.'
@@ -80,7 +80,7 @@ function findFailedRestore(diagnosed: DiagnosedNode): Findings {
   return {
     name: 'task',
     key: 'task:restore',
-    gravity: 'bad',
+    severity: 'bad',
     text: `the etcd restore failed: ${cleanTalosError(error).replace(/:$/, '')}`,
     next: 'Keep the snapshot. Fix what the error names, then restore it again. Do not bootstrap without it: that creates an empty cluster.',
     hasFailed: true,
@@ -115,7 +115,7 @@ function findServicePullFailures(messages: TalosMessages, diagnosed: DiagnosedNo
     return {
       name: 'image-pull',
       key: `image:${id}`,
-      gravity: 'bad',
+      severity: 'bad',
       text: `${id} cannot start: its image ${cleanTalosError(parsePulledImage(last) ?? '')} cannot be pulled`,
       next: imagePullRemedy,
       ...getLogLinkFields(diagnosed),
@@ -139,9 +139,9 @@ function findInstallerPullFailure(messages: TalosMessages, diagnosed: DiagnosedN
     name: 'image-pull',
     key: 'image:installer',
     ...(isBlocked
-      ? { gravity: 'bad', text: 'cannot install Talos: the installer image cannot be pulled' }
+      ? { severity: 'bad', text: 'cannot install Talos: the installer image cannot be pulled' }
       : {
-          gravity: 'warning',
+          severity: 'warning',
           text: 'the installer image of an upgrade could not be pulled',
           isAlone: true,
         }),
@@ -173,7 +173,7 @@ function findRepeatedErrors(messages: TalosMessages, diagnosed: DiagnosedNode): 
     return {
       name: 'controller',
       key: `retry:${kind}`,
-      gravity: 'notice',
+      severity: 'notice',
       text: `Talos keeps logging an error: ${cleanTalosError(streak.last.text)}`,
       evidence: streak.last.error === '' ? [] : messageToEvidence(streak.last),
       next: 'No fix is known for this error. The lines around it in the log may say more.',
@@ -194,7 +194,7 @@ export function checkTalosLog(diagnosed: DiagnosedNode): DoctorCheck {
     command: isContainerNode(node) ? 'logs controller-runtime' : 'dmesg',
     loaded: isContainerNode(node) ? getDetail('serviceLog', 'controller-runtime') : getDetail('kernelLog'),
     findings: () => [],
-    fine: () => 'no persistent errors',
+    summary: () => 'no persistent errors',
   });
   // These findings can come from any of the logs, even if the main one could not be read.
   const findings = [

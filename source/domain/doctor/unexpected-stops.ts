@@ -20,7 +20,7 @@ const minRepeatedStops = 3;
 const rebootFindingFields = { name: 'reboots', key: 'reboots', opens: { log: 'kernel' }, evidenceLogs: [] } as const;
 
 const singleStopTemplate = {
-  gravity: 'notice',
+  severity: 'notice',
   text: 'stopped unexpectedly in the last hour',
   next: `If nobody cut its power or reset it, check its power supply, cooling and memory. ${captureKernelLogHint}`,
 } as const;
@@ -37,7 +37,7 @@ function findFailedBoots({ node, now }: DiagnosedNode, boots: readonly KnownBoot
     ...rebootFindingFields,
     key: 'reboots:failed',
     node: node.address,
-    ...(isUp ? { gravity: 'notice' } : { gravity: 'warning', hasFailed: true }),
+    ...(isUp ? { severity: 'notice' } : { severity: 'warning', hasFailed: true }),
     text: `Talos rebooted itself${times > 1 ? ` ${times} times` : ''}: ${last.detail}`,
     next: failedBootHint,
     run: talosTuiLine('logs', node.address, '--previous'),
@@ -64,7 +64,7 @@ function findUnexpectedStops({ node, now }: DiagnosedNode, boots: readonly Known
   return {
     ...rebootFindingFields,
     node: node.address,
-    gravity: now - last.at < 24 * hourMs ? 'bad' : 'notice',
+    severity: now - last.at < 24 * hourMs ? 'bad' : 'notice',
     text: `stopped unexpectedly ${recent.length} times in ${stopHistoryDays} days`,
     next: `Check its power supply, cooling and memory.${reasons.length === 0 ? ` ${captureKernelLogHint}` : ''}`,
     ...(isRare && singleStopTemplate),
@@ -114,7 +114,7 @@ export function findRebootsInEvents(
     const next =
       'Unless somebody rebooted it on purpose, check its power, cooling and watchdog. Watch its console, or follow its kernel log until the next reboot.';
     // Without an XFS recovery, the reboot was clean, so someone must have requested it.
-    const failure = text ? ({ gravity: 'bad', hasFailed: true } as const) : ({ gravity: 'notice' } as const);
+    const failure = text ? ({ severity: 'bad', hasFailed: true } as const) : ({ severity: 'notice' } as const);
     return { ...base, ...failure, text: 'keeps rebooting', next, evidence };
   }
   if (!text) return null;

@@ -35,7 +35,7 @@ function findUnexplainedOnNode(node: NodeRecord): Findings<DoctorFinding> {
     name,
     key: name,
     node: node.address,
-    gravity: 'warning',
+    severity: 'warning',
     text: reasons.map(({ key, short, text }) => (key === 'contact' ? `${short}: ${text}` : text)).join('; '),
     next: isUnknown ? tryAgainRemedy : 'The cause is unknown. Check the events of the node.',
     opens: isUnknown ? { log: 'machined' } : { tab: 'events' },
@@ -71,7 +71,7 @@ function explainMissingEtcdStatus(
     evidence: etcd.error ? [{ label: 'error', text: etcd.error.message }] : [],
     next: 'etcd may have lost its quorum. Check the etcd service and its log on each control plane.',
     // Talos' own etcd health check needs a quorum, so etcd probably has one if no service is down.
-    ...(etcd.error?.kind === 'timeout' && down.length === 0 && { gravity: 'warning', next: tryAgainRemedy }),
+    ...(etcd.error?.kind === 'timeout' && down.length === 0 && { severity: 'warning', next: tryAgainRemedy }),
   };
 }
 
@@ -91,7 +91,7 @@ function findUnexplainedInEtcd(
     name: 'unexplained',
     key: 'etcd:unexplained',
     node: null,
-    gravity: 'warning',
+    severity: 'warning',
     text: unreported.map(({ sentence }) => sentence).join('; '),
     next: 'The cause is unknown. Check the members and the etcd log.',
     opens: { tab: 'etcd' },
@@ -111,7 +111,7 @@ function findApiOutage(
   } as const;
   if (controlPlanes.length > 0 && isKubernetesApiDown(nodes, etcd)) {
     const next = 'Check the kube-apiserver log on each control plane.';
-    return { ...common, gravity: 'bad', text: noApiServerMessage, next };
+    return { ...common, severity: 'bad', text: noApiServerMessage, next };
   }
   const error = getLoadError(machines);
   // If the endpoint has never responded here, its refusal counts only once the doctor has made its own request.
@@ -120,7 +120,7 @@ function findApiOutage(
   return [
     {
       ...common,
-      gravity: 'warning',
+      severity: 'warning',
       text: 'the Kubernetes API is not available at the cluster’s endpoint',
       next: 'Check the load balancer, virtual IP or DNS name of the endpoint, then the API servers.',
       evidence: [{ label: 'error', text: error.message }],

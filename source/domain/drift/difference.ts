@@ -50,7 +50,7 @@ export function formatConfigLocation({ kind, name, path }: Pick<ConfigDifference
 type ConfigPatch = Readonly<Record<string, unknown>>;
 
 interface NoPatchReason {
-  readonly why: string;
+  readonly reason: string;
 }
 
 const getDocumentHeader = ({ kind, name }: ConfigDifference): ConfigPatch =>
@@ -59,15 +59,15 @@ const getDocumentHeader = ({ kind, name }: ConfigDifference): ConfigPatch =>
 /** Builds the patch that makes the node match the folder. Secrets and node-only list entries need an editor. */
 export function buildFixPatch(difference: ConfigDifference): ConfigPatch | NoPatchReason {
   const { kind, path, folder, isSecret } = difference;
-  if (kind === 'running') return { why: 'an upgrade changes this, not a patch' };
-  if (isSecret) return { why: 'this is a secret: apply the configuration of the folder instead' };
+  if (kind === 'running') return { reason: 'an upgrade changes this, not a patch' };
+  if (isSecret) return { reason: 'this is a secret: apply the configuration of the folder instead' };
   const steps = path.map((step) => (typeof step === 'string' ? step : null));
   const listAt = steps.indexOf(null);
   if (listAt !== -1 && (listAt !== steps.length - 1 || folder === undefined || difference.node !== undefined)) {
-    return { why: 'talosctl appends to lists: apply the configuration of the folder instead' };
+    return { reason: 'talosctl appends to lists: apply the configuration of the folder instead' };
   }
   if (Array.isArray(folder) && difference.node !== undefined) {
-    return { why: 'talosctl appends to lists: apply the configuration of the folder instead' };
+    return { reason: 'talosctl appends to lists: apply the configuration of the folder instead' };
   }
   if (path.length === 0) {
     return folder === undefined ? { ...getDocumentHeader(difference), $patch: 'delete' } : (folder as ConfigPatch);

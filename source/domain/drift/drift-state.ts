@@ -100,14 +100,14 @@ export type FolderReading =
       readonly kind: 'read';
       readonly path: string;
       readonly entries: readonly FolderConfig[];
-      readonly mistakes: readonly FolderFileError[];
+      readonly fileErrors: readonly FolderFileError[];
       readonly given: ValuesFromNodes;
       /** Some of the `given` values apply to the whole cluster, so they can be written into the folder. */
       readonly lacksValues?: true;
       readonly notes?: readonly FolderNote[];
       readonly assignments?: PatchAssignments;
       /** The command that would render complete configurations. Only set while the user has not allowed it yet. */
-      readonly asks?: readonly string[];
+      readonly untrustedCommand?: readonly string[];
     };
 
 /** The folder reading as it is displayed, without the configurations. */
@@ -124,7 +124,7 @@ export type FolderView =
 
 export function getUntrustedCommand(folder: FolderView): readonly string[] | null {
   if (folder.kind === 'untrusted') return folder.command;
-  return folder.kind === 'read' ? (folder.asks ?? null) : null;
+  return folder.kind === 'read' ? (folder.untrustedCommand ?? null) : null;
 }
 
 export type NodeComparison =

@@ -42,9 +42,12 @@ function toHealthFindings(node: NodeRecord, { findings, error }: DoctorCheck): r
 
 function checkNodes(
   nodes: readonly NodeRecord[],
-  { look, ...titles }: Pick<HealthCheck, 'id' | 'title'> & { readonly passed: string; readonly look: NodeChecker },
+  {
+    check: checkNode,
+    ...titles
+  }: Pick<HealthCheck, 'id' | 'title'> & { readonly passed: string; readonly check: NodeChecker },
 ): HealthCheck {
-  const results = nodes.map((node) => ({ node, checks: look(node) }));
+  const results = nodes.map((node) => ({ node, checks: checkNode(node) }));
   const findings = results.flatMap(({ node, checks }) => {
     if (!isUnresponsive(node) || titles.id === 'answers')
       return checks.flatMap((check) => toHealthFindings(node, check));
@@ -64,7 +67,7 @@ export function checkNodesRespond(nodes: readonly NodeRecord[], failure: Failure
     const findings = [healthFinding('failed', failure.message, null, failure.hint)];
     return createHealthCheck({ ...titles, findings, reading: null });
   }
-  if (nodes.length > 0) return checkNodes(nodes, { ...titles, look: (node) => [checkTalosApiContact({ node })] });
+  if (nodes.length > 0) return checkNodes(nodes, { ...titles, check: (node) => [checkTalosApiContact({ node })] });
   const findings = [healthFinding('failed', 'no node is known; set one with --nodes')];
   return createHealthCheck({ ...titles, findings, reading: null });
 }
@@ -79,7 +82,7 @@ function listNotReadyFindings(node: NodeRecord): readonly DoctorFinding[] {
       name: 'stage',
       key: 'stage',
       node: node.address,
-      gravity: 'warning',
+      severity: 'warning',
       text: `not ready (${unmet})`,
       next: '',
       opens: { tab: 'services' },
@@ -93,7 +96,7 @@ export const checkMachinesReady = (nodes: readonly NodeRecord[], now: number): H
     id: 'stage',
     title: 'machines are ready',
     passed: `${nodes.length} of ${nodes.length}`,
-    look(node) {
+    check(node) {
       const stage = checkMachineStage(toBasicDiagnosedNode(node, now));
       const findings = [...stage.findings, ...findClockSkew(node)];
       const own = findings.length === 0 ? listNotReadyFindings(node) : findings;
@@ -108,7 +111,7 @@ export const checkServicesUp = (nodes: readonly NodeRecord[], now: number): Heal
     id: 'services',
     title: 'services are up',
     passed: `on ${pluralize(nodes.length, 'node')}`,
-    look(node) {
+    check(node) {
       const check = checkServices(toBasicDiagnosedNode(node, now));
       const problems = check.findings.filter(isProblemFinding);
       const down = (getLastValue(node.facts.services) ?? []).filter(isServiceDown);
@@ -123,8 +126,8 @@ export const checkServicesUp = (nodes: readonly NodeRecord[], now: number): Heal
 
 /** Returns a check only if an API server has a problem, since finding no problem does not prove that they work. */
 export function checkApiServersServing(nodes: readonly NodeRecord[]): readonly HealthCheck[] {
-  const look: NodeChecker = (node) => checkApiServer({ node });
-  const failing = nodes.filter((node) => !isUnresponsive(node) && look(node).length > 0);
+  const check: NodeChecker = (node) => checkApiServer({ node });
+  const failing = nodes.filter((node) => !isUnresponsive(node) && check(node).length > 0);
   const titles = { id: 'api-servers', title: 'API servers are serving', passed: '' };
-  return failing.length === 0 ? [] : [checkNodes(failing, { ...titles, look })];
+  return failing.length === 0 ? [] : [checkNodes(failing, { ...titles, check })];
 }

@@ -16,7 +16,7 @@ export interface TalosHealthInput {
   readonly now: number;
   readonly nodes: readonly NodeRecord[];
   readonly etcd: EtcdSummary;
-  readonly trouble: Failure | null;
+  readonly accessFailure: Failure | null;
   readonly certificateNotAfter: number | null;
 }
 
@@ -24,7 +24,7 @@ function checkTalosconfigCert(view: TalosHealthInput): HealthCheck {
   const { certificateNotAfter: notAfter } = view;
   const unknown = healthFinding('warning', 'expiry date unknown', null, `run: ${talosctlLine('config', 'info')}`);
   const findings = checkClientCertificate(view, findIssuerAddress(view.nodes)).findings.map((one) =>
-    healthFinding(one.gravity === 'bad' ? 'failed' : 'warning', one.text, null, formatRemedyClause(one)),
+    healthFinding(one.severity === 'bad' ? 'failed' : 'warning', one.text, null, formatRemedyClause(one)),
   );
   return createHealthCheck({
     id: 'certificate',
@@ -82,10 +82,10 @@ function checkVersionsMatch({ nodes }: TalosHealthInput): HealthCheck {
 
 /** Checks the cluster's health from Talos alone, without waiting for Kubernetes. */
 export function checkTalosHealth(view: TalosHealthInput): readonly HealthCheck[] {
-  const { nodes, etcd, trouble } = view;
+  const { nodes, etcd, accessFailure } = view;
   return [
     checkTalosconfigCert(view),
-    checkNodesRespond(nodes, trouble),
+    checkNodesRespond(nodes, accessFailure),
     checkMachinesReady(nodes, view.now),
     checkServicesUp(nodes, view.now),
     ...checkEtcdHealth(etcd, nodes),

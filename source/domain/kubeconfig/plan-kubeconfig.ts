@@ -190,7 +190,7 @@ export function planKubeconfig(
   options: KubeconfigWriteOptions,
   listed: readonly OtherKubeconfigFile[] = [],
 ): KubeconfigPlan {
-  const isOwn = options.way === 'own';
+  const isOwn = options.mode === 'own';
   const inFile = isOwn || file === null ? emptySummary : file;
   const draft = draftEntries(offered, inFile, options, listed);
   const { name } = draft.context;

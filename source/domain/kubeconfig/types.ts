@@ -43,7 +43,7 @@ export interface OtherKubeconfigFile extends KubeconfigSummary {
 
 export interface KubeconfigWriteOptions {
   /** `own` writes a separate file with only this cluster. */
-  readonly way: 'merge' | 'own';
+  readonly mode: 'merge' | 'own';
   /** If this is null, the name from Talos is used. */
   readonly contextName: string | null;
   readonly makesCurrent: boolean;

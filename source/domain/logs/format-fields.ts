@@ -15,7 +15,7 @@ export interface LogLineHead {
   /** The offset at which the message starts, after the format's prefix. */
   readonly from: number;
   /** Parses the message of the whole line. */
-  readonly words: (text: string, head: LogLineHead) => LogMessageParts;
+  readonly readMessage: (text: string, head: LogLineHead) => LogMessageParts;
 }
 
 /** JSON, Go (`%q`) and logfmt all write strings between double quotes, with backslash escapes. */

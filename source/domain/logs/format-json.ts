@@ -68,7 +68,7 @@ function findNestedEnd(text: string, from: number): number {
 export function parseJsonHead(text: string): LogLineHead {
   const parsed = scanTimeAndLevel(text, (visit) => scanObject(text, 0, visit));
   const level = parsed.level === noLevel ? inferKlogLevel(text) : parsed.level;
-  return { time: parsed.time, level, from: 0, words: parseJsonMessage };
+  return { time: parsed.time, level, from: 0, readMessage: parseJsonMessage };
 }
 
 /**

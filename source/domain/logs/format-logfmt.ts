@@ -63,7 +63,7 @@ export function parseLogfmtHead(text: string): LogLineHead | null {
     }),
   );
   const isKnown = time !== null || level !== noLevel || hasMessage;
-  return isKnown ? { time, level, from: 0, words: parseLogfmtMessage } : null;
+  return isKnown ? { time, level, from: 0, readMessage: parseLogfmtMessage } : null;
 }
 
 /** If no pair holds the message, the text after the pairs is the message. */

@@ -16,7 +16,7 @@ export function parsePlainHead(head: string): LogLineHead {
     time: time === null ? null : time.time,
     level: word === null ? noLevel : word.level,
     from: word === null ? at : word.end,
-    words: parsePlainMessage,
+    readMessage: parsePlainMessage,
   };
 }
 

@@ -12,7 +12,12 @@ const auditPrefixPattern = /^(type=[^\s=]{1,60}) msg=audit\((\d{1,12}\.\d{1,9}):
 export function parseAuditHead(head: string): LogLineHead | null {
   const match = auditPrefixPattern.exec(head);
   if (match === null) return null;
-  return { time: parseEpochTime(match[2] ?? ''), level: noLevel, from: match[0].length, words: parseAuditMessage };
+  return {
+    time: parseEpochTime(match[2] ?? ''),
+    level: noLevel,
+    from: match[0].length,
+    readMessage: parseAuditMessage,
+  };
 }
 
 function parseAuditMessage(text: string, { from }: LogLineHead): LogMessageParts {
@@ -44,7 +49,7 @@ export function parseKlogHead(head: string, near: number): LogLineHead | null {
   const match = klogHeaderPattern.exec(head);
   if (match === null) return null;
   const level = levelByKlogLetter[head.charAt(0)] ?? noLevel;
-  return { time: parseKlogTime(head, 1, near), level, from: match[0].length, words: parseKlogMessage };
+  return { time: parseKlogTime(head, 1, near), level, from: match[0].length, readMessage: parseKlogMessage };
 }
 
 /** A structured message is `"text" key="value" …`. */
@@ -78,7 +83,7 @@ export function parseKernelHead(head: string): LogLineHead | null {
   const time = parseIsoTime(head, match[0].length);
   if (level === noLevel || time === null || !head.startsWith(']:', time.end)) return null;
   const from = time.end + (head[time.end + 2] === ' ' ? 3 : 2);
-  return { time: time.time, level, from, words: parseKernelMessage };
+  return { time: time.time, level, from, readMessage: parseKernelMessage };
 }
 
 /** The kernel writes a backslash in a message as `\x5c` (Documentation/ABI/testing/dev-kmsg). */

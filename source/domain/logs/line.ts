@@ -29,7 +29,7 @@ export function parseLogLine(text: string, near: number): LogLine {
   const cri = parseCriPrefix(text);
   const line = cri === null ? text : text.slice(cri.end);
   const head = parseHead(line, near);
-  const { message, rest } = head.words(line, head);
+  const { message, rest } = head.readMessage(line, head);
   return { time: cri === null ? head.time : cri.time, level: head.level, message, rest };
 }
 

@@ -16,13 +16,13 @@ const supportedEscapePattern = /^\\[bBdDsSwWfnrtv]$/u;
 const posixClassPattern = /^\[.*\[:\^?[a-z]+:\]$/u;
 
 /** Returns a message if a token would not mean what the user expects, or else null. */
-function findUnsupportedSyntax(piece: string): string | null {
-  if (posixClassPattern.test(piece)) {
-    const name = piece.slice(piece.indexOf('[:'));
+function findUnsupportedSyntax(part: string): string | null {
+  if (posixClassPattern.test(part)) {
+    const name = part.slice(part.indexOf('[:'));
     return `classes such as ${name} are not supported; write the characters, e.g. [a-z0-9]`;
   }
-  if (/^\{,\d+\}$/u.test(piece)) return `a count needs a minimum: write {0${piece.slice(1)}`;
-  for (const text of piece.startsWith('\\') || piece.startsWith('[') ? (piece.match(escapePattern) ?? []) : []) {
+  if (/^\{,\d+\}$/u.test(part)) return `a count needs a minimum: write {0${part.slice(1)}`;
+  for (const text of part.startsWith('\\') || part.startsWith('[') ? (part.match(escapePattern) ?? []) : []) {
     if (supportedEscapePattern.test(text)) continue;
     const [, describe] = unsupportedEscapes.find(([form]) => form.test(text)) ?? [];
     if (describe) return describe(text);
@@ -31,8 +31,8 @@ function findUnsupportedSyntax(piece: string): string | null {
 }
 
 /** Replaces character codes with the letters themselves, so that case handling applies to them too. */
-function decodeCharCodes(piece: string): string {
-  return piece.replace(escapePattern, (text) => {
+function decodeCharCodes(part: string): string {
+  return part.replace(escapePattern, (text) => {
     const [, code] = /^\\[xu]\{?([0-9a-f]+)\}?$/iu.exec(text) ?? [];
     if (code === undefined) return text;
     const point = Number.parseInt(code, 16);

@@ -106,11 +106,11 @@ export function checkConfigChanges(
   addresses: readonly string[],
   going: readonly NodeGoingDown[],
 ): readonly Finding[] {
-  const statuses = addresses.map((address) => ({ address, standing: getChangeStatus(input, address) }));
-  const left = statuses.flatMap(({ address, standing: status }) =>
+  const statuses = addresses.map((address) => ({ address, status: getChangeStatus(input, address) }));
+  const left = statuses.flatMap(({ address, status }) =>
     status.kind === 'left out' ? [{ address, reason: status.reason }] : [],
   );
-  const retained = statuses.flatMap(({ address, standing: status }) => {
+  const retained = statuses.flatMap(({ address, status }) => {
     const stays = listRetainedFields(status);
     const named = joinFirst(stays, maxListedFields);
     return stays.length > 0 ? [{ address, reason: `not in the folder, and stays: ${named}` }] : [];

@@ -103,7 +103,7 @@ function describePendingReads(
   return {
     nodes: ofBoot,
     endpoint: configurationOf(needsClusterEndpoint || isRestartingApi(task, going) ? loading : null),
-    kubernetes: survey.cluster.kubernetes.status === 'loading' && input.trouble === null ? 'Kubernetes' : null,
+    kubernetes: survey.cluster.kubernetes.status === 'loading' && input.accessFailure === null ? 'Kubernetes' : null,
     configuration: configurationOf(unmade),
   };
 }

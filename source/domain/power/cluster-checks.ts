@@ -46,7 +46,7 @@ export function listStoppingApiServers(
 }
 
 /** Reports what would block the eviction of the node's pods during a drain. */
-function checkDrainObstacles(
+function checkDrainBlockers(
   report: KubernetesReport,
   task: PowerTask,
   { record: { address }, name }: NodeGoingDown,
@@ -66,7 +66,7 @@ function checkDrainObstacles(
 export function checkKubeletDrain(input: PlanInput, task: PowerTask, going: NodeGoingDown): readonly Finding[] {
   const report = getLastValue(input.survey.cluster.kubernetes);
   if (!report || !isDrainedForKubelet(input, task, going)) return [];
-  return checkDrainObstacles(
+  return checkDrainBlockers(
     report,
     task,
     going,
@@ -105,7 +105,7 @@ export function checkPodImpact(input: PlanInput, task: PowerTask, going: NodeGoi
           ),
         ]
       : []),
-    ...(drain.isDrained && report ? checkDrainObstacles(report, task, going, own) : []),
+    ...(drain.isDrained && report ? checkDrainBlockers(report, task, going, own) : []),
     ...(error && drain.blocker === null
       ? [buildApiUnreachableFinding(task, going, denied ?? error, drain.isDrained)]
       : []),

@@ -32,8 +32,8 @@ const formatClusterGoneHint = (): string =>
 function listFollowUps(task: PowerTask, going: readonly NodeGoingDown[]): readonly FollowUpStep[] {
   if (task.kind === 'apply' && task.upgrade) return kubernetesUpgradeFollowUps;
   if (task.kind === 'shutdown') {
-    const words = `Power ${going.length === 1 ? 'it' : 'them'} on by hand or through the BMC; Talos cannot.`;
-    return [{ address: null, words }];
+    const text = `Power ${going.length === 1 ? 'it' : 'them'} on by hand or through the BMC; Talos cannot.`;
+    return [{ address: null, words: text }];
   }
   if (task.kind !== 'reset') return [];
   if (going.some(({ endsCluster }) => endsCluster)) return [{ address: null, words: formatClusterGoneHint() }];
@@ -53,7 +53,7 @@ function listFollowUps(task: PowerTask, going: readonly NodeGoingDown[]): readon
           ]
         : []),
     ];
-    return sentences.map((words) => ({ address: record.address, words }));
+    return sentences.map((text) => ({ address: record.address, words: text }));
   });
 }
 

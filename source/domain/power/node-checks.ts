@@ -28,7 +28,7 @@ export function checkSessionAccess(input: PlanInput, { kind }: PowerTask): reado
   const denied = findPermissionBlocker(input, kind);
   return [
     ...(denied === null ? [] : [makeFinding('blocked', denied, null)]),
-    ...(input.trouble ? [makeFinding('blocked', input.trouble.message, input.trouble.hint)] : []),
+    ...(input.accessFailure ? [makeFinding('blocked', input.accessFailure.message, input.accessFailure.hint)] : []),
   ];
 }
 

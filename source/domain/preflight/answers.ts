@@ -34,7 +34,7 @@ interface UnreadNode {
  * both with its last value and in `unread`.
  */
 export interface NodeReadResults<T, N = NodePlan> {
-  readonly told: readonly { readonly node: N; readonly value: T }[];
+  readonly responses: readonly { readonly node: N; readonly value: T }[];
   readonly reading: readonly N[];
   readonly unread: readonly UnreadNode[];
 }
@@ -66,14 +66,18 @@ export function createGroupFinding(nodes: readonly NodeLabel[], make: (names: st
 }
 
 /** Returns why the value could not be read, or null if it was read or is still loading. */
-function explainUnreadValue(loaded: Loaded<unknown>, address: string, { trouble, nodes }: PlanInput): string | null {
+function explainUnreadValue(
+  loaded: Loaded<unknown>,
+  address: string,
+  { accessFailure, nodes }: PlanInput,
+): string | null {
   const error = getLoadError(loaded);
   const node = nodes.find((one) => one.address === address);
   // The `nodes` check already blocks on a silent node and explains why.
-  if (node && isUnresponsive(node) && trouble === null && (error || loaded.status === 'loading'))
+  if (node && isUnresponsive(node) && accessFailure === null && (error || loaded.status === 'loading'))
     return 'not responding';
   if (error) return error.message;
-  return loaded.status === 'loading' ? (trouble?.message ?? null) : null;
+  return loaded.status === 'loading' ? (accessFailure?.message ?? null) : null;
 }
 
 /** @param pick - returns the value for the node with the given address */
@@ -88,7 +92,7 @@ export function groupReadResults<T, N extends NodeLabel = NodePlan>(
   });
   return {
     // The value itself can be null, so check the status.
-    told: asked
+    responses: asked
       .filter(({ loaded }) => loaded.status === 'ok' || loaded.status === 'stale')
       .map(({ node, loaded }) => ({ node, value: getLastValue(loaded) as T })),
     reading: asked

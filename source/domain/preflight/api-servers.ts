@@ -60,7 +60,7 @@ export const apiServersPassedText = 'another API server keeps serving';
 export function checkApiServers(input: PlanInput, nodes: readonly StoppingControlPlane[]): RuleResult {
   const { apiServers } = input.survey.cluster;
   if (nodes.length === 0) return { findings: [], reading: null };
-  if (apiServers.status === 'loading' && input.trouble === null) {
+  if (apiServers.status === 'loading' && input.accessFailure === null) {
     return { findings: [], reading: 'the API servers' };
   }
   const servers = apiServers.status === 'ok' ? apiServers.value : null;
@@ -68,7 +68,7 @@ export function checkApiServers(input: PlanInput, nodes: readonly StoppingContro
   const blockers = nodes.flatMap((node) => {
     const reason = servers
       ? findLastApiServerBlocker(servers, node)
-      : `unknown whether an API server serves without ${node.name}: ${(getLoadError(apiServers) ?? input.trouble)?.message}`;
+      : `unknown whether an API server serves without ${node.name}: ${(getLoadError(apiServers) ?? input.accessFailure)?.message}`;
     const about = { address: node.address, key: lastApiServerBlockerKey };
     return reason === null ? [] : [makeFinding('blocked', reason, remedy, about)];
   });

@@ -73,10 +73,10 @@ function checkHeldVirtualIps(
   );
 }
 
-function warnUncertainRoutes(routes: readonly EndpointRoute[], words: string): readonly Finding[] {
+function warnUncertainRoutes(routes: readonly EndpointRoute[], text: string): readonly Finding[] {
   return [...Map.groupBy(routes, ({ endpoint }) => endpoint)].flatMap(([endpoint, same]) =>
     createGroupFinding(same, (names) =>
-      makeFinding('warning', `${names}: the endpoint ${endpoint} ${words}`, formatAddEndpointRemedy()),
+      makeFinding('warning', `${names}: the endpoint ${endpoint} ${text}`, formatAddEndpointRemedy()),
     ),
   );
 }

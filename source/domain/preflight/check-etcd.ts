@@ -39,7 +39,7 @@ function findOverridableProblem(
   { address, loss, isLast }: DownNode,
 ): readonly Finding[] {
   if (member) {
-    const isAtRisk = findEtcdBlockers(etcd, loss).ill.some(({ id }) => id === member.id);
+    const isAtRisk = findEtcdBlockers(etcd, loss).unhealthy.some(({ id }) => id === member.id);
     return isAtRisk ? [makeFinding('blocked', reason, remedy, { address, key: `etcd-member/${member.id}` })] : [];
   }
   // Once the run has taken all the others down, no member is left to report, and there is no quorum to protect.
@@ -65,7 +65,7 @@ export function checkEtcdMembers(etcd: EtcdSummary, nodes: readonly DownNode[], 
 /** The remedy depends on why the other members have no quorum. */
 function chooseQuorumRemedy(etcd: EtcdSummary, { loss }: DownNode, policy: NodeDownPolicy): string {
   const alternative = policy.canOverrideQuorum ? ', or confirm that etcd loses quorum' : '';
-  if (findEtcdBlockers(etcd, loss).ill.length > 0) return `bring the other members back first${alternative}`;
+  if (findEtcdBlockers(etcd, loss).unhealthy.length > 0) return `bring the other members back first${alternative}`;
   if (loss.down.length > 0) return `leave more control planes running first${alternative}`;
   if (etcd.members?.some(({ healthy, learner }) => learner || !healthy)) {
     return `get every etcd member healthy and voting first${alternative}`;

@@ -30,7 +30,7 @@ export interface EtcdBlockers {
   /** This explains why the state of etcd is unknown. It is null if the state is known. */
   readonly unknown: string | null;
   /** These are the unhealthy members other than the node's own. */
-  readonly ill: readonly { readonly id: string; readonly sentence: string }[];
+  readonly unhealthy: readonly { readonly id: string; readonly sentence: string }[];
   /** This is set if quorum would be lost. */
   readonly breaks: string | null;
   readonly warnings: readonly string[];
@@ -38,7 +38,7 @@ export interface EtcdBlockers {
   readonly rest: RemainingQuorum | null;
 }
 
-const noEtcdBlockers: EtcdBlockers = { unknown: null, ill: [], breaks: null, warnings: [], rest: null };
+const noEtcdBlockers: EtcdBlockers = { unknown: null, unhealthy: [], breaks: null, warnings: [], rest: null };
 
 /**
  * A node may be taken down only if the other members alone keep quorum, because its own member may be unhealthy or may
@@ -67,7 +67,7 @@ export function findEtcdBlockers(etcd: EtcdSummary, outage: EtcdNodeOutage): Etc
   }
   return {
     unknown: null,
-    ill: unhealthy.map(({ member, sentence }) => ({ id: member.id, sentence })),
+    unhealthy: unhealthy.map(({ member, sentence }) => ({ id: member.id, sentence })),
     breaks: rest.held ? null : describeQuorumLoss(rest, outage.name),
     warnings: outage.leaves && rest.held && rest.tolerates === 0 ? [describeNoFaultTolerance(rest, outage.name)] : [],
     rest,

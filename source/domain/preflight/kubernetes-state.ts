@@ -46,12 +46,12 @@ export function checkUnmovablePods(
   const reason = isAlone
     ? 'there is no other node'
     : 'every other node is cordoned, not Ready, tainted or not selected';
-  const way = isAlone ? '' : '; if that matters, uncordon a node, or change a toleration or node selector';
+  const remedy = isAlone ? '' : '; if that matters, uncordon a node, or change a toleration or node selector';
   return [
     makeFinding(
       'warning',
       `${pluralize(stuck, 'pod')} on ${name} cannot run elsewhere: ${reason}`,
-      `${stuck === 1 ? 'it is' : 'they are'} down until ${name} is back${way}`,
+      `${stuck === 1 ? 'it is' : 'they are'} down until ${name} is back${remedy}`,
       { address },
     ),
   ];

@@ -62,7 +62,7 @@ export interface PlanInput {
   /** If true, a single key press is not enough to confirm anything. */
   readonly production: boolean;
   /** This is set if a failure prevents every read. */
-  readonly trouble: Failure | null;
+  readonly accessFailure: Failure | null;
   /** These are the problems shown in the header. If omitted, only each machine's own problems count. */
   readonly problems?: readonly DoctorFinding[];
   readonly survey: PlanSurvey;

@@ -153,7 +153,7 @@ export function checkStorageForPlan(
 ): readonly Finding[] {
   const { kubernetes } = input.survey.cluster;
   const report = getLastValue(kubernetes);
-  const error = getLoadError(kubernetes) ?? (report ? null : input.trouble);
+  const error = getLoadError(kubernetes) ?? (report ? null : input.accessFailure);
   if (outages.length === 0) return [];
   if (error) return [warnUnreachableStorage(input, error)];
   if (!report) return [];

@@ -57,35 +57,35 @@ export function nextStepAfterRestore(
   const waitedMs = getMsSinceProgress(observation, memory);
   const missing = listUnjoinedControlPlanes(nodes, order.address);
   if (missing === null) {
-    const planes = nodes.filter(({ address }) => address === order.address);
+    const controlPlanes = nodes.filter(({ address }) => address === order.address);
     return waitedMs < restoreTimeoutsMs.broken
-      ? { kind: 'wait', what: 'leader', planes }
-      : { kind: 'leaderless', planes };
+      ? { kind: 'wait', what: 'leader', controlPlanes }
+      : { kind: 'leaderless', controlPlanes };
   }
   const wasAdvised = ({ address }: NodeRecord, problem?: JoinProblem): boolean =>
-    memory.advised.some((one) => one.address === address && one.problem === (problem ?? one.problem));
-  for (const plane of missing) {
-    const problem = findJoinProblem(plane, waitedMs);
-    if (problem !== null && !wasAdvised(plane, problem)) return { kind: 'advise', plane, problem };
+    memory.reportedProblems.some((one) => one.address === address && one.problem === (problem ?? one.problem));
+  for (const controlPlane of missing) {
+    const problem = findJoinProblem(controlPlane, waitedMs);
+    if (problem !== null && !wasAdvised(controlPlane, problem)) return { kind: 'advise', controlPlane, problem };
   }
-  if (missing.length > 0) return { kind: 'wait', what: 'join', planes: missing };
+  if (missing.length > 0) return { kind: 'wait', what: 'join', controlPlanes: missing };
   const { silent } = groupControlPlanes(nodes);
   const restarting = silent.filter((node) => wasAdvised(node) && waitedMs < restoreTimeoutsMs.restart);
-  if (restarting.length > 0) return { kind: 'wait', what: 'restart', planes: restarting };
+  if (restarting.length > 0) return { kind: 'wait', what: 'restart', controlPlanes: restarting };
   const stale = listStaleKubeletNodes(nodes, order.at);
   const [plane] = stale;
-  if (plane) return { kind: 'restart kubelet', plane, left: stale.length };
-  return { kind: 'finished', planes: silent.filter(({ address }) => memory.lost.includes(address)) };
+  if (plane) return { kind: 'restart kubelet', controlPlane: plane, left: stale.length };
+  return { kind: 'finished', controlPlanes: silent.filter(({ address }) => memory.lost.includes(address)) };
 }
 
 /** Handles an etcd that has quorum without a restore. A wipe is reported if it is recent or the node has not rejoined. */
 export function nextStepWithoutRestore({ nodes, orders, now }: RestoreObservation): RestoreStep {
   const { responding, silent } = groupControlPlanes(nodes);
   const restoredAt = orders.restore && !orders.restore.hasFailed ? orders.restore.at : 0;
-  const planes = [...responding, ...silent].filter((node) => {
+  const controlPlanes = [...responding, ...silent].filter((node) => {
     const at = orders.wipes.get(node.address) ?? 0;
     return at > restoredAt && (now - at < restoreTimeoutsMs.resume || !isVoter(node));
   });
-  if (planes.length === 0) return { kind: 'has quorum' };
-  return { kind: 'quorum returned', planes, missing: planes.filter((node) => !isVoter(node)) };
+  if (controlPlanes.length === 0) return { kind: 'has quorum' };
+  return { kind: 'quorum returned', controlPlanes, missing: controlPlanes.filter((node) => !isVoter(node)) };
 }

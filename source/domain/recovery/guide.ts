@@ -50,7 +50,7 @@ export interface RecoveryUi {
   readonly place: RecoveryUiMode;
   phase(phase: RecoveryPhase): void;
   /** Sets the status text without announcing it. */
-  doing(text: string): void;
+  setActivity(text: string): void;
   /** Sets and announces the status text of a slow operation. It is called repeatedly during a wait. */
   announce(text: string): Promise<void>;
   /** Reports what the running change is waiting for. */

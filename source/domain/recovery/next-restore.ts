@@ -52,13 +52,14 @@ function buildRestoreContext(observation: RestoreObservation, memory: RestorePro
 }
 
 /** Returns the first step that applies to at least one control plane. */
-const findFirstApplicableStep = (...steps: readonly Extract<RestoreStep, { planes: unknown }>[]): RestoreStep | null =>
-  steps.find(({ planes }) => planes.length > 0) ?? null;
+const findFirstApplicableStep = (
+  ...steps: readonly Extract<RestoreStep, { controlPlanes: unknown }>[]
+): RestoreStep | null => steps.find(({ controlPlanes }) => controlPlanes.length > 0) ?? null;
 
-const createWaitStep = (what: RestoreWaitReason, planes: readonly NodeRecord[]) =>
-  ({ kind: 'wait', what, planes }) as const;
-const createBlockedStep = (obstacle: RestoreBlocker, planes: readonly NodeRecord[]) =>
-  ({ kind: 'blocked', obstacle, planes }) as const;
+const createWaitStep = (what: RestoreWaitReason, controlPlanes: readonly NodeRecord[]) =>
+  ({ kind: 'wait', what, controlPlanes }) as const;
+const createBlockedStep = (blocker: RestoreBlocker, controlPlanes: readonly NodeRecord[]) =>
+  ({ kind: 'blocked', blocker, controlPlanes }) as const;
 
 /** A wiped machine that rejoins a corrupt etcd receives the corrupt data but raises no alarm of its own. */
 function isEtcdCorrupt({ nodes }: RestoreObservation, { accepted }: RestoreProgress): boolean {
@@ -82,8 +83,8 @@ function waitForRestarts({ observation, away, where, hasLeader, withData }: Rest
 /** Asks the user to give up a silent control plane. It could save etcd now, but must not return with old data later. */
 function handleSilentNodes({ observation, away, responding }: RestoreContext): RestoreStep | null {
   if (responding.length === 0) return { kind: 'unreachable' };
-  const plane = away.find((node) => !isRestartingAfterWipe(observation, node));
-  return plane ? { kind: 'give up', plane } : null;
+  const controlPlane = away.find((node) => !isRestartingAfterWipe(observation, node));
+  return controlPlane ? { kind: 'give up', controlPlane } : null;
 }
 
 /** A problem on any control plane stops the restore before the first one is wiped. */
@@ -136,12 +137,12 @@ function filterRecentlyRestored(
 
 /** A freshly restored etcd needs time to elect a leader, and must not be wiped unless it has failed. */
 function waitForRestoredEtcd({ observation, memory, where, withData }: RestoreContext): RestoreStep | null {
-  const planes = filterRecentlyRestored(observation, where('reports', 'mute'), restoreTimeoutsMs.settle);
+  const controlPlanes = filterRecentlyRestored(observation, where('reports', 'mute'), restoreTimeoutsMs.settle);
   const limitMs = memory.isRestored ? restoreTimeoutsMs.broken : restoreTimeoutsMs.join;
   return findFirstApplicableStep(
     getMsSinceProgress(observation, memory) < limitMs
-      ? createWaitStep('leader', planes)
-      : { kind: 'leaderless', planes },
+      ? createWaitStep('leader', controlPlanes)
+      : { kind: 'leaderless', controlPlanes },
     createWaitStep(
       'order',
       withData.length > 0 ? [] : filterRecentlyRestored(observation, where('empty'), restoreTimeoutsMs.order),
@@ -179,7 +180,9 @@ function findUnacceptedRisk(context: RestoreContext): RestoreStep | null {
     ['no checksum', observation.snapshot.isCopy ? responding : []],
   ];
   const open = risks.filter(([risk]) => !memory.accepted.includes(risk));
-  return findFirstApplicableStep(...open.map(([risk, planes]) => ({ kind: 'accept', risk, planes }) as const));
+  return findFirstApplicableStep(
+    ...open.map(([risk, controlPlanes]) => ({ kind: 'accept', risk, controlPlanes }) as const),
+  );
 }
 
 /** Returns the saved data if it is newer than the user's snapshot. Corrupt data is never offered. */
@@ -191,24 +194,27 @@ function findNewerSavedData({ observation: { newestSaved, snapshot }, memory }: 
 /** Saves each control plane's data, asks which data to restore, and measures what else a wipe would destroy. */
 function nextPreparationStep(context: RestoreContext): RestoreStep | null {
   const { observation, memory, where, withData } = context;
-  const plane = where('reports', 'mute', 'crashes').find(({ address }) => !memory.saved.has(address));
-  if (plane) return { kind: 'save', plane, canAsk: getNodeEtcdState(observation, plane) !== 'crashes' };
+  const controlPlane = where('reports', 'mute', 'crashes').find(({ address }) => !memory.saved.has(address));
+  if (controlPlane)
+    return { kind: 'save', controlPlane, canAsk: getNodeEtcdState(observation, controlPlane) !== 'crashes' };
   const saved = findNewerSavedData(context);
   if (saved && saved.revision !== memory.choice?.revision) return { kind: 'choose', saved };
-  const planes = withData.filter((node) => !hasOwnEtcdVolume(observation, node) && !memory.measured.has(node.address));
-  return findFirstApplicableStep({ kind: 'measure', planes });
+  const controlPlanes = withData.filter(
+    (node) => !hasOwnEtcdVolume(observation, node) && !memory.measured.has(node.address),
+  );
+  return findFirstApplicableStep({ kind: 'measure', controlPlanes });
 }
 
 /** A control plane with old data refuses the restore or forms a second cluster, so all are wiped first. */
 function nextWipeOrRecoverStep(context: RestoreContext): RestoreStep {
   const { observation, memory, where, withData, hasLeader } = context;
   const [wiped] = withData;
-  if (wiped) return { kind: 'wipe', plane: wiped, planes: withData, hasLeader };
+  if (wiped) return { kind: 'wipe', controlPlane: wiped, controlPlanes: withData, hasLeader };
   const empty = where('empty');
   // A node that lost the restore command in a restart is sent it again.
-  const plane = empty.find(({ address }) => address === observation.orders.restore?.address) ?? empty[0];
-  if (!plane) return { kind: 'unreachable' };
-  return { kind: 'recover', plane, saved: memory.choice?.takesSaved ? findNewerSavedData(context) : null };
+  const controlPlane = empty.find(({ address }) => address === observation.orders.restore?.address) ?? empty[0];
+  if (!controlPlane) return { kind: 'unreachable' };
+  return { kind: 'recover', controlPlane, saved: memory.choice?.takesSaved ? findNewerSavedData(context) : null };
 }
 
 /** Returns the restore command that started the running etcd, or null if there is no recent one. */

@@ -72,10 +72,10 @@ const createBlockedStep = (cause: BlockedStep['cause'], message: string): Blocke
 });
 
 function describeRespondingNode(name: string, member: EtcdMemberView | null): string {
-  if (member?.standing === 'healthy' && member.role === 'learner') {
+  if (member?.health === 'healthy' && member.role === 'learner') {
     return `${name} has joined etcd, and does not vote yet: this can take a few minutes`;
   }
-  return member?.standing === 'healthy'
+  return member?.health === 'healthy'
     ? `${name} responds, and is a healthy member of etcd`
     : `${name} responds: shut it down or reset it first, or it joins again`;
 }

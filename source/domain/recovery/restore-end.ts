@@ -17,17 +17,17 @@ const formatRetryHint = (uiMode: RecoveryUiMode): string =>
 const formatReplaceKeyHint = (): string => `select it in the node list and press ${getRecoveryKeyLabel('replace')}`;
 
 function describeRestoreBlocker(
-  { obstacle, planes }: RestoreEndOfKind<'blocked'>,
+  { blocker, controlPlanes }: RestoreEndOfKind<'blocked'>,
   uiMode: RecoveryUiMode,
 ): readonly MessageLine[] {
   const again = formatRetryHint(uiMode);
-  const names = joinNodeNames(planes);
-  switch (obstacle) {
+  const names = joinNodeNames(controlPlanes);
+  switch (blocker) {
     case 'init':
       return [
         `The machine type of ${names} is init. Without data, such a machine starts an empty etcd, and the others join that instead of the snapshot.`,
         `Change machine.type to controlplane and reboot, then ${again}:`,
-        ...planes.flatMap((node) => [
+        ...controlPlanes.flatMap((node) => [
           directTalosctlLine(node, 'edit', 'machineconfig', '--mode=staged'),
           directTalosctlLine(node, 'reboot', '--wait=false'),
         ]),
@@ -42,9 +42,9 @@ function describeRestoreBlocker(
       ];
     case 'pull failed':
       return [
-        ...listEtcdServiceMessages(planes),
+        ...listEtcdServiceMessages(controlPlanes),
         `etcd cannot start without its image. Repair the registry, mirror or DNS server and reboot, then ${again}:`,
-        ...planes.map((node) => directTalosctlLine(node, 'reboot', '--wait=false')),
+        ...controlPlanes.map((node) => directTalosctlLine(node, 'reboot', '--wait=false')),
       ];
     case 'hangs':
       return [`${names} did not restart after the wipe command. Power-cycle it, then ${again}.`];
@@ -57,7 +57,7 @@ function describeRestoreBlocker(
 
 function describeQuorumReturned(
   observation: RestoreObservation,
-  { planes, missing }: RestoreEndOfKind<'quorum returned'>,
+  { controlPlanes, missing }: RestoreEndOfKind<'quorum returned'>,
   uiMode: RecoveryUiMode,
 ): readonly MessageLine[] {
   const rejoins =
@@ -66,7 +66,7 @@ function describeQuorumReturned(
     uiMode === 'screen'
       ? [`${rejoins} (${keyLabel('etcd', 'e')} in the node list).`]
       : [`${rejoins}. To see the members:`, talosTuiCommandLine('etcd')];
-  const wipes = planes.map((node) => {
+  const wipes = controlPlanes.map((node) => {
     const ago = formatTimeSince(observation.orders.wipes.get(node.address) ?? null, observation.now);
     const state = missing.includes(node) ? 'is not an etcd member now' : 'is an etcd member again';
     return `${nodeName(node)} was wiped ${ago} ago, and ${state}.`;
@@ -108,13 +108,13 @@ export function describeRestoreOutcome(
     case 'leaderless':
       if (isAlone) {
         return [
-          `etcd on ${joinNodeNames(end.planes)} was restored, but is not working.`,
+          `etcd on ${joinNodeNames(end.controlPlanes)} was restored, but is not working.`,
           `Check its log, then ${formatRetryHint(uiMode)}:`,
-          ...end.planes.map((node) => talosTuiCommandLine('logs', nodeName(node), '-s', 'etcd')),
+          ...end.controlPlanes.map((node) => talosTuiCommandLine('logs', nodeName(node), '-s', 'etcd')),
         ];
       }
       return [
-        `etcd on ${joinNodeNames(end.planes)} was restored, and has no leader now. The others may still have their old data.`,
+        `etcd on ${joinNodeNames(end.controlPlanes)} was restored, and has no leader now. The others may still have their old data.`,
         `Start every control plane that has joined it, if one is off. Then ${formatRetryHint(uiMode)}.`,
       ];
     case 'finished':
@@ -123,7 +123,7 @@ export function describeRestoreOutcome(
         'The network plugin and other controllers have not noticed that the database was restored. Restart them:',
         { command: kubectlLine('-n', 'kube-system', 'rollout', 'restart', 'daemonset,deployment') },
         'Do the same in the namespaces of your operators, e.g. for storage and certificates.',
-        ...end.planes.flatMap((node) =>
+        ...end.controlPlanes.flatMap((node) =>
           isOnScreen
             ? [`To remove what is left of ${nodeName(node)}, ${formatReplaceKeyHint()}.`]
             : [`To remove what is left of ${nodeName(node)}:`, talosTuiCommandLine('replace', nodeName(node))],

@@ -43,7 +43,7 @@ export function previewRestore(observation: RestoreObservation, start: RestorePr
     const step = nextRestoreStep(observation, memory);
     if (step.kind === 'save') {
       saves.push(step);
-      memory = { ...memory, saved: new Map(memory.saved).set(step.plane.address, step.canAsk) };
+      memory = { ...memory, saved: new Map(memory.saved).set(step.controlPlane.address, step.canAsk) };
     } else if (step.kind === 'give up' || step.kind === 'accept' || step.kind === 'choose') {
       questions.push(step);
       memory = withAnswer(memory, step);
@@ -66,10 +66,10 @@ function formatSaveInstructions(saves: readonly SaveStep[]): readonly MessageLin
   const running = saves.filter(({ canAsk }) => canAsk);
   return [
     ...(running.length === 0 ? [] : ['Save what each control plane still has. It may be newer than your snapshot:']),
-    ...running.map(({ plane }) =>
-      talosTuiCommandLine('etcd', 'snapshot', 'backups/', '-n', toCanonicalHost(plane.address)),
+    ...running.map(({ controlPlane }) =>
+      talosTuiCommandLine('etcd', 'snapshot', 'backups/', '-n', toCanonicalHost(controlPlane.address)),
     ),
-    ...saves.filter(({ canAsk }) => !canAsk).flatMap(({ plane }) => describeFailedSave(plane)),
+    ...saves.filter(({ canAsk }) => !canAsk).flatMap(({ controlPlane }) => describeFailedSave(controlPlane)),
   ];
 }
 
@@ -85,17 +85,17 @@ function formatStepInstructions(
     case 'wipe':
       return [
         ...explainWipe(observation, step),
-        ...describeWipeLosses(observation, preview.memory, step.planes),
+        ...describeWipeLosses(observation, preview.memory, step.controlPlanes),
         'Wipe every control plane that has data:',
-        ...step.planes.map(wipe),
+        ...step.controlPlanes.map(wipe),
         'When they have restarted, run this again.',
       ];
     case 'recover':
       return [
         'etcd has no data on any control plane that responds.',
         ...snapshot.before,
-        `Restore the snapshot on ${nodeName(step.plane)}, and on no other one:`,
-        directTalosctlLine(step.plane, ...buildEtcdRestoreArgs(snapshot)),
+        `Restore the snapshot on ${nodeName(step.controlPlane)}, and on no other one:`,
+        directTalosctlLine(step.controlPlane, ...buildEtcdRestoreArgs(snapshot)),
         `${hasSingleControlPlane(observation.nodes) ? '' : 'The others join it. One that is off now must be wiped before it joins. '}When \`${talosTuiLine('etcd')}\` shows all members, restart the kubelets, the network plugin and the controllers, because their caches do not notice that the database was restored.`,
       ];
     case 'wait':
@@ -109,7 +109,7 @@ function formatStepInstructions(
     case 'restart kubelet':
       return [
         'etcd is restored. Restart the kubelet of each worker, starting with:',
-        talosTuiCommandLine('restart', nodeName(step.plane), 'kubelet'),
+        talosTuiCommandLine('restart', nodeName(step.controlPlane), 'kubelet'),
       ];
     case 'measure':
       return [];
@@ -141,7 +141,7 @@ export function listRestoreWarnings(
     .flatMap((one) => explainRestoreQuestion(observation, one).slice(0, 1));
   const stepWarnings =
     step.kind === 'wipe'
-      ? [...explainWipe(observation, step), ...describeWipeLosses(observation, memory, step.planes)]
+      ? [...explainWipe(observation, step), ...describeWipeLosses(observation, memory, step.controlPlanes)]
       : step.kind === 'blocked' || step.kind === 'quorum returned'
         ? describeRestoreOutcome(observation, step)
         : step.kind === 'wait'

@@ -68,7 +68,7 @@ export interface RestoreProgress extends RestoreAnswers {
   /** This is true once a restore command has started etcd, even if talosctl reported an error. */
   readonly isRestored: boolean;
   /** These problems have already been reported to the user. */
-  readonly advised: readonly { readonly address: string; readonly problem: JoinProblem }[];
+  readonly reportedProblems: readonly { readonly address: string; readonly problem: JoinProblem }[];
   /** This holds the current progress key and the time when it last changed. */
   readonly unchanged: { readonly key: string; readonly since: number } | null;
 }
@@ -78,7 +78,7 @@ export const createRestoreProgress = (answers: RestoreAnswers = emptyRestoreAnsw
   saved: new Map(),
   measured: new Map(),
   isRestored: false,
-  advised: [],
+  reportedProblems: [],
   unchanged: null,
 });
 
@@ -88,8 +88,8 @@ export type RestoreWaitReason = 'restart' | 'start' | 'clock' | 'image' | 'statu
 /** `unread` means that a value needed for a check could not be read. */
 export type RestoreBlocker = 'init' | 'container' | 'healthy' | 'pull failed' | 'hangs' | 'unread';
 
-type SingleNodeStep<Kind> = { readonly kind: Kind; readonly plane: NodeRecord };
-type MultiNodeStep<Kind> = { readonly kind: Kind; readonly planes: readonly NodeRecord[] };
+type SingleNodeStep<Kind> = { readonly kind: Kind; readonly controlPlane: NodeRecord };
+type MultiNodeStep<Kind> = { readonly kind: Kind; readonly controlPlanes: readonly NodeRecord[] };
 
 export type RestoreOutcome =
   | { readonly kind: 'has quorum' }
@@ -97,7 +97,7 @@ export type RestoreOutcome =
   | (MultiNodeStep<'quorum returned'> & { readonly missing: readonly NodeRecord[] })
   /** No control plane responds. */
   | { readonly kind: 'unreachable' }
-  | (MultiNodeStep<'blocked'> & { readonly obstacle: RestoreBlocker })
+  | (MultiNodeStep<'blocked'> & { readonly blocker: RestoreBlocker })
   /** The restored etcd has lost its leader. */
   | MultiNodeStep<'leaderless'>
   /** `planes` lists the control planes that were given up. */
@@ -110,7 +110,7 @@ export type RestoreQuestion =
 
 export interface WipeStep extends SingleNodeStep<'wipe'> {
   /** These control planes are still to be wiped, starting with `plane`. */
-  readonly planes: readonly NodeRecord[];
+  readonly controlPlanes: readonly NodeRecord[];
   /** If true, the corrupt etcd still has a leader, so a wiped machine would rejoin it. */
   readonly hasLeader: boolean;
 }
@@ -145,7 +145,7 @@ export const isRestoreOutcome = (step: RestoreStep): step is RestoreOutcome => o
 export function withAnswer(memory: RestoreProgress, question: RestoreQuestion, takesSaved = false): RestoreProgress {
   switch (question.kind) {
     case 'give up':
-      return { ...memory, lost: [...memory.lost, question.plane.address] };
+      return { ...memory, lost: [...memory.lost, question.controlPlane.address] };
     case 'accept':
       return { ...memory, accepted: [...memory.accepted, question.risk] };
     case 'choose':

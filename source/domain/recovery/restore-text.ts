@@ -40,13 +40,13 @@ export type RestoreStepOfKind<Kind extends RestoreStep['kind']> = Extract<Restor
 export const listEtcdServiceMessages = (planes: readonly NodeRecord[]): readonly string[] =>
   planes.map((node) => `${nodeName(node)}: ${getEtcdService(node)?.message ?? 'etcd is not listed yet'}`);
 
-export function describeRestoreWait({ what, planes }: RestoreStepOfKind<'wait'>): string {
-  const names = joinNodeNames(planes);
+export function describeRestoreWait({ what, controlPlanes }: RestoreStepOfKind<'wait'>): string {
+  const names = joinNodeNames(controlPlanes);
   switch (what) {
     case 'restart':
       return `waiting for ${names} to restart`;
     case 'start':
-      return `waiting for etcd to start on ${listEtcdServiceMessages(planes).join('; ')}`;
+      return `waiting for etcd to start on ${listEtcdServiceMessages(controlPlanes).join('; ')}`;
     case 'clock':
       return `waiting for time sync on ${names}: etcd does not start without it, so check the time server`;
     case 'image':
@@ -82,9 +82,9 @@ function formatLostNodeWarning({ orders, now }: RestoreObservation, plane: NodeR
 
 function formatRiskWarning(
   observation: RestoreObservation,
-  { risk, planes }: RestoreStepOfKind<'accept'>,
+  { risk, controlPlanes }: RestoreStepOfKind<'accept'>,
 ): readonly MessageLine[] {
-  const names = joinNodeNames(planes);
+  const names = joinNodeNames(controlPlanes);
   switch (risk) {
     case 'unseen members':
       return [
@@ -101,12 +101,12 @@ function formatRiskWarning(
     case 'crashes':
       return [
         `etcd crashes or does not respond on ${names}.`,
-        ...planes.flatMap((node) => {
+        ...controlPlanes.flatMap((node) => {
           const { crashLine } = getControlPlaneDetails(observation, node);
           return crashLine === null ? listEtcdServiceMessages([node]) : [`${nodeName(node)}: ${crashLine}`];
         }),
         'A restore repairs a damaged database, but not a wrong setting in cluster.etcd, or a full or failing disk. Check the log first:',
-        ...planes.slice(0, 1).map((node) => talosTuiCommandLine('logs', nodeName(node), '-s', 'etcd')),
+        ...controlPlanes.slice(0, 1).map((node) => talosTuiCommandLine('logs', nodeName(node), '-s', 'etcd')),
       ];
     case 'foreign':
       return [
@@ -125,7 +125,7 @@ export function explainRestoreQuestion(
   observation: RestoreObservation,
   question: RestoreQuestion,
 ): readonly MessageLine[] {
-  if (question.kind === 'give up') return formatLostNodeWarning(observation, question.plane);
+  if (question.kind === 'give up') return formatLostNodeWarning(observation, question.controlPlane);
   if (question.kind === 'accept') return formatRiskWarning(observation, question);
   const { revision } = observation.snapshot;
   const { at } = question.saved;
@@ -149,31 +149,31 @@ export const confirmationByRisk: Readonly<Record<RestoreRisk, readonly [word: st
 /** Explains why a control plane does not join the restored etcd, and what to do about it. */
 export function formatJoinAdvice(
   observation: RestoreObservation,
-  { plane, problem }: RestoreStepOfKind<'advise'>,
+  { controlPlane, problem }: RestoreStepOfKind<'advise'>,
   uiMode: RecoveryUiMode = 'shell',
 ): readonly MessageLine[] {
-  const name = nodeName(plane);
+  const name = nodeName(controlPlane);
   switch (problem) {
     case 'old data': {
-      const isApart = hasOwnEtcdVolume(observation, plane) ?? false;
+      const isApart = hasOwnEtcdVolume(observation, controlPlane) ?? false;
       return [
         `etcd on ${name} has data from before the restore, so it cannot join. Do not start another old control plane: together they would form a second cluster.`,
         `Wipe it in another terminal.${isApart ? '' : ' This also deletes its local volumes and images.'}`,
-        directTalosctlLine(plane, ...buildEtcdWipeArgs(isApart)),
+        directTalosctlLine(controlPlane, ...buildEtcdWipeArgs(isApart)),
       ];
     }
     case 'gave up':
       return [
         `etcd on ${name} stopped trying to join after 30 minutes. To make it try again, reboot it in another terminal:`,
-        directTalosctlLine(plane, 'reboot', '--wait=false'),
+        directTalosctlLine(controlPlane, 'reboot', '--wait=false'),
       ];
     case 'late':
       return [
         `Kubernetes is already working. To see why ${name} does not join, run in another terminal:`,
         // An etcd that has never run has no log.
-        ['reports', 'mute', 'crashes'].includes(getNodeEtcdState(observation, plane))
+        ['reports', 'mute', 'crashes'].includes(getNodeEtcdState(observation, controlPlane))
           ? talosTuiCommandLine('logs', name, '-s', 'etcd')
-          : directTalosctlLine(plane, 'dmesg'),
+          : directTalosctlLine(controlPlane, 'dmesg'),
         uiMode === 'screen'
           ? `You can leave this page with Esc, and return with ${getRecoveryKeyLabel('restore')}.`
           : 'You can leave with Ctrl+C, and continue later with the same command.',
@@ -211,15 +211,15 @@ export const describeFailedRestores = (observation: RestoreObservation): readonl
 /** Explains why these control planes must be wiped again, and how urgent that is. */
 export function explainWipe(
   observation: RestoreObservation,
-  { planes, hasLeader }: RestoreStepOfKind<'wipe'>,
+  { controlPlanes, hasLeader }: RestoreStepOfKind<'wipe'>,
 ): readonly string[] {
-  const again = planes.filter(
+  const again = controlPlanes.filter(
     (node) => getNodeEtcdState(observation, node) === 'reports' && isRestartingAfterWipe(observation, node),
   );
   return [
     ...again.map((node) => `${nodeName(node)} started again with old data, so it must be wiped again.`),
     ...describeFailedRestores(observation),
-    ...(hasLeader && planes.length > 1
+    ...(hasLeader && controlPlanes.length > 1
       ? [
           'Wipe the control planes in quick succession: while the corrupt etcd has a leader, a wiped machine rejoins it and must be wiped again.',
         ]

@@ -50,7 +50,7 @@ export interface RecoverySession {
   readonly request: RecoveryRequest;
   readonly phases: readonly SessionPhase[];
   /** This text describes what is in progress. */
-  readonly words: string;
+  readonly text: string;
   readonly notes: readonly RecoveryNote[];
   /** The number of notes that had been shown when the user last answered a question. */
   readonly answered: number;
@@ -96,7 +96,7 @@ export function withRecoveryNote(session: RecoverySession, note: RecoveryNote): 
 
 export function createRecoverySession(request: RecoveryRequest, now: number): RecoverySession {
   const empty = { phases: [], notes: [], answered: 0, question: null, running: null, result: null };
-  return enterRecoveryPhase({ ...empty, request, words: 'reading the cluster', isHalfDone: false }, 'check', now);
+  return enterRecoveryPhase({ ...empty, request, text: 'reading the cluster', isHalfDone: false }, 'check', now);
 }
 
 export function endRecoverySession(session: RecoverySession, result: RecoveryResult, now: number): RecoverySession {

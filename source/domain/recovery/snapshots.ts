@@ -139,8 +139,8 @@ export function rankSnapshotSources(
   members: readonly EtcdMemberView[],
   configured: readonly string[],
 ): readonly string[] {
-  const rank = ({ standing, silentSince, lag }: EtcdMemberView): number => {
-    if (standing === 'healthy') return 0;
+  const rank = ({ health, silentSince, lag }: EtcdMemberView): number => {
+    if (health === 'healthy') return 0;
     if (silentSince !== null) return 3;
     return lag === null ? 2 : 1;
   };

@@ -41,7 +41,7 @@ export function describeStoppingTalosctl(state: RunState, progress: ReportedProg
   const { step } = state;
   if (!turn || !step) return 'No talosctl is running.';
   const { name } = turn.node;
-  if (turn.own.condition === stepDefinitionByKind[turn.task.kind].wanted)
+  if (turn.nodeState.condition === stepDefinitionByKind[turn.task.kind].wanted)
     return `${name} is already done; only talosctl hangs.`;
   if (isRunDrainingNode(state)) return `It has not started yet, so this stops the drain and uncordons ${name}.`;
   if (progress === null) {
@@ -128,13 +128,13 @@ const choiceLabels: Readonly<Record<Exclude<RunUserChoice, 'skip'>, string>> = {
   abort: 'abort the run',
 };
 
-function describeSkip({ node, own }: CurrentStep, state: RunState): string {
+function describeSkip({ node, nodeState }: CurrentStep, state: RunState): string {
   const { plan, at, phase } = state;
   const left = describeStepLeftovers(state, at).join('; ');
   const leaves =
-    own.starts === 0
+    nodeState.starts === 0
       ? `Leaves ${node.name} as it is`
-      : `Leaves ${node.name} "${getConditionLabel(own.condition)}"${left === '' ? '' : `: ${left}`}`;
+      : `Leaves ${node.name} "${getConditionLabel(nodeState.condition)}"${left === '' ? '' : `: ${left}`}`;
   const next = plan.nodes[at + 1];
   if (!next) return `${leaves}, and the run ends: it is the last ${getRunUnit(plan.nodes)}.`;
   if (next.address === node.address) return `${leaves}; its next step waits until you continue.`;
@@ -148,7 +148,7 @@ function describeAbort(state: RunState): string {
   const [isOne, unit] = [nodes.length === 1, getRunUnit(nodes)];
   const to = unit === 'step' ? null : (step?.to ?? null);
   // A node that was left cordoned also counts if it runs the new version.
-  const done = state.nodes.filter((own) => own.state === 'done' || (to !== null && own.seen?.version === to));
+  const done = state.nodes.filter((own) => own.state === 'done' || (to !== null && own.observation?.version === to));
   const are =
     to === null
       ? `${isOne ? 'is' : 'are'} ${unit === 'step' ? 'done' : infoByAction[task.kind].participle}`

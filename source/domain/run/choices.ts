@@ -42,7 +42,7 @@ export function listAvailableChoices(state: RunState): readonly RunUserChoice[] 
   if (isAwaitingStorage(state) && state.storage?.awaited.length) return ['override', 'abort'];
   if (state.action === 'keep') return ['revert', 'abort'];
   const isSkippable = state.phase === 'confirming' || state.phase === 'paused';
-  const isAtRest = turn.own.state === 'waiting' || turn.own.condition === 'staged';
+  const isAtRest = turn.nodeState.state === 'waiting' || turn.nodeState.condition === 'staged';
   return isSkippable && isAtRest ? ['skip', 'abort'] : ['abort'];
 }
 
@@ -78,11 +78,11 @@ const conditionsOfferingReboot: readonly NodeCondition[] = [
 const conditionsOfferingRollback: readonly NodeCondition[] = ['not well', 'not as planned', 'rolled back'];
 
 function listFailureChoices(state: RunState, turn: CurrentStep): readonly RunUserChoice[] {
-  const { condition, needsReboot } = turn.own;
+  const { condition, needsReboot } = turn.nodeState;
   const { wanted, canRetry, canRollBack } = stepDefinitionByKind[turn.task.kind];
   // If the node reached its target late, checking it once more is enough.
   const isAtTarget = condition === wanted;
-  const isCordonLeft = state.step !== null && isCordonedByRun(turn.own);
+  const isCordonLeft = state.step !== null && isCordonedByRun(turn.nodeState);
   // A leftover cordon is worth checking again, because somebody else may remove it.
   const canStillChange =
     isAtTarget || !stableConditions.includes(condition) || (condition === 'untouched' && isCordonLeft);
@@ -102,8 +102,8 @@ function listFailureChoices(state: RunState, turn: CurrentStep): readonly RunUse
   return offers.filter(([, isOffered]) => isOffered).map(([choice]) => choice);
 }
 
-const isCordonedByRun = ({ condition, before, seen }: RunNodeState): boolean =>
-  condition === 'left cordoned' || isLeftCordoned(before, seen);
+const isCordonedByRun = ({ condition, before, observation }: RunNodeState): boolean =>
+  condition === 'left cordoned' || isLeftCordoned(before, observation);
 
 /** Returns the word that confirms the node. It is "y" only if the node is known to be a worker. */
 export function getConfirmationWord(
@@ -126,8 +126,11 @@ export function handleChecked(state: RunState, { blocked, found }: RunEventOfTyp
   if (reason !== null) return haltForUser(state, [reason]);
   const ticket = state.ticket + 1;
   const ask: RunEffect = { type: 'ask', address: node.address, action: state.action, ticket };
-  const asked: PendingConfirmation = { ...found, before: { ...found.before, ...getOriginalState(state, turn, found) } };
-  return { state: { ...state, phase: 'confirming', ticket, reasons: [], asked }, effects: [ask] };
+  const pendingConfirmation: PendingConfirmation = {
+    ...found,
+    before: { ...found.before, ...getOriginalState(state, turn, found) },
+  };
+  return { state: { ...state, phase: 'confirming', ticket, reasons: [], pendingConfirmation }, effects: [ask] };
 }
 
 /** A cordon or a lost etcd member caused by a failed attempt is not part of the node's original state. */
@@ -136,12 +139,12 @@ function getOriginalState(
   turn: CurrentStep,
   { before }: PendingConfirmation,
 ): Partial<StateBeforeStep> {
-  const { node, own } = turn;
+  const { node, nodeState } = turn;
   // Follow-up actions concern the same configuration, so it is carried over.
-  const configuration = before.configuration ?? own.before?.configuration;
+  const configuration = before.configuration ?? nodeState.before?.configuration;
   const replacement = configuration && { configuration };
-  if (own.before && (own.starts > 0 || shouldDrainForStep(getKubeUpgrade(turn.task)))) {
-    const { cordoned, memberId } = own.before;
+  if (nodeState.before && (nodeState.starts > 0 || shouldDrainForStep(getKubeUpgrade(turn.task)))) {
+    const { cordoned, memberId } = nodeState.before;
     return { cordoned, memberId, ...replacement };
   }
   return { ...(getLeftoverCordons(state).get(node.address) && { cordoned: false }), ...replacement };
@@ -185,13 +188,13 @@ const canReuseConfirmation = ({ plan, nodes, at }: RunState): boolean =>
  * @param isUserPresent - whether the user has confirmed anything since this program started
  */
 export function getAutoConfirmation(state: RunState, isUserPresent: boolean): RunEventOfType<'confirmed'> | null {
-  const { plan, phase, action, asked, ticket } = state;
+  const { plan, phase, action, pendingConfirmation, ticket } = state;
   const turn = getCurrentStep(state);
   const upgrade = turn && getKubeUpgrade(turn.task);
-  if (phase !== 'confirming' || !turn || !upgrade?.part || !asked) return null;
+  if (phase !== 'confirming' || !turn || !upgrade?.part || !pendingConfirmation) return null;
   // Warnings about the whole upgrade recur before each step, so only new ones count.
-  if (asked.warnings.some((warning) => !state.accepted?.includes(warning))) return null;
-  const isNext = isUserPresent && action === 'apply' && turn.own.starts === 0 && canReuseConfirmation(state);
+  if (pendingConfirmation.warnings.some((warning) => !state.accepted?.includes(warning))) return null;
+  const isNext = isUserPresent && action === 'apply' && turn.nodeState.starts === 0 && canReuseConfirmation(state);
   if (action !== 'keep' && !isNext) return null;
   return { type: 'confirmed', ticket, address: turn.node.address, typed: getConfirmationWord(turn.node, plan) };
 }
@@ -199,12 +202,12 @@ export function getAutoConfirmation(state: RunState, isUserPresent: boolean): Ru
 /** After the confirmation the step may be running, so a run resumed from the journal must not start it again. */
 export function handleConfirmed(state: RunState, { typed }: RunEventOfType<'confirmed'>): RunTransition {
   const turn = getCurrentStep(state);
-  if (!turn || !state.asked || typed === '' || typed !== getConfirmationWord(turn.node, state.plan))
+  if (!turn || !state.pendingConfirmation || typed === '' || typed !== getConfirmationWord(turn.node, state.plan))
     return withoutEffects(state);
-  const { node, own } = turn;
+  const { node, nodeState } = turn;
   const ticket = state.ticket + 1;
   const { action } = state;
-  const { before, command } = state.asked;
+  const { before, command } = state.pendingConfirmation;
   const step: StepAttempt = {
     ticket,
     action,
@@ -213,26 +216,26 @@ export function handleConfirmed(state: RunState, { typed }: RunEventOfType<'conf
     end: null,
     installed: 'not known',
     isSequenceDone: false,
-    prior: { step: state.step, node: own },
+    prior: { step: state.step, node: nodeState },
   };
   const next = withNodeState(shouldAwaitStorage(state) ? withStorageWait(state, { wasNodeDown: true }) : state, {
     state: 'working',
-    starts: own.starts + 1,
-    confirmations: own.confirmations + 1,
+    starts: nodeState.starts + 1,
+    confirmations: nodeState.confirmations + 1,
     condition: 'on its way',
     reasons: [],
     before,
-    seen: null,
+    observation: null,
   });
   const about = { address: node.address, ticket };
-  const accepted = [...new Set([...(state.accepted ?? []), ...state.asked.warnings])];
+  const accepted = [...new Set([...(state.accepted ?? []), ...state.pendingConfirmation.warnings])];
   return {
     state: {
       ...next,
       phase: 'working',
       ticket,
       step,
-      asked: null,
+      pendingConfirmation: null,
       accepted,
       ...(state.failedDrain && { failedDrain: undefined }),
     },

@@ -33,10 +33,10 @@ type ConditionDescriber = (node: RunPlanNode, history: ConditionHistory, noun: s
 /** Only the boot loader's default shows whether Talos rolled back or somebody chose the old entry for one boot. */
 function describeRolledBack(
   { fromVersion, toVersion }: RunPlanNode,
-  { action, installed, seen }: ConditionHistory,
+  { action, installed, observation }: ConditionHistory,
 ): HeadingWithDetails {
   if (action === 'rollback') return [`Rolled back to ${fromVersion}, as chosen.`];
-  if (getOtherBootVersion(seen) !== null) {
+  if (getOtherBootVersion(observation) !== null) {
     return [
       `Back on ${fromVersion} for this boot only: ${toVersion} did not boot, but is still the default.`,
       `The next reboot or power cut starts ${toVersion} again. Roll back to make ${fromVersion} the default.`,
@@ -46,7 +46,7 @@ function describeRolledBack(
     return [`Installer failed: nothing new was installed, and Talos booted ${fromVersion} again.`];
   }
   const heading = `Rolled back to ${fromVersion}: the new system did not boot`;
-  if (seen?.defaultVersion === fromVersion && fromVersion !== toVersion) {
+  if (observation?.defaultVersion === fromVersion && fromVersion !== toVersion) {
     return [`${heading}, so Talos returned to the old one.`];
   }
   return [
@@ -114,12 +114,12 @@ export function describeCondition(
     task = 'upgrade',
     isPostCheckPassed = false,
     installed = 'not known',
-    seen = null,
+    observation = null,
   }: ConditionContext = {},
 ): ConditionText {
   const describe: ConditionDescriber =
     stepDefinitionByKind[task].wording?.[condition] ?? describerByCondition[condition];
-  const [heading, ...sentences] = describe(node, { action, installed, seen }, infoByAction[task].noun);
+  const [heading, ...sentences] = describe(node, { action, installed, observation }, infoByAction[task].noun);
   const isFalseSuccess =
     isPostCheckPassed && task === 'upgrade' && action === 'upgrade' && conditionsRefutingSuccess.includes(condition);
   const correction = isFalseSuccess ? ['talosctl reported success, which is wrong.'] : [];
@@ -135,5 +135,11 @@ export function describeStepCondition(
   const [node, own, { kind: task }] = [plan.nodes[at], nodes[at], getTaskAt(plan, at)];
   if (!node || !own) return { heading: '', explanation: '' };
   const { action = task, installed = 'not known' } = step ?? {};
-  return describeCondition(own.condition, node, { action, task, installed, isPostCheckPassed, seen: own.seen });
+  return describeCondition(own.condition, node, {
+    action,
+    task,
+    installed,
+    isPostCheckPassed,
+    observation: own.observation,
+  });
 }

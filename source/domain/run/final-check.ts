@@ -119,14 +119,14 @@ export function nextFinalCheckRound(
   last: FinalCheckRound | null,
 ): FinalCheckRound {
   const before = last?.marks ?? new Map();
-  const { obstacles, marks, isUnavailable } = storage
+  const { blockers, marks, isUnavailable } = storage
     ? findFinalStorageBlockers(run, storage, before)
-    : { obstacles: [], marks: before, isUnavailable: false };
-  const problems = [...failures, ...obstacles.map(({ message }) => message)];
+    : { blockers: [], marks: before, isUnavailable: false };
+  const problems = [...failures, ...blockers.map(({ message }) => message)];
   const kind = failures.length > 0 || isUnavailable ? 'failure' : 'recovery';
   const hasProgress = kind === 'recovery' && problems.join() !== last?.problems.join();
   const waitedMs = last?.kind === kind && !hasProgress ? last.waitedMs + pauseMs : 0;
-  const keys = [...failures, ...obstacles.map(({ key }) => key)];
+  const keys = [...failures, ...blockers.map(({ key }) => key)];
   return {
     problems,
     keys,

@@ -4,8 +4,8 @@ import { getCurrentStep } from './transitions.ts';
 import type { RunNodeState, RunPlanNode, RunState } from './types.ts';
 
 /** Whether the run cordoned the node and has not observed it uncordoned since. */
-function isOwnCordonLeft({ starts, state, before, seen }: RunNodeState): boolean {
-  return starts > 0 && state !== 'done' && before?.cordoned === false && seen?.cordoned !== false;
+function isOwnCordonLeft({ starts, state, before, observation }: RunNodeState): boolean {
+  return starts > 0 && state !== 'done' && before?.cordoned === false && observation?.cordoned !== false;
 }
 
 /** Maps the address of each node that the run touched to whether the run left it cordoned. */
@@ -14,7 +14,7 @@ export function getLeftoverCordons({ plan, nodes }: Pick<RunState, 'plan' | 'nod
   for (const [index, { address }] of plan.nodes.entries()) {
     const own = nodes[index];
     if (!own || own.starts === 0) continue;
-    const isStill = left.get(address) === true && own.seen?.cordoned !== false;
+    const isStill = left.get(address) === true && own.observation?.cordoned !== false;
     left.set(address, isStill || isOwnCordonLeft(own));
   }
   return left;
@@ -22,7 +22,7 @@ export function getLeftoverCordons({ plan, nodes }: Pick<RunState, 'plan' | 'nod
 
 /** If the run is aborted during its own drain, it removes its cordon before writing the report. */
 export const isRunDrainingNode = (state: RunState): boolean =>
-  state.step?.isStarted === false && getCurrentStep(state)?.own.before?.isDrainedFirst === true;
+  state.step?.isStarted === false && getCurrentStep(state)?.nodeState.before?.isDrainedFirst === true;
 
 /** Describes what would keep running or stay in a bad state if the program quit or the run were aborted now. */
 export function describeRunLeftovers(state: RunState): readonly string[] {
@@ -43,17 +43,20 @@ function describeRunningStep(state: RunState): readonly string[] {
   }
   if (step.end === null && !step.isStarted) return [`${talosctl} may be running and continues on its own`];
   if (step.end === null) return [`${talosctl} is running and continues on its own`];
-  return turn.own.state === 'working' ? [`${name} is still in progress, but no longer watched`] : [];
+  return turn.nodeState.state === 'working' ? [`${name} is still in progress, but no longer watched`] : [];
 }
 
 /** Whether the node was cordoned when last observed, no matter by whom. */
-function isCordonedNow({ condition, before, seen }: RunNodeState): boolean {
-  return condition === 'left cordoned' || seen?.cordoned === true || isLeftCordoned(before, seen);
+function isCordonedNow({ condition, before, observation }: RunNodeState): boolean {
+  return condition === 'left cordoned' || observation?.cordoned === true || isLeftCordoned(before, observation);
 }
 
 /** Describes what will change on the node at its next boot or on its own. */
-function describePendingChanges({ name, address }: RunPlanNode, { condition, seen }: RunNodeState): readonly string[] {
-  const broken = getOtherBootVersion(seen);
+function describePendingChanges(
+  { name, address }: RunPlanNode,
+  { condition, observation }: RunNodeState,
+): readonly string[] {
+  const broken = getOtherBootVersion(observation);
   if (broken !== null) {
     const rollback = talosctlLine('-n', address, 'rollback');
     return [`${name} starts ${broken} again at its next boot; to prevent that, run: ${rollback}`];
@@ -81,8 +84,10 @@ export function describeStepLeftovers(state: RunState, at: number): readonly str
   if (!node || !own) return [];
   const { name, address } = node;
   const later = nodes.filter((_, index) => index > at && plan.nodes[index]?.address === address);
-  const isBooted = later.some(({ before, seen }) => before && seen && hasRebooted(before, seen) === true);
-  const isCordonKnown = later.some(({ seen }) => typeof seen?.cordoned === 'boolean');
+  const isBooted = later.some(
+    ({ before, observation }) => before && observation && hasRebooted(before, observation) === true,
+  );
+  const isCordonKnown = later.some(({ observation }) => typeof observation?.cordoned === 'boolean');
   // A cordon that existed before the node's step is not the run's, even if it was set after the run started.
   const who = own.before?.cordoned === true ? ', not by this run' : '';
   return [

@@ -33,8 +33,8 @@ export interface NodeMilestoneTimes {
 interface StepRowContext {
   readonly turn: CurrentStep;
   readonly step: StepAttempt;
-  readonly told: ReportedProgress | null;
-  readonly seen: NodeMilestoneTimes | null;
+  readonly reported: ReportedProgress | null;
+  readonly milestones: NodeMilestoneTimes | null;
 }
 
 /** This is the node's progress as observed by talos-tui rather than reported by talosctl. */
@@ -47,7 +47,7 @@ interface ObservedProgress {
 }
 
 /** Whether the node may be rebooting by now. Any earlier, a silent node suggests a network problem. */
-function isDowntimeExpected({ step, told: reported }: StepRowContext): boolean {
+function isDowntimeExpected({ step, reported }: StepRowContext): boolean {
   if (reported === null || step.end !== null) return true;
   const hasStarted = (name: ProgressStepName) =>
     reported.steps.some((one) => one.name === name && one.state !== 'waiting');
@@ -55,13 +55,13 @@ function isDowntimeExpected({ step, told: reported }: StepRowContext): boolean {
 }
 
 function getObservedProgress(watched: StepRowContext): ObservedProgress {
-  const { seen, turn, told: reported } = watched;
-  const { before, seen: now } = turn.own;
+  const { milestones, turn, reported } = watched;
+  const { before, observation: now } = turn.nodeState;
   const isBootReported = reported?.steps.some(({ name, state }) => name === 'boot' && state === 'done') ?? false;
   const isBooted =
-    (seen?.bootedAt ?? null) !== null || (before !== null && now !== null && hasRebooted(before, now) === true);
-  const isAway = (seen?.downAt ?? null) !== null && now?.answers !== true;
-  const isRunning = isBooted && ((seen?.runningAt ?? null) !== null || now?.stage === 'running');
+    (milestones?.bootedAt ?? null) !== null || (before !== null && now !== null && hasRebooted(before, now) === true);
+  const isAway = (milestones?.downAt ?? null) !== null && now?.answers !== true;
+  const isRunning = isBooted && ((milestones?.runningAt ?? null) !== null || now?.stage === 'running');
   const isBack = isBooted || isBootReported;
   return {
     isDown: isAway && !isBooted && isDowntimeExpected(watched),
@@ -107,7 +107,7 @@ function mergeObservedState(row: StepRow, watch: ObservedProgress, seen: NodeMil
   return {
     ...row,
     state: own,
-    words: isDone ? null : row.words,
+    text: isDone ? null : row.text,
     startedAt: row.startedAt ?? startedAt,
     endedAt: isDone ? endedAt : null,
   };
@@ -128,26 +128,26 @@ function markRowPassed(row: StepRow, seen: NodeMilestoneTimes | null): StepRow {
 
 function buildVerifyRow(
   row: StepRow,
-  { turn, step, seen, told: reported }: StepRowContext,
+  { turn, step, milestones, reported }: StepRowContext,
   watch: ObservedProgress,
 ): StepRow {
-  const { condition, state, reasons } = turn.own;
-  const times = { startedAt: seen?.bootedAt ?? null, endedAt: seen?.verifiedAt ?? null };
+  const { condition, state, reasons } = turn.nodeState;
+  const times = { startedAt: milestones?.bootedAt ?? null, endedAt: milestones?.verifiedAt ?? null };
   const isAsExpected =
     condition === stepDefinitionByKind[turn.task.kind].wanted ||
     (step.action === 'rollback' && condition === 'rolled back');
   if (isAsExpected) return { ...row, ...times, state: 'done' };
-  const words = reasons.length > 0 ? reasons.join('; ') : null;
+  const text = reasons.length > 0 ? reasons.join('; ') : null;
   const isPastServices = reported?.steps.some(({ name, state: how }) => name === 'services' && how === 'done') ?? false;
   // A machine that stays down can still be verified, because the other etcd members report whether it has left.
-  const isAwayForGood = condition === 'not well' && turn.own.seen?.answers === false;
+  const isAwayForGood = condition === 'not well' && turn.nodeState.observation?.answers === false;
   if (!watch.isBooted && !isPastServices && !isAwayForGood) return row;
-  if (state !== 'working') return { ...row, ...times, state: 'failed', words };
-  return { ...row, startedAt: times.startedAt, words };
+  if (state !== 'working') return { ...row, ...times, state: 'failed', text };
+  return { ...row, startedAt: times.startedAt, text };
 }
 
 /** A node that was never drained is never uncordoned. */
-function isNeverDrained({ told: reported }: StepRowContext, { isBooted }: ObservedProgress): boolean {
+function isNeverDrained({ reported }: StepRowContext, { isBooted }: ObservedProgress): boolean {
   const drain = reported?.steps.find(({ name }) => name === 'drain');
   return isBooted && drain !== undefined && ['waiting', 'not seen'].includes(drain.state) && !drain.startedAt;
 }
@@ -157,14 +157,14 @@ function withObservedProgress(all: readonly StepRow[], watched: StepRowContext):
   const isSkipped = ({ name, state }: StepRow): boolean =>
     name === 'uncordon' && state === 'waiting' && isNeverDrained(watched, watch);
   const rows = all.filter((row) => !isSkipped(row));
-  const { seen } = watched;
+  const { milestones } = watched;
   const furthestIndex = rows.findLastIndex(
     ({ name }) => name !== 'uncordon' && getObservedRowState(name, watch) !== null,
   );
   return rows.map((row, index) => {
     if (row.name === 'verify') return buildVerifyRow(row, watched, watch);
-    const own = mergeObservedState(row, watch, seen);
-    return index < furthestIndex ? markRowPassed(own, seen) : own;
+    const own = mergeObservedState(row, watch, milestones);
+    return index < furthestIndex ? markRowPassed(own, milestones) : own;
   });
 }
 
@@ -210,7 +210,7 @@ function withSingleRunningRow(rows: readonly StepRow[], { isAtWork, step }: Step
 interface NodeStepsInput {
   readonly state: RunState;
   /** This is the progress of the last talosctl process that was followed. */
-  readonly step: { readonly ticket: number; readonly told: ReportedProgress } | null;
+  readonly step: { readonly ticket: number; readonly reported: ReportedProgress } | null;
   readonly milestones: NodeMilestoneTimes | null;
 }
 
@@ -221,13 +221,13 @@ const getExpectedStepNames = ({ action, command: { command } }: StepAttempt): re
 const createWaitingRow = (name: StepRow['name']): StepRow => ({
   name,
   state: 'waiting',
-  words: null,
+  text: null,
   startedAt: null,
   endedAt: null,
 });
 
 function buildReportedRows(
-  { node, own }: CurrentStep,
+  { node, nodeState }: CurrentStep,
   step: StepAttempt,
   reported: ReportedProgress | null,
 ): readonly StepRow[] {
@@ -240,7 +240,7 @@ function buildReportedRows(
     step.action === 'upgrade' &&
     names.includes('drain') &&
     !names.includes('uncordon') &&
-    own.before?.cordoned === false;
+    nodeState.before?.cordoned === false;
   return [...rows, ...(isUncordonOwn ? [createWaitingRow('uncordon')] : []), createWaitingRow('verify')];
 }
 
@@ -250,11 +250,16 @@ function buildReportedRows(
  */
 export function buildNodeStepRows({ state, step: followed, milestones }: NodeStepsInput): readonly StepRow[] {
   const [turn, { step }] = [getCurrentStep(state), state];
-  if (!turn || !step || turn.own.starts === 0) return [];
-  const reported = followed?.ticket === step.ticket ? followed.told : null;
+  if (!turn || !step || turn.nodeState.starts === 0) return [];
+  const reported = followed?.ticket === step.ticket ? followed.reported : null;
   const seen = milestones?.address === turn.node.address ? milestones : null;
-  const watched = withObservedProgress(buildReportedRows(turn, step, reported), { turn, step, told: reported, seen });
-  return withSingleRunningRow(watched, { isAtWork: turn.own.state === 'working', step });
+  const watched = withObservedProgress(buildReportedRows(turn, step, reported), {
+    turn,
+    step,
+    reported,
+    milestones: seen,
+  });
+  return withSingleRunningRow(watched, { isAtWork: turn.nodeState.state === 'working', step });
 }
 
 /** Classifies the current step by what determines its typical duration. */

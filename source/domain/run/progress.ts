@@ -27,7 +27,7 @@ export interface ProgressStep {
   readonly name: ProgressStepName;
   readonly state: ProgressState;
   /** This is talosctl's last message about the step, as one short line. */
-  readonly words: string | null;
+  readonly text: string | null;
   /** The time is in ms, by the local clock. It is null if the start was missed. */
   readonly startedAt: number | null;
   readonly endedAt: number | null;

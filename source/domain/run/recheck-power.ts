@@ -143,7 +143,7 @@ export function recheckRestart(context: RecheckContext, action: RestartAction): 
   ];
   return {
     blocked,
-    found: buildRestartConfirmation(restart, action, [...etcd.warnings, ...etcd.ill.map((one) => one.sentence)]),
+    found: buildRestartConfirmation(restart, action, [...etcd.warnings, ...etcd.unhealthy.map((one) => one.sentence)]),
     checks: [],
   };
 }
@@ -156,8 +156,8 @@ function findApiServerBlockers({ run, node, input, role }: RebootOrRollbackConte
 const withoutNulls = (...reasons: readonly (string | null)[]): readonly string[] =>
   reasons.filter((reason) => reason !== null);
 
-function findSessionBlockers({ readOnly, trouble }: PlanInput): readonly string[] {
-  return [...(readOnly ? ['this session is read-only'] : []), ...(trouble ? [trouble.message] : [])];
+function findSessionBlockers({ readOnly, accessFailure }: PlanInput): readonly string[] {
+  return [...(readOnly ? ['this session is read-only'] : []), ...(accessFailure ? [accessFailure.message] : [])];
 }
 
 const checkStageAndEndpoints = ({ record, node, input }: RebootOrRollbackContext): readonly Finding[] => [

@@ -33,8 +33,10 @@ function buildRetryOverrides({ address }: RunPlanNode): readonly UpgradeOverride
 }
 
 /** Whether an earlier attempt or step cordoned the node, rather than an administrator. */
-function isOwnCordon(run: RunState, { node, own }: CurrentStep): boolean {
-  return (own.starts > 0 && own.before?.cordoned === false) || getLeftoverCordons(run).get(node.address) === true;
+function isOwnCordon(run: RunState, { node, nodeState }: CurrentStep): boolean {
+  return (
+    (nodeState.starts > 0 && nodeState.before?.cordoned === false) || getLeftoverCordons(run).get(node.address) === true
+  );
 }
 
 /**
@@ -42,10 +44,10 @@ function isOwnCordon(run: RunState, { node, own }: CurrentStep): boolean {
  * hides what the run itself changed: recent boots, pulled images and a cordon from an earlier attempt.
  */
 function narrowInputToNode(run: RunState, turn: CurrentStep, input: PlanInput): PlanInput {
-  const { node, own } = turn;
+  const { node, nodeState } = turn;
   const { choices, step } = run.plan;
   const others = input.nodes.filter(({ address }) => address !== node.address);
-  const repairs = own.starts > 0 ? buildRetryOverrides(node) : [];
+  const repairs = nodeState.starts > 0 ? buildRetryOverrides(node) : [];
   const drain = run.failedDrain?.isOverridden ? [{ check: 'drain' as const, address: node.address }] : [];
   const isCordonLeft = isOwnCordon(run, turn);
   return {
@@ -147,13 +149,13 @@ export function getOverrideObsoleteFlags(run: RunState, input: PlanInput): reado
 }
 
 function recheckUpgrade(context: RecheckContext): RecheckResult {
-  const { run, node, own, input, plan, bootId } = context;
+  const { run, node, nodeState, input, plan, bootId } = context;
   const record = input.nodes.find(({ address }) => address === node.address);
   const planned = plan.nodes.find(({ address }) => address === node.address);
-  const checks = own.starts > 0 ? withRetryWaivers(context) : plan.checks;
+  const checks = nodeState.starts > 0 ? withRetryWaivers(context) : plan.checks;
   const findings = checks.flatMap((check) => check.findings);
   const isCordonLeft = isOwnCordon(run, context) && record !== undefined && getCordonState(input, record) === true;
-  const isCordonKnown = own.starts > 0 || (record && getCordonState(input, record) !== undefined);
+  const isCordonKnown = nodeState.starts > 0 || (record && getCordonState(input, record) !== undefined);
   const reading = checks.filter(({ status }) => status === 'reading');
   const before = record ? captureStateBefore(input, record, bootId) : null;
   const warnings = [
@@ -204,7 +206,7 @@ function withRetryWaivers({ run, node, plan }: RecheckContext): readonly Check[]
 const replanRemedy = 'abort the run and make a new plan';
 
 /** Lists what differs from the plan that the run started with. */
-function findPlanMismatches({ node, own }: RecheckContext, planned: NodePlan): readonly string[] {
+function findPlanMismatches({ node, nodeState }: RecheckContext, planned: NodePlan): readonly string[] {
   const { name, fromVersion, toVersion } = node;
   const { part, from, to, image } = planned;
   if (part === 'at target') return [`${name} is already at the target`];
@@ -213,7 +215,7 @@ function findPlanMismatches({ node, own }: RecheckContext, planned: NodePlan): r
   const isNewer = !wasNewer && from !== null && compareVersions(from, toVersion) > 0;
   if (isNewer) return [`${name} runs ${from}, newer than ${toVersion}`];
   if (part !== 'upgrade') return [`unknown what ${name} runs`];
-  const isChanged = own.starts === 0 && from !== fromVersion;
+  const isChanged = nodeState.starts === 0 && from !== fromVersion;
   const isOtherPath = to !== null && to !== toVersion;
   const isOtherImage = !isOtherPath && image?.image && image.image !== node.image;
   return [

@@ -108,7 +108,7 @@ function getCommandUpdate({ at, event }: StateTransition): Partial<CommandRecord
 }
 
 function applyTransition(commands: readonly CommandRecord[], transition: StateTransition): readonly CommandRecord[] {
-  const started = toCommandRecord(transition, transition.before.asked);
+  const started = toCommandRecord(transition, transition.before.pendingConfirmation);
   if (started) return [...commands, started];
   const { event } = transition;
   const ticket = 'ticket' in event && 'address' in event ? event.ticket : null;
@@ -183,8 +183,8 @@ export function buildRunHistory(plan: RunPlan, entries: readonly TimedEvent[]): 
     turns: plan.nodes.map((_, index) => getStepTimes(transitions, index)),
     overrides: transitions.flatMap(describeOverrides),
     incidents: transitions.flatMap((transition) => {
-      const words = describeIncident(transition);
-      return words === null ? [] : [{ at: transition.at, words }];
+      const text = describeIncident(transition);
+      return text === null ? [] : [{ at: transition.at, words: text }];
     }),
   };
 }

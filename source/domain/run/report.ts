@@ -39,9 +39,9 @@ interface StaleInstallImage {
 }
 
 /** Whether the node runs the planned image, or will after its next boot. */
-function hasNewImage({ condition, seen, installed }: RunNodeState, node: RunPlanNode): boolean {
+function hasNewImage({ condition, observation, installed }: RunNodeState, node: RunPlanNode): boolean {
   if (condition === 'upgraded' || condition === 'installed, not rebooted') return true;
-  return installed === 'yes' && condition !== 'rolled back' && seen?.version === node.toVersion;
+  return installed === 'yes' && condition !== 'rolled back' && observation?.version === node.toVersion;
 }
 
 /**
@@ -227,7 +227,7 @@ function toReportCommand(record: CommandRecord): ReportCommand {
 
 /** The version is unknown if a command was started on the node and it has not been observed since. */
 function getVersionAfterStep(node: RunPlanNode, own: RunNodeState): string | null {
-  return own.starts === 0 ? node.fromVersion : (own.seen?.version ?? null);
+  return own.starts === 0 ? node.fromVersion : (own.observation?.version ?? null);
 }
 
 function toReportNode(

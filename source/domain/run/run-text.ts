@@ -63,7 +63,7 @@ function describeWaitBetweenNodes({ node }: CurrentStep, state: RunState): strin
 /** Returns e.g. " (vm-2 went forward to v1.13.4)" after a rollback, or "" if no node went forward. */
 function formatRolledForwardNote({ plan, nodes }: RunState): string {
   const forward = plan.nodes.flatMap(({ name, fromVersion }, index) => {
-    const seen = nodes[index]?.seen ?? null;
+    const seen = nodes[index]?.observation ?? null;
     const isForward = plan.task.kind === 'rollback' && isRolledForward(fromVersion, seen);
     return isForward ? [`${name} ${describeRollbackResult(fromVersion, seen)}`] : [];
   });
@@ -81,10 +81,11 @@ function describeEndedRun(state: RunState): string {
   return `ended early: ${[count, ...reasons].join('; ')}`;
 }
 
-function describeStepFailure({ task, own }: CurrentStep, { plan }: RunState): string {
-  if (own.condition === stepDefinitionByKind[task.kind].wanted) return `is ${getActionParticiple(task.kind, plan)} now`;
-  if (own.starts === 0) return 'was not started';
-  return own.condition === 'on its way' ? 'is not finished' : 'failed';
+function describeStepFailure({ task, nodeState }: CurrentStep, { plan }: RunState): string {
+  if (nodeState.condition === stepDefinitionByKind[task.kind].wanted)
+    return `is ${getActionParticiple(task.kind, plan)} now`;
+  if (nodeState.starts === 0) return 'was not started';
+  return nodeState.condition === 'on its way' ? 'is not finished' : 'failed';
 }
 
 /** Describes the state of the run in one line, naming the node if that is not obvious. */
@@ -175,13 +176,13 @@ export function describeVerifiedFacts(
 
 function describeDoneStep(
   node: RunPlanNode,
-  { seen, before, isTalosctlLeft, condition }: RunNodeState,
+  { observation, before, isTalosctlLeft, condition }: RunNodeState,
   task: RunTask,
 ): string {
   const left = isTalosctlLeft ? '; its talosctl was left running' : '';
   if (isDownAfterTask(task)) return `${condition}, now offline${left}`;
-  const result = task.kind === 'rollback' ? describeRollbackResult(node.fromVersion, seen) : null;
-  return `${result === null ? '' : `${result}, `}${describeVerifiedFacts(node, seen, before)}${left}`;
+  const result = task.kind === 'rollback' ? describeRollbackResult(node.fromVersion, observation) : null;
+  return `${result === null ? '' : `${result}, `}${describeVerifiedFacts(node, observation, before)}${left}`;
 }
 
 /**

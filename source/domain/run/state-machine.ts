@@ -72,7 +72,7 @@ function handleAttemptChoice(
   const about = { address: turn.node.address, ticket: step.ticket };
   if (choice === 'end talosctl') return { state, effects: [{ type: 'end step', ...about }] };
   return {
-    state: { ...withNodeState(state, { state: 'working', seen: null }), phase: 'working', reasons: [] },
+    state: { ...withNodeState(state, { state: 'working', observation: null }), phase: 'working', reasons: [] },
     effects: [...(choice === 'uncordon' ? [{ type: 'uncordon' as const, ...about }] : []), { type: 'watch', ...about }],
   };
 }
@@ -84,7 +84,7 @@ const initialNodeState: RunNodeState = {
   condition: 'untouched',
   reasons: [],
   before: null,
-  seen: null,
+  observation: null,
   installed: 'no',
   isTalosctlLeft: false,
 };
@@ -104,7 +104,7 @@ export function initRunState(plan: RunPlan): RunTransition {
     nodes: plan.nodes.map(() => initialNodeState),
     action: getTaskAt(plan, 0).kind,
     step: null,
-    asked: null,
+    pendingConfirmation: null,
     snapshot: null,
     ticket: 0,
     isPrepared,
@@ -265,7 +265,7 @@ function handleResumed(state: RunState): RunTransition {
   if (!step) return withoutEffects(state);
   const about = { address: turn.node.address, ticket: step.ticket };
   return {
-    state: withNodeState(state, { seen: null }),
+    state: withNodeState(state, { observation: null }),
     effects: [
       ...(step.end === null ? [{ type: 'attach' as const, ...about, action: step.action }] : []),
       { type: 'watch', ...about },

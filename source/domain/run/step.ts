@@ -63,13 +63,13 @@ export function advanceStep(state: RunState, event: StepEvent): RunTransition {
 function handleNotStarted(
   state: RunState,
   { reason, isDrainFailed }: RunEventOfType<'not started'>,
-  { task, node, own, step }: ActiveStep,
+  { task, node, nodeState, step }: ActiveStep,
 ): RunTransition {
   if (step.isStarted || step.end !== null) return withoutEffects(state);
-  const { confirmations } = own;
+  const { confirmations } = nodeState;
   const { step: last, node: prior } = step.prior;
   // The step's drain may have started, in which case the cordon belongs to the run.
-  const before = shouldDrainForStep(getKubeUpgrade(task)) ? own.before : prior.before;
+  const before = shouldDrainForStep(getKubeUpgrade(task)) ? nodeState.before : prior.before;
   const restored = withNodeState({ ...state, step: last }, { ...prior, confirmations, before });
   // Whatever an earlier step left behind, e.g. a trial, may still change, so it is watched again.
   const effects: readonly RunEffect[] = last ? [{ type: 'watch', address: node.address, ticket: last.ticket }] : [];
@@ -81,12 +81,12 @@ function handleNotStarted(
 function handleStepEnded(
   state: RunState,
   { end, installed, isLostInDrain }: RunEventOfType<'step ended'>,
-  { node, own, step }: ActiveStep,
+  { node, nodeState, step }: ActiveStep,
 ): RunTransition {
   if (step.end !== null) return withoutEffects(state);
   const next = withNodeState(state, {
-    seen: null,
-    installed: step.action === 'upgrade' ? installed : own.installed,
+    observation: null,
+    installed: step.action === 'upgrade' ? installed : nodeState.installed,
   });
   return {
     state: {
@@ -107,15 +107,15 @@ function handleSequenceDone(state: RunState, { node, step }: ActiveStep): RunTra
 }
 
 function handleObservation(state: RunState, observation: NodeObservation, current: ActiveStep): RunTransition {
-  const { task, own, step } = current;
+  const { task, nodeState, step } = current;
   const verdict = getCurrentVerdict(current, observation);
   const { condition, reasons, needsReboot } = verdict;
   const isDone = condition === stepDefinitionByKind[task.kind].wanted;
   // If somebody else applies a configuration, the trial's timer stops, so the trial never reverts.
-  const isEndless = own.before?.configuration && condition === 'not as planned' && step.end !== null;
+  const isEndless = nodeState.before?.configuration && condition === 'not as planned' && step.end !== null;
   const noted = withTrialFailureReasons(current, observation);
   const updated = { ...state, step: isEndless ? { ...noted, isTrialOver: true } : noted };
-  const next = withNodeState(updated, { seen: observation, condition, reasons, needsReboot });
+  const next = withNodeState(updated, { observation, condition, reasons, needsReboot });
   if (state.phase === 'failed') return withoutEffects(next);
   if (isDone && step.end !== null) return moveToNextStep(next, buildDoneNodeState(step));
   const follows = stepDefinitionByKind[task.kind].follows?.(condition, step) ?? null;
@@ -128,8 +128,8 @@ function handleObservation(state: RunState, observation: NodeObservation, curren
 }
 
 function getObservationEffects(current: ActiveStep, verdict: StepVerdict, now: NodeObservation): readonly RunEffect[] {
-  const { node, own, step } = current;
-  const hasChanged = own.seen === null || own.condition !== verdict.condition;
+  const { node, nodeState, step } = current;
+  const hasChanged = nodeState.observation === null || nodeState.condition !== verdict.condition;
   if (!hasChanged) return getRestoreCordonEffects(current, now);
   const isOurCordon = isDrainedWithoutReboot(current, verdict, now) || isCordonFromOwnDrain(current, verdict.condition);
   return [
@@ -139,23 +139,24 @@ function getObservationEffects(current: ActiveStep, verdict: StepVerdict, now: N
   ];
 }
 
-const isCordonFromOwnDrain = ({ task, own }: ActiveStep, condition: NodeCondition): boolean =>
-  condition === 'left cordoned' && (shouldDrainForStep(getKubeUpgrade(task)) || own.before?.isDrainedFirst === true);
+const isCordonFromOwnDrain = ({ task, nodeState }: ActiveStep, condition: NodeCondition): boolean =>
+  condition === 'left cordoned' &&
+  (shouldDrainForStep(getKubeUpgrade(task)) || nodeState.before?.isDrainedFirst === true);
 
 /** Whether the run cordoned the node but talosctl failed before the reboot, e.g. during the installation. */
 function isDrainedWithoutReboot(current: ActiveStep, verdict: StepVerdict, now: NodeObservation): boolean {
-  const { own, step } = current;
+  const { nodeState, step } = current;
   const hasFailed = step.isLostInDrain === true || (step.end?.kind === 'code' && !isSuccessfulExit(step.end));
-  const isCordonLeft = own.before?.isDrainedFirst === true && isLeftCordoned(own.before, now);
+  const isCordonLeft = nodeState.before?.isDrainedFirst === true && isLeftCordoned(nodeState.before, now);
   return hasFailed && isCordonLeft && now.stage === 'running' && isCommandNotApplied(current, verdict, now);
 }
 
 /** The reasons are saved because, once a trial has reverted, the node no longer shows what was wrong. */
 function withTrialFailureReasons(
-  { own, step }: ActiveStep,
+  { nodeState, step }: ActiveStep,
   { configuration, lacks, causes = [] }: NodeObservation,
 ): StepAttempt {
-  const isActive = configuration && configuration.active === own.before?.configuration?.to;
+  const isActive = configuration && configuration.active === nodeState.before?.configuration?.to;
   if (!isActive || lacks === undefined) return step;
   return { ...step, saveProblem: lacks.length === 0 ? [] : [...causes, ...lacks] };
 }
@@ -167,7 +168,7 @@ export function stopWaitingForNode(state: RunState): RunTransition {
 }
 
 function handleTimeout(state: RunState, current: ActiveStep): RunTransition {
-  if (current.own.seen === null) {
+  if (current.nodeState.observation === null) {
     const reasons = ['not seen since'];
     return withoutEffects(failCurrentNode(withNodeState(state, { condition: 'does not answer', reasons })));
   }
@@ -176,7 +177,8 @@ function handleTimeout(state: RunState, current: ActiveStep): RunTransition {
     : withoutEffects(failCurrentNode(state));
 }
 
-const isGoalReached = ({ task, own }: ActiveStep): boolean => own.condition === stepDefinitionByKind[task.kind].wanted;
+const isGoalReached = ({ task, nodeState }: ActiveStep): boolean =>
+  nodeState.condition === stepDefinitionByKind[task.kind].wanted;
 
 const buildDoneNodeState = ({ end }: StepAttempt): Partial<RunNodeState> => ({
   state: 'done',
@@ -192,13 +194,13 @@ const notAppliedConditions: readonly NodeCondition[] = [
 
 /** Whether talosctl has exited but the node still runs as before. The command will then take effect soon or never. */
 function isCommandNotApplied(
-  { task, own, step }: ActiveStep,
+  { task, nodeState, step }: ActiveStep,
   { condition }: StepVerdict,
   now: NodeObservation,
 ): boolean {
   if (step.end === null) return false;
   if (notAppliedConditions.includes(condition)) return true;
-  const isAsBefore = now.answers && own.before !== null && hasRebooted(own.before, now) === false;
+  const isAsBefore = now.answers && nodeState.before !== null && hasRebooted(nodeState.before, now) === false;
   return condition === 'not well' && stepDefinitionByKind[task.kind].takesDown && isAsBefore;
 }
 
@@ -213,14 +215,14 @@ function getGracePeriodEffects(current: ActiveStep, verdict: StepVerdict, now: N
 
 /** talosctl's uncordon also removes an administrator's cordon, so the run restores that cordon whenever it disappears. */
 function getRestoreCordonEffects(current: ActiveStep, now: NodeObservation): readonly RunEffect[] {
-  const { node, own, step } = current;
+  const { node, nodeState, step } = current;
   /** Whether the step would be finished if only the administrator's cordon were back. */
   const isLost = (then: NodeObservation): boolean =>
-    own.before?.cordoned === true &&
+    nodeState.before?.cordoned === true &&
     then.cordoned === false &&
     !assessStep(current, then).isFinal &&
     assessStep(current, { ...then, cordoned: true }).isFinal;
-  if (!isLost(now) || (own.seen && isLost(own.seen))) return [];
+  if (!isLost(now) || (nodeState.observation && isLost(nodeState.observation))) return [];
   return [{ type: 'cordon', address: node.address, ticket: step.ticket }];
 }
 
@@ -232,8 +234,12 @@ function getCurrentVerdict(current: ActiveStep, now: NodeObservation): StepVerdi
 }
 
 /** An otherwise healthy node is not done until its workloads are ready again and stay ready. */
-function withWorkloadVerdict({ task, own, step }: ActiveStep, verdict: StepVerdict, now: NodeObservation): StepVerdict {
-  if (!own.before?.workloads || hasRebooted(own.before, now) !== true) return verdict;
+function withWorkloadVerdict(
+  { task, nodeState, step }: ActiveStep,
+  verdict: StepVerdict,
+  now: NodeObservation,
+): StepVerdict {
+  if (!nodeState.before?.workloads || hasRebooted(nodeState.before, now) !== true) return verdict;
   const isRepaired = step.action === 'rollback' && verdict.condition === 'rolled back';
   const isHealthy = verdict.condition === stepDefinitionByKind[task.kind].wanted || isRepaired;
   if (!isHealthy && verdict.condition !== 'not well') return verdict;
@@ -246,8 +252,8 @@ function withWorkloadVerdict({ task, own, step }: ActiveStep, verdict: StepVerdi
 }
 
 function assessStep(current: ActiveStep, now: NodeObservation): StepVerdict {
-  const { task, own } = current;
-  return own.before === null
+  const { task, nodeState } = current;
+  return nodeState.before === null
     ? createPendingVerdict('on its way', [])
-    : stepDefinitionByKind[task.kind].judge({ ...current, before: own.before, now });
+    : stepDefinitionByKind[task.kind].judge({ ...current, before: nodeState.before, now });
 }

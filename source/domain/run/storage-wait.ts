@@ -33,11 +33,11 @@ export function getFreshStorageReadings({ cluster: { kubernetes } }: PlanInput['
 export function buildStoragePlan({ survey }: Pick<PlanInput, 'survey'>): Pick<RunPlan, 'storage'> {
   const readings = getFreshStorageReadings(survey);
   if (readings.length === 0) return {};
-  const obstacles = listStorageBlockers(readings, { hazards: () => true, damages: true, absentNodes: true });
+  const blockers = listStorageBlockers(readings, { hazards: () => true, damages: true, absentNodes: true });
   return {
     storage: {
       systems: readings.map(({ id, title }) => ({ id, title })),
-      accepted: obstacles.map(({ key, extent }) => ({ key, extent })),
+      accepted: blockers.map(({ key, extent }) => ({ key, extent })),
       budgets: readings.flatMap((one) => ('state' in one ? one.state.liftedBudgets : [])),
     },
   };
@@ -63,8 +63,8 @@ function addMissingStorageSystems({ plan }: RunState, readings: readonly Storage
   return [...readings, ...missing];
 }
 
-const filterUnaccepted = (run: RunState, obstacles: readonly StorageBlocker[]): readonly StorageBlocker[] =>
-  obstacles.filter((one) => !isBlockerAccepted(listAcceptedBlockers(run), one));
+const filterUnaccepted = (run: RunState, blockers: readonly StorageBlocker[]): readonly StorageBlocker[] =>
+  blockers.filter((one) => !isBlockerAccepted(listAcceptedBlockers(run), one));
 
 function findBlockersInScope(run: RunState, result: StorageReadResult, scope: BlockerScope): readonly StorageBlocker[] {
   return filterUnaccepted(
@@ -106,7 +106,8 @@ export function listSoleCopiesOnNode(result: StorageReadResult): readonly string
   return [...new Set(subjects.map(({ subject }) => subject))];
 }
 
-const getConfirmedSoleCopies = (run: RunState): readonly string[] => getCurrentStep(run)?.own.before?.onlyCopies ?? [];
+const getConfirmedSoleCopies = (run: RunState): readonly string[] =>
+  getCurrentStep(run)?.nodeState.before?.onlyCopies ?? [];
 
 /** Finds data that would become unavailable or be wiped with the node, unless the user has accepted that. */
 export function findLastCopyBlockers(run: RunState, result: StorageReadResult): readonly StorageBlocker[] {
@@ -163,15 +164,15 @@ export function findFinalStorageBlockers(run: RunState, result: StorageReadResul
       .map(damageToBlocker),
   );
   if (isDownAfterTask(getTaskAt(run.plan, run.at))) {
-    return { obstacles: unavailable, marks: before, isUnavailable: unavailable.length > 0 };
+    return { blockers: unavailable, marks: before, isUnavailable: unavailable.length > 0 };
   }
   const outdated = findOutdatedStatuses('readings' in result ? result.readings : [], before);
   const blockers = findBlockersInScope(run, result, { ...emptyBlockerScope, damages: true, absentNodes: true });
   return {
-    obstacles: [...blockers, ...outdated.obstacles],
+    blockers: [...blockers, ...outdated.blockers],
     marks: outdated.marks,
     // An outdated status may still describe the time when the node was down.
-    isUnavailable: unavailable.length > 0 && outdated.obstacles.length === 0,
+    isUnavailable: unavailable.length > 0 && outdated.blockers.length === 0,
   };
 }
 
@@ -197,9 +198,9 @@ export function evaluateStorageWait(
 ): { readonly awaited: readonly StorageBlocker[]; readonly marks: StatusTimesAfterReturn } {
   const awaited = findNodeBlockers(run, result);
   if ('problem' in result || !run.storage?.wasNodeDown || run.storage.isRepair) return { awaited, marks: before };
-  const { obstacles, marks } = findOutdatedStatuses(result.readings, before);
+  const { blockers, marks } = findOutdatedStatuses(result.readings, before);
   return {
-    awaited: [...awaited, ...filterUnaccepted(run, obstacles)],
+    awaited: [...awaited, ...filterUnaccepted(run, blockers)],
     marks,
   };
 }
@@ -209,8 +210,8 @@ export const getAwaitedBlockers = (run: RunState): readonly StorageBlocker[] =>
   (isAwaitingStorage(run) && run.storage?.awaited) || [];
 
 /** Each remedy is listed once, because many volumes may share it. */
-export const listDistinctRemedies = (obstacles: readonly StorageBlocker[]): readonly string[] => [
-  ...new Set(obstacles.flatMap(({ remedy }) => remedy ?? [])),
+export const listDistinctRemedies = (blockers: readonly StorageBlocker[]): readonly string[] => [
+  ...new Set(blockers.flatMap(({ remedy }) => remedy ?? [])),
 ];
 
 function downgradeToWarnings(state: StorageState, run: RunState): StorageState {

@@ -14,8 +14,8 @@ import type {
 
 /** Returns null once all steps are over. */
 export function getCurrentStep({ plan, nodes, at }: Pick<RunState, 'plan' | 'nodes' | 'at'>): CurrentStep | null {
-  const [node, own] = [plan.nodes[at], nodes[at]];
-  return node && own ? { task: getTaskAt(plan, at), node, own } : null;
+  const [node, nodeState] = [plan.nodes[at], nodes[at]];
+  return node && nodeState ? { task: getTaskAt(plan, at), node, nodeState } : null;
 }
 
 /** A run that skipped a step has ended but is not complete. */
@@ -90,12 +90,18 @@ export function goToNextPhase(state: RunState, isWaitOver = false): RunTransitio
   const turn = getCurrentStep(state);
   if (!turn) return endRun(state, 'complete', []);
   const ticket = state.ticket + 1;
-  const next = { ...withStorageWait(state, { awaited: [] }), ticket, asked: null, reasons: [], disturbances: [] };
+  const next = {
+    ...withStorageWait(state, { awaited: [] }),
+    ticket,
+    pendingConfirmation: null,
+    reasons: [],
+    disturbances: [],
+  };
   if (state.finalProblems) return { state: { ...next, phase: 'between' }, effects: [{ type: 'final check', ticket }] };
   if (!state.isPrepared) return { state: { ...next, phase: 'preparing' }, effects: [{ type: 'prepare', ticket }] };
   if (!state.isGatePassed) return { state: { ...next, phase: 'between' }, effects: [{ type: 'gate', ticket }] };
   if (!isWaitOver && shouldAwaitStorage(state)) {
-    const isRepair = turn.own.state === 'failed' && !stillUpConditions.includes(turn.own.condition);
+    const isRepair = turn.nodeState.state === 'failed' && !stillUpConditions.includes(turn.nodeState.condition);
     const waiting = withStorageWait({ ...next, phase: 'between' }, { isRepair });
     return { state: waiting, effects: [{ type: 'await storage', ticket }] };
   }
@@ -106,8 +112,14 @@ export function goToNextPhase(state: RunState, isWaitOver = false): RunTransitio
 
 /** Waits for the user, in the phase `failed` if the node has failed and `paused` otherwise. */
 export function haltForUser(state: RunState, reasons: readonly string[], disturbances = reasons): RunTransition {
-  const hasFailed = getCurrentStep(state)?.own.state === 'failed';
-  return withoutEffects({ ...state, phase: hasFailed ? 'failed' : 'paused', asked: null, reasons, disturbances });
+  const hasFailed = getCurrentStep(state)?.nodeState.state === 'failed';
+  return withoutEffects({
+    ...state,
+    phase: hasFailed ? 'failed' : 'paused',
+    pendingConfirmation: null,
+    reasons,
+    disturbances,
+  });
 }
 
 /** Returns to the node in progress and reassesses it from a new observation. No command is started. */
@@ -116,10 +128,10 @@ export function resumeWatchingNode(state: RunState, reasons: readonly string[] =
   if (!turn || !step) return withoutEffects(state);
   return {
     state: {
-      ...withNodeState(state, { state: 'working', seen: null }),
+      ...withNodeState(state, { state: 'working', observation: null }),
       phase: 'working',
       action: turn.task.kind,
-      asked: null,
+      pendingConfirmation: null,
       reasons,
     },
     effects: [{ type: 'watch', address: turn.node.address, ticket: step.ticket }],
@@ -137,7 +149,7 @@ export function failCurrentNode(state: RunState, reasons: readonly string[] = ge
 
 /** Finishes the current step and moves on to the next. A paused run stays paused. */
 export function moveToNextStep(state: RunState, patch: Partial<RunNodeState>): RunTransition {
-  const wasTouched = (getCurrentStep(state)?.own.starts ?? 0) > 0;
+  const wasTouched = (getCurrentStep(state)?.nodeState.starts ?? 0) > 0;
   const next: RunState = {
     ...withStorageWait(withNodeState(state, patch), { overridden: [] }),
     at: state.at + 1,
@@ -174,7 +186,7 @@ export function endRun(
   outcome: NonNullable<RunState['outcome']>,
   reasons: readonly string[],
 ): RunTransition {
-  return withReportEffect({ ...state, phase: 'ended', outcome, asked: null, pauseWanted: null, reasons });
+  return withReportEffect({ ...state, phase: 'ended', outcome, pendingConfirmation: null, pauseWanted: null, reasons });
 }
 
 export const withReportEffect = (state: RunState): RunTransition => ({ state, effects: [{ type: 'report' }] });

@@ -24,22 +24,23 @@ function isTrialPossiblyActive({ step, nodes, at }: RunState): boolean {
  * @param appliedAt - when talosctl applied the configuration or was found to be gone, in ms, or null if unknown
  */
 export function getTrialDeadline(state: RunState, appliedAt: number | null): number | null {
-  const { task, own } = getCurrentStep(state) ?? {};
-  const isTrial = own?.before?.configuration?.method === 'trial';
+  const { task, nodeState } = getCurrentStep(state) ?? {};
+  const isTrial = nodeState?.before?.configuration?.method === 'trial';
   if (task?.kind !== 'apply' || appliedAt === null || !isTrial || state.step?.action !== 'apply') return null;
   return isTrialPossiblyActive(state)
-    ? appliedAt + getTrialSeconds(task.trial, own.before.configuration.pods) * 1000
+    ? appliedAt + getTrialSeconds(task.trial, nodeState.before.configuration.pods) * 1000
     : null;
 }
 
 export function describeTrialCountdown(state: RunState, remainingMs: number): string {
-  const { node, own, task } = getCurrentStep(state) ?? {};
+  const { node, nodeState, task } = getCurrentStep(state) ?? {};
   const name = node?.name ?? 'the node';
   const seconds = Math.max(0, Math.ceil(remainingMs / 1000));
   if (seconds === 0) return `The trial on ${name} is over: its previous configuration comes back.`;
   const clock = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
-  if (own?.condition === 'does not answer') {
-    const through = own.seen?.through === undefined ? '' : ` through the endpoint ${own.seen.through}`;
+  if (nodeState?.condition === 'does not answer') {
+    const through =
+      nodeState.observation?.through === undefined ? '' : ` through the endpoint ${nodeState.observation.through}`;
     return `${name} does not respond${through}. Its configuration reverts automatically in ${clock}.`;
   }
   const unless = task && getKubeUpgrade(task) ? 'unless it is healthy' : 'unless you keep it';

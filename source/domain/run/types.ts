@@ -338,7 +338,7 @@ export interface RunNodeState {
   /** This is the node's state before the current attempt. Its cordon and etcd member date from before the first attempt. */
   readonly before: StateBeforeStep | null;
   /** This is the latest observation since the node's last step started or ended, if there is one. */
-  readonly seen: NodeObservation | null;
+  readonly observation: NodeObservation | null;
   /** This says what the last finished upgrade left on the disk. */
   readonly installed: InstallStatus;
   /** This is true if the node was done while its talosctl was still hanging, so the process was left running. */
@@ -355,7 +355,7 @@ export interface RunState {
   /** This is the latest attempt on the current node, or null if there was none. */
   readonly step: StepAttempt | null;
   /** This is null unless a confirmation is pending. */
-  readonly asked: PendingConfirmation | null;
+  readonly pendingConfirmation: PendingConfirmation | null;
   /** The user has already confirmed a prompt that showed these warnings. */
   readonly accepted?: readonly string[];
   /** This is null if no snapshot was taken. */

@@ -49,16 +49,17 @@ function describeNodeChange(
   now: RunState,
 ): readonly string[] {
   const { name } = node;
-  const { seen } = own;
+  const { observation } = own;
   if (own.state === 'failed' && then.state !== 'failed') {
     return [`${name}: ${describeStepCondition(now, now.at).heading}`];
   }
   const isDone = own.state === 'done' ? [`${name} is done and verified`] : [];
   // An unresponsive node is not mentioned here, because its row already shows that.
-  if (seen?.answers === false) return [];
-  if (!seen || !own.before || hasRebooted(own.before, seen) !== true) return isDone;
-  const wasKnown = then.seen !== null && then.before !== null && hasRebooted(then.before, then.seen) === true;
-  const runs = seen.version === null ? '' : ` and runs ${seen.version}`;
+  if (observation?.answers === false) return [];
+  if (!observation || !own.before || hasRebooted(own.before, observation) !== true) return isDone;
+  const wasKnown =
+    then.observation !== null && then.before !== null && hasRebooted(then.before, then.observation) === true;
+  const runs = observation.version === null ? '' : ` and runs ${observation.version}`;
   return [...(wasKnown ? [] : [`${name} has rebooted${runs}`]), ...isDone];
 }
 
@@ -90,7 +91,7 @@ const formatReasonsSuffix = ({ reasons }: RunState): string => (reasons.length >
 
 interface PendingQuestion {
   readonly key: string;
-  readonly words: string;
+  readonly text: string;
 }
 
 function describePendingQuestion(state: RunState, { task, node: { name } }: CurrentStep): string | null {
@@ -114,5 +115,5 @@ function describePendingQuestion(state: RunState, { task, node: { name } }: Curr
 export function getPendingQuestion(state: RunState): PendingQuestion | null {
   const turn = getCurrentStep(state);
   const text = turn && describePendingQuestion(state, turn);
-  return text === null ? null : { key: `${state.phase} ${state.at} ${state.action}`, words: text };
+  return text === null ? null : { key: `${state.phase} ${state.at} ${state.action}`, text };
 }

@@ -65,7 +65,7 @@ const apiServerToWorkload = (server: ApiServerState): Workload => ({
   kind: 'API server',
   id: 'kube-apiserver',
   name: 'kube-apiserver',
-  problem: server.kind === 'down' ? server.why : null,
+  problem: server.kind === 'down' ? server.reason : null,
   restarts: 0,
 });
 
@@ -217,7 +217,7 @@ export interface WorkloadTimer {
 export const initialWorkloadTimer: WorkloadTimer = { runningSince: null, steady: null };
 
 interface WorkloadAssessmentInput {
-  readonly noted: WorkloadBaseline;
+  readonly baseline: WorkloadBaseline;
   readonly reading: WorkloadReading;
   readonly isReconfigured: boolean;
   readonly node: Pick<NodeObservation, 'stage' | 'kubernetesReady'>;
@@ -228,7 +228,7 @@ interface WorkloadAssessmentInput {
 
 /** Workloads must stay ready for a while, because a pod without a probe looks ready between its crashes. */
 export function assessWorkloads(
-  { noted: baseline, reading, isReconfigured, node, at, steadyMs }: WorkloadAssessmentInput,
+  { baseline, reading, isReconfigured, node, at, steadyMs }: WorkloadAssessmentInput,
   timer: WorkloadTimer,
 ): { readonly report: WorkloadReport; readonly timer: WorkloadTimer } {
   const isRunning = node.stage === 'running';

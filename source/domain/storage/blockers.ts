@@ -88,7 +88,7 @@ export type StatusTimesAfterReturn = ReadonlyMap<string, number>;
 export function findOutdatedStatuses(
   readings: readonly StorageReading[],
   before: StatusTimesAfterReturn,
-): { readonly obstacles: readonly StorageBlocker[]; readonly marks: StatusTimesAfterReturn } {
+): { readonly blockers: readonly StorageBlocker[]; readonly marks: StatusTimesAfterReturn } {
   const marks = new Map(before);
   const blockers = readings.flatMap((reading) => {
     const { id, title } = reading;
@@ -102,7 +102,7 @@ export function findOutdatedStatuses(
       return marks.get(status) === time ? [{ key: `${status} outdated`, extent: 0, message, remedy: null }] : [];
     });
   });
-  return { obstacles: blockers, marks };
+  return { blockers, marks };
 }
 
 /** Returns the titles of the storage systems that are known to be installed, but cannot be read. */

@@ -99,7 +99,7 @@ export function getListeningPorts(connections: readonly Connection[]): ReadonlyS
 /** The server's port shows the purpose of a connection, whereas the client's port is random. */
 export interface ServerPort {
   /** This is `in` if this machine listens on the port, and `out` if the other machine does. */
-  readonly way: 'in' | 'out';
+  readonly direction: 'in' | 'out';
   /** The address family is left out, so "tcp6" becomes "tcp". */
   readonly protocol: string;
   readonly port: number | null;
@@ -114,7 +114,7 @@ export function findServerPort(
 ): ServerPort {
   const direction = listeningPorts.has(toPortKey(protocol, local.port)) || remote.port === null ? 'in' : 'out';
   const { port } = direction === 'in' ? local : remote;
-  return { way: direction, protocol: protocol.replace(/6$/, ''), port, purpose: getPortPurpose(protocol, port) };
+  return { direction, protocol: protocol.replace(/6$/, ''), port, purpose: getPortPurpose(protocol, port) };
 }
 
 export interface ConnectionGroup {
@@ -144,7 +144,7 @@ function buildConnectionGroup(key: string, all: readonly Connection[]): Connecti
   };
 }
 
-const toServerPortKey = ({ way: direction, protocol, port }: ServerPort): string =>
+const toServerPortKey = ({ direction, protocol, port }: ServerPort): string =>
   `${direction} ${protocol} ${port ?? '*'}`;
 
 /** Ports that the machine listens on come before those it connects to, each in ascending order. */
@@ -161,7 +161,7 @@ export function groupByPort(connections: readonly Connection[]): readonly PortGr
       );
       return served === undefined ? [] : [{ ...group, ...served }];
     })
-    .toSorted((a, b) => (a.way === b.way ? (a.port ?? 0) - (b.port ?? 0) : a.way === 'in' ? -1 : 1));
+    .toSorted((a, b) => (a.direction === b.direction ? (a.port ?? 0) - (b.port ?? 0) : a.direction === 'in' ? -1 : 1));
 }
 
 /** The remote machine with the most connections comes first. */

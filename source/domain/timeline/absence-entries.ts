@@ -122,7 +122,7 @@ function describeUnexpectedStop({ hardware, detail }: KnownBoot, down: string | 
 
 /** @param down - the downtime as text, e.g. "down for 4 min", or null if it is unknown */
 function describeUnplannedBoot(
-  { from, isFirst, spell: period }: MachineAbsence,
+  { from, isFirst, downtime: period }: MachineAbsence,
   boot: KnownBoot,
   down: string | null,
 ): EntryDescription {
@@ -149,7 +149,7 @@ function describeUnplannedBoot(
 }
 
 function draftAbsenceWithBoot(absence: MachineAbsence, boot: KnownBoot, { now, spans }: TimelineContext) {
-  const { spell: period } = absence;
+  const { downtime: period } = absence;
   const log = { id: 'kernel', at: boot.at, isBeforeBoot: !absence.isFirst || period !== null };
   const planned = isPlannedAbsence(absence);
   if (period) {
@@ -229,7 +229,7 @@ function draftAbsenceWithoutBoot(absence: MachineAbsence, period: MergedPeriod, 
 }
 
 export function draftAbsenceEntry(absence: MachineAbsence, context: TimelineContext): EntryDraft | null {
-  const { machine, boot, spell: period } = absence;
+  const { machine, boot, downtime: period } = absence;
   const rest = boot
     ? draftAbsenceWithBoot(absence, boot, context)
     : period && draftAbsenceWithoutBoot(absence, period, context);

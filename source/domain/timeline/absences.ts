@@ -11,7 +11,7 @@ export interface MachineAbsence {
   /** This boot ended the absence. It is null if the machine did not reboot or is still down. */
   readonly boot: KnownBoot | null;
   /** This is the downtime as a live view observed it. */
-  readonly spell: MergedPeriod | null;
+  readonly downtime: MergedPeriod | null;
   /** These commands of talos-tui caused the absence. The oldest comes first. */
   readonly ours: readonly PastChange[];
   /** This is the Talos version that the machine ran before, or null if it is unknown. */
@@ -31,7 +31,7 @@ export const isDisruptiveChange = ({ restarts, kind }: PastChange): boolean =>
  * @param since - the time of the previous boot; earlier commands had taken effect by then
  */
 function findCausingChanges(
-  { boot, spell: period }: Pick<MachineAbsence, 'boot' | 'spell'>,
+  { boot, downtime: period }: Pick<MachineAbsence, 'boot' | 'downtime'>,
   changes: readonly PastChange[],
   since: number,
 ): readonly PastChange[] {
@@ -76,11 +76,11 @@ export function findAbsences(
     };
     const period = [...unmatched].find(endsWith) ?? null;
     if (period) unmatched.delete(period);
-    const ours = findCausingChanges({ boot, spell: period }, own, times[index - 1] ?? 0);
+    const ours = findCausingChanges({ boot, downtime: period }, own, times[index - 1] ?? 0);
     absences.push({
       machine,
       boot,
-      spell: period,
+      downtime: period,
       ours,
       from,
       isFirst: index === 0 && boot.previousEndedAt === null,
@@ -89,14 +89,14 @@ export function findAbsences(
   }
   for (const period of unmatched) {
     const before = boots.findLast(({ at }) => at < period.at);
-    const ours = findCausingChanges({ boot: null, spell: period }, own, before?.at ?? 0);
-    absences.push({ machine, boot: null, spell: period, ours, from: before?.version ?? null, isFirst: false });
+    const ours = findCausingChanges({ boot: null, downtime: period }, own, before?.at ?? 0);
+    absences.push({ machine, boot: null, downtime: period, ours, from: before?.version ?? null, isFirst: false });
   }
   return absences;
 }
 
 /** Returns the stage in which the machine was observed going down, or null if it was not observed. */
-export const getShutdownStage = ({ spell: period }: MachineAbsence): string | null =>
+export const getShutdownStage = ({ downtime: period }: MachineAbsence): string | null =>
   period?.parts.find(({ what }) => what === 'leaving')?.subject ?? null;
 
 /** Our own commands and observations take precedence over the kernel log, whose shutdown lines may have been lost. */

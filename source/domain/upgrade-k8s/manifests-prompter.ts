@@ -13,9 +13,9 @@ export interface ManifestsQuestion {
 
 /** The manifest update uses this interface to talk to the user, in plain output or on a page. */
 export interface ManifestsPrompter {
-  say(lines: readonly string[]): Promise<void>;
+  print(lines: readonly string[]): Promise<void>;
   /** Announces work that lasts until the next line or question. */
-  doing(text: string): Promise<void>;
+  setActivity(text: string): Promise<void>;
   ask(question: ManifestsQuestion): Promise<boolean>;
 }
 
@@ -27,7 +27,7 @@ export type ManifestsOutcome = 'updated' | 'current' | 'not due' | 'left';
 
 export interface ManifestsProgress {
   readonly lines: readonly string[];
-  readonly work: { readonly words: string; readonly since: number } | null;
+  readonly work: { readonly text: string; readonly since: number } | null;
   readonly question: ManifestsQuestion | null;
   readonly end: ManifestsOutcome | null;
 }

@@ -14,7 +14,9 @@ export type ReadyzResult =
   | { readonly kind: 'unasked'; readonly problem: string };
 
 /** `unasked` means that `/readyz` gave no information, so only the pod shows the state of the server. */
-export type ApiServerState = { readonly kind: 'serving' } | { readonly kind: 'down' | 'unasked'; readonly why: string };
+export type ApiServerState =
+  | { readonly kind: 'serving' }
+  | { readonly kind: 'down' | 'unasked'; readonly reason: string };
 
 /** A restart within this time does not count as recovered, as a server that cannot reach etcd exits after about 20 s. */
 const recentRestartWindowMs = 60_000;
@@ -39,14 +41,14 @@ export function assessApiServerState({ readyz, hasResponded, pods, now }: ApiSer
   if (readyz.kind === 'serving') return readyz;
   if (readyz.kind === 'failing') {
     const checks = readyz.checks.length === 0 ? '' : `: ${readyz.checks.slice(0, maxListedChecks).join(', ')}`;
-    return { kind: 'down', why: `/readyz fails${checks}` };
+    return { kind: 'down', reason: `/readyz fails${checks}` };
   }
-  if (readyz.kind === 'silent' && hasResponded) return { kind: 'down', why: '/readyz is not responding' };
+  if (readyz.kind === 'silent' && hasResponded) return { kind: 'down', reason: '/readyz is not responding' };
   const pod = pods?.find((one) => isPodOfPart(one, 'kube-apiserver'));
-  if (pods && pod?.isReady !== true) return { kind: 'down', why: 'its pod is not ready' };
+  if (pods && pod?.isReady !== true) return { kind: 'down', reason: 'its pod is not ready' };
   const hasJustRestarted = pod?.restarts && pod.running && now - pod.running.since < recentRestartWindowMs;
-  if (hasJustRestarted) return { kind: 'down', why: 'its pod has just restarted' };
-  return { kind: 'unasked', why: readyz.problem };
+  if (hasJustRestarted) return { kind: 'down', reason: 'its pod has just restarted' };
+  return { kind: 'unasked', reason: readyz.problem };
 }
 
 /**
@@ -58,7 +60,7 @@ export function assessApiServerReliability(
   pods: readonly StaticPod[] | undefined,
   now: number,
 ): Pick<ApiServerStatus, 'state' | 'reason'> {
-  if (server.kind === 'down') return { state: 'down', reason: server.why };
+  if (server.kind === 'down') return { state: 'down', reason: server.reason };
   if (server.kind === 'unasked' && pods === undefined) {
     return { state: 'unknown', reason: 'neither /readyz nor its pod can be read' };
   }

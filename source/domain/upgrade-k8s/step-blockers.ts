@@ -73,7 +73,7 @@ function listControlPlaneProblems({ to, part }: KubernetesUpgrade, plane: Contro
   const unready = listUnreadyPodNames(pods, to);
   const isOld = part !== 'kube-apiserver' && !hasApiServerVersion(plane, to);
   return [
-    ...(server.kind === 'down' ? [`the API server of ${name} is not serving: ${server.why}`] : []),
+    ...(server.kind === 'down' ? [`the API server of ${name} is not serving: ${server.reason}`] : []),
     ...(unready.length === 0 ? [] : [`not ready on ${name}: ${formatNameList(unready)}`]),
     ...(isOld ? [`the API server of ${name} does not run ${to}, and ${part} must not be newer`] : []),
   ];

@@ -197,7 +197,7 @@ export async function planFolderConversion(
   only: readonly string[] | null,
   tools: ConvertTools,
 ): Promise<Conversion> {
-  const { machines, mistakes, guesses = [] } = source;
+  const { machines, fileErrors, guesses = [] } = source;
   const prover = { machines, publicKeyOf: tools.publicKeyOf, judge: createConversionValidator(tools) };
   const written = await planAndVerify(skipFilesUsedWithJsonPatch(source), {
     ...prover,
@@ -227,7 +227,7 @@ export async function planFolderConversion(
       const own = proofs.filter((one) => one.name === name);
       return own.find(({ refused, unchecked }) => (refused ?? unchecked) !== null) ?? own[0] ?? [];
     }),
-    mistakes,
+    fileErrors,
     unexamined: source.files
       .filter(({ uncertainties }) => uncertainties?.some(coversWholeSection))
       .map(({ file }) => file),

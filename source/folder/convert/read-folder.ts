@@ -28,7 +28,7 @@ import { guessStrictestContract, listPossibleMachines } from './possible-machine
 import type { ConvertedNode, ReportedMachineInfo, SourceFile, SourceFolder } from './source-folder.ts';
 import { buildJsonPatchSourceFields, readToolFolderSources } from './tool-folder.ts';
 
-export interface SourceFolderOptions extends Pick<RunningCluster, 'ask' | 'readFromNodes'> {
+export interface SourceFolderOptions extends Pick<RunningCluster, 'readConfig' | 'readFromNodes'> {
   /** This lists the running machines. With only a version, just the folder is read and all are assumed to run it. */
   readonly nodes: readonly ConvertedNode[] | { readonly version: string };
   readonly tools: ValidationTools;
@@ -103,11 +103,11 @@ async function readFullConfigFolder(
   files: readonly FileReadResult[],
   options: SourceFolderOptions,
 ): Promise<SourceFolder> {
-  const { entries, mistakes } = findCompleteConfigs(files);
+  const { entries, fileErrors } = findCompleteConfigs(files);
   if (entries.length === 0) throw new AppError('configuration', ...explainNoConfigs(files));
   const nodes = isOffline(options.nodes) ? inferNodes(entries, options.nodes.version) : options.nodes;
   const bases = entries.map(({ file }) => file);
-  const broken = files.filter((file) => !isParsedFile(file) && mistakes.includes(file.mistake));
+  const broken = files.filter((file) => !isParsedFile(file) && fileErrors.includes(file.fileError));
   const patches = [
     ...files.filter(isParsedFile).filter(({ documents }) => documents.some(isTalosDocument)),
     ...broken,
@@ -133,14 +133,17 @@ async function readFullConfigFolder(
   });
   const used = files.filter(isParsedFile).filter((one) => bases.includes(one.file) || patches.includes(one));
   const sources = await Promise.all(used.map(readSourceFile));
-  return { files: [...sources, ...broken.map(({ file }) => createUnreadSource(file))], machines, mistakes };
+  return { files: [...sources, ...broken.map(({ file }) => createUnreadSource(file))], machines, fileErrors };
 }
 
 /** Returns the Talos version that the cluster was created with. */
-async function resolveContractVersion(plain: PatchFolder, { nodes, ask, tools }: SourceFolderOptions): Promise<string> {
+async function resolveContractVersion(
+  plain: PatchFolder,
+  { nodes, readConfig, tools }: SourceFolderOptions,
+): Promise<string> {
   if (plain.written.talosVersion) return plain.written.talosVersion;
   if (isOffline(nodes)) return guessStrictestContract(plain.patches);
-  const response = await ask(tools.signal);
+  const response = await readConfig(tools.signal);
   if (!('problem' in response)) return detectContractVersion(response.documents, response.talos);
   const message = `The version that the cluster was created with is unknown: ${response.problem}.`;
   throw new AppError('configuration', message, 'Write it to cluster.yaml: talosVersion, e.g. v1.13.');
@@ -192,7 +195,7 @@ async function readPatchFolderSource(plain: PatchFolder, options: SourceFolderOp
       ...unread.map(({ file }) => createUnreadSource(file)),
     ],
     machines,
-    mistakes: plain.mistakes,
+    fileErrors: plain.fileErrors,
     guesses: listAssumptions(plain, contract, options),
   };
 }
@@ -246,9 +249,9 @@ export async function readSourceFolder(folder: string, options: SourceFolderOpti
     nodes: isOffline(options.nodes) ? [] : options.nodes,
     answers: options.answers ?? {},
   };
-  const plain = await readPatchFolder(folder, files, list.mistakes, { ...known, isCautious: true }, signal);
+  const plain = await readPatchFolder(folder, files, list.fileErrors, { ...known, isCautious: true }, signal);
   const source = await (plain ? readPatchFolderSource(plain, options) : readFullConfigFolder(files, options));
   const isRead = ({ path, documents }: SourceFile): boolean => path !== null && documents.some(isTalosDocument);
   const encrypted = findFullyEncryptedFiles(files, source.files.some(isRead));
-  return { ...source, mistakes: [...list.mistakes, ...source.mistakes, ...encrypted] };
+  return { ...source, fileErrors: [...list.fileErrors, ...source.fileErrors, ...encrypted] };
 }

@@ -21,6 +21,6 @@ export interface SourceFile extends FileToConvert {
 export interface SourceFolder {
   readonly files: readonly SourceFile[];
   readonly machines: readonly MachineToConvert[];
-  readonly mistakes: readonly FolderFileError[];
+  readonly fileErrors: readonly FolderFileError[];
   readonly guesses?: readonly string[];
 }

@@ -76,7 +76,7 @@ function layerToSource(
   const program = getProgramName(form);
   const { file, documents, isEncrypted, isUnread, lineOf, sets } = layer;
   const hidden = { path: null, text: null, isByHand: false, documents };
-  if (layer.mistake) return { ...hidden, file, isUnread: true };
+  if (layer.fileError) return { ...hidden, file, isUnread: true };
   if (isUnread && documents.length > 0) {
     const fixed = `${program} generates this from the fields of ${file}, in the old form`;
     return { ...hidden, file: `the fields of ${node.name}`, isGenerated: true, fixed };
@@ -177,8 +177,8 @@ export async function readToolFolderSources(
     const names = [...new Set(own.map(({ file }) => file))];
     machines.push({ name: node.name, role: node.role, ...getReported(node), files: names, program });
   }
-  const mistakes = form.nodes.flatMap(({ layers }) => layers.flatMap(({ mistake }) => mistake ?? []));
-  if (machines.length + form.mistakes.length === 0)
+  const layerErrors = form.nodes.flatMap(({ layers }) => layers.flatMap(({ fileError }) => fileError ?? []));
+  if (machines.length + form.fileErrors.length === 0)
     throw new AppError('configuration', `No machine was found in this folder of ${program}, so nothing was examined.`);
-  return { files: [...sources.values()], machines, mistakes: [...form.mistakes, ...mistakes] };
+  return { files: [...sources.values()], machines, fileErrors: [...form.fileErrors, ...layerErrors] };
 }

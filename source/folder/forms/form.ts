@@ -60,7 +60,7 @@ export interface ParsedToolFolder {
   readonly nodes: readonly ToolFolderNode[];
   readonly program: GeneratorCommand;
   /** These errors are in addition to those of the layers. */
-  readonly mistakes: readonly FolderFileError[];
+  readonly fileErrors: readonly FolderFileError[];
   readonly notes: readonly FolderNote[];
   /** Returns where and how to write a patch for one machine, or for all machines if `node` is null. */
   home(node: ToolFolderNode | null): PatchDestination;

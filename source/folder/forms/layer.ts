@@ -25,7 +25,7 @@ export interface PatchLayer {
   /** This is the first line inside a loop or inside a condition that cannot be evaluated. */
   readonly undecidedLine?: number;
   readonly lineOf: LineFinder;
-  readonly mistake: FolderFileError | null;
+  readonly fileError: FolderFileError | null;
 }
 
 /** Finds field names both in YAML keys and in the paths of a JSON patch. */
@@ -48,7 +48,7 @@ const emptyLayer = {
   sets: new Set<string>(),
   isEncrypted: false,
   lineOf: () => null,
-  mistake: null,
+  fileError: null,
 };
 
 /** @param filled - null if the patch is a template that only its tool can read */
@@ -62,7 +62,7 @@ export function parseLayer(file: string, filled: FilledTemplate | null, original
     // A template expression may expand to more than a value, so a parse error is not the file's fault.
     if (/\{\{|\{%/.test(original)) return unread;
     const line = read.line === null ? null : toFileLine(read.line);
-    return { ...unread, mistake: { file, line, reason: read.reason } };
+    return { ...unread, fileError: { file, line, reason: read.reason } };
   }
   const find = lazyLineFinder(text);
   const undecided = left.split('\n').findIndex((line) => line.trim() !== '');

@@ -10,7 +10,7 @@ type YamlPath = readonly (string | number)[];
 /** Gives access to a tool's main file, e.g. talconfig.yaml. */
 export interface ToolMainFile {
   readonly file: string;
-  readonly mistake: FolderFileError | null;
+  readonly fileError: FolderFileError | null;
   /** Returns the value at this path, or undefined if there is none. */
   at(...path: YamlPath): unknown;
   /** Returns the value as a string if it is an unencrypted string or number. */
@@ -50,7 +50,7 @@ export function readMainFile(files: TextsByPath, file: string, variables: readon
 
   return {
     file,
-    mistake: 'documents' in read ? null : { file, ...read },
+    fileError: 'documents' in read ? null : { file, ...read },
     at,
     text(...path) {
       const value = at(...path);

@@ -156,14 +156,14 @@ interface ToolFolderOptions extends ToolRenderContext {
   isWanted(): boolean;
 }
 
-const emptyRenderResult: RenderResult = { outputs: [], mistakes: [] };
+const emptyRenderResult: RenderResult = { outputs: [], fileErrors: [] };
 
 /** Explains why the folder's tool is not run now. */
 interface RenderBlocker {
   readonly missing: PartialReadReason;
   readonly notes: readonly FolderNote[];
   /** This is the tool's command. It is set if the only obstacle is that the user has not allowed it yet. */
-  readonly asks?: readonly string[];
+  readonly untrustedCommand?: readonly string[];
 }
 
 function createRenderBlocker({ nodes, program }: ParsedToolFolder, blocker: string, next: string): RenderBlocker {
@@ -187,7 +187,7 @@ async function findRenderBlocker(job: RenderJob, options: ToolFolderOptions): Pr
     return {
       missing: { reason: `${name} is not allowed yet`, next: formatTrustRemedy(name) },
       notes: [],
-      asks: command,
+      untrustedCommand: command,
     };
   }
   if (options.isWanted() || !wouldPromptUser(job, options)) return null;
@@ -195,9 +195,12 @@ async function findRenderBlocker(job: RenderJob, options: ToolFolderOptions): Pr
   return createRenderBlocker(form, blocker, `Press ${keyLabel('refresh', 'r')} to run it.`);
 }
 
-function explainMissingOutput({ program }: ParsedToolFolder, [mistake]: RenderResult['mistakes']): PartialReadReason {
+function explainMissingOutput(
+  { program }: ParsedToolFolder,
+  [fileError]: RenderResult['fileErrors'],
+): PartialReadReason {
   const [name = ''] = program.command;
-  if (mistake) return toPartialReadReason(mistake);
+  if (fileError) return toPartialReadReason(fileError);
   return {
     reason: `${name} generates no configuration for it`,
     next: `Run ${name} in the folder to see why.`,
@@ -256,21 +259,25 @@ export async function readToolFolderConfigs(
   if (!form) return null;
   const job = { folder, form, ...folderFiles };
   const blocker = await findRenderBlocker(job, options);
-  const { outputs, mistakes } = blocker ? emptyRenderResult : await renderToolFolder(job, options, signal);
-  const missing = blocker?.missing ?? explainMissingOutput(form, mistakes);
+  const { outputs, fileErrors } = blocker ? emptyRenderResult : await renderToolFolder(job, options, signal);
+  const missing = blocker?.missing ?? explainMissingOutput(form, fileErrors);
   const { entries, notes, machines } = buildFolderEntries(form, outputs, cluster.nodes, missing);
-  const unread = form.nodes.flatMap(({ layers }) => layers.flatMap(({ mistake }) => mistake ?? []));
+  const unread = form.nodes.flatMap(({ layers }) => layers.flatMap(({ fileError }) => fileError ?? []));
   const isNamed = (file: string, line: number | null): boolean =>
-    mistakes.some((one) => one.file === file && one.line === line);
+    fileErrors.some((one) => one.file === file && one.line === line);
   const reading: FolderReading = {
     kind: 'read',
     path: folder,
     entries,
-    mistakes: uniqueByJson([...form.mistakes, ...mistakes, ...unread.filter(({ file, line }) => !isNamed(file, line))]),
+    fileErrors: uniqueByJson([
+      ...form.fileErrors,
+      ...fileErrors,
+      ...unread.filter(({ file, line }) => !isNamed(file, line)),
+    ]),
     notes: uniqueByJson([...(blocker?.notes ?? []), ...notes, ...form.notes]),
     given:
       outputs.length === 0 ? [...describeEncryptedFiles(form), ...uniqueByJson(describeUndecidedBlocks(form))] : [],
-    ...(blocker?.asks && { asks: blocker.asks }),
+    ...(blocker?.untrustedCommand && { untrustedCommand: blocker.untrustedCommand }),
   };
   return { reading, written: createSourceLocator(folder, form, machines) };
 }

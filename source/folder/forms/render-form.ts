@@ -30,9 +30,9 @@ import type { PatchLayer } from './layer.ts';
 import type { ToolFolderFiles } from './registry.ts';
 
 interface FailedRender {
-  readonly answer: CallResult;
+  readonly result: CallResult;
   /** This is the tool's error message, on one line. */
-  readonly words: string;
+  readonly text: string;
   readonly files: TextsByPath;
   readonly layers: readonly PatchLayer[];
 }
@@ -45,27 +45,27 @@ const findEncryptedFile = ({ files }: FailedRender): string | undefined => {
 /** These rules translate misleading tool messages. The first rule that identifies a file wins. */
 const failureRules: readonly ((failed: FailedRender) => FolderFileError | undefined)[] = [
   (failed) => {
-    const file = isPassphraseError(failed.answer) ? findEncryptedFile(failed) : undefined;
+    const file = isPassphraseError(failed.result) ? findEncryptedFile(failed) : undefined;
     return file === undefined
       ? undefined
       : { file, line: null, reason: passphraseNeededMessage, next: `Then ${formatRefreshHint()}` };
   },
   (failed) => {
-    const file = isMissingKeyError(failed.answer.stderr) ? findEncryptedFile(failed) : undefined;
+    const file = isMissingKeyError(failed.result.stderr) ? findEncryptedFile(failed) : undefined;
     return file === undefined ? undefined : { file, line: null, ...missingKeyFailure };
   },
-  ({ answer, layers }) => {
+  ({ result, layers }) => {
     // A tool that cannot decrypt a patch uses it undecrypted, so the error names `sops` as an unknown key.
-    const isMeant = /unknown keys? found[\s\S]*^\s*sops:/m.test(answer.stderr);
+    const isMeant = /unknown keys? found[\s\S]*^\s*sops:/m.test(result.stderr);
     const layer = isMeant ? layers.find(({ isEncrypted }) => isEncrypted) : undefined;
     return layer && { file: layer.file, line: null, ...missingKeyFailure };
   },
-  ({ answer, words, layers }) => {
-    const broken = /yaml: /.test(answer.stderr) ? layers.find(({ mistake }) => mistake) : undefined;
-    return broken?.mistake ? { ...broken.mistake, reason: `${broken.mistake.reason} (${words})` } : undefined;
+  ({ result, text, layers }) => {
+    const broken = /yaml: /.test(result.stderr) ? layers.find(({ fileError }) => fileError) : undefined;
+    return broken?.fileError ? { ...broken.fileError, reason: `${broken.fileError.reason} (${text})` } : undefined;
   },
-  ({ answer }) => {
-    const names = /undefined environment variable\(s\): (.+)/.exec(answer.stderr)?.[1];
+  ({ result }) => {
+    const names = /undefined environment variable\(s\): (.+)/.exec(result.stderr)?.[1];
     if (names === undefined) return undefined;
     return {
       file: '.env',
@@ -74,17 +74,17 @@ const failureRules: readonly ((failed: FailedRender) => FolderFileError | undefi
       next: 'Set it there, or in your shell.',
     };
   },
-  ({ words, files }) => {
-    const mentioned = [...words.matchAll(/([\w./-]+\.ya?ml)\b/g)].map(([, file = '']) => file);
-    const file = /not found|no such file/.test(words) ? mentioned.find((one) => !files.has(one)) : undefined;
-    return file === undefined ? undefined : { file, line: null, reason: `missing (${words})`, next: 'Put it back.' };
+  ({ text, files }) => {
+    const mentioned = [...text.matchAll(/([\w./-]+\.ya?ml)\b/g)].map(([, file = '']) => file);
+    const file = /not found|no such file/.test(text) ? mentioned.find((one) => !files.has(one)) : undefined;
+    return file === undefined ? undefined : { file, line: null, reason: `missing (${text})`, next: 'Put it back.' };
   },
-  ({ words, files }) => {
+  ({ text, files }) => {
     const [file, line] = [...files.keys()]
-      .filter((name) => words.includes(name))
+      .filter((name) => text.includes(name))
       .sort((one, other) => other.length - one.length)
-      .map((name) => [name, words.split(name)[1]?.match(/^:(\d+)/)?.[1]] as const)[0] ?? [undefined];
-    return file === undefined ? undefined : { file, line: line === undefined ? null : Number(line), reason: words };
+      .map((name) => [name, text.split(name)[1]?.match(/^:(\d+)/)?.[1]] as const)[0] ?? [undefined];
+    return file === undefined ? undefined : { file, line: line === undefined ? null : Number(line), reason: text };
   },
 ];
 
@@ -92,19 +92,19 @@ const failureRules: readonly ((failed: FailedRender) => FolderFileError | undefi
 const newSecretsPattern = /^.*new secrets will be generated.*$/im;
 
 /** Explains why the tool's output cannot be used and which file is at fault. Returns null if it is usable. */
-function explainRenderFailure(answer: CallResult, form: ParsedToolFolder, files: TextsByPath): FolderFileError | null {
-  const newSecretsLine = newSecretsPattern.exec(answer.stdout)?.[0];
-  const failure = getPipelineError(answer) ?? newSecretsLine;
+function explainRenderFailure(result: CallResult, form: ParsedToolFolder, files: TextsByPath): FolderFileError | null {
+  const newSecretsLine = newSecretsPattern.exec(result.stdout)?.[0];
+  const failure = getPipelineError(result) ?? newSecretsLine;
   if (failure === undefined) return null;
   // Go programs prefix their log messages with a timestamp.
-  const words = failure.replace(/^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d /, '');
+  const text = failure.replace(/^\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d /, '');
   const layers = form.nodes.flatMap((node) => node.layers);
-  const failed = { answer, words, files, layers };
+  const failed = { result, text, files, layers };
   for (const rule of failureRules) {
-    const mistake = rule(failed);
-    if (mistake) return mistake;
+    const fileError = rule(failed);
+    if (fileError) return fileError;
   }
-  return { file: form.program.command[0] ?? '', line: null, reason: words };
+  return { file: form.program.command[0] ?? '', line: null, reason: text };
 }
 
 /** The timeout is long because the tool may call a password manager or use the network. */
@@ -120,7 +120,7 @@ export interface RenderOutput {
 
 export interface RenderResult {
   readonly outputs: readonly RenderOutput[];
-  readonly mistakes: readonly FolderFileError[];
+  readonly fileErrors: readonly FolderFileError[];
 }
 
 export interface ToolRenderContext {
@@ -134,10 +134,10 @@ export interface RenderJob extends ToolFolderFiles {
   readonly form: ParsedToolFolder;
 }
 
-const emptyRenderResult: RenderResult = { outputs: [], mistakes: [] };
+const emptyRenderResult: RenderResult = { outputs: [], fileErrors: [] };
 const mergeResults = (results: readonly RenderResult[]): RenderResult => ({
   outputs: results.flatMap(({ outputs }) => outputs),
-  mistakes: results.flatMap(({ mistakes }) => mistakes),
+  fileErrors: results.flatMap(({ fileErrors }) => fileErrors),
 });
 
 function buildRenderProgram(
@@ -157,10 +157,10 @@ function buildRenderProgram(
 
 function parseOutput(name: string, text: string): RenderResult {
   const found = parseConfigDocuments(text);
-  if ('documents' in found) return { outputs: [{ name, documents: found.documents }], mistakes: [] };
+  if ('documents' in found) return { outputs: [{ name, documents: found.documents }], fileErrors: [] };
   return {
     outputs: [],
-    mistakes: [{ file: name, line: null, reason: `the configuration generated for it: ${found.reason}` }],
+    fileErrors: [{ file: name, line: null, reason: `the configuration generated for it: ${found.reason}` }],
   };
 }
 
@@ -174,7 +174,7 @@ async function validateOutputs(
 ): Promise<RenderResult> {
   if (!job.form.program.isUnchecked) return rendered;
   const { talosctl, run } = tools;
-  const mistakes: FolderFileError[] = [];
+  const fileErrors: FolderFileError[] = [];
   for (const { name } of rendered.outputs) {
     const words = ['validate', '--mode', 'cloud', '--config', path.join(directory, `${name}.yaml`)];
     const answer = await run({
@@ -186,29 +186,29 @@ async function validateOutputs(
     const failure = answer.failure ? null : getRendererError(answer);
     if (failure === null) continue;
     const node = job.form.nodes.find((one) => one.name === name);
-    mistakes.push({
+    fileErrors.push({
       ...(node?.place ?? { file: name, line: null }),
       reason: `Talos refuses the configuration generated for ${name}: ${failure}`,
       next: `Correct the patches of ${name}: ${job.form.program.command[0]} does not check them.`,
     });
   }
-  return mergeResults([rendered, { outputs: [], mistakes }]);
+  return mergeResults([rendered, { outputs: [], fileErrors }]);
 }
 
 /** Runs the tool once for all machines. If it stops halfway, the remaining outputs are missing rather than stale. */
 function renderAllNodes(job: RenderJob, tools: ToolRenderContext, signal: AbortSignal): Promise<RenderResult> {
   return withPrivateFolder(async (directory) => {
     const answer = await tools.run(buildRenderProgram(job, directory, null, signal));
-    const mistake = explainRenderFailure(answer, job.form, job.files);
+    const fileError = explainRenderFailure(answer, job.form, job.files);
     // Output with newly generated secrets is discarded, as it would look like another cluster's configuration.
-    if (mistake && answer.exitCode === 0) return { ...emptyRenderResult, mistakes: [mistake] };
+    if (fileError && answer.exitCode === 0) return { ...emptyRenderResult, fileErrors: [fileError] };
     const list = await listFiles(directory, /\.ya?ml$/, signal);
     const rendered: RenderResult[] = [];
     for (const { file, path: at } of 'files' in list ? list.files : []) {
       const found = await readTextFile(at);
       if (found && 'text' in found) rendered.push(parseOutput(file.replace(/\.ya?ml$/, ''), found.text));
     }
-    const all = mergeResults([...rendered, { ...emptyRenderResult, mistakes: mistake ? [mistake] : [] }]);
+    const all = mergeResults([...rendered, { ...emptyRenderResult, fileErrors: fileError ? [fileError] : [] }]);
     return validateOutputs(all, job, tools, directory, signal);
   });
 }
@@ -250,8 +250,8 @@ async function renderNode(
   const first = await runToolForNode(node, job, tools, signal);
   const isDone = explainRenderFailure(first, job.form, job.files) !== null || !job.form.program.lacksNodeFile;
   const answer = isDone ? first : await applyNodeFilePatch(first.stdout, node, job, tools, signal);
-  const mistake = explainRenderFailure(answer, job.form, job.files);
-  return mistake ? { outputs: [], mistakes: [mistake] } : parseOutput(node.id, answer.stdout);
+  const fileError = explainRenderFailure(answer, job.form, job.files);
+  return fileError ? { outputs: [], fileErrors: [fileError] } : parseOutput(node.id, answer.stdout);
 }
 
 /** If the tool fails in the same way for the first two machines, it is not run for the others. */
@@ -260,7 +260,7 @@ async function renderEachNode(job: RenderJob, tools: ToolRenderContext, signal: 
   const renderSome = (nodes: readonly ToolFolderNode[]): Promise<readonly RenderResult[]> =>
     Promise.all(nodes.map((node) => limit(() => renderNode(node, job, tools, signal))));
   const first = await renderSome(job.form.nodes.slice(0, 2));
-  const reasons = new Set(first.map(({ mistakes }) => JSON.stringify(mistakes)));
+  const reasons = new Set(first.map(({ fileErrors }) => JSON.stringify(fileErrors)));
   const failsForAll = reasons.size === 1 && first.every(({ outputs }) => outputs.length === 0);
   return mergeResults(failsForAll ? first : [...first, ...(await renderSome(job.form.nodes.slice(2)))]);
 }
@@ -269,7 +269,7 @@ const getJobKey = ({ form, folder, state }: RenderJob): string => JSON.stringify
 
 /** Returns true if the tool would have to run and may ask for a password or a fingerprint. */
 export const wouldPromptUser = (job: RenderJob, { renderer }: ToolRenderContext): boolean =>
-  job.form.program.asksUser === true && !renderer.knows(getJobKey(job));
+  job.form.program.asksUser === true && !renderer.has(getJobKey(job));
 
 /** Runs the folder's tool to generate its configurations, once for each state of the folder. */
 export function renderToolFolder(job: RenderJob, tools: ToolRenderContext, signal: AbortSignal): Promise<RenderResult> {
@@ -278,7 +278,7 @@ export function renderToolFolder(job: RenderJob, tools: ToolRenderContext, signa
     {
       key: getJobKey(job),
       make: () => (isForAll ? renderAllNodes : renderEachNode)(job, tools, signal),
-      hasFailed: ({ mistakes }) => mistakes.length > 0,
+      hasFailed: ({ fileErrors }) => fileErrors.length > 0,
     },
     signal,
   );

@@ -33,8 +33,8 @@ function readPatch(files: TextsByPath, main: ToolMainFile, ...path: readonly (st
   const original = files.get(file);
   if (original !== undefined) return parseLayer(file, fillTemplate(main.fill(original), new Map()), original);
   const place = main.place(...path);
-  const mistake = { file: main.file, line: place?.line ?? null, reason: `there is no ${file}` };
-  return { ...parseLayer(file, null, ''), mistake };
+  const fileError = { file: main.file, line: place?.line ?? null, reason: `there is no ${file}` };
+  return { ...parseLayer(file, null, ''), fileError };
 }
 
 /** Early talhelper versions had these patch fields. They count as unreadable, as it is unknown if and when they apply. */
@@ -213,7 +213,7 @@ export const talhelperFormat: FolderFormatDefinition = {
         command: ['talhelper', 'genconfig', '--offline-mode', '--no-gitignore', '--out-dir', outputPlaceholder],
         refusal: [...files.keys()].some((name) => secretsFilePattern.test(name)) ? null : missingSecretsNote,
       },
-      mistakes: main.mistake ? [main.mistake] : [],
+      fileErrors: main.fileError ? [main.fileError] : [],
       notes: collectFolderNotes(files, main, nodes),
       home: (node) => ({
         file,

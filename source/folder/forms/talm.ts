@@ -44,7 +44,7 @@ export const talmFormat: FolderFormatDefinition = {
         lacksNodeFile: true,
         reveals: '--show-secrets',
       },
-      mistakes: main.mistake ? [main.mistake] : [],
+      fileErrors: main.fileError ? [main.fileError] : [],
       notes: [],
       home: (node) =>
         node

@@ -23,7 +23,7 @@ function readPatch(files: TextsByPath, main: ToolMainFile, ...path: readonly (st
   const unread = parseLayer(file, null, '');
   if (/^https?:/.test(file)) return unread;
   const line = main.place(...path)?.line ?? null;
-  return { ...unread, mistake: { file: main.file, line, reason: `there is no ${file}` } };
+  return { ...unread, fileError: { file: main.file, line, reason: `there is no ${file}` } };
 }
 
 const readPatches = (
@@ -98,7 +98,7 @@ export const talstomizeFormat: FolderFormatDefinition = {
         addsNothing: true,
         isUnchecked: true,
       },
-      mistakes: main.mistake ? [main.mistake] : [],
+      fileErrors: main.fileError ? [main.fileError] : [],
       notes: findStaleOutputFiles(files, '_out/', file, nodes),
       home: (node) => ({
         file,

@@ -170,7 +170,7 @@ function readTemplateFolder(files: TextsByPath): ParsedToolFolder | null {
   return {
     nodes,
     program: findGeneratorCommand(files, nodes),
-    mistakes: [],
+    fileErrors: [],
     notes: [],
     home: (node) => ({
       file: node?.place.file ?? forAll[0] ?? 'cluster.yaml.j2',

@@ -147,7 +147,7 @@ export const topfFormat: FolderFormatDefinition = {
         refusal: findMissingSecretsNote(files, main),
         addsNothing: true,
       },
-      mistakes: main.mistake ? [main.mistake] : [],
+      fileErrors: main.fileError ? [main.fileError] : [],
       notes: listEditorBackupNotes(nodes),
       home: (node) => ({
         file: `${top}${node ? `node/${node.name}` : 'all'}/90-from-the-cluster.yaml`,

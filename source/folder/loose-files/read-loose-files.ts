@@ -91,7 +91,7 @@ function pickSecretsFile(folder: string, files: readonly FileReadResult[]): Patc
   const all = files.filter(isSecretsBundle);
   const own =
     (all.length === 1 ? all[0] : all.find(({ file }) => path.dirname(file) === '.')) ?? findUnreadableSecrets(files);
-  if (own) return isParsedFile(own) ? own : { ...toFileWithProblem(own), problem: own.mistake.reason };
+  if (own) return isParsedFile(own) ? own : { ...toFileWithProblem(own), problem: own.fileError.reason };
   const [file, documents, lineOf] = ['secrets.yaml', [], () => null];
   return {
     file,
@@ -137,13 +137,16 @@ export async function readPatchFolder(
   const {
     file: valuesFile,
     values: written,
-    mistakes,
+    fileErrors,
   } = parseClusterValues(files.filter((one) => !patchFiles.includes(one)));
   const isUsed = ({ file }: FileReadResult): boolean => patches.some((one) => one.file === file);
   return {
     ...{ path: folder, secrets: pickSecretsFile(folder, files), patches, written, valuesFile },
     lost: unlisted.find(mayHavePatches) ?? null,
-    mistakes: [...mistakes, ...patchFiles.filter(isUsed).flatMap((one) => (isParsedFile(one) ? [] : one.mistake))],
+    fileErrors: [
+      ...fileErrors,
+      ...patchFiles.filter(isUsed).flatMap((one) => (isParsedFile(one) ? [] : one.fileError)),
+    ],
     assignments: { patches: assigned, isConfirmed: assigned.every(({ by }) => by.kind === 'config') },
   };
 }

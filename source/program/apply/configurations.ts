@@ -20,7 +20,7 @@ import { deleteEditFile } from './edit-session.ts';
 interface PendingConfigOptions extends Pick<ClusterSetup, 'stateFolder' | 'program'> {
   readonly releases: ReleaseTable;
   /** Finds the cluster-wide blockers of a Kubernetes upgrade. */
-  readonly findAgainst: (upgrade: KubernetesUpgrade, signal: AbortSignal) => Promise<KubernetesUpgradeSurvey>;
+  readonly findClusterBlockers: (upgrade: KubernetesUpgrade, signal: AbortSignal) => Promise<KubernetesUpgradeSurvey>;
 }
 
 export interface PendingConfigurations {
@@ -35,7 +35,7 @@ export interface PendingConfigurations {
 export function openPendingConfigurations(
   engine: Engine,
   folder: FolderOpener,
-  { stateFolder, program, releases, findAgainst }: PendingConfigOptions,
+  { stateFolder, program, releases, findClusterBlockers }: PendingConfigOptions,
 ): PendingConfigurations {
   const { store: cluster, surveyStore, client, feed: channel, beforeStop } = engine;
   const fileFor = (address: string): string => {
@@ -68,7 +68,9 @@ export function openPendingConfigurations(
   async function prepareForTask(task: ApplyTask, addresses: readonly string[], signal: AbortSignal): Promise<void> {
     updateSurvey(surveyStore, (survey) => ({ ...survey, changes: {} }));
     // The findings must be stored first, because the plan counts as complete as soon as all configurations exist.
-    const findings = task.upgrade ? await findAgainst(task.upgrade, signal) : { upgradeFindings: [], repairs: [] };
+    const findings = task.upgrade
+      ? await findClusterBlockers(task.upgrade, signal)
+      : { upgradeFindings: [], repairs: [] };
     if (signal.aborted) return;
     updateSurvey(surveyStore, (survey) => ({ ...survey, ...findings }));
     await all.make(task, addresses, signal);

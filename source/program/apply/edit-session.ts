@@ -32,7 +32,7 @@ const originLinePattern = /^#: Begun (\S+) with configuration ([0-9a-f]{16})$/m;
 
 interface EditHeader {
   readonly name: string;
-  readonly mistakes: readonly ConfigParseError[];
+  readonly errors: readonly ConfigParseError[];
   readonly notes: readonly string[];
 }
 
@@ -40,8 +40,8 @@ interface EditHeader {
 const maxListedErrors = 5;
 
 /** Returns the file's text and the line at which to open the editor. */
-function withHeader(edit: ConfigurationEdit, { name, mistakes, notes }: EditHeader) {
-  const listed = mistakes.slice(0, maxListedErrors);
+function withHeader(edit: ConfigurationEdit, { name, errors, notes }: EditHeader) {
+  const listed = errors.slice(0, maxListedErrors);
   const startTime = new Date(edit.begunAt ?? 0).toISOString();
   const heading = (before: number): readonly string[] => [
     `Machine configuration of ${name}. Edit it, save and quit: nothing is applied yet.`,
@@ -109,7 +109,7 @@ interface EditSession {
 
 interface EditorRound {
   readonly edit: ConfigurationEdit;
-  readonly mistakes: ConfigurationErrors;
+  readonly errors: ConfigurationErrors;
   readonly notes: readonly string[];
 }
 
@@ -118,17 +118,17 @@ async function prepareFirstRound({ file, start, now, homeDirectory }: EditSessio
   const base = hashEditBase(start);
   const fresh = { text: start, base, begunAt: now() };
   const before = await readEditFile(file);
-  if (before === null) return { edit: fresh, mistakes: [], notes: [] };
+  if (before === null) return { edit: fresh, errors: [], notes: [] };
   if ('text' in before && before.base === base) {
     return {
       edit: before,
-      mistakes: [],
+      errors: [],
       notes: ['This is your unfinished edit. Save an empty file to discard it.'],
     };
   }
   const archivePath = formatDisplayPath(await archiveEditFile(file, now()), homeDirectory);
   const notes = ['The configuration has changed since your last edit, which is kept in', `  ${archivePath}`];
-  return { edit: fresh, mistakes: [], notes };
+  return { edit: fresh, errors: [], notes };
 }
 
 const isUnchanged = (text: string, { start }: EditSession): boolean => text.trimEnd() === start.trimEnd();
@@ -137,9 +137,9 @@ const isUnchanged = (text: string, { start }: EditSession): boolean => text.trim
 type EditStopReason = { readonly kind: 'not valid' } | { readonly kind: 'other'; readonly message: string };
 
 /** Names the error that was left in the file, e.g. "canceled: line 9: needs true or false". */
-function describeInvalidEdit(mistakes: ConfigurationErrors, line: number): string {
-  const located = mistakes.find((one) => one.line !== null);
-  if (!located) return mistakes[0] ? `canceled: ${mistakes[0].reason}` : 'canceled: not valid yet';
+function describeInvalidEdit(errors: ConfigurationErrors, line: number): string {
+  const located = errors.find((one) => one.line !== null);
+  if (!located) return errors[0] ? `canceled: ${errors[0].reason}` : 'canceled: not valid yet';
   return `canceled: line ${line}: ${located.reason}`;
 }
 
@@ -154,28 +154,28 @@ function findStopReason(
   if (problem !== null) return other(problem);
   if (text.trim() === '') return other('canceled: the file was empty');
   if (isUnchanged(text, session)) return other(`no changes to the configuration of ${session.name}`);
-  return round.mistakes.length > 0 && text === round.edit.text ? { kind: 'not valid' } : null;
+  return round.errors.length > 0 && text === round.edit.text ? { kind: 'not valid' } : null;
 }
 
 /** Saving an empty file discards the edit, unless there were errors to correct. */
-function getTextToSave(text: string, { edit, mistakes }: EditorRound, { start }: EditSession): string {
+function getTextToSave(text: string, { edit, errors }: EditorRound, { start }: EditSession): string {
   if (text.trim() !== '') return text;
-  return mistakes.length > 0 ? edit.text : start;
+  return errors.length > 0 ? edit.text : start;
 }
 
 async function stopEditing(
   stopReason: EditStopReason,
-  { edit, mistakes }: EditorRound,
+  { edit, errors }: EditorRound,
   session: EditSession,
 ): Promise<EditResult> {
   const { file, name, homeDirectory } = session;
   const describe = (line: number): string =>
-    stopReason.kind === 'other' ? stopReason.message : describeInvalidEdit(mistakes, line);
+    stopReason.kind === 'other' ? stopReason.message : describeInvalidEdit(errors, line);
   if (isUnchanged(edit.text, session)) {
     await deleteEditFile(file);
     return { kind: 'ended', sentence: describe(1) };
   }
-  const line = await writeEditFile(file, edit, { name, mistakes, notes: [] });
+  const line = await writeEditFile(file, edit, { name, errors, notes: [] });
   return { kind: 'ended', sentence: describe(line), savedPath: formatDisplayPath(file, homeDirectory) };
 }
 
@@ -187,7 +187,7 @@ async function runEditorRound(round: EditorRound, session: EditSession): Promise
   if (saved !== null && 'problem' in saved) {
     const archivePath = formatDisplayPath(await archiveEditFile(file, now()), homeDirectory);
     const reason = `what you saved is kept in ${archivePath}: ${saved.problem}`;
-    return { ...round, mistakes: [{ reason, line: null }] };
+    return { ...round, errors: [{ reason, line: null }] };
   }
   const text = saved?.text ?? '';
   const stopReason = findStopReason(text, problem, round, session);
@@ -198,8 +198,8 @@ async function runEditorRound(round: EditorRound, session: EditSession): Promise
       session,
     );
   }
-  const next = { edit: { ...round.edit, text }, mistakes: await check(text), notes: [] };
-  if (next.mistakes.length > 0) return next;
+  const next = { edit: { ...round.edit, text }, errors: await check(text), notes: [] };
+  if (next.errors.length > 0) return next;
   await writeEditFile(file, next.edit, { name, ...next });
   return { kind: 'changed', file };
 }

@@ -12,7 +12,7 @@ import { resolveNodeAddresses } from '../machine-names.ts';
 import { getInitialNodes } from '../transport.ts';
 import { isTalosconfigOnJumpHost } from './other-contexts.ts';
 
-type ContextAccess = Awaited<ReturnType<OtherContexts['look']>>;
+type ContextAccess = Awaited<ReturnType<OtherContexts['resolve']>>;
 
 /** Returns the reason why the cluster cannot be contacted, or null if it can be checked. */
 function findCheckBlocker({ settings }: ContextAccess): string | null {
@@ -57,15 +57,15 @@ const pickContextFacts = ({ endpoints, nodes, certificateNotAfter, production, r
 
 async function resolveContext(entry: ContextEntry, others: OtherContexts): Promise<ResolvedContext> {
   try {
-    const access = await others.look(entry.name);
+    const access = await others.resolve(entry.name);
     const reason = findCheckBlocker(access);
     const facts = { ...entry, ...pickContextFacts(access.settings) };
-    if (reason !== null) return { entry: { ...facts, check: { kind: 'unknown', why: reason } }, ask: null };
-    return { entry: facts, ask: (signal) => probeContext(access, signal) };
+    if (reason !== null) return { entry: { ...facts, check: { kind: 'unknown', reason } }, runCheck: null };
+    return { entry: facts, runCheck: (signal) => probeContext(access, signal) };
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
-    const check = { kind: 'unknown', why: 'it cannot be opened' } as const;
-    return { entry: { ...entry, problem: error.message, check }, ask: null };
+    const check = { kind: 'unknown', reason: 'it cannot be opened' } as const;
+    return { entry: { ...entry, problem: error.message, check }, runCheck: null };
   }
 }
 
@@ -85,13 +85,13 @@ export function openContextsSource(
       return (talosconfig?.contextNames ?? []).map((name) => {
         if (name === context) return { ...createNameOnlyEntry(name), isCurrent: true, ...pickContextFacts(settings) };
         return isRemote
-          ? { ...createNameOnlyEntry(name), check: { kind: 'unknown', why: reason } }
+          ? { ...createNameOnlyEntry(name), check: { kind: 'unknown', reason } }
           : createNameOnlyEntry(name);
       });
     },
     // The current cluster is skipped, because the live view knows more about it.
     find: async (entry) =>
-      entry.isCurrent || entry.check.kind === 'unknown' ? { entry, ask: null } : resolveContext(entry, others),
+      entry.isCurrent || entry.check.kind === 'unknown' ? { entry, runCheck: null } : resolveContext(entry, others),
   });
   beforeStop(async () => list.stop());
   return { ...list, open: onChosen };

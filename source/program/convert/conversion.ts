@@ -52,7 +52,7 @@ function createConversionVerifier(engine: Engine, stateFolder: string, store: Dr
   }
 
   return {
-    look: check,
+    check,
     expect(names: readonly string[]) {
       const nodes = selectNodes(engine.store.getState().nodes);
       for (const node of nodes.filter((one) => names.includes(nodeName(one)))) {
@@ -101,7 +101,7 @@ export function openConversionSource(
     store.setState({ oldForm: shown && { files: listChangedFiles(shown).length, byHand } });
   }
 
-  const unsubscribers = [store.subscribe(() => void check()), engine.store.subscribe(() => void proofs.look())];
+  const unsubscribers = [store.subscribe(() => void check()), engine.store.subscribe(() => void proofs.check())];
   engine.beforeStop(async () => {
     isOpen = false;
     for (const unsubscribe of unsubscribers) unsubscribe();

@@ -24,7 +24,7 @@ const notContactedResult = { problem: 'no machine was contacted' };
 async function findFolderPath(setup: ClusterSetup, signal: AbortSignal): Promise<string> {
   const trust = { isTrusted: async () => false, add: async () => {} };
   const folder = openConfigFolder({ ...buildFolderOptions(setup, false), trust });
-  const reading = await folder.read({ nodes: [], refreshed: 0, ask: async () => notContactedResult }, signal);
+  const reading = await folder.read({ nodes: [], refreshed: 0, readConfig: async () => notContactedResult }, signal);
   if (reading.kind !== 'none') {
     if (statSync(reading.path, { throwIfNoEntry: false })?.isDirectory()) return reading.path;
     throw new AppError('configuration', `There is no folder ${sanitizeLine(reading.path)}.`);
@@ -33,7 +33,7 @@ async function findFolderPath(setup: ClusterSetup, signal: AbortSignal): Promise
   throw new AppError('configuration', 'No folder with machine configurations was found.', hint);
 }
 
-type ConversionMachines = Pick<SourceFolderOptions, 'nodes' | 'ask' | 'readFromNodes'> &
+type ConversionMachines = Pick<SourceFolderOptions, 'nodes' | 'readConfig' | 'readFromNodes'> &
   Pick<ConversionReport, 'unread'>;
 
 /** Reads how the nodes boot. Nodes that do not respond are omitted. */
@@ -131,7 +131,7 @@ export async function prepareConversion(
   const folder = known ?? (await findFolderPath(setup, signal));
   const machineInfo: ConversionMachines =
     'version' in machines
-      ? { nodes: machines, ask: async () => notContactedResult, unread: [] }
+      ? { nodes: machines, readConfig: async () => notContactedResult, unread: [] }
       : await readConversionMachines(machines, signal);
   const { nodes } = machineInfo;
   const version = 'version' in nodes ? nodes.version : (nodes[0]?.version ?? null);

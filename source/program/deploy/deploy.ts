@@ -247,7 +247,7 @@ export async function openDeployment(
   const lock = lockCluster(stateFolder, folder, Date.now());
   if (lock.kind === 'taken') {
     access.close();
-    throw new AppError('other', lock.words, 'Continue there, or quit it first.');
+    throw new AppError('other', lock.text, 'Continue there, or quit it first.');
   }
   const unfinished = records.unfinished();
   const isNamed = addresses.every((one) => unfinished?.machines.some(({ address }) => address === one));

@@ -79,10 +79,10 @@ export function openDoctor(
     cluster,
     client,
     readFromNodes: feed.readFromNodes,
-    look: transport.link === null ? maintenance.look : probeDirectly,
+    probe: transport.link === null ? maintenance.probe : probeDirectly,
     readWarnings,
     readChanges: () => readChangeHistory(setup, cluster.getState()),
-    readWayBack: readRollback,
+    readRollback,
     readUnexpectedBoots: timeline.readUnexpectedBoots,
     checkApiServers: engine.apiServers.read,
     toFailure(error) {

@@ -94,7 +94,7 @@ export function createRunningClusterAccess(
         [...values].map(([address, configurations]) => [address, getPersistedDocuments(configurations) ?? []]),
       );
     },
-    async ask(signal) {
+    async readConfig(signal) {
       const forbidden = findConfigReadBlocker(state);
       if (forbidden !== null) return { problem: forbidden };
       let last: NodeConfigReport | { readonly problem: string } = { problem: 'no node responds' };

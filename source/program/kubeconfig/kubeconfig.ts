@@ -52,8 +52,8 @@ export function openKubeconfigSource(engine: Engine, { faults, stateFolder }: Cl
       const own = path.join(folder, `kubeconfig-${name}`);
       return { merge: formatDisplayPath(merge, homeDirectory), own: formatDisplayPath(own, homeDirectory) };
     },
-    open: (request) => void files.open().then(() => files.look(toRequest(request))),
-    look: (request) => void files.look(toRequest(request)),
+    open: (request) => void files.open().then(() => files.loadPreview(toRequest(request))),
+    loadPreview: (request) => void files.loadPreview(toRequest(request)),
     write: files.write,
     close: files.close,
   };

@@ -29,7 +29,7 @@ async function resolvePracticeSettings(
   world: PracticeClusterSet,
   context: string,
 ): Promise<Settings> {
-  const { practice } = world.of(context);
+  const { practice } = world.get(context);
   const { role, notAfter } = practice.certificate();
   // Flags such as --nodes are meant for a real cluster. They apply here only if --demo asked for this cluster.
   const shouldUseFlags = options.demo !== null && context === world.first;
@@ -65,7 +65,7 @@ export async function createPracticeSetup(
   }
   const world = await openPracticeClusters(expandSnapshotPath(demo, locations), options.faults);
   const open = async (context: string): Promise<ClusterSetup> => {
-    const { practice, program, openApi, stateFolder, configuration } = world.of(context);
+    const { practice, program, openApi, stateFolder, configuration } = world.get(context);
     const settings = await resolvePracticeSettings(options, locations, world, context);
     if (demo === 'homelab' && context === world.first) {
       const cluster = { clusterKey: settings.talosconfig?.clusterKey ?? null, context };
@@ -88,11 +88,11 @@ export async function createPracticeSetup(
       practiceFactory: async (url, _redirects, body) => simulateImageFactory(practice.directory, url, body),
       reopen: () => open(context),
       others: {
-        async look(other) {
+        async resolve(other) {
           const otherSettings = await resolvePracticeSettings(options, locations, world, other);
           return {
             settings: otherSettings,
-            transport: createPracticeTransport(otherSettings, world.of(other).program),
+            transport: createPracticeTransport(otherSettings, world.get(other).program),
           };
         },
         open,

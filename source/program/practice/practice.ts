@@ -74,7 +74,7 @@ function startPracticeCluster(
   others: readonly Scenario[],
 ): RunningPracticeCluster {
   const practice = createPracticeCluster({
-    scenario: { ...scenario, life: true },
+    scenario: { ...scenario, hasVaryingLoad: true },
     faults: [...scenario.faults, ...faults],
     neighbours: others,
   });
@@ -109,7 +109,7 @@ export interface PracticeClusterSet {
   readonly first: string;
   has(context: string): boolean;
   /** Returns the cluster of a context, creating it on first use. @throws AppError for an unknown context */
-  of(context: string): RunningPracticeCluster;
+  get(context: string): RunningPracticeCluster;
   /** Removes everything; a second call does nothing. */
   remove(): void;
 }
@@ -139,7 +139,7 @@ export async function openPracticeClusters(demo: DemoChoice, faults: readonly st
   return {
     first,
     has: (context) => all.some(({ clusterName }) => clusterName === context),
-    of(context) {
+    get(context) {
       const known = opened.get(context);
       if (known) return known;
       const scenario = all.find(({ clusterName }) => clusterName === context);

@@ -9,7 +9,7 @@ function startProgressReports({ actions, guide }: RecoveryContext): () => void {
   let lastText = '';
   return actions.subscribe(() => {
     const state = actions.getState();
-    const text = state?.progress[0]?.words ?? '';
+    const text = state?.progress[0]?.text ?? '';
     if (text === lastText || !['working', 'watching'].includes(getActionPhase(state) ?? '')) return;
     lastText = text;
     if (text !== '') guide.progress(text);
@@ -24,7 +24,7 @@ const retryDelayMs = 2000;
 async function confirmStep({ setup, guide, warnings }: RecoveryContext, pending: ActionState): Promise<boolean> {
   const [step] = pending.plan.steps;
   if (!step || getActionPhase(pending) === 'failed') {
-    const text = pending.progress[0]?.words ?? null;
+    const text = pending.progress[0]?.text ?? null;
     await guide.notify('blocked', step?.blocked.join('; ') || (text ?? 'it cannot be done'));
     return false;
   }
@@ -62,7 +62,7 @@ export async function confirmAndApplyChange(work: RecoveryContext, request: Acti
     const isDone = getActionPhase(ended) === 'done';
     const outcome = isDone ? 'done' : 'failed';
     if (isDone || ended.progress[0]?.refusal !== 'too-early' || tries === maxAttempts) {
-      await guide.notify(outcome, ended.progress[0]?.words ?? outcome);
+      await guide.notify(outcome, ended.progress[0]?.text ?? outcome);
       actions.close();
       return isDone;
     }

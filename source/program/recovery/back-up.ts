@@ -77,7 +77,7 @@ export async function backUpEtcd(
   const taken = await takeBackupFromAny(sources, openSnapshotService(engine, setup), warn, path, options);
   if (!('snapshot' in taken)) return null;
   const { node, earlier, unproven, notDeleted } = taken;
-  if (members.some(({ address, standing }) => address === node && standing === 'unhealthy')) {
+  if (members.some(({ address, health }) => address === node && health === 'unhealthy')) {
     warn(`etcd on ${node} is not healthy, so this snapshot may lack the newest changes`);
   }
   for (const problem of notDeleted) warn(`an older snapshot could not be deleted: ${problem}`);

@@ -29,7 +29,7 @@ import { getSnapshotOwner, type OpenedSnapshot } from './snapshots.ts';
 
 /** Reads the cluster state that `nextRestoreStep` needs. It changes nothing in the cluster. */
 export interface RestoreReader {
-  look(): Promise<RestoreObservation>;
+  observe(): Promise<RestoreObservation>;
   /** Measures what else a wipe would delete on these control planes, and adds it to `memory`. */
   measure(
     observation: RestoreObservation,
@@ -83,10 +83,10 @@ export function openRestoreReader(
   /** These details do not change until the machine restarts. */
   const detailsByBoot = new Map<string, Pick<ControlPlaneDetails, 'isInit' | 'volumes' | 'etcdImage'>>();
 
-  async function read<K extends PartName>({ address }: NodeRecord, part: K, ...words: readonly string[]) {
+  async function read<K extends PartName>({ address }: NodeRecord, part: K, ...args: readonly string[]) {
     const { values } = await feed.readFromNodes(
       [address],
-      (nodes, via) => client.readPart({ part, words }, nodes, via),
+      (nodes, via) => client.readPart({ part, args }, nodes, via),
       {
         signal,
         timeoutMs: part === 'usage' ? readTimeoutsMs.usage : readTimeoutsMs.part,
@@ -143,7 +143,7 @@ export function openRestoreReader(
       toFileNamePart(settings.talosconfig?.clusterKey ?? settings.context ?? 'cluster'),
       `${snapshot.encrypted ?? snapshot.file} ${snapshot.revision}`,
     ),
-    async look() {
+    async observe() {
       await feed.readNow(signal);
       const state = store.getState();
       const nodes = selectNodes(state.nodes);

@@ -66,26 +66,29 @@ async function askRestoreQuestion(context: RestoreStepContext, question: Restore
   await guide.notify('info', ...explainRestoreQuestion(context.observation, question));
   if (question.kind === 'choose') return askWhichSnapshot(context, question);
   if (question.kind === 'accept') await guide.confirm(...confirmationByRisk[question.risk]);
-  else await guide.confirm(nodeName(question.plane), 'continue without it');
+  else await guide.confirm(nodeName(question.controlPlane), 'continue without it');
   return withAnswer(context.memory, question);
 }
 
-async function saveEtcdData(context: RestoreStepContext, { plane, canAsk }: RestoreStepOfKind<'save'>): StepResult {
+async function saveEtcdData(
+  context: RestoreStepContext,
+  { controlPlane, canAsk }: RestoreStepOfKind<'save'>,
+): StepResult {
   const { work, memory } = context;
-  const name = nodeName(plane);
+  const name = nodeName(controlPlane);
   const recordResult = async (isSaved: boolean, lines: readonly MessageLine[]): StepResult => {
     await work.guide.notify(isSaved ? 'done' : 'failed', ...lines);
-    return { ...memory, saved: new Map(memory.saved).set(plane.address, isSaved) };
+    return { ...memory, saved: new Map(memory.saved).set(controlPlane.address, isSaved) };
   };
-  if (!canAsk) return recordResult(false, describeFailedSave(plane));
+  if (!canAsk) return recordResult(false, describeFailedSave(controlPlane));
   await work.guide.announce(`saving what etcd has on ${name}`);
   const taken = await takeBackupFromAny(
-    [plane.address],
+    [controlPlane.address],
     openSnapshotService(work.engine, work.setup),
     (message) => void work.guide.notify('warning', message),
     ...getSafetyBackupArgs('wipe', work.setup),
   );
-  if ('problem' in taken && !taken.isRefused) return recordResult(false, describeFailedSave(plane));
+  if ('problem' in taken && !taken.isRefused) return recordResult(false, describeFailedSave(controlPlane));
   if ('snapshot' in taken) {
     const revision = taken.info?.revision ?? 'unknown';
     return recordResult(true, [`Saved what etcd has on ${name}, revision ${revision}: ${taken.snapshot.path}`]);
@@ -99,18 +102,18 @@ async function saveEtcdData(context: RestoreStepContext, { plane, canAsk }: Rest
 
 async function explainFailedWipe(
   context: RestoreStepContext,
-  { plane }: WipeStep,
+  { controlPlane }: WipeStep,
   { nodes, orders }: RestoreObservation,
 ): Promise<void> {
-  if ((orders.wipes.get(plane.address) ?? 0) < context.observation.now) return;
-  const name = nodeName(plane);
-  const isBack = nodes.some((one) => one.address === plane.address && getFreshEtcdStatus(one) !== null);
+  if ((orders.wipes.get(controlPlane.address) ?? 0) < context.observation.now) return;
+  const name = nodeName(controlPlane);
+  const isBack = nodes.some((one) => one.address === controlPlane.address && getFreshEtcdStatus(one) !== null);
   await context.work.guide.notify(
     'info',
     ...(isBack
       ? [
           `The kernel log of ${name} shows why, but ends with the restart. Follow it in another terminal during the next try:`,
-          directTalosctlLine(plane, 'dmesg', '--follow'),
+          directTalosctlLine(controlPlane, 'dmesg', '--follow'),
         ]
       : [`If ${name} did not restart, it could not wipe its disk: switch it off and on.`]),
   );
@@ -118,32 +121,35 @@ async function explainFailedWipe(
 
 async function wipeControlPlane(context: RestoreStepContext, step: WipeStep): StepResult {
   const { work, observation, memory, reader } = context;
-  const { plane, planes, hasLeader } = step;
-  const { address } = plane;
+  const { controlPlane, controlPlanes, hasLeader } = step;
+  const { address } = controlPlane;
   await work.guide.notify(
     'loss',
     ...explainWipe(observation, step),
-    ...describeWipeLosses(observation, memory, planes),
+    ...describeWipeLosses(observation, memory, controlPlanes),
   );
-  work.guide.doing(`working on the wipe of ${nodeName(plane)}`);
+  work.guide.setActivity(`working on the wipe of ${nodeName(controlPlane)}`);
   const unsaved = memory.saved.get(address) === false ? ['nothing of its data was saved'] : [];
-  const isApart = hasOwnEtcdVolume(observation, plane) === true;
+  const isApart = hasOwnEtcdVolume(observation, controlPlane) === true;
   const request = { kind: 'wipe etcd', address, isApart, isCorrupt: hasLeader } as const;
   if (await confirmAndApplyChange({ ...work, warnings: [...unsaved, ...work.warnings] }, request)) return memory;
-  await explainFailedWipe(context, step, await reader.look());
+  await explainFailedWipe(context, step, await reader.observe());
   return null;
 }
 
-async function recoverEtcd(context: RestoreStepContext, { plane, saved }: RestoreStepOfKind<'recover'>): StepResult {
+async function recoverEtcd(
+  context: RestoreStepContext,
+  { controlPlane, saved }: RestoreStepOfKind<'recover'>,
+): StepResult {
   const { work, observation, memory, reader } = context;
   const snapshot = saved ? await openSavedSnapshot(context, saved.file) : context.snapshot;
   if (!snapshot) return null;
   const { file, isCopy } = snapshot;
-  work.guide.doing(`working on the restore on ${nodeName(plane)}`);
-  if (await confirmAndApplyChange(work, { kind: 'restore etcd', address: plane.address, file, isCopy })) {
+  work.guide.setActivity(`working on the restore on ${nodeName(controlPlane)}`);
+  if (await confirmAndApplyChange(work, { kind: 'restore etcd', address: controlPlane.address, file, isCopy })) {
     return { ...memory, isRestored: true };
   }
-  const retry = findRestoreRetryReason(await reader.look(), plane, observation.now);
+  const retry = findRestoreRetryReason(await reader.observe(), controlPlane, observation.now);
   if (retry !== null) await work.guide.notify('info', retry);
   return retry === null ? null : memory;
 }
@@ -168,8 +174,8 @@ export async function runRestoreStep(
     case 'save':
       return saveEtcdData(context, step);
     case 'measure':
-      await work.guide.announce(`checking what else a wipe deletes on ${joinNodeNames(step.planes)}`);
-      return reader.measure(observation, memory, step.planes);
+      await work.guide.announce(`checking what else a wipe deletes on ${joinNodeNames(step.controlPlanes)}`);
+      return reader.measure(observation, memory, step.controlPlanes);
     case 'wipe':
       return wipeControlPlane(context, step);
     case 'recover':
@@ -178,12 +184,12 @@ export async function runRestoreStep(
       await work.guide.notify('info', ...formatJoinAdvice(observation, step, work.guide.place));
       return {
         ...memory,
-        advised: [...memory.advised, { address: step.plane.address, problem: step.problem }],
+        reportedProblems: [...memory.reportedProblems, { address: step.controlPlane.address, problem: step.problem }],
       };
     case 'restart kubelet': {
       await work.guide.notify('info', ...describeKubeletRestarts(step));
-      work.guide.doing(`working on the kubelet of ${nodeName(step.plane)}`);
-      const targets = [{ address: step.plane.address, service: 'kubelet' }];
+      work.guide.setActivity(`working on the kubelet of ${nodeName(step.controlPlane)}`);
+      const targets = [{ address: step.controlPlane.address, service: 'kubelet' }];
       if (await confirmAndApplyChange(work, { kind: 'service', verb: 'restart', targets })) return memory;
       await work.guide.notify('failed', 'etcd is restored, but some kubelets still need a restart.');
       return null;

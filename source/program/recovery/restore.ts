@@ -103,7 +103,7 @@ export async function restoreFromSnapshot(
   const reader = openRestoreReader(work.engine, work.setup, snapshot, signal);
 
   async function observe(): Promise<RestoreObservation> {
-    const latest = await reader.look();
+    const latest = await reader.observe();
     // Once the user has left, this never resolves, so nothing more is done or printed.
     return signal.aborted ? new Promise<never>(() => {}) : latest;
   }
@@ -123,7 +123,7 @@ export async function restoreFromSnapshot(
     memory = next;
     // The cluster is not read between two questions, because anything typed during that wait would be lost.
     if (!isQuestionStep(step) || !isQuestionStep(nextRestoreStep(observation, memory))) {
-      if (step.kind !== 'wait') guide.doing('checking the control planes');
+      if (step.kind !== 'wait') guide.setActivity('checking the control planes');
       observation = await observe();
       memory = updateRestoreProgress(memory, observation);
     }

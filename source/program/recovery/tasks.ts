@@ -67,6 +67,6 @@ export async function runRecoveryTask(request: RecoveryRequest, context: Recover
   const named = { typed: request.path, ageIdentity: request.ageIdentity, keyHint: 'name its age key file' };
   const snapshot = await prepareRestoreSnapshot(work, named, signal);
   if (snapshot === null) return createStoppedResult('Nothing was changed.');
-  guide.doing('checking the control planes');
+  guide.setActivity('checking the control planes');
   return restoreFromSnapshot(work, snapshot, signal);
 }

@@ -32,7 +32,7 @@ export interface OpenRunOptions {
   readonly program: TalosctlExecutable;
   /** New configurations are read from this folder. */
   readonly folder: FolderOpener;
-  readonly findAgainst: Parameters<typeof openPendingConfigurations>[2]['findAgainst'];
+  readonly findClusterBlockers: Parameters<typeof openPendingConfigurations>[2]['findClusterBlockers'];
 }
 
 export interface RunServices {

@@ -56,10 +56,10 @@ async function checkRemovedApisInUse(
 function getFolderUnreadReason(folder: Exclude<FolderReading, { readonly kind: 'none' }>): string | null {
   if (folder.kind === 'failed') return folder.error.message;
   if (folder.kind === 'untrusted') return 'its program is not allowed yet';
-  if (folder.asks) return 'its program is not allowed yet';
+  if (folder.untrustedCommand) return 'its program is not allowed yet';
   const broken = folder.entries.find(({ problem }) => problem !== undefined);
   if (broken) return `${broken.file}: ${broken.problem}`;
-  const [firstError] = folder.mistakes;
+  const [firstError] = folder.fileErrors;
   return firstError ? `${firstError.file}: ${firstError.reason}` : null;
 }
 
@@ -122,7 +122,7 @@ async function checkApiServers(
         remedy,
       ),
     ),
-    ...(unchecked[0] ? [makeFinding('warning', uncheckedApiServerText(names, unchecked[0].why), null)] : []),
+    ...(unchecked[0] ? [makeFinding('warning', uncheckedApiServerText(names, unchecked[0].reason), null)] : []),
   ];
   return { upgradeFindings, repairs: down.flatMap(({ address }) => address ?? []) };
 }

@@ -129,11 +129,11 @@ function createGuardedRunner(job: ManifestsJob, offered: readonly string[]) {
   return async (words: readonly string[], timeoutMs: number): Promise<string | null> => {
     const { command = null, target, input } = (await readManifestsStatus(job)) ?? {};
     if (command && 'instead' in command) {
-      await guide.say(command.instead);
+      await guide.print(command.instead);
       return null;
     }
     if (!target || !input || !isDeepStrictEqual(command, offered)) {
-      await guide.say(['The control planes have changed, so nothing was updated. Try again.']);
+      await guide.print(['The control planes have changed, so nothing was updated. Try again.']);
       return null;
     }
     const { node, endpoint } = target;
@@ -141,7 +141,7 @@ function createGuardedRunner(job: ManifestsJob, offered: readonly string[]) {
     if (end.kind === 'taken') return printed;
     const retryHint = 'If nothing is staged or on trial, it is safe to run it again; this deletes nothing:';
     const retryCommand = input.shown(words.includes('--dry-run') ? words : offered) ?? '';
-    await guide.say([`talosctl failed: ${describeManifestsFailure(end.failure)}`, retryHint, retryCommand]);
+    await guide.print([`talosctl failed: ${describeManifestsFailure(end.failure)}`, retryHint, retryCommand]);
     return null;
   };
 }
@@ -160,7 +160,7 @@ export async function offerManifestsUpdate(
   const { input, command, target } = status;
   if (command === null) return 'current';
   if ('instead' in command || target?.program !== setup.settings.talosctlPath) {
-    await guide.say('instead' in command ? command.instead : manifestsAdviceLines(input));
+    await guide.print('instead' in command ? command.instead : manifestsAdviceLines(input));
     return 'left';
   }
   const formatCommand = (words: readonly string[]): string => input.shown(words) ?? '';

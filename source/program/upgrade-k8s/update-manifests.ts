@@ -66,11 +66,11 @@ function formatManifestResult(done: ManifestChanges | null, kept: readonly strin
 export async function updateManifests(update: ManifestsUpdateOptions): Promise<boolean> {
   const { guide, clusterName, command, shown: formatCommand, run } = update;
   const preview = () => run([...withoutNoPruneFlag(command), '--dry-run'], 10 * minuteMs);
-  await guide.doing('asking talosctl what it would change, which can take a few minutes');
+  await guide.setActivity('asking talosctl what it would change, which can take a few minutes');
   const printed = await preview();
   if (printed === null) return false;
   const changes = parseManifestChanges(printed);
-  await guide.say([
+  await guide.print([
     // Talos generates the kube-proxy manifest from the configuration, which a dry run leaves unchanged.
     'kube-proxy gets the new version if it is used; a dry run does not show that.',
     ...formatManifestPreview(changes),
@@ -87,19 +87,19 @@ export async function updateManifests(update: ManifestsUpdateOptions): Promise<b
     decline: 'leave them',
   });
   if (!isConfirmed) return false;
-  await guide.doing('updating them, which can take a few minutes');
+  await guide.setActivity('updating them, which can take a few minutes');
   // The preview is repeated, as talosctl decides by itself what to delete and the configuration may have changed.
   if (isPruning) {
     const secondPreview = await preview();
     if (secondPreview === null) return false;
     const now = listDeletableObjects(parseManifestChanges(secondPreview));
     if (now.length === 0 || now.some((one) => !objects.includes(one))) {
-      await guide.say(['The list of objects to delete has changed, so nothing was updated.']);
+      await guide.print(['The list of objects to delete has changed, so nothing was updated.']);
       return updateManifests(update);
     }
   }
   const done = await run(chosen, 30 * minuteMs);
   if (done === null) return false;
-  await guide.say(formatManifestResult(parseManifestChanges(done), isPruning ? [] : (changes?.deleted ?? [])));
+  await guide.print(formatManifestResult(parseManifestChanges(done), isPruning ? [] : (changes?.deleted ?? [])));
   return true;
 }

@@ -48,7 +48,7 @@ export function openUpgradeServices(
     stateFolder,
     program,
     folder,
-    findAgainst: async (request, signal) =>
+    findClusterBlockers: async (request, signal) =>
       (await import('../upgrade-k8s/checks.ts')).surveyKubernetesUpgrade(engine, setup, request, signal),
   });
   const upgrade: UpgradeSource = {

@@ -49,7 +49,7 @@ const formatInvalidArgument = (message: string): string => `rpc error: code = In
 function recordInstall(call: TalosctlCall, node: SimulatedNode, documents: readonly YamlMapping[], text: string): void {
   const { world, line } = call;
   const { scenario } = world;
-  const { now } = call.look();
+  const { now } = call.readActionLog();
   const after = (milliseconds: number) => Math.round(milliseconds * scenario.pace);
   const machine = findBareMachine(scenario, line.nodes[0] ?? '');
   const selectedDisk = node.hardware ? selectInstallDisk(documents, node.hardware) : node.installation.systemDisk;

@@ -45,7 +45,7 @@ function buildOtherUserTrialActions(
   const applied = toSimulatedConfiguration(documents, stringifyTalosDocuments(documents));
   const then = at + Math.round(otherUserTrialDelayMs * pace);
   return [
-    { at: then, node, applied, mode: 'try', lasts: 60_000 },
+    { at: then, node, applied, mode: 'try', trialMs: 60_000 },
     { at: then, clear: 'trial-elsewhere', node },
   ];
 }
@@ -96,7 +96,7 @@ function revertImmediateFields(before: unknown, after: unknown, immediateFields:
 
 const dropUndefinedFields = (fields: YamlMapping): unknown => JSON.parse(JSON.stringify(fields));
 
-type ApplyResponse = { readonly told: string } | RpcFailure;
+type ApplyResponse = { readonly details: string } | RpcFailure;
 
 /** Simulates `apply-config` on nodes that are already configured. `text` is the content of the file. */
 export async function applyToNodes(call: TalosctlCall, text: string): Promise<number> {
@@ -104,7 +104,7 @@ export async function applyToNodes(call: TalosctlCall, text: string): Promise<nu
   const responses = await requestAllNodes(call, 'error applying new configuration', (state) =>
     validateAndApply(call, state, text),
   );
-  for (const { value } of responses ?? []) if ('told' in value) call.stderr(`${value.told}\n`);
+  for (const { value } of responses ?? []) if ('details' in value) call.stderr(`${value.details}\n`);
   return responses === null ? 1 : 0;
 }
 
@@ -114,7 +114,7 @@ async function applyToEachNode(call: TalosctlCall, text: string): Promise<number
   const errors: string[] = [];
   for (const { target, state } of await connectToEachNode(call, await dialEndpoint(call))) {
     const response = 'problem' in state ? state : validateAndApply(call, state, text);
-    if ('told' in response) call.stderr(`${response.told}\n`);
+    if ('details' in response) call.stderr(`${response.details}\n`);
     else errors.push(`${target}: error applying configuration: ${response.problem}`);
   }
   return errors.length === 0 ? 0 : failCall(call, errors.join('\n'));
@@ -136,7 +136,7 @@ function validateAndApply(call: TalosctlCall, state: NodeState, text: string): A
     return createRpcError('Unimplemented', 'API is not implemented in agent mode');
   }
   // As in Talos, a running trial is kept from reverting even before the file is parsed, and also in a dry run.
-  if (line.apply.mode !== 'try') call.record({ at: call.look().now, node: address, keepsTrial: true });
+  if (line.apply.mode !== 'try') call.record({ at: call.readActionLog().now, node: address, keepsTrial: true });
   const documents = parseTalosDocuments(text, parseMinorVersion(state.node.talosVersion));
   if ('problem' in documents) return createInvalidArgumentError(documents.problem);
   if (!documents.some((one) => getDocumentKind(one) === '')) return createInvalidArgumentError(missingV1alpha1Message);
@@ -175,12 +175,12 @@ function applyValidConfig(call: TalosctlCall, state: NodeState, configuration: P
   }
   const reboots = mode === 'reboot' || (mode === 'auto' && rebootDiff !== null);
   const details = describeApplyMode(mode, reboots);
-  if (dryRun) return { told: formatDryRun(details, active, configuration.documents) };
+  if (dryRun) return { details: formatDryRun(details, active, configuration.documents) };
   recordApply(call, state, configuration, reboots);
-  if (mode !== 'try') return { told: details };
+  if (mode !== 'try') return { details };
   const lasts = formatGoDuration(getTrialTimeoutMs(call));
   return {
-    told: `${details}\nThe config is applied in 'try' mode and will be automatically reverted back in ${lasts}`,
+    details: `${details}\nThe config is applied in 'try' mode and will be automatically reverted back in ${lasts}`,
   };
 }
 
@@ -212,11 +212,11 @@ function recordApply(
   const isNew = text !== getNodeConfigurationText(world, state, 'disk');
   const mode = reboots ? 'staged' : toRecordedMode(line.apply.mode);
   const action: ApplyAction = {
-    at: call.look().now,
+    at: call.readActionLog().now,
     node,
     applied: toSimulatedConfiguration(documents, text),
     mode,
-    ...(mode === 'try' && { lasts: getTrialTimeoutMs(call) }),
+    ...(mode === 'try' && { trialMs: getTrialTimeoutMs(call) }),
     ...(isNew && hasFault('trial-breaks-service') && { breaksKubelet: true }),
   };
   call.record(action);
@@ -240,7 +240,7 @@ export const listActiveDocumentKinds = (call: TalosctlCall, state: NodeState): r
 /** talosctl sends the node its active configuration plus any patch, so a `try`-mode change becomes permanent. */
 export function patchNodeConfiguration(call: TalosctlCall, state: NodeState, patch: YamlMapping | null): void {
   const { address: node } = state.node;
-  call.record({ at: call.look().now, node, keepsTrial: true });
+  call.record({ at: call.readActionLog().now, node, keepsTrial: true });
   const documents = applyStrategicMerge(getActiveDocuments(call, state), patch === null ? [] : [patch]);
   recordApply(call, state, { documents, text: stringifyTalosDocuments(documents) }, false);
 }

@@ -63,7 +63,7 @@ function sendBootstrapRequest(
     return failCall(call, `error executing bootstrap: ${message}`);
   }
   if (snapshot) recordRestore(call, state, snapshot);
-  else call.record({ at: call.look().now, node: state.node.address, bootstrapped: true });
+  else call.record({ at: call.readActionLog().now, node: state.node.address, bootstrapped: true });
   return 0;
 }
 
@@ -74,7 +74,7 @@ const restoreFailureDelayMs = 2000;
 function recordRestore(call: TalosctlCall, state: NodeState, { data, isValid: isGood }: RecoverySnapshot): void {
   const { faults, nodes, scenario } = call.world;
   const { address: node } = state.node;
-  const { now: at } = call.look();
+  const { now: at } = call.readActionLog();
   if (isFaultActive(faults, 'restore-forgotten', node)) {
     // The node held the request only in memory, so the reboot loses it.
     call.record({ at, clear: 'restore-forgotten', node: null });
@@ -130,6 +130,6 @@ function simulateBootstrapRace(call: TalosctlCall): string | null {
     ({ node, etcdWaits }) => etcdWaits && isFaultActive(faults, 'bootstrapped-before', node.address),
   );
   if (!chosen || scenario.bootstrappedAt !== null) return null;
-  call.record({ at: call.look().now, node: chosen.node.address, bootstrapped: true });
+  call.record({ at: call.readActionLog().now, node: chosen.node.address, bootstrapped: true });
   return alreadyBootstrappedMessage;
 }

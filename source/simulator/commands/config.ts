@@ -14,7 +14,7 @@ import { getFakeTalosCa } from '../machine-configuration.ts';
 /** With bare machines, the talosconfig is a real file that these subcommands create and change. */
 async function runFileSubcommand(call: TalosctlCall): Promise<number | null> {
   const { line, files } = call;
-  const [, subcommand = '', ...values] = line.words;
+  const [, subcommand = '', ...values] = line.args;
   const run = Object.hasOwn(subcommandHandlers, subcommand) ? subcommandHandlers[subcommand] : undefined;
   if (!run) return null;
   const current = await parseTalosconfig(files.read(call.talosconfig) ?? '');
@@ -93,8 +93,8 @@ export async function simulateConfig(call: TalosctlCall): Promise<number> {
     const exitCode = await runFileSubcommand(call);
     if (exitCode !== null) return exitCode;
   }
-  if (call.line.words[1] === 'new') return simulateConfigNew(call);
-  const subcommand = call.line.words.slice(1).join(' ');
+  if (call.line.args[1] === 'new') return simulateConfigNew(call);
+  const subcommand = call.line.args.slice(1).join(' ');
   if (subcommand === 'contexts') return printScenarioContexts(call);
   if (subcommand === 'info') return printConfigInfo(call);
   return failCall(call, `unknown command ${JSON.stringify(subcommand)} for "talosctl config"`);
@@ -103,7 +103,7 @@ export async function simulateConfig(call: TalosctlCall): Promise<number> {
 /** A control plane issues a new talosconfig. The checks follow talosctl's order (cmd/talosctl/cmd/talos/config.go). */
 async function simulateConfigNew(call: TalosctlCall): Promise<number> {
   const { world, line, files } = call;
-  const [, , path = 'talosconfig'] = line.words;
+  const [, , path = 'talosconfig'] = line.args;
   const node = await connectToSingleNode(call, 'config new');
   if (!node) return 1;
   if (files.has(path)) return failCall(call, `talosconfig file already exists: ${JSON.stringify(path)}`);

@@ -39,16 +39,16 @@ function buildKubeContainerRows(world: World, state: NodeState): readonly (reado
 }
 
 /** With `life` on, etcd and the kubelet are omitted, as on real machines. The recorded machines did list them. */
-const listSystemContainers = ({ node: { role }, life }: NodeState): readonly string[] =>
+const listSystemContainers = ({ node: { role }, hasVaryingLoad }: NodeState): readonly string[] =>
   (role === 'controlplane' ? controlPlaneContainers : workerContainers).filter(
-    (name) => !life || !['etcd', 'kubelet'].includes(name),
+    (name) => !hasVaryingLoad || !['etcd', 'kubelet'].includes(name),
   );
 
 function buildSystemContainerRows(_: World, state: NodeState): readonly (readonly string[])[] {
   return listSystemContainers(state).map((name, index) => [
     'system',
     name,
-    state.life ? '' : `talos/${name}`,
+    state.hasVaryingLoad ? '' : `talos/${name}`,
     String(firstContainerPid + index * pidStep),
     'RUNNING',
   ]);
@@ -58,10 +58,15 @@ const baseMemoryBytes = 2 ** 25;
 const baseCpuSeconds = 900;
 
 /** With `life` on (the scenario's realistic mode), CPU time grows slowly and memory use fluctuates. */
-function buildStatsRow(id: string, at: number, { now }: World, { bootedAt, life }: NodeState): readonly string[] {
-  const minutes = life ? Math.max(0, now - bootedAt) / 60_000 : 0;
+function buildStatsRow(
+  id: string,
+  at: number,
+  { now }: World,
+  { bootedAt, hasVaryingLoad }: NodeState,
+): readonly string[] {
+  const minutes = hasVaryingLoad ? Math.max(0, now - bootedAt) / 60_000 : 0;
   const seconds = baseCpuSeconds * (at + 1) + minutes * 0.5 * ((at % 7) + 1);
-  const bytes = baseMemoryBytes * (at + 1) * (1 + 0.03 * Math.sin(minutes / 3 + at) * (life ? 1 : 0));
+  const bytes = baseMemoryBytes * (at + 1) * (1 + 0.03 * Math.sin(minutes / 3 + at) * (hasVaryingLoad ? 1 : 0));
   return [id, (bytes / 1_000_000).toFixed(2), String(Math.round(seconds * 1e9))];
 }
 
@@ -77,7 +82,10 @@ function buildKubeStatsRows(world: World, state: NodeState): readonly (readonly 
     const pod = id.replace(/^└─ /, '').split(':')[0] ?? '';
     const at = 2 * (rankByPod.get(pod) ?? 0) + (id.startsWith('└─') ? 1 : 0);
     // Talos reports zero for the pod's own row.
-    return ['k8s.io', ...(id === pod && state.life ? [id, '0.00', '0'] : buildStatsRow(id, at, world, state))];
+    return [
+      'k8s.io',
+      ...(id === pod && state.hasVaryingLoad ? [id, '0.00', '0'] : buildStatsRow(id, at, world, state)),
+    ];
   });
 }
 

@@ -43,7 +43,7 @@ interface Mount {
 export async function simulateMounts(call: TalosctlCall): Promise<number> {
   const responses = await requestAllNodes(call, 'error getting interfaces', (state) => [
     ...listBaseMounts(state),
-    ...(state.life ? listRuntimeMounts(call.world, state) : []),
+    ...(state.hasVaryingLoad ? listRuntimeMounts(call.world, state) : []),
   ]);
   if (!responses) return 1;
   const rows = responses.flatMap(({ target, value }) => value.map((mount) => [target, ...formatMountCells(mount)]));

@@ -26,7 +26,7 @@ export interface LogCutFault {
 /** Each stream needs its own instance, created when the stream starts. */
 export function createLogCutFault(call: TalosctlCall): LogCutFault {
   const names = getTargetNodes(call);
-  const seed = seededRandom(call.world.now, names.join(), call.line.words.join());
+  const seed = seededRandom(call.world.now, names.join(), call.line.args.join());
   const delay = 1000 + (seed % 9000);
   /** This is when the stream first noticed the fault. */
   let since: number | null = null;

@@ -55,7 +55,7 @@ export async function simulateForfeitLeadership(call: TalosctlCall): Promise<num
   );
   if (!responses) return 1;
   for (const { state } of responses) {
-    call.record({ at: call.look().now, node: state.node.address, forfeit: true });
+    call.record({ at: call.readActionLog().now, node: state.node.address, forfeit: true });
   }
   return 0;
 }
@@ -76,7 +76,7 @@ export async function simulateEtcdDefrag(call: TalosctlCall): Promise<number> {
   });
   if (!responses) return 1;
   for (const { state } of responses) {
-    call.record({ at: call.look().now, node: state.node.address, defragmented: true });
+    call.record({ at: call.readActionLog().now, node: state.node.address, defragmented: true });
   }
   return 0;
 }
@@ -101,7 +101,7 @@ export async function simulateAlarmDisarm(call: TalosctlCall): Promise<number> {
     // Only the first node prints alarms, because its request has already cleared them for the others.
     responses.slice(0, 1).map(({ target }) => target),
   );
-  const { now: at } = call.look();
+  const { now: at } = call.readActionLog();
   for (const { alarm, defragmented, node } of world.nodes) {
     if (!alarm) continue;
     call.record({ at, clear: 'etcd-alarm', node: node.address });
@@ -122,7 +122,7 @@ export async function simulateRemoveMember(call: TalosctlCall, text: string): Pr
     checkMemberRemoval(call, state, { api: 'etcd remove member', failure: 'failed to remove member', id }),
   );
   for (const { state } of responses?.slice(0, 1) ?? []) {
-    call.record({ at: call.look().now, node: state.node.address, removedMember: id });
+    call.record({ at: call.readActionLog().now, node: state.node.address, removedMember: id });
   }
   return responses ? 0 : 1;
 }
@@ -140,7 +140,7 @@ export async function simulateEtcdLeave(call: TalosctlCall): Promise<number> {
     }),
   );
   for (const { state, value } of responses ?? []) {
-    const moment = { at: call.look().now, node: state.node.address };
+    const moment = { at: call.readActionLog().now, node: state.node.address };
     call.record({ ...moment, removedMember: value });
     call.record({ ...moment, service: 'etcd', verb: 'stop', ending: 'stopped', settles: 0 });
   }

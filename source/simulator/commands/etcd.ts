@@ -32,10 +32,10 @@ const subcommandHandlers: Readonly<Record<string, (call: TalosctlCall) => Promis
 };
 
 export async function simulateEtcd(call: TalosctlCall): Promise<number> {
-  const [, first = '', argument] = call.line.words;
+  const [, first = '', argument] = call.line.args;
   if (first === 'snapshot' && argument !== undefined) return simulateEtcdSnapshot(call, argument);
   if (first === 'remove-member' && argument !== undefined) return simulateRemoveMember(call, argument);
-  const name = call.line.words.slice(1).join(' ');
+  const name = call.line.args.slice(1).join(' ');
   const subcommand = Object.hasOwn(subcommandHandlers, name) ? subcommandHandlers[name] : undefined;
   return subcommand ? subcommand(call) : failCall(call, `unknown command ${JSON.stringify(name)} for "talosctl etcd"`);
 }
@@ -84,7 +84,7 @@ function formatInUsePercent(world: World, state: NodeState): string {
 /** Member IDs are decimal in the ERRORS column, but hexadecimal elsewhere. Each alarm's text ends with a space. */
 function listStatusErrors({ nodes }: World, state: NodeState, leader: string | null): readonly string[] {
   // With `life` on, a member reports all members' alarms, as real ones do. Recorded machines reported only their own.
-  const raised = (state.life ? nodes : [state])
+  const raised = (state.hasVaryingLoad ? nodes : [state])
     .filter(({ alarm, node }) => alarm && node.etcdMemberId !== null)
     .map(({ node }) => `memberID:${BigInt(`0x${node.etcdMemberId}`)} alarm:NOSPACE `);
   return leader ? raised : [...raised, 'etcdserver: no leader'];
@@ -95,7 +95,7 @@ const toUrlHost = (address: string): string => (address.includes(':') ? `[${addr
 /** Each queried node repeats the whole list. */
 async function simulateEtcdMembers(call: TalosctlCall): Promise<number> {
   const { scenario, etcd: state } = call.world;
-  const isRefused = scenario.life && state.leader === null;
+  const isRefused = scenario.hasVaryingLoad && state.leader === null;
   // This delay was recorded on a real control plane.
   if (isRefused) await call.wait(3000);
   const responses = await requestAllNodes(call, 'error getting members', (node) => {

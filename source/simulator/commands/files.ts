@@ -70,7 +70,7 @@ function buildFileRow(file: SimulatedFile, name: string, world: World, hasLabels
 /** Simulates `list -l PATH`, which includes the folder itself. Newer versions also print SELinux labels. */
 export function simulateList(call: TalosctlCall): Promise<number> {
   const { world, line } = call;
-  const [, path = '/'] = line.words;
+  const [, path = '/'] = line.args;
   const hasLabels = world.scenario.talosctlVersion !== '1.6.4';
   const header = ['MODE', 'UID', 'GID', 'SIZE(B)', 'LASTMOD', ...(hasLabels ? ['LABEL'] : []), 'NAME'];
   return printRowsFromNodes(call, header, (state) => {
@@ -103,8 +103,8 @@ function buildFolderUsageRows(folder: SimulatedFile, levels: number, prefix = ''
 
 /** Simulates `usage -d LEVELS PATH`, which prints each subfolder's total size and then that of the path. */
 export function simulateUsage(call: TalosctlCall): Promise<number> {
-  const { words, depth } = call.line;
-  const [, path = '/'] = words;
+  const { args, depth } = call.line;
+  const [, path = '/'] = args;
   // Depth is counted in slashes, so the entries of / are on the same level as / itself.
   const levels = (depth ?? 1) + (path === '/' ? 1 : 0);
   return printRowsFromNodes(call, ['SIZE', 'NAME'], (state) => {
@@ -139,7 +139,7 @@ function encodeDefaultBootEntry({ releases: { next, running } }: NodeState): str
 
 /** Simulates `read PATH`, which takes one node and needs the role os:admin. */
 export async function simulateRead(call: TalosctlCall): Promise<number> {
-  const [, path, ...rest] = call.line.words;
+  const [, path, ...rest] = call.line.args;
   if (path === undefined || rest.length > 0) return failCall(call, 'accepts 1 arg(s)');
   const state = await connectToSingleNode(call, 'read');
   if (!state) return 1;

@@ -25,7 +25,7 @@ import type { NodeState, World } from '../world-state.ts';
 type WatchEventType = 'created' | 'updated' | 'destroyed';
 
 interface WatchOptions {
-  readonly of: (state: NodeState, world: World) => readonly SimulatedResource[];
+  readonly list: (state: NodeState, world: World) => readonly SimulatedResource[];
   readonly print: (target: string, event: WatchEventType, state: NodeState, resource: SimulatedResource) => void;
 }
 
@@ -45,7 +45,7 @@ function diffResources(before: ResourcesById, now: ResourcesById) {
  * Simulates `get TYPE --watch`: it prints existing resources as created, then changes, until a signal. As in the
  * recordings, an unreachable node ends it before anything is printed.
  */
-async function watchResources(call: TalosctlCall, { of, print }: WatchOptions): Promise<number> {
+async function watchResources(call: TalosctlCall, { list, print }: WatchOptions): Promise<number> {
   await waitForDials(call, getTargetNodes(call));
   for (const target of getTargetNodes(call)) {
     const state = connectToNode(call.world, target);
@@ -57,7 +57,7 @@ async function watchResources(call: TalosctlCall, { of, print }: WatchOptions): 
     const state = connectToNode(world, target);
     if ('problem' in state) return;
     const before = known.get(target) ?? new Map<string, SimulatedResource>();
-    const now = new Map(of(state, world).map((resource) => [String(resource.id), resource]));
+    const now = new Map(list(state, world).map((resource) => [String(resource.id), resource]));
     for (const { event, resource } of diffResources(before, now)) print(target, event, state, resource);
     known.set(target, now);
   }
@@ -88,7 +88,7 @@ const formatWatchEventJson = (
  * only (printing nothing if that fails), and then reads each node in turn.
  */
 export async function simulateGet(call: TalosctlCall): Promise<number> {
-  const [, name] = call.line.words;
+  const [, name] = call.line.args;
   if (name === undefined) return failCall(call, 'accepts between 1 and 2 arg(s), received 0');
   if (call.line.power.insecure) return simulateGetInsecure(call, name);
   const problem = findClientError(call) ?? (await dialEndpoint(call));
@@ -143,9 +143,10 @@ async function listVersionErrors(call: TalosctlCall, problem: string | null): Pr
 function watchResourceType(call: TalosctlCall, type: ResolvedResourceType): Promise<number> | number {
   if (isSensitiveType(type) && getClientRole(call.world) !== 'os:admin')
     return failCall(call, notAuthorizedError.problem);
-  const id = call.line.words[2];
+  const id = call.line.args[2];
   return watchResources(call, {
-    of: (state, world) => type.of(state, world).filter((resource) => id === undefined || String(resource.id) === id),
+    list: (state, world) =>
+      type.list(state, world).filter((resource) => id === undefined || String(resource.id) === id),
     print: (target, event, state, resource) =>
       call.stdout(formatWatchEventJson(event, target, toResourceDocument(state, type, resource))),
   });
@@ -165,7 +166,7 @@ async function printResources(
   for (const target of nodes) {
     await waitForDials(call, [target]);
     const state = connect(target);
-    const lookup = 'problem' in state ? state : findResources(state, world, type, call.line.words[2]);
+    const lookup = 'problem' in state ? state : findResources(state, world, type, call.line.args[2]);
     if ('problem' in lookup) errors.push(formatListError(call, target, lookup.problem));
     else if (write === null) rows.push(...lookup.resources.map((one) => toResourceRow(target, type, one)));
     else for (const one of lookup.resources) write(target, toResourceDocument(lookup.state, type, one));
@@ -186,7 +187,7 @@ async function printResources(
 /** From 1.14 on, the message names the node and the operation. */
 function formatListError({ line, world }: TalosctlCall, target: string, error: string): string {
   if (!isTalosctlAtLeast(14, world.scenario)) return error;
-  const operation = line.words[2] === undefined ? 'listing resources' : 'getting resource';
+  const operation = line.args[2] === undefined ? 'listing resources' : 'getting resource';
   return `error ${operation} on node ${target}: ${error}`;
 }
 
@@ -220,7 +221,7 @@ function findResources(
   if (isSensitiveType(type) && getClientRole(world) !== 'os:admin') {
     return notAuthorizedError;
   }
-  const resources = type.of(state, world).filter((resource) => id === undefined || String(resource.id) === id);
+  const resources = type.list(state, world).filter((resource) => id === undefined || String(resource.id) === id);
   if (id === undefined || resources.length > 0) return { state, resources };
   const name = `${type.type}(${type.namespace}/${id}@undefined)`;
   return { problem: `rpc error: code = NotFound desc = resource ${name} doesn't exist` };

@@ -130,7 +130,7 @@ export async function simulateHealth(call: TalosctlCall): Promise<number> {
     const quoted = [...nodes.controlPlanes, ...nodes.workers].map((address) => `"${address}"`);
     call.stderr(`discovered nodes: [${quoted.join(' ')}]\n`);
   }
-  const deadline = call.look().now + (waitTimeout ?? defaultTimeoutMs);
+  const deadline = call.readActionLog().now + (waitTimeout ?? defaultTimeoutMs);
   for (const check of healthChecks) {
     const outcome = await waitForCheck(call, check, nodes, deadline);
     // When a signal stops it, talosctl exits as if every check had passed.
@@ -155,7 +155,7 @@ async function waitForCheck(
   report('...');
   let lastProblem: string | null = null;
   for (;;) {
-    const { actions, now } = call.look();
+    const { actions, now } = call.readActionLog();
     const problem = findProblem({ ...nodes, world: getWorldAt(call.world.scenario, actions, now) });
     if (problem === null) {
       report('OK');

@@ -22,7 +22,7 @@ export async function simulateKubeconfig(call: TalosctlCall): Promise<number> {
   const { line, world, files } = call;
   const problem = findClientError(call);
   if (problem) return failCall(call, problem);
-  const [, path] = line.words;
+  const [, path] = line.args;
   if (path === undefined || !line.apart) {
     return failCall(call, 'the practice cluster merges no kubeconfig: give --merge=false and a path');
   }

@@ -26,9 +26,9 @@ const maxLineBytes = 65_536;
 
 /** Simulates `logs [-k] NAME [-f] [--tail N]`, one node after another. A node's failure is reported at once. */
 export async function simulateLogs(call: TalosctlCall): Promise<number> {
-  const [, service, ...rest] = call.line.words;
+  const [, service, ...rest] = call.line.args;
   if (service === undefined || rest.length > 0) {
-    return failCall(call, `accepts 1 arg(s), received ${call.line.words.length - 1}`);
+    return failCall(call, `accepts 1 arg(s), received ${call.line.args.length - 1}`);
   }
   const problem = findClientError(call);
   if (problem) return failCall(call, problem);
@@ -84,7 +84,7 @@ async function followLogs(
 }
 
 function getRequestedLog({ line }: TalosctlCall, world: World, target: string): ServiceLog | null {
-  const [, name = ''] = line.words;
+  const [, name = ''] = line.args;
   const state = world.byName.get(target);
   if (!state) return null;
   return line.kubernetes ? getSimulatedContainerLog(world, state, name) : getSimulatedServiceLog(world, state, name);

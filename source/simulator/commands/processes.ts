@@ -39,10 +39,10 @@ interface RunningProcess {
 }
 
 /** Each process uses 1 to 5% of a CPU, which fluctuates slightly with `life` on. */
-function getCpuSeconds(at: number, { bootedAt, life }: NodeState, now: number): number {
+function getCpuSeconds(at: number, { bootedAt, hasVaryingLoad }: NodeState, now: number): number {
   const share = 0.01 * ((at % 5) + 1);
-  const uptime = life ? Math.max(0, now - bootedAt) / 1000 : 187_200;
-  return share * (uptime + (life ? 20 * (1 - Math.cos(uptime / 30 + at)) : 0));
+  const uptime = hasVaryingLoad ? Math.max(0, now - bootedAt) / 1000 : 187_200;
+  return share * (uptime + (hasVaryingLoad ? 20 * (1 - Math.cos(uptime / 30 + at)) : 0));
 }
 
 function listProcesses({ now }: World, state: NodeState): readonly RunningProcess[] {

@@ -53,12 +53,12 @@ async function performReboot(call: TalosctlCall, target: string, state: NodeStat
     call.record(action);
     return isWaiting ? waitForReboot(call, target, action, { upgrades: false, powerCycle }) : 'not waited for';
   }
-  const { at, node, away: takes } = action;
+  const { at, node, away: durationMs } = action;
   call.record({ at, node, descent: 'reboot', off: null });
   if (!isWaiting) return 'not waited for';
   // With the `reboot-fails` fault, the node never finishes shutting down.
   const lines = buildRebootSequenceLines(call.world.scenario, { upgrades: false, powerCycle });
-  await waitForNodeDown(call, target, { at, takes, lines, ending: 'hangs', returnPollIntervalMs: null });
+  await waitForNodeDown(call, target, { at, durationMs, lines, ending: 'hangs', returnPollIntervalMs: null });
   return 'ended';
 }
 
@@ -105,7 +105,7 @@ export async function simulateShutdown(originalCall: TalosctlCall): Promise<numb
   }
   const { pace } = world.scenario;
   const drains = !line.force;
-  const at = call.look().now;
+  const at = call.readActionLog().now;
   const off = Math.round(((drains ? shutdownDurationsMs.drain : 0) + shutdownDurationsMs.down) * pace);
   const hangs = isFaultActive(world.faults, 'shutdown-hangs', state.node.address);
   call.record({ at, node: state.node.address, descent: 'shutdown', off: hangs ? null : off });
@@ -113,5 +113,7 @@ export async function simulateShutdown(originalCall: TalosctlCall): Promise<numb
   if (line.wait === false) return 0;
   const lines = buildTaskLines('shutdown', listShutdownTasks({ drains }));
   const ending = hangs ? 'hangs' : 'down';
-  return (await waitForNodeDown(call, target, { at, takes: off, lines, ending, returnPollIntervalMs: null })) ? 0 : 1;
+  return (await waitForNodeDown(call, target, { at, durationMs: off, lines, ending, returnPollIntervalMs: null }))
+    ? 0
+    : 1;
 }

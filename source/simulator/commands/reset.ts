@@ -36,13 +36,13 @@ export async function simulateReset(originalCall: TalosctlCall): Promise<number>
   const refusal = findResetRejection(line.power, state);
   if (refusal !== null) return failed(`rpc error: code = Unknown desc = ${refusal}`);
   const plan = planReset(world, state, line.power);
-  const { at, takes, returnPollIntervalMs } = recordReset(call, state, plan);
+  const { at, durationMs, returnPollIntervalMs } = recordReset(call, state, plan);
   if (line.wait === false) return 0;
-  const tasks = listResetTasks(plan.course);
+  const tasks = listResetTasks(plan.sequence);
   const { failure } = plan;
   const reached = tasks.slice(0, failure ? tasks.findIndex(([, task]) => task === failure.task) + 1 : undefined);
   const ending = failure ? buildSequenceFailureLines('reset', tasks, failure.task, failure.reason) : 'down';
   // Talos wipes the disks after its API has stopped, so talosctl does not print those phases.
   const lines = buildTaskLines('reset', failure ? reached : reached.filter(([phase]) => !phase.startsWith('reset')));
-  return (await waitForNodeDown(call, target, { at, takes, lines, ending, returnPollIntervalMs })) ? 0 : 1;
+  return (await waitForNodeDown(call, target, { at, durationMs, lines, ending, returnPollIntervalMs })) ? 0 : 1;
 }

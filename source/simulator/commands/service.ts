@@ -68,7 +68,7 @@ function recordServiceAction(
   const fails = verb !== 'stop' && isFaultActive(faults, 'service-fails', address);
   const durationMs = fails ? serviceSettleTimesMs.failed : serviceSettleTimesMs.healthy;
   const action: ServiceAction = {
-    at: call.look().now,
+    at: call.readActionLog().now,
     node: address,
     service,
     verb,
@@ -83,7 +83,7 @@ function recordServiceAction(
 }
 
 export async function simulateService(call: TalosctlCall): Promise<number> {
-  const [, id, verb, ...rest] = call.line.words;
+  const [, id, verb, ...rest] = call.line.args;
   if (rest.length > 0) return failCall(call, `accepts at most 2 arg(s), received ${rest.length + 2}`);
   if (id !== undefined && verb !== undefined) return simulateServiceAction(call, id, verb);
   const responses = await requestAllNodes(call, 'error listing services', (state) =>

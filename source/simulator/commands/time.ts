@@ -14,10 +14,10 @@ function formatGoTime(milliseconds: number, nanoseconds: number): string {
 export async function simulateTime(call: TalosctlCall): Promise<number> {
   const { now } = call.world;
   const responses = await requestAllNodes(call, 'error fetching time', (state) => {
-    const { node, life } = state;
+    const { node, hasVaryingLoad } = state;
     const random = seededRandom(node.nodeId, 'time', Math.floor(now / 64_000));
     const nodeNanos = (random % 99_999) * 10 + 1;
-    const offsetMs = (life ? (random % 9) - 4 : 0) - getClockLagMs(state);
+    const offsetMs = (hasVaryingLoad ? (random % 9) - 4 : 0) - getClockLagMs(state);
     return [formatGoTime(now + offsetMs, nodeNanos), formatGoTime(now, nodeNanos + 210)] as const;
   });
   if (!responses) return 1;

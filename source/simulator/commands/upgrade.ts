@@ -57,7 +57,7 @@ async function upgradeFromClient(call: TalosctlCall, target: string, state: Node
     return failCall(call, `error pulling upgrade image: error from node ${target}: ${refusal}`);
   }
   if (!isGoing) return interrupted();
-  call.record({ at: call.look().now, image, namespace: 'system', node: address });
+  call.record({ at: call.readActionLog().now, image, namespace: 'system', node: address });
   call.stderr(`${target}: pulled image ${image}@${getFakeImageDigest(image)}\n`);
   const installed = await runInstaller(call, target, state, image);
   if (installed === 'ended') return interrupted();
@@ -96,7 +96,7 @@ async function runInstaller(
 ): Promise<'installed' | 'failed' | 'ended'> {
   const print = (...lines: readonly string[]) => call.stderr(lines.map((line) => `${target}: ${line}\n`).join(''));
   const withTimestamp = (line: string) => {
-    const now = new Date(call.look().now).toISOString().slice(0, 19);
+    const now = new Date(call.readActionLog().now).toISOString().slice(0, 19);
     return `${now.replaceAll('-', '/').replace('T', ' ')} ${line}`;
   };
   const version = parseInstallerVersion(image) ?? node.talosVersion;
@@ -131,7 +131,7 @@ async function runInstaller(
     print(line());
   }
   if (!(await isGoing())) return 'ended';
-  call.record({ at: call.look().now, node: node.address, install: image });
+  call.record({ at: call.readActionLog().now, node: node.address, install: image });
   print(withTimestamp(`installation of ${version} complete`), 'Exit code: 0', 'upgrade completed');
   return 'installed';
 }

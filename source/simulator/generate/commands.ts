@@ -119,9 +119,9 @@ const outputTypes = ['controlplane', 'worker', 'talosconfig'] as const;
 function simulateGenConfig(argv: readonly string[], context: OfflineCommandContext): string | null {
   const options = parseOfflineOptions(argv, genConfigValueFlags, genConfigSwitches);
   if ('problem' in options) return options.problem;
-  const [clusterName, endpoint, ...more] = options.words;
+  const [clusterName, endpoint, ...more] = options.args;
   if (clusterName === undefined || endpoint === undefined || more.length > 0) {
-    return `accepts 2 arg(s), received ${options.words.length}`;
+    return `accepts 2 arg(s), received ${options.args.length}`;
   }
   const endpointError = findEndpointError(endpoint);
   if (endpointError !== null) return endpointError;
@@ -263,8 +263,8 @@ function applyPatchArguments(
 function simulateConfigPatch(argv: readonly string[], context: OfflineCommandContext): string | null {
   const options = parseOfflineOptions(argv, { '--patch': '-p', '--output': '-o' }, {});
   if ('problem' in options) return options.problem;
-  const [file, ...more] = options.words;
-  if (file === undefined || more.length > 0) return `accepts 1 arg(s), received ${options.words.length}`;
+  const [file, ...more] = options.args;
+  if (file === undefined || more.length > 0) return `accepts 1 arg(s), received ${options.args.length}`;
   const documents = readConfigDocuments(file, context);
   if ('problem' in documents) return documents.problem;
   const result = applyPatchArguments(documents, options.all('--patch'), context);

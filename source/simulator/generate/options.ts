@@ -1,6 +1,6 @@
 /** Holds the parsed arguments of a command that contacts no node. */
 export interface OfflineCommandOptions {
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   /** Returns all values of an option, in the order given. */
   readonly all: (name: string) => readonly string[];
   readonly last: (name: string) => string | null;
@@ -17,7 +17,7 @@ export function parseOfflineOptions(
   valued: ShortFlagByLongFlag,
   switches: ShortFlagByLongFlag,
 ): OfflineCommandOptions | { readonly problem: string } {
-  const state: ParserState = { words: [], values: new Map(), valued, switches };
+  const state: ParserState = { args: [], values: new Map(), valued, switches };
   const end = argv.indexOf('--');
   const flags = end < 0 ? argv : argv.slice(0, end);
   for (let at = 0; at < flags.length; ) {
@@ -27,10 +27,10 @@ export function parseOfflineOptions(
   }
   const { values } = state;
   // Anything after `--` is not an option, even if it starts with a dash.
-  const words = end < 0 ? state.words : [...state.words, ...argv.slice(end + 1)];
+  const args = end < 0 ? state.args : [...state.args, ...argv.slice(end + 1)];
   const last = (name: string) => values.get(name)?.at(-1) ?? null;
   return {
-    words,
+    args,
     all: (name) => values.get(name) ?? [],
     last,
     has: (name) => last(name) === 'true',
@@ -38,7 +38,7 @@ export function parseOfflineOptions(
 }
 
 interface ParserState {
-  readonly words: string[];
+  readonly args: string[];
   readonly values: Map<string, string[]>;
   readonly valued: ShortFlagByLongFlag;
   readonly switches: ShortFlagByLongFlag;
@@ -48,14 +48,14 @@ type ShortFlagByLongFlag = Readonly<Record<string, string | null>>;
 
 /** Returns how many arguments were consumed from position `at`, or an error message. */
 function consumeArgument(argv: readonly string[], at: number, state: ParserState): number | string {
-  const { words, values, valued, switches } = state;
+  const { args, values, valued, switches } = state;
   const word = argv[at] ?? '';
   const [flag = '', ...rest] = word.startsWith('--') ? word.split('=') : [word];
   const choice = findLongFlag(flag, switches);
   const name = findLongFlag(flag, valued);
   if (choice !== null) values.set(choice, [rest[0] ?? 'true']);
   else if (name === null && word.startsWith('-') && word !== '-') return `unknown flag: ${flag}`;
-  else if (name === null) words.push(word);
+  else if (name === null) args.push(word);
   if (name === null) return 1;
   const value = rest.length > 0 ? rest.join('=') : argv[at + 1];
   if (value === undefined) return `flag needs an argument: ${flag}`;

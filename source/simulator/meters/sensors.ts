@@ -16,9 +16,9 @@ const nvmeChip: SimulatedChip = {
 
 /** The ARM machines are virtual and have no sensors. AMD's chip reports no critical temperature. */
 export function listSensorChips(state: NodeState, now: number): readonly SimulatedChip[] {
-  const { node, life } = state;
+  const { node, hasVaryingLoad } = state;
   if (node.architecture === 'arm64') return [];
-  const load = life ? getBusySeconds(node, now - 60_000, now) / 60 : node.load;
+  const load = hasVaryingLoad ? getBusySeconds(node, now - 60_000, now) / 60 : node.load;
   const input = (idle: number): number => 1000 * Math.round(idle + 35 * load);
   const cpu: SimulatedChip = getSystemInformation(state).processor.startsWith('AMD')
     ? {

@@ -91,8 +91,8 @@ export function createActionRunner(options: ActionDependencies): ActionRunner {
   }
 
   function applyAdvance({ state: next, effects: requestedEffects }: ActionTransition): void {
-    const isAsked = next.progress[next.at]?.state === 'confirming' && next.ticket !== state?.ticket;
-    if (isAsked) askedAt = now();
+    const isConfirming = next.progress[next.at]?.state === 'confirming' && next.ticket !== state?.ticket;
+    if (isConfirming) askedAt = now();
     // If any step was started, the live view is refreshed afterwards, including the member lists.
     const wasTouched = next.progress.some(({ startedAt }) => startedAt !== null);
     if (next.isOver && state?.isOver === false && wasTouched) void feed.readNow(shutdown.signal);
@@ -109,7 +109,7 @@ export function createActionRunner(options: ActionDependencies): ActionRunner {
     const own = createActionEffects({
       options,
       replan: () => plan(planned.request),
-      answer: (event) => {
+      dispatch: (event) => {
         if (own === effects) dispatch(event);
       },
       signal: shutdown.signal,

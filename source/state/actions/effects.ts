@@ -18,24 +18,24 @@ async function runActionStep(
   options: ActionDependencies,
   request: ActionRequest,
   { command, about, word }: ActionStep,
-  tell: (text: string) => void,
+  report: (text: string) => void,
   signal: AbortSignal,
 ): Promise<ActionCommandOutcome> {
   const { client, cluster, limits } = options;
-  if (cluster.getState().readOnly) return { kind: 'refused', words: 'this session is read-only' };
+  if (cluster.getState().readOnly) return { kind: 'refused', text: 'this session is read-only' };
   if (request.kind === 'delete node') return deleteNodeObject(options, request.name, signal);
   const object = { name: word, address: about };
-  if (request.kind === 'drain') return cordonAndDrainNode(options, object, tell, signal);
+  if (request.kind === 'drain') return cordonAndDrainNode(options, object, report, signal);
   if (request.kind === 'cordon' || request.kind === 'uncordon')
     return setNodeObjectCordon(options, object, request.kind === 'cordon', signal);
-  if (command === null) return { kind: 'refused', words: 'no command fits this node' };
+  if (command === null) return { kind: 'refused', text: 'no command fits this node' };
   const via = { endpoint: command.endpoint, timeoutMs: limits.command[request.kind], signal };
   const end = await client.act(command.node, command.command, via);
   if (end.kind === 'taken') return end;
   const { kind, message, hint } = end.failure;
   const hinted = hint === null ? message : `${message}; ${hint}`;
   const text = kind === 'permission' ? `Talos does not allow it: ${message}` : hinted;
-  return end.kind === 'lost' ? { kind: 'lost', words: text } : { kind: 'refused', words: text, refusal: kind };
+  return end.kind === 'lost' ? { kind: 'lost', text } : { kind: 'refused', text, refusal: kind };
 }
 
 export interface ActionEffects {
@@ -47,7 +47,7 @@ export interface ActionEffects {
 export interface ActionEffectsOptions {
   readonly options: ActionDependencies;
   readonly replan: () => ActionPlan;
-  readonly answer: (event: ActionEvent) => void;
+  readonly dispatch: (event: ActionEvent) => void;
   readonly signal: AbortSignal;
 }
 
@@ -67,7 +67,7 @@ const recheckedActionKinds: readonly ActionRequest['kind'][] = [
 const getErrorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 export function createActionEffects(input: ActionEffectsOptions): ActionEffects {
-  const { options, replan, answer, signal: ended } = input;
+  const { options, replan, dispatch, signal: ended } = input;
   let checking: { readonly ticket: number; readonly abort: () => void } | null = null;
   /** The state of the current step's target at the time of the check. */
   let before: StepObservation | null = null;
@@ -75,7 +75,7 @@ export function createActionEffects(input: ActionEffectsOptions): ActionEffects 
   const createReporter =
     (ticket: number) =>
     (text: string): void =>
-      answer({ type: 'told', ticket, words: text });
+      dispatch({ type: 'told', ticket, text });
 
   async function check({ ticket, index }: EffectOfType<'check'>, { request, steps }: ActionPlan): Promise<void> {
     const step = steps[index];
@@ -87,10 +87,10 @@ export function createActionEffects(input: ActionEffectsOptions): ActionEffects 
       const result = await checkActionStep(options, { request, step, replan, notify: createReporter(ticket), signal });
       if (signal.aborted) return;
       before = result.before;
-      answer({ type: 'checked', ticket, step: result.step });
+      dispatch({ type: 'checked', ticket, step: result.step });
     } catch (error) {
       // An internal error must block the step.
-      answer({ type: 'checked', ticket, step: { ...step, blocked: [getErrorMessage(error)] } });
+      dispatch({ type: 'checked', ticket, step: { ...step, blocked: [getErrorMessage(error)] } });
     }
   }
 
@@ -114,22 +114,22 @@ export function createActionEffects(input: ActionEffectsOptions): ActionEffects 
   async function run(effect: EffectOfType<'start'>, plan: ActionPlan): Promise<ActionCommandOutcome> {
     // Nothing has run yet, so an internal error here must block the step.
     const blocked = await recheckBlockers(effect, plan).catch((error: unknown) => [getErrorMessage(error)]);
-    if (blocked.length > 0) return { kind: 'refused', words: blocked.join('; ') };
+    if (blocked.length > 0) return { kind: 'refused', text: blocked.join('; ') };
     const other = await findMachineMismatch(effect.step).catch(getErrorMessage);
-    if (other !== null) return { kind: 'refused', words: other };
+    if (other !== null) return { kind: 'refused', text: other };
     return runActionStep(options, plan.request, effect.step, createReporter(effect.ticket), ended);
   }
 
   async function start(effect: EffectOfType<'start'>, plan: ActionPlan): Promise<void> {
-    const toFailure = (error: unknown) => ({ kind: 'lost' as const, words: getErrorMessage(error) });
-    answer({ type: 'ended', ticket: effect.ticket, end: await run(effect, plan).catch(toFailure) });
+    const toFailure = (error: unknown) => ({ kind: 'lost' as const, text: getErrorMessage(error) });
+    dispatch({ type: 'ended', ticket: effect.ticket, end: await run(effect, plan).catch(toFailure) });
   }
 
   async function watch(effect: EffectOfType<'watch'>, { request }: ActionPlan): Promise<void> {
     const { ticket } = effect;
     const watching = { request, effect, before, notify: createReporter(ticket), signal: ended };
-    const toFailure = (error: unknown) => ({ isGoalReached: false, words: getErrorMessage(error) });
-    answer({ type: 'watched', ticket, ...(await awaitStepOutcome(options, watching).catch(toFailure)) });
+    const toFailure = (error: unknown) => ({ isGoalReached: false, text: getErrorMessage(error) });
+    dispatch({ type: 'watched', ticket, ...(await awaitStepOutcome(options, watching).catch(toFailure)) });
   }
 
   return {

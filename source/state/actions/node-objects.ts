@@ -64,9 +64,9 @@ async function changeNodeObject(
       // The error is ignored, because the start is already logged and the cluster shows the result.
     }
     if (failure === null) return { kind: 'taken' };
-    return { kind: inconclusiveFailureKinds.includes(failure.kind) ? 'lost' : 'refused', words: failure.message };
+    return { kind: inconclusiveFailureKinds.includes(failure.kind) ? 'lost' : 'refused', text: failure.message };
   } catch (error) {
-    return { kind: 'refused', words: asAppErrorOrRethrow(error).message };
+    return { kind: 'refused', text: asAppErrorOrRethrow(error).message };
   }
 }
 
@@ -123,13 +123,13 @@ function describeRemainingPods(remaining: RemainingPods, released: readonly Oper
 export async function cordonAndDrainNode(
   options: ActionDependencies,
   node: NodeObjectRef,
-  tell: (text: string) => void,
+  report: (text: string) => void,
   signal: AbortSignal,
 ): Promise<ActionCommandOutcome> {
   const cordoned = await setNodeObjectCordon(options, node, true, signal);
   if (cordoned.kind !== 'taken') return cordoned;
-  const end = await evictUntilEmpty(options, node, tell, signal);
-  return end.kind === 'taken' ? end : { ...end, words: `${end.words}; ${node.name} stays cordoned` };
+  const end = await evictUntilEmpty(options, node, report, signal);
+  return end.kind === 'taken' ? end : { ...end, text: `${end.text}; ${node.name} stays cordoned` };
 }
 
 interface DrainTarget extends NodeObjectRef {
@@ -143,7 +143,7 @@ interface DrainTarget extends NodeObjectRef {
 export async function evictUntilEmpty(
   options: Pick<ActionDependencies, 'survey' | 'cluster' | 'evictPods' | 'note' | 'limits' | 'now'>,
   node: DrainTarget,
-  tell: (text: string) => void,
+  report: (text: string) => void,
   signal: AbortSignal,
 ): Promise<ActionCommandOutcome> {
   const { note, limits, now } = options;
@@ -154,7 +154,7 @@ export async function evictUntilEmpty(
     if (!evicted.has(path)) note({ node: node.address, what: ['POST', path], outcome: 'begun' });
     evicted.add(path);
   };
-  const refused = (text: string): ActionCommandOutcome => ({ kind: 'refused', words: text });
+  const refused = (text: string): ActionCommandOutcome => ({ kind: 'refused', text });
   let kubeconfig: string | null = null;
   for (;;) {
     let text: string;
@@ -171,7 +171,7 @@ export async function evictUntilEmpty(
       text = message;
     }
     if (now() >= until || signal.aborted) return refused(`not drained after ${formatDuration(limit)}: ${text}`);
-    tell(text);
+    report(text);
     await abortableDelay(limits.evict, signal);
   }
 }

@@ -103,7 +103,7 @@ interface StepWatchInput {
   readonly request: ActionRequest;
   readonly effect: Extract<ActionEffect, { readonly type: 'watch' }>;
   readonly before: StepObservation | null;
-  readonly notify: (words: string) => void;
+  readonly notify: (text: string) => void;
   readonly signal: AbortSignal;
 }
 
@@ -121,7 +121,7 @@ function createUnchangedTimer(): (observation: StepObservation) => number {
 export async function awaitStepOutcome(
   options: ActionDependencies,
   { request, effect, before, notify, signal }: StepWatchInput,
-): Promise<{ readonly isGoalReached: boolean; readonly words: string }> {
+): Promise<{ readonly isGoalReached: boolean; readonly text: string }> {
   const { limits, now } = options;
   const { step, lost, startedAt } = effect;
   const limit = limits.watch[request.kind];
@@ -140,16 +140,16 @@ export async function awaitStepOutcome(
       logHint,
     };
     const assessment = evaluateActionStep(request, step, evidence);
-    const { is, words } = assessment;
-    if (is !== 'not yet') return { isGoalReached: is === 'so', words };
+    const { is, text } = assessment;
+    if (is !== 'not yet') return { isGoalReached: is === 'so', text };
     if (now() - watchStartedAt >= limit || signal.aborted) {
       const timeoutText = describeStepTimeout(request, assessment, limit, logHint);
       return {
         isGoalReached: false,
-        words: lost === null ? timeoutText : `the response was lost (${lost}); ${timeoutText}`,
+        text: lost === null ? timeoutText : `the response was lost (${lost}); ${timeoutText}`,
       };
     }
-    notify(words);
-    await abortableDelay(limits.look, signal);
+    notify(text);
+    await abortableDelay(limits.observe, signal);
   }
 }

@@ -17,7 +17,7 @@ interface ActionTimings {
   /** The timeout for the result to appear after the command. */
   readonly watch: Readonly<Record<ActionRequest['kind'], number>>;
   /** The interval between two polls while waiting for a step's result. */
-  readonly look: number;
+  readonly observe: number;
   /** The timeout for the calls of one check. */
   readonly call: number;
   /** The timeout for one batch of Kubernetes API requests. */
@@ -47,7 +47,7 @@ export const defaultActionTimings: ActionTimings = {
   command: { ...defaultTimeoutMsByKind, drain: 5 * minuteMs },
   // A restart loses the restore request, which is only in memory. That is assumed if etcd has not started in time.
   watch: { ...defaultTimeoutMsByKind, 'restore etcd': 5 * minuteMs },
-  look: secondMs,
+  observe: secondMs,
   call: 10 * secondMs,
   kubernetes: 20 * secondMs,
   question: 10 * minuteMs,

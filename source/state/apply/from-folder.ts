@@ -107,7 +107,7 @@ export interface CurrentNodeConfig extends ActiveAndDiskConfigs {
 export interface FolderApplyInput {
   readonly folder: MatchedFolder;
   readonly node: NodeRecord;
-  readonly there: CurrentNodeConfig;
+  readonly current: CurrentNodeConfig;
   readonly task: Pick<ApplyTask, 'kubernetes' | 'removes'>;
   readonly publicKeyOf: PublicKeyGetter;
 }
@@ -149,7 +149,7 @@ function withNodeImages(
 
 /** Values that the folder does not mention are kept, unless the user asked to remove them. */
 function buildDesiredConfig(input: FolderApplyInput, entry: FolderConfig) {
-  const { node, there: configs, task, publicKeyOf } = input;
+  const { node, current: configs, task, publicKeyOf } = input;
   const { documents: read, drift, missing } = compareNodeWithFolder(node, entry, configs, publicKeyOf);
   const kept = getPersistedDocuments(configs);
   if (missing || !drift || !kept) return { documents: read, drift, missing, stays: [], unset: [] };
@@ -199,8 +199,8 @@ export function buildConfigFromFolder(input: FolderApplyInput): ProposedConfig |
   if (folder.kind !== 'matched') return explainUnusableFolder(folder);
   const entry = findFolderEntry(folder, node);
   if ('kind' in entry) return entry;
-  const configs = convertToFolderLayout(entry, node, input.there);
-  const { documents, drift, missing, stays, unset } = buildDesiredConfig({ ...input, there: configs }, entry);
+  const configs = convertToFolderLayout(entry, node, input.current);
+  const { documents, drift, missing, stays, unset } = buildDesiredConfig({ ...input, current: configs }, entry);
   const missingPart = entry.missing ?? missing;
   if (missingPart) return toPartlyReadFolderStatus(missingPart);
   if (!drift) return toBlockedStatus('its configuration cannot be read');
@@ -212,7 +212,7 @@ export function buildConfigFromFolder(input: FolderApplyInput): ProposedConfig |
     text:
       applied.length === 0 ? configs.kept : applyConfigurationChanges(configs.kept, toValueChanges(applied, documents)),
     notes: [...notes, ...(upgrade ? [upgrade.note] : []), ...(unset.length > 0 ? [defaults] : [])],
-    inForm: configs === input.there ? undefined : getPersistedDocuments(configs),
+    inForm: configs === input.current ? undefined : getPersistedDocuments(configs),
     stays,
     upgrade: upgrade?.target,
   };

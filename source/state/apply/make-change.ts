@@ -128,7 +128,7 @@ function formatDifference(difference: ConfigDifference): string {
 
 /** A new configuration that can be sent to its node. */
 export interface PreparedChange {
-  readonly standing: Extract<ConfigChangeStatus, { readonly kind: 'ready' }>;
+  readonly status: Extract<ConfigChangeStatus, { readonly kind: 'ready' }>;
   /** The whole configuration. It contains secrets, so it must only be sent to the node. */
   readonly text: string;
   readonly replacement: ConfigReplacement;
@@ -224,7 +224,7 @@ export function prepareConfigChange(
   const lines = [...differences.map(formatDifference), ...describeMovedSettings(inForm, kept)];
   const warnings = [...listClusterNetworkWarnings(kept, read.documents), ...notes];
   return {
-    standing: {
+    status: {
       kind: 'ready',
       change: {
         differences,

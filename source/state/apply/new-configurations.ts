@@ -83,13 +83,13 @@ async function validateChange(
 ): Promise<PreparedChange | UnreadyStatus> {
   const checked = await checkText(prepared.text, current, signal);
   if (checked === null) return prepared;
-  const { change } = prepared.standing;
+  const { change } = prepared.status;
   if ('problem' in checked) {
     const remedy = suggestRejectionRemedy(checked.problem, change.stays ?? []);
     return { kind: 'blocked', reason: `Talos would refuse it: ${checked.problem}`, remedy };
   }
   const note = `not validated yet: ${checked.unchecked}`;
-  return { ...prepared, standing: { kind: 'ready', change: { ...change, notes: [...change.notes, note] } } };
+  return { ...prepared, status: { kind: 'ready', change: { ...change, notes: [...change.notes, note] } } };
 }
 
 /** A folder or an edit can change the Kubernetes version too, so it needs the same checks as an upgrade. */
@@ -134,7 +134,7 @@ async function buildNodeChange(
   const text = task.upgrade
     ? (await import('./from-upgrade.ts')).buildConfigForUpgrade(task.upgrade, node, current, options.releases)
     : folder
-      ? (await import('./from-folder.ts')).buildConfigFromFolder({ folder, node, there: current, task, publicKeyOf })
+      ? (await import('./from-folder.ts')).buildConfigFromFolder({ folder, node, current, task, publicKeyOf })
       : await editedText(node.address, current.kept);
   const prepared = await checkKubernetesVersions(options, task, node, current, text);
   if ('kind' in prepared) return prepared;
@@ -145,7 +145,7 @@ async function buildNodeChange(
     talosVersion,
     publicKeyOf,
   });
-  return 'standing' in change ? validateChange(options, change, { node, kept: current.kept }, signal) : change;
+  return 'status' in change ? validateChange(options, change, { node, kept: current.kept }, signal) : change;
 }
 
 /** Returns why a node is not responding, or null if it responds or has only missed its last response. */
@@ -202,7 +202,7 @@ export function createConfigPreparer(options: ConfigPreparerOptions): ConfigPrep
   const { surveyStore } = options;
   const texts = new Map<string, string>();
   const saveStatus = (address: string, prepared: PreparedChange | UnreadyStatus): void => {
-    const status = 'standing' in prepared ? prepared.standing : prepared;
+    const status = 'status' in prepared ? prepared.status : prepared;
     updateSurvey(surveyStore, (survey) => ({
       ...survey,
       changes: { ...survey.changes, [address]: status },

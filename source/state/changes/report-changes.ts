@@ -72,7 +72,7 @@ function updateTrackedHealth(
   observations: HealthByKey,
   at: number,
   steadyMs: number,
-  tellsNew: boolean,
+  reportsNew: boolean,
 ): TrackedHealth {
   const next = new Map<string, TrackedChange<HealthObservation>>();
   for (const key of new Set([...tracked.keys(), ...observations.keys()])) {
@@ -80,8 +80,8 @@ function updateTrackedHealth(
     const observation = observations.get(key);
     // While the health is unknown, the previous state is kept.
     const followed = observation === null ? before : trackObservation(before, observation ?? null, at, steadyMs);
-    if (!followed || (followed.now === null && followed.told === null)) continue;
-    next.set(key, before || tellsNew ? followed : markReported(followed));
+    if (!followed || (followed.now === null && followed.reported === null)) continue;
+    next.set(key, before || reportsNew ? followed : markReported(followed));
   }
   return next;
 }
@@ -109,7 +109,7 @@ export function reportHealthChanges(options: ChangeReporterOptions): () => void 
 
   /** Returns the change if it should be reported now. */
   const settle = (key: string, followed: TrackedChange<HealthObservation>, at: number): NoticedChange | null => {
-    const change = { before: followed.told, now: followed.now, since: getChangeStartTime(followed) };
+    const change = { before: followed.reported, now: followed.now, since: getChangeStartTime(followed) };
     const decision = decideReport(key, change);
     if (decision === 'wait') {
       waiting.set(key, at + recheckDelayMs);

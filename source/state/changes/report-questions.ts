@@ -30,7 +30,7 @@ export function remindOfUnansweredQuestions({ run, awayMs, timeoutMs, notify }: 
     if (key === currentKey) return;
     currentKey = key;
     clearTimeout(timer);
-    if (awaited) wait(awaited.words, timeoutMs);
+    if (awaited) wait(awaited.text, timeoutMs);
   };
 
   checkRun();

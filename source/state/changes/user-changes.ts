@@ -29,7 +29,7 @@ const recoveryGraceMs = 60_000;
 function listRunOperations(view: RunView | undefined): readonly NodeOperation[] {
   const state = view && 'run' in view ? view.run?.state : undefined;
   const turn = state?.phase === 'ended' ? null : state && getCurrentStep(state);
-  return state && turn && turn.own.starts > 0 ? [[turn.node.address, isDownAfterTask(turn.task)]] : [];
+  return state && turn && turn.nodeState.starts > 0 ? [[turn.node.address, isDownAfterTask(turn.task)]] : [];
 }
 
 function listActionOperations(state: ActionState | null): readonly NodeOperation[] {

@@ -28,23 +28,23 @@ export async function checkContext(
   { endpoints, nodes }: ClusterAddresses,
   signal: AbortSignal,
 ): Promise<ContextCheck> {
-  const asked = nodes.slice(0, maxNodesToCheck);
+  const requestedNodes = nodes.slice(0, maxNodesToCheck);
   let reason = 'no endpoints';
   for (const endpoint of endpoints.slice(0, maxEndpointsToTry)) {
     const via: RequestOptions = { endpoint, timeoutMs: contextCallTimeoutMs, signal };
-    const versions = await client.readFact('version', asked, via);
+    const versions = await client.readFact('version', requestedNodes, via);
     if (versions.values.size === 0) {
       reason = explainEmptyReading(versions);
       continue;
     }
     const status = await client.readFact('machineStatus', [...versions.values.keys()], via);
     return assessContext({
-      asked,
+      requestedNodes,
       versions: new Map([...versions.values].map(([node, { talosVersion }]) => [node, talosVersion])),
       ready: new Map([...status.values].map(([node, { ready }]) => [node, ready])),
     });
   }
-  return { kind: 'unknown', why: reason };
+  return { kind: 'unknown', reason };
 }
 
 /** The number is limited because each check needs a process. */
@@ -54,7 +54,7 @@ const checkIntervalMs = 60_000;
 export interface ResolvedContext {
   readonly entry: ContextEntry;
   /** Runs a live check of the cluster. It is null if such a check would add nothing to what the entry already shows. */
-  readonly ask: ((signal: AbortSignal) => Promise<ContextCheck>) | null;
+  readonly runCheck: ((signal: AbortSignal) => Promise<ContextCheck>) | null;
 }
 
 /** The messages of errors thrown by these methods are shown to the user. */
@@ -98,19 +98,19 @@ export function createContextList(finder: ContextResolver): ContextListStore {
     store.setState({ entries, failure: null });
     const resolved: ResolvedContext[] = [];
     for (const one of listed) {
-      const { entry, ask } = await finder.find(one);
+      const { entry, runCheck } = await finder.find(one);
       if (signal.aborted) return;
-      resolved.push({ entry, ask });
+      resolved.push({ entry, runCheck });
       updateEntry(
         entry.name,
-        ask === null ? entry : { ...entry, check: findPreviousEntry(entry.name)?.check ?? entry.check },
+        runCheck === null ? entry : { ...entry, check: findPreviousEntry(entry.name)?.check ?? entry.check },
       );
     }
     const limit = pLimit(maxConcurrentChecks);
-    const checks = resolved.map(({ entry, ask }) =>
+    const checks = resolved.map(({ entry, runCheck }) =>
       limit(async () => {
-        if (ask === null || signal.aborted) return;
-        const check = await ask(signal);
+        if (runCheck === null || signal.aborted) return;
+        const check = await runCheck(signal);
         if (!signal.aborted) updateEntry(entry.name, { check });
       }),
     );

@@ -34,7 +34,7 @@ export interface DeployState {
   /** The addresses are in the order in which the user gave them. */
   readonly addresses: readonly string[];
   /** The key is the address. A machine has no entry until its first read finishes. */
-  readonly seen: Readonly<Record<string, DeployObservation>>;
+  readonly observations: Readonly<Record<string, DeployObservation>>;
   /** The hardware of the machines that are waiting for a configuration. */
   readonly machines: Readonly<Record<string, BareMachine>>;
   /** The fingerprints of the machines' certificates, as shown on their consoles. */
@@ -46,40 +46,40 @@ export interface DeployState {
   /** A description of the current operation, such as "sending ryzen its configuration". */
   readonly busy: string | null;
   /** The failure of the last operation, if it failed. */
-  readonly trouble: Failure | null;
+  readonly lastFailure: Failure | null;
 }
 
 /** `record` is a deployment to resume, or null for a new one. */
 export const createInitialDeployState = (record: DeployRecord | null): DeployState => ({
   addresses: record?.machines.map(({ address }) => address) ?? [],
-  seen: {},
+  observations: {},
   machines: {},
   fingerprints: {},
   files: null,
   record,
   busy: null,
-  trouble: null,
+  lastFailure: null,
 });
 
 /** Also discards the machine's data, so that it is read afresh if it is added again. */
 export function withoutMachine(
-  { addresses, seen, machines, fingerprints }: DeployState,
+  { addresses, observations, machines, fingerprints }: DeployState,
   address: string,
 ): Partial<DeployState> {
   const insecureResponse = <T>(all: Readonly<Record<string, T>>): Readonly<Record<string, T>> =>
     Object.fromEntries(Object.entries(all).filter(([one]) => one !== address));
   return {
     addresses: addresses.filter((one) => one !== address),
-    seen: insecureResponse(seen),
+    observations: insecureResponse(observations),
     machines: insecureResponse(machines),
     fingerprints: insecureResponse(fingerprints),
   };
 }
 
 /** Returns the record's machines with their last observed state. */
-export const listDeployedMachines = ({ record, seen, busy }: DeployState): readonly DeployedMachine[] =>
+export const listDeployedMachines = ({ record, observations, busy }: DeployState): readonly DeployedMachine[] =>
   (record?.machines ?? []).map(({ address, hostname, role, isLeftOut, configuredAt }) => {
-    const { situation: last = 'installing', member = null } = seen[address] ?? {};
+    const { situation: last = 'installing', member = null } = observations[address] ?? {};
     // A stale "waiting" becomes "installing" once sending is over. `configuredAt` is already set during the sending.
     const isSent = configuredAt !== null && busy === null;
     const situation = last === 'waiting' && isSent ? 'installing' : last;
@@ -96,11 +96,11 @@ export const listDeployedMachines = ({ record, seen, busy }: DeployState): reado
 
 /** `now` is in ms since the epoch. */
 export function getNextDeployStep(state: DeployState, now: number): DeployStep {
-  const { record, seen, machines, fingerprints } = state;
+  const { record, observations, machines, fingerprints } = state;
   // Waits for each fingerprint, which is shown before sending, or for the hardware if the fingerprint is unreadable.
   const isRead = ({ address }: { readonly address: string }): boolean =>
-    seen[address] !== undefined &&
-    (seen[address].situation !== 'waiting' || (fingerprints[address] ?? machines[address]) !== undefined);
-  if (!record?.machines.every(isRead)) return { kind: 'wait', words: 'Connecting to the machines' };
+    observations[address] !== undefined &&
+    (observations[address].situation !== 'waiting' || (fingerprints[address] ?? machines[address]) !== undefined);
+  if (!record?.machines.every(isRead)) return { kind: 'wait', text: 'Connecting to the machines' };
   return decideNextDeployStep(listDeployedMachines(state), record, now);
 }

@@ -157,17 +157,17 @@ export function createDeployment(tools: DeployDependencies, unfinished: DeployRe
 
   async function runExclusively(busy: string, work: () => Promise<Failure | null>): Promise<boolean> {
     if (store.getState().busy !== null) return false;
-    store.setState({ busy, trouble: null });
-    const trouble = await work().catch(errorToFailure);
-    store.setState({ busy: null, trouble });
+    store.setState({ busy, lastFailure: null });
+    const lastFailure = await work().catch(errorToFailure);
+    store.setState({ busy: null, lastFailure });
     pollSoon();
-    return trouble === null;
+    return lastFailure === null;
   }
 
   async function sendConfiguration(machine: DeployedMachineRecord): Promise<Failure | null> {
     const { address, hostname } = machine;
     const command = ['talosctl', 'apply-config', '--insecure', '-n', address, '-f', `${hostname}.yaml`];
-    if ((await maintenance.look(address, signal)) !== 'answers') {
+    if ((await maintenance.probe(address, signal)) !== 'answers') {
       const message = `${hostname} is no longer waiting for a configuration`;
       return { kind: 'other', message, hint: 'Nothing was sent. Its row shows its new state.' };
     }
@@ -198,7 +198,9 @@ export function createDeployment(tools: DeployDependencies, unfinished: DeployRe
     planFiles: (choices) =>
       runExclusively('comparing the folder', async () => {
         const isListed = store.getState().addresses.includes(choices.cluster.endpoint ?? '');
-        const conflict = await findVirtualIpConflict(choices, isListed, (address) => maintenance.look(address, signal));
+        const conflict = await findVirtualIpConflict(choices, isListed, (address) =>
+          maintenance.probe(address, signal),
+        );
         if (conflict) return conflict;
         store.setState({ files: await tools.planFiles(choices, listChosenMachines(choices)) });
         return null;
@@ -218,7 +220,7 @@ export function createDeployment(tools: DeployDependencies, unfinished: DeployRe
           throw error;
         }
       }),
-    clearFailure: () => store.setState({ trouble: null }),
+    clearFailure: () => store.setState({ lastFailure: null }),
     step: () => getNextDeployStep(store.getState(), now()),
     async configure(address) {
       const machine = findMachine(address);
@@ -236,7 +238,7 @@ export function createDeployment(tools: DeployDependencies, unfinished: DeployRe
         }),
       ),
     again(address) {
-      const isBack = store.getState().seen[address]?.situation === 'returned';
+      const isBack = store.getState().observations[address]?.situation === 'returned';
       changeMachine(address, { isLeftOut: false, ...(isBack ? { configuredAt: null } : {}) });
       pollSoon();
     },

@@ -29,7 +29,7 @@ const findKubeletCrash = (services: readonly TalosService[] | undefined): UnmetC
 
 /** Talks to configured machines. Each one is its own endpoint, because no other machine may be running yet. */
 export interface MemberClient {
-  look(address: string, signal: AbortSignal): Promise<MemberObservation>;
+  observe(address: string, signal: AbortSignal): Promise<MemberObservation>;
   /**
    * Starts etcd on a control plane. This must happen only once per cluster.
    * @param others - the other machines' names. The address may now belong to one of them, and bootstrapping a second
@@ -79,7 +79,7 @@ export function createMemberClient(client: Pick<TalosClient, 'readFact' | 'act'>
   }
 
   return {
-    async look(address, signal) {
+    async observe(address, signal) {
       const callOptions = via(address, readTimeoutMs, signal);
       const { values, errors, endpointFailure } = await client.readFact('machineStatus', [address], callOptions);
       const status = values.get(address);
@@ -139,8 +139,8 @@ export function watchMachines(options: MachineWatchOptions): () => void {
   const missed = new Set<string>();
 
   async function observeMember(address: string): Promise<MemberObservation | null> {
-    const observation = (await options.members()?.look(address, signal)) ?? null;
-    const last = store.getState().seen[address]?.member ?? null;
+    const observation = (await options.members()?.observe(address, signal)) ?? null;
+    const last = store.getState().observations[address]?.member ?? null;
     const isSlow = last?.response === 'answers' && observation?.response === 'silent' && !missed.has(address);
     if (isSlow) missed.add(address);
     else missed.delete(address);
@@ -164,14 +164,14 @@ export function watchMachines(options: MachineWatchOptions): () => void {
   async function observeMachine(address: string): Promise<void> {
     const member = await observeMember(address);
     const isKnown = member?.response === 'answers' || member?.response === 'expired';
-    const insecureResponse = isKnown ? 'configured' : await maintenance.look(address, signal);
+    const insecureResponse = isKnown ? 'configured' : await maintenance.probe(address, signal);
     if (signal.aborted) return;
-    const { record, machines, seen: before } = store.getState();
+    const { record, machines, observations: before } = store.getState();
     const configuredAt = record?.machines.find((one) => one.address === address)?.configuredAt ?? null;
     const since = configuredAt === null ? null : now() - configuredAt;
     const observed = getMachineDeployState(member?.response ?? 'unknown', insecureResponse, since, member?.stage);
     const situation = debounceDeployState(before[address]?.situation, observed, insecureResponse);
-    store.setState(({ seen }) => ({ seen: { ...seen, [address]: { situation, member } } }));
+    store.setState(({ observations }) => ({ observations: { ...observations, [address]: { situation, member } } }));
     const hasStarted = !machines[address] || !isWithoutConfiguration(before[address]?.situation);
     if (isWithoutConfiguration(situation) && hasStarted) await inspect(address);
   }

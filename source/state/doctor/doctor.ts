@@ -48,12 +48,12 @@ export interface DoctorOptions {
   readonly client: Pick<TalosClient, 'readPart'>;
   readonly readFromNodes: FailoverChannel['readFromNodes'];
   /** Probes a machine without the talosconfig. */
-  readonly look: (address: string, signal: AbortSignal) => Promise<InsecureProbeResult>;
+  readonly probe: (address: string, signal: AbortSignal) => Promise<InsecureProbeResult>;
   /** @throws AppError if Kubernetes cannot be reached. */
   readonly readWarnings: (signal: AbortSignal, isSmall: boolean) => Promise<readonly PodWarning[]>;
   readonly readChanges: () => readonly PastChange[];
   /** Reads this program's journals to find out how to revert an upgrade. */
-  readonly readWayBack: (signal: AbortSignal) => Promise<KubernetesRollback | null>;
+  readonly readRollback: (signal: AbortSignal) => Promise<KubernetesRollback | null>;
   readonly readUnexpectedBoots?: (since: number, signal: AbortSignal) => Promise<DoctorState['stops']>;
   /** Updates the API servers' status from the first pass. Only `read` needs this, as a live view refreshes it itself. */
   readonly checkApiServers?: (firstPass: Promise<DoctorState['nodes']>) => Promise<void>;
@@ -79,7 +79,7 @@ export const initialDoctorState: DoctorState = {
   warnings: loadingState,
   insecureResponses: {},
   changes: [],
-  wayBack: null,
+  kubernetesRollback: null,
   stops: new Map(),
   muted: [],
   reading: null,
@@ -100,12 +100,14 @@ async function loadUnexpectedStops(options: DoctorOptions, store: DoctorStore, s
 }
 
 async function probeUnresponsiveNodes(
-  { cluster, look }: DoctorOptions,
+  { cluster, probe }: DoctorOptions,
   store: DoctorStore,
   signal: AbortSignal,
 ): Promise<void> {
   const silent = selectNodes(cluster.getState().nodes).filter(isUnresponsive).slice(0, maxInsecureProbes);
-  const results = await Promise.all(silent.map(async ({ address }) => [address, await look(address, signal)] as const));
+  const results = await Promise.all(
+    silent.map(async ({ address }) => [address, await probe(address, signal)] as const),
+  );
   if (!signal.aborted) store.setState({ insecureResponses: Object.fromEntries(results) });
 }
 
@@ -126,8 +128,8 @@ export function createDoctor(options: DoctorOptions): DoctorController {
     );
     if (signal.aborted || nodes.length === 0) return;
     store.setState({ reading: part });
-    const words = word === undefined ? [] : [word];
-    const results = await readTabs(nodes, [{ part, words }], { client, readFromNodes, signal, now });
+    const args = word === undefined ? [] : [word];
+    const results = await readTabs(nodes, [{ part, args }], { client, readFromNodes, signal, now });
     if (!signal.aborted) store.setState({ nodes: mergeReadings(store.getState().nodes, results) });
   }
 
@@ -144,7 +146,7 @@ export function createDoctor(options: DoctorOptions): DoctorController {
     );
     await readParts(planSecondPass(selectDiagnosedNodes(cluster.getState(), store.getState()), unhealthy), signal);
     if (signal.aborted || !collectFindings(checks).some(isComponentFinding)) return;
-    store.setState({ wayBack: await options.readWayBack(signal) });
+    store.setState({ kubernetesRollback: await options.readRollback(signal) });
   }
 
   async function readLogs(signal: AbortSignal): Promise<void> {

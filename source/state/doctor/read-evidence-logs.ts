@@ -1,7 +1,7 @@
 import { type LogToRead, maxEvidenceLogs } from '../../domain/doctor/evidence-logs.ts';
 import { getPartKey, type TabsState } from '../tabs/tab-store.ts';
 
-const getLogKey = ({ part, name }: LogToRead): string => getPartKey({ part, words: [name] });
+const getLogKey = ({ part, name }: LogToRead): string => getPartKey({ part, args: [name] });
 
 /** Reads the logs of failing components in rounds, each log once per node. Returns the keys of the needed logs. */
 export async function readEvidenceLogs(

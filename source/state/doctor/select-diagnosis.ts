@@ -30,7 +30,7 @@ export interface DoctorState {
   /** The changes that were made with this program, oldest first. */
   readonly changes: readonly PastChange[];
   /** How to revert a Kubernetes upgrade. It is read only if there is a problem that such an upgrade could have caused. */
-  readonly wayBack: KubernetesRollback | null;
+  readonly kubernetesRollback: KubernetesRollback | null;
   /** This maps each address to the boots that followed an unexpected stop. */
   readonly stops: ReadonlyMap<string, readonly KnownBoot[]>;
   /** The findings that the user has accepted. See `isFindingMuted`. */
@@ -59,10 +59,13 @@ export function selectDiagnosedNodes(
 }
 
 function computeDiagnosis(cluster: ClusterState, read: DoctorState): Diagnosis {
-  const { warnings, wayBack, stops, muted } = read;
+  const { warnings, kubernetesRollback, stops, muted } = read;
   const changes = mapChangesToNodes(read.changes, selectNodes(cluster.nodes));
   const diagnosedNodes = selectDiagnosedNodes(cluster, read);
-  return diagnoseCluster({ ...toDoctorInput(cluster), diagnosedNodes, warnings, changes, wayBack, stops }, muted);
+  return diagnoseCluster(
+    { ...toDoctorInput(cluster), diagnosedNodes, warnings, changes, kubernetesRollback, stops },
+    muted,
+  );
 }
 
 const memoizedDiagnosis = memoize((cluster: ClusterState) =>
@@ -84,7 +87,7 @@ export function selectLogsToRead(cluster: ClusterState, read: DoctorState, round
   );
   const diagnosedNodes = selectDiagnosedNodes(cluster, read);
   // Logs of running services are read only if nothing serious is wrong, because in an outage they all have errors.
-  const seemsHealthy = !shown.some(({ gravity }) => gravity === 'bad');
+  const seemsHealthy = !shown.some(({ severity }) => severity === 'bad');
   const running = seemsHealthy && round === 0 ? listStormLogsToRead(diagnosedNodes, shown) : [];
   return [...planLogReads(shown, diagnosedNodes, round), ...running];
 }

@@ -141,19 +141,19 @@ const getEntryDocuments = ({ documents, layers }: FolderConfig) => layers?.flat(
 function convertToEntryLayout(
   node: NodeRecord,
   entry: FolderConfig,
-  there: ActiveAndDiskConfigs,
+  current: ActiveAndDiskConfigs,
   convertLayout: LayoutConverter | null,
-): { readonly there: ActiveAndDiskConfigs; readonly oldForm: readonly string[] | null } {
+): { readonly current: ActiveAndDiskConfigs; readonly oldForm: readonly string[] | null } {
   const { hostname, role, address } = toMatchedNode(node);
   const convert = (one: ActiveAndDiskConfigs['disk']) =>
     one?.documents && convertLayout?.(getEntryDocuments(entry), one.documents, { name: hostname ?? address, role });
-  const [active, disk] = [convert(there.active), convert(there.disk)];
-  if (!active && !disk) return { there, oldForm: null };
-  const own = disk ?? (there.disk?.documents ? null : active);
+  const [active, disk] = [convert(current.active), convert(current.disk)];
+  if (!active && !disk) return { current, oldForm: null };
+  const own = disk ?? (current.disk?.documents ? null : active);
   return {
-    there: {
-      active: there.active && { ...there.active, ...(active && { documents: active.documents }) },
-      disk: there.disk && { ...there.disk, ...(disk && { documents: disk.documents }) },
+    current: {
+      active: current.active && { ...current.active, ...(active && { documents: active.documents }) },
+      disk: current.disk && { ...current.disk, ...(disk && { documents: disk.documents }) },
     },
     oldForm: own?.kinds ?? null,
   };
@@ -170,14 +170,14 @@ export async function compareNodesWithFolder(
 
   function compare(node: NodeRecord, entry: FolderConfig, own: ActiveAndDiskConfigs): NodeComparison {
     const { file, locate } = entry;
-    const { there, oldForm } = convertToEntryLayout(node, entry, own, convertLayout);
-    const { drift, missing } = compareNodeWithFolder(node, entry, there, publicKeyOf);
+    const { current, oldForm } = convertToEntryLayout(node, entry, own, convertLayout);
+    const { drift, missing } = compareNodeWithFolder(node, entry, current, publicKeyOf);
     if (!drift) return { kind: 'unread', reason: 'no configuration' };
     return {
       kind: 'compared',
       file,
       // Uses the unconverted configuration, because converting would hide a staged or trial change of layout alone.
-      drift: there === own ? drift : { ...drift, pending: detectPendingConfig(own, publicKeyOf) },
+      drift: current === own ? drift : { ...drift, pending: detectPendingConfig(own, publicKeyOf) },
       // The old layout is not flagged if the folder was only partly read, because the intended layout is then unknown.
       ...(oldForm && drift.isThisCluster && !missing && { oldForm }),
       ...(missing && { isPart: true, missing }),

@@ -48,8 +48,8 @@ const firstReadTimeoutMs = 60_000;
 const nodeListTimeoutMs = 2000;
 
 const podPartRequests = [
-  { part: 'pods', words: [] },
-  { part: 'staticPods', words: [] },
+  { part: 'pods', args: [] },
+  { part: 'staticPods', args: [] },
 ] as const;
 
 /** If listing the Node objects fails in one of these ways, the API servers may be the cause. */

@@ -24,8 +24,8 @@ export interface HealthRunner {
 }
 
 /** The health check needs a responding control plane, because it never runs through a worker. */
-function getNoControlPlaneFailure({ trouble }: ClusterState): Failure {
-  if (trouble) return trouble;
+function getNoControlPlaneFailure({ accessFailure }: ClusterState): Failure {
+  if (accessFailure) return accessFailure;
   return {
     kind: 'unavailable',
     message: 'this needs a control plane, and none is responding',

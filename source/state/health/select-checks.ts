@@ -11,7 +11,7 @@ export const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] 
     now: state.clock,
     nodes: selectNodes(state.nodes),
     etcd: selectEtcd(state),
-    trouble: state.trouble,
+    accessFailure: state.accessFailure,
     certificateNotAfter: state.certificateNotAfter,
   }),
 );

@@ -40,7 +40,7 @@ export interface KubeconfigState {
   /** The reason why the kubeconfig could not be read from the cluster. */
   readonly failure: Failure | null;
   /** The preview of the last request, or null while that is being checked. */
-  readonly look: KubeconfigPreview | null;
+  readonly preview: KubeconfigPreview | null;
 }
 
 /** The result of writing, or the reason why nothing was written. */
@@ -52,8 +52,8 @@ export type KubeconfigWriteResult =
 export interface KubeconfigExporter extends DataSource<KubeconfigState> {
   open(): Promise<void>;
   /** Checks what a request would do. */
-  look(request: KubeconfigRequest): Promise<void>;
-  /** Writes the kubeconfig as the last `look` previewed it. Concurrent calls share the same write. */
+  loadPreview(request: KubeconfigRequest): Promise<void>;
+  /** Writes the kubeconfig as the last `loadPreview` previewed it. Concurrent calls share the same write. */
   write(): Promise<KubeconfigWriteResult>;
   /** Returns the whole kubeconfig, for standard output only, or null if it has not been read. */
   print(contextName: string | null): string | null;
@@ -75,7 +75,7 @@ export interface ExporterOptions {
   readonly now: () => number;
 }
 
-const initialKubeconfigState: KubeconfigState = { isReading: false, offered: null, failure: null, look: null };
+const initialKubeconfigState: KubeconfigState = { isReading: false, offered: null, failure: null, preview: null };
 
 const controlPlaneTimeoutMs = 30_000;
 
@@ -165,13 +165,13 @@ export function createKubeconfigExporter(options: ExporterOptions): KubeconfigEx
     previewCount += 1;
     const own = previewCount;
     checked = null;
-    store.setState({ look: null });
+    store.setState({ preview: null });
     let result: KubeconfigPreview;
     try {
       const target = await readTargetFile(request.path);
       if (own !== previewCount || !offer) return;
       const { text } = target;
-      const isSummarised = text !== null && request.way === 'merge';
+      const isSummarised = text !== null && request.mode === 'merge';
       const existing = isSummarised ? offer.summarise(text) : text === null ? null : emptyKubeconfigSummary;
       const plan = planKubeconfig(offer.offered, existing, request, await readOtherKubeconfigs(target, listed, offer));
       if (own !== previewCount) return;
@@ -180,14 +180,14 @@ export function createKubeconfigExporter(options: ExporterOptions): KubeconfigEx
     } catch (error) {
       result = { request, path: request.path, plan: null, problem: describeError(error) };
     }
-    if (own === previewCount) store.setState({ look: result });
+    if (own === previewCount) store.setState({ preview: result });
   }
 
   async function write(): Promise<KubeconfigWriteResult> {
     if (!offer || !checked) return { problem: 'not checked yet' };
     const { target, plan } = checked;
     if (plan.blocked !== null) return { problem: plan.blocked };
-    const isOwn = store.getState().look?.request.way === 'own';
+    const isOwn = store.getState().preview?.request.mode === 'own';
     try {
       const text = offer.merged(isOwn ? null : target.text, plan);
       const backupSuffix = plan.replaces ? `.bak-${formatFileTimestamp(now())}` : null;
@@ -201,7 +201,7 @@ export function createKubeconfigExporter(options: ExporterOptions): KubeconfigEx
   return {
     getState: store.getState,
     subscribe: store.subscribe,
-    look: preview,
+    loadPreview: preview,
     async open() {
       session.abort();
       const own = new AbortController();
@@ -222,7 +222,7 @@ export function createKubeconfigExporter(options: ExporterOptions): KubeconfigEx
     },
     print(contextName) {
       if (!offer) return null;
-      const preferences = { way: 'own', contextName, makesCurrent: true, overwrites: false } as const;
+      const preferences = { mode: 'own', contextName, makesCurrent: true, overwrites: false } as const;
       return offer.merged(null, planKubeconfig(offer.offered, null, preferences));
     },
     close() {

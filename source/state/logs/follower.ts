@@ -53,10 +53,10 @@ type RetryBackoff = ReturnType<typeof createBackoff>;
 
 /** Reports to the logs why their process ended. Returns null if the whole program is exiting. */
 function reportStreamEnd(tracks: readonly LogTrack[], end: StreamResult): { readonly isSlow: boolean } | null {
-  const interruptions = tracks.map((track) => ({ track, trouble: explainLogStreamEnd(end, track.source) }));
-  for (const { track, trouble } of interruptions) if (trouble) track.interrupt(trouble.error);
-  if (interruptions.every(({ trouble }) => trouble === null)) return null;
-  return { isSlow: interruptions.every(({ trouble }) => trouble?.slow ?? true) };
+  const interruptions = tracks.map((track) => ({ track, interruption: explainLogStreamEnd(end, track.source) }));
+  for (const { track, interruption } of interruptions) if (interruption) track.interrupt(interruption.error);
+  if (interruptions.every(({ interruption }) => interruption === null)) return null;
+  return { isSlow: interruptions.every(({ interruption }) => interruption?.slow ?? true) };
 }
 
 /**
@@ -76,8 +76,8 @@ async function handleNodeError(
   if (!nodeError) return false;
   if (!nodeError.isNamed) await abortableDelay(firstLineTimeoutMs, processSignal);
   if (processSignal.aborted) return false;
-  const lost = tracks.filter((track) => (nodeError.isNamed ? nodeError.of(track.source) : !track.hasLines));
-  const interruptions = lost.map((track) => ({ track, ...nodeError.trouble(track.source) }));
+  const lost = tracks.filter((track) => (nodeError.isNamed ? nodeError.appliesTo(track.source) : !track.hasLines));
+  const interruptions = lost.map((track) => ({ track, ...nodeError.toInterruption(track.source) }));
   for (const { track, error } of interruptions) track.interrupt(error);
   await abortableDelay(
     backoff.next(interruptions.length > 0 && interruptions.every(({ slow }) => slow)),
@@ -124,10 +124,10 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
   const renew = (): void => renewal.abort();
   /** The stream is kept as long as lines arrive, because a new one could miss some. */
   async function restartIfSilent(track: LogTrack): Promise<void> {
-    const { heard } = track;
+    const { receivedLines } = track;
     const running = currentProcess;
     if (running) await abortableDelay(livenessTimeoutMs, running.signal);
-    if (currentProcess === null || (running === currentProcess && track.heard === heard)) renew();
+    if (currentProcess === null || (running === currentProcess && track.receivedLines === receivedLines)) renew();
   }
   const touch = (): void => {
     last = { monotonic: performance.now(), epoch: Date.now() };

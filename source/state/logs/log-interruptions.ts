@@ -58,9 +58,9 @@ export function explainLogStreamEnd({ stderr, failure }: StreamResult, source: L
 
 /** An error that a running process reports about one of its nodes, which it may not name. */
 export interface NodeLogError {
-  readonly of: (source: LogSource) => boolean;
+  readonly appliesTo: (source: LogSource) => boolean;
   readonly isNamed: boolean;
-  readonly trouble: (source: LogSource) => LogInterruption;
+  readonly toInterruption: (source: LogSource) => LogInterruption;
 }
 
 /** Parses one line of a process's standard error. Returns null if the line is not about a node. */
@@ -70,6 +70,10 @@ export function parseNodeLogError(line: string, sources: readonly LogSource[]): 
   const [named] = byNode;
   const failure = named?.[1] ?? unnamed[0];
   if (!failure) return null;
-  const of = (source: LogSource): boolean => source.address === named?.[0] || isFailureOfSource(source, failure);
-  return { of, isNamed: sources.some(of), trouble: (source) => toLogInterruption(failure, source) };
+  const appliesTo = (source: LogSource): boolean => source.address === named?.[0] || isFailureOfSource(source, failure);
+  return {
+    appliesTo,
+    isNamed: sources.some(appliesTo),
+    toInterruption: (source) => toLogInterruption(failure, source),
+  };
 }

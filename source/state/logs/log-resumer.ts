@@ -64,7 +64,7 @@ export function createLogResumer(kind: LogKind, ledger: LogRecorder) {
   let hasRequestedLong = false;
   let recovery: 'none' | 'needed' | 'tried' = 'none';
   /** This records when the interruption started, and whether the user was told about it. */
-  let interruption: { readonly from: number; readonly isTold: boolean } | null = null;
+  let interruption: { readonly from: number; readonly isReported: boolean } | null = null;
 
   /** Appends the pending lines from this index on, which are the new ones. */
   function flushPending(from: number): void {
@@ -96,13 +96,13 @@ export function createLogResumer(kind: LogKind, ledger: LogRecorder) {
   function applyVerdict(verdict: OverlapResult): void {
     if (verdict === 'undecided') return;
     if (verdict === 'apart' && requestMoreBacklog()) return;
-    const { from, isTold } = interruption ?? { from: Date.now(), isTold: false };
+    const { from, isReported } = interruption ?? { from: Date.now(), isReported: false };
     if (verdict === 'apart') {
       ledger.markMissing(from);
       flushPending(0);
       return;
     }
-    if (isTold) ledger.markResumed(from);
+    if (isReported) ledger.markResumed(from);
     ledger.noteBoot();
     flushPending(verdict.known);
   }
@@ -135,10 +135,10 @@ export function createLogResumer(kind: LogKind, ledger: LogRecorder) {
       // A short read is not waited for, because if it finds no overlap, a long read follows anyway.
       applyVerdict(join.silent(mayStall && (hasRequestedLong || kind === 'kernel')));
     },
-    interrupt(isTold: boolean): void {
+    interrupt(isAlreadyReported: boolean): void {
       ledger.learnBoot();
-      const { from, isTold: wasReported } = interruption ?? { from: Date.now(), isTold: false };
-      interruption = { from, isTold: isTold || wasReported };
+      const { from, isReported: wasReported } = interruption ?? { from: Date.now(), isReported: false };
+      interruption = { from, isReported: isAlreadyReported || wasReported };
     },
     /** Call this when lines arrive but there are no known lines to compare them with. */
     flows(): void {

@@ -51,9 +51,9 @@ export async function watchContainerReplacement(options: SuccessorWatchOptions):
   };
 
   while (!signal.aborted) {
-    const { heard } = track;
+    const { receivedLines } = track;
     await abortableDelay(interval, signal);
-    const isSilent = track.heard === heard;
+    const isSilent = track.receivedLines === receivedLines;
     interval = isSilent ? Math.min(checkIntervalRangeMs.max, 2 * interval) : checkIntervalRangeMs.min;
     const listed = isSilent ? await list() : null;
     if (listed !== null && !signal.aborted) compare(listed);

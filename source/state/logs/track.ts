@@ -26,7 +26,7 @@ export interface LogTrack {
   /** Whether the current process has printed anything. */
   readonly hasLines: boolean;
   /** The total number of lines that this log's processes have printed. */
-  readonly heard: number;
+  readonly receivedLines: number;
   /** This is true until it is known where the incoming lines continue the known ones. */
   readonly isJoining: boolean;
   /** This is true if the lines do not overlap the known ones, so the process must restart with a long tail. */
@@ -160,7 +160,7 @@ export function createLogTrack(options: LogTrackOptions): LogTrack {
     get hasLines() {
       return hasLines;
     },
-    get heard() {
+    get receivedLines() {
       return heard;
     },
     get isJoining() {

@@ -181,12 +181,12 @@ export class GaugeReader {
   }
 
   /** Resolves to null once the reader has stopped. */
-  #read<K extends PartName>(part: K, words: readonly string[], addresses: readonly string[]) {
+  #read<K extends PartName>(part: K, args: readonly string[], addresses: readonly string[]) {
     const { client, channel } = this.#options;
     const { signal } = this.#abort;
     return this.#limit(async () => {
       if (signal.aborted) return null;
-      const reading = channel.readFromNodes(addresses, (nodes, via) => client.readPart({ part, words }, nodes, via), {
+      const reading = channel.readFromNodes(addresses, (nodes, via) => client.readPart({ part, args }, nodes, via), {
         signal,
       });
       return (await reading) as Reading<PartValue<K>>;
@@ -198,7 +198,7 @@ export class GaugeReader {
       const reading = await this.#read(part, words, [address]);
       const value = reading?.values.get(address);
       if (value !== undefined) return { value };
-      return reading?.errors.get(address)?.answered ? 'refused' : 'failed';
+      return reading?.errors.get(address)?.isFromNode ? 'refused' : 'failed';
     };
   }
 

@@ -79,7 +79,7 @@ export function startLoadSampler({ store, client, channel, isWatched }: LoadSamp
     reading.add(address);
     const { values } = await channel.readFromNodes(
       [address],
-      (nodes, via) => client.readPart({ part: 'kernelCpu', words: [] }, nodes, via),
+      (nodes, via) => client.readPart({ part: 'kernelCpu', args: [] }, nodes, via),
       { signal: abort.signal },
     );
     reading.delete(address);

@@ -30,8 +30,8 @@ export function startMeterRecorder(
       return meters === state.meters ? state : { ...state, meters };
     });
   const record = (): void =>
-    change((meters, { nodes, clock, trouble }) =>
-      recordMeters(meters, { nodes, clock, freshMs, canSee: trouble === null }),
+    change((meters, { nodes, clock, accessFailure }) =>
+      recordMeters(meters, { nodes, clock, freshMs, canSee: accessFailure === null }),
     );
 
   record();

@@ -44,15 +44,15 @@ export function selectControlPlanesToTry(
     return ordered.slice(0, maxControlPlanesToTry).map(({ address }) => address);
   }
   // One unreachable node says nothing about the others, but an expired certificate affects all.
-  if (state.trouble !== null && isClientSideFailure(state.trouble)) return [];
+  if (state.accessFailure !== null && isClientSideFailure(state.accessFailure)) return [];
   const isUndecided = nodes.some(({ contact, facts }) =>
     contact.state === 'answering' ? facts.machineType.status === 'loading' : contact.failures < failureThreshold,
   );
   return isUndecided ? null : [];
 }
 
-export function explainNoControlPlane({ trouble }: ClusterState): Failure {
-  return trouble ?? noControlPlaneFailure;
+export function explainNoControlPlane({ accessFailure }: ClusterState): Failure {
+  return accessFailure ?? noControlPlaneFailure;
 }
 
 /** Returns text such as "m1mac" or "m1mac and 2 more", or null if every node responds or still might. */

@@ -77,7 +77,7 @@ export function createKubernetesNodePoller(options: NodePollerOptions): Kubernet
       feed.saveKubernetesNodes({ problem: adminRequiredFailure });
       return;
     }
-    if (state.trouble !== null) {
+    if (state.accessFailure !== null) {
       feed.saveKubernetesNodes({ problem: explainNoControlPlane(state) });
       return;
     }

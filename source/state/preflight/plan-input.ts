@@ -49,7 +49,7 @@ export function buildPlanInput(
     certificateNotAfter: cluster.certificateNotAfter,
     readOnly: cluster.readOnly,
     production: cluster.production,
-    trouble: cluster.trouble,
+    accessFailure: cluster.accessFailure,
     problems: selectProblems(state),
     survey,
     releases,

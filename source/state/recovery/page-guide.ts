@@ -33,7 +33,7 @@ export function createRecoveryPageUi({ change, nextTicket, signal }: RecoveryPag
     return Promise.resolve();
   }
 
-  const announce = (words: string): Promise<void> => show((session) => ({ ...session, words: sanitizeLine(words) }));
+  const announce = (text: string): Promise<void> => show((session) => ({ ...session, text: sanitizeLine(text) }));
 
   function ask(content: Omit<RecoveryQuestion, 'ticket'>): Promise<string> {
     const question = { ...content, ticket: nextTicket() };
@@ -46,14 +46,14 @@ export function createRecoveryPageUi({ change, nextTicket, signal }: RecoveryPag
   return {
     place: 'screen',
     phase: (phase) => void show((session) => enterRecoveryPhase(session, phase, Date.now())),
-    doing: (words) => void announce(words),
+    setActivity: (text) => void announce(text),
     announce,
-    progress: (words) => void announce(words),
+    progress: (text) => void announce(text),
     notify: (kind, ...lines) =>
       show((session) => ({
         ...withRecoveryNote(session, { kind, lines: lines.map(sanitizeGuideLine) }),
         running: null,
-        words: kind === 'done' ? 'checking what comes next' : session.words,
+        text: kind === 'done' ? 'checking what comes next' : session.text,
       })),
     async confirm(word, purpose) {
       await ask({ word: [word], purpose, change: null });

@@ -12,7 +12,7 @@ const stallTimeoutMinutes = 30;
 
 /** Reads the storage status. If a blocker that the user overrode has gone, its override is ended too. */
 export async function readRunStorage(
-  { tools, state, answer }: EffectContext,
+  { tools, state, dispatch }: EffectContext,
   signal: AbortSignal,
 ): Promise<StorageReadResult> {
   const node = getCurrentStep(state())?.node ?? getCurrentRunNode(state(), '');
@@ -20,7 +20,7 @@ export async function readRunStorage(
     .readStorage(node, signal)
     .catch((error: unknown) => ({ problem: explainError(error) }));
   const reduced = signal.aborted ? [] : listHealedBlockers(state(), read);
-  if (reduced.length > 0) answer({ type: 'storage improved', reduced });
+  if (reduced.length > 0) dispatch({ type: 'storage improved', reduced });
   return read;
 }
 
@@ -43,7 +43,7 @@ async function waitForHealthyStorage(context: EffectContext, ticket: number, sig
     if (awaited.length === 0) return { type: 'storage whole', ticket };
     notify(summarizeBlockers(awaited));
     if (serializeBlockers(awaited) !== serializeBlockers(last))
-      context.answer({ type: 'storage awaited', ticket, awaited });
+      context.dispatch({ type: 'storage awaited', ticket, awaited });
     stalledMs = JSON.stringify(awaited) === JSON.stringify(last) ? stalledMs + storagePollIntervalMs : 0;
     [marks, last] = [next, awaited];
     await abortableDelay(storagePollIntervalMs, signal);
@@ -60,6 +60,6 @@ export function startStorageWait(context: EffectContext, { ticket }: EffectOfTyp
   const isNeeded = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
   context.tasks.begin('question', isNeeded, async (signal) => {
     const event = await waitForHealthyStorage(context, ticket, signal);
-    if (!signal.aborted) context.answer(event);
+    if (!signal.aborted) context.dispatch(event);
   });
 }

@@ -38,18 +38,18 @@ type OwnedLock = Extract<ClusterLock, { kind: 'ours' }>;
 
 export type CurrentRun =
   | { readonly kind: 'looking' | 'none' }
-  | { readonly kind: 'broken'; readonly words: string }
+  | { readonly kind: 'broken'; readonly text: string }
   | { readonly kind: 'ours'; readonly session: RunSession }
-  | { readonly kind: 'theirs'; readonly words: string; readonly viewer: RunViewer };
+  | { readonly kind: 'theirs'; readonly text: string; readonly viewer: RunViewer };
 
 export function toRunView(current: CurrentRun): RunView {
   switch (current.kind) {
     case 'ours':
       return { kind: 'ours', run: current.session.progress() };
     case 'theirs':
-      return { kind: 'theirs', words: current.words, run: current.viewer.progress() };
+      return { kind: 'theirs', text: current.text, run: current.viewer.progress() };
     case 'broken':
-      return { kind: 'broken', words: current.words };
+      return { kind: 'broken', text: current.text };
     default:
       return { kind: current.kind };
   }
@@ -72,7 +72,7 @@ export function findNewRunBlocker(current: CurrentRun): string | null {
       : `${describeRunTask(plan)} is already in progress`;
   }
   if (current.kind !== 'theirs') return null;
-  return current.viewer.progress()?.state.phase === 'ended' ? null : current.words;
+  return current.viewer.progress()?.state.phase === 'ended' ? null : current.text;
 }
 
 /** Resumes the run of this cluster, or only shows it if another talos-tui holds the lock. */
@@ -95,10 +95,10 @@ export function resumeOrWatchRun(context: CurrentRunContext, clusterId: string):
         context,
         clusterId,
         found.file,
-        `${lock.words}; you can watch it here, and continue it if that one exits`,
+        `${lock.text}; you can watch it here, and continue it if that one exits`,
       );
   } catch (error) {
-    hold({ kind: 'broken', words: formatErrorWithHint(error) });
+    hold({ kind: 'broken', text: formatErrorWithHint(error) });
   }
 }
 
@@ -126,7 +126,7 @@ function resumeLockedRun(context: CurrentRunContext, clusterId: string, lock: Ow
   });
 }
 
-function watchRun(context: CurrentRunContext, clusterId: string, file: string, words: string): void {
+function watchRun(context: CurrentRunContext, clusterId: string, file: string, text: string): void {
   const { stateFolder, tools, publisher, hold, isReadOnly } = context;
   const takeOver = (): boolean => {
     if (isReadOnly) return false;
@@ -135,12 +135,12 @@ function watchRun(context: CurrentRunContext, clusterId: string, file: string, w
       if (lock.kind === 'taken') return false;
       resumeLockedRun(context, clusterId, lock);
     } catch (error) {
-      hold({ kind: 'broken', words: formatErrorWithHint(error) });
+      hold({ kind: 'broken', text: formatErrorWithHint(error) });
     }
     return true;
   };
   const viewer = createRunViewer({ tools, journal: file, onChange: publisher.soon, takeOver });
-  hold({ kind: 'theirs', words, viewer });
+  hold({ kind: 'theirs', text, viewer });
 }
 
 /** Takes the cluster's lock and creates the journal, or returns the reason the run cannot start. */
@@ -154,12 +154,12 @@ function createLockedJournal(
     // This throws for a plan that cannot start, so that such a plan is never recorded.
     initRunState(plan);
     const attempt = lockCluster(stateFolder, plan.clusterId, begunAt);
-    if (attempt.kind === 'taken') return attempt.words;
+    if (attempt.kind === 'taken') return attempt.text;
     lock = attempt;
     const found = findRun(stateFolder, plan.clusterId);
     const isOpen = found.kind === 'run' && found.state.phase !== 'ended';
     const unfinished = isOpen ? `${describeRunTask(found.state.plan)} is unfinished; finish it first` : null;
-    const problem = found.kind === 'broken' ? found.words : unfinished;
+    const problem = found.kind === 'broken' ? found.text : unfinished;
     const refusal = problem ?? describeLeftoverStep(stateFolder, plan.clusterId, tools.steps);
     if (refusal === null) return { journal: createJournal(stateFolder, plan, begunAt), lock };
     lock.release();

@@ -10,13 +10,13 @@ import { explainError } from '../../text/file-text.ts';
  */
 export interface Dispatcher {
   /** Queues an event from the cluster and records it as soon as possible, in order. */
-  readonly answer: (event: RunEvent) => void;
+  readonly dispatch: (event: RunEvent) => void;
   /** Records a choice by the user, or drops it if it cannot be recorded at once. Returns true if accepted. */
-  readonly say: (event: RunEvent) => boolean;
+  readonly submitChoice: (event: RunEvent) => boolean;
   /** Returns true while events are queued for recording. An observation queued now would be stale when its turn came. */
   readonly isStuck: () => boolean;
   /** Returns the reason that events cannot be recorded, or null if they can. */
-  readonly trouble: () => string | null;
+  readonly getProblem: () => string | null;
   readonly stop: () => void;
 }
 
@@ -47,7 +47,7 @@ export const formatErrorWithHint = (error: unknown): string =>
 
 export function createDispatcher(options: DispatcherOptions): Dispatcher {
   let queue: readonly QueuedEvent[] = [];
-  let trouble: string | null = null;
+  let recordProblem: string | null = null;
   let isAnswerDropped = false;
   let isBusy = false;
   let isStopped = false;
@@ -55,7 +55,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
 
   function fail(error: unknown): void {
     const rest = queue.filter(({ onTaken }) => onTaken === null);
-    trouble = formatErrorWithHint(error);
+    recordProblem = formatErrorWithHint(error);
     isAnswerDropped = rest.length < queue.length;
     queue = rest;
     if (queue.length > 0) timer = setTimeout(drain, options.retryMs);
@@ -75,7 +75,7 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
     }
     queue = queue.slice(1);
     if (!hasEffect) return true;
-    trouble = null;
+    recordProblem = null;
     onTaken?.();
     options.onAdvance(entry, next);
     return true;
@@ -96,13 +96,13 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
   const isStuck = (): boolean => queue.length > 0 && !isBusy;
 
   return {
-    answer(event) {
+    dispatch(event) {
       if (isStopped) return;
       queue = [...queue, { entry: { at: options.now(), event }, onTaken: null }];
       // If earlier events are stuck in the queue, the retry timer drains it.
       if (queue.length === 1) drain();
     },
-    say(event) {
+    submitChoice(event) {
       const state = options.state();
       if (isStopped || isNoOpEvent(state, event, advanceRun(state, event))) return false;
       if (isStuck()) {
@@ -119,7 +119,8 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
       return isRecorded || isBusy;
     },
     isStuck,
-    trouble: () => (trouble !== null && isAnswerDropped ? `your answer was not accepted: ${trouble}` : trouble),
+    getProblem: () =>
+      recordProblem !== null && isAnswerDropped ? `your answer was not accepted: ${recordProblem}` : recordProblem,
     stop() {
       isStopped = true;
       clearTimeout(timer);

@@ -62,13 +62,13 @@ export interface EffectContext {
   readonly tasks: BackgroundTasks;
   readonly stepHandler: StepHandler;
   readonly state: () => RunState;
-  readonly answer: (event: RunEvent) => void;
+  readonly dispatch: (event: RunEvent) => void;
   /** Returns true while events cannot be recorded. */
   readonly isStuck: () => boolean;
   /** Creates a reporter whose status is shown until the signal is aborted or `done` is called. */
   readonly reporter: (signal: AbortSignal) => { readonly notify: StatusReporter; readonly done: () => void };
   /** Shows a message until the run advances. */
-  readonly say: (words: string) => void;
+  readonly showMessage: (text: string) => void;
   readonly onChecks: (checks: readonly RunCheck[]) => void;
   readonly onObservation: (observation: NodeObservation) => void;
   readonly answeredAt: () => number | null;

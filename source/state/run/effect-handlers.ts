@@ -141,7 +141,7 @@ type CordonSetter = (kubeconfig: string, name: string, cordoned: boolean, limits
 
 export interface HandlerOptions {
   readonly cluster: ClusterStore;
-  readonly feed: Pick<ClusterFeed, 'ask' | 'readFromNodes' | 'readNow' | 'note' | 'seek'>;
+  readonly feed: Pick<ClusterFeed, 'request' | 'readFromNodes' | 'readNow' | 'note' | 'seek'>;
   readonly client: TalosClient;
   /** The survey is started if necessary. Stopping it in the middle of a run blocks the run's checks. */
   readonly survey: SurveyReader;

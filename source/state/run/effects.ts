@@ -16,7 +16,7 @@ import { createDrainController, type DrainController, shouldDrainBeforeStep } fr
  * or the new configuration may cut it off.
  */
 function watchTrialConfig(
-  { tools, tasks, state, answer }: EffectContext,
+  { tools, tasks, state, dispatch }: EffectContext,
   { address, ticket }: EffectOfType<'ask'>,
 ): void {
   const { handlers, limits } = tools;
@@ -24,7 +24,7 @@ function watchTrialConfig(
   const isOpen = ({ phase, ticket: currentTicket }: RunState): boolean =>
     (phase === 'confirming' || phase === 'paused') && currentTicket === ticket;
   // Only a trial with a timeout is watched. One without stays active until the next reboot, whatever is on the disk.
-  if (getCurrentStep(state())?.own.condition !== 'on trial') return;
+  if (getCurrentStep(state())?.nodeState.condition !== 'on trial') return;
   tasks.begin('trial watch', isOpen, async (signal) => {
     // One failed read may be chance. Two in a row mean that the new configuration has cut the node off.
     for (let failedReads = 0; failedReads < 2; ) {
@@ -33,7 +33,7 @@ function watchTrialConfig(
       if (isChanged) break;
       failedReads = isChanged === null ? failedReads + 1 : 0;
     }
-    if (!signal.aborted) answer({ type: 'trial changed', address, ticket: state().step?.ticket ?? ticket });
+    if (!signal.aborted) dispatch({ type: 'trial changed', address, ticket: state().step?.ticket ?? ticket });
   });
 }
 
@@ -104,17 +104,17 @@ export function createEffectRunner(context: EffectContext): EffectRunner {
 async function runCheckEffect(
   { tools, state, onChecks }: EffectContext,
   effect: EffectOfType<'prepare' | 'check' | 'gate'>,
-  tell: StatusReporter,
+  report: StatusReporter,
   signal: AbortSignal,
 ): Promise<RunEvent> {
   const [{ handlers }, run, { ticket }] = [tools, state(), effect];
   if (effect.type === 'prepare') {
     const problems = (error: unknown) => ({ problems: [explainError(error)], snapshot: null });
-    return { type: 'prepared', ticket, ...(await handlers.prepare(run, tell, signal).catch(problems)) };
+    return { type: 'prepared', ticket, ...(await handlers.prepare(run, report, signal).catch(problems)) };
   }
   if (effect.type === 'gate') {
     const next = getCurrentStep(run)?.node ?? getCurrentRunNode(run, '');
-    const reason = await handlers.gate(run.plan, next, tell, signal).catch(explainError);
+    const reason = await handlers.gate(run.plan, next, report, signal).catch(explainError);
     return reason === null ? { type: 'gate passed', ticket } : { type: 'gate failed', ticket, reason };
   }
   const { address, action } = effect;
@@ -123,7 +123,9 @@ async function runCheckEffect(
     found: null,
     checks: [],
   });
-  const result = await handlers.check(run, getCurrentRunNode(run, address), action, tell, signal).catch(toFailedCheck);
+  const result = await handlers
+    .check(run, getCurrentRunNode(run, address), action, report, signal)
+    .catch(toFailedCheck);
   if (!signal.aborted) onChecks(result.checks);
   const { blocked, found, endedOverrides } = result;
   const isStorageFound = run.storage === undefined && handlers.hasStorage();
@@ -148,7 +150,7 @@ function startCheckEffect(
     const { notify, done } = context.reporter(signal);
     const answer = await runCheckEffect(context, effect, notify, signal);
     done();
-    if (!signal.aborted) context.answer(answer);
+    if (!signal.aborted) context.dispatch(answer);
   });
 }
 
@@ -194,7 +196,7 @@ function runStep(
 }
 
 function endStep(
-  { tasks, stepHandler, state, say }: EffectContext,
+  { tasks, stepHandler, state, showMessage }: EffectContext,
   { address, ticket }: EffectOfType<'end step'>,
 ): void {
   const { step } = state();
@@ -205,13 +207,13 @@ function endStep(
     () => true,
     async (signal) => {
       const message = await stepHandler.end({ step, node, startedAt: null });
-      if (message !== null && !signal.aborted) say(message);
+      if (message !== null && !signal.aborted) showMessage(message);
     },
   );
 }
 
 function setCordon(
-  { tools, tasks, state, answer }: EffectContext,
+  { tools, tasks, state, dispatch }: EffectContext,
   { type, address, ticket }: EffectOfType<'cordon' | 'uncordon'>,
   observeAgain: () => void,
 ): void {
@@ -223,7 +225,7 @@ function setCordon(
       const reason = await tools.handlers.setCordon(node, type === 'cordon', signal).catch(explainError);
       if (signal.aborted) return;
       if (reason === null) observeAgain();
-      else answer({ type: 'cordon failed', address, ticket, reason });
+      else dispatch({ type: 'cordon failed', address, ticket, reason });
     },
   );
 }
@@ -238,9 +240,9 @@ function isLostOnJumpHost({ tools }: EffectContext, { step }: RunState): boolean
  * reports what is still missing.
  */
 function startGracePeriod(context: EffectContext, { address, ticket }: EffectOfType<'grace'>): void {
-  const { tools, tasks, state, answer, isStuck } = context;
+  const { tools, tasks, state, dispatch, isStuck } = context;
   const initial = state();
-  const getCondition = (run: RunState) => getCurrentStep(run)?.own.condition;
+  const getCondition = (run: RunState) => getCurrentStep(run)?.nodeState.condition;
   // No timer starts while a lost talosctl may still be draining, which takes minutes. The uncordon takes only seconds.
   if (isLostOnJumpHost(context, initial) && getCondition(initial) !== 'left cordoned') return;
   const isNeeded = (now: RunState): boolean =>
@@ -251,6 +253,6 @@ function startGracePeriod(context: EffectContext, { address, ticket }: EffectOfT
   tasks.begin('grace', isNeeded, async (signal) => {
     await abortableDelay(tools.limits.grace, signal);
     while (isStuck() && !signal.aborted) await abortableDelay(tools.limits.retry, signal);
-    if (!signal.aborted) answer({ type: 'time is up', address, ticket });
+    if (!signal.aborted) dispatch({ type: 'time is up', address, ticket });
   });
 }

@@ -35,7 +35,7 @@ export function runFinalCheck(context: EffectContext, { ticket }: EffectOfType<'
       if (isFinal) done();
       else notify(summarizeProblems(problems));
       if (isFinal || keys.join() !== last?.keys.join()) {
-        context.answer({ type: 'cluster checked', ticket, problems, isFinal });
+        context.dispatch({ type: 'cluster checked', ticket, problems, isFinal });
       }
       if (isFinal) return;
       last = round;

@@ -19,7 +19,7 @@ export type FindRunResult =
   /** The run should be resumed, because it has not ended or its report is missing. */
   | { readonly kind: 'run'; readonly file: string; readonly state: RunState }
   /** The newest journal cannot be read, and its run may not have ended. */
-  | { readonly kind: 'broken'; readonly words: string };
+  | { readonly kind: 'broken'; readonly text: string };
 
 /** Reads only the header, for a journal that is damaged. Returns null if the header is unreadable too. */
 function readJournalClusterId(file: string): string | null {
@@ -75,7 +75,7 @@ export function findRun(stateFolder: string, clusterId: string): FindRunResult {
       // A journal whose cluster is unknown may belong to this cluster.
       const isOurs = [clusterId, null].includes(readJournalClusterId(file));
       if (isOurs && isNewest && !hasRunReport(file))
-        return { kind: 'broken', words: describeJournalError(file, result.problem) };
+        return { kind: 'broken', text: describeJournalError(file, result.problem) };
       continue;
     }
     const { run } = result;

@@ -53,7 +53,7 @@ export interface FollowStepOptions {
   readonly now: () => number;
   readonly onChange: () => void;
   /** This is called with `ended` or `not started` once talosctl is gone. The progress is then complete. */
-  readonly onExit: (state: StepState, told: ReportedProgress) => void;
+  readonly onExit: (state: StepState, reported: ReportedProgress) => void;
 }
 
 export interface StepFollower {
@@ -70,14 +70,14 @@ export function getStepFolder(journal: string, ticket: number): string {
 const maxLiveOutputAgeMs = 2000;
 
 /** Removes the timestamps that were taken while catching up on old output, because they are meaningless. */
-function withoutReplayedTimes(told: ReportedProgress, caughtUpAt: number): ReportedProgress {
+function withoutReplayedTimes(reported: ReportedProgress, caughtUpAt: number): ReportedProgress {
   const keepIfLive = (at: number | null): number | null => (at !== null && at > caughtUpAt ? at : null);
-  const steps = told.steps.map((step) => ({
+  const steps = reported.steps.map((step) => ({
     ...step,
     startedAt: keepIfLive(step.startedAt),
     endedAt: keepIfLive(step.endedAt),
   }));
-  return { ...told, steps };
+  return { ...reported, steps };
 }
 
 /** Reads a step's output from the start, without affecting the step. */
@@ -87,7 +87,7 @@ export function followStepOutput(options: FollowStepOptions): StepFollower {
   const output = createOutputBuffer();
   const followedAt = now();
   const caughtUpAt = followedAt - startedAt > maxLiveOutputAgeMs ? followedAt + maxLiveOutputAgeMs : null;
-  const told = (): ReportedProgress => {
+  const reported = (): ReportedProgress => {
     const all = progress.progress();
     return caughtUpAt === null ? all : withoutReplayedTimes(all, caughtUpAt);
   };
@@ -114,7 +114,7 @@ export function followStepOutput(options: FollowStepOptions): StepFollower {
   const buildView = (): FollowedStep => ({
     ticket: step.ticket,
     address,
-    told: told(),
+    reported: reported(),
     output: output.lines(),
     startedAt,
     endedAt,

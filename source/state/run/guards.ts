@@ -17,16 +17,16 @@ interface QuestionExpiry {
   readonly endIfExpired: () => boolean;
 }
 
-export function createQuestionExpiry({ tools, tasks, state, answer }: EffectContext): QuestionExpiry {
+export function createQuestionExpiry({ tools, tasks, state, dispatch }: EffectContext): QuestionExpiry {
   const { now, limits } = tools;
   const limit = limits.question;
   let asked: { readonly ticket: number; readonly at: number } | null = null;
-  const isAsked = ({ phase, ticket }: RunState): boolean => phase === 'confirming' && asked?.ticket === ticket;
+  const isConfirming = ({ phase, ticket }: RunState): boolean => phase === 'confirming' && asked?.ticket === ticket;
 
   function end(): void {
     const name = getCurrentStep(state())?.node.name ?? '';
     const message = `${name} was checked more than ${Math.round(limit / 60_000)} min ago and must be checked again`;
-    answer({ type: 'disturbed', reasons: [message] });
+    dispatch({ type: 'disturbed', reasons: [message] });
   }
 
   return {
@@ -37,13 +37,13 @@ export function createQuestionExpiry({ tools, tasks, state, answer }: EffectCont
         (run) => run.phase === 'confirming' && run.ticket === ticket,
         async (signal) => {
           await abortableDelay(limit, signal);
-          if (!signal.aborted && isAsked(state())) end();
+          if (!signal.aborted && isConfirming(state())) end();
         },
       );
     },
     endIfExpired() {
       // Timers stop while the computer is suspended, so the clock is checked as well.
-      if (asked === null || !isAsked(state()) || now() - asked.at < limit) return false;
+      if (asked === null || !isConfirming(state()) || now() - asked.at < limit) return false;
       end();
       return true;
     },
@@ -128,7 +128,7 @@ function pickReasonToStop({ cluster, data }: Awaited<ReturnType<typeof findOutag
 }
 
 export function createOutageGuard(context: EffectContext): OutageGuard {
-  const { tools, state, stepHandler, answer, say, reporter } = context;
+  const { tools, state, stepHandler, dispatch, showMessage, reporter } = context;
   const { limits } = tools;
   let pendingCheck: AbortController | null = null;
 
@@ -137,30 +137,30 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
 
   const getStoppability = ({ step: { ticket } }: StepTarget) => {
     const followed = stepHandler.followed();
-    const isEmpty = getCurrentStep(state())?.own.before?.isDrainedFirst === true;
-    return getStopOpportunity(followed?.ticket === ticket ? followed.told : null, isEmpty);
+    const isEmpty = getCurrentStep(state())?.nodeState.before?.isDrainedFirst === true;
+    return getStopOpportunity(followed?.ticket === ticket ? followed.reported : null, isEmpty);
   };
 
   async function stop(target: StepTarget, reason: string, signal: AbortSignal): Promise<void> {
     while (getStoppability(target) === 'later' && !isOver(target, signal))
       await abortableDelay(stopPollIntervalMs, signal);
     if (isOver(target, signal) || getStoppability(target) !== 'now') return;
-    answer({ type: 'disturbed', reasons: [`talosctl was stopped before the reboot: ${reason}`] });
+    dispatch({ type: 'disturbed', reasons: [`talosctl was stopped before the reboot: ${reason}`] });
     const problem = await stepHandler.end(target);
-    if (problem !== null && !signal.aborted) say(problem);
+    if (problem !== null && !signal.aborted) showMessage(problem);
   }
 
   async function findStartBlocker(
     target: StepTarget,
     isDrained: boolean,
-    tell: StatusReporter,
+    report: StatusReporter,
     signal: AbortSignal,
   ): Promise<string | null> {
     for (let waitedMs = 0; ; waitedMs += limits.members) {
       const { cluster, data } = await findOutageBlockers(context, target, isDrained, signal);
       const maySettle = isDrained && data?.certainty === 'likely' && waitedMs < storageSettleTimeoutMs;
       if (cluster || !maySettle || isOver(target, signal)) return (cluster ?? data)?.reason ?? null;
-      tell(data.reason);
+      report(data.reason);
       await abortableDelay(limits.members, signal);
     }
   }

@@ -15,8 +15,8 @@ import { sanitizeText } from '../../text/sanitize.ts';
 /** This lock guards changes to a cluster, on this machine and wherever the state directory is shared. */
 export type ClusterLock =
   | { readonly kind: 'ours'; readonly release: () => void }
-  /** `words` describes the holder in a sentence. */
-  | { readonly kind: 'taken'; readonly by: ProcessIdentity | null; readonly words: string };
+  /** `text` describes the holder in a sentence. */
+  | { readonly kind: 'taken'; readonly by: ProcessIdentity | null; readonly text: string };
 
 /**
  * A lock is a series of numbered files. The highest-numbered file holds the lock until its process is gone or it
@@ -52,7 +52,7 @@ function findLockHolder(files: LockFiles, number: number): Extract<ClusterLock, 
   if (content?.released === true) return null;
   const by = parseProcessIdentity(content);
   const file = files.file(number);
-  if (by === null) return { kind: 'taken', by, words: `${file} is damaged; remove it while no talos-tui is running` };
+  if (by === null) return { kind: 'taken', by, text: `${file} is damaged; remove it while no talos-tui is running` };
   const presence = getProcessStatus(by);
   if (presence === 'gone') return null;
   const time = typeof content?.since === 'string' ? content.since.slice(0, 16).replace('T', ' ') : null;
@@ -63,7 +63,7 @@ function findLockHolder(files: LockFiles, number: number): Extract<ClusterLock, 
   const message = sanitizeText(
     `${holder} is already changing this cluster${since}${presence === 'elsewhere' ? remoteHint : ''}`,
   );
-  return { kind: 'taken', by, words: message };
+  return { kind: 'taken', by, text: message };
 }
 
 export function isLockedByOtherProcess(stateFolder: string, clusterId: string): boolean {

@@ -11,7 +11,7 @@ interface RunNodeWatcher {
 }
 
 export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
-  const { tools, tasks, state, answer, isStuck } = context;
+  const { tools, tasks, state, dispatch, isStuck } = context;
   const { handlers, limits, now } = tools;
   /** The wait starts when this process starts watching, so that unobserved time does not count as silence. */
   let waited = { ticket: -1, since: now() };
@@ -21,9 +21,9 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
   /** An observation that cannot be recorded now is dropped, because the next one will repeat it. */
   function recordObservation(observation: NodeObservation, { address, ticket }: EffectOfType<'watch'>): void {
     context.onObservation(observation);
-    const previous = getCurrentStep(state())?.own.seen ?? null;
+    const previous = getCurrentStep(state())?.nodeState.observation ?? null;
     if (isStuck() || isDeepStrictEqual(observation, previous)) return;
-    answer({ type: 'observed', address, ticket, observation });
+    dispatch({ type: 'observed', address, ticket, observation });
     changedAt = now();
   }
 
@@ -31,7 +31,7 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
     if (isStuck() || state().phase !== 'working') return false;
     const [at, { since }] = [now(), waited];
     const silentSince = Math.max(since, context.answeredAt() ?? since);
-    if (at - since >= limits.longest || at - silentSince >= limits.silence) return true;
+    if (at - since >= limits.maxWait || at - silentSince >= limits.silence) return true;
     // The `quiet` limit applies only to a responding node, because an unresponsive one has the `silence` limit.
     const hasEnded = (state().step?.end ?? null) !== null;
     return hasEnded && answers && at - changedAt >= limits.quiet;
@@ -45,7 +45,7 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
         wake = () => undefined;
         resolve();
       };
-      const timer = setTimeout(end, state().phase === 'working' ? limits.look : limits.slowLook);
+      const timer = setTimeout(end, state().phase === 'working' ? limits.observe : limits.observeFailed);
       signal.addEventListener('abort', end);
       wake = end;
     });
@@ -65,7 +65,7 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
           const observation = await handlers.observe(state(), node, signal);
           if (signal.aborted) return;
           recordObservation(observation, effect);
-          if (isTimeUp(observation)) answer({ type: 'time is up', address, ticket });
+          if (isTimeUp(observation)) dispatch({ type: 'time is up', address, ticket });
           if (!signal.aborted) await waitForNextPoll(signal);
         }
       });

@@ -8,7 +8,7 @@ import type { StepTarget } from './step-handler.ts';
 
 /** Returns true if the run itself drains the node before it starts talosctl for the current step. */
 export const shouldDrainBeforeStep = (state: RunState): boolean =>
-  getCurrentStep(state)?.own.before?.isDrainedFirst === true ||
+  getCurrentStep(state)?.nodeState.before?.isDrainedFirst === true ||
   (state.step?.action === 'apply' && shouldDrainForKubelet(state));
 
 /** Performs the run's own drain, between the confirmation and the start of talosctl. */
@@ -30,7 +30,7 @@ interface StepRefusal {
 }
 
 export function createDrainController(
-  { tools: { handlers }, tasks, stepHandler, state, reporter, say }: EffectContext,
+  { tools: { handlers }, tasks, stepHandler, state, reporter, showMessage }: EffectContext,
   guard: OutageGuard,
 ): DrainController {
   let draining: AbortController | null = null;
@@ -38,7 +38,7 @@ export function createDrainController(
 
   /** A cordon that an administrator set before the step is left in place. */
   const uncordon = async ({ node }: StepTarget, signal: AbortSignal): Promise<string | null> =>
-    getCurrentStep(state())?.own.before?.cordoned === true
+    getCurrentStep(state())?.nodeState.before?.cordoned === true
       ? null
       : handlers.setCordon(node, false, signal).catch(explainError);
   const withUndo: DrainController['withUndo'] = (target, signal) => ({
@@ -103,7 +103,7 @@ export function createDrainController(
     // If the program stops here, the resumed run will see that this step never started.
     if (signal.aborted) return;
     if (reason !== null) return stepHandler.refuse(withUndo(target, signal), reason, refused?.isDrainFailed);
-    if (warnings.length > 0) say(warnings.join('; '));
+    if (warnings.length > 0) showMessage(warnings.join('; '));
     await stepHandler.start(withUndo(target, signal), signal);
   };
 

@@ -82,6 +82,6 @@ export async function finishRunReport(live: LiveRun, handlers: EffectHandlers, s
   try {
     writeReport(journal, report, live.report);
   } catch (error) {
-    live.trouble = `the report could not be written: ${explainError(error)}`;
+    live.problem = `the report could not be written: ${explainError(error)}`;
   }
 }

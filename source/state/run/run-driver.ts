@@ -108,7 +108,7 @@ export function createRunDriver(options: RunDriverOptions): RunDriver {
   function dispatchForNode(event: (address: string) => RunEvent): boolean {
     const session = ownSession();
     const address = session ? getCurrentStep(session.state())?.node.address : undefined;
-    return session !== null && address !== undefined && session.say(event(address));
+    return session !== null && address !== undefined && session.submitChoice(event(address));
   }
 
   return {
@@ -136,8 +136,8 @@ export function createRunDriver(options: RunDriverOptions): RunDriver {
       return dispatchForNode((address) => ({ type: 'confirmed', ticket, address, typed }));
     },
     choose: (choice) => void dispatchForNode((address) => ({ type: 'chosen', address, choice })),
-    pause: () => void ownSession()?.say({ type: 'paused' }),
-    resume: () => void ownSession()?.say({ type: 'continued' }),
+    pause: () => void ownSession()?.submitChoice({ type: 'paused' }),
+    resume: () => void ownSession()?.submitChoice({ type: 'continued' }),
     async collectSupport() {
       const state = ownSession()?.state();
       const node = state && (getCurrentStep(state)?.node ?? state.plan.nodes.at(-1));

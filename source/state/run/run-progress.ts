@@ -77,7 +77,7 @@ export function withObservation(
 ): StepMilestones | null {
   if (sightings === null) return null;
   if (!now.answers) return { ...sightings, downAt: sightings.downAt ?? at };
-  const { before } = getCurrentStep(state)?.own ?? {};
+  const { before } = getCurrentStep(state)?.nodeState ?? {};
   const isBooted = before ? hasRebooted(before, now) === true : false;
   const isRunning = isBooted && now.stage === 'running';
   return {
@@ -152,7 +152,7 @@ export interface LiveRun {
   ended?: RunReport;
   alsoLeft: readonly string[];
   /** This holds any problem other than a failure to write the journal. */
-  trouble: string | null;
+  problem: string | null;
 }
 
 export function createLiveRun(
@@ -170,11 +170,11 @@ export function createLiveRun(
     meanwhile: [],
     report: null,
     alsoLeft: [],
-    trouble: null,
+    problem: null,
   };
 }
 
-export function toRunProgress(live: LiveRun, step: FollowedStep | null, trouble: string | null): RunProgress {
+export function toRunProgress(live: LiveRun, step: FollowedStep | null, recordProblem: string | null): RunProgress {
   const { journal, begunAt, track, activity, checks, meanwhile, report, ended, alsoLeft } = live;
   return {
     state: track.state,
@@ -191,7 +191,7 @@ export function toRunProgress(live: LiveRun, step: FollowedStep | null, trouble:
     report,
     ended,
     alsoLeft,
-    trouble: trouble ?? live.trouble,
+    problem: recordProblem ?? live.problem,
   };
 }
 
@@ -205,7 +205,7 @@ export function updateResumeSummary(live: LiveRun, isRunning: (ticket: number) =
   const { step, phase } = state;
   const isOpen = (phase === 'working' || phase === 'failed') && step !== null;
   const isKnown = !isOpen || step.end !== null || isRunning(step.ticket);
-  const isObserved = !isOpen || (getCurrentStep(state)?.own.seen ?? null) !== null;
+  const isObserved = !isOpen || (getCurrentStep(state)?.nodeState.observation ?? null) !== null;
   if (!isKnown || !isObserved) return;
   live.meanwhile = describeChangesWhileAway(before, state);
   live.hadEnded = phase === 'ended';
@@ -223,8 +223,8 @@ export function createActivityReporter(
   return {
     notify(text, until) {
       if (signal.aborted) return;
-      const since = own?.words === text ? own.since : now();
-      own = { words: text, since, until: until ?? null };
+      const since = own?.text === text ? own.since : now();
+      own = { text, since, until: until ?? null };
       live.activity = own;
       onChange();
     },

@@ -10,8 +10,8 @@ import type { EffectHandlers } from './effect-handlers.ts';
 /** All values are in ms. */
 export interface RunTimings {
   /** These are the intervals between observations of the current node, and of a node that has failed. */
-  readonly look: number;
-  readonly slowLook: number;
+  readonly observe: number;
+  readonly observeFailed: number;
   /** This is the interval between checks of the other etcd members, until the current node reboots. */
   readonly members: number;
   /** A run stops waiting for a node that has been silent for this long. */
@@ -19,7 +19,7 @@ export interface RunTimings {
   /** A run stops waiting if talosctl has exited and the node has shown no change for this long. */
   readonly quiet: number;
   /** This limits the total wait for a node. */
-  readonly longest: number;
+  readonly maxWait: number;
   /** A run waits this long when only talosctl's exit or an uncordon is still missing, since either may never happen. */
   readonly grace: number;
   /** A question is withdrawn, and the node checked again, once its check is older than this. */
@@ -33,12 +33,12 @@ export interface RunTimings {
 }
 
 export const defaultRunTimings: RunTimings = {
-  look: 2.5 * secondMs,
-  slowLook: 15 * secondMs,
+  observe: 2.5 * secondMs,
+  observeFailed: 15 * secondMs,
   members: 5 * secondMs,
   silence: 15 * minuteMs,
   quiet: 10 * minuteMs,
-  longest: 60 * minuteMs,
+  maxWait: 60 * minuteMs,
   grace: 30 * secondMs,
   question: 10 * minuteMs,
   retry: 5 * secondMs,

@@ -15,7 +15,7 @@ export interface NodeTurnTimes {
 
 /** A one-line description of current work that is not shown in any node's row, such as "pulling the image on intel". */
 export interface RunActivity {
-  readonly words: string;
+  readonly text: string;
   readonly since: number;
   /** This is the latest time at which the activity ends, as for a soak, or null if that is unknown. */
   readonly until: number | null;
@@ -25,7 +25,7 @@ export interface RunActivity {
 export interface FollowedStep {
   readonly ticket: number;
   readonly address: string;
-  readonly told: ReportedProgress;
+  readonly reported: ReportedProgress;
   /** These are the last lines of talosctl's output, sanitised, oldest first. */
   readonly output: readonly string[];
   /** This is when the step was started, or when it was found if an earlier talos-tui started it, in ms. */
@@ -60,7 +60,7 @@ export interface RunProgress {
   /** These sentences list further things to do, such as other cordons. They are filled in with the report. */
   readonly alsoLeft: readonly string[];
   /** This is the reason the run cannot be recorded, and so cannot continue, or null. */
-  readonly trouble: string | null;
+  readonly problem: string | null;
 }
 
 export type RunView =
@@ -69,9 +69,9 @@ export type RunView =
   | { readonly kind: 'none' }
   | { readonly kind: 'ours'; readonly run: RunProgress }
   /** Another talos-tui holds the lock. `run` is read from its journal, and is null if there is none. */
-  | { readonly kind: 'theirs'; readonly words: string; readonly run: RunProgress | null }
+  | { readonly kind: 'theirs'; readonly text: string; readonly run: RunProgress | null }
   /** No run can start, because a journal is unreadable or the lock cannot be written. */
-  | { readonly kind: 'broken'; readonly words: string };
+  | { readonly kind: 'broken'; readonly text: string };
 
 export interface RunViewPublisher extends DataSource<RunView> {
   readonly now: () => void;

@@ -30,7 +30,7 @@ const trialEndMarginMs = 5000;
 
 /** Emits 'trial over' when a trial's time is up. The returned function must be called after every event. */
 function createTrialTimer(
-  { tasks, answer }: Pick<EffectContext, 'tasks' | 'answer'>,
+  { tasks, dispatch }: Pick<EffectContext, 'tasks' | 'dispatch'>,
   now: () => number,
 ): (track: RunTracker) => void {
   let running: number | null = null;
@@ -47,7 +47,7 @@ function createTrialTimer(
     const isNeeded = (run: RunState): boolean => run.step?.ticket === ticket && run.phase !== 'ended';
     tasks.begin('trial', isNeeded, async (signal) => {
       await abortableDelay(Math.max(0, end + trialEndMarginMs - now()), signal);
-      if (!signal.aborted) answer({ type: 'trial over', address, ticket });
+      if (!signal.aborted) dispatch({ type: 'trial over', address, ticket });
     });
   };
 }
@@ -69,7 +69,7 @@ export interface RunSession {
   readonly progress: () => RunProgress;
   readonly state: () => RunState;
   /** Handles a choice by the user. Returns true if it was accepted. */
-  readonly say: (event: RunEvent) => boolean;
+  readonly submitChoice: (event: RunEvent) => boolean;
   readonly nudge: (address: string) => void;
   /** Returns true once the run has ended and its report is written, at which point the lock is released. */
   readonly isFinished: () => boolean;
@@ -94,7 +94,7 @@ export function resumeRunSession(options: RunSessionOptions, entries: readonly T
   if (state.step && state.step.end !== null && node) {
     stepHandler.show({ step: state.step, node, startedAt: stepAt });
   }
-  dispatcher.answer({ type: 'resumed' });
+  dispatcher.dispatch({ type: 'resumed' });
   return session;
 }
 
@@ -124,10 +124,10 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
     tools,
     journal: journal.path,
     plan,
-    answer: dispatcher.answer,
+    dispatch: dispatcher.dispatch,
     onChange,
     onFailure(message) {
-      live.trouble = message;
+      live.problem = message;
       updateResumeSummary(live, stepHandler.isRunning);
       onChange();
     },
@@ -138,11 +138,11 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
     tasks,
     stepHandler,
     state,
-    answer: dispatcher.answer,
+    dispatch: dispatcher.dispatch,
     isStuck: dispatcher.isStuck,
     reporter: (signal) => createActivityReporter(live, signal, tools.now, onChange),
-    say(message) {
-      live.activity = { words: message, since: tools.now(), until: null };
+    showMessage(message) {
+      live.activity = { text: message, since: tools.now(), until: null };
       onChange();
     },
     onChecks(checks) {
@@ -157,8 +157,8 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
     stepAt: () => live.track.stepAt,
     report: (signal) => runReportEffect(options, live, finish.now, signal),
   });
-  const followTrial = createTrialTimer({ tasks, answer: dispatcher.answer }, tools.now);
-  const endWatch = tools.handlers.watchCluster(state, (reasons) => dispatcher.answer({ type: 'disturbed', reasons }));
+  const followTrial = createTrialTimer({ tasks, dispatch: dispatcher.dispatch }, tools.now);
+  const endWatch = tools.handlers.watchCluster(state, (reasons) => dispatcher.dispatch({ type: 'disturbed', reasons }));
 
   function applyAdvance(entry: TimedEvent, next: RunTransition): void {
     const before = state();
@@ -171,7 +171,7 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
     if (next.state.phase === 'ended') endWatch();
     updateResumeSummary(live, stepHandler.isRunning);
     const confirmed = getAutoConfirmation(next.state, isPresent);
-    if (confirmed) dispatcher.answer(confirmed);
+    if (confirmed) dispatcher.dispatch(confirmed);
     else {
       onAdvance();
       for (const effect of next.effects) effects.begin(effect, before);
@@ -180,11 +180,11 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
 
   const session: RunSession = {
     state,
-    progress: () => toRunProgress(live, stepHandler.followed(), dispatcher.trouble()),
-    say(event) {
+    progress: () => toRunProgress(live, stepHandler.followed(), dispatcher.getProblem()),
+    submitChoice(event) {
       if (event.type === 'confirmed' && effects.endOldQuestion()) return false;
       isPresent ||= event.type === 'confirmed';
-      return dispatcher.say(event);
+      return dispatcher.submitChoice(event);
     },
     nudge: effects.nudge,
     isFinished: finish.isDone,
@@ -231,7 +231,7 @@ function createSessionFinalizer({ journal, release }: RunSessionOptions, live: L
         release();
       } catch (error) {
         // A lock that could not be released still expires when this process exits.
-        live.trouble = `the cluster's lock could not be released: ${explainError(error)}`;
+        live.problem = `the cluster's lock could not be released: ${explainError(error)}`;
       }
     },
   };

@@ -72,7 +72,7 @@ export interface StepHandlerOptions {
   readonly tools: RunDependencies;
   readonly journal: string;
   readonly plan: RunPlan;
-  readonly answer: (event: RunEvent) => void;
+  readonly dispatch: (event: RunEvent) => void;
   readonly onChange: () => void;
   /** This is called with the reason the step's state cannot be read, and with null once it can. */
   readonly onFailure: (message: string | null) => void;
@@ -82,11 +82,11 @@ export interface StepHandlerOptions {
 const lateExitThresholdMs = 2000;
 
 /** Reports 'sequence done' once per step, because talosctl may keep waiting for a node that will never return. */
-function createSequenceReporter(answer: StepHandlerOptions['answer']) {
-  let told: number | null = null;
+function createSequenceReporter(answer: StepHandlerOptions['dispatch']) {
+  let reportedTicket: number | null = null;
   return ({ step: { ticket }, node: { address } }: StepTarget, { isSequenceDone }: ReportedProgress): void => {
-    if (!isSequenceDone || told === ticket) return;
-    told = ticket;
+    if (!isSequenceDone || reportedTicket === ticket) return;
+    reportedTicket = ticket;
     answer({ type: 'sequence done', address, ticket });
   };
 }
@@ -98,7 +98,7 @@ function createOutputFollower(
   const { steps, now } = tools;
   let following: StepFollower | null = null;
   return {
-    follow(target: StepTarget, onExit: (state: StepState, told: ReportedProgress) => void): void {
+    follow(target: StepTarget, onExit: (state: StepState, reportedTicket: ReportedProgress) => void): void {
       following?.stop();
       const { step, node } = target;
       following = followStepOutput({
@@ -109,8 +109,8 @@ function createOutputFollower(
         follow: steps.followStep,
         now,
         onChange() {
-          const told = following?.step().told;
-          if (told) reportSequence(target, told);
+          const reportedTicket = following?.step().reported;
+          if (reportedTicket) reportSequence(target, reportedTicket);
           onChange();
         },
         onExit,
@@ -155,11 +155,11 @@ async function launchStep(
 }
 
 export function createStepHandler(options: StepHandlerOptions): StepHandler {
-  const { tools, journal, plan, answer } = options;
+  const { tools, journal, plan, dispatch } = options;
   const { steps, limits } = tools;
   const auditLog = createStepAuditLog(tools, plan);
   let running: number | null = null;
-  const reportSequence = createSequenceReporter(answer);
+  const reportSequence = createSequenceReporter(dispatch);
   const output = createOutputFollower(options, reportSequence);
   let isClosed = false;
 
@@ -172,22 +172,22 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
     const reason = undoError === null ? cause : `${cause}; ${undoError}`;
     auditLog.after(target, auditOutcomes.notStarted(reason));
     const about = { address: target.node.address, ticket: target.step.ticket };
-    answer({ type: 'not started', ...about, reason, ...(isDrainFailed && { isDrainFailed }) });
+    dispatch({ type: 'not started', ...about, reason, ...(isDrainFailed && { isDrainFailed }) });
   }
 
-  function ended(target: StepTarget, end: TalosctlExit, told: ReportedProgress): void {
-    reportSequence(target, told);
+  function ended(target: StepTarget, end: TalosctlExit, reportedTicket: ReportedProgress): void {
+    reportSequence(target, reportedTicket);
     auditLog.after(target, describeStepEnd(end));
     const { ticket, action, command } = target.step;
-    const isLost = isInterruptedInDrain(told, end) && !tools.stepCommandOf(command).isElsewhere;
+    const isLost = isInterruptedInDrain(reportedTicket, end) && !tools.stepCommandOf(command).isElsewhere;
     // Only an upgrade's errors are recorded, because those of other commands may quote a machine configuration.
-    const errors = action === 'upgrade' ? told.problems.map(({ message }) => message) : [];
-    answer({
+    const errors = action === 'upgrade' ? reportedTicket.problems.map(({ message }) => message) : [];
+    dispatch({
       type: 'step ended',
       address: target.node.address,
       ticket,
       end,
-      installed: inferInstallStatus(told, action, end),
+      installed: inferInstallStatus(reportedTicket, action, end),
       ...(isLost && { isLostInDrain: true }),
       ...(errors.length > 0 && { errors }),
       ...getTimeSinceExit(tools, getFolder(target)),
@@ -196,10 +196,10 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
 
   /** `isStarted` means the start is in the journal, so the step can no longer count as never started. */
   function followToEnd(target: StepTarget, isStarted: boolean): void {
-    output.follow(target, (state, told) => {
-      if (state.kind === 'ended') ended(target, state.end, told);
+    output.follow(target, (state, reportedTicket) => {
+      if (state.kind === 'ended') ended(target, state.end, reportedTicket);
       else if (state.kind === 'not started' && !isStarted) void notStarted(target, explainErrorMessage(state.reason));
-      else ended(target, { kind: 'unknown' }, told);
+      else ended(target, { kind: 'unknown' }, reportedTicket);
     });
   }
 
@@ -213,7 +213,7 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
     }
     if (state.kind === 'running') running = ticket;
     const isSure = isNew || (state.kind === 'running' && state.child !== null);
-    if (isSure && !isStarted) answer({ type: 'started', address: target.node.address, ticket });
+    if (isSure && !isStarted) dispatch({ type: 'started', address: target.node.address, ticket });
     followToEnd(target, isStarted || isSure);
   }
 

@@ -37,7 +37,7 @@ interface ItemReadOptions {
 }
 
 /** Returns true if the next item would fail in the same way. */
-const isFailureForAllItems = ({ kind, answered }: NodeFailure): boolean => kind === 'permission' || !answered;
+const isFailureForAllItems = ({ kind, isFromNode }: NodeFailure): boolean => kind === 'permission' || !isFromNode;
 
 /** Returns null if the part has no value yet. */
 function getLastPartValue(name: string, { readings }: TabsState): unknown {
@@ -51,7 +51,7 @@ async function readMissingItems(
   part: PerItemPart<unknown>,
   { state, read, take }: ItemReadOptions,
 ): Promise<void> {
-  const items = getLastPartValue(part.of, state());
+  const items = getLastPartValue(part.itemsPart, state());
   if (items === null) return;
   const started = part.begin(getLastPartValue(name, state()) ?? part.initial, items);
   let { value } = started;
@@ -73,7 +73,7 @@ const streamRestartDelayMs = 5000;
 
 interface StreamOptions {
   readonly address: string;
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   readonly follow: FailoverChannel['follow'];
   readonly signal: AbortSignal;
   readonly take: (result: { readonly value: unknown } | { readonly problem: Failure }) => void;
@@ -86,13 +86,13 @@ const getStreamFailure = ({ failure, exitCode, stderr }: StreamResult): Failure 
 /** Follows a stream until it is cancelled, restarting it from the beginning whenever it ends. */
 async function followStreamPart(
   part: StreamPart<unknown>,
-  { address, words, follow, signal, take }: StreamOptions,
+  { address, args, follow, signal, take }: StreamOptions,
 ): Promise<void> {
   while (!signal.aborted) {
     const decoder = new TextDecoder();
     let value = part.initial;
     const end = await follow([address], {
-      command: part.command(words),
+      command: part.command(args),
       signal,
       onBytes(chunk) {
         value = part.take(value, decoder.decode(chunk, { stream: true }));
@@ -181,7 +181,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
     const result = await request(address, part, signal);
     if (result === null) return false;
     take(address, part, result);
-    return !('problem' in result) || result.problem.answered;
+    return !('problem' in result) || result.problem.isFromNode;
   }
 
   /** Reads the details of the items that another part lists. That part must have been read first. */
@@ -190,7 +190,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
     if (part.kind !== 'each') return;
     await readMissingItems(requested.part, part, {
       state: store.getState,
-      read: (word) => request(address, { part: requested.part, words: [word] }, signal),
+      read: (word) => request(address, { part: requested.part, args: [word] }, signal),
       take: (result) => take(address, requested, result),
     });
   }
@@ -219,11 +219,11 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
   function follow(address: string, requested: PartRequest, signal: AbortSignal): void {
     const part = getPart(requested.part);
     if (part.kind !== 'stream' || !isSupported(address, requested)) return;
-    const { words } = requested;
+    const { args } = requested;
     const report = (result: PartResult): void => {
       if (!signal.aborted) take(address, requested, result);
     };
-    void followStreamPart(part, { address, words, follow: channel.follow, signal, take: report });
+    void followStreamPart(part, { address, args, follow: channel.follow, signal, take: report });
   }
 
   function start(requested: TabReadRequest, isRefresh = false): void {

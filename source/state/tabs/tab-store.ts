@@ -28,8 +28,8 @@ export const emptyTabsState: TabsState = { address: null, readings: {} };
 
 export const createTabStore = (): TabStore => createStore<TabsState>()(() => emptyTabsState);
 
-export function getPartKey({ part, words }: PartRequest): string {
-  return JSON.stringify([part, ...words]);
+export function getPartKey({ part, args }: PartRequest): string {
+  return JSON.stringify([part, ...args]);
 }
 
 const emptyReading: PartReading<never> = { loaded: loadingState, at: null, previous: null };
@@ -37,10 +37,10 @@ const emptyReading: PartReading<never> = { loaded: loadingState, at: null, previ
 export function getPartReading<K extends PartName>(
   { readings }: Pick<TabsState, 'readings'>,
   part: K,
-  words: readonly string[] = [],
+  args: readonly string[] = [],
 ): PartReading<PartValue<K>> {
   // The cast is safe, because a value stored under a part's key came from that part.
-  return (readings[getPartKey({ part, words })] as PartReading<PartValue<K>> | undefined) ?? emptyReading;
+  return (readings[getPartKey({ part, args })] as PartReading<PartValue<K>> | undefined) ?? emptyReading;
 }
 
 /** At most this many parts are cached for a node, and the oldest is dropped first. */

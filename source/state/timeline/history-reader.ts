@@ -57,7 +57,7 @@ const maxLogReadAttempts = 3;
 const maxServiceHistories = 6;
 
 interface ReadRoundContext extends ReadTabsOptions {
-  readonly book: NoteStore;
+  readonly noteStore: NoteStore;
   readonly since: number;
   /** These maps hold the reason that a read failed, by address. */
   readonly problems: Readonly<Record<'log' | 'dmesg' | 'config', Map<string, string>>>;
@@ -66,13 +66,13 @@ interface ReadRoundContext extends ReadTabsOptions {
 async function readFromMachines<K extends PartName>(
   targets: readonly MachineHistoryContext[],
   part: K,
-  words: readonly string[],
+  args: readonly string[],
   round: ReadRoundContext,
 ) {
   const nodes = targets.map(({ node }) => node);
-  const states = await readTabs(nodes, [{ part, words }], round);
+  const states = await readTabs(nodes, [{ part, args }], round);
   return (round.signal.aborted ? [] : targets).map((one) => {
-    const { loaded } = getPartReading(states.get(one.node.address) ?? emptyTabsState, part, words);
+    const { loaded } = getPartReading(states.get(one.node.address) ?? emptyTabsState, part, args);
     return { one, value: getLastValue(loaded), error: getLoadError(loaded) };
   });
 }
@@ -88,7 +88,7 @@ async function recordMemoryKills(
     ? await readFromMachines([one], 'list', ['/var/log/pods'], round)
     : [];
   const directories = pods?.value?.entries.map(({ name }) => name) ?? [];
-  round.book.add(fresh.map((kill) => ({ ...kill, pod: findPodNameByUid(directories, kill.podUid) })));
+  round.noteStore.add(fresh.map((kill) => ({ ...kill, pod: findPodNameByUid(directories, kill.podUid) })));
 }
 
 /** One directory listing covers all machines, whereas reading the log takes two calls for each. */
@@ -115,7 +115,7 @@ async function readDmesg(targets: readonly MachineHistoryContext[], round: ReadR
     const reset: readonly TimelineNote[] = current.hardware
       ? [{ kind: 'reset', machine, at, hardware: current.hardware }]
       : [];
-    round.book.add(reset);
+    round.noteStore.add(reset);
     await recordMemoryKills(one, current.memoryKills, round);
   }
 }
@@ -134,7 +134,7 @@ async function readConfigChanges(
   }
   for (const { one, value, error } of await readFromMachines(targets, 'configurationAt', [], round)) {
     if (error) round.problems.config.set(one.node.address, `${unknown}: ${error.message}`);
-    round.book.add(findNewConfigChange(one, value));
+    round.noteStore.add(findNewConfigChange(one, value));
   }
 }
 
@@ -147,7 +147,7 @@ async function readServiceFailures(targets: readonly MachineHistoryContext[], ro
       [id],
       round,
     );
-    for (const { one, value } of histories) round.book.add(findPastServiceFailures(one, id, value?.events ?? []));
+    for (const { one, value } of histories) round.noteStore.add(findPastServiceFailures(one, id, value?.events ?? []));
   }
 }
 
@@ -165,7 +165,7 @@ function describeReadProblems(problems: ReadRoundContext['problems'], nodes: rea
 }
 
 /** `since` is when a live view last watched the cluster. Earlier service failures are already recorded. */
-export function createHistoryReader(book: NoteStore, options: HistoryReaderOptions, since: number): HistoryReader {
+export function createHistoryReader(noteStore: NoteStore, options: HistoryReaderOptions, since: number): HistoryReader {
   const { now } = options;
   /** This counts the failed reads of log files, by address and boot. */
   const tries = new Map<string, { readonly count: number; readonly at: number }>();
@@ -174,11 +174,11 @@ export function createHistoryReader(book: NoteStore, options: HistoryReaderOptio
     dmesg: new Map<string, string>(),
     config: new Map<string, string>(),
   };
-  const createRound = (signal: AbortSignal): ReadRoundContext => ({ ...options, book, since, problems, signal });
+  const createRound = (signal: AbortSignal): ReadRoundContext => ({ ...options, noteStore, since, problems, signal });
   const tryKey = ({ node, boot }: MachineHistoryContext): string => `${node.address} ${boot.marker}`;
 
   function listReadable(nodes: readonly NodeRecord[]): readonly MachineHistoryContext[] {
-    const { of } = groupByMachine(book.all(), nodes);
+    const { of } = groupByMachine(noteStore.all(), nodes);
     return nodes.flatMap((node) => {
       const notes = of(node);
       const boot = getCurrentBootNote(node, notes, now());
@@ -217,7 +217,7 @@ export function createHistoryReader(book: NoteStore, options: HistoryReaderOptio
       return;
     }
     problems.log.delete(address);
-    book.add([createLogNote(one, result.boots)]);
+    noteStore.add([createLogNote(one, result.boots)]);
     await recordMemoryKills(
       one,
       result.boots.flatMap(({ memoryKills }) => memoryKills),

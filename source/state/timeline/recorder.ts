@@ -58,7 +58,7 @@ const toTimelineObservation = (state: ClusterState, at: number): TimelineObserva
   nodes: selectNodes(state.nodes),
   etcd: selectEtcd(state),
   members: state.etcdMembers.status === 'ok' ? state.etcdMembers.value : null,
-  problem: state.trouble,
+  problem: state.accessFailure,
   causes: selectLiveProblems(state).map(({ cause }) => cause),
 });
 
@@ -128,7 +128,7 @@ function openRecording(options: TimelineRecorderOptions, store: StoreApi<Timelin
   return {
     book,
     input,
-    look: observe,
+    observe,
     publish,
     isLogDue: () => history.isLogDue(nodes()),
     readLogs: (signal: AbortSignal, since?: number) => inTurn(() => history.readLogs(nodes(), signal, since)),
@@ -178,12 +178,12 @@ function recordLiveView({ cluster, now }: TimelineRecorderOptions, record: () =>
     timer = undefined;
     const state = cluster.getState();
     const isDue = Math.abs(now() - (publishedAt ?? 0)) >= minuteMs - tickDelayMs;
-    const shouldGiveUp = isReading && !isRequesting && state.trouble !== null;
+    const shouldGiveUp = isReading && !isRequesting && state.accessFailure !== null;
     if (shouldGiveUp) isReading = false;
     if (isDue) record().book.reload();
-    if (record().look(true) || isDue || shouldGiveUp) publish();
+    if (record().observe(true) || isDue || shouldGiveUp) publish();
     if (!isClusterFullyRead(state) && now() - startedAt < initialReadTimeoutMs) scheduleTick();
-    else if (!isRequesting && state.trouble === null) readIfDue();
+    else if (!isRequesting && state.accessFailure === null) readIfDue();
   }
 
   function scheduleTick(): void {
@@ -209,7 +209,7 @@ function recordLiveView({ cluster, now }: TimelineRecorderOptions, record: () =>
       clearTimeout(timer);
       unsubscribe();
       if (publishedAt === null) return;
-      record().look(true);
+      record().observe(true);
       record().book.save();
     },
   };
@@ -225,7 +225,7 @@ export function createTimelineRecorder(options: TimelineRecorderOptions): Timeli
   };
 
   async function readLogs(signal: AbortSignal, bootedSince?: number): Promise<void> {
-    record().look(live !== undefined);
+    record().observe(live !== undefined);
     await record().readLogs(signal, bootedSince);
   }
 

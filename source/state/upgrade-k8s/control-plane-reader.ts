@@ -56,7 +56,7 @@ export function createControlPlaneReader(options: ControlPlaneReaderOptions): Co
   async function readPods(addresses: readonly string[], signal: AbortSignal) {
     const { values } = await feed.readFromNodes(
       addresses,
-      (targets, via) => client.readPart({ part: 'staticPods', words: [] }, targets, via),
+      (targets, via) => client.readPart({ part: 'staticPods', args: [] }, targets, via),
       { signal, timeoutMs: readTimeoutMs },
     );
     return values as ReadonlyMap<string, readonly StaticPod[]>;
@@ -109,7 +109,7 @@ export function createControlPlaneReader(options: ControlPlaneReaderOptions): Co
       members.flatMap(({ address }) => address ?? []),
       signal,
     );
-    const noAddress = { kind: 'unasked', why: 'its address is unknown' } as const;
+    const noAddress = { kind: 'unasked', reason: 'its address is unknown' } as const;
     return Promise.all(
       members.map(async ({ name, address }) => {
         const pods = all.get(address ?? '');

@@ -13,14 +13,14 @@ interface DeployedImages {
   readonly older: readonly string[];
 }
 
-const manifestsPartRequest = { part: 'derived', words: ['bootstrapmanifestsconfigs'] } as const;
+const manifestsPartRequest = { part: 'derived', args: ['bootstrapmanifestsconfigs'] } as const;
 
 /** Reads which images of Talos's manifests are running. Talos creates missing objects but never updates them. */
 export async function readDeployedImages(cluster: ClusterStore, options: ReadTabsOptions): Promise<DeployedImages> {
   const nodes = selectNodes(cluster.getState().nodes);
   const planes = nodes.filter((node) => getNodeRole(node) === 'controlplane');
   const [pods, named] = await Promise.all([
-    readTabs(nodes, [{ part: 'pods', words: [] }], options),
+    readTabs(nodes, [{ part: 'pods', args: [] }], options),
     readTabs(planes, [manifestsPartRequest], options),
   ]);
   const running = [...pods].flatMap(([address, read]) =>
@@ -29,7 +29,7 @@ export async function readDeployedImages(cluster: ClusterStore, options: ReadTab
       .map(({ id, image }) => ({ address, id, image })),
   );
   const specs = [...named.values()].flatMap((read) => {
-    const { loaded } = getPartReading(read, manifestsPartRequest.part, manifestsPartRequest.words);
+    const { loaded } = getPartReading(read, manifestsPartRequest.part, manifestsPartRequest.args);
     return loaded.status === 'ok' ? [loaded.value?.[0]?.spec] : [];
   });
   return {

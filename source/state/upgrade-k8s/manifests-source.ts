@@ -25,10 +25,10 @@ export function createManifestsUpdateSource(
     end: null,
   }));
   let respond: ((isAgreed: boolean) => void) | null = null;
-  const toActivity = (words: string) => ({ words, since: now() });
+  const toActivity = (text: string) => ({ text, since: now() });
   const guide: ManifestsPrompter = {
-    say: async (more) => store.setState(({ lines }) => ({ lines: [...lines, ...more] })),
-    doing: async (words) => store.setState({ work: toActivity(words) }),
+    print: async (more) => store.setState(({ lines }) => ({ lines: [...lines, ...more] })),
+    setActivity: async (text) => store.setState({ work: toActivity(text) }),
     ask: (question) =>
       new Promise((resolve) => {
         respond = resolve;
@@ -40,7 +40,7 @@ export function createManifestsUpdateSource(
       return await offer(guide);
     } catch (error) {
       if (!(error instanceof AppError)) throw error;
-      await guide.say([error.message]);
+      await guide.print([error.message]);
       return 'left';
     }
   }

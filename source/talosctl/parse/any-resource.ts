@@ -100,7 +100,7 @@ export function parseResourceText(printed: string): ResourceYaml {
   const text = sanitizeText(printed.slice(0, maxResourceTextLength)).trimEnd();
   let type: string | null;
   let isRedacted: boolean;
-  let told: unknown;
+  let parsed: unknown;
   try {
     const document = parseDocument(text, { logLevel: 'error', prettyErrors: false });
     if (document.errors.length > 0) return { text, ...unparsedResourceFields };
@@ -109,11 +109,11 @@ export function parseResourceText(printed: string): ResourceYaml {
     const { type: name, annotations } = toRecord(whole.metadata);
     isRedacted = redactedAnnotation in toRecord(annotations);
     type = typeof name === 'string' ? sanitizeLine(name).toLowerCase() : null;
-    told = isMachineConfigType(type) ? unquoteConfigSpec(whole.spec) : whole.spec;
+    parsed = isMachineConfigType(type) ? unquoteConfigSpec(whole.spec) : whole.spec;
   } catch {
     return { text, ...unparsedResourceFields };
   }
-  const spec = typeof told === 'string' && told.includes('\n') ? told : null;
+  const spec = typeof parsed === 'string' && parsed.includes('\n') ? parsed : null;
   const hidden = spec !== null && isMachineConfigType(type) ? withoutConfigurationSecrets(spec) : null;
   return {
     text: isRedacted ? replaceRedactedMarkers(text) : text,

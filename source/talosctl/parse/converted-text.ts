@@ -128,7 +128,9 @@ function mergeDocuments(documents: readonly NewDocument[]): readonly NewDocument
 
 /** These sections contain the fields that a conversion moves, and may keep their other fields. */
 const movedFieldParentPaths: readonly FieldPath[] = [
-  ...new Set(convertibleSubsystems.flatMap(({ takes }) => takes.map((place) => place.replace(/\.?[^.]*$/, '')))),
+  ...new Set(
+    convertibleSubsystems.flatMap(({ fieldPaths }) => fieldPaths.map((place) => place.replace(/\.?[^.]*$/, ''))),
+  ),
 ]
   .flatMap((place) => place.split('.').map((_, index, steps) => steps.slice(0, index + 1)))
   .concat([[]]);

@@ -29,21 +29,21 @@ const diskSchema = z.object({
 /** Reads `get disks` (Talos 1.8 and newer). */
 export const readDisks: ResourceReader<readonly Disk[]> = (resources) =>
   resources.map(({ metadata, spec }) => {
-    const told = diskSchema.parse(spec);
+    const parsed = diskSchema.parse(spec);
     return {
       id: sanitizeLine(String(metadata.id)),
-      path: told.dev_path,
-      model: told.model,
-      serial: told.serial,
-      wwid: told.wwid,
-      busPath: told.bus_path,
-      bytes: told.size ?? null,
-      transport: told.transport,
+      path: parsed.dev_path,
+      model: parsed.model,
+      serial: parsed.serial,
+      wwid: parsed.wwid,
+      busPath: parsed.bus_path,
+      bytes: parsed.size ?? null,
+      transport: parsed.transport,
       // Talos omits fields that are false.
-      rotational: told.rotational ?? false,
-      readOnly: told.readonly ?? false,
-      ...(told.cdrom && { isCdrom: true }),
-      madeOf: told.secondary_disks ?? [],
+      rotational: parsed.rotational ?? false,
+      readOnly: parsed.readonly ?? false,
+      ...(parsed.cdrom && { isCdrom: true }),
+      madeOf: parsed.secondary_disks ?? [],
     };
   });
 
@@ -65,16 +65,16 @@ const smartStatusSchema = z.object({
 /** Reads `get smartstatuses` (Talos 1.15 and newer). */
 export const readDiskHealth: ResourceReader<readonly DiskHealth[]> = (resources) =>
   resources.flatMap(({ metadata, spec }) => {
-    const { data: told } = smartStatusSchema.safeParse(spec);
+    const { data: parsed } = smartStatusSchema.safeParse(spec);
     // An invalid entry is skipped, so that only this disk's health is unknown.
-    if (!told) return [];
+    if (!parsed) return [];
     return {
       id: sanitizeLine(String(metadata.id)),
-      isHealthy: told.healthy,
-      message: told.message,
-      temperature: told.temperature ?? null,
-      wornPercent: told.percent_used ?? ((told.dev_type ?? told.device_type) === 'nvme' ? 0 : null),
-      hoursOn: told.power_on_hours ?? null,
+      isHealthy: parsed.healthy,
+      message: parsed.message,
+      temperature: parsed.temperature ?? null,
+      wornPercent: parsed.percent_used ?? ((parsed.dev_type ?? parsed.device_type) === 'nvme' ? 0 : null),
+      hoursOn: parsed.power_on_hours ?? null,
     };
   });
 
@@ -93,13 +93,13 @@ const partitionSchema = z.object({
 /** Reads `get discoveredvolumes` (Talos 1.8 and newer): partitions and whole disks, with their content. */
 export const readPartitions: ResourceReader<readonly Partition[]> = (resources) =>
   resources.map(({ spec }) => {
-    const told = partitionSchema.parse(spec);
+    const parsed = partitionSchema.parse(spec);
     return {
-      path: told.dev_path,
-      parent: told.parent_dev_path,
-      label: told.partition_label,
-      content: told.name,
-      bytes: told.size ?? null,
+      path: parsed.dev_path,
+      parent: parsed.parent_dev_path,
+      label: parsed.partition_label,
+      content: parsed.name,
+      bytes: parsed.size ?? null,
     };
   });
 
@@ -116,16 +116,16 @@ const volumeSchema = z.object({
 /** Reads `get volumestatus` (Talos 1.8 and newer). Directories and symbolic links have no location. */
 export const readVolumes: ResourceReader<readonly VolumeStatus[]> = (resources) =>
   resources.map(({ metadata, spec }) => {
-    const told = volumeSchema.parse(spec);
+    const parsed = volumeSchema.parse(spec);
     return {
       name: sanitizeLine(String(metadata.id)),
-      phase: told.phase,
-      type: told.type,
-      path: told.location,
-      device: told.mountLocation,
-      bytes: told.size ?? null,
-      encryption: told.encryptionProvider,
-      error: told.errorMessage,
+      phase: parsed.phase,
+      type: parsed.type,
+      path: parsed.location,
+      device: parsed.mountLocation,
+      bytes: parsed.size ?? null,
+      encryption: parsed.encryptionProvider,
+      error: parsed.errorMessage,
       changedAt: parseTimestamp(metadata.updated),
     };
   });

@@ -19,22 +19,22 @@ type TalosctlWorkLineKind =
   | 'uncordon';
 
 /** While the installer runs, every line counts as its output. Returns true if the line was consumed for that reason. */
-function consumeInstallerOutput(state: UpgradeParserState, words: string): boolean {
+function consumeInstallerOutput(state: UpgradeParserState, text: string): boolean {
   if (state.steps.running() !== 'install' || state.generation === 'legacy') return false;
-  state.steps.say('install', words);
+  state.steps.report('install', text);
   return true;
 }
 
 /** Handles the work that talosctl does itself, from 1.13 on. */
 export function createClientLineHandlers(state: UpgradeParserState): UpgradeLineHandlers<TalosctlWorkLineKind> {
   return {
-    pulled({ words }, at) {
+    pulled({ text }, at) {
       if (state.generation === 'legacy' || state.command.action === 'reboot') return;
-      state.steps.say('pull', words);
+      state.steps.report('pull', text);
       state.steps.begin('install', at);
     },
-    installer({ words }) {
-      consumeInstallerOutput(state, words);
+    installer({ text }) {
+      consumeInstallerOutput(state, text);
     },
     'installer ended'({ code }, at) {
       if (state.steps.running() !== 'install' || state.generation === 'legacy') return;
@@ -42,38 +42,38 @@ export function createClientLineHandlers(state: UpgradeParserState): UpgradeLine
         state.steps.finish('install', at);
         state.steps.begin(state.command.isDrained ? 'drain' : 'reboot', at);
       } else {
-        const words = state.steps.wordsOf('install') ?? `the installer exited with code ${code}`;
-        state.problems.add('install', words, true);
+        const text = state.steps.getText('install') ?? `the installer exited with code ${code}`;
+        state.problems.add('install', text, true);
         state.steps.fail('install', at);
       }
     },
-    cordon({ words }, at) {
-      if (!consumeInstallerOutput(state, words)) startStepWithText(state, 'drain', words, at);
+    cordon({ text }, at) {
+      if (!consumeInstallerOutput(state, text)) startStepWithText(state, 'drain', text, at);
     },
-    pod({ namespace, name, fate, reason, words }, at) {
-      if (consumeInstallerOutput(state, words) || state.steps.hasEnded('drain')) return;
-      startStepWithText(state, 'drain', words, at);
-      if (fate === 'gone') state.evictions.remove(namespace, name);
-      else if (fate === 'asked') state.evictions.ask(namespace, name, at);
+    pod({ namespace, name, outcome, reason, text }, at) {
+      if (consumeInstallerOutput(state, text) || state.steps.hasEnded('drain')) return;
+      startStepWithText(state, 'drain', text, at);
+      if (outcome === 'gone') state.evictions.remove(namespace, name);
+      else if (outcome === 'asked') state.evictions.recordRequest(namespace, name, at);
       else state.evictions.refuse(namespace, name, reason ?? '', at);
     },
-    drained({ words }, at) {
-      if (consumeInstallerOutput(state, words) || state.steps.hasEnded('drain')) return;
-      state.steps.say('drain', words);
+    drained({ text }, at) {
+      if (consumeInstallerOutput(state, text) || state.steps.hasEnded('drain')) return;
+      state.steps.report('drain', text);
       state.steps.finish('drain', at);
       state.steps.begin('reboot', at);
       state.evictions.clear();
     },
-    'awaits ready'({ words }, at) {
-      if (consumeInstallerOutput(state, words)) return;
+    'awaits ready'({ text }, at) {
+      if (consumeInstallerOutput(state, text)) return;
       if (!state.isPostCheckPassed) {
         state.problems.add('given up', 'talosctl no longer waits for the node to come back', true);
       }
-      startStepWithText(state, 'uncordon', words, at);
+      startStepWithText(state, 'uncordon', text, at);
     },
-    uncordon({ isDone, words }, at) {
-      if (consumeInstallerOutput(state, words)) return;
-      startStepWithText(state, 'uncordon', words, at);
+    uncordon({ isDone, text }, at) {
+      if (consumeInstallerOutput(state, text)) return;
+      startStepWithText(state, 'uncordon', text, at);
       if (isDone) state.steps.finish('uncordon', at);
     },
   };
@@ -144,27 +144,27 @@ function handleBootEvent(state: UpgradeParserState, name: string, action: string
  * "unavailable" means that the node is going down only once it has been told to. Earlier, it is a network problem.
  * After reconnecting, talosctl receives all events again, including those of the previous boot.
  */
-function handleGoingDown(state: UpgradeParserState, words: string, at: number): void {
+function handleGoingDown(state: UpgradeParserState, text: string, at: number): void {
   const isGoing = state.steps.hasBegun('reboot') || state.isSequenceDone;
   if (state.isAccepted && isGoing) state.steps.begin('down', at);
-  setRunningStepText(state, words);
+  setRunningStepText(state, text);
 }
 
 /** Handles the node's own events as talosctl follows them, in both legacy and client-driven upgrades. */
 export function createNodeLineHandlers(state: UpgradeParserState): UpgradeLineHandlers<NodeLineKind> {
   return {
-    request({ isAccepted, words }, at) {
+    request({ isAccepted, text }, at) {
       state.isAccepted ||= isAccepted;
-      if (state.generation === 'client-driven') startStepWithText(state, 'reboot', words, at);
+      if (state.generation === 'client-driven') startStepWithText(state, 'reboot', text, at);
       else if (isAccepted && !isShutdownOrReset(state)) state.steps.finish('pull', at);
     },
-    phase({ name, action, words }, at) {
+    phase({ name, action, text }, at) {
       if (state.wasLost) handleBootEvent(state, name, action, at);
       else handlePhaseBeforeDown(state, name, action, at);
-      setRunningStepText(state, words);
+      setRunningStepText(state, text);
     },
-    sequence({ name, action, error, words }, at) {
-      setRunningStepText(state, words);
+    sequence({ name, action, error, text }, at) {
+      setRunningStepText(state, text);
       if (error === null) {
         if (state.wasLost) handleBootEvent(state, name, action, at);
         return;
@@ -178,28 +178,28 @@ export function createNodeLineHandlers(state: UpgradeParserState): UpgradeLineHa
       const running = state.steps.running();
       if (running) state.steps.fail(running, at);
     },
-    stage({ stage, words }, at) {
+    stage({ stage, text }, at) {
       if (stage === 'BOOTING' && state.wasLost) state.steps.begin('boot', at);
-      setRunningStepText(state, words);
+      setRunningStepText(state, text);
     },
-    detail({ words }) {
-      setRunningStepText(state, words);
+    detail({ text }) {
+      setRunningStepText(state, text);
     },
-    unavailable({ words }, at) {
-      handleGoingDown(state, words, at);
+    unavailable({ text }, at) {
+      handleGoingDown(state, text, at);
       state.wasLost = state.steps.hasBegun('down');
     },
-    'going down'({ words }, at) {
-      handleGoingDown(state, words, at);
+    'going down'({ text }, at) {
+      handleGoingDown(state, text, at);
     },
-    ready({ words }, at) {
+    ready({ text }, at) {
       if (isShutdownOrReset(state)) {
         state.isSequenceDone = true;
-        handleGoingDown(state, words, at);
+        handleGoingDown(state, text, at);
         return;
       }
       if (!state.wasLost) return;
-      setRunningStepText(state, words);
+      setRunningStepText(state, text);
       state.steps.finish('services', at);
     },
     'post check'() {

@@ -16,64 +16,64 @@ function describeStage(stage: string, ready: string, unmet: string): string {
 interface MachinedEvent {
   readonly name: string;
   readonly action: string;
-  readonly words: string;
+  readonly text: string;
 }
 
-/** This is a parsed line of `talosctl upgrade` or `reboot`. `words` is the line without its node prefix. */
+/** This is a parsed line of `talosctl upgrade` or `reboot`. `text` is the line without its node prefix. */
 export type UpgradeLine =
   /** In a legacy upgrade, the node drives the steps instead of talosctl. */
   | { readonly kind: 'legacy' }
-  | { readonly kind: 'pulled'; readonly words: string }
-  | { readonly kind: 'installer'; readonly words: string }
+  | { readonly kind: 'pulled'; readonly text: string }
+  | { readonly kind: 'installer'; readonly text: string }
   | { readonly kind: 'installer ended'; readonly code: number }
-  | { readonly kind: 'cordon'; readonly words: string }
-  | { readonly kind: 'drained'; readonly words: string }
+  | { readonly kind: 'cordon'; readonly text: string }
+  | { readonly kind: 'drained'; readonly text: string }
   | {
       readonly kind: 'pod';
       readonly namespace: string;
       readonly name: string;
-      readonly fate: 'asked' | 'gone' | 'refused';
+      readonly outcome: 'asked' | 'gone' | 'refused';
       readonly reason: string | null;
-      readonly words: string;
+      readonly text: string;
     }
-  | { readonly kind: 'uncordon'; readonly isDone: boolean; readonly words: string }
-  | { readonly kind: 'awaits ready'; readonly words: string }
+  | { readonly kind: 'uncordon'; readonly isDone: boolean; readonly text: string }
+  | { readonly kind: 'awaits ready'; readonly text: string }
   /** The node is being requested to act, or with `isAccepted` has accepted the request. */
-  | { readonly kind: 'request'; readonly isAccepted: boolean; readonly words: string }
+  | { readonly kind: 'request'; readonly isAccepted: boolean; readonly text: string }
   | ({ readonly kind: 'phase' } & MachinedEvent)
   | ({ readonly kind: 'sequence'; readonly error: string | null } & MachinedEvent)
-  | { readonly kind: 'stage'; readonly stage: string; readonly words: string }
-  | { readonly kind: 'detail'; readonly words: string }
-  | { readonly kind: 'unavailable'; readonly words: string }
+  | { readonly kind: 'stage'; readonly stage: string; readonly text: string }
+  | { readonly kind: 'detail'; readonly text: string }
+  | { readonly kind: 'unavailable'; readonly text: string }
   /** This line looks like an error, but the node is only going down as requested. */
-  | { readonly kind: 'going down'; readonly words: string }
-  | { readonly kind: 'ready'; readonly words: string }
-  | { readonly kind: 'post check'; readonly words: string }
+  | { readonly kind: 'going down'; readonly text: string }
+  | { readonly kind: 'ready'; readonly text: string }
+  | { readonly kind: 'post check'; readonly text: string }
   | { readonly kind: 'aborted' }
   | { readonly kind: 'error'; readonly text: string };
 
-type LineRule = readonly [pattern: RegExp, read: (match: readonly string[], words: string) => UpgradeLine];
+type LineRule = readonly [pattern: RegExp, read: (match: readonly string[], text: string) => UpgradeLine];
 
 /** These follow `"NODE": ` and come from the action tracker (Talos, cmd/talosctl/pkg/talos/action/node.go). */
 const trackerLineRules: readonly LineRule[] = [
   [/^rpc error: /, (_, text) => ({ kind: 'error', text })],
   // Although the text says "completed", talosctl prints this when the reboot sequence starts.
-  [/^error: reboot sequence completed$/, () => ({ kind: 'detail', words: 'stopping pods and services' })],
-  [/^error: (stopAllServices task completed)$/, ([, words = '']) => ({ kind: 'going down', words })],
+  [/^error: reboot sequence completed$/, () => ({ kind: 'detail', text: 'stopping pods and services' })],
+  [/^error: (stopAllServices task completed)$/, ([, text = '']) => ({ kind: 'going down', text })],
   [/^error: (.*)$/, ([, text = '']) => ({ kind: 'error', text })],
-  [/^unavailable, retrying/, (_, words) => ({ kind: 'unavailable', words })],
-  [/^waiting for actor ID$/, (_, words) => ({ kind: 'request', isAccepted: false, words })],
-  [/^actor ID: /, (_, words) => ({ kind: 'request', isAccepted: true, words })],
-  [/^phase: (\S+) action: (\S+)/, ([, name = '', action = ''], words) => ({ kind: 'phase', name, action, words })],
+  [/^unavailable, retrying/, (_, text) => ({ kind: 'unavailable', text })],
+  [/^waiting for actor ID$/, (_, text) => ({ kind: 'request', isAccepted: false, text })],
+  [/^actor ID: /, (_, text) => ({ kind: 'request', isAccepted: true, text })],
+  [/^phase: (\S+) action: (\S+)/, ([, name = '', action = ''], text) => ({ kind: 'phase', name, action, text })],
   [
     // talosctl swaps the two labels, so `code` holds the message.
     /^sequence: (\S+) action: (\S+)(?: error: \[code: (.*) message: .*\])?/,
-    ([, name = '', action = '', error], words) => ({
+    ([, name = '', action = '', error], text) => ({
       kind: 'sequence',
       name,
       action,
       error: error ?? null,
-      words,
+      text,
     }),
   ],
   [
@@ -81,56 +81,56 @@ const trackerLineRules: readonly LineRule[] = [
     ([, stage = '', ready = '', unmet = '']) => ({
       kind: 'stage',
       stage,
-      words: describeStage(stage, ready, unmet),
+      text: describeStage(stage, ready, unmet),
     }),
   ],
   [
     /^service: (\S+) message: (.*) healthy: \w+$/,
-    ([, service = '', message = '']) => ({ kind: 'detail', words: `${service}: ${message}` }),
+    ([, service = '', message = '']) => ({ kind: 'detail', text: `${service}: ${message}` }),
   ],
-  [/^task: /, (_, words) => ({ kind: 'detail', words })],
-  [/^events check condition met$/, (_, words) => ({ kind: 'ready', words })],
-  [/^post check passed$/, (_, words) => ({ kind: 'post check', words })],
+  [/^task: /, (_, text) => ({ kind: 'detail', text })],
+  [/^events check condition met$/, (_, text) => ({ kind: 'ready', text })],
+  [/^post check passed$/, (_, text) => ({ kind: 'post check', text })],
 ];
 
 /** These follow `NODE: ` and report the work of talosctl 1.13 and newer (its upgrade.go and nodedrain.go). */
 const clientLineRules: readonly LineRule[] = [
-  [/^pulled image /, (_, words) => ({ kind: 'pulled', words })],
+  [/^pulled image /, (_, text) => ({ kind: 'pulled', text })],
   [/^upgrade completed$/, () => ({ kind: 'installer ended', code: 0 })],
   [
     // From 1.14 on, some codes are followed by a description, as in "7 (installation error)".
     /^upgrade failed with exit code (-?\d{1,10})(?: \(.*\))?$/,
     ([, code]) => ({ kind: 'installer ended', code: Number(code) }),
   ],
-  [/^(cordoning node|node cordoned|draining node)$/, (_, words) => ({ kind: 'cordon', words })],
-  [/^node drained$/, (_, words) => ({ kind: 'drained', words })],
+  [/^(cordoning node|node cordoned|draining node)$/, (_, text) => ({ kind: 'cordon', text })],
+  [/^node drained$/, (_, text) => ({ kind: 'drained', text })],
   [
     /^(evicting|deleting|evicted|deleted) pod ([^\s/]+)\/(\S+)$/,
-    ([, verb, namespace = '', name = ''], words) => ({
+    ([, verb, namespace = '', name = ''], text) => ({
       kind: 'pod',
       namespace,
       name,
-      fate: verb === 'evicted' || verb === 'deleted' ? 'gone' : 'asked',
+      outcome: verb === 'evicted' || verb === 'deleted' ? 'gone' : 'asked',
       reason: null,
-      words,
+      text,
     }),
   ],
   [
     /^failed to (?:evict|delete) pod ([^\s/]+)\/([^\s:]+): (.*)$/,
-    ([, namespace = '', name = '', reason = ''], words) => ({
+    ([, namespace = '', name = '', reason = ''], text) => ({
       kind: 'pod',
       namespace,
       name,
-      fate: 'refused',
+      outcome: 'refused',
       reason,
-      words,
+      text,
     }),
   ],
-  [/^waiting for node to become Ready$/, (_, words) => ({ kind: 'awaits ready', words })],
-  [/^uncordoning node$/, (_, words) => ({ kind: 'uncordon', isDone: false, words })],
-  [/^node uncordoned$/, (_, words) => ({ kind: 'uncordon', isDone: true, words })],
+  [/^waiting for node to become Ready$/, (_, text) => ({ kind: 'awaits ready', text })],
+  [/^uncordoning node$/, (_, text) => ({ kind: 'uncordon', isDone: false, text })],
+  [/^node uncordoned$/, (_, text) => ({ kind: 'uncordon', isDone: true, text })],
   // Any other line is installer output with an optional time. The exit code is skipped: the next line has it.
-  [/^(?:\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d )?((?!Exit code: ).*)$/, ([, words = '']) => ({ kind: 'installer', words })],
+  [/^(?:\d{4}\/\d\d\/\d\d \d\d:\d\d:\d\d )?((?!Exit code: ).*)$/, ([, text = '']) => ({ kind: 'installer', text })],
 ];
 
 /** These lines come from talosctl itself. Its warnings (version skew, deprecated flags) are harmless. */
@@ -139,7 +139,7 @@ const unprefixedLineRules: readonly LineRule[] = [
   [/^Signal received, aborting/, () => ({ kind: 'aborted' })],
   [/^(?:error |error: |Error: |ERROR: |rpc error: )/, (_, text) => ({ kind: 'error', text })],
   // With `--wait=false`, talosctl prints a table to standard output, of which only this row matters.
-  [/^\S*[^\s:] Upgrade request received /, (_, words) => ({ kind: 'request', isAccepted: true, words })],
+  [/^\S*[^\s:] Upgrade request received /, (_, text) => ({ kind: 'request', isAccepted: true, text })],
 ];
 
 function applyFirstMatchingRule(rules: readonly LineRule[], text: string): UpgradeLine | null {

@@ -17,7 +17,7 @@ export interface UpgradeProblemCollector {
   /** `wasBegun` is false if the node has not been touched yet. */
   add(kind: ReportedProblemKind, text: string, wasBegun: boolean): void;
   /** Appends a continuation line to the error that was added last. */
-  goOn(text: string): void;
+  appendContinuation(text: string): void;
   all(): readonly ReportedProblem[];
 }
 
@@ -120,7 +120,7 @@ export function createProblemCollector(): UpgradeProblemCollector {
         recorded.push({ kind, text, wasBegun });
       }
     },
-    goOn(text) {
+    appendContinuation(text) {
       const last = recorded.at(-1);
       if (last) recorded[recorded.length - 1] = { ...last, text: `${last.text} ${text}`.slice(0, maxErrorTextLength) };
     },
@@ -141,7 +141,7 @@ const maxReasonLength = 300;
 const maxPodKeyLength = 2 * 253 + 1;
 
 export interface EvictionTracker {
-  ask(namespace: string, name: string, at: number): void;
+  recordRequest(namespace: string, name: string, at: number): void;
   remove(namespace: string, name: string): void;
   refuse(namespace: string, name: string, reason: string, at: number): void;
   /** Finds the pods that were not evicted, and why, in the error that ended the drain. */
@@ -176,7 +176,7 @@ export function createEvictionTracker(): EvictionTracker {
   }
 
   return {
-    ask: (namespace, name, at) => put(namespace, name, at, null),
+    recordRequest: (namespace, name, at) => put(namespace, name, at, null),
     remove: (namespace, name) => pods.delete(getPodKey(namespace, name)),
     refuse: (namespace, name, reason, at) => put(namespace, name, at, reason),
     readError(text, at) {

@@ -14,7 +14,7 @@ import {
 interface UpgradeLineProcessor {
   read(line: string, at: number): void;
   /** Takes a continuation line of a multi-line error. */
-  goOn(text: string): void;
+  appendContinuation(text: string): void;
   /** `unfinished` holds talosctl's incomplete last lines. */
   end(unfinished: readonly string[], at: number): void;
   progress(): ReportedProgress;
@@ -82,8 +82,8 @@ function createLineProcessor(command: CommandTraits, startedAt: number): Upgrade
       const read = parseUpgradeLine(line) ?? (isInstalling ? parseInstallerLine(line) : null);
       if (read) handle(read, at);
     },
-    goOn(text) {
-      if (state.isErrorOpen && text !== '') state.problems.goOn(text);
+    appendContinuation(text) {
+      if (state.isErrorOpen && text !== '') state.problems.appendContinuation(text);
     },
     end(unfinished, at) {
       for (const line of unfinished) {
@@ -123,7 +123,7 @@ export function createUpgradeProgressParser(command: CommandTraits, at: number):
 
   function read(line: string, now: number): void {
     // Only the continuation lines of a multi-part error are indented.
-    if (/^[\t ]/.test(line)) processor.goOn(sanitizeMessage(line));
+    if (/^[\t ]/.test(line)) processor.appendContinuation(sanitizeMessage(line));
     else processor.read(line, now);
   }
 

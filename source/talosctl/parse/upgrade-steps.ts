@@ -20,12 +20,12 @@ interface UpgradeStepTracker {
   fail(name: ProgressStepName, at: number): void;
   /** Marks a step as failed even though it was reported as finished. */
   refute(name: ProgressStepName, at: number): void;
-  say(name: ProgressStepName, words: string): void;
+  report(name: ProgressStepName, text: string): void;
   /** Returns the running step, or the last of them if there are several. */
   running(): ProgressStepName | null;
   hasBegun(name: ProgressStepName): boolean;
   hasEnded(name: ProgressStepName): boolean;
-  wordsOf(name: ProgressStepName): string | null;
+  getText(name: ProgressStepName): string | null;
   /** Call this when talosctl has exited, because no step is running any more. */
   close(at: number): void;
   all(): readonly ProgressStep[];
@@ -35,7 +35,7 @@ interface UpgradeStepTracker {
 export function createUpgradeStepTracker(command: CommandTraits, at: number): UpgradeStepTracker {
   const order = getProgressStepNames(command);
   const steps = new Map<ProgressStepName, ProgressStep>(
-    order.map((name) => [name, { name, state: 'waiting', words: null, startedAt: null, endedAt: null }]),
+    order.map((name) => [name, { name, state: 'waiting', text: null, startedAt: null, endedAt: null }]),
   );
   const getState = (name: ProgressStepName): ProgressState | null => steps.get(name)?.state ?? null;
   const isOpen = (name: ProgressStepName) => getState(name) === 'waiting' || getState(name) === 'running';
@@ -75,11 +75,11 @@ export function createUpgradeStepTracker(command: CommandTraits, at: number): Up
       if (isOpen(name)) change(name, { state: 'failed', endedAt: now });
     },
     refute: (name, now) => change(name, { state: 'failed', endedAt: now }),
-    say: (name, words) => change(name, { words: words.slice(0, maxStepTextLength) }),
+    report: (name, text) => change(name, { text: text.slice(0, maxStepTextLength) }),
     running: () => order.findLast((name) => getState(name) === 'running') ?? null,
     hasBegun: (name) => steps.has(name) && getState(name) !== 'waiting',
     hasEnded: (name) => steps.has(name) && !isOpen(name),
-    wordsOf: (name) => steps.get(name)?.words ?? null,
+    getText: (name) => steps.get(name)?.text ?? null,
     close(now) {
       for (const name of order) {
         if (getState(name) === 'running') change(name, { state: 'not seen', endedAt: now });
@@ -117,14 +117,14 @@ export function hasTouchedNode({ isAccepted, steps }: UpgradeParserState): boole
   return isAccepted || later.some(({ state }) => state !== 'waiting');
 }
 
-export function setRunningStepText(state: UpgradeParserState, words: string): void {
+export function setRunningStepText(state: UpgradeParserState, text: string): void {
   const running = state.steps.running();
-  if (running) state.steps.say(running, words);
+  if (running) state.steps.report(running, text);
 }
 
-export function startStepWithText(state: UpgradeParserState, name: ProgressStepName, words: string, at: number): void {
+export function startStepWithText(state: UpgradeParserState, name: ProgressStepName, text: string, at: number): void {
   state.steps.begin(name, at);
-  if (!state.steps.hasEnded(name)) state.steps.say(name, words);
+  if (!state.steps.hasEnded(name)) state.steps.report(name, text);
 }
 
 export function addUpgradeProblem(state: UpgradeParserState, text: string): void {

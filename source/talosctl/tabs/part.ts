@@ -35,7 +35,7 @@ export interface StreamPart<T> extends TalosVersionRange {
 export interface PerItemPart<T> extends TalosVersionRange {
   readonly kind: 'each';
   /** The name of the part that provides the items. */
-  readonly of: string;
+  readonly itemsPart: string;
   readonly initial: T;
   /** Returns the value without the items that are gone, and the IDs of the items that are still to be read. */
   begin(value: T, items: unknown): { readonly value: T; readonly missing: readonly string[] };

@@ -184,7 +184,7 @@ const maxParentLookups = 400;
 /** talosctl's table lacks the parent, so it is read from /proc, which needs os:admin and a call per process. */
 const processParentsPart: PerItemPart<ProcessParents> = {
   kind: 'each',
-  of: 'processes',
+  itemsPart: 'processes',
   initial: { byPid: {}, all: 0 },
   begin({ byPid }, items) {
     const pids = (items as readonly Process[]).map(({ pid }) => String(pid)).slice(0, maxParentLookups);
@@ -298,7 +298,7 @@ export type PartValue<K extends PartName> = (typeof partsByName)[K] extends TabP
 
 export interface PartRequest {
   readonly part: PartName;
-  readonly words: readonly string[];
+  readonly args: readonly string[];
 }
 
 export function getPart(name: PartName): TabPart<unknown> {
@@ -311,7 +311,7 @@ export function getPartTimeout(name: PartName): { readonly timeoutMs?: number } 
 }
 
 /** Returns the part's talosctl command without the target and identity flags. */
-export function getPartCommand({ part, words: args }: PartRequest): readonly string[] {
+export function getPartCommand({ part, args }: PartRequest): readonly string[] {
   const definition = getPart(part);
   return definition.kind === 'stream'
     ? definition.command(args)
@@ -345,7 +345,7 @@ export function createPartsClient({ read }: PartsClientOptions): PartsClient {
   }
 
   return {
-    async readPart({ part, words: args }, nodes, via) {
+    async readPart({ part, args }, nodes, via) {
       const definition = getPart(part);
       if (definition.kind === 'stream') throw new Error(`${part} is a stream`);
       return part === 'timeCheck' ? checkTime(nodes, via) : read(definition.reader(args), nodes, via);

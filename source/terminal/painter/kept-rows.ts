@@ -38,7 +38,7 @@ export type InkOutputClass = new (size: Pick<InkOutput, 'width' | 'height'>) => 
 interface OutputRow {
   /** Rows that render identically have the same key. */
   key: string;
-  readonly pieces: PositionedText[];
+  readonly spans: PositionedText[];
 }
 
 /** This holds a few screens, enough for a scrolling log or a page that the user returns to. */
@@ -82,12 +82,12 @@ function addWriteToRows(
     if (!row || line === '' || y + index < clip.y1 || y + index >= clip.y2) continue;
     const styled = transformers.reduce((before, transform) => transform(before, index), line);
     row.key += `${x} ${clip.x1} ${clip.x2} ${styled}\n`;
-    row.pieces.push({ x, styled, clip });
+    row.spans.push({ x, styled, clip });
   }
 }
 
 function collectRows({ operations, height }: InkOutput): readonly OutputRow[] {
-  const rows = Array.from({ length: height }, (): OutputRow => ({ key: '', pieces: [] }));
+  const rows = Array.from({ length: height }, (): OutputRow => ({ key: '', spans: [] }));
   const clips = [unboundedClip];
   for (const operation of operations) {
     const clip = clips.at(-1) ?? unboundedClip;
@@ -107,9 +107,9 @@ export function keepRows(Output: InkOutputClass): void {
   const cache = new Map<string, string>();
   let cachedWidth = 0;
 
-  function renderWithInk(pieces: readonly PositionedText[], width: number): string {
+  function renderWithInk(parts: readonly PositionedText[], width: number): string {
     const output = new Output({ width, height: 1 });
-    for (const { x, styled, clip } of pieces) {
+    for (const { x, styled, clip } of parts) {
       output.clip({ x1: clip.x1, x2: clip.x2 });
       output.write(x, 0, styled, { transformers: [] });
       output.unclip();
@@ -121,8 +121,8 @@ export function keepRows(Output: InkOutputClass): void {
     const { width } = this;
     if (cachedWidth !== width || cache.size > maxCachedRows) cache.clear();
     cachedWidth = width;
-    const texts = collectRows(this).map(({ key, pieces }) => {
-      const text = cache.get(key) ?? renderPlainRow(pieces, width) ?? renderWithInk(pieces, width);
+    const texts = collectRows(this).map(({ key, spans }) => {
+      const text = cache.get(key) ?? renderPlainRow(spans, width) ?? renderWithInk(spans, width);
       cache.set(key, text);
       return text;
     });

@@ -52,7 +52,7 @@ const warningLines = ({ at, columns }: StepDetailsContext): readonly Line[] =>
 
 /** Shows the step's result, or what it is waiting for. */
 function progressMessageLines({ at, columns }: StepDetailsContext, glyph: string, tone: Tone): readonly Line[] {
-  return at.progress.words === null ? [] : wrapHanging(` ${glyph} `, at.progress.words, columns, tone);
+  return at.progress.text === null ? [] : wrapHanging(` ${glyph} `, at.progress.text, columns, tone);
 }
 
 function stepCommandLines({ screen, at, columns }: StepDetailsContext, heading: string): readonly Line[] {
@@ -81,7 +81,7 @@ function failureChoiceLines({ screen, columns }: StepDetailsContext): readonly L
 function refusedLines(input: StepDetailsContext): readonly Line[] {
   const { at, columns } = input;
   // The progress message is left out if it only repeats the blockers.
-  const message = at.progress.words;
+  const message = at.progress.text;
   const isDuplicate = message === null || at.step.blocked.includes(message) || message === at.step.blocked.join('; ');
   return [
     ...bulletLines(at.step.blocked, columns, statusGlyphs.blocked, 'blocked'),
@@ -99,7 +99,7 @@ const detailBuildersByStatus: Readonly<Record<ActionStepStatus, (input: StepDeta
     ...stepCommandLines(input, 'Would run'),
   ],
   checking: (input) => [
-    ...(input.at.progress.words === null
+    ...(input.at.progress.text === null
       ? [toLine(' … refreshing the cluster before asking')]
       : progressMessageLines(input, '…', 'plain')),
     ...stepEffectLines(input),
@@ -171,7 +171,7 @@ function stepRows(steps: readonly StepWithProgress[], now: number): readonly Lin
         tone === 'dim' ? 'plain' : tone,
       ),
       span(`${fitToWidth(actionStatusLabels[status], statusWidth)}${columnGapText}${time}`, tone),
-      span(steps.length > 1 ? (at.progress.words ?? '') : '', 'dim'),
+      span(steps.length > 1 ? (at.progress.text ?? '') : '', 'dim'),
     ];
   });
 }

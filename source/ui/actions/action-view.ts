@@ -153,7 +153,7 @@ export function createActionPromptAdapter(
 
   return {
     question: () => (isHere() ? getQuestionTicket(actions.getState()) : null),
-    asked: () => view.getState().action,
+    promptHold: () => view.getState().action,
     isFieldObsolete: (question) => {
       const { field } = getPageView();
       return field !== null && field.ticket !== question;

@@ -21,7 +21,7 @@ interface CatalogueEntry {
   title(screen: Screen): string;
   /** Returns the commands without their node and cluster flags. */
   commands(screen: Screen): readonly string[];
-  readonly safer: string;
+  readonly saferAlternative: string;
 }
 
 /** Returns a text such as "kubelet" or "3 services". */
@@ -40,7 +40,7 @@ function createServiceEntry(key: KeyName, verb: ServiceVerb): CatalogueEntry {
       const services = getTargetServiceIds(screen);
       return (services.length === 0 ? ['ID'] : services).map((id) => `talosctl service ${id} ${verb}`);
     },
-    safer:
+    saferAlternative:
       'Shows first which services Talos refuses to change through its API. Confirms each node, one at a time, and watches until the service is healthy. If it fails, shows its last event; one key opens its log.',
   };
 }
@@ -50,9 +50,9 @@ function createEntry(
   group: CatalogueEntry['group'],
   title: string,
   commands: readonly string[],
-  safer: string,
+  saferAlternative: string,
 ): CatalogueEntry {
-  return { key, focus: 'table', group, title: () => title, commands: () => commands, safer };
+  return { key, focus: 'table', group, title: () => title, commands: () => commands, saferAlternative };
 }
 
 /** This lists all node and cluster actions in display order. */
@@ -73,7 +73,7 @@ export const actionCatalogue: readonly CatalogueEntry[] = [
       'defrag',
       'forfeit-leadership',
       'remove-member ID',
-    ].map((words) => `talosctl etcd ${words}`),
+    ].map((text) => `talosctl etcd ${text}`),
     'Shows members by name with size, fragmentation and lag. Changes one member at a time, the leader last. Removes only a dead member, and only if quorum stays. Verifies every snapshot.',
   ),
   createEntry(
@@ -306,7 +306,7 @@ function actionDetailLines(screen: Screen, { entry, binding, blocker }: BoundAct
     ...(blocker === null ? [] : wrapHanging(' – ', `not now: ${blocker}`, columns, 'warning')),
     ...wrapHanging(' ', `${capitalize(binding.description)}.`, columns),
     ...entry.commands(screen).flatMap((text, index) => labelledLines(index === 0 ? 'instead of' : '', text, columns)),
-    ...labelledLines('safer here', entry.safer, columns),
+    ...labelledLines('safer here', entry.saferAlternative, columns),
   ];
 }
 

@@ -17,9 +17,12 @@ const isRenewKeyActive = (focus: KeyboardFocus): boolean => focus === 'table' ||
 
 /** Replaces the hint for an expired certificate with the key that shows the commands, which do not fit on one line. */
 export function withRenewKeyHint(state: ClusterState, focus: KeyboardFocus): ClusterState {
-  const { trouble } = state;
-  if (trouble?.kind !== 'certificate-expired' || !isRenewKeyActive(focus)) return state;
-  return { ...state, trouble: { ...trouble, hint: `press ${keyLabel('renew-certificate', 'N')} to create a new one` } };
+  const { accessFailure } = state;
+  if (accessFailure?.kind !== 'certificate-expired' || !isRenewKeyActive(focus)) return state;
+  return {
+    ...state,
+    accessFailure: { ...accessFailure, hint: `press ${keyLabel('renew-certificate', 'N')} to create a new one` },
+  };
 }
 
 /** The warning starts 30 days before expiry. After expiry, the failing connections report the problem. */

@@ -41,12 +41,12 @@ export function useMouseArea(area: MouseArea): RefObject<DOMElement | null> {
 export function hitTest(
   column: number,
   row: number,
-): { readonly area: MouseArea; readonly spot: ClickTarget | null } | null {
+): { readonly area: MouseArea; readonly target: ClickTarget | null } | null {
   for (const { element, area } of mountedAreas) {
     if (!element.current) continue;
     const { x, y, width, height } = measureElement(element.current);
     const isInside = row >= y && row < y + height && column >= x && column < x + width;
-    if (isInside) return { area, spot: area.targetAt(row - y, column - x) };
+    if (isInside) return { area, target: area.targetAt(row - y, column - x) };
   }
   return null;
 }

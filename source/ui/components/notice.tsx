@@ -85,9 +85,9 @@ export function pickClusterNotice(
 ): string | null {
   const lost = jumpHostNotice(state);
   if (lost !== null) return lost;
-  const { trouble } = state;
-  if (outageText !== null && (trouble === null || !isClientSideFailure(trouble))) return `▲ ${outageText}`;
-  const failure = trouble ?? state.reloadFailure;
+  const { accessFailure } = state;
+  if (outageText !== null && (accessFailure === null || !isClientSideFailure(accessFailure))) return `▲ ${outageText}`;
+  const failure = accessFailure ?? state.reloadFailure;
   if (failure) return `${errorGlyph} ${failure.message}${failure.hint ? ` → ${failure.hint}` : ''}`;
   // The run comes first, because other problems may be a result of it.
   if (unfinished !== null) return `▲ ${unfinished}`;

@@ -93,7 +93,7 @@ export interface KubeconfigSource extends DataSource<KubeconfigState> {
   /** Requests the kubeconfig from the cluster, then plans the changes. */
   open(requested: KubeconfigFormValues): void;
   /** Plans the changes for these settings and puts them into the state. */
-  look(requested: KubeconfigFormValues): void;
+  loadPreview(requested: KubeconfigFormValues): void;
   /** Writes the last plan. */
   write(): Promise<KubeconfigWriteResult>;
   /** Discards the kubeconfig and stops reading. */

@@ -12,7 +12,7 @@ export interface PausedLogPosition {
   /** The first visible line. */
   readonly top: LinePosition;
   readonly cursor: LinePosition;
-  readonly seen: LineCountsAtPause;
+  readonly lineCounts: LineCountsAtPause;
 }
 
 export interface LineCountsAtPause {
@@ -88,7 +88,7 @@ export function isSameLinePosition(a: LinePosition | null, b: LinePosition | nul
 
 export type ContainerListState =
   | { readonly state: 'reading' }
-  | { readonly state: 'read'; readonly found: readonly ListedContainer[] }
+  | { readonly state: 'read'; readonly containers: readonly ListedContainer[] }
   | { readonly state: 'failed'; readonly message: string };
 
 export interface LogPickerState {

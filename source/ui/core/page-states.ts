@@ -72,15 +72,15 @@ export interface DeployView {
   /** This is null until the choices page has been opened. */
   readonly choices: DeployChoices | null;
   /** The state of the question that is asked before a machine is changed. */
-  readonly asked: PromptHoldState;
+  readonly promptHold: PromptHoldState;
 }
 
-export const initialDeployView: DeployView = { choices: null, asked: noPromptState };
+export const initialDeployView: DeployView = { choices: null, promptHold: noPromptState };
 
 export interface KubeconfigView {
   /** The paths as typed. Merging and writing a separate file each have their own. */
-  readonly paths: Readonly<Record<KubeconfigWriteOptions['way'], string>>;
-  readonly wishes: KubeconfigWriteOptions;
+  readonly paths: Readonly<Record<KubeconfigWriteOptions['mode'], string>>;
+  readonly options: KubeconfigWriteOptions;
   /** The sentences that describe the result. It is null until the file has been written. */
   readonly written: readonly string[] | null;
   /** The reason why writing failed, or null if it succeeded or was not tried. */
@@ -89,7 +89,7 @@ export interface KubeconfigView {
 
 export const initialKubeconfigView: KubeconfigView = {
   paths: { merge: '', own: '' },
-  wishes: { way: 'merge', contextName: null, makesCurrent: false, overwrites: false },
+  options: { mode: 'merge', contextName: null, makesCurrent: false, overwrites: false },
   written: null,
   problem: null,
 };
@@ -110,7 +110,7 @@ export interface FaultPickerRow {
   /** This is the fault's name in the practice cluster, or null for the row without a fault. */
   readonly fault: string | null;
   /** This describes in one sentence what the user will see. */
-  readonly seen: string;
+  readonly symptom: string;
   /** This is false if the fault affects the whole cluster. */
   readonly isOfNode: boolean;
 }

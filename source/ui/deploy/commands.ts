@@ -65,14 +65,16 @@ export function removeSelectedMachine(screen: Screen): void {
   getDeploySession(screen).source.remove(address);
 }
 
-const listWaitingMachines = ({ addresses, seen, machines }: DeployState): readonly BareMachine[] =>
-  addresses.flatMap((address) => (seen[address]?.situation === 'waiting' ? (machines[address] ?? []) : []));
+const listWaitingMachines = ({ addresses, observations, machines }: DeployState): readonly BareMachine[] =>
+  addresses.flatMap((address) => (observations[address]?.situation === 'waiting' ? (machines[address] ?? []) : []));
 
 /** All machines must have been read first, or the unread ones would be left out. */
 export function findChoicesPageBlocker(screen: Screen): string | null {
   const state = getDeployState(screen);
-  const { addresses, seen, machines } = state;
-  const isRead = addresses.every((one) => seen[one] && (seen[one].situation !== 'waiting' || machines[one]));
+  const { addresses, observations, machines } = state;
+  const isRead = addresses.every(
+    (one) => observations[one] && (observations[one].situation !== 'waiting' || machines[one]),
+  );
   if (addresses.length === 0) return 'add the addresses of your machines first';
   if (!isRead) return 'still reading the machines';
   if (getDeploySession(screen).source.running === undefined) return 'still looking for a cluster to join';
@@ -170,13 +172,13 @@ export function createDeployPromptAdapter(screen: Screen): PromptPageAdapter {
   const isHere = (): boolean => getFocus(screen.view.getState()) === 'deploy-run';
   return {
     question: () => (isHere() && getField()?.kind !== 'give up' ? (getDeployQuestion(screen)?.ticket ?? null) : null),
-    asked: () => screen.view.getState().deploy.asked,
+    promptHold: () => screen.view.getState().deploy.promptHold,
     isFieldObsolete(question) {
       const field = getField();
       return field?.kind === 'confirm' && field.ticket !== question;
     },
     isHere,
-    change: (asked) => screen.view.setState(({ deploy }) => ({ deploy: { ...deploy, asked } })),
+    change: (promptHold) => screen.view.setState(({ deploy }) => ({ deploy: { ...deploy, promptHold } })),
     dropField: () => closePageField(screen, 'deploy-run'),
     openField: () => openDeployConfirm(screen),
   };

@@ -9,12 +9,12 @@ export function getDeploySession({ deploy }: Screen): DeploySession {
 }
 
 /** Shows the running operation, or why the last one failed and what to do about it. */
-export function deployStatusLines({ busy, trouble }: DeployState, columns: number): readonly Line[] {
+export function deployStatusLines({ busy, lastFailure }: DeployState, columns: number): readonly Line[] {
   if (busy !== null) return [toLine(` ${busy} …`)];
-  if (trouble === null) return [];
+  if (lastFailure === null) return [];
   return [
-    ...wrapHanging(' ✖ ', trouble.message, columns, 'blocked'),
-    ...(trouble.hint === null ? [] : wrapHanging('   ', trouble.hint, columns)),
+    ...wrapHanging(' ✖ ', lastFailure.message, columns, 'blocked'),
+    ...(lastFailure.hint === null ? [] : wrapHanging('   ', lastFailure.hint, columns)),
   ];
 }
 

@@ -120,7 +120,7 @@ const getIntroParagraphs = () => [
 
 /** Returns the row's status text and tone, and any warning beyond the usual explanation of the situation. */
 function getMachineStatus(state: DeployState, address: string): readonly [string, Tone, warning: string | null] {
-  const situation = state.seen[address]?.situation;
+  const situation = state.observations[address]?.situation;
   const machine = state.machines[address];
   if (!situation) return ['connecting', 'reading', null];
   if (situation !== 'waiting') return [deployStateTexts[situation].short, 'warning', null];
@@ -135,7 +135,7 @@ function getMachineStatus(state: DeployState, address: string): readonly [string
 function machineRow(state: DeployState, address: string): Line {
   const machine = state.machines[address];
   const [text, tone] = getMachineStatus(state, address);
-  const isReading = !machine && state.seen[address]?.situation === 'waiting';
+  const isReading = !machine && state.observations[address]?.situation === 'waiting';
   return [
     span(fitToWidth(address, addressWidth)),
     span(fitToWidth(text, situationWidth), tone),
@@ -145,14 +145,14 @@ function machineRow(state: DeployState, address: string): Line {
 
 function buildPageContent(screen: Screen, columns: number): PageContent {
   const state = getDeploySession(screen).source.store.getState();
-  const { addresses, seen, machines, fingerprints } = state;
+  const { addresses, observations, machines, fingerprints } = state;
   const head = deployStatusLines(state, columns);
   const address = getSelectedDeployAddress(screen);
   if (address === undefined) {
     const details = getIntroParagraphs().flatMap((text) => [...wrapHanging(' ', text, columns), blankLine]);
     return { head, rows: [], keys: [], title: 'new machines', details };
   }
-  const one = seen[address];
+  const one = observations[address];
   const machine = machines[address];
   const [, , warning] = getMachineStatus(state, address);
   return {

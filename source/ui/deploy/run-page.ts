@@ -94,7 +94,7 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
   const { field } = getPageViewState(screen, 'deploy-run');
   if (field?.kind === 'give up') return buildGiveUpContent(state, columns);
   const step = source.step();
-  const { busy, seen } = state;
+  const { busy, observations } = state;
   const statusLines = deployStatusLines(state, columns);
   const details = [
     ...statusLines,
@@ -119,7 +119,7 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
   return {
     head: [...progressLines(phases, screen.now(), columns, 0), blankLine],
     rows: machines.map((machine) => {
-      const one = seen[machine.address];
+      const one = observations[machine.address];
       const [statusText, tone] = one ? getMachineStatus(machine, one.member) : ['connecting', 'reading' as const];
       const role = machine.role === 'controlplane' ? 'control plane' : 'worker';
       return [

@@ -41,20 +41,22 @@ const installingText =
 
 /** Shows what the deployment is waiting for, and each machine that is itself waiting for something. */
 function waitStepLines(
-  { record, seen, machines }: DeployState,
-  { words: message, isEtcdStarting }: Extract<DeployStep, { kind: 'wait' }>,
+  { record, observations, machines }: DeployState,
+  { text: message, isEtcdStarting }: Extract<DeployStep, { kind: 'wait' }>,
   columns: number,
 ): readonly Line[] {
   const warnings = (record?.machines ?? []).flatMap(({ address, hostname, isLeftOut }) => {
     if (isLeftOut) return [];
-    if (seen[address]?.situation === 'installing' && machines[address]?.disks.some(hasTalosPartitions))
+    if (observations[address]?.situation === 'installing' && machines[address]?.disks.some(hasTalosPartitions))
       return `${hostname}: ${alreadyInstalledText}`;
-    const waitsFor = seen[address]?.member?.waitsFor;
+    const waitsFor = observations[address]?.member?.waitsFor;
     return waitsFor ? `${hostname}: ${waitsFor.reason}. ${remedyByWaitReason[waitsFor.name] ?? ''}` : [];
   });
   const isInstalling =
     !isEtcdStarting &&
-    (record?.machines ?? []).some(({ address, isLeftOut }) => !isLeftOut && seen[address]?.situation === 'installing');
+    (record?.machines ?? []).some(
+      ({ address, isLeftOut }) => !isLeftOut && observations[address]?.situation === 'installing',
+    );
   return [
     ...wrapHanging(' ', `${message} …`, columns),
     ...(isInstalling ? wrapHanging(' ', installingText, columns, 'dim') : []),
@@ -63,14 +65,14 @@ function waitStepLines(
 }
 
 function stuckStepLines(
-  { seen, machines, record }: DeployState,
+  { observations, machines, record }: DeployState,
   { address, hostname, diskMark }: DeployedMachineRecord,
   columns: number,
 ): readonly Line[] {
-  const situation = seen[address]?.situation;
+  const situation = observations[address]?.situation;
   const text = (message: string): readonly Line[] => wrapHanging(' ', message, columns);
   const heading = wrapHanging(' ▲ ', `${hostname} needs attention.`, columns, 'warning');
-  if (record && situation === 'member' && seen[address]?.member?.etcd === 'timed out') {
+  if (record && situation === 'member' && observations[address]?.member?.etcd === 'timed out') {
     return [
       ...heading,
       ...text(
@@ -129,7 +131,7 @@ function configureStepLines(
 }
 
 function bootstrapStepLines(
-  { silent, told }: Extract<DeployStep, { kind: 'bootstrap' }>,
+  { silent, alreadyBootstrapped }: Extract<DeployStep, { kind: 'bootstrap' }>,
   record: DeployRecord,
   { address, hostname }: DeployedMachineRecord,
   columns: number,
@@ -143,7 +145,10 @@ function bootstrapStepLines(
       `${hostname} starts etcd, and with it the cluster. This is done once${record.machines.length > 1 ? '; the other machines join it' : ''}.`,
       columns,
     ),
-    ...told.flatMap((name) => [blankLine, ...wrapHanging(' ▲ ', splitClusterWarning(name), columns, 'warning')]),
+    ...alreadyBootstrapped.flatMap((name) => [
+      blankLine,
+      ...wrapHanging(' ▲ ', splitClusterWarning(name), columns, 'warning'),
+    ]),
     ...(silent.length === 0 ? [] : [blankLine, ...wrapHanging(' ▲ ', risk, columns, 'warning')]),
     blankLine,
     ...fullCommandLines(buildDeployCommand(record, address, 'bootstrap'), columns),

@@ -26,14 +26,14 @@ interface LoadedLog {
 /** Returns the logs that the finding refers to and that the doctor has already read, most relevant first. */
 function listEvidenceLogs(
   { evidenceLogs = [], opens }: DoctorFinding,
-  exam: DiagnosedNode['getDetail'],
+  getDetail: DiagnosedNode['getDetail'],
 ): readonly LoadedLog[] {
   const named = evidenceLogs.filter(({ about }) => about === undefined);
   const opened = 'log' in opens ? [{ kind: 'service', name: opens.log }] : [];
   return [...named, ...opened].flatMap(({ kind, name }) => {
     const own = name === 'kernel' ? 'kernelLog' : name === 'etcd' ? 'etcdLog' : null;
-    const read = exam(kind === 'service' ? 'serviceLog' : 'containerLog', name);
-    const lines = getLastValue(read) ?? (own && getLastValue(exam(own)));
+    const read = getDetail(kind === 'service' ? 'serviceLog' : 'containerLog', name);
+    const lines = getLastValue(read) ?? (own && getLastValue(getDetail(own)));
     return lines?.length ? [{ name, lines }] : [];
   });
 }

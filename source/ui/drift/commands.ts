@@ -120,7 +120,7 @@ async function findSelectedRowLocation(screen: Screen): Promise<FolderLocation |
     file: `${folder.path}/${file}`,
     line: line ?? 1,
   });
-  if (finding.kind === 'mistake') return inFolder(finding.mistake.file, finding.mistake.line);
+  if (finding.kind === 'mistake') return inFolder(finding.fileError.file, finding.fileError.line);
   if (finding.kind === 'note') return inFolder(finding.note.file, finding.note.line);
   if (finding.kind === 'unmatched') {
     const location = folder.unmatchedPlaces?.[finding.file];

@@ -200,8 +200,8 @@ function fixAdviceLines(screen: Screen, columns: number): readonly Line[] {
 
 /** This page shows where the nodes differ from the configuration folder. */
 export const driftPage = createViewPage('drift', {
-  instead: getQuestionDetails,
-  outlook: fixAdviceLines,
+  replacementLines: getQuestionDetails,
+  keyEffectLines: fixAdviceLines,
   field: combineFieldsByKind(
     {
       filter: defineFilterField('drift'),

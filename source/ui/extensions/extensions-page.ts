@@ -141,7 +141,7 @@ function getQuestionDetails(screen: Screen): readonly DetailLine[] | null {
 
 /** This page shows the extensions and kernel arguments of all nodes side by side. */
 export const extensionsPage = createViewPage(pageName, {
-  instead: getQuestionDetails,
+  replacementLines: getQuestionDetails,
   field: combineFieldsByKind({ search: searchField, argument: kernelArgumentField }, proposalConfirmField),
 });
 

@@ -58,7 +58,7 @@ export const selectDriftTexts = memoize(({ folder, nodes }: DriftState): DriftTe
   if (folder.kind !== 'read' || hasNoReadableConfig(all)) return null;
   if (compared.length > 0 && compared.every(isOtherCluster)) return null;
   const texts = Object.entries(nodes).map(([address, one]) => [address, formatComparison(one)]);
-  const partialText = folder.asks
+  const partialText = folder.untrustedCommand
     ? `the configurations are compared in part: ${keyLabel('compare', 'c')} shows why`
     : null;
   return { texts: Object.fromEntries(texts), summary: summarizeDrift(all) ?? partialText };

@@ -63,7 +63,7 @@ interface HeaderPart {
 
 export interface HeaderContent {
   /** This is true if no node has responded or failed yet, and nothing prevents reaching them. */
-  readonly isAsking: boolean;
+  readonly isConnecting: boolean;
   readonly health: Health;
   readonly parts: readonly HeaderPart[];
 }
@@ -202,7 +202,7 @@ export const selectHeader: (state: ClusterState) => HeaderContent = memoizeStabl
     Object.keys(answeredAt).length === 0 &&
     (jump === null || jump.state.kind === 'up');
   const { health } = selectClusterVerdict(state);
-  return { isAsking: isConnecting, health, parts: buildHeaderParts(state, isConnecting, health) };
+  return { isConnecting, health, parts: buildHeaderParts(state, isConnecting, health) };
 });
 
 export const separatorByHeaderSide: Readonly<Record<HeaderSide, string>> = { left: ' · ', right: '   ' };

@@ -22,20 +22,20 @@ export const inventoryOrderSort: NodeSort = { column: 'listed', reversed: false 
 
 interface SortRule {
   /** This is the label, e.g. "by health". */
-  readonly words: string;
+  readonly text: string;
   /** This is true if the largest (or most severe) value comes first by default. */
   readonly largestFirst: boolean;
   readonly order: (nodes: readonly NodeRecord[], descending: boolean) => readonly NodeRecord[];
 }
 
 function createSortRule<K>(
-  words: string,
+  text: string,
   first: 'largest' | 'smallest',
   keyOf: (node: NodeRecord) => K | null,
   compare: (a: K, b: K) => number,
 ): SortRule {
   return {
-    words,
+    text,
     largestFirst: first === 'largest',
     order: (nodes, descending) => sortByKey(nodes, keyOf, compare, descending),
   };
@@ -51,7 +51,7 @@ function getUptimeSortKey(node: NodeRecord): number | null {
 /** Pressing the sort key cycles through these. CPU and memory are compared as displayed, so that rows move less often. */
 const sortRulesByColumn: Readonly<Record<SortColumn, SortRule>> = {
   listed: {
-    words: 'as listed',
+    text: 'as listed',
     largestFirst: false,
     order: (nodes, descending) => (descending ? nodes.toReversed() : nodes),
   },
@@ -98,7 +98,7 @@ export function reverseSort({ column, reversed }: NodeSort): NodeSort {
 /** Returns e.g. "by health, reversed", or null for the order of the inventory. */
 export function describeSort({ column, reversed }: NodeSort): string | null {
   if (column === 'listed' && !reversed) return null;
-  return `${sortRulesByColumn[column].words}${reversed ? ', reversed' : ''}`;
+  return `${sortRulesByColumn[column].text}${reversed ? ', reversed' : ''}`;
 }
 
 /** The arrow follows the heading of the sort column: ▼ for largest first, ▲ for smallest first. */

@@ -51,7 +51,7 @@ const deleteNodeAction = defineKeyAction((screen) => {
   const reason = findPermissionBlocker(screen.cluster(), 'delete node') ?? findRunningActionBlocker(screen);
   if (reason !== null) return reason;
   // If the cluster cannot be read, it is impossible to know which node is gone.
-  if (screen.cluster().trouble !== null) return 'the cluster cannot be read now';
+  if (screen.cluster().accessFailure !== null) return 'the cluster cannot be read now';
   const node = getSingleTargetNode(screen);
   if (!node)
     return screen.shownIds().length === 0 ? 'no nodes to show' : 'several nodes are marked; delete one at a time';

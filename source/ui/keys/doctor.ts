@@ -62,12 +62,12 @@ function toActionRequest(
   fix: FindingFix,
   addresses: readonly string[],
 ): readonly [GuardedCommand, ActionRequest] | null {
-  if (fix.does === 'restart') {
+  if (fix.action === 'restart') {
     const targets = addresses.map((address) => ({ address, service: fix.service }));
     return ['service', { kind: 'service', verb: 'restart', targets }];
   }
-  if (fix.does === 'delete node') return ['delete node', { kind: 'delete node', name: fix.name }];
-  return fix.does === 'defragment' ? ['etcd defragment', { kind: 'defragment', addresses }] : null;
+  if (fix.action === 'delete node') return ['delete node', { kind: 'delete node', name: fix.name }];
+  return fix.action === 'defragment' ? ['etcd defragment', { kind: 'defragment', addresses }] : null;
 }
 
 /** The fix goes through the regular page for that operation, with its checks and its confirmation. */
@@ -86,8 +86,8 @@ const fixFindingAction = defineKeyAction((screen) => {
       (() => startAction(screen, request))
     );
   }
-  if (fix.does === 'renew') return findRenewalBlocker(screen) ?? (() => openCertificatePage(screen));
-  if (fix.does === 'upgrade') return () => openUpgradeForNodes(screen, addresses);
+  if (fix.action === 'renew') return findRenewalBlocker(screen) ?? (() => openCertificatePage(screen));
+  if (fix.action === 'upgrade') return () => openUpgradeForNodes(screen, addresses);
   return (
     findPowerPageBlocker(screen, 'reboot') ?? (() => openPowerPageFor(screen, defaultTasksByKind.reboot, addresses))
   );
@@ -126,7 +126,7 @@ export const doctorBindings: readonly KeyBinding[] = [
     keys: ['f'],
     focus: ['doctor'],
     footer: 'fix',
-    footerNow: (screen) => getSelectedFinding(screen)?.fix?.does ?? 'fix',
+    footerNow: (screen) => getSelectedFinding(screen)?.fix?.action ?? 'fix',
     description: 'apply the suggested fix; asks first',
     ...fixFindingAction,
   },

@@ -28,12 +28,12 @@ function handleRowClick(screen: Screen, steps: number, hadFocus: boolean): void 
 function handleClick(screen: Screen, { column, row }: MouseEvent): void {
   const hit = hitTest(column, row);
   if (!hit || screen.shouldDropKey()) return;
-  const { area, spot } = hit;
+  const { area, target } = hit;
   const hadFocus = area.pane === null || screen.view.getState().pane === area.pane;
   screen.view.setState({ note: null, ...(area.pane === null ? {} : { pane: area.pane }) });
-  if (!spot) return;
-  if ('press' in spot) runClickAction(screen, spot.press);
-  else handleRowClick(screen, spot.steps, hadFocus);
+  if (!target) return;
+  if ('press' in target) runClickAction(screen, target.press);
+  else handleRowClick(screen, target.steps, hadFocus);
 }
 
 function handleWheel(screen: Screen, { column, row }: MouseEvent, direction: 1 | -1): void {

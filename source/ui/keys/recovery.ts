@@ -47,7 +47,7 @@ function buildTaskBinding(task: RecoveryTask, start: (screen: Screen) => string 
 function planReplacement(screen: Screen, node: NodeRecord | string): string | (() => void) {
   const cluster = screen.cluster();
   const reason =
-    findRunningActionBlocker(screen) ?? (cluster.trouble === null ? null : 'the cluster cannot be read now');
+    findRunningActionBlocker(screen) ?? (cluster.accessFailure === null ? null : 'the cluster cannot be read now');
   if (reason !== null) return reason;
   if (typeof node === 'string') return node;
   const name = nodeName(node);

@@ -9,21 +9,21 @@ import type { Screen } from '../core/screen.ts';
 import { type ChoiceRow, submitChoiceField } from '../pages/choice-rows.ts';
 import { getPageViewState, openPage, openPageField } from '../pages/commands.ts';
 
-const toFormValues = ({ paths, wishes }: KubeconfigView): KubeconfigFormValues => ({
-  ...wishes,
-  typed: paths[wishes.way],
+const toFormValues = ({ paths, options }: KubeconfigView): KubeconfigFormValues => ({
+  ...options,
+  typed: paths[options.mode],
 });
 
 /** Applies the settings, and plans their effect on the file again. */
 export function updateKubeconfigView(screen: Screen, change: Partial<KubeconfigView>): void {
   const view = { ...screen.view.getState().kubeconfig, written: null, problem: null, ...change };
   screen.view.setState({ kubeconfig: view });
-  screen.sources.files.kubeconfig.look(toFormValues(view));
+  screen.sources.files.kubeconfig.loadPreview(toFormValues(view));
 }
 
 function describeCurrentContext(screen: Screen): string {
-  const { makesCurrent } = screen.view.getState().kubeconfig.wishes;
-  const plan = screen.sources.files.kubeconfig.getState().look?.plan;
+  const { makesCurrent } = screen.view.getState().kubeconfig.options;
+  const plan = screen.sources.files.kubeconfig.getState().preview?.plan;
   if (!plan) return makesCurrent ? 'changes to this one' : 'unchanged';
   const { currentBefore, currentAfter } = plan;
   if (currentAfter === null) return 'none, and none is set';
@@ -32,15 +32,15 @@ function describeCurrentContext(screen: Screen): string {
 
 /** Returns the reason why this context must be the current one, or null if the user can choose. */
 function findCurrentContextBlocker(screen: Screen): string | null {
-  const plan = screen.sources.files.kubeconfig.getState().look?.plan;
+  const plan = screen.sources.files.kubeconfig.getState().preview?.plan;
   const isForced = plan?.currentBefore === null && plan.currentAfter !== null;
-  const { makesCurrent } = screen.view.getState().kubeconfig.wishes;
+  const { makesCurrent } = screen.view.getState().kubeconfig.options;
   return isForced && !makesCurrent ? 'the only context in a file is always the current one' : null;
 }
 
 function getContextNameTexts(screen: Screen): { readonly value: string; readonly text: string } {
-  const { contextName, overwrites } = screen.view.getState().kubeconfig.wishes;
-  const { offered, look: inspection } = screen.sources.files.kubeconfig.getState();
+  const { contextName, overwrites } = screen.view.getState().kubeconfig.options;
+  const { offered, preview: inspection } = screen.sources.files.kubeconfig.getState();
   const freeName = inspection?.plan?.freeName ?? null;
   const name = contextName ?? offered?.context;
   return {
@@ -50,30 +50,30 @@ function getContextNameTexts(screen: Screen): { readonly value: string; readonly
 }
 
 export function kubeconfigSettingRows(screen: Screen): readonly ChoiceRow<Partial<KubeconfigView>>[] {
-  const { paths, wishes } = screen.view.getState().kubeconfig;
-  const { way, makesCurrent, overwrites } = wishes;
+  const { paths, options } = screen.view.getState().kubeconfig;
+  const { mode, makesCurrent, overwrites } = options;
   const withOptions = (change: Partial<KubeconfigWriteOptions>): Partial<KubeconfigView> => ({
-    wishes: { ...wishes, ...change },
+    options: { ...options, ...change },
   });
   const context = getContextNameTexts(screen);
   return [
     {
       key: 'way',
       label: 'Write to',
-      value: way === 'merge' ? 'an existing kubeconfig (merge)' : 'a separate file',
+      value: mode === 'merge' ? 'an existing kubeconfig (merge)' : 'a separate file',
       help: 'Merge into an existing kubeconfig, or write a separate file with this cluster only. Enter switches.',
-      next: () => withOptions({ way: way === 'merge' ? 'own' : 'merge', overwrites: false }),
+      next: () => withOptions({ mode: mode === 'merge' ? 'own' : 'merge', overwrites: false }),
     },
     {
       key: 'path',
       label: 'File',
-      value: sanitizeLine(paths[way]),
+      value: sanitizeLine(paths[mode]),
       help: 'Enter edits the path. Follows symbolic links. Only you can read the file (0600), and it is never written in part.',
       typed: {
-        text: paths[way],
+        text: paths[mode],
         refuses: (text) => (text === '' ? 'type a path' : null),
         // The decision to overwrite does not carry over to a different file.
-        take: (text) => ({ paths: { ...paths, [way]: text }, ...withOptions({ overwrites: false }) }),
+        take: (text) => ({ paths: { ...paths, [mode]: text }, ...withOptions({ overwrites: false }) }),
       },
     },
     {
@@ -125,7 +125,7 @@ export function openKubeconfigPage(screen: Screen): void {
 }
 
 export function findKubeconfigWriteBlocker(screen: Screen): string | null {
-  const { isReading, failure, look: inspection } = screen.sources.files.kubeconfig.getState();
+  const { isReading, failure, preview: inspection } = screen.sources.files.kubeconfig.getState();
   if (isReading) return 'still loading';
   if (failure) return failure.message;
   if (!inspection) return 'still checking the file';
@@ -146,14 +146,14 @@ export async function writeKubeconfigNow(screen: Screen): Promise<void> {
   const written = offered ? describeWrittenFile(result, offered) : [];
   if (isOpen) {
     // The permission to replace entries is only valid once.
-    const { wishes } = screen.view.getState().kubeconfig;
-    updateKubeconfigView(screen, { written, wishes: { ...wishes, overwrites: false } });
+    const { options } = screen.view.getState().kubeconfig;
+    updateKubeconfigView(screen, { written, options: { ...options, overwrites: false } });
   } else screen.showNote(sanitizeLine(written[0] ?? ''));
 }
 
 /** Asks for confirmation only if an entry would be replaced. */
 export function confirmAndWriteKubeconfig(screen: Screen): void {
-  const { look: inspection } = screen.sources.files.kubeconfig.getState();
+  const { preview: inspection } = screen.sources.files.kubeconfig.getState();
   if (inspection?.plan?.replaces) openPageField(screen, 'kubeconfig', 'confirm');
   else void writeKubeconfigNow(screen);
 }

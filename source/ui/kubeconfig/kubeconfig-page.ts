@@ -40,19 +40,19 @@ import {
 export const getSelectedSettingValue = (screen: Screen): string => getSelectedSetting(screen)?.value ?? '';
 
 function describeStatus(
-  { isReading, failure, look }: KubeconfigState,
+  { isReading, failure, preview }: KubeconfigState,
   isWritten: boolean,
   isTyping: boolean,
 ): readonly [string, Tone] {
   if (isReading) return [`${statusGlyphs.reading} getting it from a control plane`, 'reading'];
   if (failure) return [`${statusGlyphs.blocked} cannot get it`, 'blocked'];
   if (isWritten) return [`${statusGlyphs.passed} written`, 'passed'];
-  if (!look) return [`${statusGlyphs.reading} checking the file`, 'reading'];
-  if (look.plan?.blocked && isKubeconfigUpToDate(look.plan))
+  if (!preview) return [`${statusGlyphs.reading} checking the file`, 'reading'];
+  if (preview.plan?.blocked && isKubeconfigUpToDate(preview.plan))
     return [`${statusGlyphs.passed} the file has it`, 'passed'];
-  if (look.problem !== null || look.plan?.blocked) return [`${statusGlyphs.blocked} not written`, 'blocked'];
+  if (preview.problem !== null || preview.plan?.blocked) return [`${statusGlyphs.blocked} not written`, 'blocked'];
   if (isTyping) return ['answer below, or press Esc', 'plain'];
-  return look.plan?.replaces
+  return preview.plan?.replaces
     ? [
         `${statusGlyphs.warning} press ${keyLabel('write', 'w')} to write it; it replaces an entry, so it asks for y`,
         'warning',
@@ -91,12 +91,12 @@ function serverAndCertificateLines(screen: Screen, { offered }: KubeconfigState,
 
 function writeResultLines(screen: Screen, columns: number): readonly Line[] {
   const { written, problem } = screen.view.getState().kubeconfig;
-  const { failure, look } = screen.sources.files.kubeconfig.getState();
+  const { failure, preview } = screen.sources.files.kubeconfig.getState();
   return [
     ...(problem === null ? [] : errorLines(problem, columns)),
     ...(failure === null ? [] : errorLines(failure.message, columns)),
     ...(failure ? wrapHanging('   → ', sanitizeLine(failure.hint ?? tryAgainHint), columns) : []),
-    ...(look?.problem && failure === null ? errorLines(look.problem, columns) : []),
+    ...(preview?.problem && failure === null ? errorLines(preview.problem, columns) : []),
     ...(written ?? []).flatMap((message) =>
       wrapHanging(` ${statusGlyphs.passed} `, sanitizeLine(message), columns, 'passed'),
     ),
@@ -107,7 +107,7 @@ const tryAgainHint = 'leave this page and try again';
 
 function kubeconfigDetailLines(screen: Screen, columns: number): readonly Line[] {
   const state = screen.sources.files.kubeconfig.getState();
-  const inspection = state.look;
+  const inspection = state.preview;
   const isWritten = screen.view.getState().kubeconfig.written !== null;
   const resolvedPath = inspection && inspection.path !== inspection.request.path ? inspection.path : null;
   return joinParagraphs([
@@ -143,7 +143,7 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
 
 const replaceConfirmField = defineConfirmField('kubeconfig', {
   ask(screen) {
-    const path = screen.sources.files.kubeconfig.getState().look?.path ?? '';
+    const path = screen.sources.files.kubeconfig.getState().preview?.path ?? '';
     return { word: 'y', purpose: `replace the entries in ${sanitizeLine(path)}` };
   },
   confirmed: (screen) => void writeKubeconfigNow(screen),

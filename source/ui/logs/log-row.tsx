@@ -121,10 +121,10 @@ function toColourProps(name: string | null): { color?: string } {
   return name === null ? {} : { color: name };
 }
 
-function LogSpanText({ piece, level }: { readonly piece: LogSpan; readonly level: LogLevel }): ReactElement {
-  if (piece.kind === 'hit') return <Text inverse>{piece.text}</Text>;
-  if (piece.kind === 'message') return <Text {...toColourProps(levelColours[level])}>{piece.text}</Text>;
-  return <Text dimColor>{piece.text}</Text>;
+function LogSpanText({ span, level }: { readonly span: LogSpan; readonly level: LogLevel }): ReactElement {
+  if (span.kind === 'hit') return <Text inverse>{span.text}</Text>;
+  if (span.kind === 'message') return <Text {...toColourProps(levelColours[level])}>{span.text}</Text>;
+  return <Text dimColor>{span.text}</Text>;
 }
 
 function LinePrefixText({ drawn, isFirst }: { readonly drawn: RenderedLine; readonly isFirst: boolean }): ReactElement {
@@ -161,8 +161,8 @@ export const LogRow = memo(function LogRow({ drawn, row, columns, focused, ...fl
     <ListRow isSelected={flags.isCursor && focused} tone={toneByLevel[drawn.level]}>
       {glyph}
       <LinePrefixText drawn={drawn} isFirst={row === 0} />
-      {spans.map((piece, index) => (
-        <LogSpanText key={getSpanKey(spans, index)} piece={piece} level={drawn.level} />
+      {spans.map((part, index) => (
+        <LogSpanText key={getSpanKey(spans, index)} span={part} level={drawn.level} />
       ))}
     </ListRow>
   );

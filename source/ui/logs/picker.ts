@@ -56,8 +56,8 @@ function multiNodeChoices(nodes: readonly NodeRecord[], allLabel = 'all nodes'):
 function containerChoices(node: NodeRecord, containers: ContainerListState | undefined): readonly LogPickerEntry[] {
   const { address } = node;
   const name = nodeName(node);
-  const placeholder = (words: string): readonly LogPickerEntry[] => [
-    { name: 'Kubernetes containers', place: `${name}${words}`, sources: [], containersOf: address },
+  const placeholder = (text: string): readonly LogPickerEntry[] => [
+    { name: 'Kubernetes containers', place: `${name}${text}`, sources: [], containersOf: address },
   ];
   switch (containers?.state) {
     case undefined:
@@ -67,8 +67,8 @@ function containerChoices(node: NodeRecord, containers: ContainerListState | und
     case 'failed':
       return placeholder(`: ${withoutDialPrefix(containers.message, address)} (↵ retries)`);
     case 'read':
-      if (containers.found.length === 0) return placeholder(': none');
-      return containers.found.map(({ id, isRunning }) =>
+      if (containers.containers.length === 0) return placeholder(': none');
+      return containers.containers.map(({ id, isRunning }) =>
         // Only a stopped container needs its hash to distinguish it from others with the same name.
         isRunning
           ? createChoice(`container ${id.replace(/:[0-9a-f]{12}$/, '')}`, name, [createContainerLogSource(address, id)])
@@ -80,7 +80,7 @@ function containerChoices(node: NodeRecord, containers: ContainerListState | und
 function sameNameContainerChoices(containers: LogPickerState['containers']): readonly LogPickerEntry[] {
   const running = Object.entries(containers).flatMap(([address, one]) =>
     one.state === 'read'
-      ? one.found.filter(({ isRunning }) => isRunning).map(({ id }) => createContainerLogSource(address, id))
+      ? one.containers.filter(({ isRunning }) => isRunning).map(({ id }) => createContainerLogSource(address, id))
       : [],
   );
   return [...Map.groupBy(running, ({ name }) => parseContainerId(name).container ?? name)]

@@ -97,7 +97,7 @@ export function createLogReader(options: LogScannerOptions): LogReader {
   const getOrderId = createSequenceIdGetter();
 
   const getViewport = (order: LogSequence, pause: PausedLogPosition, size: LogWindowSize): PausedViewport | null =>
-    resolvePausedViewport(order, pause, size, getOrderId(order) === pause.seen.order);
+    resolvePausedViewport(order, pause, size, getOrderId(order) === pause.lineCounts.order);
 
   /** Counts the lines since the pause. A filter that was set later only counts from then on. */
   function arrivedSince(order: LogSequence, seen: LineCountsAtPause): number {
@@ -107,13 +107,13 @@ export function createLogReader(options: LogScannerOptions): LogReader {
   }
 
   function page(view: LogView, size: LogWindowSize): VisibleLogPage {
-    scanner.look(view);
+    scanner.scan(view);
     const order = getFilteredLines(view);
     const { pause } = view;
     if (!pause) return { places: followWindow.places(order, size), cursor: null, unseen: 0 };
     followWindow.leave();
     const { places, cursor } = getViewport(order, pause, size) ?? { places: [], cursor: null };
-    return { places, cursor, unseen: countUnseenLines(order, arrivedSince(order, pause.seen), places.at(-1)) };
+    return { places, cursor, unseen: countUnseenLines(order, arrivedSince(order, pause.lineCounts), places.at(-1)) };
   }
 
   function getTopLine({ pause }: LogView, order: LogSequence, size: LogWindowSize): LinePosition | undefined {
@@ -121,7 +121,7 @@ export function createLogReader(options: LogScannerOptions): LogReader {
   }
 
   function getLineCounts({ pause }: LogView, order: LogSequence): LineCountsAtPause {
-    return pause?.seen ?? { all: archive.arrived, passed: order.arrived, order: getOrderId(order) };
+    return pause?.lineCounts ?? { all: archive.arrived, passed: order.arrived, order: getOrderId(order) };
   }
 
   function pauseWithCursor(
@@ -132,11 +132,11 @@ export function createLogReader(options: LogScannerOptions): LogReader {
   ): PausedLogPosition {
     const order = getFilteredLines(view);
     const top = getTopLine(view, order, size) ?? cursor;
-    return { ...scrollToCursor(order, { top, cursor }, size, isUpwards), seen: getLineCounts(view, order) };
+    return { ...scrollToCursor(order, { top, cursor }, size, isUpwards), lineCounts: getLineCounts(view, order) };
   }
 
   function moved(view: LogView, size: LogWindowSize, steps: number): PausedLogPosition | null {
-    scanner.look(view);
+    scanner.scan(view);
     const order = getFilteredLines(view);
     // There is nothing below the newest lines.
     if (!view.pause && steps > 0) return null;
@@ -146,7 +146,7 @@ export function createLogReader(options: LogScannerOptions): LogReader {
   }
 
   function pausedAt(view: LogView, size: LogWindowSize, position: LinePosition): PausedLogPosition | null {
-    scanner.look(view);
+    scanner.scan(view);
     const order = getFilteredLines(view);
     const cursor = findNearestLine(order, position);
     if (!cursor) return null;
@@ -155,7 +155,7 @@ export function createLogReader(options: LogScannerOptions): LogReader {
     if (places.some((one) => isSameLinePosition(one, cursor))) return pauseWithCursor(view, size, cursor, false);
     // Centre the line the user jumped to, to show what happened around it.
     const middle = findTopLine(order, cursor, Math.ceil(size.rows / 2), size.heightOf) ?? cursor;
-    return { top: middle, cursor, seen: getLineCounts(view, order) };
+    return { top: middle, cursor, lineCounts: getLineCounts(view, order) };
   }
 
   return {
@@ -169,7 +169,7 @@ export function createLogReader(options: LogScannerOptions): LogReader {
     page,
     cursor(view) {
       if (!view.pause) return null;
-      scanner.look(view);
+      scanner.scan(view);
       return findNearestLine(getFilteredLines(view), view.pause.cursor);
     },
     moved,
@@ -179,7 +179,7 @@ export function createLogReader(options: LogScannerOptions): LogReader {
     },
     pausedAt,
     nextHit(view, from, direction) {
-      scanner.look(view);
+      scanner.scan(view);
       const selection = scanner.hits(view);
       if (!selection) return null;
       return (direction === 1 ? selection.after(from, 1) : selection.before(from, 1))[0] ?? null;

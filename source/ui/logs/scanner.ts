@@ -19,7 +19,7 @@ export interface LogScanner {
   /** Returns the filtered lines that match the search, or null if there is no search. */
   hits(view: LogView): FilteredLogSequence | null;
   /** Advances the filter and search scans as far as possible within a frame, and schedules the rest. */
-  look(view: LogView): void;
+  scan(view: LogView): void;
   /** Finishes scanning for the filter, in slices. */
   finish(view: LogView): Promise<void>;
   stop(): void;
@@ -110,7 +110,7 @@ export function createLogScanner({ archive, now, later, onObserved }: LogScanner
     passed,
     hidesRequests,
     hits,
-    look(view) {
+    scan(view) {
       activeSelections = [passed(view), hits(view)].filter((selection) => selection !== null);
       if (activeSelections.length > 0 && scanSlice()) scheduleScan();
     },

@@ -54,7 +54,7 @@ async function readContainers(screen: Screen, address: string): Promise<void> {
   setContainers(
     screen,
     address,
-    'message' in read ? { state: 'failed', message: read.message } : { state: 'read', found: read },
+    'message' in read ? { state: 'failed', message: read.message } : { state: 'read', containers: read },
   );
 }
 

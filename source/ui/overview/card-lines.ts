@@ -151,7 +151,7 @@ function formatHealthReason({ key, text }: HealthReason): string {
 
 /** Explains why the node is unhealthy in at most `rows` lines. Each service that is not up gets its own line. */
 function problemLines({ node, planned, columns }: CardInput, rows: number): readonly Line[] {
-  if (planned?.address === node.address) return [toLine(`${plannedOutageGlyph} ${planned.words}`, 'accent')];
+  if (planned?.address === node.address) return [toLine(`${plannedOutageGlyph} ${planned.text}`, 'accent')];
   const verdict = assessNodeInDetail(node);
   const own = verdict.reasons.map(formatHealthReason);
   const contact = contactProblemText(node);

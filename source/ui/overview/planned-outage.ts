@@ -11,9 +11,9 @@ import { getRunProgress } from '../pages/run-view.ts';
 export interface PlannedOutage {
   readonly address: string;
   /** This is the activity, e.g. "upgrading". */
-  readonly doing: string;
+  readonly activity: string;
   /** This is the full description, e.g. "upgrading intel, 1 of 3". */
-  readonly words: string;
+  readonly text: string;
 }
 
 export const plannedOutageGlyph = '◆';
@@ -32,9 +32,9 @@ export const selectPlannedOutage = memoizeStable((view: RunView): PlannedOutage 
   const { plan, at, action } = state;
   const node = plan.nodes[at];
   if (!node || !infoByAction[action].takesDown) return null;
-  const doing = activityLabelsByAction[action] ?? 'rebooting';
+  const activity = activityLabelsByAction[action] ?? 'rebooting';
   const count = plan.nodes.length > 1 ? `, ${at + 1} of ${plan.nodes.length}` : '';
-  return { address: node.address, doing, words: `${doing} ${node.name}${count}` };
+  return { address: node.address, activity, text: `${activity} ${node.name}${count}` };
 });
 
 export function usePlannedOutage({ subscribe, getState }: RunSource): PlannedOutage | null {

@@ -31,7 +31,7 @@ const maxGraphMinutes = 120;
 
 function healthCell({ node, cells, placed, planned }: NodeRowInput, width: number): Span {
   const cell = (text: string, tone: Tone): Span => span(fitToWidth(text, width), tone);
-  if (planned?.address === node.address) return cell(`${plannedOutageGlyph} ${planned.doing}`, 'accent');
+  if (planned?.address === node.address) return cell(`${plannedOutageGlyph} ${planned.activity}`, 'accent');
   const { health } = selectNodeVerdict(node);
   if (health === 'healthy' && cells.age !== '' && !getCachedNodeInfo(node)) {
     return cell(`${healthGlyphs.healthy} as of ${cells.age} ago`, 'warning');

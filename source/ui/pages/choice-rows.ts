@@ -10,7 +10,7 @@ interface ChoiceValue<T> {
   /** This gives the effect in a few words, if the value alone is not clear enough. */
   readonly short?: string;
   /** This explains the value's meaning and effects in full. */
-  readonly means?: string;
+  readonly explanation?: string;
   /** This is the reason why the value is unavailable, or null if it is available. */
   readonly blocker?: string | null;
   readonly change: Partial<T>;
@@ -138,7 +138,7 @@ export function choiceDetailLines<T>(
         columns,
         one.isCurrent ? 'bold' : 'plain',
       ),
-      ...paragraphs('   ', one.means ?? '', 'dim'),
+      ...paragraphs('   ', one.explanation ?? '', 'dim'),
       ...(one.blocker ? wrapHanging('   – ', `not now: ${one.blocker}`, columns) : []),
     ]),
     paragraphs(' ', help),

@@ -6,7 +6,7 @@ const typeAheadQuietMs = 400;
 export interface PromptPageAdapter {
   /** Returns the ticket (ID) of the visible prompt, or null if there is no prompt or another page covers it. */
   question(): number | null;
-  asked(): PromptHoldState;
+  promptHold(): PromptHoldState;
   /** Returns true if the open field no longer has a purpose, given the ticket of the visible prompt. */
   isFieldObsolete(question: number | null): boolean;
   isHere(): boolean;
@@ -34,15 +34,15 @@ export function createTypeAheadGuard(
   function hold(): void {
     cancel();
     cancel = later(typeAheadQuietMs, () => {
-      page.change({ ...page.asked(), isHeld: false });
-      if (page.asked().question !== null) page.openField();
+      page.change({ ...page.promptHold(), isHeld: false });
+      if (page.promptHold().question !== null) page.openField();
     });
   }
 
   /** If an open field's prompt is gone, this discards the field's text and drops the next keys. */
   function update(): void {
     const question = page.question();
-    const before = page.asked();
+    const before = page.promptHold();
     const isFieldObsolete = page.isFieldObsolete(question);
     const isNew = question !== null && question !== before.question;
     if (isNew || isFieldObsolete) hold();
@@ -65,7 +65,7 @@ export function createTypeAheadGuard(
       }
     },
     drops: () => {
-      if (!page.isHere() || !page.asked().isHeld) return false;
+      if (!page.isHere() || !page.promptHold().isHeld) return false;
       hold();
       return true;
     },

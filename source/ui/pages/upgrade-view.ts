@@ -79,7 +79,7 @@ export function findRunStartBlocker(screen: Screen): string | null {
   if (reason !== null) return reason;
   const view = screen.upgrade.run.getState();
   if (view.kind === 'looking') return 'still looking for an unfinished run of this cluster';
-  if (view.kind === 'theirs' || view.kind === 'broken') return view.words;
+  if (view.kind === 'theirs' || view.kind === 'broken') return view.text;
   if (view.kind === 'ours') {
     return isOwnRunInProgress(view)
       ? 'a run is already in progress; press 5 to see it'

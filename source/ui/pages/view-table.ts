@@ -56,14 +56,14 @@ export function getViewInput(screen: Screen, name: ViewName): ViewInput<unknown>
   const cluster = screen.cluster();
   return {
     cluster,
-    own: getViewDataSource(screen, name).getState(),
+    viewState: getViewDataSource(screen, name).getState(),
     nodes: marked.length > 0 ? marked : cluster.nodes.ids,
     now: cluster.clock,
   };
 }
 
 interface CachedViewData {
-  readonly of: readonly unknown[];
+  readonly inputs: readonly unknown[];
   readonly rows: readonly unknown[];
   readonly table: SheetSection;
 }
@@ -74,15 +74,15 @@ const viewDataCache = new WeakMap<Screen, Map<ViewName, CachedViewData>>();
 function getViewData(screen: Screen, name: ViewName): CachedViewData {
   const input = getViewInput(screen, name);
   const { filter } = getPageViewState(screen, name);
-  const of = [input.cluster, input.own, input.nodes, filter];
+  const inputs = [input.cluster, input.viewState, input.nodes, filter];
   const cache = viewDataCache.get(screen) ?? new Map<ViewName, CachedViewData>();
   const cached = cache.get(name);
-  if (cached?.of.every((one, at) => one === of[at])) return cached;
+  if (cached?.inputs.every((one, at) => one === inputs[at])) return cached;
   const view = getViewDefinition(name);
   const whole = view.table(input);
   const [table = whole] = filterSheet({ summary: '', sections: [whole], notes: [] }, filter).sections;
   const keys = new Set(table.rows.map(({ key }) => key));
-  const data = { of, rows: view.rows(input).filter((row) => keys.has(view.getKey(row))), table };
+  const data = { inputs, rows: view.rows(input).filter((row) => keys.has(view.getKey(row))), table };
   viewDataCache.set(screen, cache.set(name, data));
   return data;
 }

@@ -99,8 +99,8 @@ function listKeylessEntries(screen: Screen, below: KeyboardFocus): readonly Pale
       showNote('settings are in config.json; `talos-tui docs configuration` lists them'),
     ),
     ...(screen.deploy ? [] : [entry(['nodes', 'node', 'no'], 'go to the list of nodes', () => {}, 'table')]),
-    ...shellOnlyCommands.map(({ names, description, words, isOfCluster }) => {
-      const all = [names[0], ...words];
+    ...shellOnlyCommands.map(({ names, description, args, isOfCluster }) => {
+      const all = [names[0], ...args];
       const line = isOfCluster ? talosTuiLine(...all) : ['talos-tui', ...all].join(' ');
       return { ...entry(names, description, async () => showNote(await screen.exporter.copy(line, line))), line };
     }),
@@ -198,7 +198,7 @@ function buildOtherPageEntry(screen: Screen, below: KeyboardFocus, binding: KeyB
       if (tab === null) {
         closePaletteAndFocus(screen, 'table');
         opener.run(screen);
-        route.goOn?.(screen);
+        route.followUp?.(screen);
       } else {
         closePage(screen);
         showTab(screen, tab);

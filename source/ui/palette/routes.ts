@@ -22,7 +22,7 @@ interface NavigationRoute {
   /** This labels the second key to press, if the page has several parts. */
   readonly label?: string;
   /** Does what the second key would do. */
-  readonly goOn?: (screen: Screen) => void;
+  readonly followUp?: (screen: Screen) => void;
   /** This names the step that the user must still take, if the route leads only part of the way. */
   readonly first?: string;
 }
@@ -30,12 +30,12 @@ interface NavigationRoute {
 const routeToWizardPage = (page: WizardPage): NavigationRoute => ({
   key: 'u',
   label: String(wizardPages.indexOf(page) + 1),
-  goOn: (screen) => goToWizardPage(screen, page),
+  followUp: (screen) => goToWizardPage(screen, page),
 });
 
 function routeToNodeTab(page: TabPage): NavigationRoute {
   const tab = getTabForPage(page) ?? 'overview';
-  return { key: 'enter', label: getTabKey(tab) ?? '⇥', goOn: (screen) => showTab(screen, tab) };
+  return { key: 'enter', label: getTabKey(tab) ?? '⇥', followUp: (screen) => showTab(screen, tab) };
 }
 
 const buildRouteTable = <Place extends KeyboardFocus>(
@@ -65,7 +65,7 @@ export const routesByFocus: Readonly<Record<KeyboardFocus, NavigationRoute | nul
   commands: routeToWizardPage('commands'),
   run: { ...routeToWizardPage('run'), first: 'start a run' },
   report: { ...routeToWizardPage('run'), first: 'finish the run' },
-  manifests: { key: 'u', label: 'm', goOn: (screen) => openPage(screen, 'manifests') },
+  manifests: { key: 'u', label: 'm', followUp: (screen) => openPage(screen, 'manifests') },
   actions: { key: 'a' },
   action: { key: 'a', first: 'choose an action' },
   power: { key: 'a', first: 'choose an action' },

@@ -5,7 +5,7 @@ interface ShellCommand {
   readonly names: PaletteEntryNames;
   readonly description: string;
   /** These arguments follow the name in the copied command line. */
-  readonly words: readonly string[];
+  readonly args: readonly string[];
   /** This is set if the command needs the options that select the open cluster. */
   readonly isOfCluster?: true;
 }
@@ -15,20 +15,20 @@ export const shellOnlyCommands: readonly ShellCommand[] = [
   {
     names: ['deploy', 'bootstrap', 'join', 'create', 'add node'],
     description: 'create a cluster, or add machines to one',
-    words: [],
+    args: [],
     isOfCluster: true,
   },
   {
     names: ['talosconfig'],
     description: 'renew an expired talosconfig from the cluster’s secrets',
-    words: ['--from', 'secrets.yaml'],
+    args: ['--from', 'secrets.yaml'],
     isOfCluster: true,
   },
-  { names: ['trust'], description: 'allow ./config.json to run programs and set hosts', words: [] },
+  { names: ['trust'], description: 'allow ./config.json to run programs and set hosts', args: [] },
   {
     names: ['completion', 'bash', 'zsh', 'fish'],
     description: 'print the completion script for bash, zsh or fish',
-    words: ['bash'],
+    args: ['bash'],
   },
-  { names: ['docs', 'manual', 'man'], description: 'read the manual', words: [] },
+  { names: ['docs', 'manual', 'man'], description: 'read the manual', args: [] },
 ];

@@ -18,8 +18,8 @@ import { defaultTasksByKind, type PowerKind } from './tasks.ts';
 
 function describeExistingRun(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
-  if (view.kind === 'broken') return view.words;
-  if (view.kind === 'theirs' && getRunProgress(view)?.state.phase !== 'ended') return view.words;
+  if (view.kind === 'broken') return view.text;
+  if (view.kind === 'theirs' && getRunProgress(view)?.state.phase !== 'ended') return view.text;
   return isOwnRunInProgress(view) ? `a run is in progress; press ${keyLabel('upgrade', 'u')} to see it` : null;
 }
 

@@ -13,19 +13,19 @@ const listRebootOptions = (task: PowerTaskOfKind<'reboot'>, { forceBlocker, drai
     {
       value: 'default',
       short: 'clean stop, skips the firmware (kexec)',
-      means: 'Fast, because it skips the firmware and the boot loader.',
+      explanation: 'Fast, because it skips the firmware and the boot loader.',
       change: { mode: 'default' },
     },
     {
       value: 'powercycle',
       short: 'clean stop, through the firmware',
-      means: 'Slower. For hardware that does not start well with kexec.',
+      explanation: 'Slower. For hardware that does not start well with kexec.',
       change: { mode: 'powercycle' },
     },
     {
       value: 'force',
       short: 'no clean stop',
-      means: 'Cuts off pods, etcd and disks. Use it only for a node that hangs.',
+      explanation: 'Cuts off pods, etcd and disks. Use it only for a node that hangs.',
       blocker: forceBlocker,
       change: { mode: 'force' },
     },
@@ -34,14 +34,14 @@ const listRebootOptions = (task: PowerTaskOfKind<'reboot'>, { forceBlocker, drai
     {
       value: 'yes',
       short: 'its pods move to other nodes',
-      means: 'Cordons, drains, reboots and uncordons the node. A disruption budget (PDB) can delay this.',
+      explanation: 'Cordons, drains, reboots and uncordons the node. A disruption budget (PDB) can delay this.',
       blocker: drainBlocker,
       change: { drain: true },
     },
     {
       value: 'no',
       short: 'its pods stop with it',
-      means: 'They start again when the node is back. Until then, their services are down.',
+      explanation: 'They start again when the node is back. Until then, their services are down.',
       change: { drain: false },
     },
   ]),
@@ -54,13 +54,13 @@ const buildShutdownOption = (task: PowerTaskOfKind<'shutdown'>) =>
     {
       value: 'no',
       short: 'cordoned and drained first',
-      means: 'Its pods are evicted to other nodes, then it powers off.',
+      explanation: 'Its pods are evicted to other nodes, then it powers off.',
       change: { force: false },
     },
     {
       value: 'yes',
       short: 'neither cordoned nor drained',
-      means: 'It powers off with its pods still running. Their services are down until the pods run elsewhere.',
+      explanation: 'It powers off with its pods still running. Their services are down until the pods run elsewhere.',
       change: { force: true },
     },
   ]);
@@ -76,7 +76,7 @@ function buildGracefulOption(task: ResetTask, { hasControlPlane }: PowerCapabili
     {
       value: 'yes',
       short: hasControlPlane ? 'drained, leaves etcd' : 'drained',
-      means: `It is cordoned and drained first.${
+      explanation: `It is cordoned and drained first.${
         hasControlPlane ? '\nA control plane leaves etcd first, unless it is the only member.' : ''
       }`,
       change: { graceful: true },
@@ -84,7 +84,7 @@ function buildGracefulOption(task: ResetTask, { hasControlPlane }: PowerCapabili
     {
       value: 'no',
       short: hasControlPlane ? 'stays in the etcd member list' : 'not drained',
-      means: `It is neither cordoned nor drained. Its pods stop with it.${
+      explanation: `It is neither cordoned nor drained. Its pods stop with it.${
         hasControlPlane && isEphemeralWiped(task) ? `\n${formatDeadMemberWarning()}` : ''
       }`,
       change: { graceful: false },
@@ -101,20 +101,20 @@ const buildWipeModeOption = (task: ResetTask) =>
     {
       value: 'all',
       short: 'the system disk and the listed user disks',
-      means: 'User disks that are not listed are kept, despite the name “all”.',
+      explanation: 'User disks that are not listed are kept, despite the name “all”.',
       change: { wipeMode: 'all' },
     },
     {
       value: 'system-disk',
       short: 'the system disk only',
-      means: 'No user disk is wiped.',
+      explanation: 'No user disk is wiped.',
       blocker: task.userDisks.length > 0 ? 'user disks are listed' : null,
       change: { wipeMode: 'system-disk' },
     },
     {
       value: 'user-disks',
       short: 'the listed user disks only',
-      means: 'Keeps Talos, its configuration, and the pod and etcd data on the system disk.',
+      explanation: 'Keeps Talos, its configuration, and the pod and etcd data on the system disk.',
       blocker: task.labels.length > 0 ? 'system disk partitions are chosen' : null,
       change: { wipeMode: 'user-disks' },
     },
@@ -130,21 +130,21 @@ function buildPartitionsOption(task: ResetTask) {
         : {
             value: 'everything on it',
             short: 'Talos too',
-            means: 'Wipes Talos too. The machine needs an installer from the network or boot media to come back.',
+            explanation: 'Wipes Talos too. The machine needs an installer from the network or boot media to come back.',
           }),
       change: { labels: [] },
     },
     {
       value: 'STATE and EPHEMERAL',
       short: 'keeps the OS',
-      means: 'Keeps Talos but not its configuration. The node boots into maintenance mode and waits for one.',
+      explanation: 'Keeps Talos but not its configuration. The node boots into maintenance mode and waits for one.',
       blocker,
       change: { labels: ['STATE', 'EPHEMERAL'] },
     },
     {
       value: 'EPHEMERAL',
       short: 'keeps the configuration',
-      means:
+      explanation:
         'Wipes pod data, images and etcd data. The node rejoins the cluster under the same name.\n' +
         'Does not wipe a separate etcd volume (Talos 1.14 and newer).',
       blocker,
@@ -188,10 +188,10 @@ const listResetOptions = (task: ResetTask, abilities: PowerCapabilities): readon
   buildChoiceRow(task, { key: 'reboot', label: 'afterwards', help: 'talosctl powers off by default.' }, [
     {
       value: 'reboot',
-      means: 'The machine boots from what is left on its disks, or from the network.',
+      explanation: 'The machine boots from what is left on its disks, or from the network.',
       change: { reboot: true },
     },
-    { value: 'power off', means: manualPowerOnHint, change: { reboot: false } },
+    { value: 'power off', explanation: manualPowerOnHint, change: { reboot: false } },
   ]),
   buildWipeModeOption(task),
   buildPartitionsOption(task),
@@ -202,12 +202,12 @@ const listResetOptions = (task: ResetTask, abilities: PowerCapabilities): readon
           {
             value: 'yes',
             short: 'of etcd, before the first node',
-            means: 'Saved to a file on this machine and verified.',
+            explanation: 'Saved to a file on this machine and verified.',
             change: { snapshot: true },
           },
           {
             value: 'no',
-            means: 'Without it, you cannot restore etcd to its state before the reset.',
+            explanation: 'Without it, you cannot restore etcd to its state before the reset.',
             change: { snapshot: false },
           },
         ]),
@@ -221,7 +221,7 @@ function listK8sUpgradeOptions(task: ApplyTask, upgrade: KubernetesUpgrade): rea
     {
       value: 'yes',
       short: 'evicts the pods of each node before its new kubelet',
-      means: 'Kubernetes recommends this for a new minor. A disruption budget (PDB) can delay it.',
+      explanation: 'Kubernetes recommends this for a new minor. A disruption budget (PDB) can delay it.',
       change: { drain: true },
     },
   ]);
@@ -263,13 +263,13 @@ function listApplyOptions({ removes = false, ...rest }: ApplyTask): readonly Pow
       {
         value: 'keep',
         short: 'settings not in the folder are kept',
-        means: 'The checks list them.',
+        explanation: 'The checks list them.',
         change: { removes: false },
       },
       {
         value: 'remove',
         short: 'settings not in the folder are removed',
-        means: 'Each removal is listed first among the changes of its node.',
+        explanation: 'Each removal is listed first among the changes of its node.',
         change: { removes: true },
       },
     ]),
@@ -277,13 +277,13 @@ function listApplyOptions({ removes = false, ...rest }: ApplyTask): readonly Pow
       {
         value: 'no',
         short: 'stay as they are',
-        means: 'talos-tui upgrade-k8s changes them on all nodes, in the right order.',
+        explanation: 'talos-tui upgrade-k8s changes them on all nodes, in the right order.',
         change: { kubernetes: false },
       },
       {
         value: 'yes',
         short: 'as the configuration says, within the minor',
-        means: 'A new minor is blocked: talos-tui upgrade-k8s upgrades to it, with its checks.',
+        explanation: 'A new minor is blocked: talos-tui upgrade-k8s upgrades to it, with its checks.',
         change: { kubernetes: true },
       },
     ]),

@@ -112,7 +112,7 @@ export function subscribeToRecovery(screen: Screen): ReturnType<typeof createTyp
   const silence = createTypeAheadGuard(
     {
       question: () => (isHere() ? (getRecoverySession(screen)?.question?.ticket ?? null) : null),
-      asked: () => asked,
+      promptHold: () => asked,
       isFieldObsolete: (question) => (getPageViewState(screen, 'recovery').field?.ticket ?? question) !== question,
       isHere,
       change(next) {

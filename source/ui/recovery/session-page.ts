@@ -42,7 +42,7 @@ function buildSessionContent(screen: Screen, columns: number): PageContent {
   const session = getRecoverySession(screen);
   const empty = { head: [], rows: [], keys: [], title: '', details: [] };
   if (!session) return empty;
-  const { request, question, result, words } = session;
+  const { request, question, result, text } = session;
   const title = toLine(` ${getSessionTitle(request)} · ${clusterTitle(screen)}`, 'bold');
   if (getPageViewState(screen, 'recovery').isWhole) {
     return {
@@ -65,7 +65,7 @@ function buildSessionContent(screen: Screen, columns: number): PageContent {
   // A small screen gets no progress bars, because it needs its rows for the warnings and the command.
   const hasBars = phases.length < Math.floor(screen.layout().page / 5);
   const activityLines =
-    question || result ? [] : [...wrapHanging(` ${getSpinnerFrame(now)} `, words, columns, 'accent'), blankLine];
+    question || result ? [] : [...wrapHanging(` ${getSpinnerFrame(now)} `, text, columns, 'accent'), blankLine];
   const shown = {
     ...empty,
     head: [title, ...progressLines(phases, now, columns, hasBars ? phases.length : 0)],

@@ -1,6 +1,6 @@
 import type { FaultListItem, FaultPickerRow, FaultPickerState } from '../core/page-states.ts';
 
-const noFaultRow: FaultPickerRow = { fault: null, seen: 'Nothing goes wrong.', isOfNode: false };
+const noFaultRow: FaultPickerRow = { fault: null, symptom: 'Nothing goes wrong.', isOfNode: false };
 
 /** These faults are offered besides the "upgrade-" faults. The value is true if the fault affects a single node. */
 const isPerNodeByExtraFault: Readonly<Record<string, boolean>> = {
@@ -19,7 +19,7 @@ export function buildFaultPickerRows(faults: readonly FaultListItem[]): readonly
     noFaultRow,
     ...[...faults.filter(({ name }) => isUpgradeFault(name)), ...others].map(({ name, description }) => ({
       fault: name,
-      seen: description,
+      symptom: description,
       isOfNode: isPerNodeByExtraFault[name] ?? true,
     })),
   ];

@@ -37,11 +37,11 @@ export function findRunControlBlocker(screen: Screen): string | null {
   const view = screen.upgrade.run.getState();
   if (view.kind === 'looking') return 'still looking for an unfinished run of this cluster';
   if (view.kind === 'none') return `no run yet; press ${keyLabel('start-run', 'R')} on page 4 to start one`;
-  if (view.kind !== 'ours') return view.words;
+  if (view.kind !== 'ours') return view.text;
   if (view.run.state.phase === 'ended') return 'the run has ended';
   const readOnlyReason = findReadOnlyBlocker(screen);
   if (readOnlyReason !== null) return readOnlyReason;
-  return view.run.trouble === null ? null : `the run cannot be recorded: ${view.run.trouble}`;
+  return view.run.problem === null ? null : `the run cannot be recorded: ${view.run.problem}`;
 }
 
 const confirmBlockersByPhase: Readonly<Record<RunPhase, string>> = {

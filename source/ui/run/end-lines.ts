@@ -68,7 +68,7 @@ function listReportFacts(ended: RunReport, path: string): ResultSummary['facts']
 /** Returns the errors that talosctl reported for the node at which the run ended, if that node failed. */
 function listFailedNodeErrors({ state, step }: RunProgress): readonly string[] {
   const hasFailed = state.nodes[state.at]?.state === 'failed' && step?.ticket === state.step?.ticket;
-  return hasFailed ? (step?.told.problems.map(({ message }) => message) ?? []) : [];
+  return hasFailed ? (step?.reported.problems.map(({ message }) => message) ?? []) : [];
 }
 
 const stripInlineMarkdown = (line: string): string => line.replace(/\\(.)|`([^`]*)`/g, '$1$2');

@@ -56,7 +56,7 @@ function toProgressPhase(row: StepRow, { state, turns }: RunProgress): ProgressP
     const startedAt = turns[state.at]?.startedAt ?? null;
     return {
       ...row,
-      words: null,
+      text: null,
       state: 'running',
       startedAt,
       usualMs: getStepDurationKind(state) === 'image' ? typicalImageSwapMs : null,
@@ -64,7 +64,7 @@ function toProgressPhase(row: StepRow, { state, turns }: RunProgress): ProgressP
   }
   const staysDown = row.name === 'down' && isDownAfterTask(getTaskAt(state.plan, state.at));
   const isTimed = infoByAction[state.action].takesDown && !staysDown;
-  return { ...row, words: null, usualMs: isTimed ? typicalSecondsByStep[row.name] * 1000 : null };
+  return { ...row, text: null, usualMs: isTimed ? typicalSecondsByStep[row.name] * 1000 : null };
 }
 
 const getTurnDurationMs = ({ startedAt, endedAt }: NodeTurnTimes): number | null =>
@@ -72,7 +72,7 @@ const getTurnDurationMs = ({ startedAt, endedAt }: NodeTurnTimes): number | null
 
 /** Returns e.g. "last seen 20 s ago · the last node took 2 min 41 s". */
 function describeWaitTime({ state, milestones, turns }: RunProgress, now: number): string {
-  const observation = state.nodes[state.at]?.seen ?? null;
+  const observation = state.nodes[state.at]?.observation ?? null;
   const isDown = observation !== null && !observation.answers;
   const isBackSoon = !isDownAfterTask(getTaskAt(state.plan, state.at));
   const done = turns
@@ -101,7 +101,7 @@ export function nodeProgressLines({ run, now, columns }: NodeLinesInput, space: 
   // After a failure the bars no longer move, and the page needs their lines for the reason.
   if (state.phase === 'failed') return progressLines(phases, now, columns, 0);
   // This is what the node's verification is still waiting for. Nothing else on the page shows it.
-  const missing = rows.find(({ name, state: how }) => name === 'verify' && how !== 'done')?.words ?? null;
+  const missing = rows.find(({ name, state: how }) => name === 'verify' && how !== 'done')?.text ?? null;
   const away = describeWaitTime(run, now);
   const notes = [
     ...(missing === null ? [] : wrapHanging('   ', `not yet: ${missing}`, columns, 'warning')),
@@ -151,7 +151,7 @@ function formatNodeDuration(own: RunNodeState, times: NodeTurnTimes | undefined,
 function formatVersionChange({ fromVersion, toVersion }: RunPlanNode, own: RunNodeState): string {
   if (fromVersion === toVersion) {
     // A rollback has no planned version, and a reboot may boot a version that was installed earlier.
-    const running = own.seen?.version ?? fromVersion;
+    const running = own.observation?.version ?? fromVersion;
     return running === fromVersion ? fromVersion : `${fromVersion} → ${running}`;
   }
   const both = `${fromVersion} → ${toVersion}`;

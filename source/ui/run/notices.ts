@@ -44,7 +44,7 @@ export function describeRunForHeader(view: RunView): string | null {
   }
   if (isInFinalCheck(state)) return `${noun}: final check`;
   const name = getActiveRunNode(view)?.name ?? '';
-  const isUnfinished = state.phase === 'failed' && getCurrentStep(state)?.own.condition === 'on its way';
+  const isUnfinished = state.phase === 'failed' && getCurrentStep(state)?.nodeState.condition === 'on its way';
   const status = isUnfinished ? 'not finished; choose what to do next' : phaseLabels[state.phase];
   return `${noun} ${Math.min(state.at + 1, state.plan.nodes.length)}/${state.plan.nodes.length}: ${name} · ${status}`;
 }
@@ -84,7 +84,7 @@ export function createRunNoticeGetter({
   now,
 }: RunNoticeGetterOptions): (state: ClusterState) => string | null {
   let isShown = false;
-  let cached: { readonly of: string; readonly at: number; readonly words: string | null } | null = null;
+  let cached: { readonly of: string; readonly at: number; readonly text: string | null } | null = null;
   return ({ clusterName }) => {
     const { kind } = run.getState();
     isShown ||= kind === 'ours' || kind === 'theirs' || kind === 'broken';
@@ -92,11 +92,11 @@ export function createRunNoticeGetter({
     if (isShown || name === null) return null;
     const id = clusterId();
     const of = JSON.stringify([name, id]);
-    const isStale = cached?.words && id === null && now() - cached.at > journalRereadIntervalMs;
-    if (cached?.of !== of || isStale) cached = { of, at: now(), words: run.unfinished(name) };
-    return cached.words === null
+    const isStale = cached?.text && id === null && now() - cached.at > journalRereadIntervalMs;
+    if (cached?.of !== of || isStale) cached = { of, at: now(), text: run.unfinished(name) };
+    return cached.text === null
       ? null
-      : `${cached.words}${hasKey() ? `; press ${keyLabel('upgrade', 'u')} to see it` : ''}`;
+      : `${cached.text}${hasKey() ? `; press ${keyLabel('upgrade', 'u')} to see it` : ''}`;
   };
 }
 
@@ -104,18 +104,20 @@ export function createRunNoticeGetter({
 function describeUnfinishedNodes(state: RunState): readonly string[] {
   const { plan, nodes } = state;
   const open = plan.nodes.flatMap((node, index) => {
-    const own = nodes[index];
+    const nodeState = nodes[index];
     // A node in progress is left out, because another line already says what keeps running on it.
-    const isInProgress = own?.state === 'working' && state.phase !== 'ended';
-    return own && own.state !== 'done' && !isInProgress ? [{ name: node.name, own, index }] : [];
+    const isInProgress = nodeState?.state === 'working' && state.phase !== 'ended';
+    return nodeState && nodeState.state !== 'done' && !isInProgress ? [{ name: node.name, nodeState, index }] : [];
   });
   const isInSteps = getRunUnit(plan.nodes) === 'step';
   const untouched = open
-    .filter(({ own }) => own.starts === 0)
+    .filter(({ nodeState }) => nodeState.starts === 0)
     .map(({ name, index }) => (isInSteps ? `${getStepLabel(getTaskAt(plan, index), plan)} of ${name}` : name));
   const participle = isInSteps ? 'done' : infoByAction[plan.task.kind].participle;
   return [
-    ...open.filter(({ own }) => own.starts > 0).map(({ name, index }) => `${name}: ${describeRunNode(state, index)}`),
+    ...open
+      .filter(({ nodeState }) => nodeState.starts > 0)
+      .map(({ name, index }) => `${name}: ${describeRunNode(state, index)}`),
     ...(untouched.length === 0 ? [] : [`not ${participle}: ${untouched.join(', ')}`]),
   ];
 }

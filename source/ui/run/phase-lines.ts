@@ -43,9 +43,9 @@ export interface RunBodyInput extends RunLinesInput {
 function availableChoiceLines({ screen, run, columns }: RunBodyInput): readonly Line[] {
   if (findRunControlBlocker(screen) !== null) return [];
   const { state, step } = run;
-  const told = step?.ticket === state.step?.ticket ? (step?.told ?? null) : null;
+  const reported = step?.ticket === state.step?.ticket ? (step?.reported ?? null) : null;
   const choices = listAvailableChoices(state).map((choice) => {
-    const { label, does } = describeRunChoice(choice, state, told);
+    const { label, does } = describeRunChoice(choice, state, reported);
     return { key: keyLabel(getChoiceBindingName(choice), defaultKeysByChoice[choice]), does: `${label}: ${does}` };
   });
   return nextKeyLines(choices, columns);
@@ -90,7 +90,7 @@ function activityLines({ run, columns }: RunBodyInput): readonly Line[] {
   const { activity } = run;
   if (!activity) return wrapHanging(' … ', describeRunPhase(run.state), columns);
   const until = activity.until === null ? '' : ` (until ${formatClockTime(activity.until)} at the latest)`;
-  return wrapHanging(' … ', `${activity.words}${until}`, columns);
+  return wrapHanging(' … ', `${activity.text}${until}`, columns);
 }
 
 const minRowsForGaps = 34;
@@ -99,22 +99,26 @@ export const hasSpaceForGaps = (screen: Screen): boolean => screen.layout().page
 
 function confirmingLines(input: RunBodyInput): readonly Line[] {
   const { screen, run, columns } = input;
-  const { asked, plan, at } = run.state;
+  const { pendingConfirmation, plan, at } = run.state;
   const name = plan.nodes[at]?.name ?? '';
   const prompt = getRunConfirmationText(run.state);
-  if (!asked || !prompt) return [];
-  const whileDown = asked.meanwhile.length === 0 ? [] : [`While it is down: ${asked.meanwhile.join('; ')}`];
+  if (!pendingConfirmation || !prompt) return [];
+  const whileDown =
+    pendingConfirmation.meanwhile.length === 0 ? [] : [`While it is down: ${pendingConfirmation.meanwhile.join('; ')}`];
   // Warnings are already listed as findings, so do not repeat them as checks.
   const checks = run.checks.filter(({ status }) => status !== 'warning');
   const isFirst = run.state.nodes.every(({ starts }) => starts === 0);
   const effects = [
-    ...bulletLines(asked.warnings, columns, statusGlyphs.warning, 'warning'),
-    ...bulletLines(asked.does, columns, '·', 'plain'),
+    ...bulletLines(pendingConfirmation.warnings, columns, statusGlyphs.warning, 'warning'),
+    ...bulletLines(pendingConfirmation.does, columns, '·', 'plain'),
     ...whileDown.flatMap((text) => wrapHanging(' ', text, columns)),
   ];
   const parts = [
     effects,
-    [toLine(` Will run on ${name}:`, 'dim'), ...fullCommandLines(screen.upgrade.shown(asked.command), columns)],
+    [
+      toLine(` Will run on ${name}:`, 'dim'),
+      ...fullCommandLines(screen.upgrade.shown(pendingConfirmation.command), columns),
+    ],
     [...checkSummaryLines(checks, columns), ...(isFirst ? snapshotSavedLines(input) : [])],
     wrapHanging(' ', prompt.scope, columns, 'dim'),
   ];
@@ -123,15 +127,18 @@ function confirmingLines(input: RunBodyInput): readonly Line[] {
 
 /** Each error includes its remedy, if one is known. */
 const listTalosctlErrors = (step: FollowedStep | null): readonly string[] =>
-  (step?.told.problems ?? []).map(({ message, hint }) => `talosctl: ${message}${hint === null ? '' : ` (${hint})`}`);
+  (step?.reported.problems ?? []).map(
+    ({ message, hint }) => `talosctl: ${message}${hint === null ? '' : ` (${hint})`}`,
+  );
 
 function workingLines(input: RunBodyInput): readonly Line[] {
   const { screen, run, now, columns } = input;
   const { state, step } = run;
   const kubernetes = getLastValue(screen.upgrade.survey.getState().cluster.kubernetes);
   const isCurrent = step !== null && step.ticket === state.step?.ticket;
-  const isDraining = isCurrent && step.told.steps.some(({ name, state: how }) => name === 'drain' && how === 'running');
-  const late = isDraining ? filterSlowEvictions(step.told.evictions, now) : [];
+  const isDraining =
+    isCurrent && step.reported.steps.some(({ name, state: how }) => name === 'drain' && how === 'running');
+  const late = isDraining ? filterSlowEvictions(step.reported.evictions, now) : [];
   const { pods, options } = describeDrainDelay(late, kubernetes?.blocked ?? [], now);
   return [
     ...(run.activity === null ? [] : activityLines(input)),
@@ -139,7 +146,7 @@ function workingLines(input: RunBodyInput): readonly Line[] {
     ...(pods.length === 0 ? [] : [toLine(' The drain waits for:', 'bold')]),
     ...bulletLines(pods, columns, '▲', 'warning'),
     ...bulletLines(options, columns, '→', 'plain'),
-    ...bulletLines(getCurrentStep(state)?.own.seen?.lacks ?? [], columns, '· waiting:', 'plain'),
+    ...bulletLines(getCurrentStep(state)?.nodeState.observation?.lacks ?? [], columns, '· waiting:', 'plain'),
     ...bulletLines(state.pauseWanted ?? [], columns, '▲ pauses after this node:', 'warning'),
   ];
 }
@@ -150,7 +157,7 @@ function failedLines(input: RunBodyInput): readonly Line[] {
   const turn = getCurrentStep(state);
   if (!turn) return [];
   const ended = step?.ticket === state.step?.ticket ? step : null;
-  const isReportedDone = ended?.told.isPostCheckPassed === true;
+  const isReportedDone = ended?.reported.isPostCheckPassed === true;
   const { heading, explanation } = describeStepCondition(state, state.at, isReportedDone);
   const choices = availableChoiceLines(input);
   return [
@@ -158,7 +165,7 @@ function failedLines(input: RunBodyInput): readonly Line[] {
     ...(explanation === '' ? [] : wrapHanging('   ', explanation, columns)),
     // The run's own reasons come first, because talosctl's errors may only be a consequence.
     ...bulletLines(state.reasons, columns, '✖', 'blocked'),
-    ...bulletLines(turn.own.reasons, columns, '·', 'plain'),
+    ...bulletLines(turn.nodeState.reasons, columns, '·', 'plain'),
     ...bulletLines(listTalosctlErrors(ended), columns, '·', 'plain'),
     ...(choices.length === 0 ? [] : [blankLine, toLine(' What you can do:', 'bold'), ...choices]),
   ];
@@ -182,7 +189,7 @@ function pausedLines(input: RunBodyInput): readonly Line[] {
 
 function finalCheckLines(input: RunBodyInput): readonly Line[] {
   const { run, columns } = input;
-  const problems = run.activity ? [run.activity.words] : (run.state.finalProblems ?? []);
+  const problems = run.activity ? [run.activity.text] : (run.state.finalProblems ?? []);
   return [
     ...wrapHanging(' … ', describeRunPhase(run.state), columns),
     ...bulletLines(problems, columns, statusGlyphs.warning, 'warning'),

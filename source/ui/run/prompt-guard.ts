@@ -31,8 +31,8 @@ export interface PromptGuard {
 
 function getVisiblePromptTicket(state: ViewState, view: RunView): number | null {
   if (getFocus(state) !== 'run' || view.kind !== 'ours') return null;
-  const { phase, asked, ticket } = view.run.state;
-  return phase === 'confirming' && asked !== null ? ticket : null;
+  const { phase, pendingConfirmation, ticket } = view.run.state;
+  return phase === 'confirming' && pendingConfirmation !== null ? ticket : null;
 }
 
 function isFieldStillRelevant({ kind, ticket }: PageField, view: RunView, question: number | null): boolean {
@@ -52,7 +52,7 @@ function runPromptAdapter(view: ViewStore, run: Pick<RunSource, 'getState'>, ope
 
   return {
     question: () => getVisiblePromptTicket(view.getState(), run.getState()),
-    asked: () => ({ question: getRunView().question, isHeld: getRunView().isHeld }),
+    promptHold: () => ({ question: getRunView().question, isHeld: getRunView().isHeld }),
     isFieldObsolete: (question) => {
       const field = view.getState().pageViews.run?.field ?? null;
       return field !== null && !isFieldStillRelevant(field, run.getState(), question);

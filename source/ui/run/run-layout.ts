@@ -41,7 +41,7 @@ const titlesByPhase: Readonly<Record<RunPhase, (name: string, action: RunAction,
   between: (name, _, state) => (isInFinalCheck(state) ? 'final check' : `before ${name}`),
   paused: () => 'paused',
   failed(name, _, state) {
-    const own = getCurrentStep(state)?.own;
+    const own = getCurrentStep(state)?.nodeState;
     if (own?.starts === 0) return `${name} was not started`;
     return `${name} ${own?.condition === 'on its way' ? 'is not finished' : 'has failed'}`;
   },
@@ -65,14 +65,14 @@ const isReportOpen = (screen: Screen, { state }: RunProgress): boolean =>
 
 function buildRunBody(input: RunBodyInput): RunPageBody {
   const { screen, run, columns } = input;
-  const { state, trouble } = run;
+  const { state, problem } = run;
   const name = getCurrentStep(state)?.node.name ?? '';
   return {
     title: isReportOpen(screen, run) ? 'report' : titlesByPhase[state.phase](name, state.action, state),
     lines: [
-      ...(trouble === null
+      ...(problem === null
         ? []
-        : wrapHanging(' ✖ ', `the run cannot continue, because it cannot be recorded: ${trouble}`, columns, 'blocked')),
+        : wrapHanging(' ✖ ', `the run cannot continue, because it cannot be recorded: ${problem}`, columns, 'blocked')),
       ...trialCountdownLines(input),
       ...missedEventLines(input),
       ...lineBuildersByPhase[state.phase](input),
@@ -94,9 +94,9 @@ function buildBodyWithoutRun(view: Exclude<RunView, { readonly kind: 'ours' }>, 
         ),
       };
     case 'theirs':
-      return { title: 'another talos-tui', lines: wrapHanging(' ▲ ', view.words, columns, 'warning') };
+      return { title: 'another talos-tui', lines: wrapHanging(' ▲ ', view.text, columns, 'warning') };
     case 'broken':
-      return { title: 'no run can start', lines: wrapHanging(' ✖ ', view.words, columns, 'blocked') };
+      return { title: 'no run can start', lines: wrapHanging(' ✖ ', view.text, columns, 'blocked') };
   }
 }
 
@@ -106,7 +106,7 @@ function buildChoiceConfirmBody(screen: Screen, columns: number): RunPageBody | 
   const run = getRunProgress(screen.upgrade.run.getState());
   if (!field || !needsTypedConfirmation(field.kind) || !run) return null;
   const { state, step } = run;
-  const reported = step?.ticket === state.step?.ticket ? (step?.told ?? null) : null;
+  const reported = step?.ticket === state.step?.ticket ? (step?.reported ?? null) : null;
   const { label, does } = describeRunChoice(field.kind, state, reported);
   // The description of the choice already has some of these sentences.
   const left = describeRunLeftovers(state).filter((text) => !does.includes(text));
@@ -151,7 +151,7 @@ function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
   const { question, isHeld } = screen.view.getState().upgrade.run;
   const { field } = getPageViewState(screen, 'run');
   if (!prompt || screen.upgrade.run.getState().kind !== 'ours' || screen.cluster().readOnly) return null;
-  if (run.trouble !== null) return null;
+  if (run.problem !== null) return null;
   if (question === null || isHeld) return toLine(' … preparing the question', 'dim');
   // No node prompt is shown while the open field confirms a choice such as "skip", which has its own text.
   if (field && needsTypedConfirmation(field.kind)) return null;
@@ -215,7 +215,7 @@ export function layoutRunPage(screen: Screen, columns: number, pageRows: number,
     Math.max(usualBody, length + 1) +
     (wantsLog ? Math.max(usualLog, Math.floor(rows * logHeightShare)) : 0) +
     questionRows;
-  const theirs = view.kind === 'theirs' ? wrapHanging(' ▲ ', view.words, columns, 'warning') : [];
+  const theirs = view.kind === 'theirs' ? wrapHanging(' ▲ ', view.text, columns, 'warning') : [];
   const gap = hasSpaceForGaps(screen) ? [blankLine] : [];
   const above = [
     ...gap,

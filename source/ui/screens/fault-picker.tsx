@@ -78,7 +78,7 @@ export function FaultPickerDialog({ screen, columns, rows }: PageProps): ReactEl
         <Text {...(isMarked && row.fault !== null ? { color: 'yellow' } : {})}>
           {`${isMarked ? '[x]' : '[ ]'} ${fitToWidth(targets[index] ?? '', width)}`}
         </Text>
-        {`  ${row.seen}`}
+        {`  ${row.symptom}`}
       </ListRow>
     );
   });

@@ -34,10 +34,10 @@ const warningPartKinds: readonly FittedHeaderPart['kind'][] = [
 
 function getPartTone(
   { kind, isWarning }: FittedHeaderPart,
-  { health, isAsking }: HeaderContent,
+  { health, isConnecting }: HeaderContent,
   isPlanned: boolean,
 ): Tone {
-  if (kind === 'health') return isPlanned ? 'accent' : isAsking ? 'plain' : healthTones[health];
+  if (kind === 'health') return isPlanned ? 'accent' : isConnecting ? 'plain' : healthTones[health];
   if (kind === 'production') return 'blocked';
   if (kind === 'name' || kind === 'practice') return 'bold';
   if (kind === 'upgrade' || kind === 'action' || kind === 'marked') return 'accent';
@@ -68,11 +68,11 @@ export function Header({ columns, screen }: HeaderProps): ReactElement {
   const parts = [
     ...(screen.faults === null ? [] : [practiceHeaderPart(practiceBadgeText)]),
     ...(marked === 0 ? [] : markedCountParts(marked)),
-    ...(planned ? withPlannedOutageText(content.parts, `${plannedOutageGlyph} ${planned.words}`) : content.parts),
+    ...(planned ? withPlannedOutageText(content.parts, `${plannedOutageGlyph} ${planned.text}`) : content.parts),
     ...(isOpen || planned || run === null ? [] : [upgradeHeaderPart(run)]),
     ...(isActionOpen || action === null ? [] : [actionHeaderPart(action)]),
   ];
-  const placed = fitHeaderParts(parts, columns - (content.isAsking ? spinnerWidth : 0));
+  const placed = fitHeaderParts(parts, columns - (content.isConnecting ? spinnerWidth : 0));
   const getPartStyle = (part: FittedHeaderPart) => stylesByTone[getPartTone(part, content, planned !== null)];
   const sides = {
     left: placed.filter(({ side }) => side === 'left'),
@@ -93,7 +93,7 @@ export function Header({ columns, screen }: HeaderProps): ReactElement {
         {sides.right.map((part, index) => (
           <Fragment key={part.kind}>
             {index === 0 ? '' : separatorByHeaderSide.right}
-            {part.kind === 'health' && content.isAsking ? (
+            {part.kind === 'health' && content.isConnecting ? (
               <>
                 <Spinner type="dots" />{' '}
               </>

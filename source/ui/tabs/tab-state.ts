@@ -39,7 +39,7 @@ function buildTabInput(screen: Screen): TabInput | null {
 }
 
 interface CachedSheet {
-  readonly of: readonly unknown[];
+  readonly inputs: readonly unknown[];
   readonly sheet: Sheet | null;
 }
 
@@ -50,7 +50,7 @@ const sheetCache = new WeakMap<Screen, CachedSheet>();
 export function getTabSheet(screen: Screen, tab: TabName): Sheet | null {
   const { filter } = getPageViewState(screen, toTabPageName(tab));
   const { node } = screen.view.getState();
-  const of = [
+  const inputs = [
     tab,
     filter,
     node,
@@ -59,10 +59,10 @@ export function getTabSheet(screen: Screen, tab: TabName): Sheet | null {
     getConfigComparison(screen, node.address),
   ];
   const before = sheetCache.get(screen);
-  if (before?.of.every((one, at) => one === of[at])) return before.sheet;
+  if (before?.inputs.every((one, at) => one === inputs[at])) return before.sheet;
   const input = buildTabInput(screen);
   const sheet = input === null ? null : filterSheet(tabsByName[tab].sheet(input), filter);
-  sheetCache.set(screen, { of, sheet });
+  sheetCache.set(screen, { inputs, sheet });
   return sheet;
 }
 
@@ -79,7 +79,7 @@ export function describeStreamStatus(screen: Screen, tab: TabName): string | nul
   const parts = tabsByName[tab].parts(screen.view.getState().node.choices, getOpenNode(screen));
   const stream = parts.find(({ part }) => getPart(part).kind === 'stream');
   if (stream === undefined) return null;
-  const { loaded } = getPartReading(screen.sources.tabs.getState(), stream.part, stream.words);
+  const { loaded } = getPartReading(screen.sources.tabs.getState(), stream.part, stream.args);
   return getLoadError(loaded) === null || isNotAllowed(loaded) ? 'live' : 'interrupted';
 }
 

@@ -12,7 +12,7 @@ export interface ProgressPhase {
   /** This is how long the phase usually takes, or null if that cannot be predicted. */
   readonly usualMs: number | null;
   /** This text describes the current activity. It is shown while the phase runs, if the phase has its own row. */
-  readonly words?: string | null;
+  readonly text?: string | null;
 }
 
 const spinnerFrames = ['⠋', '⠙', '⠸', '⠴', '⠦', '⠇'] as const;
@@ -70,13 +70,13 @@ const elapsedTimeWidth = 11;
 const getBarWidth = (columns: number): number => Math.max(8, Math.min(40, Math.floor(columns / 4)));
 
 function phaseBarLine(phase: ProgressPhase, now: number, nameWidth: number, columns: number): Line {
-  const { state, words } = phase;
+  const { state, text } = phase;
   return [
     span(rowIndentText + padEnd(formatPhaseTitle(phase, now), nameWidth + 4), tonesByState[state]),
     ...progressBarSpans(phase, now, getBarWidth(columns)),
     span(` ${padStart(formatElapsed(phase, now), elapsedTimeWidth)}  `, state === 'running' ? 'plain' : 'dim'),
     phaseNoteSpan(phase, now),
-    ...(state === 'running' && words ? [span(` · ${words}`, 'dim')] : []),
+    ...(state === 'running' && text ? [span(` · ${text}`, 'dim')] : []),
   ];
 }
 

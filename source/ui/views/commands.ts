@@ -23,15 +23,15 @@ export function openView(screen: Screen, name: ViewName): void {
   getViewDataSource(screen, name).open?.();
 }
 
-/** This describes what an action would do now. `why` is the blocker, or null if the action is available. */
+/** This describes what an action would do now. `reason` is the blocker, or null if the action is available. */
 interface ActionPreview {
   readonly request: ActionRequest | null;
   readonly plan: ActionPlan | null;
-  readonly why: string | null;
+  readonly reason: string | null;
 }
 
 export function previewViewAction(screen: Screen, name: ViewName, action: ViewAction<unknown>): ActionPreview {
-  const toBlocked = (reason: string): ActionPreview => ({ request: null, plan: null, why: reason });
+  const toBlocked = (reason: string): ActionPreview => ({ request: null, plan: null, reason });
   const reason = findPermissionBlocker(screen.cluster(), action.needs);
   if (reason !== null) return toBlocked(reason);
   const row = getViewRowAtCursor(screen, name);
@@ -39,15 +39,15 @@ export function previewViewAction(screen: Screen, name: ViewName, action: ViewAc
   if (typeof request === 'string') return toBlocked(request);
   const plan = screen.sources.actions.plan(request);
   const [first] = plan.steps;
-  if (!first) return { request, plan, why: 'nothing to do' };
+  if (!first) return { request, plan, reason: 'nothing to do' };
   // One unblocked step is enough, because each step is checked again before it runs.
   const isAnyUnblocked = plan.steps.some(({ blocked }) => blocked.length === 0);
-  return { request, plan, why: isAnyUnblocked ? null : (first.blocked[0] ?? null) };
+  return { request, plan, reason: isAnyUnblocked ? null : (first.blocked[0] ?? null) };
 }
 
 /** The request is checked again and needs a confirmation before anything runs. */
 export function startViewAction(screen: Screen, name: ViewName, action: ViewAction<unknown>): void {
-  const { request, why: reason } = previewViewAction(screen, name, action);
+  const { request, reason } = previewViewAction(screen, name, action);
   const refusal = request === null ? (reason ?? 'nothing to do') : screen.sources.actions.begin(request);
   if (refusal === null) openPage(screen, 'action');
   else screen.showNote(refusal);

@@ -20,32 +20,32 @@ const styleBySeverity = {
   grave: { glyph: '✖', tone: 'blocked' },
   'not known': { glyph: '?', tone: 'bold' },
 } as const satisfies Readonly<
-  Record<Exclude<ViewVerdict['gravity'], 'plain'>, { readonly glyph: string; readonly tone: Tone }>
+  Record<Exclude<ViewVerdict['severity'], 'plain'>, { readonly glyph: string; readonly tone: Tone }>
 >;
 
 /** These hooks add content that depends on the screen's state, which a view itself cannot see. */
 interface ViewPageExtras extends Pick<PageDefinition, 'field'> {
   head?(screen: Screen, columns: number): readonly Line[];
   /** Returns text that replaces the rows, e.g. for a question, or null to show the rows. */
-  instead?(screen: Screen): readonly DetailLine[] | null;
+  replacementLines?(screen: Screen): readonly DetailLine[] | null;
   /** Shows the progress of work that the view's keys have started, above the row's details. */
   progress?(screen: Screen, columns: number): readonly Line[];
   /** Shows what the view's keys would do, below the row's details. */
-  outlook?(screen: Screen, columns: number): readonly Line[];
+  keyEffectLines?(screen: Screen, columns: number): readonly Line[];
   /** Returns at most `rows` lines for the end of the page, to fill the space that the other content leaves empty. */
   filler?(screen: Screen, columns: number, rows: number): readonly Line[];
 }
 
 function titleLines(screen: Screen, name: ViewName, columns: number): readonly Line[] {
   const view = getViewDefinition(name);
-  const { text, gravity } = view.verdict(getViewInput(screen, name));
+  const { text, severity } = view.verdict(getViewInput(screen, name));
   const { filter } = getPageViewState(screen, name);
   const title = [view.title, ...(view.isOfAll ? [] : [clusterTitle(screen)])];
   const end = filter === '' ? [] : [`/ ${filter}`];
-  if (gravity === 'plain') {
+  if (severity === 'plain') {
     return wrapHanging(' ', [...title, text, ...end].filter(Boolean).join(' · '), columns, 'bold');
   }
-  const { glyph, tone } = styleBySeverity[gravity];
+  const { glyph, tone } = styleBySeverity[severity];
   const heading = ` ${[...title, ...end].join(' · ')}`;
   return displayWidth(`${heading} · ${glyph} ${text}`) < columns
     ? [[span(`${heading} · `, 'bold'), span(`${glyph} ${text}`, tone)]]
@@ -60,10 +60,8 @@ function actionPreviewLines(screen: Screen, name: ViewName, columns: number): re
     footer: action.footer,
     ...previewViewAction(screen, name, action),
   }));
-  const { open = [], blocked = [] } = Object.groupBy(previews, ({ why: reason }) =>
-    reason === null ? 'open' : 'blocked',
-  );
-  const reasons = [...Map.groupBy(blocked, ({ why: reason }) => reason)].flatMap(([reason, same]) => {
+  const { open = [], blocked = [] } = Object.groupBy(previews, ({ reason }) => (reason === null ? 'open' : 'blocked'));
+  const reasons = [...Map.groupBy(blocked, ({ reason }) => reason)].flatMap(([reason, same]) => {
     const keys = same.map(({ key, words, footer }) => `${key} ${same.length === 1 ? words : footer}`);
     return wrapHanging(' ', `${keys.join(', ')} · not now: ${reason}`, columns, 'dim', 3);
   });
@@ -97,7 +95,7 @@ const maxLinesPerDetail = 3;
 
 function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras, columns: number): PageContent {
   const view = getViewDefinition(name);
-  const question = extras.instead?.(screen) ?? null;
+  const question = extras.replacementLines?.(screen) ?? null;
   // During a question, only the first remark is shown. The others may name keys, which would only type into the field.
   const remarks = view.remarks(getViewInput(screen, name)).slice(0, question ? 1 : undefined);
   const head = [
@@ -132,7 +130,7 @@ function viewPageContent(screen: Screen, name: ViewName, extras: ViewPageExtras,
       ...progress,
       ...(isTruncated ? wrapHanging(' ', title, columns) : []),
       ...withoutRepeatedLabels(rowDetails).flatMap((detail) => sheetDetailLines(detail, columns, undefined, maxLines)),
-      ...(extras.outlook?.(screen, columns) ?? []),
+      ...(extras.keyEffectLines?.(screen, columns) ?? []),
       ...(view.actions.length === 0 ? [] : [blankLine, ...actionPreviewLines(screen, name, columns)]),
     ],
   };

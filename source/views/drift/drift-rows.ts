@@ -23,14 +23,14 @@ export type DriftFinding =
   | { readonly kind: 'unread'; readonly reason: string }
   | { readonly kind: 'part'; readonly missing: PartialReadReason }
   | { readonly kind: 'old form'; readonly documents: readonly string[] }
-  | { readonly kind: 'mistake'; readonly mistake: FolderFileError }
+  | { readonly kind: 'mistake'; readonly fileError: FolderFileError }
   | { readonly kind: 'note'; readonly note: FolderNote }
   | { readonly kind: 'unmatched'; readonly file: string };
 
 const formatFileAndLine = ({ file, line }: FolderFileError): string => (line === null ? file : `${file}:${line}`);
 
 /** Returns e.g. "nodes/ryzen.yaml:12: a tab stands where YAML wants spaces". */
-const folderErrorText = (mistake: FolderFileError): string => `${formatFileAndLine(mistake)}: ${mistake.reason}`;
+const folderErrorText = (fileError: FolderFileError): string => `${formatFileAndLine(fileError)}: ${fileError.reason}`;
 
 /** Returns the location of a difference, or a description of any other finding. */
 export function driftFindingSummary(finding: DriftFinding): string {
@@ -52,7 +52,7 @@ export function driftFindingSummary(finding: DriftFinding): string {
     case 'old form':
       return `old form of ${finding.documents.length === 1 ? finding.documents[0] : pluralize(finding.documents.length, 'document')}`;
     case 'mistake':
-      return folderErrorText(finding.mistake);
+      return folderErrorText(finding.fileError);
     case 'note':
       return folderErrorText(finding.note);
     case 'unmatched':
@@ -66,7 +66,7 @@ export function driftFindingCell(finding: DriftFinding): string {
     case 'difference':
       return driftFindingSummary(finding);
     case 'mistake':
-      return `✖ mistake in ${formatFileAndLine(finding.mistake)}`;
+      return `✖ mistake in ${formatFileAndLine(finding.fileError)}`;
     case 'note':
       return `▲ note on ${formatFileAndLine(finding.note)}`;
     case 'unread':
@@ -127,8 +127,8 @@ export function getDriftAdvice(
       ];
     case 'mistake':
       return [
-        folderErrorText(finding.mistake),
-        finding.mistake.next ?? `Correct it there; ${keyLabel('open-file', 'o')} opens the file.`,
+        folderErrorText(finding.fileError),
+        finding.fileError.next ?? `Correct it there; ${keyLabel('open-file', 'o')} opens the file.`,
       ];
     case 'note':
       return [folderErrorText(finding.note), finding.note.next];
@@ -165,11 +165,11 @@ function listComparisonFindings(comparison: NodeComparison | undefined): readonl
 
 /** The reason for a partial comparison may already have its own line: a program to allow, an error or a note. */
 const isAlreadyReported = (
-  { asks, mistakes, notes = [] }: Extract<FolderView, { readonly kind: 'read' }>,
+  { untrustedCommand, fileErrors, notes = [] }: Extract<FolderView, { readonly kind: 'read' }>,
   finding: DriftFinding,
 ): boolean =>
   finding.kind === 'part' &&
-  (asks !== undefined || [...mistakes, ...notes].some(({ file }) => file === finding.missing.reportedAt));
+  (untrustedCommand !== undefined || [...fileErrors, ...notes].some(({ file }) => file === finding.missing.reportedAt));
 
 const toDriftRow = (finding: DriftFinding, addresses: readonly string[] = []): DriftRow => ({
   key: JSON.stringify(finding),
@@ -202,7 +202,7 @@ export function listDriftRows(state: DriftState, addresses: readonly string[]): 
   const { folder, nodes } = state;
   if (folder.kind !== 'read') return [];
   return [
-    ...folder.mistakes.map((mistake) => toDriftRow({ kind: 'mistake', mistake })),
+    ...folder.fileErrors.map((fileError) => toDriftRow({ kind: 'mistake', fileError })),
     ...listNodeFindingRows(nodes, addresses).filter(({ finding }) => !isAlreadyReported(folder, finding)),
     ...groupDifferences(nodes, addresses).map(
       ({ key, difference, addresses: own }): DriftRow => ({

@@ -98,10 +98,10 @@ function explainMissingFolder(folder: Exclude<FolderView, { readonly kind: 'read
   }
 }
 
-function emptyPageDetails({ own, nodes: addresses, cluster }: DriftInput): readonly DetailLine[] {
-  const { folder, nodes } = own;
+function emptyPageDetails({ viewState, nodes: addresses, cluster }: DriftInput): readonly DetailLine[] {
+  const { folder, nodes } = viewState;
   if (folder.kind !== 'read') return explainMissingFolder(folder);
-  if (isForOtherCluster(own)) {
+  if (isForOtherCluster(viewState)) {
     return [
       textDetail(
         `▲ ${folder.path} has the configuration of another cluster, so it is not compared. Set the right one with --folder PATH or configDirectory in config.json.`,
@@ -135,35 +135,35 @@ function oldFormNoticeText({ oldForm }: DriftState): string | null {
   return `▲ ${pluralize(files || byHand, 'file')} in the pre-1.14 form: ${hint}`;
 }
 
-function headerRemarks({ own }: DriftInput): readonly DetailLine[] {
-  const { folder, nodes } = own;
-  if (folder.kind !== 'read' || isForOtherCluster(own)) return [];
-  const { path, comparedAt, given, mistakes, asks } = folder;
+function headerRemarks({ viewState }: DriftInput): readonly DetailLine[] {
+  const { folder, nodes } = viewState;
+  if (folder.kind !== 'read' || isForOtherCluster(viewState)) return [];
+  const { path, comparedAt, given, fileErrors, untrustedCommand } = folder;
   const isPart = Object.values(nodes).some((one) => one.kind === 'compared' && one.isPart);
   const statusText =
     comparedAt === null ? 'comparing' : `compared at ${formatClockTime(comparedAt)}${isPart ? ' in part' : ''}`;
-  const oldForm = oldFormNoticeText(own);
+  const oldForm = oldFormNoticeText(viewState);
   return [
     textDetail(`folder ${path} · ${statusText}`, 'dim'),
     ...(oldForm === null ? [] : [textDetail(oldForm)]),
-    ...(own.proofs ?? []).map(({ text, isSame }) =>
+    ...(viewState.proofs ?? []).map(({ text, isSame }) =>
       isSame ? textDetail(`✔ ${text}`, 'good') : textDetail(`▲ ${text}`, 'warning'),
     ),
     ...(given.length === 0 ? [] : [textDetail(`not in the folder, taken from the nodes: ${given.join(', ')}`)]),
     ...(folder.assignments?.isConfirmed === false
       ? [textDetail(`▲ press ${keyLabel('assign-patches', 'P')} to confirm which nodes get which patch`, 'warning')]
       : []),
-    ...(asks
+    ...(untrustedCommand
       ? [
           textDetail(
-            `▲ only partly compared: press ${keyLabel('allow', 't')} to allow ${asks[0]} for the rest`,
+            `▲ only partly compared: press ${keyLabel('allow', 't')} to allow ${untrustedCommand[0]} for the rest`,
             'warning',
           ),
         ]
       : []),
-    ...(mistakes.length === 0
+    ...(fileErrors.length === 0
       ? []
-      : [textDetail(`✖ ${pluralize(mistakes.length, 'mistake')} in its files, listed first`, 'bad')]),
+      : [textDetail(`✖ ${pluralize(fileErrors.length, 'mistake')} in its files, listed first`, 'bad')]),
   ];
 }
 
@@ -197,12 +197,12 @@ const getNodeTalosVersion = (node: NodeRecord | undefined): string | null =>
 
 /** @param file - the fallback if the value's location is unknown; empty if the file is named elsewhere */
 function differenceDetails(
-  { own, cluster }: DriftInput,
+  { viewState, cluster }: DriftInput,
   addresses: readonly string[],
   one: ConfigDifference,
   file: string,
 ): readonly DetailLine[] {
-  const location = sourceLocationsText(own, addresses, one) || file;
+  const location = sourceLocationsText(viewState, addresses, one) || file;
   const meaning = explainDifference(one, getNodeTalosVersion(cluster.nodes.byId[addresses[0] ?? ''])).join('; ');
   return [
     valueDetail('folder', one.folder),
@@ -219,7 +219,7 @@ function driftRowDetails(input: DriftInput, { finding, addresses }: DriftRow): r
   const names = addresses.map(selectNodeNameLookup(input.cluster));
   return [
     ...(finding.kind === 'difference'
-      ? differenceDetails(input, addresses, finding.difference, comparedFilesText(input.own, addresses))
+      ? differenceDetails(input, addresses, finding.difference, comparedFilesText(input.viewState, addresses))
       : getDriftAdvice(finding, roles === null || roles.includes('os:admin')).map((text, at) => ({
           ...textDetail(text),
           label: at === 0 ? 'why' : 'what to do',
@@ -261,7 +261,7 @@ function toSheetRow(input: DriftInput, row: DriftRow): SheetRow {
       nodesCellText(names),
       ...(isDifference ? shortenValuePair(folder, node, maxValueWidth) : []),
     ],
-    words: `${names.join(' ')} ${driftFindingSummary(finding)}`,
+    text: `${names.join(' ')} ${driftFindingSummary(finding)}`,
     ...(isDifference || names.length === 0 ? {} : { title: nodesCellText(names) }),
     details: () => driftRowDetails(input, row),
     ...(isDifference ? {} : { tone: finding.kind === 'mistake' ? 'bad' : 'warning' }),
@@ -273,10 +273,10 @@ const nodeNamesText = ({ cluster }: DriftInput, addresses: readonly string[]): s
 
 /** Groups the differences under the names of the nodes that share them, for the printed report. */
 function groupedDifferenceRows(input: DriftInput): readonly SheetRow[] {
-  const shared = groupDifferences(input.own.nodes, input.nodes);
+  const shared = groupDifferences(input.viewState.nodes, input.nodes);
   return [...Map.groupBy(shared, ({ addresses }) => addresses.join(' '))].flatMap(([key, same]) => {
     const addresses = same[0]?.addresses ?? [];
-    const title = `${nodeNamesText(input, addresses)} (${comparedFilesText(input.own, addresses)})`;
+    const title = `${nodeNamesText(input, addresses)} (${comparedFilesText(input.viewState, addresses)})`;
     return [
       { key, cells: [title] },
       ...same.map(({ key: own, difference }) => ({
@@ -349,11 +349,11 @@ function folderToJson(folder: FolderView): object | null {
   };
   if (folder.kind === 'failed') return { ...empty, error: folder.error };
   if (folder.kind === 'untrusted') return { ...empty, command: folder.command };
-  const { mistakes, notes = [], unmatched, given, asks: command = null } = folder;
+  const { fileErrors, notes = [], unmatched, given, untrustedCommand: command = null } = folder;
   return {
     ...empty,
     command,
-    mistakes,
+    mistakes: fileErrors,
     notes,
     unmatched,
     notInFolder: given,
@@ -376,7 +376,7 @@ function unconfirmedPatchWarnings(folder: string, assignments: PatchAssignments 
   return [lines.join('\n')];
 }
 
-function listFolderWarnings({ own: { folder } }: DriftInput): readonly string[] {
+function listFolderWarnings({ viewState: { folder } }: DriftInput): readonly string[] {
   switch (folder.kind) {
     case 'reading':
       return ['the folder of machine configurations was not read in time'];
@@ -390,12 +390,12 @@ function listFolderWarnings({ own: { folder } }: DriftInput): readonly string[] 
       ];
     case 'read':
       return [
-        ...(folder.asks
+        ...(folder.untrustedCommand
           ? [
-              `${folder.path}: compared in part: the rest is generated by a program that is not allowed yet: ${quoteForShell(folder.asks)}\n→ to allow it, run ${talosTuiLine('trust', '--folder')}`,
+              `${folder.path}: compared in part: the rest is generated by a program that is not allowed yet: ${quoteForShell(folder.untrustedCommand)}\n→ to allow it, run ${talosTuiLine('trust', '--folder')}`,
             ]
           : []),
-        ...[...folder.mistakes, ...(folder.notes ?? [])].map(
+        ...[...folder.fileErrors, ...(folder.notes ?? [])].map(
           ({ file, line, reason, next }) =>
             `${file}${line === null ? '' : `:${line}`}: ${reason}${next === undefined ? '' : `\n→ ${next}`}`,
         ),
@@ -408,7 +408,7 @@ function listFolderWarnings({ own: { folder } }: DriftInput): readonly string[] 
 const clusterNameText = (cluster: ClusterState): string => getLastValue(cluster.clusterName) ?? cluster.context;
 
 /** As with `diff`, a failure to compare takes precedence over a difference. */
-function getDriftExitCode({ own: { folder, nodes }, nodes: addresses }: DriftInput): number {
+function getDriftExitCode({ viewState: { folder, nodes }, nodes: addresses }: DriftInput): number {
   const statuses = addresses.map((address) => {
     const comparison = nodes[address];
     // The parts that only the folder's own program can generate were not compared.
@@ -427,15 +427,15 @@ export const driftView: ViewDefinition<DriftRow, DriftState> & CommandReport<Dri
   description: 'show drift: compare the nodes with your config files',
   refresh: 'read the folder and the nodes again',
   filter: 'filter the differences by place or node',
-  rows: ({ own, nodes }) => (isForOtherCluster(own) ? [] : listDriftRows(own, nodes)),
+  rows: ({ viewState, nodes }) => (isForOtherCluster(viewState) ? [] : listDriftRows(viewState, nodes)),
   getKey: ({ key }) => key,
   getNodes: ({ addresses }) => addresses,
   getTitle: ({ finding }) => sanitizeLine(driftFindingCell(finding)),
   none: 'no differences',
   waiting: emptyPageDetails,
-  verdict: ({ own, nodes }) => ({
-    text: own.folder.kind !== 'read' || isForOtherCluster(own) ? '' : driftCountsText(own, nodes),
-    gravity: 'plain',
+  verdict: ({ viewState, nodes }) => ({
+    text: viewState.folder.kind !== 'read' || isForOtherCluster(viewState) ? '' : driftCountsText(viewState, nodes),
+    severity: 'plain',
   }),
   remarks: headerRemarks,
   table(input) {
@@ -449,7 +449,7 @@ export const driftView: ViewDefinition<DriftRow, DriftState> & CommandReport<Dri
   },
   actions: [],
   warnings: listFolderWarnings,
-  head({ own: { folder }, cluster }) {
+  head({ viewState: { folder }, cluster }) {
     if (folder.kind !== 'read') return [];
     const given = folder.given.join(', ');
     return [
@@ -459,21 +459,21 @@ export const driftView: ViewDefinition<DriftRow, DriftState> & CommandReport<Dri
   },
   sections: (input) => [{ key: 'differences', columns: [], rows: groupedDifferenceRows(input), isList: true }],
   foot(input) {
-    const { own, nodes } = input;
-    if (own.folder.kind !== 'read') return [];
-    const notes = listDriftRows(own, nodes).flatMap(({ finding, addresses }) =>
+    const { viewState, nodes } = input;
+    if (viewState.folder.kind !== 'read') return [];
+    const notes = listDriftRows(viewState, nodes).flatMap(({ finding, addresses }) =>
       finding.kind === 'difference' || addresses.length === 0
         ? []
         : [`${nodeNamesText(input, addresses)}: ${driftFindingSummary(finding)}`],
     );
-    return [...notes, ...(notes.length === 0 ? [] : ['']), driftCountsText(own, nodes)];
+    return [...notes, ...(notes.length === 0 ? [] : ['']), driftCountsText(viewState, nodes)];
   },
-  json: ({ own, nodes, cluster }) => ({
+  json: ({ viewState, nodes, cluster }) => ({
     cluster: { name: clusterNameText(cluster), context: cluster.context },
-    folder: folderToJson(own.folder),
+    folder: folderToJson(viewState.folder),
     nodes: nodes.flatMap((address) => {
       const node = cluster.nodes.byId[address];
-      return node ? [nodeToJson(node, own)] : [];
+      return node ? [nodeToJson(node, viewState)] : [];
     }),
   }),
   exitCode: getDriftExitCode,

@@ -101,7 +101,7 @@ function containerRow(
       String(pid ?? unknownText),
       image,
     ],
-    words: name,
+    text: name,
     depth: isInPod ? 1 : 0,
     // A stopped container in a pod is only dimmed, because that is normal once another container has replaced it.
     ...(isHealthy ? isPod && { tone: 'bold' } : { tone: isInPod ? 'dim' : 'warning' }),

@@ -100,13 +100,13 @@ function findingRow(found: DoctorFinding, now: number): SheetRow {
 
 type CheckResultLabel = Omit<DetailLine, 'label'> & { readonly glyph: string };
 
-function describeCheckResult({ state, fine, error, findings }: DoctorCheck, input: TabInput): CheckResultLabel {
-  const problemCount = findings.filter(({ gravity }) => gravity !== 'notice').length;
-  const age = fine === null || error === null ? '' : `, last known state: ${error.message}`;
+function describeCheckResult({ state, summary, error, findings }: DoctorCheck, input: TabInput): CheckResultLabel {
+  const problemCount = findings.filter(({ severity }) => severity !== 'notice').length;
+  const age = summary === null || error === null ? '' : `, last known state: ${error.message}`;
   if (problemCount > 0) return { ...getMostSevereStyle(findings), text: `${pluralize(problemCount, 'problem')}${age}` };
   const skipped = (text: string): CheckResultLabel => ({ glyph: statusGlyphs.skipped, text, tone: 'dim' });
-  if (fine !== null && state === 'not read' && error === null) return skipped(fine);
-  if (fine !== null) return { glyph: statusGlyphs.passed, text: `${fine}${age}`, tone: error ? 'dim' : 'good' };
+  if (summary !== null && state === 'not read' && error === null) return skipped(summary);
+  if (summary !== null) return { glyph: statusGlyphs.passed, text: `${summary}${age}`, tone: error ? 'dim' : 'good' };
   if (isUnresponsive(input.node)) return skipped('the node is not responding');
   if (error?.kind === 'permission') return skipped(`not allowed: ${error.message}`);
   if (error?.kind === 'unimplemented') return skipped(error.message);
@@ -142,7 +142,7 @@ const noProblemsText = 'no problems found';
 
 /** Gives the number of problems, and of checks that are still running or could not run. */
 function summaryText(checks: readonly DoctorCheck[], found: readonly DoctorFinding[]): string {
-  const problemCount = found.filter(({ gravity }) => gravity !== 'notice').length;
+  const problemCount = found.filter(({ severity }) => severity !== 'notice').length;
   const count = (expected: DoctorCheck['state']): number => checks.filter(({ state }) => state === expected).length;
   const all = pluralize(checks.length, 'check');
   const [reading, unread] = [count('reading'), count('not read')];
@@ -198,9 +198,9 @@ export const diagnosticsTab: TabDefinition = {
   json(input) {
     const checks = listAllChecks(input);
     return {
-      problems: listDistinctProblems(checks).map(({ key, gravity, text, next, command, evidence = [] }) => ({
+      problems: listDistinctProblems(checks).map(({ key, severity, text, next, command, evidence = [] }) => ({
         id: key,
-        gravity,
+        gravity: severity,
         text,
         next,
         details: evidence.map((one) => one.text),

@@ -16,13 +16,13 @@ export const diskSizeText = (bytes: number | null): string => (bytes === null ? 
 
 interface FullnessStyle {
   readonly glyph: string;
-  readonly words: string;
+  readonly text: string;
   readonly tone: SheetTone;
 }
 
 export const styleByFullness: Readonly<Record<NonNullable<FullnessLevel>, FullnessStyle>> = {
-  filling: { glyph: '▲', words: 'is filling up', tone: 'warning' },
-  full: { glyph: '✖', words: 'is nearly full', tone: 'bad' },
+  filling: { glyph: '▲', text: 'is filling up', tone: 'warning' },
+  full: { glyph: '✖', text: 'is nearly full', tone: 'bad' },
 };
 
 export const usedPercentText = ({ usedPercent }: FileSystem): string =>
@@ -132,7 +132,7 @@ function partitionRow(volume: DiskVolume, disk: DiskView, isLast: boolean): Shee
       fileSystem === null ? '' : mountPointsText(places),
     ],
     depth: 1,
-    words: places.join(' '),
+    text: places.join(' '),
     ...getMountPathProps(fileSystem),
     ...(tone === null ? {} : { tone }),
     details: () => partitionDetails(volume),

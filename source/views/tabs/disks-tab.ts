@@ -56,7 +56,7 @@ function mountRow(fileSystem: FileSystem): SheetRow {
       diskSizeText(availableBytes),
       device,
     ],
-    words: places.join(' '),
+    text: places.join(' '),
     ...getMountPathProps(fileSystem),
     ...(tone === null ? {} : { tone }),
     details: () => [
@@ -130,9 +130,9 @@ const maxNotesPerKind = 3;
 function fullnessNotes(fileSystem: FileSystem): readonly DetailLine[] {
   const { fullness, places, usedPercent } = fileSystem;
   if (fullness === null) return [];
-  const { glyph, words, tone } = styleByFullness[fullness];
+  const { glyph, text, tone } = styleByFullness[fullness];
   const spaceText = `${usedPercentText(fileSystem)} used, ${freeSpaceText(fileSystem)}`;
-  const state = Math.round(usedPercent ?? 0) < 100 ? words : 'is full';
+  const state = Math.round(usedPercent ?? 0) < 100 ? text : 'is full';
   return [{ label: null, text: `${glyph} ${places[0]} ${state}: ${spaceText}`, tone }];
 }
 

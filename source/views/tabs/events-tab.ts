@@ -22,7 +22,7 @@ function eventRow(event: MachineEvent, now: number): SheetRow {
     title: `${formatEventKind(event)} ${subject}`,
     cells: [formatLocalTimestamp(at, now), formatEventKind(event), subject, glyphBySeverity[severity] + message],
     tone: severity,
-    words: kind,
+    text: kind,
     details: () => [
       { label: 'message', text: message, tone: severity },
       { label: 'event', text: `${kind} ${id}, sent ${formatLocalTimestamp(at, now)} (node clock)` },

@@ -67,7 +67,7 @@ function fileEntryRow(path: string, { entry, bytes }: SizedEntry, at: number): S
       String(userId),
       String(groupId),
     ],
-    ...(label === null ? {} : { words: label }),
+    ...(label === null ? {} : { text: label }),
     ...(kind === 'folder' ? { tone: 'bold' as const } : {}),
     details: () => fileEntryDetails(path, entry, bytes),
   };
@@ -232,14 +232,14 @@ function buildSheet(input: TabInput): Sheet {
   return asked === null ? sheet : { ...sheet, notes: [secretFileWarningNote(asked), ...sheet.notes] };
 }
 
-let sheetCache: { readonly of: readonly unknown[]; readonly sheet: Sheet } | null = null;
+let sheetCache: { readonly inputs: readonly unknown[]; readonly sheet: Sheet } | null = null;
 
 /** A directory may have 20,000 entries, so the sheet is rebuilt only if its own data changes. */
 function getCachedSheet(input: TabInput): Sheet {
   const { choices, read } = input;
-  const of = [choices.files, ...listRequiredParts(choices).map(({ part, words }) => read(part, words).loaded)];
-  if (sheetCache?.of.length !== of.length || !sheetCache.of.every((one, at) => one === of[at])) {
-    sheetCache = { of, sheet: buildSheet(input) };
+  const inputs = [choices.files, ...listRequiredParts(choices).map(({ part, args }) => read(part, args).loaded)];
+  if (sheetCache?.inputs.length !== inputs.length || !sheetCache.inputs.every((one, at) => one === inputs[at])) {
+    sheetCache = { inputs, sheet: buildSheet(input) };
   }
   return sheetCache.sheet;
 }

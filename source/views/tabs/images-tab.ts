@@ -50,7 +50,7 @@ function imageRow(image: ContainerImage): SheetRow {
       usedBy.length === 0 ? '' : String(usedBy.length),
       formatLocalDate(createdAt),
     ],
-    words: [...names, digest].join(' '),
+    text: [...names, digest].join(' '),
     details: () => imageDetails(image),
   };
 }

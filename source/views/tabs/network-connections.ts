@@ -89,21 +89,21 @@ function peersCell({ connections, listeners }: PortGroup, names: readonly string
 
 /** Shows who connects to a port, or where its outgoing connections go. */
 function portGroupRow(group: PortGroup, resolveName: NameResolver): SheetRow {
-  const { key, way, purpose, connections, listeners } = group;
+  const { key, direction, purpose, connections, listeners } = group;
   const addresses = [...new Set(connections.map(({ remote }) => remote.address))];
   const names = [...new Set(addresses.map(resolveName))];
-  const directionText = way === 'in' ? 'incoming' : 'outgoing';
+  const directionText = direction === 'in' ? 'incoming' : 'outgoing';
   return {
     key: `port:${key}`,
     cells: [
       portText(group),
-      way,
+      direction,
       String(connections.length),
       purpose ?? unknownText,
       `${unansweredText(group)}${peersCell(group, names)}`,
       listProgramNames([...listeners, ...connections]).join(', ') || unknownText,
     ],
-    words: [...addresses, ...names].join(' '),
+    text: [...addresses, ...names].join(' '),
     ...getToneProps(group),
     details: () => [
       { label: portText(group), text: `${purpose ?? 'purpose unknown'}: ${directionText}` },
@@ -126,11 +126,11 @@ function peerGroupRow(group: PeerGroup, resolveName: NameResolver): SheetRow {
       connectionStatesText(connections),
       listProgramNames(connections).join(', ') || unknownText,
     ],
-    words: ports.map(portText).join(' '),
+    text: ports.map(portText).join(' '),
     ...getToneProps(group),
     details: () => [
       { label: 'machine', text: machine },
-      { label: 'ports', text: ports.map((port) => `${port.way} ${portText(port)}`).join(', ') },
+      { label: 'ports', text: ports.map((port) => `${port.direction} ${portText(port)}`).join(', ') },
       ...connectionGroupDetails(group, resolveName),
     ],
   };
@@ -260,7 +260,7 @@ export function connectionsSection(input: TabInput): SheetSection {
     title: titleByGrouping[network.connections],
     columns: visibleColumns,
     rows: sectionRows(input).map((row) => ({ ...row, cells: row.cells.slice(0, visibleColumns.length) })),
-    from: listConnectionParts(network).map(({ part, words }) => getPartRequestKey(part, ...words)),
+    from: listConnectionParts(network).map(({ part, args }) => getPartRequestKey(part, ...args)),
     none: 'no connections',
   };
 }

@@ -4,7 +4,7 @@ import { getPartCommand, type PartName, type PartRequest } from '../../talosctl/
 export { getPart, getPartCommand, type PartRequest } from '../../talosctl/tabs/parts.ts';
 
 export function partRequest(part: PartName, ...args: readonly string[]): PartRequest {
-  return { part, words: args };
+  return { part, args };
 }
 
 /** Returns the key by which `SheetSection.from` refers to a part. */
@@ -14,7 +14,7 @@ export const getPartRequestKey = (part: PartName, ...args: readonly string[]): s
 /** Returns the talosctl command of the part with this key, e.g. "get links" or "read /proc/loadavg". */
 export function partCommandText(key: string): string {
   const [part, ...args]: readonly [PartName, ...string[]] = JSON.parse(key);
-  return getPartCommand({ part, words: args })
+  return getPartCommand({ part, args })
     .join(' ')
     .replace(/ -o (json|yaml)\b/, '');
 }

@@ -49,7 +49,7 @@ function resourceTypeRow({ name, title, aliases, namespace, isSensitive, columns
   return {
     key: name,
     cells: [name, namespace, isSensitive ? 'secret' : '', aliases.join(' ')],
-    words: title,
+    text: title,
     details: () => [
       { label: 'type', text: `${title}, in the namespace ${namespace}` },
       { label: 'aliases', text: aliases.join(' ') || '–' },

@@ -39,7 +39,7 @@ function connectionItem({ roles, context }: ClusterState): SecurityItem {
       : goodStatusText('mutual TLS, with a client certificate');
   return {
     what: 'connection',
-    told: status,
+    status,
     from: talosconfigSource,
     details: [
       meaningDetail(
@@ -62,7 +62,7 @@ function roleItem(cluster: ClusterState): SecurityItem {
   const isAdmin = cluster.roles?.includes('os:admin') === true;
   return {
     what: 'role',
-    told: describeRoles(cluster.roles),
+    status: describeRoles(cluster.roles),
     from: talosconfigSource,
     details: [
       meaningDetail('what this talosconfig may do; the table below lists each role’s rights'),
@@ -90,7 +90,7 @@ function clientCertificateItem(cluster: ClusterState, now: number): SecurityItem
   const isExpired = notAfter !== null && notAfter <= now;
   return {
     what: 'client certificate',
-    told: describeCertificate(notAfter, now),
+    status: describeCertificate(notAfter, now),
     from: talosconfigSource,
     details: [
       meaningDetail('Talos does not renew it; once it expires, no node responds'),
@@ -126,7 +126,7 @@ function nodeCertificatesItem(node: NodeRecord): SecurityItem {
   ];
   return {
     what: 'node’s certificates',
-    told: unknownStatusText('not read, because the private keys are stored with them'),
+    status: unknownStatusText('not read, because the private keys are stored with them'),
     from: null,
     details: [
       meaningDetail('Talos renews them, but the kubelet must restart once a year, e.g. with a reboot or upgrade'),

@@ -23,7 +23,7 @@ export const securityColumns: readonly SheetColumn[] = [
 
 export interface SecurityItem {
   readonly what: string;
-  readonly told: TonedText;
+  readonly status: TonedText;
   /** This is the source of the value: talosctl arguments, "talosconfig", or null if the value is not read. */
   readonly from: string | null;
   /** The details explain what the item means and what to do about it. */
@@ -37,7 +37,7 @@ const readFromDetail = (from: string, { address }: NodeRecord): DetailLine => ({
 });
 
 export function securityItemRow(
-  { what, told: { text, tone }, from, details }: SecurityItem,
+  { what, status: { text, tone }, from, details }: SecurityItem,
   node: NodeRecord,
 ): SheetRow {
   const toneProps = tone === undefined ? {} : { tone };
@@ -94,7 +94,7 @@ function describeVersionedField<K extends keyof typeof minTalosVersionByField>(
 
 const secureBootItem = ({ state: { secureBoot } }: VersionedSecurityState): SecurityItem => ({
   what: 'secure boot',
-  told: secureBoot ? goodStatusText('on') : { text: 'off' },
+  status: secureBoot ? goodStatusText('on') : { text: 'off' },
   from: securityStateCommand,
   details: [
     meaningDetail(
@@ -108,7 +108,7 @@ const secureBootItem = ({ state: { secureBoot } }: VersionedSecurityState): Secu
 
 const bootMethodItem = (security: VersionedSecurityState): SecurityItem => ({
   what: 'booted from',
-  told: describeVersionedField(security, 'bootedWithUki', (isUki) => ({
+  status: describeVersionedField(security, 'bootedWithUki', (isUki) => ({
     text: isUki ? 'a UKI, through systemd-boot' : 'a separate kernel, through GRUB',
   })),
   from: securityStateCommand,
@@ -117,7 +117,7 @@ const bootMethodItem = (security: VersionedSecurityState): SecurityItem => ({
 
 const kernelModulesItem = (security: VersionedSecurityState): SecurityItem => ({
   what: 'kernel modules',
-  told: describeVersionedField(security, 'moduleSignatureEnforced', (isEnforced) =>
+  status: describeVersionedField(security, 'moduleSignatureEnforced', (isEnforced) =>
     isEnforced ? goodStatusText('only signed ones are loaded') : warningStatusText('unsigned ones can be loaded too'),
   ),
   from: securityStateCommand,
@@ -130,7 +130,7 @@ const kernelModulesItem = (security: VersionedSecurityState): SecurityItem => ({
 /** The Talos default is "enabled, permissive" (see "SELinux" in the documentation). */
 const selinuxItem = (security: VersionedSecurityState): SecurityItem => ({
   what: 'SELinux',
-  told: describeVersionedField(security, 'selinux', (state) =>
+  status: describeVersionedField(security, 'selinux', (state) =>
     state.includes('enforcing') ? goodStatusText(state) : { text: state },
   ),
   from: securityStateCommand,
@@ -142,7 +142,7 @@ const selinuxItem = (security: VersionedSecurityState): SecurityItem => ({
 
 const fipsItem = (security: VersionedSecurityState): SecurityItem => ({
   what: 'FIPS 140-3',
-  told: describeVersionedField(security, 'fips', (state) =>
+  status: describeVersionedField(security, 'fips', (state) =>
     state.startsWith('enabled') ? goodStatusText(state) : { text: state },
   ),
   from: securityStateCommand,
@@ -152,7 +152,7 @@ const fipsItem = (security: VersionedSecurityState): SecurityItem => ({
 function signingKeyItem(what: string, fingerprint: string | null, meaning: string): SecurityItem {
   return {
     what,
-    told: fingerprint === null ? unknownStatusText('none reported') : { text: fingerprint },
+    status: fingerprint === null ? unknownStatusText('none reported') : { text: fingerprint },
     from: securityStateCommand,
     details: [meaningDetail(meaning)],
   };
@@ -185,7 +185,7 @@ function kernelArgumentsItem(loaded: Loaded<KernelSecurityArgs>, node: NodeRecor
   const protection = getLastValue(loaded);
   return {
     what: 'kernel arguments',
-    told: describeLoadedValue(loaded, node, describeKernelArguments),
+    status: describeLoadedValue(loaded, node, describeKernelArguments),
     from: source,
     details: [
       ...(protection?.weakening ?? []).map(
@@ -211,7 +211,7 @@ export function bootAndKernelSection(input: TabInput, { part }: PartRequest): Sh
         ? [
             {
               what: 'security state',
-              told: explainMissingValue(read('securityState').loaded, node),
+              status: explainMissingValue(read('securityState').loaded, node),
               from: securityStateCommand,
               details: [],
             },
@@ -251,13 +251,13 @@ function volumeEncryptionItem(volume: VolumeEncryption, from: string): SecurityI
   const { name, provider, keys, failedKeys } = volume;
   return {
     what: name,
-    told: describeEncryption(volume),
+    status: describeEncryption(volume),
     from,
     details: [
       meaningDetail(descriptionByVolume[name] ?? 'a volume defined in the machine configuration'),
       ...keys.flatMap((key): readonly DetailLine[] => {
-        const words = descriptionByKeyKind[key.toLowerCase()];
-        return words === undefined ? [] : [{ label: key, text: words }];
+        const text = descriptionByKeyKind[key.toLowerCase()];
+        return text === undefined ? [] : [{ label: key, text }];
       }),
       ...failedKeys.map((text): DetailLine => ({ label: 'key', text, tone: 'warning' })),
       ...(provider === null

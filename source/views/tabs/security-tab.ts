@@ -55,7 +55,7 @@ function releaseItem(notice: ReleaseNotice): SecurityItem {
   const next = `${upgradeKeyHint()}, or run: ${upgradeCommandText(notice)}`;
   return {
     what: product,
-    told: shouldShowNotice(notice) ? { text: `▲ ${state}`, tone: 'warning' } : { text: `– ${state}` },
+    status: shouldShowNotice(notice) ? { text: `▲ ${state}`, tone: 'warning' } : { text: `– ${state}` },
     from: product === 'Talos' ? 'version' : null,
     details: shouldShowNotice(notice) ? [remedyDetail(next)] : [],
   };

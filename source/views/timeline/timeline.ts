@@ -18,10 +18,10 @@ import {
 type TimelineInput = ViewInput<Timeline>;
 
 /** Returns the entries about the requested nodes or the whole cluster, oldest first. */
-function listRequestedEntries({ own, nodes, cluster }: TimelineInput): readonly TimelineEntry[] {
+function listRequestedEntries({ viewState, nodes, cluster }: TimelineInput): readonly TimelineEntry[] {
   // If all nodes are requested, also include the nodes that have left the cluster.
-  if (nodes.length >= cluster.nodes.ids.length) return own.entries;
-  return own.entries.filter(
+  if (nodes.length >= cluster.nodes.ids.length) return viewState.entries;
+  return viewState.entries.filter(
     (entry) => entry.nodes.length === 0 || entry.nodes.some(({ address }) => nodes.includes(address)),
   );
 }
@@ -52,7 +52,7 @@ const toPageRow = (entry: TimelineEntry, now: number): SheetRow => ({
     `${timelineEntryGlyph(entry)} ${timelineEntryText(entry)}`,
   ],
   tone: entry.kind === 'unwatched' ? 'dim' : toneBySeverity[entry.gravity],
-  words: [entry.kind, ...entry.nodes.flatMap(({ name, address }) => [name, address])].join(' '),
+  text: [entry.kind, ...entry.nodes.flatMap(({ name, address }) => [name, address])].join(' '),
   details: () => [
     { label: 'what', text: timelineEntryText(entry) },
     { label: 'when', text: timeRangeText(entry) },
@@ -73,7 +73,7 @@ const buildEntriesSection = (rows: readonly SheetRow[]): SheetSection => ({
 const listNewestFirst = (input: TimelineInput): readonly TimelineEntry[] => listRequestedEntries(input).toReversed();
 
 function summaryText(input: TimelineInput): string {
-  const { lastLookedAt, isReading } = input.own;
+  const { lastLookedAt, isReading } = input.viewState;
   if (isReading) return 'asking the nodes …';
   const events = listRequestedEntries(input).filter(({ kind }) => kind !== 'unwatched');
   if (lastLookedAt === null) return `${pluralize(events.length, 'event')} in the last 30 days`;
@@ -98,18 +98,18 @@ export const timelineView: ViewDefinition<TimelineEntry, Timeline> = {
   getNodes: () => [],
   getTitle: (entry) => entrySubjectText(entry) || 'cluster',
   table: (input) => buildEntriesSection(listNewestFirst(input).map((entry) => toPageRow(entry, input.now))),
-  verdict: (input) => ({ text: summaryText(input), gravity: 'plain' }),
-  remarks: ({ own }) => own.missing.map((text) => ({ label: 'note', text, tone: 'dim' })),
+  verdict: (input) => ({ text: summaryText(input), severity: 'plain' }),
+  remarks: ({ viewState }) => viewState.missing.map((text) => ({ label: 'note', text, tone: 'dim' })),
   none: noEventsText,
-  waiting: ({ own }) => (own.isReading ? [] : [{ label: null, text: 'No events in the last 30 days.' }]),
+  waiting: ({ viewState }) => (viewState.isReading ? [] : [{ label: null, text: 'No events in the last 30 days.' }]),
   actions: [],
 };
 
 /** `logs --previous` shows only the boot before the current one, so only a node's latest reboot gets this hint. */
-function previousLogHint(entry: TimelineEntry, { own }: TimelineInput): readonly DetailLine[] {
+function previousLogHint(entry: TimelineEntry, { viewState }: TimelineInput): readonly DetailLine[] {
   const [node] = entry.nodes;
   if (!node || !entry.log?.isBeforeBoot || entry.gravity === 'calm') return [];
-  const lastBoot = own.entries.findLast(
+  const lastBoot = viewState.entries.findLast(
     ({ log, nodes }) => log?.isBeforeBoot && nodes.some(({ address }) => address === node.address),
   );
   const text = `To see its last lines, run: ${talosTuiLine('logs', node.address, '--previous')}`;
@@ -138,10 +138,10 @@ export const timelineReport: CommandReport<Timeline> = {
   sections: (input) => [
     { ...buildEntriesSection(listRequestedEntries(input).map((entry) => toReportRow(entry, input))), isList: true },
   ],
-  foot: ({ own }) => own.missing.map((text) => `note: ${text}`),
+  foot: ({ viewState }) => viewState.missing.map((text) => `note: ${text}`),
   warnings: (input) => (isAnyNodeResponding(input) ? [] : ['no node responds; showing only what was recorded earlier']),
   json: (input) => ({
-    lastLookedAt: toIsoString(input.own.lastLookedAt),
+    lastLookedAt: toIsoString(input.viewState.lastLookedAt),
     entries: listRequestedEntries(input).map((entry) => ({
       id: entry.key,
       kind: entry.kind,
@@ -155,7 +155,7 @@ export const timelineReport: CommandReport<Timeline> = {
       text: entry.text,
       details: entry.details,
     })),
-    missing: input.own.missing,
+    missing: input.viewState.missing,
   }),
   exitCode: (input) => (isAnyNodeResponding(input) ? exitCodes.healthy : exitCodes.nothingRead),
 };

@@ -14,7 +14,7 @@ export function idle(): Promise<readonly Figure[]> {
 
 /** The same where there is life: load that moves, log lines in the log pane, a service that restarts. */
 export function life(): Promise<readonly Figure[]> {
-  return withLab({ scenario: { life: true }, columns: 120, rows: 40 }, async (lab) => {
+  return withLab({ scenario: { hasVaryingLoad: true }, columns: 120, rows: 40 }, async (lab) => {
     await whenLoaded(lab);
     return minuteOf(lab);
   });

@@ -12,7 +12,7 @@ import { homelabNode, readAt } from '../../helpers/nodes.ts';
 const folder: Extract<FolderView, { readonly kind: 'read' }> = {
   kind: 'read',
   path: '/home/anna/talos',
-  mistakes: [],
+  fileErrors: [],
   given: [],
   unmatched: [],
   comparedAt: null,
@@ -33,13 +33,13 @@ function inputOf(...comparisons: readonly NodeComparison[]): ViewInput<DriftStat
   const cluster = clusterOf(comparisons.map((_, at) => homelabNode(names[at] ?? 'ryzen')));
   const { ids } = cluster.nodes;
   const nodes = Object.fromEntries(ids.map((address, at) => [address, comparisons[at] ?? unread]));
-  return { cluster, own: { folder, nodes }, nodes: ids, now: readAt };
+  return { cluster, viewState: { folder, nodes }, nodes: ids, now: readAt };
 }
 
 /** With another folder. */
 const withFolder = (input: ViewInput<DriftState>, other: FolderView): ViewInput<DriftState> => ({
   ...input,
-  own: { ...input.own, folder: other },
+  viewState: { ...input.viewState, folder: other },
 });
 
 const driftText = (input: ViewInput<DriftState>) => buildReportText(driftView, input);
@@ -184,8 +184,8 @@ it('the JSON has a state in one word for each node, and null for what a side doe
 
 describe('the warnings', () => {
   it('name files with mistakes and without a node', () => {
-    const mistakes = [{ file: 'ryzen.yaml', line: 12, reason: 'a quote or a bracket is not closed' }];
-    expect(driftWarnings({ ...folder, mistakes, unmatched: ['old.yaml'] })).toEqual([
+    const fileErrors = [{ file: 'ryzen.yaml', line: 12, reason: 'a quote or a bracket is not closed' }];
+    expect(driftWarnings({ ...folder, fileErrors, unmatched: ['old.yaml'] })).toEqual([
       'ryzen.yaml:12: a quote or a bracket is not closed',
       'old.yaml: matches no node',
     ]);

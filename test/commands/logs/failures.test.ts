@@ -3,7 +3,7 @@ import { describeLogFailures, listFailedReadings } from '../../../source/command
 import type { LogReadResult } from '../../../source/commands/logs/read-log.ts';
 import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 
-const missing = { kind: 'other', hint: null, connection: false, answered: true } as const;
+const missing = { kind: 'other', hint: null, connection: false, isFromNode: true } as const;
 const reading = (address: string, name: string, message: string | null): LogReadResult => ({
   source: createServiceLogSource(address, name),
   failure: message === null ? null : { ...missing, message },

@@ -10,12 +10,12 @@ import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 const everything = compileLogFilter({ include: [], exclude: [], level: 0 }, null);
 
 it('says why nothing can be read where the endpoint is wrong, and what to do', async () => {
-  const trouble = {
+  const accessFailure = {
     kind: 'refused',
     message: 'endpoint a not reachable',
     hint: 'check the endpoint',
   } as const;
-  const store = createStore(() => clusterOf(homelabNodes, { trouble, answeredAt: {} }));
+  const store = createStore(() => clusterOf(homelabNodes, { accessFailure, answeredAt: {} }));
   const logTail = { show: () => {} } as unknown as Parameters<typeof printFollowedLogs>[0]['engine']['logTail'];
   const notes: string[] = [];
   let rounds = 0;

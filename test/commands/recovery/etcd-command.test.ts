@@ -6,7 +6,7 @@ import { etcdView } from '../../../source/views/etcd.ts';
 import { memberId, readAt } from '../../helpers/nodes.ts';
 import { etcdStates } from '../../ui/etcd/etcd-states.ts';
 
-const inputOf = (cluster: ClusterState) => ({ cluster, own: null, nodes: cluster.nodes.ids, now: readAt });
+const inputOf = (cluster: ClusterState) => ({ cluster, viewState: null, nodes: cluster.nodes.ids, now: readAt });
 const etcdText = (state: ClusterState, part?: string) => buildReportText(etcdView, inputOf(state), part);
 const etcdJson = (state: ClusterState) => buildReportJson(etcdView, inputOf(state));
 

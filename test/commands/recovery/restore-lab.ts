@@ -177,7 +177,7 @@ export async function openRestoreLab(
         return new Promise<never>(() => {});
       }
       const prompter = {
-        say: (lines: readonly MessageLine[]) =>
+        print: (lines: readonly MessageLine[]) =>
           tell(lines.map((line) => (typeof line === 'string' ? line : `command: ${line.command}`)).join('\n')),
         printedAt: () => saidAt,
         setStatusLines: () => {},

@@ -27,12 +27,12 @@ const at = startedAt + 60 * second;
 const news = (before: RunView, now: RunView) => describeRunChanges(before, now, at).map(toPlainLine);
 
 function step(name: ProgressStep['name'], patch: Partial<ProgressStep> = {}): ProgressStep {
-  return { name, state: 'waiting', words: null, startedAt: null, endedAt: null, ...patch };
+  return { name, state: 'waiting', text: null, startedAt: null, endedAt: null, ...patch };
 }
 
 function reported(state: RunState, steps: readonly ProgressStep[]): RunView {
   const progress = followed(state);
-  return ours(state, { step: { ...progress, told: { ...progress.told, steps } } });
+  return ours(state, { step: { ...progress, reported: { ...progress.reported, steps } } });
 }
 
 describe('what has happened in a run', () => {
@@ -57,7 +57,7 @@ describe('what has happened in a run', () => {
   it('tells what is done before the first node, and the snapshot', () => {
     const run = drive();
     const before = ours(run.state());
-    const activity = { words: 'image pulled on 1 of 3 nodes', since: at, until: null };
+    const activity = { text: 'image pulled on 1 of 3 nodes', since: at, until: null };
     expect(news(before, ours(run.state(), { activity }))).toEqual(['image pulled on 1 of 3 nodes']);
     const snapshot = { path: '/state/etcd.db', bytes: 1234, sha256: 'abcd' };
     run.send({ type: 'prepared', problems: [], snapshot, ticket: run.state().ticket });
@@ -74,7 +74,7 @@ describe('what has happened in a run', () => {
     const first = reported(state, [step('pull', begun), step('install'), step('drain')]);
     expect(news(ours(state), first)).toEqual(['m1mac: pull: started']);
     const done = { state: 'done', startedAt: at, endedAt: at + 14 * second } as const;
-    const drain = step('drain', { ...begun, words: '2 of 7 pods are gone' });
+    const drain = step('drain', { ...begun, text: '2 of 7 pods are gone' });
     const second_ = reported(state, [step('pull', done), step('install', done), drain]);
     expect(news(first, second_)).toEqual([
       'm1mac: pull: done after 14 s',
@@ -82,9 +82,9 @@ describe('what has happened in a run', () => {
       'm1mac: drain: 2 of 7 pods are gone',
     ]);
     // A count that goes up is no news; other words are.
-    const more = { ...drain, words: '3 of 7 pods are gone' };
+    const more = { ...drain, text: '3 of 7 pods are gone' };
     expect(news(second_, reported(state, [step('pull', done), step('install', done), more]))).toEqual([]);
-    const failed = { ...drain, state: 'failed', endedAt: at + 300 * second, words: 'timed out' } as const;
+    const failed = { ...drain, state: 'failed', endedAt: at + 300 * second, text: 'timed out' } as const;
     expect(news(second_, reported(state, [step('pull', done), step('install', done), failed]))).toEqual([
       'm1mac: drain: failed after 5 min: timed out',
     ]);
@@ -95,7 +95,7 @@ describe('what has happened in a run', () => {
     const before = ours(run.state(), { step: followed(run.state()) });
     const problem = { kind: 'image', message: 'no such tag', hint: 'look at it', isRefusal: false } as const;
     const progress = followed(run.state());
-    const complaint = { ...progress, told: { ...progress.told, problems: [problem] } };
+    const complaint = { ...progress, reported: { ...progress.reported, problems: [problem] } };
     expect(news(before, ours(run.state(), { step: complaint }))).toEqual([
       'm1mac: talosctl says: no such tag',
       'what to do: look at it',
@@ -173,10 +173,10 @@ describe('what has happened in a run', () => {
   it('tells whose run it is, and why none can begin', () => {
     const state = working().state();
     const run = ours(state).kind === 'ours' ? ours(state) : none;
-    const theirs: RunView = { kind: 'theirs', words: 'talos-tui with pid 7 has it', run: null };
+    const theirs: RunView = { kind: 'theirs', text: 'talos-tui with pid 7 has it', run: null };
     expect(news(none, theirs)).toEqual(['talos-tui with pid 7 has it']);
-    expect(news(none, { kind: 'broken', words: 'the journal cannot be read' })).toEqual(['the journal cannot be read']);
-    expect(news(run, ours(state, { trouble: 'the disk is full' }))).toEqual([
+    expect(news(none, { kind: 'broken', text: 'the journal cannot be read' })).toEqual(['the journal cannot be read']);
+    expect(news(run, ours(state, { problem: 'the disk is full' }))).toEqual([
       'the run cannot continue: the disk is full',
     ]);
   });
@@ -201,7 +201,7 @@ describe('where a run stands', () => {
       { ...pod, since: at - 90 * second },
       { ...pod, name: 'soon', since: at - second },
     ];
-    const view = ours(state, { step: { ...progress, told: { ...progress.told, evictions } } });
+    const view = ours(state, { step: { ...progress, reported: { ...progress.reported, evictions } } });
     const blocked = [{ node: 'm1mac', pod: 'default/web', budget: 'default/web' }];
     const lines = heartbeatLinesForRun(view, { at, blocked });
     expect(lines.join('\n')).toContain(

@@ -153,7 +153,7 @@ describe('a run in lines', () => {
   it('only shows the run of another', async () => {
     const run = fakeRun({
       kind: 'theirs',
-      words: 'talos-tui with pid 7 is already changing this cluster',
+      text: 'talos-tui with pid 7 is already changing this cluster',
       run: null,
     });
     const { type, lines, ended } = follow(run);
@@ -165,7 +165,7 @@ describe('a run in lines', () => {
   });
 
   it('ends where no run can begin', async () => {
-    const { ended, lines } = follow(fakeRun({ kind: 'broken', words: 'the journal is damaged' }));
+    const { ended, lines } = follow(fakeRun({ kind: 'broken', text: 'the journal is damaged' }));
     await vi.advanceTimersByTimeAsync(aMoment);
     expect(lines()).toEqual(['the journal is damaged']);
     expect(ended).toHaveBeenCalledWith('incomplete');
@@ -197,7 +197,7 @@ describe('leaving', () => {
 
   it('says that nothing was started, or whose run goes on', () => {
     expect(exitNoticeLinesForRun({ kind: 'none' }, [])).toEqual(['left: nothing was started']);
-    expect(exitNoticeLinesForRun({ kind: 'theirs', words: 'x', run: null }, [])).toEqual([
+    expect(exitNoticeLinesForRun({ kind: 'theirs', text: 'x', run: null }, [])).toEqual([
       'left: the run continues in the other talos-tui',
     ]);
     const lab = drive();

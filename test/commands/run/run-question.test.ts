@@ -80,7 +80,7 @@ describe('the question of a run', () => {
     });
     const asked = ask(ours(run.state()));
     expect(asked?.question.typed).toBeNull();
-    expect(asked?.question.options.every(({ words }) => (words ?? '').length > 20)).toBe(true);
+    expect(asked?.question.options.every(({ text }) => (text ?? '').length > 20)).toBe(true);
     expect(asked?.options).toContainEqual({ kind: 'choose', choice: 'reboot' });
     expect(asked?.options).toContainEqual({ kind: 'want', choice: 'uncordon' });
     expect(asked?.options.at(-1)).toEqual({ kind: 'support' });
@@ -111,8 +111,8 @@ describe('the question of a run', () => {
   it('leaves the run of another alone, and what cannot be written down', () => {
     const run = working((one) => one.end(exit(0), 'yes'));
     run.see(rolledBack);
-    const theirs = ask({ kind: 'theirs', words: 'another', run: null });
+    const theirs = ask({ kind: 'theirs', text: 'another', run: null });
     expect(theirs?.options).toEqual([{ kind: 'quit' }]);
-    expect(ask(ours(run.state(), { trouble: 'the disk is full' }))?.options).toEqual([{ kind: 'quit' }]);
+    expect(ask(ours(run.state(), { problem: 'the disk is full' }))?.options).toEqual([{ kind: 'quit' }]);
   });
 });

@@ -27,7 +27,7 @@ async function offer(top: string, onNode: (node: string) => string, answer = 0, 
   const source = createDriftSource({ store, read } as never, async () => folder);
   const said: string[] = [];
   const dialogue = {
-    say: async (lines: readonly string[]) => void said.push(...lines),
+    print: async (lines: readonly string[]) => void said.push(...lines),
     ask: async ({ text }: Question) => {
       said.push(...text);
       return { kind: 'option', index: answer } as const;
@@ -110,7 +110,7 @@ describe('the folder after an upgrade of Kubernetes', () => {
     const read = async () => {};
     const said: string[] = [];
     const dialogue = {
-      say: async (lines: readonly string[]) => void said.push(...lines),
+      print: async (lines: readonly string[]) => void said.push(...lines),
       ask: () => Promise.reject(new Error('nothing to ask')),
     };
     await offerToUpdateVersions(dialogue, { ...createDriftSource({ store, read } as never, async () => folder), read });

@@ -23,7 +23,7 @@ const silent = homelabNode('m1mac', { services: loadingState }, { contact: faili
 describe('services', () => {
   const inputOf = (all: readonly NodeRecord[]) => {
     const cluster = clusterOf(all);
-    return { cluster, own: null, nodes: cluster.nodes.ids, now: readAt };
+    return { cluster, viewState: null, nodes: cluster.nodes.ids, now: readAt };
   };
   const servicesText = (all: readonly NodeRecord[]) => buildReportText(servicesReport, inputOf(all));
   const servicesJson = (all: readonly NodeRecord[]) => buildReportJson(servicesReport, inputOf(all));

@@ -33,7 +33,7 @@ const report: CommandReport = {
 
 it('a list has each row with its details, and below it what follows from it', () => {
   const cluster = clusterOf(homelabNodes);
-  const { text, exitCode } = buildReportText(report, { cluster, own: null, nodes: [], now: readAt });
+  const { text, exitCode } = buildReportText(report, { cluster, viewState: null, nodes: [], now: readAt });
   expect(exitCode).toBe(1);
   expect(text).toMatchInlineSnapshot(`
     "2 findings

@@ -48,10 +48,10 @@ describe('a service', () => {
   };
 
   it('restarted: runs, is healthy, and has changed since', () => {
-    expect(ofKubelet('restart', {})).toEqual({ is: 'so', words: 'kubelet is running and healthy' });
+    expect(ofKubelet('restart', {})).toEqual({ is: 'so', text: 'kubelet is running and healthy' });
     expect(ofKubelet('restart', { changedAt: startedAt - 60_000 })).toEqual({
       is: 'not yet',
-      words: 'kubelet has not changed yet: Running: Health check successful',
+      text: 'kubelet has not changed yet: Running: Health check successful',
     });
   });
 
@@ -75,10 +75,10 @@ describe('a service', () => {
     // Of a command that may never have come there, that tells nothing.
     expect(ofKubelet('restart', { changedAt: null }, { isLost: true })).toEqual({
       is: 'not yet',
-      words: 'kubelet is running; unknown whether it was restarted',
+      text: 'kubelet is running; unknown whether it was restarted',
     });
     // It did not run before.
-    expect(ofKubelet('start', { changedAt: null }, { isLost: true }).words).toBe(
+    expect(ofKubelet('start', { changedAt: null }, { isLost: true }).text).toBe(
       'the response was lost; checked again: kubelet was started and is running and healthy',
     );
   });
@@ -87,30 +87,30 @@ describe('a service', () => {
     const unknown = { health: '?', message: 'Started task kubelet' } as const;
     expect(ofKubelet('start', unknown)).toEqual({
       is: 'not yet',
-      words: 'Running: Started task kubelet; its health is still unknown',
+      text: 'Running: Started task kubelet; its health is still unknown',
     });
     expect(ofKubelet('start', unknown, { heldMs: 60_000 }).is).toBe('not yet');
   });
 
   it('on its way: its last event', () => {
     const preparing = { state: 'Preparing', health: '?', message: 'Running pre state' } as const;
-    expect(ofKubelet('restart', preparing)).toEqual({ is: 'not yet', words: 'Preparing: Running pre state' });
+    expect(ofKubelet('restart', preparing)).toEqual({ is: 'not yet', text: 'Preparing: Running pre state' });
     const ill = { health: 'Fail', message: 'connection refused' } as const;
-    expect(ofKubelet('restart', ill)).toEqual({ is: 'not yet', words: 'Running: connection refused' });
+    expect(ofKubelet('restart', ill)).toEqual({ is: 'not yet', text: 'Running: connection refused' });
   });
 
   it('failed: its last event, and where to look', () => {
     const failed = { state: 'Failed', health: '?', message: 'exit code 1' } as const;
     expect(ofKubelet('restart', failed)).toEqual({
       is: 'never',
-      words: 'kubelet failed: exit code 1; press l for its log',
+      text: 'kubelet failed: exit code 1; press l for its log',
     });
     const crash = 'Error running Containerd(kubelet), going to restart forever: task "kubelet" failed: exit code 1';
     expect(ofKubelet('restart', { state: 'Waiting', message: crash })).toEqual(ofKubelet('restart', failed));
     // That failure was there before.
     expect(ofKubelet('start', { ...failed, changedAt: startedAt - 60_000 })).toEqual({
       is: 'not yet',
-      words: 'kubelet has not changed yet: Failed: exit code 1',
+      text: 'kubelet has not changed yet: Failed: exit code 1',
     });
   });
 
@@ -118,39 +118,38 @@ describe('a service', () => {
     const stop = serviceRequest('ext-x', 'stop', intel);
     const ofExtension = (changes: Partial<TalosService>, isLost = false) =>
       judged(stop, { service: serviceOf('ext-x', changes) }, { isLost });
-    expect(ofExtension({ state: 'Finished' })).toEqual({ is: 'so', words: 'ext-x is stopped' });
-    expect(ofExtension({ state: 'Finished' }, true).words).toBe(
+    expect(ofExtension({ state: 'Finished' })).toEqual({ is: 'so', text: 'ext-x is stopped' });
+    expect(ofExtension({ state: 'Finished' }, true).text).toBe(
       'the response was lost; checked again: ext-x is stopped',
     );
-    expect(ofExtension({ state: 'Failed', message: 'killed' }).words).toBe('ext-x is stopped, but failed: killed');
+    expect(ofExtension({ state: 'Failed', message: 'killed' }).text).toBe('ext-x is stopped, but failed: killed');
     expect(ofExtension({ state: 'Stopping', message: 'Sending SIGTERM' })).toEqual({
       is: 'not yet',
-      words: 'Stopping: Sending SIGTERM',
+      text: 'Stopping: Sending SIGTERM',
     });
   });
 
   it('a lost answer is told by what is seen', () => {
     expect(ofKubelet('restart', {}, { isLost: true })).toEqual({
       is: 'so',
-      words:
-        'the response was lost; checked again: kubelet was restarted 4 s after the request and is running and healthy',
+      text: 'the response was lost; checked again: kubelet was restarted 4 s after the request and is running and healthy',
     });
   });
 
   it('nothing seen is nothing done', () => {
     expect(judged(serviceRequest('kubelet', 'restart', intel), { answers: false }).is).toBe('not yet');
-    expect(judged(serviceRequest('kubelet', 'restart', intel), {}).words).toBe('kubelet is not listed');
+    expect(judged(serviceRequest('kubelet', 'restart', intel), {}).text).toBe('kubelet is not listed');
   });
 
   it('a command says in its own way how to read the log', () => {
-    const last = { is: 'not yet', words: 'Preparing' } as const;
+    const last = { is: 'not yet', text: 'Preparing' } as const;
     expect(describeStepTimeout(serviceRequest('kubelet', 'restart', intel), last, 120_000, 'run: logs')).toMatch(
       /Preparing; run: logs$/,
     );
   });
 
   it('not in time', () => {
-    const last = { is: 'not yet', words: 'Preparing: Running pre state' } as const;
+    const last = { is: 'not yet', text: 'Preparing: Running pre state' } as const;
     expect(describeStepTimeout(serviceRequest('kubelet', 'restart', intel), last, 120_000)).toBe(
       'not done after 2 min: Preparing: Running pre state; press l for its log',
     );
@@ -169,13 +168,13 @@ describe('etcd', () => {
   it('defragmented: smaller, or no larger, and healthy', () => {
     expect(judged(defragment, sized(21_000_000), { before })).toEqual({
       is: 'so',
-      words: 'from 59 MB to 21 MB; the member is healthy',
+      text: 'from 59 MB to 21 MB; the member is healthy',
     });
-    expect(judged(defragment, sized(59_000_000), { before }).words).toBe(
+    expect(judged(defragment, sized(59_000_000), { before }).text).toBe(
       'done; its database is still 59 MB; the member is healthy',
     );
-    expect(judged(defragment, sized(61_000_000), { before }).words).toMatch(/^done; the database grew to 61 MB/);
-    expect(judged(defragment, sized(null), { before }).words).toBe('done; the member is healthy');
+    expect(judged(defragment, sized(61_000_000), { before }).text).toMatch(/^done; the database grew to 61 MB/);
+    expect(judged(defragment, sized(null), { before }).text).toBe('done; the member is healthy');
   });
 
   it('not while the member is not healthy, or silent', () => {
@@ -184,7 +183,7 @@ describe('etcd', () => {
     );
     expect(judged(defragment, { ...sized(21e6), members: ill ?? null }, { before })).toEqual({
       is: 'not yet',
-      words: 'its etcd member sees no leader',
+      text: 'its etcd member sees no leader',
     });
     expect(judged(defragment, {}, { before }).is).toBe('not yet');
     expect(judged(defragment, { ...sized(21e6), members: null }, { before }).is).toBe('not yet');
@@ -192,7 +191,7 @@ describe('etcd', () => {
 
   it('a lost answer: only a smaller database tells', () => {
     expect(judged(defragment, sized(59e6), { before, isLost: true }).is).toBe('not yet');
-    expect(judged(defragment, sized(21e6), { before, isLost: true }).words).toBe(
+    expect(judged(defragment, sized(21e6), { before, isLost: true }).text).toBe(
       'the response was lost; checked again: from 59 MB to 21 MB; the member is healthy',
     );
   });
@@ -202,13 +201,13 @@ describe('etcd', () => {
     const was = { before: sight({ leaderId: memberId('ryzen') }) };
     expect(judged(request, { members, leaderId: memberId('intel') }, was)).toEqual({
       is: 'so',
-      words: 'intel is the etcd leader now',
+      text: 'intel is the etcd leader now',
     });
-    expect(judged(request, { members, leaderId: memberId('ryzen') }, was).words).toBe('ryzen is still the leader');
+    expect(judged(request, { members, leaderId: memberId('ryzen') }, was).text).toBe('ryzen is still the leader');
     expect(judged(request, { members, leaderId: null }, was).is).toBe('not yet');
     // Nothing was seen before: then it is the member of this node that has to have let go.
     const own = { status: status('ryzen') };
-    expect(judged(request, { members, leaderId: memberId('ryzen'), ...own }).words).toBe('ryzen is still the leader');
+    expect(judged(request, { members, leaderId: memberId('ryzen'), ...own }).text).toBe('ryzen is still the leader');
     expect(judged(request, { members, leaderId: memberId('intel'), ...own }).is).toBe('so');
     expect(judged(request, { members, leaderId: memberId('intel') }).is).toBe('not yet');
   });
@@ -217,7 +216,7 @@ describe('etcd', () => {
     const request = { kind: 'disarm', address: ryzen } as const;
     const alarms = [{ memberId: memberId('intel'), alarm: 'NOSPACE' }];
     expect(judged(request, { alarms: [] }).is).toBe('so');
-    expect(judged(request, { alarms }).words).toBe('still active: NOSPACE');
+    expect(judged(request, { alarms }).text).toBe('still active: NOSPACE');
     expect(judged(request, { alarms: null }).is).toBe('not yet');
   });
 
@@ -225,7 +224,7 @@ describe('etcd', () => {
     const request = { kind: 'remove member', memberId: memberId('m1mac') } as const;
     expect(judged(request, { listed: [memberId('ryzen'), memberId('intel')] })).toEqual({
       is: 'so',
-      words: 'etcd has 2 members now',
+      text: 'etcd has 2 members now',
     });
     expect(judged(request, { listed: [memberId('m1mac')] }).is).toBe('not yet');
     expect(judged(request, { listed: null }).is).toBe('not yet');
@@ -236,11 +235,11 @@ it('a Node object that is gone', () => {
   const request = { kind: 'delete node', name: 'm1mac' } as const;
   expect(judged(request, { nodeNames: ['ryzen'] })).toEqual({
     is: 'so',
-    words: 'the Node object is deleted',
+    text: 'the Node object is deleted',
   });
   expect(judged(request, { nodeNames: ['ryzen', 'm1mac'] }).is).toBe('not yet');
   expect(judged(request, { nodeNames: null }).is).toBe('not yet');
-  expect(judged(request, { nodeNames: [] }, { isLost: true }).words).toBe(
+  expect(judged(request, { nodeNames: [] }, { isLost: true }).text).toBe(
     'the response was lost; checked again: the Node object is deleted',
   );
 });

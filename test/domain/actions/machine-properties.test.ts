@@ -55,8 +55,8 @@ const draws: fc.Arbitrary<Draw> = fc.record({
   end: fc.constantFrom<ActionCommandOutcome>(
     { kind: 'taken' },
     { kind: 'taken' },
-    { kind: 'refused', words: 'no' },
-    { kind: 'lost', words: 'gone' },
+    { kind: 'refused', text: 'no' },
+    { kind: 'lost', text: 'gone' },
   ),
 });
 
@@ -92,9 +92,9 @@ function eventOf(draw: Draw, { plan: { steps }, at, progress, ticket }: ActionSt
     case 'ended':
       return { type, ...late, end: draw.end };
     case 'watched':
-      return { type, ...late, isGoalReached: draw.isGoalReached, words: 'looked' };
+      return { type, ...late, isGoalReached: draw.isGoalReached, text: 'looked' };
     case 'told':
-      return { type, ...late, words: 'told' };
+      return { type, ...late, text: 'told' };
     case 'outdated':
       return { type, ...late };
     default:
@@ -164,8 +164,8 @@ it('whatever comes, in whatever order', () => {
         const { ticket } = state;
         const end: ActionEvent =
           state.progress[state.at]?.state === 'working'
-            ? { type: 'ended', ticket, end: { kind: 'refused', words: 'no' } }
-            : { type: 'watched', ticket, isGoalReached: false, words: 'no' };
+            ? { type: 'ended', ticket, end: { kind: 'refused', text: 'no' } }
+            : { type: 'watched', ticket, isGoalReached: false, text: 'no' };
         state = reduceActionEvent(state, isActionInProgress(state) ? end : { type: 'skipped' }, 0).state;
       }
       hold(state.isOver && !isActionInProgress(state), 'it ends');

@@ -20,7 +20,7 @@ function stateAfter(...events: readonly Told<ActionEvent>[]): ActionState {
 const checked = { type: 'checked', step: first } as const;
 const confirmed = { type: 'confirmed', typed: 'intel' } as const;
 const taken = { type: 'ended', end: { kind: 'taken' } } as const;
-const watched = { type: 'watched', isGoalReached: true, words: 'kubelet runs and is healthy' } as const;
+const watched = { type: 'watched', isGoalReached: true, text: 'kubelet runs and is healthy' } as const;
 const states = ({ progress }: ActionState) => progress.map(({ state }) => state);
 
 it('each step: checked, asked for, done, looked after; then the next', () => {
@@ -36,7 +36,7 @@ it('each step: checked, asked for, done, looked after; then the next', () => {
   const next = reduceActionEvent(watching.state, { ...watched, ticket: 4 }, 40);
   expect(next.state.progress[0]).toEqual({
     state: 'done',
-    words: 'kubelet runs and is healthy',
+    text: 'kubelet runs and is healthy',
     startedAt: 20,
     endedAt: 40,
   });
@@ -72,7 +72,7 @@ describe('a refusal', () => {
 
   it('stops the rest, until it is tried again', () => {
     const state = stateAfter(refused);
-    expect(state.progress[0]).toMatchObject({ state: 'failed', words: blocked[0], startedAt: null });
+    expect(state.progress[0]).toMatchObject({ state: 'failed', text: blocked[0], startedAt: null });
     expect(state.plan.steps[0]?.blocked).toEqual(blocked);
     expect(reduceActionEvent(state, { ...confirmed, ticket: state.ticket }, 0).effects).toEqual([]);
     const again = reduceActionEvent(state, { type: 'retried' }, 0);
@@ -85,7 +85,7 @@ describe('a refusal', () => {
   });
 
   it('a step that cannot be shown, or is another one', () => {
-    expect(stateAfter({ type: 'checked', step: { ...first, command: null } }).progress[0]?.words).toBe(
+    expect(stateAfter({ type: 'checked', step: { ...first, command: null } }).progress[0]?.text).toBe(
       'no command for this action',
     );
     expect(states(stateAfter({ type: 'checked', step: second }))).toEqual(['failed', 'waiting']);
@@ -93,7 +93,7 @@ describe('a refusal', () => {
   });
 
   it('keeps its kind, but not for the next attempt', () => {
-    const end = { kind: 'refused', words: 'not yet', refusal: 'too-early' } as const;
+    const end = { kind: 'refused', text: 'not yet', refusal: 'too-early' } as const;
     const state = stateAfter(checked, confirmed, { type: 'ended', end });
     expect(state.progress[0]?.refusal).toBe('too-early');
     expect(reduceActionEvent(state, { type: 'retried' }, 0).state.progress[0]?.refusal).toBeUndefined();
@@ -102,11 +102,11 @@ describe('a refusal', () => {
   it('by talosctl', () => {
     const state = stateAfter(checked, confirmed, {
       type: 'ended',
-      end: { kind: 'refused', words: 'not authorized' },
+      end: { kind: 'refused', text: 'not authorized' },
     });
     expect(state.progress[0]).toEqual({
       state: 'failed',
-      words: 'not authorized',
+      text: 'not authorized',
       startedAt: 1000,
       endedAt: 1000,
     });
@@ -115,17 +115,17 @@ describe('a refusal', () => {
 
 it('a lost answer is looked after, and said', () => {
   const asked = stateAfter(checked, confirmed);
-  const end = { kind: 'lost', words: 'no response within 120 s' } as const;
+  const end = { kind: 'lost', text: 'no response within 120 s' } as const;
   const lost = reduceActionEvent(asked, { type: 'ended', ticket: asked.ticket, end }, 50);
   expect(lost.effects).toMatchObject([{ type: 'watch', lost: 'no response within 120 s' }]);
-  expect(lost.state.progress[0]?.words).toBe('the response was lost (no response within 120 s); checking again');
+  expect(lost.state.progress[0]?.text).toBe('the response was lost (no response within 120 s); checking again');
 });
 
 it('what is waited for is told; to a question nothing is', () => {
-  const reported = { type: 'told', words: 'Preparing: Running pre state' } as const;
-  expect(stateAfter(checked, confirmed, taken, reported).progress[0]?.words).toBe(reported.words);
-  expect(stateAfter(checked, reported).progress[0]?.words).toBeNull();
-  expect(stateAfter(checked, reported).progress[1]?.words).toBeNull();
+  const reported = { type: 'told', text: 'Preparing: Running pre state' } as const;
+  expect(stateAfter(checked, confirmed, taken, reported).progress[0]?.text).toBe(reported.text);
+  expect(stateAfter(checked, reported).progress[0]?.text).toBeNull();
+  expect(stateAfter(checked, reported).progress[1]?.text).toBeNull();
 });
 
 it('a question that has grown old is checked again', () => {
@@ -160,9 +160,9 @@ describe('closed', () => {
   });
 
   it('keeps what has failed', () => {
-    const end = { kind: 'refused', words: 'not authorized' } as const;
+    const end = { kind: 'refused', text: 'not authorized' } as const;
     const state = stateAfter(checked, confirmed, { type: 'ended', end }, { type: 'closed' });
-    expect(state.progress[0]).toMatchObject({ state: 'failed', words: 'not authorized' });
+    expect(state.progress[0]).toMatchObject({ state: 'failed', text: 'not authorized' });
   });
 });
 

@@ -9,9 +9,9 @@ import {
 } from '../../../source/domain/changes/track-changes.ts';
 
 const steadyMs = 10;
-const well: KeyedObservation = { key: 'healthy', gravity: 0 };
-const bad: KeyedObservation = { key: 'degraded', gravity: 2 };
-const worse: KeyedObservation = { key: 'unhealthy', gravity: 3 };
+const well: KeyedObservation = { key: 'healthy', severity: 0 };
+const bad: KeyedObservation = { key: 'degraded', severity: 2 };
+const worse: KeyedObservation = { key: 'unhealthy', severity: 3 };
 
 /** The looks at these times, after `told` was told at 0. */
 function seen(

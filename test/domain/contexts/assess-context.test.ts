@@ -9,7 +9,7 @@ const without = <T>(map: ReadonlyMap<string, T>, node: string) => new Map([...ma
 
 describe('the short check of a cluster', () => {
   it('is healthy if every node responds and is ready', () => {
-    expect(assessContext({ asked, versions, ready })).toEqual({
+    expect(assessContext({ requestedNodes: asked, versions, ready })).toEqual({
       kind: 'checked',
       health: 'healthy',
       summary: '3 nodes ready',
@@ -19,7 +19,7 @@ describe('the short check of a cluster', () => {
 
   it('is degraded, with the names, if a node is silent or not ready', () => {
     const check = assessContext({
-      asked,
+      requestedNodes: asked,
       versions: without(versions, '10.0.0.3'),
       ready: new Map([
         ['10.0.0.1', true],
@@ -33,22 +33,22 @@ describe('the short check of a cluster', () => {
   });
 
   it('is unknown, not healthy, if readiness could not be read', () => {
-    expect(assessContext({ asked, versions, ready: new Map() })).toMatchObject({
+    expect(assessContext({ requestedNodes: asked, versions, ready: new Map() })).toMatchObject({
       health: 'unknown',
       summary: 'readiness unknown: 10.0.0.1, 10.0.0.2, 10.0.0.3',
     });
   });
 
   it('is unknown if nobody responded', () => {
-    expect(assessContext({ asked, versions: new Map(), ready: new Map() })).toEqual({
+    expect(assessContext({ requestedNodes: asked, versions: new Map(), ready: new Map() })).toEqual({
       kind: 'unknown',
-      why: 'no node responded',
+      reason: 'no node responded',
     });
   });
 
   it('lists the oldest version first', () => {
     const mixed = new Map([...versions, ['10.0.0.1', 'v1.13.10'], ['10.0.0.2', 'v1.9.5']]);
-    expect(assessContext({ asked, versions: mixed, ready })).toMatchObject({
+    expect(assessContext({ requestedNodes: asked, versions: mixed, ready })).toMatchObject({
       versions: ['v1.9.5', 'v1.13.1', 'v1.13.10'],
     });
   });

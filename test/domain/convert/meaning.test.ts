@@ -48,6 +48,8 @@ describe('the meaning of converted settings, as Talos 1.14 reads them', () => {
   it('is recorded for every place that a rule takes', () => {
     const moved = [...cases.values()].flat().flatMap(({ plans }) => plans.flatMap(({ moves }) => moves));
     const places = new Set(moved.flatMap((move) => move.places));
-    expect(convertibleSubsystems.flatMap(({ takes }) => takes).filter((place) => !places.has(place))).toEqual([]);
+    expect(convertibleSubsystems.flatMap(({ fieldPaths }) => fieldPaths).filter((place) => !places.has(place))).toEqual(
+      [],
+    );
   });
 });

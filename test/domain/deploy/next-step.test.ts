@@ -29,7 +29,7 @@ describe('the next step', () => {
     expect(decideNextDeployStep([machine('a'), installing], fresh, now)).toEqual({
       kind: 'bootstrap',
       address: 'a',
-      ...{ silent: [], told: [] },
+      ...{ silent: [], alreadyBootstrapped: [] },
     });
   });
 
@@ -51,17 +51,17 @@ describe('the next step', () => {
     const starting = machine('a', { etcd: null });
     expect(decideNextDeployStep([starting, machine('b')], reported, later)).toEqual({
       kind: 'wait',
-      words: 'Waiting until a can start etcd',
+      text: 'Waiting until a can start etcd',
     });
     expect(decideNextDeployStep([machine('b'), machine('a')], reported, later)).toMatchObject({ address: 'a' });
     expect(decideNextDeployStep([{ ...silent, isLeftOut: true }, machine('b')], reported, later)).toEqual({
       kind: 'bootstrap',
       address: 'b',
-      ...{ silent: [], told: ['a'] },
+      ...{ silent: [], alreadyBootstrapped: ['a'] },
     });
     const both = { ...fresh, bootstrap: { address: 'b', at: now, earlier: ['a'] } };
     const away = [{ ...silent, isLeftOut: true }, machine('b'), machine('c')];
-    expect(decideNextDeployStep(away, both, later)).toMatchObject({ address: 'b', told: ['a'] });
+    expect(decideNextDeployStep(away, both, later)).toMatchObject({ address: 'b', alreadyBootstrapped: ['a'] });
     expect(decideNextDeployStep([starting, machine('b'), machine('c')], both, later).kind).toBe('wait');
   });
 
@@ -74,7 +74,7 @@ describe('the next step', () => {
 
   it('never has a machine bootstrap while another one runs etcd, or when it joins a cluster', () => {
     const running = machine('b', { etcd: 'running', isReady: true });
-    expect(decideNextDeployStep([machine('a'), running], fresh, now)).toEqual({ kind: 'wait', words: 'Waiting for a' });
+    expect(decideNextDeployStep([machine('a'), running], fresh, now)).toEqual({ kind: 'wait', text: 'Waiting for a' });
     expect(decideNextDeployStep([machine('a')], { ...fresh, isAddition: true }, now).kind).toBe('wait');
   });
 
@@ -110,7 +110,7 @@ describe('the next step', () => {
     const addition = { ...fresh, isAddition: true };
     expect(decideNextDeployStep([learner], addition, now)).toEqual({
       kind: 'wait',
-      words: 'Waiting until m1mac can vote in etcd; this can take a few minutes',
+      text: 'Waiting until m1mac can vote in etcd; this can take a few minutes',
     });
     expect(decideNextDeployStep([{ ...learner, etcd: 'running' }], addition, now)).toEqual({ kind: 'finished' });
   });

@@ -190,9 +190,11 @@ describe('Talos reboots itself', () => {
 
   it('which is not the fault of its hardware', () => {
     const machineStatus = { stage: 'booting', ready: false, unmetConditions: [], bootMarker: iso(1) };
-    const { cluster, own } = doctorInput({ cluster: withRyzen({ machineStatus }) });
+    const { cluster, viewState } = doctorInput({ cluster: withRyzen({ machineStatus }) });
     const stops = new Map([[addresses.ryzen, [{ ...lastBoot(...timedOut), at: ago(1) }] as never]]);
-    const found = selectDiagnosis(cluster, { ...own, stops }).groups.find(({ cause }) => cause.name === 'reboots');
+    const found = selectDiagnosis(cluster, { ...viewState, stops }).groups.find(
+      ({ cause }) => cause.name === 'reboots',
+    );
     expect(found?.cause.text).toBe('Talos rebooted itself: its boot failed, at startAllServices');
     expect(found?.cause.next).not.toMatch(/power|cooling|memory/);
   });

@@ -18,8 +18,13 @@ const step = (minutes: number, node?: string) => [
 ];
 
 function before(changes: readonly PastChange[], configurationAt: number | null = null) {
-  const { cluster, own } = doctorInput({ read: { ryzen: { configurationAt } } });
-  return listChangesBeforeProblem({ cause: {}, addresses: [] }, changes, selectDiagnosedNodes(cluster, own), readAt);
+  const { cluster, viewState } = doctorInput({ read: { ryzen: { configurationAt } } });
+  return listChangesBeforeProblem(
+    { cause: {}, addresses: [] },
+    changes,
+    selectDiagnosedNodes(cluster, viewState),
+    readAt,
+  );
 }
 
 const wordsOf = (...input: Parameters<typeof before>) => before(...input).map(({ what }) => what);

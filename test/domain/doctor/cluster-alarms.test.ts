@@ -12,12 +12,12 @@ it.each([
   ['of a removed member', 'memberID:1 alarm:CORRUPT ', 'CORRUPT on 0000000000000001'],
 ])('health, the doctor and the etcd page report an alarm %s', (_, cell, words) => {
   const names = ['ryzen', 'intel', 'm1mac'] as const;
-  const { cluster, own } = doctorInput({
+  const { cluster, viewState } = doctorInput({
     cluster: clusterOf(names.map((name) => member(name, parseErrorsCell(cell)))),
   });
   expect(selectClusterVerdict(cluster).reasons.join()).toContain(words);
-  expect(selectDiagnosis(cluster, own).groups.map(({ cause }) => cause.text)).toEqual([`etcd alarm ${words}`]);
-  const input = { cluster, own: null, nodes: cluster.nodes.ids, now: readAt };
+  expect(selectDiagnosis(cluster, viewState).groups.map(({ cause }) => cause.text)).toEqual([`etcd alarm ${words}`]);
+  const input = { cluster, viewState: null, nodes: cluster.nodes.ids, now: readAt };
   expect(etcdView.remarks?.(input)).toMatchObject([{ text: expect.stringContaining(`alarms: ${words}`) }]);
   expect(etcdView.exitCode(input)).toBe(1);
 });

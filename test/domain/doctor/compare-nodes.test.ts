@@ -23,8 +23,8 @@ const names = ['ryzen', 'intel', 'm1mac'] as const;
 const [ryzen, intel, m1mac] = homelabNodes;
 
 function causesOf(wanted: Case) {
-  const { cluster, own } = doctorInput(wanted);
-  return selectDiagnosis(cluster, own).groups.map(({ cause }) => cause);
+  const { cluster, viewState } = doctorInput(wanted);
+  return selectDiagnosis(cluster, viewState).groups.map(({ cause }) => cause);
 }
 const keysOf = (wanted: Case) => causesOf(wanted).map(({ key }) => key);
 const each = (read: (name: Name) => Partial<NodeDetails>) =>
@@ -77,7 +77,7 @@ describe('members that cannot reach each other', () => {
 
   it('names both sides of a firewall, although etcd is healthy', () => {
     expect(causesOf({ read: { intel: { etcdLog: firewall } } })).toMatchObject([
-      { text: 'etcd traffic does not get through between intel and ryzen', gravity: 'warning' },
+      { text: 'etcd traffic does not get through between intel and ryzen', severity: 'warning' },
     ]);
   });
 

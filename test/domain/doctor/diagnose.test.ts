@@ -7,8 +7,8 @@ import { failed, pastChange } from '../../helpers/history.ts';
 import { etcdStatusOf, failingContact, homelabMembers, homelabNode, readAt } from '../../helpers/nodes.ts';
 
 function examine(wanted: Case): Diagnosis {
-  const { cluster, own } = doctorInput(wanted);
-  return selectDiagnosis(cluster, own);
+  const { cluster, viewState } = doctorInput(wanted);
+  return selectDiagnosis(cluster, viewState);
 }
 
 /** "ryzen: its clock is 2 h behind", and below it what follows. */
@@ -229,8 +229,8 @@ describe('the doctor', () => {
   });
 
   it('says once that the talosconfig has expired', () => {
-    const trouble = { kind: 'certificate-expired', message: 'expired', hint: null } as const;
-    const cluster = clusterOf(homelabNodes, { trouble, certificateNotAfter: readAt - 1 });
+    const accessFailure = { kind: 'certificate-expired', message: 'expired', hint: null } as const;
+    const cluster = clusterOf(homelabNodes, { accessFailure, certificateNotAfter: readAt - 1 });
     expect(reported(examine({ cluster }))).toEqual(['cluster: the talosconfig’s certificate has expired']);
   });
 
@@ -290,7 +290,7 @@ describe('the doctor', () => {
   it('names other secrets before the error of the endpoint', () => {
     const error = { kind: 'certificate', message: 'x509: unknown authority', hint: null } as const;
     const nodes = homelabNodes.map((node) => ({ ...node, contact: { ...failingContact(3), error } }));
-    const cluster = clusterOf(nodes, { trouble: error });
+    const cluster = clusterOf(nodes, { accessFailure: error });
     const insecureResponses = Object.fromEntries(nodes.map(({ address }) => [address, 'configured'] as const));
     expect(reported(examine({ cluster, insecureResponses }))).toEqual([
       expect.stringMatching(/^ryzen, intel, m1mac: refuses the talosconfig/),

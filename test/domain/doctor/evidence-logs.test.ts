@@ -14,13 +14,13 @@ const others = homelabNodes.slice(1);
 
 /** @param logs - of the first node, by service or container */
 function examine(wanted: Case, logs: Readonly<Record<string, readonly string[]>> = {}) {
-  const { cluster, own } = doctorInput(wanted);
-  let read = own.nodes.get(addresses.ryzen) ?? emptyTabsState;
+  const { cluster, viewState } = doctorInput(wanted);
+  let read = viewState.nodes.get(addresses.ryzen) ?? emptyTabsState;
   for (const [name, value] of Object.entries(logs)) {
-    const key = getPartKey({ part: name.includes('/') ? 'containerLog' : 'serviceLog', words: [name] });
+    const key = getPartKey({ part: name.includes('/') ? 'containerLog' : 'serviceLog', args: [name] });
     read = withPartResult(read, addresses.ryzen, key, { value }, readAt);
   }
-  const state = { ...own, nodes: new Map([...own.nodes, [addresses.ryzen, read]]) };
+  const state = { ...viewState, nodes: new Map([...viewState.nodes, [addresses.ryzen, read]]) };
   const { groups } = selectDiagnosis(cluster, state);
   const asked = (round: number) => selectLogsToRead(cluster, state, round).map(({ name }) => name);
   return { groups, first: groups[0]?.cause, asked };
@@ -171,5 +171,5 @@ it.each([
   const cluster = clusterOf([node, ...others], serves ? { kubernetesNodes: ok([object]) } : {});
   const { first } = examine({ cluster, read: { ryzen: { kubeletLog: lines } } }, { kubelet: lines });
   expect(first?.evidence?.[0]?.text).toBe(`Failed to update lease: ${error}`);
-  expect(first?.fix?.does === 'restart').toBe(helps);
+  expect(first?.fix?.action === 'restart').toBe(helps);
 });

@@ -9,8 +9,8 @@ const minute = 60_000;
 const hour = 60 * minute;
 
 const examine = (wanted: Case) => {
-  const { cluster, own } = doctorInput(wanted);
-  return selectDiagnosis(cluster, own);
+  const { cluster, viewState } = doctorInput(wanted);
+  return selectDiagnosis(cluster, viewState);
 };
 
 const reported = (wanted: Case): readonly string[] =>
@@ -28,9 +28,9 @@ const bootedFor = (ms: number) => ({
 it('a machine that starts after a power cut only has a notice of that stop', () => {
   const kubernetes = { name: 'm1mac', ready: false, cordoned: false };
   const m1mac = homelabNode('m1mac', { ...bootedFor(minute), kubernetes });
-  const { cluster, own } = doctorInput({ cluster: clusterOf([...homelabNodes.slice(0, 2), m1mac]) });
+  const { cluster, viewState } = doctorInput({ cluster: clusterOf([...homelabNodes.slice(0, 2), m1mac]) });
   const stops = new Map([[addresses.m1mac, [{ at: readAt - minute, detail: null }] as never]]);
-  const { groups, notices, starting } = selectDiagnosis(cluster, { ...own, stops });
+  const { groups, notices, starting } = selectDiagnosis(cluster, { ...viewState, stops });
   expect([groups, notices.map(({ cause }) => cause.name), starting]).toEqual([[], ['reboots'], ['m1mac']]);
 });
 
@@ -137,7 +137,7 @@ describe('a machine that says nothing', () => {
     const at = readAt - 3 * hour;
     const change = pastChange(at, addresses.m1mac, 'shutdown --wait=true', succeeded);
     const off = 'is off: it was shut down with talos-tui';
-    expect(since(at + minute, [change])).toMatchObject({ text: off, since: at, gravity: 'warning' });
+    expect(since(at + minute, [change])).toMatchObject({ text: off, since: at, severity: 'warning' });
     // It was on again in between.
     expect(since(readAt - hour, [change])?.text).toMatch(/^not responding/);
     expect(since(at + minute, [pastChange(at, addresses.m1mac, 'reboot')])?.text).toMatch(/^not resp/);

@@ -42,11 +42,11 @@ const kubeletDown = homelabNode('ryzen', {
 });
 
 function findingsIn(kernelLog: readonly string[], more: Partial<NodeDetails> = {}, ryzen = homelabNode('ryzen')) {
-  const { cluster, own } = doctorInput({
+  const { cluster, viewState } = doctorInput({
     cluster: clusterOf([ryzen, ...homelabNodes.slice(1)]),
     read: { ryzen: { kernelLog, disks, systemDisk: 'nvme0n1', ...more } },
   });
-  const { groups, notices } = selectDiagnosis(cluster, own);
+  const { groups, notices } = selectDiagnosis(cluster, viewState);
   return [...groups, ...notices];
 }
 
@@ -146,7 +146,7 @@ describe('the kernel complains', () => {
     ['watchdog: BUG: soft lockup - CPU#1 stuck for 26s!', 3],
   ])('"%s" is a notice until it has happened %i times, or the node has a problem', (text, times) => {
     const gravityOf = (count: number, node?: typeof kubeletDown) =>
-      findingsIn(repeated(count, 'err', text), {}, node)[0]?.cause.gravity;
+      findingsIn(repeated(count, 'err', text), {}, node)[0]?.cause.severity;
     expect([gravityOf(times - 1), gravityOf(times), gravityOf(1, kubeletDown)]).toEqual(['notice', 'warning', 'bad']);
   });
 
@@ -159,7 +159,7 @@ describe('the kernel complains', () => {
     ];
     const [first, ...others] = findingsIn(log, {}, kubeletDown);
     expect(others).toEqual([]);
-    expect(first?.cause).toMatchObject({ name: 'disk', gravity: 'bad', since: readAt - 40 * 60_000 });
+    expect(first?.cause).toMatchObject({ name: 'disk', severity: 'bad', since: readAt - 40 * 60_000 });
     expect(first?.cause.evidence?.map(({ text }) => text)).toEqual([dead, shutDown('nvme0n1p4'), ioError('nvme0n1')]);
     expect(first?.follows.map(({ finding }) => finding.key)).toContain('service:kubelet');
   });

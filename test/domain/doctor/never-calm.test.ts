@@ -49,7 +49,7 @@ const crashed = (id: string): TalosService =>
 
 function examine(wanted: Case, nodes: readonly string[] = []) {
   const input = { ...doctorInput(wanted), nodes, now: readAt };
-  const { groups, starting } = selectDiagnosis(input.cluster, input.own);
+  const { groups, starting } = selectDiagnosis(input.cluster, input.viewState);
   return {
     code: doctorReport.exitCode(input),
     head: doctorReport.head(input)[0],

@@ -173,7 +173,7 @@ describe('Node objects', () => {
     const event = { namespace: '', object: 'Node/ryzen', reason: 'Rebooted' };
     const rebooted = (count: number) =>
       noticesOf({ warnings: ok(every(6, count).map((at) => ({ ...event, message: `${at}`, at: ago(at) }))) });
-    expect(rebooted(4)).toMatchObject([{ name: 'reboots', gravity: 'notice' }]);
+    expect(rebooted(4)).toMatchObject([{ name: 'reboots', severity: 'notice' }]);
     expect(rebooted(2)).toEqual([]);
   });
 });

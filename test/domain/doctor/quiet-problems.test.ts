@@ -47,7 +47,7 @@ describe('the logs of a node that looks healthy', () => {
       { key: 'service:kubelet', evidence: [{ text: 'Health check failed: EOF (3 times)' }] },
     ]);
     expect(failedAfter('Health check successful', every(9, 5), causesOf)).toMatchObject([
-      { key: 'service:kubelet', gravity: 'warning' },
+      { key: 'service:kubelet', severity: 'warning' },
     ]);
     expect(failedAfter('Health check successful', every(9, 2))).toEqual([]);
     expect(failedAfter('Started task kubelet', every(9, 3))).toEqual([]);
@@ -83,7 +83,7 @@ describe('the logs of a node that looks healthy', () => {
     const installing = clusterOf([homelabNode('ryzen', { machineStatus }), ...homelabNodes.slice(1)]);
     const kernelLog = [talos(39, 'retrying error: failed to pull image "example.com/installer:v1": no route')];
     expect(causesOf({ cluster: installing, read: { ryzen: { kernelLog } } })).toMatchObject([
-      { key: 'image:installer', gravity: 'bad' },
+      { key: 'image:installer', severity: 'bad' },
     ]);
   });
 
@@ -111,8 +111,8 @@ describe('the logs of a node that looks healthy', () => {
 
   it('show why the installer failed, which only machined logs', () => {
     const kernelLog = [talos(1, 'upgrade failed: exit_code=1')];
-    const { cluster, own } = doctorInput({ read: { ryzen: { kernelLog } } });
-    expect(selectLogsToRead(cluster, own, 0).map(({ name }) => name)).toEqual(['machined']);
+    const { cluster, viewState } = doctorInput({ read: { ryzen: { kernelLog } } });
+    expect(selectLogsToRead(cluster, viewState, 0).map(({ name }) => name)).toEqual(['machined']);
     const message = JSON.stringify('Error: unsupported board: "rpi_4"\n');
     const line = `${iso(1.01)} INFO upgrade progress {"service": "lifecycle", "message": ${message}}`;
     expect(causesOf({ read: { ryzen: { kernelLog, 'serviceLog machined': [line] } as never } })).toMatchObject([
@@ -163,12 +163,12 @@ describe('a system pod that runs', () => {
   });
 
   const podLogs = (wanted: Case, round: number) => {
-    const { cluster, own: known } = doctorInput(wanted);
+    const { cluster, viewState: known } = doctorInput(wanted);
     return selectLogsToRead(cluster, known, round).flatMap(({ part, name }) => (part === 'containerLog' ? name : []));
   };
 
   it('has its log read, unlike an application', () => {
-    const { cluster, own: read } = doctorInput(logged([]));
+    const { cluster, viewState: read } = doctorInput(logged([]));
     expect(selectLogsToRead(cluster, read, 0).map(({ name }) => name)).toEqual([dns]);
   });
 

@@ -61,9 +61,9 @@ async function diagnosisAt(time: string, scenarios: readonly string[]) {
   );
   const readings = await Promise.all(
     parts.map(async (part) => {
-      const { values } = await client.readPart({ part, words: [] }, [first], via);
+      const { values } = await client.readPart({ part, args: [] }, [first], via);
       expect(values.has(first)).toBe(true);
-      return [getPartKey({ part, words: [] }), { loaded: ok(values.get(first)), at: clock, previous: null }];
+      return [getPartKey({ part, args: [] }), { loaded: ok(values.get(first)), at: clock, previous: null }];
     }),
   );
   const members = parseEtcdMembers(recorded(['etcd', 'members']).stdout, [first], () => true, clock);

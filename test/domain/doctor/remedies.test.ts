@@ -16,8 +16,8 @@ beforeAll(() =>
 
 /** What `talos-tui doctor` prints, in lines. */
 function linesFor(wanted: Case): readonly string[] {
-  const { cluster, own } = doctorInput(wanted);
-  const input = { cluster, own, nodes: [], now: readAt };
+  const { cluster, viewState } = doctorInput(wanted);
+  const input = { cluster, viewState, nodes: [], now: readAt };
   return buildReportText(doctorReport, input).text.split('\n');
 }
 
@@ -80,7 +80,7 @@ it('a learner is left out of these commands, because etcd refuses to defragment 
 });
 
 describe('after an upgrade of Kubernetes that can be taken back', () => {
-  const wayBack = { from: 'v1.34.0', to: 'v1.34.1' };
+  const kubernetesRollback = { from: 'v1.34.0', to: 'v1.34.1' };
   const goBack = `talos-tui upgrade-k8s --to v1.34.0${context}`;
   const failed = {
     id: 'kubelet',
@@ -100,7 +100,7 @@ describe('after an upgrade of Kubernetes that can be taken back', () => {
     ['the kubelet failed, with a later one', { cluster: withKubelet('v1.35.2') }, false],
     ['a static pod is not ready', { read: { ryzen: { staticPods } } }, true],
   ] satisfies readonly (readonly [string, Case, boolean])[])('%s', (_, wanted, isNamed) => {
-    const lines = linesFor({ ...wanted, wayBack });
+    const lines = linesFor({ ...wanted, kubernetesRollback });
     expect(lines.some((line) => line.endsWith(goBack))).toBe(isNamed);
     const text = lines.join(' ').replace(/\s+/g, ' ');
     expect(text.includes('Or go back to the previous Kubernetes version.')).toBe(isNamed);

@@ -59,7 +59,7 @@ describe('a restart loop', () => {
     ['waits', service({ state: 'Waiting', message: crashed, changedAt: ago(2) })],
   ])('is as old as its first exit while the service %s, and has no quick fix', (_, one) => {
     const found = checkQuorumForNode(one, { serviceHistory: exitsAt(35, 100, 165, 230, 90_000) });
-    expect(found).toMatchObject({ name: 'extension', gravity: 'bad', since: ago(230), opens: { log: id } });
+    expect(found).toMatchObject({ name: 'extension', severity: 'bad', since: ago(230), opens: { log: id } });
     expect(found?.evidence).toEqual([{ label: 'exited', text: 'at least 4 times' }]);
     expect(found?.fix).toBeUndefined();
   });
@@ -112,7 +112,7 @@ describe('the advice for a service', () => {
     ['volumes /var/lib, ETCD to be mounted, etcd spec', 'disks tab', undefined],
   ])('that waits for %s', (what, words, does) => {
     const found = checkQuorumForNode(service({ state: 'Waiting', message: `Waiting for ${what}` }));
-    expect([found?.next, found?.fix?.does]).toEqual([expect.stringContaining(words), does]);
+    expect([found?.next, found?.fix?.action]).toEqual([expect.stringContaining(words), does]);
   });
 
   it.each([

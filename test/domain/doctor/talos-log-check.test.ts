@@ -32,7 +32,10 @@ const booting = homelabNode('ryzen', {
 
 function findingsIn(kernelLog: readonly string[], ryzen = homelabNode('ryzen')) {
   const cluster = clusterOf([ryzen, ...homelabNodes.slice(1)]);
-  const { groups, notices } = selectDiagnosis(cluster, doctorInput({ cluster, read: { ryzen: { kernelLog } } }).own);
+  const { groups, notices } = selectDiagnosis(
+    cluster,
+    doctorInput({ cluster, read: { ryzen: { kernelLog } } }).viewState,
+  );
   return [...groups, ...notices];
 }
 
@@ -132,14 +135,14 @@ describe('image pulls', () => {
 });
 
 it('finds nothing at any moment of the recorded start of a healthy control plane', () => {
-  const { cluster, own } = doctorInput({});
+  const { cluster, viewState } = doctorInput({});
   const logOf = (name: string): readonly string[] => {
     const { stdout } = JSON.parse(readFileSync(`test/fixtures/doctor/healthy-start-${name}.json`, 'utf8'));
     return parseLogLines(stdout, ['10.77.0.11'], () => true, 0).values.get('10.77.0.11') ?? [];
   };
   const logs = new Map(['machined', 'controller-runtime'].map((name) => [name, logOf(name)]));
   const patientAt = (now: number, isShown: (line: string) => boolean): DiagnosedNode => ({
-    ...(selectDiagnosedNodes(cluster, own)[0] as DiagnosedNode),
+    ...(selectDiagnosedNodes(cluster, viewState)[0] as DiagnosedNode),
     now,
     getDetail: (_, word = '') =>
       word === '' ? loadingState : { status: 'ok', at: now, value: logs.get(word)?.filter(isShown) as never },

@@ -14,8 +14,8 @@ const repeated = (minutes: number, text: string, fields: object): string[] =>
   );
 
 function diagnosed(wanted: Case) {
-  const { cluster, own } = doctorInput(wanted);
-  return selectDiagnosis(cluster, own);
+  const { cluster, viewState } = doctorInput(wanted);
+  return selectDiagnosis(cluster, viewState);
 }
 
 const causesOf = (wanted: Case) => diagnosed(wanted).groups.map(({ cause }) => cause);

@@ -241,8 +241,8 @@ const troubles: readonly (readonly [name: string, first: string, wanted: Case])[
 ];
 
 const firstOf = (wanted: Case) => {
-  const { cluster, own } = doctorInput(wanted);
-  const [first] = selectDiagnosis(cluster, own).groups;
+  const { cluster, viewState } = doctorInput(wanted);
+  const [first] = selectDiagnosis(cluster, viewState).groups;
   const names = first?.nodes.join(', ') ?? '';
   return { name: first?.cause.name, text: `${names === '' ? '' : `${names}: `}${first?.cause.text}` };
 };
@@ -301,10 +301,10 @@ describe('a healthy cluster shows nothing', () => {
       clusterOf([homelabNode('ryzen', { kubernetes: { name: 'ryzen', ready: true, cordoned: true } }), ...others]),
     ],
   ] as const)('%s', (_, cluster, exam: Partial<NodeDetails> = {}) => {
-    const { own } = doctorInput({ read: { ryzen: exam } });
-    const [read] = own.nodes.values();
+    const { viewState } = doctorInput({ read: { ryzen: exam } });
+    const [read] = viewState.nodes.values();
     const nodes = new Map(cluster.nodes.ids.flatMap((address) => (read ? [[address, read] as const] : [])));
-    const { groups, checks } = selectDiagnosis(cluster, { ...own, nodes });
+    const { groups, checks } = selectDiagnosis(cluster, { ...viewState, nodes });
     expect(groups.map(({ cause }) => cause.text)).toEqual([]);
     const volumes = checks.filter(({ name, state }) => name === 'volumes' && state === 'read');
     expect(volumes).toHaveLength(cluster.nodes.ids.length);
@@ -321,8 +321,8 @@ describe('a healthy cluster shows nothing', () => {
     const reported = { kubeletLog: [kubeletLine] };
     const read = { ryzen: reported, intel: reported, m1mac: reported };
     const groupsOf = (muted: readonly string[]) => {
-      const { cluster: state, own } = doctorInput({ cluster, read, muted });
-      return selectDiagnosis(state, own).groups.map(({ cause, nodes }) => `${nodes.join()}: ${cause.name}`);
+      const { cluster: state, viewState } = doctorInput({ cluster, read, muted });
+      return selectDiagnosis(state, viewState).groups.map(({ cause, nodes }) => `${nodes.join()}: ${cause.name}`);
     };
     expect(groupsOf([])).toEqual(['ryzen,intel,m1mac: cni']);
     expect(groupsOf(['cni'])).toEqual([]);
@@ -331,8 +331,8 @@ describe('a healthy cluster shows nothing', () => {
 
 describe('no harmful advice', () => {
   const causesOf = (wanted: Case) => {
-    const { cluster, own } = doctorInput(wanted);
-    return selectDiagnosis(cluster, own).groups.map(({ cause }) => cause.name);
+    const { cluster, viewState } = doctorInput(wanted);
+    return selectDiagnosis(cluster, viewState).groups.map(({ cause }) => cause.name);
   };
 
   it.each([
@@ -360,8 +360,8 @@ describe('no harmful advice', () => {
       services: [service('kubelet', 'Running', '')],
       version: { talosVersion, architecture: 'amd64', platform: 'metal' },
     });
-    const { cluster, own } = doctorInput({ cluster: clusterOf([node, ...others]) });
-    const stuck = selectDiagnosis(cluster, own).groups.find(({ cause }) => cause.name === 'stuck');
+    const { cluster, viewState } = doctorInput({ cluster: clusterOf([node, ...others]) });
+    const stuck = selectDiagnosis(cluster, viewState).groups.find(({ cause }) => cause.name === 'stuck');
     expect(stuck && (stuck.cause.run ?? '').includes('--mode=force')).toBe(isOffered);
   });
 

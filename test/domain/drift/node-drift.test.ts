@@ -74,9 +74,11 @@ describe('the patch', () => {
   });
 
   it('is not offered where it would do something else', () => {
-    expect(patch('machine: {token: a}', 'machine: {token: b}')).toEqual([{ why: expect.stringContaining('secret') }]);
+    expect(patch('machine: {token: a}', 'machine: {token: b}')).toEqual([
+      { reason: expect.stringContaining('secret') },
+    ]);
     expect(patch('machine: {certSANs: [a]}', 'machine: {certSANs: [a, b]}')).toEqual([
-      { why: expect.stringContaining('appends') },
+      { reason: expect.stringContaining('appends') },
     ]);
   });
 });

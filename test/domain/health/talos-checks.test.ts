@@ -15,7 +15,7 @@ function buildPowerChecks(state: ClusterState): readonly HealthCheck[] {
     now: state.clock,
     nodes: selectNodes(state.nodes),
     etcd: selectEtcd(state),
-    trouble: state.trouble,
+    accessFailure: state.accessFailure,
     certificateNotAfter: state.certificateNotAfter,
   });
 }

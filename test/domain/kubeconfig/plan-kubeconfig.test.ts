@@ -21,7 +21,7 @@ const offered: AdminKubeconfigInfo = {
   certificateNotAfter: null,
 };
 
-const wishes: KubeconfigWriteOptions = { way: 'merge', contextName: null, makesCurrent: false, overwrites: false };
+const wishes: KubeconfigWriteOptions = { mode: 'merge', contextName: null, makesCurrent: false, overwrites: false };
 
 function file(changes: Partial<KubeconfigSummary> & { readonly server?: string } = {}): KubeconfigSummary {
   const { server = offered.server, ...rest } = changes;
@@ -119,7 +119,7 @@ describe('other files of KUBECONFIG', () => {
     expect(describeKubeconfigPlan(kept).at(-1)).toBe('the current context stays work');
     const moved = beside({ makesCurrent: true }, false, 'work');
     expect(describeKubeconfigPlan(moved).at(-1)).toBe('the current context becomes admin@homelab, instead of work');
-    expect(beside({ way: 'own' }, false, 'work').writesCurrent).toBe(false);
+    expect(beside({ mode: 'own' }, false, 'work').writesCurrent).toBe(false);
     expect(beside({}, false, null).writesCurrent).toBe(true);
   });
 
@@ -136,10 +136,10 @@ describe('other files of KUBECONFIG', () => {
 
 describe('a file of its own', () => {
   it('that is there already is kept unless it may be replaced', () => {
-    expect(plan(file(), { way: 'own' }).blocked).toContain(
+    expect(plan(file(), { mode: 'own' }).blocked).toContain(
       'the file already exists: replace it, or choose another path',
     );
-    const planned = plan(file(), { way: 'own', overwrites: true });
+    const planned = plan(file(), { mode: 'own', overwrites: true });
     expect(planned).toMatchObject({ blocked: null, replaces: true, kept: 0, currentAfter: 'admin@homelab' });
   });
 });

@@ -209,7 +209,7 @@ describe('what nobody can do', () => {
     ['a reader', { roles: ['os:reader'] }, 'the talosconfig has os:reader, a reboot needs os:operator or os:admin'],
     [
       'no answer at all',
-      { trouble: { kind: 'unavailable', message: 'no endpoint answers', hint: null } },
+      { accessFailure: { kind: 'unavailable', message: 'no endpoint answers', hint: null } },
       'no endpoint answers',
     ],
   ] as const)('%s', (_, cluster, reason) => {

@@ -60,7 +60,7 @@ describe('before the first wipe', () => {
   it('each silent control plane is given up, and the data is saved', () => {
     expect(dryRun([runs, off, off])).toMatchObject({
       asked: ['give up', 'give up'],
-      step: { kind: 'wipe', planes: ['cp1'] },
+      step: { kind: 'wipe', controlPlanes: ['cp1'] },
       commands: [
         'talos-tui etcd snapshot backups/ -n 10.0.0.1',
         'talosctl reset --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL --endpoints 10.0.0.1 -n 10.0.0.1',
@@ -85,16 +85,16 @@ describe('before the first wipe', () => {
   it.each([
     [
       { etcd: 'runs', isInit: true },
-      { kind: 'blocked', obstacle: 'init' },
+      { kind: 'blocked', blocker: 'init' },
     ],
     [
       { etcd: 'runs', isContainer: true },
-      { kind: 'blocked', obstacle: 'container' },
+      { kind: 'blocked', blocker: 'container' },
     ],
-    [{ etcd: 'no image' }, { kind: 'blocked', obstacle: 'pull failed' }],
+    [{ etcd: 'no image' }, { kind: 'blocked', blocker: 'pull failed' }],
     [
       { etcd: 'runs', isUnread: true },
-      { kind: 'blocked', obstacle: 'unread' },
+      { kind: 'blocked', blocker: 'unread' },
     ],
     [
       { etcd: 'runs', isClockOff: true },
@@ -103,7 +103,7 @@ describe('before the first wipe', () => {
     [{ etcd: 'pulls' }, { kind: 'wait', what: 'image' }],
     [{ etcd: 'starts' }, { kind: 'wait', what: 'start' }],
   ] satisfies [Plane, object][])('the last control plane can stop it: %j', (last, step) => {
-    expect(dryRun([runs, waits, last], {}, 2 * minute).step).toEqual({ ...step, planes: ['cp3'] });
+    expect(dryRun([runs, waits, last], {}, 2 * minute).step).toEqual({ ...step, controlPlanes: ['cp3'] });
   });
 
   it('an ETCD partition is wiped alone', () => {
@@ -146,7 +146,7 @@ describe('a damaged etcd', () => {
 
   it('whose restore failed on the machine shows the error, also if somebody else gave the order', () => {
     const { step, text } = dryRun([{ etcd: 'bad restore' }, waits, waits]);
-    expect(step).toMatchObject({ kind: 'wipe', planes: ['cp1'] });
+    expect(step).toMatchObject({ kind: 'wipe', controlPlanes: ['cp1'] });
     expect(text).toMatch(/cp1 could not be restored: .*no space left/);
     expect(dryRun([{ etcd: 'bad restore' }, { etcd: 'pulls' }]).text).toContain('no space left');
   });
@@ -167,7 +167,7 @@ describe('after the wipes', () => {
     });
     expect(dryRun([waits, waits, waits], orderedAgo(1, 3 * minute)).step).toMatchObject({
       kind: 'recover',
-      plane: 'cp2',
+      controlPlane: 'cp2',
     });
   });
 
@@ -180,7 +180,10 @@ describe('after the wipes', () => {
 
   it('the old etcd may come back: then the wipe is reported', () => {
     const { step, text, outlook } = dryRun([led, led, waits], wipedAgo(2, 5 * minute));
-    expect([step, outlook]).toEqual([{ kind: 'quorum returned', planes: ['cp3'], missing: ['cp3'] }, 'has quorum']);
+    expect([step, outlook]).toEqual([
+      { kind: 'quorum returned', controlPlanes: ['cp3'], missing: ['cp3'] },
+      'has quorum',
+    ]);
     expect(text).toContain('cp3 was wiped 5 min ago, and is not an etcd member now');
     expect(dryRun([led, led, led], wipedAgo(2, 5 * minute)).step).toMatchObject({ missing: [] });
     expect(dryRun([led, led, led], wipedAgo(2, 3000 * minute)).step.kind).toBe('has quorum');

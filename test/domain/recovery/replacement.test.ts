@@ -13,7 +13,7 @@ import { denied, failingContact, homelabNode, ok } from '../../helpers/nodes.ts'
 
 const alive = homelabNode('m1mac');
 const dead = { ...alive, contact: failingContact(3) };
-const member = { id: 'b985', name: 'm1mac', role: 'member', standing: 'unhealthy' } as EtcdMemberView;
+const member = { id: 'b985', name: 'm1mac', role: 'member', health: 'unhealthy' } as EtcdMemberView;
 const object = (name: string, ready = false, address = '192.168.1.9') =>
   ({ name, role: 'controlplane', ready, addresses: [address] }) as const;
 const remains: ReplacementObservation = {
@@ -78,8 +78,8 @@ it('leaves the Node object to a successor that already has the name', () => {
 
 it.each<[string, Partial<EtcdMemberView>]>([
   ['responds: shut it down or reset it first', {}],
-  ['responds, and is a healthy member of etcd', { standing: 'healthy' }],
-  ['has joined etcd, and does not vote yet', { standing: 'healthy', role: 'learner' }],
+  ['responds, and is a healthy member of etcd', { health: 'healthy' }],
+  ['has joined etcd, and does not vote yet', { health: 'healthy', role: 'learner' }],
 ])('nothing is removed of a machine that %s', (words, changes) => {
   const step = next({ node: alive, member: { ...member, ...changes } });
   expect(step).toEqual({ kind: 'blocked', cause: 'responds', message: expect.stringContaining(words) });

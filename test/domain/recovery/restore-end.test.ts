@@ -10,10 +10,10 @@ const sight = { nodes: homelabNodes, orders: { wipes: new Map() }, now: 0 } as u
 it.each<[RestoreOutcome, string, string]>([
   [{ kind: 'has quorum' }, 'press P', 'talos-tui replace NODE'],
   [{ kind: 'unreachable' }, 'press r', 'run this again'],
-  [{ kind: 'leaderless', planes }, 'press r', 'run this again'],
-  [{ kind: 'blocked', obstacle: 'hangs', planes }, 'press r', 'run this again'],
-  [{ kind: 'quorum returned', planes, missing: planes }, 'e in the node list', 'talos-tui etcd'],
-  [{ kind: 'finished', planes }, 'press P', 'talos-tui replace intel'],
+  [{ kind: 'leaderless', controlPlanes: planes }, 'press r', 'run this again'],
+  [{ kind: 'blocked', blocker: 'hangs', controlPlanes: planes }, 'press r', 'run this again'],
+  [{ kind: 'quorum returned', controlPlanes: planes, missing: planes }, 'e in the node list', 'talos-tui etcd'],
+  [{ kind: 'finished', controlPlanes: planes }, 'press P', 'talos-tui replace intel'],
 ])('names a key on the screen, and a command in a shell: %#', (end, key, command) => {
   const [screen, shell] = (['screen', 'shell'] as const).map((place) =>
     JSON.stringify(describeRestoreOutcome(sight, end, place)),
@@ -26,8 +26,8 @@ it.each<[RestoreOutcome, string, string]>([
 it.each<RestoreOutcome>([
   { kind: 'has quorum' },
   { kind: 'unreachable' },
-  { kind: 'leaderless', planes },
-  { kind: 'finished', planes: [] },
+  { kind: 'leaderless', controlPlanes: planes },
+  { kind: 'finished', controlPlanes: [] },
 ])('speaks of other control planes only if there are some: $kind', (end) => {
   const others = /is dead|one of them|The others|all control planes/;
   expect(JSON.stringify(describeRestoreOutcome(sight, end))).toMatch(others);

@@ -134,9 +134,9 @@ function objections(step: RestoreStep, all: readonly Machine[], heard: Heard, wo
 
 function heardIn(step: RestoreStep): readonly string[] {
   if (step.kind === 'accept') return [`accept ${step.risk}`];
-  if (step.kind === 'measure') return step.planes.map(({ address }) => `measure ${address}`);
-  if (step.kind === 'save' && step.canAsk) return [`save ${step.plane.address}`, 'newer data'];
-  return ['plane' in step ? `${step.kind} ${step.plane.address}` : step.kind];
+  if (step.kind === 'measure') return step.controlPlanes.map(({ address }) => `measure ${address}`);
+  if (step.kind === 'save' && step.canAsk) return [`save ${step.controlPlane.address}`, 'newer data'];
+  return ['controlPlane' in step ? `${step.kind} ${step.controlPlane.address}` : step.kind];
 }
 
 function remembered(memory: RestoreProgress, step: RestoreStep): RestoreProgress {
@@ -146,16 +146,16 @@ function remembered(memory: RestoreProgress, step: RestoreStep): RestoreProgress
     case 'choose':
       return withAnswer(memory, step);
     case 'save':
-      return { ...memory, saved: new Map(memory.saved).set(step.plane.address, step.canAsk) };
+      return { ...memory, saved: new Map(memory.saved).set(step.controlPlane.address, step.canAsk) };
     case 'measure':
       return {
         ...memory,
-        measured: new Map([...memory.measured, ...step.planes.map(({ address }) => [address, []] as const)]),
+        measured: new Map([...memory.measured, ...step.controlPlanes.map(({ address }) => [address, []] as const)]),
       };
     case 'advise':
       return {
         ...memory,
-        advised: [...memory.advised, { address: step.plane.address, problem: step.problem }],
+        reportedProblems: [...memory.reportedProblems, { address: step.controlPlane.address, problem: step.problem }],
       };
     default:
       return memory;
@@ -163,9 +163,9 @@ function remembered(memory: RestoreProgress, step: RestoreStep): RestoreProgress
 }
 
 function afterStep(one: Machine, address: string, step: RestoreStep, all: readonly Machine[]): Machine {
-  if (step.kind === 'wipe' && step.plane.address === address) return { ...one, data: null, etcd: 'pulls' };
+  if (step.kind === 'wipe' && step.controlPlane.address === address) return { ...one, data: null, etcd: 'pulls' };
   const joins = one.etcd === 'waits' && all.some((other) => runsOn(other) && other.data === 'restored');
-  const isOrdered = step.kind === 'recover' && step.plane.address === address;
+  const isOrdered = step.kind === 'recover' && step.controlPlane.address === address;
   return joins || isOrdered ? { ...one, data: 'restored', etcd: 'runs' } : one;
 }
 
@@ -193,8 +193,8 @@ function play(world: World): readonly string[] {
     expect(objections(step, all, heard, world), kinds.join(', ')).toEqual([]);
     if (isRestoreOutcome(step)) break;
     for (const one of heardIn(step)) heard.add(one);
-    if (step.kind === 'wipe') wipes.set(step.plane.address, now);
-    if (step.kind === 'recover') restore = { address: step.plane.address, at: now };
+    if (step.kind === 'wipe') wipes.set(step.controlPlane.address, now);
+    if (step.kind === 'recover') restore = { address: step.controlPlane.address, at: now };
     memory = remembered(memory, step);
     if (event === 'kill')
       memory = createRestoreProgress({ lost: memory.lost, accepted: memory.accepted, choice: memory.choice });

@@ -62,15 +62,15 @@ describe('whom to ask', () => {
       key: name,
       address: name,
       role: 'member',
-      standing: 'healthy',
+      health: 'healthy',
       silentSince: null,
       ...changes,
     }) as EtcdMemberView;
 
   it('healthy members, then those that may still have data, never a learner', () => {
     const members = [
-      member('silent', { standing: 'unhealthy', silentSince: 5 }),
-      member('a', { standing: 'unhealthy' }),
+      member('silent', { health: 'unhealthy', silentSince: 5 }),
+      member('a', { health: 'unhealthy' }),
       member('b', { role: 'learner' }),
       member('c'),
       member('d', { address: null }),
@@ -80,8 +80,8 @@ describe('whom to ask', () => {
   });
 
   it('does not wait for one that hangs, nor ask it or one that lags behind first', () => {
-    const hanging = member('hanging', { id: '1', standing: 'reading', lag: null, status: null });
-    const known = { standing: 'not known', status: {} } as Partial<EtcdMemberView>;
+    const hanging = member('hanging', { id: '1', health: 'reading', lag: null, status: null });
+    const known = { health: 'not known', status: {} } as Partial<EtcdMemberView>;
     const late = member('late', { ...known, id: '2', lag: 5000 });
     const good = member('good', { ...known, id: '3', lag: 0 });
     expect(rankSnapshotSources([hanging, late, good], [])).toEqual(['good', 'late', 'hanging']);

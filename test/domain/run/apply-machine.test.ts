@@ -23,7 +23,7 @@ describe('a trial that somebody else ends', () => {
     const run = asked();
     expect(run.state().phase).toBe('confirming');
     run.send({ type: 'trial changed', address, ticket: run.state().step?.ticket ?? -1 });
-    expect(run.state()).toMatchObject({ phase: 'working', asked: null });
+    expect(run.state()).toMatchObject({ phase: 'working', pendingConfirmation: null });
     run.see(has('theirs', 'theirs'));
     expect(run.state()).toMatchObject({ phase: 'failed' });
     expect(run.state().nodes[0]).toMatchObject({ condition: 'not as planned' });

@@ -7,8 +7,8 @@ import { iso } from '../../helpers/doctor-findings.ts';
 import { readAt } from '../../helpers/nodes.ts';
 
 function ryzen(exam: Partial<NodeDetails> = {}) {
-  const { cluster, own } = doctorInput({ read: { ryzen: { kernelLog: [], ...exam } } });
-  return selectDiagnosedNodes(cluster, own)[0] ?? expect.unreachable();
+  const { cluster, viewState } = doctorInput({ read: { ryzen: { kernelLog: [], ...exam } } });
+  return selectDiagnosedNodes(cluster, viewState)[0] ?? expect.unreachable();
 }
 
 const logged = (minutes: number, text: string) => ryzen({ kernelLog: [`kern: err: [${iso(minutes)}]: ${text}`] });

@@ -112,7 +112,7 @@ it('a cordon of a drain that was interrupted is taken away afterwards', () => {
   run.send({ type: 'not started', address, ticket, reason: 'talos-tui exited before talosctl started' });
   run.choose('retry');
   run.check({ before: { ...before, cordoned: true } });
-  expect(run.state().asked?.before.cordoned).toBe(false);
+  expect(run.state().pendingConfirmation?.before.cordoned).toBe(false);
   run.confirm();
   run.started();
   run.end({ kind: 'code', code: 0 }, 'not known');
@@ -137,8 +137,8 @@ describe('the confirmation of a part', () => {
 
   it('does not cover what its check warns of', () => {
     const run = second('kube-apiserver');
-    const { asked: found } = run.state();
-    const state = { ...run.state(), asked: found && { ...found, warnings: ['news'] } };
+    const { pendingConfirmation: found } = run.state();
+    const state = { ...run.state(), pendingConfirmation: found && { ...found, warnings: ['news'] } };
     expect(getAutoConfirmation(state, true)).toBeNull();
     // Of the whole upgrade, and confirmed with its first step.
     expect(getAutoConfirmation({ ...state, accepted: ['news'] }, true)).not.toBeNull();

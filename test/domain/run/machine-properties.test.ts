@@ -34,32 +34,32 @@ interface Move {
   readonly previous: RunState;
   readonly event: RunEvent;
   readonly now: RunTransition;
-  readonly seen: Onlooker;
+  readonly observation: Onlooker;
 }
 
 const nodeAt = ({ plan, at }: RunState) => plan.nodes[at];
 const count = <Key>(counts: Map<Key, number>, key: Key) => counts.get(key) ?? 0;
 const starts = ({ effects }: RunTransition) => effects.flatMap((effect) => (effect.type === 'start' ? [effect] : []));
 
-function note({ previous, event, now, seen }: Move): void {
-  if (event.type === 'disturbed' || event.type === 'paused') seen.lastCheck = null;
+function note({ previous, event, now, observation }: Move): void {
+  if (event.type === 'disturbed' || event.type === 'paused') observation.lastCheck = null;
   if (event.type === 'checked' && previous.phase === 'checking' && event.ticket === previous.ticket) {
-    if (event.address === nodeAt(previous)?.address) seen.lastCheck = event;
+    if (event.address === nodeAt(previous)?.address) observation.lastCheck = event;
   }
-  const isOfStep = 'ticket' in event && 'address' in event && seen.running.get(event.ticket) === event.address;
+  const isOfStep = 'ticket' in event && 'address' in event && observation.running.get(event.ticket) === event.address;
   const wasToldRunning = previous.step?.isStarted === true;
   if (isOfStep && (event.type === 'step ended' || (event.type === 'not started' && !wasToldRunning))) {
-    seen.running.delete(event.ticket);
+    observation.running.delete(event.ticket);
   }
   now.state.nodes.forEach((node, index) => {
     const address = now.state.plan.nodes[index]?.address;
     if (!node.isTalosctlLeft || previous.nodes[index]?.isTalosctlLeft) return;
-    for (const [ticket, where] of seen.running) if (where === address) seen.running.delete(ticket);
+    for (const [ticket, where] of observation.running) if (where === address) observation.running.delete(ticket);
   });
 }
 
 /** Never a start without its own confirmation and a check that nothing has blocked, and never two at once. */
-function holdStarts({ previous, event, now, seen }: Move): void {
+function holdStarts({ previous, event, now, observation }: Move): void {
   for (const start of starts(now)) {
     const node = nodeAt(previous);
     const word = node?.role === 'worker' ? 'y' : node?.name;
@@ -67,14 +67,14 @@ function holdStarts({ previous, event, now, seen }: Move): void {
     if (event.type !== 'confirmed') return;
     hold(event.typed === word && event.ticket === previous.ticket, 'confirmed to the letter, this question');
     hold(start.address === event.address && start.address === node?.address, 'of this node');
-    hold(seen.lastCheck?.address === start.address, 'checked before');
-    hold(seen.lastCheck?.blocked.length === 0, 'nothing blocked');
-    holdCommand(now.state, seen);
-    hold(seen.running.size === 0, 'nothing else runs');
+    hold(observation.lastCheck?.address === start.address, 'checked before');
+    hold(observation.lastCheck?.blocked.length === 0, 'nothing blocked');
+    holdCommand(now.state, observation);
+    hold(observation.running.size === 0, 'nothing else runs');
     hold(previous.nodes[previous.at]?.state !== 'done', 'no node twice');
-    seen.running.set(start.ticket, start.address);
-    seen.started.set(previous.at, count(seen.started, previous.at) + 1);
-    seen.confirmed.set(previous.at, count(seen.confirmed, previous.at) + 1);
+    observation.running.set(start.ticket, start.address);
+    observation.started.set(previous.at, count(observation.started, previous.at) + 1);
+    observation.confirmed.set(previous.at, count(observation.confirmed, previous.at) + 1);
     hold(starts(now).length === 1, 'one start at a time');
   }
 }
@@ -87,30 +87,33 @@ function holdCommand({ step }: RunState, { lastCheck }: Onlooker): void {
 }
 
 /** A snapshot is never lost, and what is asked is what the last check has found. */
-function holdFound({ previous, now, seen }: Move): void {
-  const { snapshot, phase, asked } = now.state;
+function holdFound({ previous, now, observation }: Move): void {
+  const { snapshot, phase, pendingConfirmation } = now.state;
   hold(snapshot !== null || previous.snapshot === null, 'the snapshot stays');
-  hold((phase === 'confirming') === (asked !== null), 'asked while it waits for the word');
-  if (asked === null) return;
-  const shown = seen.lastCheck?.found?.command;
-  hold(JSON.stringify(asked.command) === JSON.stringify(shown), 'asked with the command of the check');
+  hold((phase === 'confirming') === (pendingConfirmation !== null), 'asked while it waits for the word');
+  if (pendingConfirmation === null) return;
+  const shown = observation.lastCheck?.found?.command;
+  hold(JSON.stringify(pendingConfirmation.command) === JSON.stringify(shown), 'asked with the command of the check');
 }
 
-function holdNodes({ previous, event, now, seen }: Move): void {
+function holdNodes({ previous, event, now, observation }: Move): void {
   const { state } = now;
   const working = state.nodes.flatMap((node, index) => (node.state === 'working' ? [index] : []));
   hold(working.length <= 1 && working.every((index) => index === state.at), 'one node in progress');
   state.nodes.forEach((node, index) => {
     hold(node.starts <= node.confirmations, 'no start without its confirmation');
-    hold(node.starts <= count(seen.started, index), 'no start that nobody made');
-    hold(node.confirmations === count(seen.confirmed, index), 'no confirmation that nobody gave');
+    hold(node.starts <= count(observation.started, index), 'no start that nobody made');
+    hold(node.confirmations === count(observation.confirmed, index), 'no confirmation that nobody gave');
     const old = previous.nodes[index];
     if (old?.state === 'done') hold(node.state === 'done' && node.starts === old.starts, 'done is done');
     if (old?.state !== 'done' && node.state === 'done') {
       hold(index === previous.at && previous.phase === 'working', 'only at work');
       hold(event.type === 'observed' || event.type === 'time is up', 'only by what was seen');
-      hold(node.seen !== null && isAsPlanned(node.seen, state.plan, index), 'only as planned');
-      hold(node.before !== null && node.seen !== null && hasChanged(node.before, node.seen), 'rebooted, cordon kept');
+      hold(node.observation !== null && isAsPlanned(node.observation, state.plan, index), 'only as planned');
+      hold(
+        node.before !== null && node.observation !== null && hasChanged(node.before, node.observation),
+        'rebooted, cordon kept',
+      );
     }
   });
 }
@@ -147,7 +150,7 @@ function holdStill({ previous, event, now }: Move): void {
   }
 }
 
-function holdFailure({ previous, now, seen }: Move): void {
+function holdFailure({ previous, now, observation }: Move): void {
   const { state } = now;
   const own = state.nodes[state.at];
   const choices = listAvailableChoices(state);
@@ -155,7 +158,7 @@ function holdFailure({ previous, now, seen }: Move): void {
   hold(own.state === 'failed', 'the node has failed');
   if (previous.phase === 'working') hold(own.condition !== 'upgraded', 'a failure has a name');
   hold(choices.includes('abort') && choices.length > 1, 'there is a choice');
-  const isRunning = seen.running.size > 0;
+  const isRunning = observation.running.size > 0;
   hold(choices.includes('end talosctl') === isRunning, 'only what runs can be ended');
   for (const choice of ['retry', 'reboot', 'rollback', 'uncordon', 'skip'] as const) {
     if (isRunning) hold(!choices.includes(choice), `no ${choice} while talosctl runs`);
@@ -172,7 +175,7 @@ function holdRollback({ plan, nodes, at }: RunState): void {
       plan.nodes[index]?.role === 'controlplane' &&
       (node.starts === 0 || ['untouched', 'rolled back'].includes(node.condition)),
   );
-  hold(nodes[at]?.seen?.version === newVersion, 'only from the new system');
+  hold(nodes[at]?.observation?.version === newVersion, 'only from the new system');
   hold(
     plan.nodes[at]?.role === 'worker' || plan.etcdMinor === 'same' || (plan.etcdMinor === 'changes' && isOldAround),
     'the etcd rule',
@@ -180,7 +183,7 @@ function holdRollback({ plan, nodes, at }: RunState): void {
 }
 
 /** From every prefix: what may run is followed and watched, and nothing is started. */
-function holdResume({ now, seen }: Move): void {
+function holdResume({ now, observation }: Move): void {
   const { state } = now;
   const resumed = advanceRun(state, { type: 'resumed' });
   const allowed = ['prepare', 'gate', 'check', 'attach', 'watch', 'report'];
@@ -191,7 +194,7 @@ function holdResume({ now, seen }: Move): void {
   hold(resumed.state.phase !== 'confirming', 'no question without a new check');
   hold(state.phase !== 'paused' || resumed.effects.length === 0, 'paused stays paused');
   if (state.phase === 'ended') return;
-  for (const [ticket, address] of seen.running) {
+  for (const [ticket, address] of observation.running) {
     const types = resumed.effects.flatMap((effect) =>
       'ticket' in effect && effect.ticket === ticket && 'address' in effect && effect.address === address
         ? [effect.type]
@@ -201,11 +204,11 @@ function holdResume({ now, seen }: Move): void {
   }
 }
 
-function holdAbort({ previous, event, now, seen }: Move): void {
+function holdAbort({ previous, event, now, observation }: Move): void {
   if (event.type !== 'chosen' || event.choice !== 'abort' || previous.phase === 'ended') return;
   if (now.state.phase !== 'ended') return;
   const name = nodeAt(now.state)?.name ?? '';
-  if (seen.running.size > 0)
+  if (observation.running.size > 0)
     hold(
       now.state.reasons.some((reason) => reason.includes(name)),
       'says what is left',
@@ -232,12 +235,12 @@ function tallyMove(now: RunTransition, tally: Tally): void {
 
 /** One run from its first event to its last. */
 function follow(plan: RunPlan, sequence: readonly Draw[], tally: Tally): void {
-  const seen: Onlooker = { running: new Map(), started: new Map(), confirmed: new Map(), lastCheck: null };
+  const observation: Onlooker = { running: new Map(), started: new Map(), confirmed: new Map(), lastCheck: null };
   const events: RunEvent[] = [];
   let { state } = initRunState(plan);
   for (const draw of sequence) {
     const event = eventOf(draw, state, events);
-    const move: Move = { previous: state, event, now: advanceRun(state, event), seen };
+    const move: Move = { previous: state, event, now: advanceRun(state, event), observation };
     note(move);
     for (const rule of rules) rule(move);
     events.push(event);

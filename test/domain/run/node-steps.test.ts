@@ -45,7 +45,7 @@ function recorded(version: string, scenario: string, command: CommandTraits, unt
 
 const followed = (state: RunState, reported: ReportedProgress) => ({
   ticket: state.step?.ticket ?? -1,
-  told: reported,
+  reported,
 });
 
 function shown(
@@ -111,7 +111,7 @@ describe('what talosctl tells', () => {
   it('of a step before is not shown', () => {
     const run = atWork();
     const reported = recorded('v1.13.3', 'upgrade-ok', client);
-    const rows = buildNodeStepRows({ state: run.state(), step: { ticket: -7, told: reported }, milestones: null });
+    const rows = buildNodeStepRows({ state: run.state(), step: { ticket: -7, reported }, milestones: null });
     expect(rows.every(({ state }) => state === 'waiting')).toBe(true);
   });
 
@@ -157,7 +157,7 @@ describe('what talosctl tells', () => {
       step: followed(run.state(), reported),
       milestones: { ...nothingSeen, bootedAt: 40 },
     });
-    expect(rows.at(-1)).toMatchObject({ name: 'verify', state: 'failed', words: 'runs v1.13.1 again' });
+    expect(rows.at(-1)).toMatchObject({ name: 'verify', state: 'failed', text: 'runs v1.13.1 again' });
   });
 
   it('of a failed installation leaves everything behind it waiting, and nothing runs', () => {
@@ -294,7 +294,7 @@ it('says of a machine that is away for good what is still missing', () => {
   expect(verify()).toMatchObject({
     name: 'verify',
     state: 'waiting',
-    words: 'its etcd member is still listed and must be removed',
+    text: 'its etcd member is still listed and must be removed',
   });
   run.send({ type: 'time is up', address, ticket: run.state().step?.ticket ?? -1 });
   expect(verify()).toMatchObject({ state: 'failed' });

@@ -41,10 +41,10 @@ function holdAll(previous: RunState, event: RunEvent, now: ReturnType<typeof adv
     if (own.state !== 'done' || was === 'done') return;
     const { kind } = getTaskAt(state.plan, index);
     hold(own.condition === stepDefinitionByKind[kind].wanted, 'done in the condition that was wanted');
-    hold(own.seen !== null, 'only by what was seen');
-    const isAway = own.seen?.answers === false;
+    hold(own.observation !== null, 'only by what was seen');
+    const isAway = own.observation?.answers === false;
     hold(kind !== 'shutdown' || isAway, 'shut down is away');
-    hold(kind !== 'reboot' || own.seen?.version === own.before?.version, 'rebooted is as before');
+    hold(kind !== 'reboot' || own.observation?.version === own.before?.version, 'rebooted is as before');
   });
 }
 

@@ -30,14 +30,14 @@ function recorded(version: string, action: 'reboot' | 'shutdown' | 'reset', unti
   const following = createUpgradeProgressParser(getCommandTraits(action, argv), 0);
   following.push('stderr', stderr.slice(0, end), 1000);
   if (until === undefined) following.end(2000);
-  return { told: following.progress(), argv };
+  return { reported: following.progress(), argv };
 }
 
 function shown(run: Recorder, reported: ReportedProgress, isAway: boolean): string {
   const state = run.state();
   const downAt = isAway ? 1500 : null;
   const milestones = { address, downAt, bootedAt: null, runningAt: null, verifiedAt: null };
-  const rows = buildNodeStepRows({ state, step: { ticket: state.step?.ticket ?? -1, told: reported }, milestones });
+  const rows = buildNodeStepRows({ state, step: { ticket: state.step?.ticket ?? -1, reported }, milestones });
   return rows.map(({ name, state: how }) => `${name} ${how}`).join(', ');
 }
 
@@ -49,7 +49,7 @@ describe.each([
   ['v1.9.5', 'reset', reset, 'drain done, leave done, stop done, wipe done'],
 ] as const)('of %s, a %s', (version, action, task, before) => {
   it('is at its drain, and nothing is ahead of itself', () => {
-    const { told: reported, argv } = recorded(version, action, 'action: START');
+    const { reported, argv } = recorded(version, action, 'action: START');
     const rows = shown(atWork(task, argv), reported, false);
     expect(rows).toMatch(
       /^drain running, (leave waiting, )?stop waiting, (wipe waiting, )?down waiting, verify waiting$/,
@@ -57,7 +57,7 @@ describe.each([
   });
 
   it('goes down once talosctl has told all of it, and is seen to be away', () => {
-    const { told: reported, argv } = recorded(version, action, met);
+    const { reported, argv } = recorded(version, action, met);
     const run = atWork(task, argv);
     run.send({ type: 'sequence done', address, ticket: run.state().step?.ticket ?? -1 });
     expect(shown(run, reported, false)).toBe(`${before}, down running, verify waiting`);
@@ -69,7 +69,7 @@ describe.each([
   });
 
   it('is not done for talosctl’s word alone', () => {
-    const { told: reported, argv } = recorded(version, action);
+    const { reported, argv } = recorded(version, action);
     const run = atWork(task, argv);
     expect(reported.isSequenceDone).toBe(true);
     run.send({ type: 'sequence done', address, ticket: run.state().step?.ticket ?? -1 });
@@ -80,7 +80,7 @@ describe.each([
   });
 
   it('has gone down in the end, and is verified', () => {
-    const { told: reported, argv } = recorded(version, action);
+    const { reported, argv } = recorded(version, action);
     const run = atWork(task, argv);
     run.send({ type: 'sequence done', address, ticket: run.state().step?.ticket ?? -1 });
     run.see(gone);
@@ -99,7 +99,7 @@ describe.each([
 });
 
 it('a worker has no etcd to leave', () => {
-  const { told: reported, argv } = recorded('v1.9.5', 'reset', 'action: START');
+  const { reported, argv } = recorded('v1.9.5', 'reset', 'action: START');
   const { nodes } = powerPlan(reset);
   const workers = nodes.map((node) => ({ ...node, role: 'worker' as const }));
   const run = atWork(reset, argv, powerPlan(reset, { nodes: workers }));
@@ -107,7 +107,7 @@ it('a worker has no etcd to leave', () => {
 });
 
 it.each(['v1.6.4', 'v1.9.5'])('a reboot of %s comes back through every step', (version) => {
-  const { told: reported, argv } = recorded(version, 'reboot');
+  const { reported, argv } = recorded(version, 'reboot');
   const run = atWork(reboot, argv);
   run.end(exit(0), 'not known');
   run.see({ ...rolledBack, ready: false });
@@ -115,7 +115,7 @@ it.each(['v1.6.4', 'v1.9.5'])('a reboot of %s comes back through every step', (v
 });
 
 it('a reset of v1.13.3 that met another authority has come nowhere', () => {
-  const { told: reported, argv } = recorded('v1.13.3', 'reset');
+  const { reported, argv } = recorded('v1.13.3', 'reset');
   const run = atWork(reset, argv);
   run.end(exit(1), 'not known');
   run.see(unchanged);

@@ -59,7 +59,7 @@ const wasShutDown = (index: number): Partial<RunNodeState> => ({
   confirmations: 1,
   condition: 'shut down',
   before: { ...before, memberId: memberId(index) },
-  seen: silent,
+  observation: silent,
 });
 
 describe('what was not read yet has not passed', () => {

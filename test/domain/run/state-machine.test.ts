@@ -137,7 +137,7 @@ describe('what stands against a start', () => {
     run.send({ type: 'prepared', problems: [], snapshot: null, ticket: 1 });
     const found = { ...foundAt('10.0.0.2'), isAimed: true };
     run.send({ type: 'checked', address: first, blocked: [], found, ticket: run.state().ticket });
-    expect(run.state()).toMatchObject({ phase: 'confirming', asked: { command: { node: '10.0.0.2' } } });
+    expect(run.state()).toMatchObject({ phase: 'confirming', pendingConfirmation: { command: { node: '10.0.0.2' } } });
   });
 
   it('does not take an earlier snapshot away', () => {
@@ -194,9 +194,9 @@ describe('a step', () => {
     const command = { ...found.command, endpoint: '10.0.0.77' };
     const asked = { ...found, command };
     run.send({ type: 'checked', address: first, blocked: [], found: asked, ticket: run.state().ticket });
-    expect(run.state().asked).toEqual(asked);
+    expect(run.state().pendingConfirmation).toEqual(asked);
     run.confirm();
-    expect(run.state()).toMatchObject({ step: { command }, asked: null });
+    expect(run.state()).toMatchObject({ step: { command }, pendingConfirmation: null });
   });
 
   it('is judged by what is seen after talosctl has ended', () => {

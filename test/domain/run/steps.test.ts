@@ -123,7 +123,7 @@ describe('a step that failed', () => {
     take(run, rolledBack);
     run.send({ type: 'continued' });
     run.check({ before: { ...before, cordoned: true } });
-    expect(run.state().asked?.before.cordoned).toBe(false);
+    expect(run.state().pendingConfirmation?.before.cordoned).toBe(false);
     expect(describeRunLeftovers(run.state())).toContain('m1mac stays cordoned: kubectl uncordon m1mac');
     run.confirm();
     run.end(exit(0), 'not known');

@@ -154,7 +154,7 @@ describe('a run that has ended', () => {
 });
 
 const { state } = initRunState(runPlan());
-const words = (patch: Partial<RunState>) => getPendingQuestion({ ...state, ...patch })?.words ?? null;
+const words = (patch: Partial<RunState>) => getPendingQuestion({ ...state, ...patch })?.text ?? null;
 
 it('says what a run waits for, without details', () => {
   expect(words({ phase: 'confirming' })).toBe('upgrade of m1mac waits for your confirmation');

@@ -38,12 +38,12 @@ const reading = (workloads: readonly Workload[], more: Partial<WorkloadReading> 
 
 /** The state of the node at each observation, given with its time in seconds. */
 function statesOf(before: readonly Workload[], ...seen: readonly (readonly [number, WorkloadReading])[]) {
-  const noted = buildWorkloadBaseline(reading(before));
+  const baseline = buildWorkloadBaseline(reading(before));
   const node = { stage: 'running', kubernetesReady: true };
   let timer = initialWorkloadTimer;
   return seen.map(([seconds, now]) => {
     const question = {
-      noted,
+      baseline,
       reading: now,
       isReconfigured: false,
       node,

@@ -35,13 +35,13 @@ const all = [silent, own, visitor, overlay, api];
 it('what a connection is for is said by the port that is listened on, not by one that was got by chance', () => {
   const listened = getListeningPorts(all);
   expect(findServerPort(visitor, listened)).toEqual({
-    way: 'in',
+    direction: 'in',
     protocol: 'tcp',
     port: 6443,
     purpose: 'Kubernetes API',
   });
-  expect(findServerPort(own, listened)).toMatchObject({ way: 'out', port: 6443 });
-  expect(findServerPort(silent, listened)).toMatchObject({ way: 'out', port: 443, purpose: null });
+  expect(findServerPort(own, listened)).toMatchObject({ direction: 'out', port: 6443 });
+  expect(findServerPort(silent, listened)).toMatchObject({ direction: 'out', port: 443, purpose: null });
 });
 
 it('states are counted, the most first; what listens without one, too', () => {
@@ -76,7 +76,7 @@ describe('groups', () => {
     const groups = groupByRemoteAddress(all).map(({ address, connections, ports }) => [
       address,
       connections.length,
-      ports.map(({ way }) => way),
+      ports.map(({ direction }) => direction),
     ]);
     expect(groups).toEqual([
       ['10.0.0.2', 2, ['out', 'in']],

@@ -347,31 +347,31 @@ it('finds a failure that is over in the events of a service, once', () => {
 
 describe('the doctor', () => {
   function findings(...stops: number[]) {
-    const { cluster, own } = doctorInput({});
+    const { cluster, viewState } = doctorInput({});
     const notes = [log('intel', ...stops.map((at) => logged(at, at + 5, 'unexpected')), logged(10, 11, 'requested'))];
-    const { groups, notices } = selectDiagnosis(cluster, { ...own, stops: findUnexpectedBoots(input(notes)) });
+    const { groups, notices } = selectDiagnosis(cluster, { ...viewState, stops: findUnexpectedBoots(input(notes)) });
     return [...groups, ...notices].map(({ cause }) => cause);
   }
 
   it('names a machine that keeps stopping unexpectedly', () => {
     expect(findings(5000, 3000, 300)).toMatchObject([
-      { node: addresses.intel, gravity: 'bad', text: 'stopped unexpectedly 3 times in 7 days' },
+      { node: addresses.intel, severity: 'bad', text: 'stopped unexpectedly 3 times in 7 days' },
     ]);
-    expect(findings(5000, 3000, 2000)).toMatchObject([{ gravity: 'notice' }]);
+    expect(findings(5000, 3000, 2000)).toMatchObject([{ severity: 'notice' }]);
   });
 
   it('suspects the kernel, and not the power supply, if the kernel crashed', () => {
-    const { cluster, own } = doctorInput({});
+    const { cluster, viewState } = doctorInput({});
     const crashes = [900, 600, 300].map((at) => ({
       ...logged(at, at + 5, 'unexpected'),
       detail: 'kernel BUG',
     }));
     const stops = findUnexpectedBoots(input([log('intel', ...crashes)]));
-    expect(selectDiagnosis(cluster, { ...own, stops }).groups[0]?.cause.next).toContain('Its kernel crashed.');
+    expect(selectDiagnosis(cluster, { ...viewState, stops }).groups[0]?.cause.next).toContain('Its kernel crashed.');
   });
 
   it('names a single stop for an hour', () => {
-    expect(findings(40)).toMatchObject([{ gravity: 'notice', text: 'stopped unexpectedly in the last hour' }]);
+    expect(findings(40)).toMatchObject([{ severity: 'notice', text: 'stopped unexpectedly in the last hour' }]);
     expect(findings(70)).toEqual([]);
   });
 

@@ -19,7 +19,7 @@ async function recordedPods(): Promise<readonly StaticPod[]> {
     stop: async () => {},
   });
   const via = { endpoint: '10.77.0.11', timeoutMs: 1000, signal: new AbortController().signal };
-  const { values } = await client.readPart({ part: 'staticPods', words: [] }, ['10.77.0.11'], via);
+  const { values } = await client.readPart({ part: 'staticPods', args: [] }, ['10.77.0.11'], via);
   return values.get('10.77.0.11') as readonly StaticPod[];
 }
 
@@ -69,7 +69,7 @@ describe('the steady time', () => {
   });
 
   it('is longer if the API server cannot be asked, and says so', () => {
-    const unasked = { kind: 'unasked', why: 'timed out' } as const;
+    const unasked = { kind: 'unasked', reason: 'timed out' } as const;
     expect(describeStabilityWait('kube-apiserver', { kind: 'serving' }, 29_000)).toHaveLength(1);
     expect(describeStabilityWait('kube-apiserver', { kind: 'serving' }, 30_000)).toEqual([]);
     expect(describeStabilityWait('kube-apiserver', unasked, 119_000)).toEqual([

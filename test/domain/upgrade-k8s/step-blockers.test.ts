@@ -5,7 +5,7 @@ import {
   findKubernetesStepBlockers,
 } from '../../../source/domain/upgrade-k8s/step-blockers.ts';
 
-const down = { kind: 'down', why: '/readyz is not responding' } as const;
+const down = { kind: 'down', reason: '/readyz is not responding' } as const;
 
 function plane(
   name: string,
@@ -29,7 +29,7 @@ const emptyNodeFacts: ControlPlaneStatus = {
   name: 'm1mac',
   address: 'm1mac',
   pods: undefined,
-  server: { kind: 'unasked', why: '' },
+  server: { kind: 'unasked', reason: '' },
 };
 const on = (name: string) => ({ name, address: name, role: 'controlplane' }) as const;
 const restarts = [expect.stringMatching(/^this step restarts the API server of intel while the one on /)];
@@ -56,7 +56,7 @@ describe('a step of an upgrade', () => {
   it('does not follow an API server that is "ready" and does not serve', () => {
     const all = [plane('intel', 'v1.36.1'), plane('ryzen', 'v1.36.3', down)];
     expect(findKubernetesStepBlockers(upgrade, all, on('intel'))).toEqual([
-      `the API server of ryzen is not serving: ${down.why}`,
+      `the API server of ryzen is not serving: ${down.reason}`,
     ]);
   });
 

@@ -11,7 +11,7 @@ afterEach(async () => {
 describe.skipIf(whyNoJumpServer !== null)(`logs by a jump host ${whyNoJumpServer ?? ''}`, () => {
   it('go on without loss and without a line twice, whenever the connection is cut', async () => {
     const jump = await openJumpServer();
-    const lab = openLab({ scenario: { life: true } });
+    const lab = openLab({ scenario: { hasVaryingLoad: true } });
     jump.install(lab.sandbox);
     const places = ['--talosconfig', lab.practice.talosconfigPath, '--talosctl', lab.talosctl.path];
     const logs = ['logs', 'ryzen', '-s', 'kubelet', '--raw', '--jump', jump.destination, ...places];
@@ -41,7 +41,7 @@ describe.skipIf(whyNoJumpServer !== null)(`logs by a jump host ${whyNoJumpServer
 
   it('come back over a connection that stands and carries nothing', async () => {
     const jump = await openJumpServer();
-    const lab = openLab({ scenario: { life: true } });
+    const lab = openLab({ scenario: { hasVaryingLoad: true } });
     jump.install(lab.sandbox);
     const args = ['--jump', jump.destination, '--talosctl', lab.talosctl.path];
     const terminal = lab.view({ args, columns: 120, rows: 40 });

@@ -51,8 +51,8 @@ async function convertedFolder(
   options: Partial<SourceFolderOptions> = {},
   only: readonly string[] | null = null,
 ): Promise<Conversion> {
-  const ask = async () => ({ problem: 'not asked' });
-  const source = await readSourceFolder(folder, { nodes, ask, tools: { talosctl, run, signal }, ...options });
+  const readConfig = async () => ({ problem: 'not asked' });
+  const source = await readSourceFolder(folder, { nodes, readConfig, tools: { talosctl, run, signal }, ...options });
   return planFolderConversion(source, only, {
     ...{ run, signal, publicKeyOf, isQuick: false },
     talosctlFor: () => talosctl,
@@ -226,7 +226,7 @@ describe('a folder of complete configurations', () => {
     copy = copyOf('whole-configurations');
     copy.put('patches/nodes/ryzen.yaml', 'machine:\n  sysctls: [\n');
     const found = await convertedFolder(copy.top, {}, ['sysctls']);
-    expect(found.mistakes).toHaveLength(1);
+    expect(found.fileErrors).toHaveLength(1);
     expect(summary(found)).toEqual({
       'intel.yaml': ['sysctls'],
       'm1mac.yaml': ['sysctls'],
@@ -326,8 +326,8 @@ describe('a folder without its cluster', () => {
       mkdirSync(dirname(join(top, file)), { recursive: true });
       writeFileSync(join(top, file), text);
     }
-    const ask = async () => ({ problem: 'not asked' });
-    return readSourceFolder(top, { nodes: { version: 'v1.14.0' }, ask, tools: { talosctl, run, signal } });
+    const readConfig = async () => ({ problem: 'not asked' });
+    return readSourceFolder(top, { nodes: { version: 'v1.14.0' }, readConfig, tools: { talosctl, run, signal } });
   }
   const rolesOf = ({ machines }: SourceFolder, file: string) =>
     machines.filter(({ files }) => files.includes(file)).map(({ role }) => role);
@@ -352,7 +352,7 @@ describe('a folder without its cluster', () => {
       'one.yaml': sealed,
       'worker.yaml': sealed,
     };
-    const unread = async (more = {}) => (await offline({ ...files, ...more })).mistakes.map(({ file }) => file);
+    const unread = async (more = {}) => (await offline({ ...files, ...more })).fileErrors.map(({ file }) => file);
     expect(await unread()).toEqual(['one.yaml', 'worker.yaml']);
     expect(await unread({ 'patches/all.yaml': 'machine: {sysctls: {a: b}}\n' })).toEqual(['worker.yaml']);
   });

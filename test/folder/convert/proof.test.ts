@@ -28,7 +28,7 @@ async function convertedWith(refusal: (text: string) => string | null, only: rea
   };
   const source = await readSourceFolder(copy.top, {
     nodes: { version: 'v1.14.0' },
-    ask: async () => ({ problem: 'not asked' }),
+    readConfig: async () => ({ problem: 'not asked' }),
     tools: { talosctl, run, signal },
   });
   const tools = { run, signal, publicKeyOf, isQuick: false, talosctlFor: () => talosctl };

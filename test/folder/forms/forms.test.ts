@@ -60,7 +60,7 @@ describe.each(Object.entries(forms))('a folder of %s', (name, { made, command, r
     const { folder, states, of } = await compare();
     expect([...of('ryzen'), ...of('intel'), ...of('m1mac')]).toEqual([]);
     expect(states).toEqual({ ryzen: 'in part', intel: 'in part', m1mac: 'in part' });
-    expect(folder).toMatchObject({ asks: command.split(' '), mistakes: [], notes: [], unmatched: [] });
+    expect(folder).toMatchObject({ untrustedCommand: command.split(' '), fileErrors: [], notes: [], unmatched: [] });
     expect(started).toEqual([]);
   });
 
@@ -81,7 +81,7 @@ describe.each(Object.entries(forms))('a folder of %s', (name, { made, command, r
     const { compare, started } = openCompared(top, made, { run: async (program) => run(program) });
     const inStep = { ryzen: 'in sync', intel: 'in sync', m1mac: 'in sync' };
     const first = await compare();
-    expect(first.folder).toMatchObject({ mistakes: [], notes: [] });
+    expect(first.folder).toMatchObject({ fileErrors: [], notes: [] });
     expect(first.states).toEqual(inStep);
     expect((await compare()).states).toEqual(inStep);
     expect(started).toHaveLength(starts);
@@ -123,7 +123,7 @@ it.each([
   const { compare } = openCompared(top, forms['just-jinja'].made, untrusted);
   expect(await compare()).toMatchObject({
     states: { ryzen: 'in part' },
-    folder: { asks: command.split(' ') },
+    folder: { untrustedCommand: command.split(' ') },
   });
 });
 
@@ -184,9 +184,9 @@ describe('a program that fails, or says that it has not', () => {
     const { folder, states } = await openCompared(top, forms[name].made, {
       run: async (program) => run(program),
     }).compare();
-    const mistakes = folder.kind === 'read' ? folder.mistakes : [];
-    const texts = mistakes.map(({ file, line, reason }) => `${file}:${line ?? ''} ${reason}`);
-    return { states, mistakes, texts };
+    const fileErrors = folder.kind === 'read' ? folder.fileErrors : [];
+    const texts = fileErrors.map(({ file, line, reason }) => `${file}:${line ?? ''} ${reason}`);
+    return { states, fileErrors, texts };
   };
 
   it('talstomize stops halfway: what it has made before counts, the broken patch is named', async () => {
@@ -207,14 +207,14 @@ describe('a program that fails, or says that it has not', () => {
 
   it('talstomize makes what Talos refuses: talosctl says so', async () => {
     const refused = recordedRun('talstomize', 'validate-hostname-document');
-    const { texts, mistakes } = await failing('talstomize', (program) => {
+    const { texts, fileErrors } = await failing('talstomize', (program) => {
       if (program.file !== 'talosctl') return recordedRun('talstomize', 'build-hostname-document')(program);
       return program.arguments.at(-1)?.endsWith('ryzen.yaml') ? refused(program) : answer({});
     });
     expect(texts).toEqual([
       'talstomize.yaml:27 Talos refuses the configuration generated for ryzen: static hostname is already set in v1alpha1 config',
     ]);
-    expect(mistakes[0]?.next).toContain('talstomize does not check them');
+    expect(fileErrors[0]?.next).toContain('talstomize does not check them');
   });
 
   it('talm has no secrets', async () => {
@@ -224,7 +224,7 @@ describe('a program that fails, or says that it has not', () => {
     const { folder } = await openCompared(top, withNodeFile, {
       run: async (program) => run(program),
     }).compare();
-    expect(folder).toMatchObject({ mistakes: [{ file: 'secrets.yaml', next: 'Put it back.' }] });
+    expect(folder).toMatchObject({ fileErrors: [{ file: 'secrets.yaml', next: 'Put it back.' }] });
   });
 
   it('talm hides encrypted values, and is asked for them', async () => {

@@ -25,8 +25,8 @@ describe('a folder of talhelper', () => {
     const compared = await compare();
     expect(compared.states).toEqual({ ryzen: 'in part', intel: 'in part', m1mac: 'in part' });
     expect(compared.folder).toMatchObject({
-      asks: ['talhelper', 'genconfig', '--offline-mode', '--no-gitignore', '--out-dir', '{output}'],
-      mistakes: [],
+      untrustedCommand: ['talhelper', 'genconfig', '--offline-mode', '--no-gitignore', '--out-dir', '{output}'],
+      fileErrors: [],
       notes: [],
       unmatched: [],
     });
@@ -96,7 +96,7 @@ describe('a folder of talhelper', () => {
     const run = runOf('talhelper', 'genconfig-without-secrets');
     const blind = await openCompared(top, made, run).compare();
     expect(blind.states.ryzen).toBe('in part');
-    expect(blind.folder).toMatchObject({ mistakes: [{ reason: expect.stringContaining('new secrets') }] });
+    expect(blind.folder).toMatchObject({ fileErrors: [{ reason: expect.stringContaining('new secrets') }] });
     rmSync(`${top}/talsecret.sops.yaml`);
     const { compare, started } = openCompared(top, made, run);
     expect((await compare()).folder).toMatchObject({
@@ -110,7 +110,7 @@ describe('a folder of talhelper', () => {
     const stderr = 'failed to decrypt: 0 successful groups required, got 0: open /dev/tty: no such device or address\n';
     const run = async () => answer({ exitCode: 1, stderr });
     expect((await openCompared(top, made, { run }).compare()).folder).toMatchObject({
-      mistakes: [{ file: 'talsecret.sops.yaml', reason: expect.stringContaining('asks for a passphrase') }],
+      fileErrors: [{ file: 'talsecret.sops.yaml', reason: expect.stringContaining('asks for a passphrase') }],
     });
   });
 
@@ -119,7 +119,7 @@ describe('a folder of talhelper', () => {
     const compared = await openCompared(top, made, runOf('talhelper', 'genconfig-without-key')).compare();
     expect(compared.states).toEqual({ ryzen: 'in part', intel: 'in part', m1mac: 'in part' });
     expect(compared.folder).toMatchObject({
-      mistakes: [{ file: 'talsecret.sops.yaml', reason: 'encrypted with SOPS, and the key is missing' }],
+      fileErrors: [{ file: 'talsecret.sops.yaml', reason: 'encrypted with SOPS, and the key is missing' }],
     });
   });
 });
@@ -139,7 +139,7 @@ describe('a folder of talhelper that has grown for a year', () => {
   ])('%s: names the file that the error means, and compares the rest', async (recording, file, reason) => {
     const { top } = open('grown');
     const { folder, of } = await openCompared(top, onNodes, runOf('grown', recording)).compare();
-    const mistakes = folder.kind === 'read' ? folder.mistakes : [];
+    const mistakes = folder.kind === 'read' ? folder.fileErrors : [];
     const texts = mistakes.map((one) => `${one.file}${one.line === null ? '' : `:${one.line}`} ${one.reason}`);
     expect(texts).toContainEqual(expect.stringMatching(`^${file} .*${reason}`));
     expect(of('ryzen')).toContain('running: Kubernetes: "v1.34.1" / "v1.36.1" (talconfig.yaml:5)');

@@ -29,7 +29,7 @@ function engineWith(image: string, trial = old, kept = old, updatedAt = 1) {
   const client = {
     readConfigurations: async () =>
       reading({ active: { documents: trial, updatedAt }, disk: { documents: kept, updatedAt: 0 } }),
-    readPart: async ({ words: [type] }: { readonly words: readonly string[] }) =>
+    readPart: async ({ args: [type] }: { readonly args: readonly string[] }) =>
       reading(type === 'kubeletspecs' ? [{ id: 'kubelet', spec: { image, token: 'abcdef' } }] : null),
   };
   const readFromNodes = (nodes: readonly string[], read: (nodes: readonly string[]) => unknown) => read(nodes);
@@ -81,8 +81,8 @@ it('leaves out what an older Talos does not know, and nothing else', async () =>
     const failure = { values: new Map(), errors: new Map([[node.address, { kind, message: 'no' }]]) };
     const own = {
       ...engine.client,
-      readPart: async (part: { readonly words: readonly string[] }) =>
-        part.words[0] === 'staticpods' ? failure : readPart(part as never, [], {} as never),
+      readPart: async (part: { readonly args: readonly string[] }) =>
+        part.args[0] === 'staticpods' ? failure : readPart(part as never, [], {} as never),
     };
     return { ...engine, client: own } as unknown as typeof engine;
   };

@@ -111,7 +111,7 @@ describe('a rehearsal with the nodes of a snapshot', () => {
   it('opens as any other practice cluster, with a state folder of its own in it', async () => {
     const world = await openPracticeClusters({ snapshot: put(snapshot()) }, ['cordoned:tw']);
     onTestFinished(world.remove);
-    const { practice, stateFolder } = world.of(world.first);
+    const { practice, stateFolder } = world.get(world.first);
     expect(practice.activeFaults()).toEqual([{ name: 'cordoned', node: '10.20.0.2' }]);
     expect(stateFolder).toBe(join(practice.directory, 'state'));
   });

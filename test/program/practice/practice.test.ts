@@ -8,9 +8,9 @@ import { failureOf } from '../../kubernetes/lab.ts';
 
 describe('a practice cluster', () => {
   it('has a Kubernetes API as long as it is there', async () => {
-    const { first, of, remove } = await openPracticeClusters('homelab', ['cordoned:intel']);
+    const { first, get, remove } = await openPracticeClusters('homelab', ['cordoned:intel']);
     onTestFinished(remove);
-    const { practice, openApi } = of(first);
+    const { practice, openApi } = get(first);
     await Promise.all([openApi(), openApi()]);
     const kubeconfig = readFileSync(join(practice.directory, 'kubeconfig'), 'utf8');
     const read = () => readKubernetesReport(kubeconfig, { signal: new AbortController().signal, timeoutMs: 15_000 });
@@ -29,12 +29,12 @@ describe('a practice cluster', () => {
   it('has neighbours in the same talosconfig, which are made when they are wanted', async () => {
     const world = await openPracticeClusters('homelab', []);
     onTestFinished(world.remove);
-    const { practice } = world.of('shop');
+    const { practice } = world.get('shop');
     const text = readFileSync(practice.talosconfigPath, 'utf8');
     expect(parseContextNames(text)).toEqual(['shop', 'homelab', 'branch']);
-    expect(world.of('shop').practice).toBe(practice);
+    expect(world.get('shop').practice).toBe(practice);
     world.remove();
     expect(existsSync(practice.directory)).toBe(false);
-    expect(() => world.of('branch')).toThrow('no such practice cluster');
+    expect(() => world.get('branch')).toThrow('no such practice cluster');
   });
 });

@@ -30,7 +30,7 @@ async function readWithDelay(delayMs: number) {
     new AbortController().signal,
   );
   await vi.advanceTimersByTimeAsync(10_000);
-  const reading = reader.look();
+  const reading = reader.observe();
   await vi.advanceTimersByTimeAsync(4 * delayMs);
   return (await reading).details.get(addresses[0]);
 }

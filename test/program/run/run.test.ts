@@ -28,7 +28,7 @@ it('an unfinished run is looked for although the first control plane refuses to 
     },
     client: {},
     feed: {
-      ask: async (address: string) => ({
+      request: async (address: string) => ({
         values: new Map(address === refusing ? [] : [[address, 'the id']]),
       }),
     },

@@ -13,7 +13,7 @@ it('the cluster ID is asked of the next node if the first refuses to tell it', a
     surveyStore,
     client: { readClusterId: () => expect.unreachable() },
     feed: {
-      async ask(address: string) {
+      async request(address: string) {
         asked.push(address);
         return { values: new Map(asked.length === 1 ? [] : [[address, 'the id']]) };
       },
@@ -43,7 +43,7 @@ it('opens an unfinished run as soon as a node tells the cluster ID, though none 
     },
     client: {},
     feed: {
-      async ask(address: string) {
+      async request(address: string) {
         asked += 1;
         return { values: new Map(isAllowed ? [[address, 'the id']] : []) };
       },

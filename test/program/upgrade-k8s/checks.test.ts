@@ -15,7 +15,7 @@ it('a removed flag in the folder is named once, with its files: the next apply w
     },
     createEmptyEntry({ file: 'patches/all.yaml', layers: [old, old] }),
   ];
-  const folder = { kind: 'read', path: '/talos', entries, mistakes: [], given: [] } as const;
+  const folder = { kind: 'read', path: '/talos', entries, fileErrors: [], given: [] } as const;
   expect(checkFolderForRemovals(folder, ['1.36', '1.37'])).toMatchObject([
     {
       status: 'warning',
@@ -28,13 +28,13 @@ it('a removed flag in the folder is named once, with its files: the next apply w
 
 it('a folder that cannot be read, or not whole, is never one without removed settings', () => {
   const error = { kind: 'configuration', message: 'the folder cannot be read: EACCES', hint: null } as const;
-  const read = { kind: 'read', path: '/talos', entries: [], mistakes: [], given: [] } as const;
+  const read = { kind: 'read', path: '/talos', entries: [], fileErrors: [], given: [] } as const;
   const mistake = { file: 'a.yaml', line: 3, reason: 'no YAML' };
   const reasons = (folder: Parameters<typeof checkFolderForRemovals>[0]) =>
     checkFolderForRemovals(folder, ['1.36', '1.37']).map(({ reason }) => reason.split(': ').slice(1).join(': '));
   expect(reasons({ kind: 'failed', path: '/talos', error })).toEqual([error.message]);
   expect(reasons({ kind: 'untrusted', path: '/talos', command: ['make'] })).toEqual(['its program is not allowed yet']);
-  expect(reasons({ ...read, mistakes: [mistake] })).toEqual(['a.yaml: no YAML']);
+  expect(reasons({ ...read, fileErrors: [mistake] })).toEqual(['a.yaml: no YAML']);
   expect(reasons(read)).toEqual([]);
   expect(reasons({ kind: 'none' })).toEqual([]);
 });

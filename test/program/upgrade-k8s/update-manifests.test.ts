@@ -14,8 +14,8 @@ async function update(previews: readonly string[], typed: readonly string[]) {
     command: keeping.split(' '),
     shown: (command) => `talosctl ${command.join(' ')}`,
     guide: {
-      doing: async (words) => void said.push(words),
-      say: async (lines) => void said.push(...lines),
+      setActivity: async (words) => void said.push(words),
+      print: async (lines) => void said.push(...lines),
       async ask(question) {
         const word = typed[asked.length];
         asked.push(question.key);

@@ -57,7 +57,7 @@ describe('defragment', () => {
     const lab = await startActionsLab();
     lab.runner.fault({ name: 'node-refused', node: m1mac });
     lab.actions.begin(defragment(intel));
-    expect((await lab.until('failed')).progress[0]?.words).toMatch(
+    expect((await lab.until('failed')).progress[0]?.text).toMatch(
       /^while intel is unavailable, every other voting member must be healthy: m1mac is not responding/,
     );
     expect(lab.changes).toEqual([]);
@@ -67,7 +67,7 @@ describe('defragment', () => {
     const lab = await startActionsLab({ faults: [{ name: 'defrag-fails', node: intel }] });
     await beginAndConfirm(lab, defragment(intel, m1mac));
     const { progress } = await lab.until('failed');
-    expect(progress[0]?.words).toBe('failed to defragment etcd: context deadline exceeded');
+    expect(progress[0]?.text).toBe('failed to defragment etcd: context deadline exceeded');
     await vi.advanceTimersByTimeAsync(60_000);
     expect(lab.changes).toHaveLength(1);
   });
@@ -103,7 +103,7 @@ describe('forfeit leadership', () => {
     lab.intercept = ({ command }, answer) => (command[1] === 'forfeit-leadership' ? answered({}) : answer());
     const leader = lab.actions.plan(defragment(ryzen, intel, m1mac)).steps.at(-1)?.address ?? '';
     await beginAndConfirm(lab, { kind: 'forfeit leadership', address: leader });
-    expect((await lab.until('failed')).progress[0]?.words).toMatch(/^not done after 1 min: \w+ is still the leader$/);
+    expect((await lab.until('failed')).progress[0]?.text).toMatch(/^not done after 1 min: \w+ is still the leader$/);
   });
 });
 
@@ -121,7 +121,7 @@ describe('disarm', () => {
   it('only where there is an alarm', async () => {
     const lab = await startActionsLab();
     lab.actions.begin(disarm);
-    expect((await lab.until('failed')).progress[0]?.words).toBe('etcd has no alarms');
+    expect((await lab.until('failed')).progress[0]?.text).toBe('etcd has no alarms');
   });
 });
 
@@ -163,7 +163,7 @@ describe('remove a member', () => {
     const { ticket } = await lab.until('confirming');
     lab.listNodes.mockResolvedValue([readyNode]);
     lab.actions.confirm(ticket, 'm1mac');
-    expect((await lab.until('failed')).progress[0]?.words).toBe(stillReadyMessage('m1mac'));
+    expect((await lab.until('failed')).progress[0]?.text).toBe(stillReadyMessage('m1mac'));
     expect(lab.changes).toEqual([]);
   });
 
@@ -188,7 +188,7 @@ describe('remove a member', () => {
     // It has come back just now, and no other look was due.
     addresses.holders.set('192.168.1.150', m1mac);
     lab.actions.confirm(ticket, 'm1mac');
-    expect((await lab.until('failed')).progress[0]?.words).toContain('m1mac responds at 192.168.1.150');
+    expect((await lab.until('failed')).progress[0]?.text).toContain('m1mac responds at 192.168.1.150');
     expect(lab.changes).toEqual([]);
   });
 
@@ -215,7 +215,7 @@ describe('remove a member', () => {
     // The next look at a node that was silent for so long comes after a while.
     lab.runner.clear();
     lab.actions.confirm(ticket, 'm1mac');
-    expect((await lab.until('failed')).progress[0]?.words).toMatch(/^m1mac is healthy; reset its node instead/);
+    expect((await lab.until('failed')).progress[0]?.text).toMatch(/^m1mac is healthy; reset its node instead/);
     expect(lab.changes).toEqual([]);
     expect(lab.notes).toEqual([]);
   });
@@ -224,7 +224,7 @@ describe('remove a member', () => {
     const lab = await startActionsLab();
     const memberId = memberOn(lab, m1mac);
     lab.actions.begin({ kind: 'remove member', memberId });
-    expect((await lab.until('failed')).progress[0]?.words).toMatch(/^m1mac is healthy; reset its node instead/);
+    expect((await lab.until('failed')).progress[0]?.text).toMatch(/^m1mac is healthy; reset its node instead/);
     lab.actions.close();
     const error = { kind: 'unavailable', message: 'no response', hint: null } as const;
     // As after a reading that has failed; the next one is kept from coming.
@@ -238,7 +238,7 @@ describe('remove a member', () => {
       updateStore(lab.store, (state) => ({ ...state, etcdMembers: { ...etcdMembers, status: 'stale', error } }));
     }
     lab.actions.begin(defragment(intel));
-    expect((await lab.until('failed')).progress[0]?.words).toBe('the etcd member list cannot be read: no response');
+    expect((await lab.until('failed')).progress[0]?.text).toBe('the etcd member list cannot be read: no response');
     stop();
     expect(lab.changes).toEqual([]);
   });

@@ -163,4 +163,4 @@ export function answered(parts: Partial<CallResult>): Promise<CallResult> {
   return Promise.resolve({ stdout: '', stderr: '', exitCode: 0, durationMs: 10, failure: null, ...parts });
 }
 
-export const wordsOf = ({ progress }: ActionState) => progress.map(({ state, words }) => [state, words]);
+export const wordsOf = ({ progress }: ActionState) => progress.map(({ state, text }) => [state, text]);

@@ -60,11 +60,11 @@ it('not of a node that Kubernetes calls ready, or does not know', async () => {
   const lab = await startLab();
   lab.listNodes.mockResolvedValueOnce([{ name: 'gone', cordoned: false, ready: true }]);
   lab.actions.begin(request);
-  expect((await lab.until('failed')).progress[0]?.words).toMatch(/^gone is still Ready in Kubernetes/);
+  expect((await lab.until('failed')).progress[0]?.text).toMatch(/^gone is still Ready in Kubernetes/);
   lab.listNodes.mockResolvedValueOnce([]);
   lab.actions.retry();
   await lab.until('checking');
-  expect((await lab.until('failed')).progress[0]?.words).toBe('Kubernetes has no Node gone');
+  expect((await lab.until('failed')).progress[0]?.text).toBe('Kubernetes has no Node gone');
   expect(lab.notes).toEqual([]);
 });
 
@@ -72,7 +72,7 @@ it('not where the Kubernetes API, or its kubeconfig, is not to be had', async ()
   const lab = await startLab();
   lab.listNodes.mockRejectedValueOnce(new AppError('refused', 'the Kubernetes API refused the connection'));
   lab.actions.begin(request);
-  expect((await lab.until('failed')).progress[0]?.words).toBe(
+  expect((await lab.until('failed')).progress[0]?.text).toBe(
     'its Node object cannot be read: the Kubernetes API refused the connection; if kubectl reaches the cluster: kubectl delete node gone',
   );
   lab.intercept = ({ command }, answer) =>
@@ -81,7 +81,7 @@ it('not where the Kubernetes API, or its kubeconfig, is not to be had', async ()
       : answer();
   lab.actions.retry();
   await lab.until('checking');
-  expect((await lab.until('failed')).progress[0]?.words).toBe(
+  expect((await lab.until('failed')).progress[0]?.text).toBe(
     'its Node object cannot be read: no kubeconfig: not authorized; if kubectl reaches the cluster: kubectl delete node gone',
   );
 });
@@ -90,7 +90,7 @@ it('refused by the API: its words, noted', async () => {
   const lab = await startLab();
   lab.deleteNode.mockRejectedValueOnce(new AppError('permission', 'does not allow changes to the node gone'));
   await confirm(lab);
-  expect((await lab.until('failed')).progress[0]?.words).toBe('does not allow changes to the node gone');
+  expect((await lab.until('failed')).progress[0]?.text).toBe('does not allow changes to the node gone');
   expect(lab.notes.at(-1)).toEqual([null, what, 'does not allow changes to the node gone']);
 });
 
@@ -113,6 +113,6 @@ it('is not asked for when it cannot be noted', async () => {
   const asked = await lab.until('confirming');
   lab.noteProblem = new AppError('other', 'the audit log cannot be written');
   lab.actions.confirm(asked.ticket, 'gone');
-  expect((await lab.until('failed')).progress[0]?.words).toBe('the audit log cannot be written');
+  expect((await lab.until('failed')).progress[0]?.text).toBe('the audit log cannot be written');
   expect(lab.deleteNode).not.toHaveBeenCalled();
 });

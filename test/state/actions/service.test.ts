@@ -23,7 +23,7 @@ const recorded = (scenario: string, ...words: readonly string[]) => {
 it('a restart: checked again, asked for, done, watched until it is healthy, noted before and after', async () => {
   const lab = await startActionsLab();
   expect(lab.actions.begin(restart)).toBeNull();
-  expect(lab.request().progress[0]).toMatchObject({ state: 'checking', words: 'reading all nodes again' });
+  expect(lab.request().progress[0]).toMatchObject({ state: 'checking', text: 'reading all nodes again' });
   const asked = await lab.until('confirming');
   expect(lab.changes).toEqual([]);
   expect(lab.actions.confirm(asked.ticket, 'y')).toBe(false);
@@ -32,7 +32,7 @@ it('a restart: checked again, asked for, done, watched until it is healthy, note
   await lab.until('watching');
   expect(lab.changes).toEqual([`service kubelet restart -n ${intel} -e ${ryzen}`]);
   const reported = new Set<string | null>();
-  const unsubscribe = lab.actions.subscribe(() => reported.add(lab.request().progress[0]?.words ?? null));
+  const unsubscribe = lab.actions.subscribe(() => reported.add(lab.request().progress[0]?.text ?? null));
   const done = await lab.until('over');
   unsubscribe();
   expect(wordsOf(done)).toEqual([['done', 'kubelet is running and healthy']]);
@@ -66,8 +66,8 @@ describe('an address that another machine gets', () => {
     expect(lab.actions.begin(request)).toBeNull();
     addresses.holders.set(moving, m1mac);
     const state = await lab.until('failed');
-    expect(state.progress[0]?.words).toContain('192.168.1.100 now points to ');
-    expect(state.progress[0]?.words).toContain('not to intel');
+    expect(state.progress[0]?.text).toContain('192.168.1.100 now points to ');
+    expect(state.progress[0]?.text).toContain('not to intel');
     expect(lab.changes).toEqual([]);
   });
 
@@ -78,7 +78,7 @@ describe('an address that another machine gets', () => {
     addresses.holders.set(moving, m1mac);
     expect(lab.actions.confirm(asked.ticket, 'intel')).toBe(true);
     const state = await lab.until('failed');
-    expect(state.progress[0]?.words).toContain('192.168.1.100 now points to another machine, not to intel');
+    expect(state.progress[0]?.text).toContain('192.168.1.100 now points to another machine, not to intel');
     expect(lab.changes).toEqual([]);
   });
 
@@ -148,7 +148,7 @@ describe('a virtual IP, while neither discovery nor etcd lists an address', () =
     const { lab } = await startOnVirtual(null);
     lab.actions.begin(request);
     const { progress } = await lab.until('failed');
-    expect(progress[0]?.words).toBe(
+    expect(progress[0]?.text).toBe(
       `${virtual} may move to another machine at any time, and intel has no known address of its own; find one with talosctl get addresses, and use it: -n ADDRESS`,
     );
     expect(lab.changes).toEqual([]);
@@ -163,7 +163,7 @@ describe('a virtual IP, while neither discovery nor etcd lists an address', () =
     };
     lab.actions.begin(request);
     const { progress } = await lab.until('failed');
-    expect(progress[0]?.words).toContain('intel has no known address of its own');
+    expect(progress[0]?.text).toContain('intel has no known address of its own');
     expect(lab.changes).toEqual([]);
   });
 });
@@ -185,7 +185,7 @@ it('nothing is changed by a virtual IP that looks like an own address, if the ma
   const lab = await startActionsLab({ nodes: [virtual, ryzen], source: 'configuration', addresses });
   lab.actions.begin(serviceRequest('kubelet', 'restart', virtual));
   const { progress } = await lab.until('failed');
-  expect(progress[0]?.words).toContain(`${virtual} may move to another machine at any time`);
+  expect(progress[0]?.text).toContain(`${virtual} may move to another machine at any time`);
   expect(lab.changes).toEqual([]);
 });
 
@@ -236,7 +236,7 @@ it('a service that fails stops the rest, until it is tried again or left', async
   const asked = await lab.until('confirming');
   lab.actions.confirm(asked.ticket, 'intel');
   const failed = await lab.until('failed');
-  expect(failed.progress[0]?.words).toMatch(/^kubelet failed: .*; press l for its log$/);
+  expect(failed.progress[0]?.text).toMatch(/^kubelet failed: .*; press l for its log$/);
   await vi.advanceTimersByTimeAsync(300_000);
   expect(lab.changes).toHaveLength(1);
   lab.actions.retry();
@@ -254,7 +254,7 @@ describe('refused', () => {
     lab.actions.begin(restart);
     lab.actions.confirm((await lab.until('confirming')).ticket, 'intel');
     const { progress } = await lab.until('failed');
-    expect(progress[0]?.words).toContain('service "apid" doesn\'t support stop operation via API');
+    expect(progress[0]?.text).toContain('service "apid" doesn\'t support stop operation via API');
     expect(lab.notes.at(-1)?.[2]).toBe('exit code 1');
   });
 
@@ -264,7 +264,7 @@ describe('refused', () => {
       call.command[2] === 'restart' ? answered(recorded('role-reader', 'reboot')) : answer();
     lab.actions.begin(restart);
     lab.actions.confirm((await lab.until('confirming')).ticket, 'intel');
-    expect((await lab.until('failed')).progress[0]?.words).toBe('Talos does not allow it: not authorized');
+    expect((await lab.until('failed')).progress[0]?.text).toBe('Talos does not allow it: not authorized');
   });
 
   it('before it begins: a role, read-only, nothing chosen, a run at work', async () => {
@@ -290,7 +290,7 @@ describe('refused', () => {
     const asked = await lab.until('confirming');
     updateStore(lab.store, (state) => ({ ...state, readOnly: true }));
     expect(lab.actions.confirm(asked.ticket, 'intel')).toBe(false);
-    expect((await lab.until('failed')).progress[0]?.words).toContain('read-only');
+    expect((await lab.until('failed')).progress[0]?.text).toContain('read-only');
     expect(lab.changes).toEqual([]);
   });
 
@@ -299,7 +299,7 @@ describe('refused', () => {
     lab.runner.fault({ name: 'node-refused', node: intel });
     lab.actions.begin(restart);
     const { progress, plan } = await lab.until('failed');
-    expect(progress[0]?.words).toMatch(/^intel is not responding: .*; bring it back first$/);
+    expect(progress[0]?.text).toMatch(/^intel is not responding: .*; bring it back first$/);
     expect(plan.steps[0]?.blocked).toHaveLength(1);
     lab.runner.clear();
     lab.actions.retry();
@@ -321,7 +321,7 @@ describe('refused', () => {
     const asked = await lab.until('confirming');
     lab.noteProblem = new AppError('other', 'the audit log cannot be written');
     lab.actions.confirm(asked.ticket, 'intel');
-    expect((await lab.until('failed')).progress[0]?.words).toContain('not run: ');
+    expect((await lab.until('failed')).progress[0]?.text).toContain('not run: ');
     expect(lab.changes).toEqual([]);
   });
 });
@@ -337,7 +337,7 @@ describe('a lost connection', () => {
     };
     lab.actions.begin(restart);
     lab.actions.confirm((await lab.until('confirming')).ticket, 'intel');
-    expect((await lab.until('watching')).progress[0]?.words).toMatch(/^the response was lost|^Running/);
+    expect((await lab.until('watching')).progress[0]?.text).toMatch(/^the response was lost|^Running/);
     expect(wordsOf(await lab.until('over'))).toEqual([
       [
         'done',
@@ -357,7 +357,7 @@ describe('a lost connection', () => {
     lab.actions.begin(restart);
     lab.actions.confirm((await lab.until('confirming')).ticket, 'intel');
     const { progress } = await lab.until('failed');
-    expect(progress[0]?.words).toMatch(
+    expect(progress[0]?.text).toMatch(
       /^the response was lost \(.*EOF.*\); not done after 2 min: kubelet has not changed yet: .*; press l for its log$/,
     );
   });
@@ -371,7 +371,7 @@ describe('a lost connection', () => {
     await vi.advanceTimersByTimeAsync(20_000);
     expect(lab.request().progress[0]).toMatchObject({
       state: 'watching',
-      words: 'its node is not responding',
+      text: 'its node is not responding',
     });
     lab.runner.clear();
     expect(wordsOf(await lab.until('over'))).toEqual([['done', 'kubelet is running and healthy']]);

@@ -41,7 +41,7 @@ it('lifts the cordon that a run has left after the name was typed, and notes it'
 it("does not touch an administrator's cordon", async () => {
   const lab = await startLab([]);
   lab.actions.begin(request);
-  expect((await lab.until('failed')).progress[0]?.words).toBe('intel was not cordoned by a talos-tui run');
+  expect((await lab.until('failed')).progress[0]?.text).toBe('intel was not cordoned by a talos-tui run');
 });
 
 it('changes nothing in a read-only session', async () => {

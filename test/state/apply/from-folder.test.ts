@@ -33,7 +33,7 @@ const entry = (text: string, file = 'ryzen.yaml') => {
 };
 type Read = Extract<FolderReading, { kind: 'read' }>;
 const folder = (...entries: Read['entries']): Read => ({
-  ...{ kind: 'read', path: '/talos', mistakes: [], given: [] },
+  ...{ kind: 'read', path: '/talos', fileErrors: [], given: [] },
   entries,
 });
 
@@ -41,7 +41,7 @@ const node = makeNode('192.168.1.101', { hostname: 'ryzen' });
 const from = (reading: FolderReading, task = { kubernetes: false, removes: false }) =>
   buildConfigFromFolder({
     folder: matchFolderToNodes(reading, [node]),
-    ...{ node, there: kept(own), task, publicKeyOf },
+    ...{ node, current: kept(own), task, publicKeyOf },
   });
 
 describe('the configuration of the folder for a node', () => {
@@ -57,7 +57,7 @@ describe('the configuration of the folder for a node', () => {
     const make = (one: typeof node) =>
       buildConfigFromFolder({
         folder: matchFolderToNodes(folder(entry(wanted)), [one]),
-        ...{ node: one, there: kept(own), task: { kubernetes: false, removes: false }, publicKeyOf },
+        ...{ node: one, current: kept(own), task: { kubernetes: false, removes: false }, publicKeyOf },
       });
     const old = '    sysctls:\n        vm.swappiness: "60"\n';
     expect(make(modern)).toMatchObject({
@@ -67,7 +67,7 @@ describe('the configuration of the folder for a node', () => {
     // What only changes its form is no removal.
     const there = { kept: documentsOf(own), talosVersion: 'v1.14.2', publicKeyOf };
     expect(prepareConfigChange({ ...(make(modern) as ProposedConfig), ...there })).toMatchObject({
-      standing: {
+      status: {
         change: {
           lines: [
             'SysctlConfig: params["vm.swappiness"]: 60 → 10',
@@ -85,7 +85,7 @@ describe('the configuration of the folder for a node', () => {
     const make = (removes: boolean, deletes: ConfigDeletion[] = []) =>
       buildConfigFromFolder({
         folder: matchFolderToNodes({ ...reading, entries: [{ ...entry(wanted), deletes }] }, [node]),
-        ...{ node, there: kept(labelled), task: { kubernetes: false, removes }, publicKeyOf },
+        ...{ node, current: kept(labelled), task: { kubernetes: false, removes }, publicKeyOf },
       });
     expect(make(false)).toMatchObject({
       text: labelled.replace('"60"', '"10"'),
@@ -102,7 +102,7 @@ describe('the configuration of the folder for a node', () => {
 
   it('leaves the node what differs only from a default that talosctl generated', () => {
     const subnets = (one: string) => `    network:\n        podSubnets:\n            - ${one}\n`;
-    const there = kept(`${own}${subnets('10.42.0.0/16')}`);
+    const current = kept(`${own}${subnets('10.42.0.0/16')}`);
     const taints = '---\nkind: KubeNodeConfig\ntaints:\n    control-plane: NoSchedule\n';
     const wanted = entry(`${own.replace('"60"', '"10"')}${subnets('10.244.0.0/16')}${taints}`);
     const locate = ({ path }: ConfigDifference) =>
@@ -110,10 +110,10 @@ describe('the configuration of the folder for a node', () => {
     const make = (removes: boolean) =>
       buildConfigFromFolder({
         folder: matchFolderToNodes(folder({ ...wanted, hasDefaults: true, locate }), [node]),
-        ...{ node, there, task: { kubernetes: false, removes }, publicKeyOf },
+        ...{ node, current, task: { kubernetes: false, removes }, publicKeyOf },
       });
     expect(make(false)).toMatchObject({
-      text: there.kept.replace('"60"', '"10"'),
+      text: current.kept.replace('"60"', '"10"'),
       notes: ['not applied, because only the defaults of talosctl have it: KubeNodeConfig'],
       stays: ['cluster.network.podSubnets: 10.42.0.0/16'],
     });
@@ -123,26 +123,28 @@ describe('the configuration of the folder for a node', () => {
   it('loses what a patch deletes, and no entry of a list that has a shorter default', () => {
     const subnets = '    network:\n        podSubnets:\n            - 10.244.0.0/16\n';
     const time = '    time:\n        servers:\n            - 10.0.0.1\n';
-    const there = kept(`${own.replace('cluster:', `${time}cluster:`)}${subnets}            - fd00::/56\n`);
+    const current = kept(`${own.replace('cluster:', `${time}cluster:`)}${subnets}            - fd00::/56\n`);
     const deletes = [{ kind: 'v1alpha1', name: null, path: ['machine', 'time'] }];
     const wanted = { ...entry(`${own}${subnets}`), hasDefaults: true, locate: () => null, deletes } as const;
     const matched = matchFolderToNodes(folder(wanted), [node]);
     const task = { kubernetes: false, removes: false };
-    expect(buildConfigFromFolder({ folder: matched, node, there, task, publicKeyOf })).toMatchObject({
-      text: there.kept.replace(time, ''),
+    expect(buildConfigFromFolder({ folder: matched, node, current, task, publicKeyOf })).toMatchObject({
+      text: current.kept.replace(time, ''),
     });
   });
 
   it('stays as it is if only an upgrade can bring the rest', () => {
     const install = '    install:\n        image: ghcr.io/siderolabs/installer:';
-    const there = kept(`${own.replace('cluster:', `${install}v1.14.0\ncluster:`)}`);
-    const matched = matchFolderToNodes(folder(entry(there.kept)), [node]);
-    expect(buildConfigFromFolder({ folder: matched, node, there, task: { kubernetes: false }, publicKeyOf })).toEqual({
-      text: there.kept,
-      notes: [expect.stringMatching(/^needs an upgrade \(Talos v1\.13\.1 → v1\.14\.0\): press u/)],
-      stays: [],
-      upgrade: { version: 'v1.14.0', image: 'ghcr.io/siderolabs/installer:v1.14.0' },
-    });
+    const current = kept(`${own.replace('cluster:', `${install}v1.14.0\ncluster:`)}`);
+    const matched = matchFolderToNodes(folder(entry(current.kept)), [node]);
+    expect(buildConfigFromFolder({ folder: matched, node, current, task: { kubernetes: false }, publicKeyOf })).toEqual(
+      {
+        text: current.kept,
+        notes: [expect.stringMatching(/^needs an upgrade \(Talos v1\.13\.1 → v1\.14\.0\): press u/)],
+        stays: [],
+        upgrade: { version: 'v1.14.0', image: 'ghcr.io/siderolabs/installer:v1.14.0' },
+      },
+    );
   });
 
   it.each<[string, FolderReading, object]>([
@@ -208,7 +210,7 @@ describe('the Kubernetes images of a node', () => {
   const make = (wanted: string, text: string, removes: boolean, kubernetes = false) =>
     buildConfigFromFolder({
       folder: matchFolderToNodes(folder(entry(wanted)), [node]),
-      ...{ node, there: kept(text), task: { kubernetes, removes }, publicKeyOf },
+      ...{ node, current: kept(text), task: { kubernetes, removes }, publicKeyOf },
     });
 
   it.each([withProxy, modern])('are never removed, and never offered for removal (%#)', (text) => {

@@ -13,7 +13,7 @@ describe('a new configuration', () => {
     const text = node.replace('"60"', '"10"').replace('FAKE-SECRET.a', 'FAKE-SECRET.b');
     const made = make(text, { notes: ['Talos v1.13.1 → v1.13.3 needs an upgrade'] });
     expect(made).toMatchObject({
-      standing: {
+      status: {
         kind: 'ready',
         change: {
           lines: ['machine.token: changed, hidden', 'machine.sysctls["vm.swappiness"]: 60 → 10'],
@@ -28,7 +28,7 @@ describe('a new configuration', () => {
         to: computeConfigDigest(documentsOf(text)),
       },
     });
-    if ('standing' in made) expect(JSON.stringify(made.standing)).not.toContain('FAKE-SECRET');
+    if ('status' in made) expect(JSON.stringify(made.status)).not.toContain('FAKE-SECRET');
   });
 
   it.each([
@@ -40,7 +40,7 @@ describe('a new configuration', () => {
   ])('takes effect %s', (_, added, talosVersion, method) => {
     const kept = documentsOf('machine: {}');
     expect(prepareConfigChange({ text: added, kept, talosVersion, notes: [], publicKeyOf })).toMatchObject({
-      standing: { change: { method } },
+      status: { change: { method } },
     });
   });
 
@@ -48,7 +48,7 @@ describe('a new configuration', () => {
     const there = documentsOf(`${node}  time: {servers: [a, own]}\n`);
     const text = 'machine:\n  type: worker\n  sysctls: {vm.swappiness: "10"}\n  time: {servers: [a, b]}\n';
     expect(prepareConfigChange({ text, kept: there, talosVersion: 'v1.13.3', notes: [], publicKeyOf })).toMatchObject({
-      standing: {
+      status: {
         change: {
           lines: [
             'machine.time.servers[1]: own → b',
@@ -62,7 +62,7 @@ describe('a new configuration', () => {
 
   it('warns if it gives the cluster another pod subnet', () => {
     expect(make(`${node}cluster: {network: {podSubnets: [10.42.0.0/16]}}\n`)).toMatchObject({
-      standing: { change: { notes: [expect.stringContaining('keep addresses of the old pod subnet')] } },
+      status: { change: { notes: [expect.stringContaining('keep addresses of the old pod subnet')] } },
     });
   });
 
@@ -111,7 +111,7 @@ describe('a new configuration', () => {
   it('blocks if the node does not know a new document', () => {
     const text = `${node}---\napiVersion: v1alpha1\nkind: SysctlConfig\n`;
     expect(make(text)).toMatchObject({ kind: 'blocked', reason: 'Talos v1.13.3 does not know SysctlConfig' });
-    expect(make(text, { talosVersion: 'v1.14.0' })).toMatchObject({ standing: { kind: 'ready' } });
+    expect(make(text, { talosVersion: 'v1.14.0' })).toMatchObject({ status: { kind: 'ready' } });
   });
 
   it('blocks if it is not valid, without a word of it', () => {
@@ -139,7 +139,7 @@ it.each([
   const text = `machine: {type: controlplane}\ncluster: {}\n---\napiVersion: v1alpha1\n${moved}\n`;
   const [kept, inForm] = [documentsOf(`machine: {type: controlplane}\n${old}`), documentsOf(text)];
   const made = prepareConfigChange({ text, kept, inForm, talosVersion: 'v1.14.0', notes: [], publicKeyOf });
-  const change = 'standing' in made ? made.standing.change : null;
+  const change = 'status' in made ? made.status.change : null;
   expect(change?.differences).toEqual([]);
   expect(change && listAffectedStaticPods(change, 'controlplane')).toEqual(pods);
 });

@@ -67,7 +67,7 @@ describe('the renewal of the client certificate', () => {
 
   it('leaves everything as it is if talosctl fails', async () => {
     const failure = { kind: 'permission', message: 'not authorized', hint: 'use os:admin' } as const;
-    const error = { ...failure, connection: false, answered: true };
+    const error = { ...failure, connection: false, isFromNode: true };
     const refused = { ...done, values: new Map(), errors: new Map([['192.168.1.101', error]]) };
     const { folder, talosconfig, end } = await setUp({
       client: { createTalosconfig: async () => refused },

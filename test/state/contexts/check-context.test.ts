@@ -43,7 +43,7 @@ describe('the short check of a cluster', () => {
 
   it('says unknown, with the reason, if nobody responds in time', async () => {
     const { check: result, calls } = await check({ name: 'hang', node: null });
-    expect(result).toEqual({ kind: 'unknown', why: 'no response within 6 s' });
+    expect(result).toEqual({ kind: 'unknown', reason: 'no response within 6 s' });
     expect(calls).toBe(2);
   });
 });

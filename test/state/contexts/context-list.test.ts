@@ -14,13 +14,13 @@ const healthy: ContextCheck = { kind: 'checked', health: 'healthy', summary: '3 
 /** Clusters that take a second to respond. */
 function clusters(count: number) {
   const asked = { now: 0, max: 0, all: 0 };
-  const ask = async (signal: AbortSignal): Promise<ContextCheck> => {
+  const runCheck = async (signal: AbortSignal): Promise<ContextCheck> => {
     asked.all += 1;
     asked.now += 1;
     asked.max = Math.max(asked.max, asked.now);
     await new Promise((resolve) => setTimeout(resolve, 1000));
     asked.now -= 1;
-    return signal.aborted ? { kind: 'unknown', why: 'canceled' } : healthy;
+    return signal.aborted ? { kind: 'unknown', reason: 'canceled' } : healthy;
   };
   const entries: readonly ContextEntry[] = Array.from({ length: count }, (_, index) => ({
     name: `cluster-${index}`,
@@ -33,7 +33,7 @@ function clusters(count: number) {
     problem: null,
     check: { kind: 'checking' },
   }));
-  const finder: ContextResolver = { list: async () => entries, find: async (entry) => ({ entry, ask }) };
+  const finder: ContextResolver = { list: async () => entries, find: async (entry) => ({ entry, runCheck }) };
   return { asked, entries, finder };
 }
 

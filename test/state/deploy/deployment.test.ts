@@ -42,7 +42,7 @@ function openLab(change: Partial<DeployDependencies> = {}) {
   const tools: DeployDependencies = {
     now: Date.now,
     maintenance: {
-      look: async () => world.without,
+      probe: async () => world.without,
       read: async () => machineOf(),
       async configure(_address, file, fingerprint) {
         events.push(`apply ${file} ${fingerprint}`);
@@ -58,7 +58,7 @@ function openLab(change: Partial<DeployDependencies> = {}) {
       },
     },
     members: () => ({
-      look: async () => world.member,
+      observe: async () => world.member,
       async bootstrap() {
         events.push('bootstrap');
         world.member = {
@@ -137,7 +137,7 @@ describe('a deployment', () => {
       return { kind: 'refused', failure } as const;
     });
     const { tools } = openLab({
-      members: () => ({ look: async () => unknown, bootstrap }),
+      members: () => ({ observe: async () => unknown, bootstrap }),
       save: (one) => void saved.push(one.bootstrap),
     });
     const machines = [...record.machines, intel as DeployRecord['machines'][number]];
@@ -173,16 +173,16 @@ describe('a deployment', () => {
     const silent: MemberObservation = { ...unknown, response: 'silent' };
     const looks = [running, silent, running, silent, silent];
     let looked = 0;
-    const look = async (): Promise<MemberObservation> => looks[Math.min(looked++, looks.length - 1)] ?? silent;
+    const observe = async (): Promise<MemberObservation> => looks[Math.min(looked++, looks.length - 1)] ?? silent;
     world.without = 'silent';
     const deployment = createDeployment(
-      { ...tools, members: () => ({ look, bootstrap: async () => ({ kind: 'taken' }) }) },
+      { ...tools, members: () => ({ observe, bootstrap: async () => ({ kind: 'taken' }) }) },
       record,
     );
     const responses: (string | undefined)[] = [];
     while (looked < 5) {
       await vi.advanceTimersByTimeAsync(500);
-      responses[looked - 1] = deployment.store.getState().seen[address]?.member?.response;
+      responses[looked - 1] = deployment.store.getState().observations[address]?.member?.response;
     }
     deployment.stop();
     vi.useRealTimers();
@@ -203,7 +203,7 @@ describe('a deployment', () => {
       record: null,
       // As it is after this attempt.
       files: [file],
-      trouble: { message: 'the configuration of ryzen is not valid' },
+      lastFailure: { message: 'the configuration of ryzen is not valid' },
     });
     deployment.stop();
     expect(events).toEqual([]);
@@ -218,10 +218,10 @@ describe('a deployment', () => {
     const deployment = createDeployment(tools, record);
     await step('configure', deployment);
     expect(await deployment.configure(address)).toBe(false);
-    expect(deployment.store.getState().trouble?.message).toBe('the disk is full');
+    expect(deployment.store.getState().lastFailure?.message).toBe('the disk is full');
     world.without = 'configured';
     expect(await deployment.configure(address)).toBe(false);
-    expect(deployment.store.getState().trouble?.message).toBe('ryzen is no longer waiting for a configuration');
+    expect(deployment.store.getState().lastFailure?.message).toBe('ryzen is no longer waiting for a configuration');
     expect(events).toEqual([]);
     deployment.stop();
   });
@@ -282,7 +282,7 @@ describe('a deployment', () => {
     const deployment = createDeployment({ ...tools, maintenance }, record);
     await step('configure', deployment);
     await deployment.configure(address);
-    expect(deployment.store.getState().trouble).toEqual(refusal);
+    expect(deployment.store.getState().lastFailure).toEqual(refusal);
     expect(deployment.step()).toEqual({ kind: 'configure', address });
     deployment.stop();
   });

@@ -25,7 +25,7 @@ it.each([
 
 it('notices that etcd on a real machine has stopped waiting for the bootstrap', async () => {
   const members = createMemberClient(createTalosClient(replayRunner('v1.13.3/real-vm-bootstrap-late')));
-  expect(await members.look('10.77.0.11', AbortSignal.timeout(5000))).toMatchObject({
+  expect(await members.observe('10.77.0.11', AbortSignal.timeout(5000))).toMatchObject({
     stage: 'booting',
     etcd: 'timed out',
   });

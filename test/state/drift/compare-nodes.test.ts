@@ -15,7 +15,7 @@ const forAll: Parameters<typeof compareNodesWithFolder>[0] = {
   kind: 'read',
   path: '/talos',
   entries: [{ ...getConfigFacts(documents), file: 'controlplane.yaml', documents }],
-  mistakes: [],
+  fileErrors: [],
   given: [],
 };
 const client = { readConfigurations: () => Promise.reject(new Error('only the channel asks')) };
@@ -29,7 +29,7 @@ it('a role that may not read configurations is said once, and no node is asked',
   const options = { cluster, client, channel: { readFromNodes }, publicKeyOf: () => null };
   await compareNodesWithFolder(forAll, options, store, new AbortController().signal);
   const { ids } = cluster.getState().nodes;
-  const input = { cluster: cluster.getState(), own: store.getState(), nodes: ids, now: readAt };
+  const input = { cluster: cluster.getState(), viewState: store.getState(), nodes: ids, now: readAt };
   const { text, exitCode } = buildReportText(driftView, input);
   expect(text.replace(/\s+/g, ' ').match(/only os:admin may read machine configurations/g)).toHaveLength(1);
   expect(exitCode).toBe(2);
@@ -56,7 +56,7 @@ it('a node that has never answered is not read, and its file is not called one f
     kind: 'read',
     path: '/talos',
     entries: [{ ...getConfigFacts(documents), file: 'cellar.yaml', documents }],
-    mistakes: [],
+    fileErrors: [],
     given: [],
   } as const;
   const silent = makeNode('10.0.0.7', { hostname: loadingState }, { contact: failingContact(3) });
@@ -100,7 +100,7 @@ it('settings in new documents are compared with those of a node that has them in
   await compareNodesWithFolder(reading, options, store, new AbortController().signal);
   const input = {
     cluster: cluster.getState(),
-    own: store.getState(),
+    viewState: store.getState(),
     nodes: ['10.0.1.0', '10.0.1.1'],
     now: readAt,
   };

@@ -74,7 +74,7 @@ describe('the API servers', () => {
     await vi.advanceTimersByTimeAsync(10_000);
     expect(probeApiServers).toHaveBeenCalledOnce();
     expect(selectMachinesVerdict(lab.store.getState()).health).toBe('healthy');
-    expect(selectProblems(lab.store.getState())).toMatchObject([{ name: 'api-down', node: null, gravity: 'warning' }]);
+    expect(selectProblems(lab.store.getState())).toMatchObject([{ name: 'api-down', node: null, severity: 'warning' }]);
   });
 
   it.each<[Watched, string]>([

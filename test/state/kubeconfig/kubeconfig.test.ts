@@ -56,7 +56,7 @@ function filesWith(changes: Partial<ExporterOptions> = {}) {
 }
 
 function request(name: string, wishes: Partial<KubeconfigRequest> = {}): KubeconfigRequest {
-  const standard = { way: 'merge', contextName: null, makesCurrent: false, overwrites: false } as const;
+  const standard = { mode: 'merge', contextName: null, makesCurrent: false, overwrites: false } as const;
   return { ...standard, path: at(name), ...wishes };
 }
 
@@ -64,9 +64,9 @@ function request(name: string, wishes: Partial<KubeconfigRequest> = {}): Kubecon
 async function write(name: string, wishes: Partial<KubeconfigRequest> = {}, changes: Partial<ExporterOptions> = {}) {
   const files = filesWith(changes);
   await files.open();
-  await files.look(request(name, wishes));
-  const { look } = files.getState();
-  return { look, result: await files.write(), files };
+  await files.loadPreview(request(name, wishes));
+  const { preview } = files.getState();
+  return { look: preview, result: await files.write(), files };
 }
 
 const other = 'clusters:\n- name: work\n  cluster: {server: s}\n';
@@ -74,7 +74,7 @@ const other = 'clusters:\n- name: work\n  cluster: {server: s}\n';
 it('is written once, however often that is asked for: two keys in a hurry are told the same', async () => {
   const files = filesWith();
   await files.open();
-  await files.look(request('config'));
+  await files.loadPreview(request('config'));
   const [first, second] = await Promise.all([files.write(), files.write()]);
   expect(first).toMatchObject({ path: at('config'), backup: null });
   expect(second).toEqual(first);
@@ -119,10 +119,10 @@ describe('what is written', () => {
 
   it('is a whole file where that is wanted, and what was there is beside it', async () => {
     writeFileSync(at('config'), 'no: [yaml');
-    expect((await write('config', { way: 'own' })).result).toMatchObject({
+    expect((await write('config', { mode: 'own' })).result).toMatchObject({
       problem: expect.stringContaining('the file already exists'),
     });
-    const { result } = await write('config', { way: 'own', overwrites: true });
+    const { result } = await write('config', { mode: 'own', overwrites: true });
     expect(parseClusterKubeconfig(read('config')).offered.context).toBe('admin@homelab');
     expect(result).toMatchObject({ backup: expect.stringContaining('.bak-') });
   });
@@ -193,7 +193,7 @@ describe('what is left alone', () => {
     writeFileSync(at('config'), other);
     const files = filesWith();
     await files.open();
-    await files.look(request('config'));
+    await files.loadPreview(request('config'));
     writeFileSync(at('config'), `${other}# later\n`);
     expect(await files.write()).toMatchObject({ problem: expect.stringContaining('has changed since') });
     expect(read('config')).toBe(`${other}# later\n`);
@@ -278,9 +278,11 @@ describe('what the cluster says', () => {
   it('comes from a control plane that answers, however the others fail', async () => {
     const [reset, ...others] = homelabNodes;
     const [intel, m1mac] = others.map((node) => node.address);
-    const trouble = { kind: 'refused', message: 'no endpoint answers', hint: null } as const;
+    const accessFailure = { kind: 'refused', message: 'no endpoint answers', hint: null } as const;
     const early = others.map((node) => ({ ...node, contact: createNodeRecord(node.address, []).contact }));
-    const cluster = createClusterStore(clusterOf([{ ...reset, contact: failingContact(1) }, ...early], { trouble }));
+    const cluster = createClusterStore(
+      clusterOf([{ ...reset, contact: failingContact(1) }, ...early], { accessFailure }),
+    );
     const asked: (readonly string[])[] = [];
     const failure = { kind: 'unavailable', message: 'going down', hint: null } as const;
     const survey = {

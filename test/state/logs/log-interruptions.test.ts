@@ -70,8 +70,8 @@ describe('what a child says of one of its nodes', () => {
     const line = (recording?.stderr ?? '').split('\n').find((one) => one.startsWith('ERROR')) ?? '';
     const said = parseNodeLogError(line, sources);
     expect(said?.isNamed).toBe(true);
-    expect(sources.filter((source) => said?.of(source))).toEqual([sources[2]]);
-    expect(said?.trouble(sources[2] ?? kubelet).error).toBe('no response from 192.168.1.103; trying again');
+    expect(sources.filter((source) => said?.appliesTo(source))).toEqual([sources[2]]);
+    expect(said?.toInterruption(sources[2] ?? kubelet).error).toBe('no response from 192.168.1.103; trying again');
   });
 
   it('may name nobody, or say nothing of a node', () => {

@@ -35,7 +35,7 @@ const second = 1000;
 const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'] as const;
 
 function openLab(cutAfter?: (call: StreamCall) => number | null, changes: Partial<Scenario> = {}) {
-  const runner = simulatedRunner({ life: true, ...changes }, cutAfter ? { cutAfter } : {});
+  const runner = simulatedRunner({ hasVaryingLoad: true, ...changes }, cutAfter ? { cutAfter } : {});
   const lab = openTail(followThrough(runner, ryzen));
   over.signal.addEventListener('abort', () => {
     lab.tail.stop();
@@ -230,7 +230,7 @@ describe('a line of 64 KiB', () => {
   });
 
   it('costs little while logs are idle: no more than a start a second, and less after ten minutes', async () => {
-    const lab = openLab(undefined, { life: false });
+    const lab = openLab(undefined, { hasVaryingLoad: false });
     lab.tail.show(
       [ryzen, intel, m1mac].flatMap((node) => ['udevd', 'syslogd'].map((name) => createServiceLogSource(node, name))),
     );

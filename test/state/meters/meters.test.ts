@@ -29,7 +29,7 @@ afterEach(async () => {
 });
 
 function start(options: FeedLabOptions = {}, isWatched = () => true) {
-  const lab = startLab({ poll: standardPoll, scenario: { life: true }, ...options });
+  const lab = startLab({ poll: standardPoll, scenario: { hasVaryingLoad: true }, ...options });
   const saved: ClusterMeters[] = [];
   const storage = { load: async () => null, save: async (meters: ClusterMeters) => void saved.push(meters) };
   const recorder = startMeterRecorder(lab.store, storage, standardPoll.resources);

@@ -19,7 +19,7 @@ it('what a plan follows from is the cluster as it is known', () => {
     memberAddresses: [['10.0.0.1']],
     roles: ['os:admin'],
     readOnly: false,
-    trouble: null,
+    accessFailure: null,
     choices,
   });
   expect(input.nodes.map(({ address }) => address)).toEqual(['192.168.1.101', '192.168.1.102', '192.168.1.103']);
@@ -27,14 +27,14 @@ it('what a plan follows from is the cluster as it is known', () => {
 });
 
 it('what is not known stands for nothing', () => {
-  const trouble = { kind: 'no-route', message: 'no endpoint answers', hint: 'look at the network' } as const;
-  const cluster = clusterOf([], { clusterName: loadingState, trouble, context: 'prod', roles: null });
+  const accessFailure = { kind: 'no-route', message: 'no endpoint answers', hint: 'look at the network' } as const;
+  const cluster = clusterOf([], { clusterName: loadingState, accessFailure, context: 'prod', roles: null });
   expect(buildPlanInput(cluster, survey, choices, releases, readAt)).toMatchObject({
     clusterName: 'prod',
     memberAddresses: [],
     nodes: [],
     roles: null,
-    trouble,
+    accessFailure,
   });
 });
 

@@ -18,7 +18,7 @@ beforeEach(() => {
 afterEach(() => lab.remove());
 
 const seconds = (count: number) => vi.advanceTimersByTimeAsync(count * 1000);
-const activity = (runner: RunDriver) => runOf(runner).activity?.words;
+const activity = (runner: RunDriver) => runOf(runner).activity?.text;
 
 /** A run whose first node is done, and has left the storage like this. */
 async function afterFirst(then: typeof reported, before = vault()): Promise<RunDriver> {

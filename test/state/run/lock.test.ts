@@ -44,7 +44,7 @@ describe('the lock of a cluster', () => {
     expect(kind).toBe('ours');
     const second = lock();
     expect(second).toMatchObject({ kind: 'taken', by: { pid: child.pid } });
-    expect(second.kind === 'taken' && second.words).toMatch(
+    expect(second.kind === 'taken' && second.text).toMatch(
       new RegExp(`^talos-tui with pid ${child.pid} on [^/ ]+ is already changing this cluster, since \\d{4}-.+ UTC$`),
     );
   });
@@ -91,7 +91,7 @@ describe('the lock of a cluster', () => {
     lock();
     const file = rewrite((content) => ({ ...content, host: 'desk\u001b[31m' }));
     const taken = lock();
-    const words = taken.kind === 'taken' ? taken.words : '';
+    const words = taken.kind === 'taken' ? taken.text : '';
     expect(words).toContain(`it runs on another machine: once it is gone, remove ${file}`);
     expect(words).not.toContain('\u001b');
   });
@@ -102,7 +102,7 @@ describe('the lock of a cluster', () => {
     expect(lock()).toEqual({
       kind: 'taken',
       by: null,
-      words: `${file} is damaged; remove it while no talos-tui is running`,
+      text: `${file} is damaged; remove it while no talos-tui is running`,
     });
   });
 

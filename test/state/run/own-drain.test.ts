@@ -50,7 +50,7 @@ async function draining(given: RunPlan = plan) {
   runner.begin(given);
   runner.confirm((await until(runner, 'confirming')).ticket, 'm1mac');
   await pass(30_000);
-  expect([deeds, runOf(runner).activity?.words]).toEqual([['drain'], 'waiting for volumes']);
+  expect([deeds, runOf(runner).activity?.text]).toEqual([['drain'], 'waiting for volumes']);
   return runner;
 }
 
@@ -77,7 +77,7 @@ it.each([
   await pass(31_000);
   for (const step of lab.world.started) step.state = exited(1);
   const { nodes } = await until(runner, 'failed', 900_000);
-  expect([deeds, nodes[0]?.seen?.cordoned]).toEqual([['drain', 'talosctl', 'uncordon'], false]);
+  expect([deeds, nodes[0]?.observation?.cordoned]).toEqual([['drain', 'talosctl', 'uncordon'], false]);
 });
 
 it.each([
@@ -166,8 +166,11 @@ describe('a drain that fails before a reset', () => {
   it('can be overridden, and then needs a new confirmation that names what is wiped', async () => {
     const runner = await failed();
     runner.choose('override');
-    const { asked, ticket } = await until(runner, 'confirming');
-    expect([asked?.warnings, deeds]).toEqual([[expect.stringMatching(/db\/pg-1.* is wiped$/)], ['drain', 'uncordon']]);
+    const { pendingConfirmation, ticket } = await until(runner, 'confirming');
+    expect([pendingConfirmation?.warnings, deeds]).toEqual([
+      [expect.stringMatching(/db\/pg-1.* is wiped$/)],
+      ['drain', 'uncordon'],
+    ]);
     runner.confirm(ticket, 'm1mac');
     await pass(1000);
     expect([deeds.at(-1), stateOf(runner).failedDrain]).toEqual(['talosctl', undefined]);

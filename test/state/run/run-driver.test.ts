@@ -102,7 +102,7 @@ describe('the quorum of etcd', () => {
   it('waits for the installer to end, and does nothing once the reboot was asked for', async () => {
     const runner = await lostMeanwhile(`${node}: pulled image x\n`);
     expect(lab.world.ended).toEqual([]);
-    expect(runOf(runner).step?.told.steps[1]).toMatchObject({ name: 'install', state: 'running' });
+    expect(runOf(runner).step?.reported.steps[1]).toMatchObject({ name: 'install', state: 'running' });
     const [step] = lab.world.started;
     if (step) step.output += `${node}: upgrade completed\n${node}: node drained\n`;
     await pass(minute);
@@ -163,10 +163,10 @@ describe('a run', () => {
   it('goes through three nodes, each with its own confirmation, and reports', async () => {
     const runner = begun();
     await attendToEnd(runner);
-    const { state, report, turns, trouble } = runOf(runner);
+    const { state, report, turns, problem } = runOf(runner);
     expect(state).toMatchObject({ phase: 'ended', outcome: 'complete' });
     expect(lab.world.started.map(({ node }) => node)).toEqual(plan.nodes.map(({ address }) => address));
-    expect(trouble).toBeNull();
+    expect(problem).toBeNull();
     expect(report).toContain('homelab');
     expect(
       turns.map(({ startedAt, endedAt }) => startedAt !== null && endedAt !== null && endedAt > startedAt),
@@ -245,10 +245,10 @@ describe('a run', () => {
     });
     const runner = await confirmed();
     await pass(second);
-    expect(runOf(runner).trouble).toBe('cannot read the state of talosctl: i/o error');
+    expect(runOf(runner).problem).toBe('cannot read the state of talosctl: i/o error');
     Object.assign(lab.world.steps, { settleStep });
     await pass(10 * second);
-    expect(runOf(runner).trouble).toBeNull();
+    expect(runOf(runner).problem).toBeNull();
     expect(stateOf(runner)).toMatchObject({ phase: 'failed', step: null });
   });
 
@@ -301,7 +301,7 @@ describe('a run', () => {
   it('tells what is being done until it is done', async () => {
     const runner = begun();
     await pass(200);
-    expect(runOf(runner).activity).toMatchObject({ words: 'taking an etcd snapshot', until: null });
+    expect(runOf(runner).activity).toMatchObject({ text: 'taking an etcd snapshot', until: null });
     await until(runner, 'confirming');
     expect(runOf(runner).activity).toBeNull();
   });
@@ -360,13 +360,13 @@ describe('a run', () => {
     mkdirSync(folder);
     runner.choose('abort');
     await pass(second);
-    expect(runOf(runner).trouble).toContain('the report could not be written');
+    expect(runOf(runner).problem).toContain('the report could not be written');
     expect(runOf(runner).report).toContain('homelab');
     rmdirSync(folder);
     runner.dismiss();
     runner.open(clusterId);
     await pass(second);
-    expect(runOf(runner)).toMatchObject({ trouble: null, state: { outcome: 'aborted' } });
+    expect(runOf(runner)).toMatchObject({ problem: null, state: { outcome: 'aborted' } });
     expect(existsSync(lab.journal().replace(/\.jsonl$/, '.json'))).toBe(true);
   });
 
@@ -428,7 +428,7 @@ describe('a step', () => {
     lab.world.canEnd = false;
     runner.choose('end talosctl');
     await pass(second);
-    expect(runOf(runner).activity?.words).toContain('could not be stopped');
+    expect(runOf(runner).activity?.text).toContain('could not be stopped');
   });
 });
 
@@ -482,11 +482,11 @@ describe('the watch of a node', () => {
     lab.world.nodes.set('10.0.0.3', silent);
     answers[0]?.();
     await pass(200);
-    expect(getCurrentStep(stateOf(runner))?.own.seen).toBeNull();
+    expect(getCurrentStep(stateOf(runner))?.nodeState.observation).toBeNull();
     expect(answers).toHaveLength(2);
     answers[1]?.();
     await pass(0);
-    expect(getCurrentStep(stateOf(runner))?.own.seen).toMatchObject({ version: 'v1.13.1' });
+    expect(getCurrentStep(stateOf(runner))?.nodeState.observation).toMatchObject({ version: 'v1.13.1' });
   });
 
   it.each([
@@ -540,7 +540,7 @@ describe('the watch of a node', () => {
     await until(runner, 'failed');
     runner.choose('uncordon');
     await pass(second);
-    expect(getCurrentStep(stateOf(runner))?.own.seen?.cordoned).toBe(false);
+    expect(getCurrentStep(stateOf(runner))?.nodeState.observation?.cordoned).toBe(false);
   });
 
   it.each([

@@ -236,7 +236,7 @@ describe('a journal that cannot be written', () => {
       disk.isFull = false;
       await attendToEnd(runner);
       expect(runOf(runner), `full at event ${nth}`).toMatchObject({
-        trouble: null,
+        problem: null,
         state: { outcome: 'complete' },
       });
       expectNoNodeTwice();
@@ -249,13 +249,13 @@ describe('a journal that cannot be written', () => {
     const { ticket } = await until(runner, 'confirming');
     disk.isFull = true;
     expect(runner.confirm(ticket, 'm1mac')).toBe(false);
-    expect(runOf(runner).trouble).toMatch(/^your answer was not accepted: .*: no space left/);
+    expect(runOf(runner).problem).toMatch(/^your answer was not accepted: .*: no space left/);
     disk.isFull = false;
     await pass(60_000);
     expect(stateOf(runner).phase).toBe('confirming');
     expect(lab.world.started).toEqual([]);
     expect(runner.confirm(ticket, 'm1mac')).toBe(true);
-    expect(runOf(runner).trouble).toBeNull();
+    expect(runOf(runner).problem).toBeNull();
   });
 
   it('keeps what has happened in its order, and passes over what the user says meanwhile', async () => {
@@ -268,7 +268,7 @@ describe('a journal that cannot be written', () => {
     runner.choose('abort');
     runner.pause();
     expect(stateOf(runner)).toMatchObject({ phase: 'working', pauseWanted: null });
-    expect(runOf(runner).trouble).toContain('no space left');
+    expect(runOf(runner).problem).toContain('no space left');
     disk.isFull = false;
     await attendToEnd(runner);
     expect(stateOf(runner).outcome).toBe('complete');

@@ -36,7 +36,7 @@ describe('the second talos-tui on a run', () => {
     const view = second.getState();
     expect(view).toMatchObject({
       kind: 'theirs',
-      words: expect.stringContaining('is already changing this cluster'),
+      text: expect.stringContaining('is already changing this cluster'),
     });
     expect(stateOf(second)).toMatchObject({ phase: 'confirming', ticket });
     expect(second.confirm(ticket, 'm1mac')).toBe(false);
@@ -83,7 +83,7 @@ describe('the second talos-tui on a run', () => {
     const before = lab.entries().length;
     const second = lab.open(true);
     second.open(clusterId);
-    expect(second.getState()).toMatchObject({ kind: 'theirs', words: expect.stringContaining('read-only') });
+    expect(second.getState()).toMatchObject({ kind: 'theirs', text: expect.stringContaining('read-only') });
     await pass(10_000);
     second.choose('abort');
     expect(second.begin(plan)).toContain('read only');
@@ -155,7 +155,7 @@ describe('a journal that cannot be read', () => {
     const file = await left();
     appendFileSync(file, 'no line\n');
     const next = opened();
-    expect(next.getState()).toMatchObject({ kind: 'broken', words: expect.stringContaining(file) });
+    expect(next.getState()).toMatchObject({ kind: 'broken', text: expect.stringContaining(file) });
     expect(next.begin(plan)).toContain(file);
     expect(next.unfinished(plan.clusterName, clusterId)).toBeNull();
     rmSync(file);
@@ -168,7 +168,7 @@ describe('a journal that cannot be read', () => {
     writeFileSync(file, `${JSON.stringify({ version: 99, plan: { clusterId } })}\n`);
     expect(opened().getState()).toMatchObject({
       kind: 'broken',
-      words: expect.stringContaining('version 99'),
+      text: expect.stringContaining('version 99'),
     });
   });
 

@@ -8,8 +8,8 @@ import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 const ryzen = '192.168.1.101';
 
 it('usage is asked for at the depth that tells the same levels everywhere', () => {
-  expect(getPartCommand({ part: 'usage', words: ['/var'] })).toEqual(['usage', '-d', '4', '/var']);
-  expect(getPartCommand({ part: 'usage', words: ['/'] })).toEqual(['usage', '-d', '3', '/']);
+  expect(getPartCommand({ part: 'usage', args: ['/var'] })).toEqual(['usage', '-d', '4', '/var']);
+  expect(getPartCommand({ part: 'usage', args: ['/'] })).toEqual(['usage', '-d', '3', '/']);
 });
 
 it('what takes long has its own time limit, and is not read again when one comes back to it', async () => {
@@ -36,7 +36,7 @@ it('what takes long has its own time limit, and is not read again when one comes
     },
     now: () => 0,
   });
-  const parts = (['usage', 'list'] as const).map((part) => ({ part, words: ['/var'] }));
+  const parts = (['usage', 'list'] as const).map((part) => ({ part, args: ['/var'] }));
   const look = async (): Promise<void> => {
     reader.want({ address: ryzen, parts, everyMs: null, shouldDiscard: false });
     await new Promise((resolve) => setImmediate(resolve));

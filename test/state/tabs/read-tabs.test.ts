@@ -36,22 +36,22 @@ async function callsFor(
 it('asks all nodes at once for a table, and each on its own for a text', async () => {
   const all = homelabNodes.map(({ address }) => address);
   const each = all.map((address) => [address]);
-  expect(await callsFor({ part: 'resourceTable', words: ['members'] })).toEqual([all]);
-  expect(await callsFor({ part: 'resource', words: ['members', 'ryzen'] })).toEqual(each);
-  expect(await callsFor({ part: 'machineConfiguration', words: [] })).toEqual(each);
-  expect(await callsFor({ part: 'loadAverage', words: [] })).toEqual(each);
+  expect(await callsFor({ part: 'resourceTable', args: ['members'] })).toEqual([all]);
+  expect(await callsFor({ part: 'resource', args: ['members', 'ryzen'] })).toEqual(each);
+  expect(await callsFor({ part: 'machineConfiguration', args: [] })).toEqual(each);
+  expect(await callsFor({ part: 'loadAverage', args: [] })).toEqual(each);
 });
 
 it('reads many nodes with few calls, because each costs a process', async () => {
   const fleet = Array.from({ length: 303 }, (_, at) => makeNode(`10.0.${at >> 8}.${at & 255}`));
   const sizes = async (part: PartRequest) => (await callsFor(part, fleet)).map(({ length }) => length);
-  expect(await sizes({ part: 'volumes', words: [] })).toEqual([101, 101, 101]);
-  expect(await sizes({ part: 'mounts', words: [] })).toEqual([303]);
+  expect(await sizes({ part: 'volumes', args: [] })).toEqual([101, 101, 101]);
+  expect(await sizes({ part: 'mounts', args: [] })).toEqual([303]);
 });
 
 it('asks those again for which there was no time, as long as others answer', async () => {
   const fleet = Array.from({ length: 60 }, (_, at) => makeNode(`10.0.0.${at}`));
-  const calls = await callsFor({ part: 'volumes', words: [] }, fleet, 20);
+  const calls = await callsFor({ part: 'volumes', args: [] }, fleet, 20);
   expect(calls.map(({ length }) => length).toSorted()).toEqual([10, 25, 25, 5, 5]);
   expect(new Set(calls.flat()).size).toBe(60);
 });
@@ -60,7 +60,7 @@ it('reads everybody but the one that hangs, wherever it stands in the list', asy
   const fleet = Array.from({ length: 60 }, (_, at) => makeNode(`10.0.0.${at}`));
   for (const part of ['volumes', 'mounts'] as const) {
     for (const hanging of ['10.0.0.0', '10.0.0.17', '10.0.0.59']) {
-      const reported = await readTabs(fleet, [{ part, words: [] }], {
+      const reported = await readTabs(fleet, [{ part, args: [] }], {
         client: {
           readPart: async (_, asked) => ({
             // `get` asks one after another, all other commands wait for the slowest node.

@@ -35,7 +35,7 @@ const silent: NodeFailure = {
   message: 'no response',
   hint: null,
   connection: true,
-  answered: false,
+  isFromNode: false,
 };
 
 /** A reader of which each call is answered as the test says. */
@@ -47,7 +47,7 @@ function lab(answer: (part: PartRequest, call: number) => Told | Promise<Told>) 
     cluster: createClusterStore(clusterOf(homelabNodes)),
     client: {
       readPart: async (part, [node = ''], { signal }) => {
-        calls.push([node, part.part, ...part.words].join(' '));
+        calls.push([node, part.part, ...part.args].join(' '));
         const reported = await answer(part, calls.length);
         const cancelled: Failure = { kind: 'cancelled', message: '', hint: null };
         const isOver = signal?.aborted === true;
@@ -72,7 +72,7 @@ function lab(answer: (part: PartRequest, call: number) => Told | Promise<Told>) 
 
 const processes = (address: string = ryzen, everyMs: number | null = 5000): TabReadRequest => ({
   address,
-  parts: [{ part: 'processes', words: [] }],
+  parts: [{ part: 'processes', args: [] }],
   everyMs,
   shouldDiscard: false,
 });
@@ -172,12 +172,12 @@ describe('what a tab shows', () => {
 
   it('is not read while what it told holds, but by hand, and where it could not be read', async () => {
     const parts: readonly PartRequest[] = [
-      { part: 'processes', words: [] },
-      { part: 'timeStatus', words: [] },
+      { part: 'processes', args: [] },
+      { part: 'timeStatus', args: [] },
     ];
     let isBroken = false;
     const { reader, calls } = lab(({ part }) =>
-      isBroken && part === 'timeStatus' ? { error: { ...silent, answered: true } } : { value: [part] },
+      isBroken && part === 'timeStatus' ? { error: { ...silent, isFromNode: true } } : { value: [part] },
     );
     const asked = () => calls.filter((call) => call.endsWith('timeStatus')).length;
     reader.want({ ...processes(), parts });
@@ -213,7 +213,7 @@ describe('what a tab shows', () => {
         { length: 100 },
         (_, index): PartRequest => ({
           part: 'processes',
-          words: [String(at + index)],
+          args: [String(at + index)],
         }),
       );
       reader.want({ ...processes(), parts });

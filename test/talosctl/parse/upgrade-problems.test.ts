@@ -77,10 +77,10 @@ describe('an error of talosctl', () => {
 
   it('is told once, is short, and goes on in the next line', () => {
     const problems = createProblemCollector();
-    problems.goOn('of nothing');
+    problems.appendContinuation('of nothing');
     problems.add('other', 'a', false);
     problems.add('other', 'a', false);
-    problems.goOn('and b');
+    problems.appendContinuation('and b');
     problems.add('other', 'c'.repeat(5000), false);
     expect(problems.all().map(({ message }) => message)).toEqual(['a and b', 'c'.repeat(300)]);
   });
@@ -105,7 +105,7 @@ describe('an error of talosctl', () => {
 describe('the error that ends a drain', () => {
   it('names the pods, be they evicted, deleted or waited for', () => {
     const evictions = createEvictionTracker();
-    evictions.ask('default', 'web', 1);
+    evictions.recordRequest('default', 'web', 1);
     evictions.readError(
       'error draining node "m1": [error when evicting pods/"web" -n "default": budget, with a comma, error when evicting pods/"db" -n "data" (will retry after 5s): no, error when waiting for pod "cache" in namespace "data" to terminate: global timeout reached: 5m0s]',
       9,
@@ -127,9 +127,9 @@ describe('the error that ends a drain', () => {
 describe('pods that were asked to go', () => {
   it('are in the way until they are gone; the reason stays when they are asked again', () => {
     const evictions = createEvictionTracker();
-    evictions.ask('a', 'one', 1);
+    evictions.recordRequest('a', 'one', 1);
     evictions.refuse('a', 'two', 'budget', 2);
-    evictions.ask('a', 'two', 3);
+    evictions.recordRequest('a', 'two', 3);
     evictions.remove('a', 'one');
     expect(evictions.left()).toEqual([{ namespace: 'a', name: 'two', since: 2, reason: 'budget' }]);
     evictions.clear();
@@ -138,7 +138,7 @@ describe('pods that were asked to go', () => {
 
   it('have names that Kubernetes would take', () => {
     const evictions = createEvictionTracker();
-    evictions.ask('a', 'x'.repeat(600), 1);
+    evictions.recordRequest('a', 'x'.repeat(600), 1);
     expect(evictions.left()).toEqual([]);
   });
 });

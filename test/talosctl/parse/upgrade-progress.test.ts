@@ -295,9 +295,9 @@ describe('the times of the steps', () => {
       ),
     );
     expect(progress.steps.slice(0, 3)).toEqual([
-      { name: 'pull', state: 'done', words: 'pulled image i', startedAt: 0, endedAt: 1000 },
-      { name: 'install', state: 'done', words: 'probing bootloader', startedAt: 1000, endedAt: 3000 },
-      { name: 'drain', state: 'running', words: null, startedAt: 3000, endedAt: null },
+      { name: 'pull', state: 'done', text: 'pulled image i', startedAt: 0, endedAt: 1000 },
+      { name: 'install', state: 'done', text: 'probing bootloader', startedAt: 1000, endedAt: 3000 },
+      { name: 'drain', state: 'running', text: null, startedAt: 3000, endedAt: null },
     ]);
   });
 });
@@ -330,7 +330,7 @@ describe('what the node reports', () => {
     expect(progress.problems).toEqual([]);
     expect(stepOf(progress, 'down')).toMatchObject({
       state: 'running',
-      words: 'stopAllServices task completed',
+      text: 'stopAllServices task completed',
     });
   });
 
@@ -351,7 +351,7 @@ describe('what the node reports', () => {
     const stage = `"${node}": stage: BOOTING ready: false unmetCond: [name:"services"  reason:"etcd not running" name:"nodeReady" reason:"node \\"m1mac\\" is not ready"]\n`;
     expect(stepOf(reported(legacy, ...down, away, stage), 'boot')).toMatchObject({
       state: 'running',
-      words: 'BOOTING, waiting for: etcd not running; node "m1mac" is not ready',
+      text: 'BOOTING, waiting for: etcd not running; node "m1mac" is not ready',
     });
   });
 
@@ -391,7 +391,7 @@ describe('what the node reports', () => {
       `${node}: 2026/12/19 22:18:24 probing bootloader\n2026/12/19 22:18:25 ${reason}\n`,
       `${node}: Exit code: 7\n${node}: ${end}\nerror during upgrade: node ${node}: ${end}\n`,
     );
-    expect(stepOf(progress, 'install')).toMatchObject({ state: 'failed', words: reason });
+    expect(stepOf(progress, 'install')).toMatchObject({ state: 'failed', text: reason });
     expect(progress.problems).toMatchObject([{ kind: 'install', message: reason }]);
   });
 
@@ -454,7 +454,7 @@ describe('control sequences', () => {
       ...lines(`${node}: pulled image i`, `${node}: ${dirty}probing`, `${node}: upgrade completed`),
       ...lines(`m1: evicting pod a/${dirty}b`, `error draining node "m1": ${dirty}no`),
     );
-    expect(stepOf(progress, 'install')?.words).toBe('probing');
+    expect(stepOf(progress, 'install')?.text).toBe('probing');
     expect(progress.evictions).toMatchObject([{ name: 'b' }]);
     expect(progress.problems).toMatchObject([{ message: 'no' }]);
   });

@@ -56,10 +56,10 @@ export function restartPlan(steps: readonly ActionStep[]): ActionPlan {
 
 export function progress(
   state: ActionStepProgress['state'],
-  words: string | null = null,
+  text: string | null = null,
   times: Partial<ActionStepProgress> = {},
 ): ActionStepProgress {
-  return { state, words, startedAt: null, endedAt: null, ...times };
+  return { state, text, startedAt: null, endedAt: null, ...times };
 }
 
 const waiting = progress('waiting');

@@ -41,13 +41,13 @@ const entries: readonly ContextEntry[] = [
       versions: ['v1.12.4', 'v1.13.1'],
     },
   }),
-  entryOf('branch', { nodes: [], check: { kind: 'unknown', why: 'no response within 6 s' } }),
+  entryOf('branch', { nodes: [], check: { kind: 'unknown', reason: 'no response within 6 s' } }),
   entryOf('old', {
     endpoints: [],
     nodes: [],
     certificateNotAfter: null,
     problem: 'There are no endpoints in the context old.',
-    check: { kind: 'unknown', why: 'it cannot be opened' },
+    check: { kind: 'unknown', reason: 'it cannot be opened' },
   }),
 ];
 

@@ -49,13 +49,13 @@ const readMs = 500;
 const sourceOf = (state: Partial<DeployState>, changes: Partial<DeploySource>, events: string[]) => {
   const store = createStore<DeployState>(() => ({
     addresses: [address],
-    seen: { [address]: { situation: 'waiting', member: null } },
+    observations: { [address]: { situation: 'waiting', member: null } },
     machines: { [address]: machineOf() },
     fingerprints: { [address]: 'PRINT' },
     files: null,
     record: null,
     busy: null,
-    trouble: null,
+    lastFailure: null,
     ...state,
   }));
   const note =
@@ -70,7 +70,7 @@ const sourceOf = (state: Partial<DeployState>, changes: Partial<DeploySource>, e
     patches: [],
     isPractice: true,
     step: () => getNextDeployStep(store.getState(), 0),
-    clearFailure: () => store.setState({ trouble: null }),
+    clearFailure: () => store.setState({ lastFailure: null }),
     add: (addresses: readonly string[]) => store.setState({ addresses }),
     remove: (gone: string) =>
       store.setState(({ addresses }) => ({ addresses: addresses.filter((one) => one !== gone) })),
@@ -167,8 +167,8 @@ describe('the keys of a deployment', () => {
     ],
     ['occupied', {}, 'no Talos here', 'Something other than Talos uses port 50000'],
   ] as const)('stand below what is wrong with a machine: %s', async (situation, known, row, remedy) => {
-    const seen = { [address]: { situation, member: null } };
-    const { text } = await openPages({ state: { seen, machines: { [address]: machineOf(known) } } });
+    const observations = { [address]: { situation, member: null } };
+    const { text } = await openPages({ state: { observations, machines: { [address]: machineOf(known) } } });
     expect(text()).toMatch(new RegExp(`${address} +${row}`));
     expect(text()).not.toContain('ready');
     expect(text()).toContain(remedy);
@@ -176,11 +176,11 @@ describe('the keys of a deployment', () => {
 
   it('lead to the choices that have to be changed, and name the addresses that are not included', async () => {
     const other = '192.168.1.105';
-    const seen = {
+    const observations = {
       [address]: { situation: 'waiting', member: null },
       [other]: { situation: 'foreign', member: null },
     } as const;
-    const { press, text } = await openPages({ state: { addresses: [address, other], seen } });
+    const { press, text } = await openPages({ state: { addresses: [address, other], observations } });
     await press('c', 'j', '\r', clear, 'a/b', '\r', 'g');
     expect(text()).toContain(`not included, because not ready: ${other}`);
     expect(text()).toContain('c next problem');
@@ -226,7 +226,7 @@ describe('the keys of a deployment', () => {
 
 const seenAs = (situation: 'installing' | 'returned'): Partial<DeployState> => ({
   record,
-  seen: { [address]: { situation, member: null } },
+  observations: { [address]: { situation, member: null } },
 });
 
 /** The machine waits for its configuration. */
@@ -240,9 +240,9 @@ describe('the run of a deployment', () => {
     const others = Array.from({ length: 11 }, (_, at) => ({ address: `10.0.0.${at}`, hostname: `w${at}` }));
     const machines = first ? [first, ...others.map((one) => ({ ...first, ...one }))] : [];
     const waiting = { situation: 'waiting', member: null } as const;
-    const seen = Object.fromEntries(machines.map((one) => [one.address, waiting]));
+    const observations = Object.fromEntries(machines.map((one) => [one.address, waiting]));
     const fingerprints = Object.fromEntries(machines.map((one) => [one.address, 'PRINT']));
-    const state = { record: { ...record, machines }, seen, fingerprints };
+    const state = { record: { ...record, machines }, observations, fingerprints };
     const { app, text } = await openPages({ state, rows: 15 });
     await app.elapse(readMs);
     expect(text()).toContain('Type ryzen');
@@ -328,7 +328,7 @@ describe('the run of a deployment', () => {
     const { text } = await openPages({
       state: {
         record: { ...asked, bootstrap: { address, at: -1e6 } },
-        seen: Object.fromEntries(
+        observations: Object.fromEntries(
           asked.machines.map((one) => [one.address, { situation: 'member', member: { ...member, waitsFor: null } }]),
         ),
       },
@@ -346,7 +346,7 @@ describe('the run of a deployment', () => {
     const waitsFor = { name: 'time', reason: 'time is not synced' };
     const member = { response: 'answers', stage: 'booting', isReady: false, etcd: null, waitsFor } as const;
     const { text } = await openPages({
-      state: { record, seen: { [address]: { situation: 'member', member } } },
+      state: { record, observations: { [address]: { situation: 'member', member } } },
     });
     expect(text()).toContain('ryzen: time is not synced. Check that it reaches a time server');
   });

@@ -29,7 +29,7 @@ it('shows the reboot that makes etcd try to join again', () => {
       bootstrap: null,
       isFinished: false,
     }),
-    seen: {
+    observations: {
       [address]: {
         situation: 'member',
         member: { response: 'answers', stage: 'booting', isReady: false, waitsFor: null, etcd: 'timed out' },

@@ -11,9 +11,9 @@ afterEach(unmountAllFrames);
 
 /** Presses `f` on the only trouble of the doctor's page. */
 async function fix(wanted: Case) {
-  const { cluster, own } = doctorInput(wanted);
+  const { cluster, viewState } = doctorInput(wanted);
   const actions = fakeActions();
-  const doctor = { ...fakeSources().doctor, getState: () => own };
+  const doctor = { ...fakeSources().doctor, getState: () => viewState };
   const app = await renderApp(cluster, { columns: 120, rows: 40, sources: { actions, doctor } });
   await app.press('h');
   await app.press('f');
@@ -60,13 +60,13 @@ describe('f on a trouble', () => {
 
 it('m mutes a finding on one of its nodes, and says why if that cannot be saved', async () => {
   const exam = { timeStatus: { synced: false, syncDisabled: false } };
-  const { cluster, own } = doctorInput({ read: { ryzen: exam, intel: exam } });
+  const { cluster, viewState } = doctorInput({ read: { ryzen: exam, intel: exam } });
   const saved: (string | null)[] = [];
   async function mute(id: string | null): Promise<void> {
     if (saved.length > 0) throw new Error('no space left on device');
     saved.push(id);
   }
-  const doctor = { ...fakeSources().doctor, getState: () => own, mute };
+  const doctor = { ...fakeSources().doctor, getState: () => viewState, mute };
   const app = await renderApp(cluster, { columns: 120, rows: 40, sources: { doctor } });
   await app.press('h');
   await app.press('m');
@@ -82,11 +82,11 @@ it.each([
   const line = (level: string, text: string) => `${level}1123 04:00:01.000000 2089 run.go:72] "${text}"`;
   const log = [line('I', 'before'), line('E', 'command failed'), line('I', 'after')];
   const kubelet = { ...waiting, id: 'kubelet', state: 'Failed', message: 'Failed to run' } as const;
-  const { cluster, own } = doctorInput({
+  const { cluster, viewState } = doctorInput({
     cluster: clusterOf([homelabNode('ryzen', { services: [kubelet] }), ...homelabNodes.slice(1)]),
     read: { ryzen: { ['serviceLog kubelet' as 'serviceLog']: log } },
   });
-  const doctor = { ...fakeSources().doctor, getState: () => own };
+  const doctor = { ...fakeSources().doctor, getState: () => viewState };
   const app = await renderApp(cluster, { columns, rows, sources: { doctor } });
   await app.press('h');
   expect(app.lastFrame()).toContain('kubelet');

@@ -33,7 +33,7 @@ const troubled: Partial<DriftState> = {
     ...folderRead,
     given: ['cluster name homelab', 'Kubernetes v1.36.1'],
     lacksValues: true,
-    mistakes: [{ file: 'nodes/attic.yaml', line: 12, reason: 'a tab is used where YAML needs spaces' }],
+    fileErrors: [{ file: 'nodes/attic.yaml', line: 12, reason: 'a tab is used where YAML needs spaces' }],
     unmatched: ['nodes/cellar.yaml'],
   },
   nodes: {
@@ -60,7 +60,7 @@ const path = '/home/anna/homelab/talos';
 const ofTool: Partial<DriftState> = {
   folder: {
     ...folderRead,
-    asks: ['talhelper', 'genconfig', '--offline-mode', '--no-gitignore', '--out-dir', '{output}'],
+    untrustedCommand: ['talhelper', 'genconfig', '--offline-mode', '--no-gitignore', '--out-dir', '{output}'],
     notes: [
       {
         file: 'clusterconfig/homelab-optiplex.yaml',

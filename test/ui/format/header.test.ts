@@ -54,14 +54,14 @@ describe('the header', () => {
       ...node,
       contact: { state: 'waiting', failures: 0, error: null, since: readAt } as const,
     }));
-    expect(selectHeader(clusterOf(waiting, { answeredAt: {} })).isAsking).toBe(true);
+    expect(selectHeader(clusterOf(waiting, { answeredAt: {} })).isConnecting).toBe(true);
     const answeredAt = { '192.168.1.101': readAt };
     const later = selectHeader(clusterOf(waiting, { answeredAt }));
-    expect(later.isAsking).toBe(false);
+    expect(later.isConnecting).toBe(false);
     expect(later.parts.find(({ kind }) => kind === 'health')?.text).toBe('● healthy');
     const failure = { kind: 'jump-host', message: 'away', hint: null } as const;
     const jump = { destination: 'kim@bastion', state: { kind: 'lost', failure, retryInSeconds: 4 } } as const;
-    expect(selectHeader(clusterOf(waiting, { answeredAt: {}, jump })).isAsking).toBe(false);
+    expect(selectHeader(clusterOf(waiting, { answeredAt: {}, jump })).isConnecting).toBe(false);
   });
 
   it('gives a long name what room is left', () => {

@@ -42,17 +42,17 @@ export function kubeconfigLab(file: KubeconfigSummary | null, state: Partial<Kub
     isReading: false,
     offered,
     failure: null,
-    look: null,
+    preview: null,
     ...state,
   }));
   const asked: string[] = [];
-  function look({ typed, ...wishes }: KubeconfigFormValues): void {
+  function loadPreview({ typed, ...wishes }: KubeconfigFormValues): void {
     asked.push(`look ${typed} ${JSON.stringify(wishes)}`);
     const current = store.getState().offered;
-    if (!current || store.getState().look?.problem) return;
-    const there = wishes.way === 'merge' ? file : null;
+    if (!current || store.getState().preview?.problem) return;
+    const there = wishes.mode === 'merge' ? file : null;
     const plan = planKubeconfig(current, there, wishes);
-    store.setState({ look: { request: { ...wishes, path: typed }, path: typed, plan, problem: null } });
+    store.setState({ preview: { request: { ...wishes, path: typed }, path: typed, plan, problem: null } });
   }
   const lab: KubeconfigLab = {
     asked,
@@ -61,11 +61,11 @@ export function kubeconfigLab(file: KubeconfigSummary | null, state: Partial<Kub
     getState: store.getState,
     subscribe: store.subscribe,
     paths: () => ({ merge: '~/.kube/config', own: '~/kubeconfig-homelab' }),
-    open: look,
-    look,
+    open: loadPreview,
+    loadPreview,
     async write() {
       asked.push('write');
-      const { plan, path } = store.getState().look ?? { plan: null, path: '' };
+      const { plan, path } = store.getState().preview ?? { plan: null, path: '' };
       const backup = plan?.replaces ? `${path}.bak-2026-11-23T05-50-00.000Z` : null;
       return lab.result ?? (plan ? { path, backup, plan } : { problem: 'nothing' });
     },

@@ -40,10 +40,10 @@ const cases: Readonly<
   'a broken file': {
     file: null,
     state: {
-      look: {
+      preview: {
         request: {
           path: '/home/me/.kube/config',
-          way: 'merge',
+          mode: 'merge',
           contextName: null,
           makesCurrent: false,
           overwrites: false,

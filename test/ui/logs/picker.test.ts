@@ -78,11 +78,11 @@ describe('the logs that can be chosen', () => {
   it.each([
     [{ state: 'reading' } as const, ['Kubernetes containers · ryzen (loading …)']],
     [{ state: 'failed', message: 'not allowed' } as const, ['Kubernetes containers · ryzen: not allowed (↵ retries)']],
-    [{ state: 'read', found: [] } as const, ['Kubernetes containers · ryzen: none']],
+    [{ state: 'read', containers: [] } as const, ['Kubernetes containers · ryzen: none']],
     [
       {
         state: 'read',
-        found: [
+        containers: [
           { id: 'kube-system/a:b:1', isRunning: true },
           { id: 'kube-system/a:b:2', isRunning: false },
         ],
@@ -92,7 +92,7 @@ describe('the logs that can be chosen', () => {
   ])('are the containers as far as they are known: %j', (containers, expected) => {
     const all = choices([homelabNode('ryzen')], { containers: { '192.168.1.101': containers } });
     expect(labels(all).slice(-expected.length)).toEqual(expected);
-    if (containers.state === 'read' && containers.found.length > 0) {
+    if (containers.state === 'read' && containers.containers.length > 0) {
       expect(all.at(-1)?.sources).toEqual([createContainerLogSource('192.168.1.101', 'kube-system/a:b:2')]);
     }
   });

@@ -15,8 +15,8 @@ function setUp(count = 10, memoryBytes?: number) {
   lab.add(numbered(0, count - 1));
   const ring = lab.archive.open(kubelet);
   const at = (line: number) => ({ ring, line });
-  const seen = { all: count, passed: count, order: 1 };
-  const pausedAt = (line: number) => ({ top: at(0), cursor: at(line), seen });
+  const lineCounts = { all: count, passed: count, order: 1 };
+  const pausedAt = (line: number) => ({ top: at(0), cursor: at(line), lineCounts });
   const taken = (change: Parameters<typeof lab.view>[0]) => texts(iterateExportPositions(lab.reader, lab.view(change)));
   return { ...lab, at, pausedAt, taken };
 }

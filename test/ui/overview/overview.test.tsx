@@ -85,7 +85,7 @@ describe('a node that a run has taken down', () => {
     const { state } = view.run;
     const plan = { ...state.plan, task: { ...defaultApplyTask, overrides: [] } };
     const run = { ...view.run, state: { ...state, plan, action: 'reboot' as const } };
-    expect(selectPlannedOutage({ ...view, run })?.words).toBe('rebooting intel, 2 of 3');
+    expect(selectPlannedOutage({ ...view, run })?.text).toBe('rebooting intel, 2 of 3');
   });
 
   it('does not hide a problem of another node', async () => {

@@ -156,10 +156,10 @@ describe('opening', () => {
     const run = progressOf(underWay);
     const ours = await open('R', { run: { kind: 'ours', run } });
     expect(footer(ours.app)).toBe(' R: a run is in progress; press u to see it');
-    const words = 'ada@box has the cluster since 05:00';
-    const theirs = await open('R', { run: { kind: 'theirs', words, run: null } });
-    expect(footer(theirs.app)).toBe(` R: ${words}`);
-    const broken = await open('R', { run: { kind: 'broken', words: 'the journal cannot be read' } });
+    const text = 'ada@box has the cluster since 05:00';
+    const theirs = await open('R', { run: { kind: 'theirs', text, run: null } });
+    expect(footer(theirs.app)).toBe(` R: ${text}`);
+    const broken = await open('R', { run: { kind: 'broken', text: 'the journal cannot be read' } });
     expect(footer(broken.app)).toBe(' R: the journal cannot be read');
   });
 

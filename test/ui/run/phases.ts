@@ -49,9 +49,9 @@ function secondAtWork(run: Drive): void {
 const begun = readAt - 72_000;
 
 const done = (name: ReportedProgress['steps'][number]['name'], from: number, to: number) =>
-  ({ name, state: 'done', words: null, startedAt: begun + from * 1000, endedAt: begun + to * 1000 }) as const;
+  ({ name, state: 'done', text: null, startedAt: begun + from * 1000, endedAt: begun + to * 1000 }) as const;
 const waits = (name: ReportedProgress['steps'][number]['name']) =>
-  ({ name, state: 'waiting', words: null, startedAt: null, endedAt: null }) as const;
+  ({ name, state: 'waiting', text: null, startedAt: null, endedAt: null }) as const;
 
 export const reported: ReportedProgress = {
   generation: 'client-driven',
@@ -62,7 +62,7 @@ export const reported: ReportedProgress = {
     {
       name: 'reboot',
       state: 'running',
-      words: 'unavailable, retrying...',
+      text: 'unavailable, retrying...',
       startedAt: begun + 43_000,
       endedAt: null,
     },
@@ -82,7 +82,7 @@ const draining: ReportedProgress = {
   steps: [
     done('pull', 0, 8),
     done('install', 8, 29),
-    { name: 'drain', state: 'running', words: null, startedAt: begun + 29_000, endedAt: null },
+    { name: 'drain', state: 'running', text: null, startedAt: begun + 29_000, endedAt: null },
     ...(['reboot', 'down', 'boot', 'services', 'uncordon'] as const).map(waits),
   ],
   evictions: [{ namespace: 'shop', name: 'cart-0', since: begun + 30_000, reason: null }],
@@ -92,7 +92,7 @@ function stepOf(state: RunState, what: ReportedProgress): FollowedStep {
   return {
     ticket: state.step?.ticket ?? 0,
     address: state.plan.nodes[state.at]?.address ?? '',
-    told: what,
+    reported: what,
     output: ['◰ watching nodes: [192.168.1.102]', '    * 192.168.1.102: stage: REBOOTING ready: true'],
     startedAt: begun,
     endedAt: null,
@@ -178,13 +178,13 @@ const wiped: ReportedProgress = {
 export const runViews = {
   looking: { kind: 'looking' },
   none: { kind: 'none' },
-  broken: { kind: 'broken', words: 'the journal runs/2026-homelab.jsonl cannot be read: line 3 is damaged' },
+  broken: { kind: 'broken', text: 'the journal runs/2026-homelab.jsonl cannot be read: line 3 is damaged' },
   preparing: ours(
     ranTo(() => {}),
-    { checks: [], activity: { words: 'etcd snapshot: being taken', since: readAt, until: null } },
+    { checks: [], activity: { text: 'etcd snapshot: being taken', since: readAt, until: null } },
   ),
   checking: ours(checking, {
-    activity: { words: 'checking intel: talosctl health', since: readAt, until: null },
+    activity: { text: 'checking intel: talosctl health', since: readAt, until: null },
   }),
   confirming: ours(confirming),
   'taken up again': ours(confirming, {
@@ -193,7 +193,7 @@ export const runViews = {
   working: ours(working, { step: stepOf(working, reported), milestones: sightings }),
   'drain blocked': ours(drain, { step: stepOf(drain, draining), milestones: null }),
   between: ours(ranTo(firstDone, { ...homelabPlan, soak: 600 }), {
-    activity: { words: 'soaking', since: readAt, until: readAt + 600_000 },
+    activity: { text: 'soaking', since: readAt, until: readAt + 600_000 },
   }),
   paused: ours(
     ranTo((run) => {
@@ -226,10 +226,10 @@ export const runViews = {
   }),
   theirs: {
     kind: 'theirs',
-    words: 'another talos-tui (pid 4711, since 04:20) is already changing this cluster',
+    text: 'another talos-tui (pid 4711, since 04:20) is already changing this cluster',
     run: progressOf(confirming),
   },
   'asked for a reset': ours(ranTo(toReset, resetPlan)),
   'being reset': ours(wiping, { step: stepOf(wiping, wiped), milestones: sightings }),
-  trouble: ours(confirming, { trouble: 'no space left on device' }),
+  problem: ours(confirming, { problem: 'no space left on device' }),
 } as const satisfies Readonly<Record<string, RunView>>;

@@ -307,8 +307,8 @@ describe('the run', () => {
     const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen), choices, null, run);
     const message = 'endpoint 192.168.1.101 not reachable: x509: certificate signed by unknown authority';
     const silent = { ...homelabNode('ryzen'), contact: failingContact(3) };
-    const trouble = { kind: 'certificate', message, hint: null } as const;
-    const app = await renderApp(clusterOf([silent], { trouble }), { columns: 80, rows: 24, upgrade });
+    const accessFailure = { kind: 'certificate', message, hint: null } as const;
+    const app = await renderApp(clusterOf([silent], { accessFailure }), { columns: 80, rows: 24, upgrade });
     expect(app.lastFrame()).toContain(message.slice(0, 60));
     run.confirm(question.ticket, 'ryzen');
     await app.press('u');
@@ -374,7 +374,7 @@ describe('the run', () => {
   });
 
   it('changes nothing while nothing can be written down', async () => {
-    const { app, run } = await open(runViews.trouble, 'c');
+    const { app, run } = await open(runViews.problem, 'c');
     expect(footer(app)).toContain('c: the run cannot be recorded: no space left on device');
     expect(reported(run)).toEqual([]);
   });
@@ -511,7 +511,7 @@ describe('a node that has failed', () => {
         isRefusal: false,
       } as const,
     ];
-    const step = { ...view.run.step, told: { ...view.run.step.told, problems } };
+    const step = { ...view.run.step, reported: { ...view.run.step.reported, problems } };
     const state = { ...run.state, reasons: ['ryzen stopped responding'] };
     const { app } = await open({ ...view, run: { ...run, step, state } });
     const frame = app.lastFrame();

@@ -7,8 +7,8 @@ afterEach(unmountAllFrames);
 const missing = {
   message: 'No talosconfig was found.',
   searched: [
-    { place: 'TALOSCONFIG', found: 'not set' },
-    { place: '/home/日本語/.talos/config', found: 'no such file' },
+    { place: 'TALOSCONFIG', result: 'not set' },
+    { place: '/home/日本語/.talos/config', result: 'no such file' },
   ],
   hint: null,
   isWithoutCluster: false,

@@ -6,7 +6,7 @@ import { unmountAllFrames } from '../../helpers/render.tsx';
 import { notTold, partValue, renderTab, reported, stale } from '../../helpers/tabs.tsx';
 
 const stdout = readRecordings('v1.13.3', 'healthy').find(({ argv }) => argv[0] === 'events')?.stdout ?? '';
-const read = (text: string) => reported(partValue({ part: 'events', words: [] }, text));
+const read = (text: string) => reported(partValue({ part: 'events', args: [] }, text));
 const events = { [getPartRequestKey('events')]: read(stdout) };
 
 const event = (id: string, kind: string, subject: string, message: string) =>

@@ -21,7 +21,7 @@ const memberTable = recordedReadings('v1.13.3', 'resources', {
 })[getPartRequestKey('resourceTable', 'members')];
 const ryzenText =
   'node: 192.168.1.101\nmetadata:\n    namespace: cluster\n    type: Members.cluster.talos.dev\n    id: intel\nspec:\n    hostname: intel\n    addresses:\n        - 192.168.1.102\n    joinToken: s3cret\n';
-const yaml = (text: string) => reported(partValue({ part: 'resource', words: [members, 'intel'] }, text));
+const yaml = (text: string) => reported(partValue({ part: 'resource', args: [members, 'intel'] }, text));
 
 const whole: Readings = {
   ...types,
@@ -31,7 +31,7 @@ const whole: Readings = {
 
 const watchOf = (stdout: string): Readings => ({
   [getPartRequestKey('resourceWatch', members)]: reported(
-    partValue({ part: 'resourceWatch', words: [members] }, stdout),
+    partValue({ part: 'resourceWatch', args: [members] }, stdout),
   ),
 });
 

@@ -43,7 +43,7 @@ describe('what is not known', () => {
 describe('events of a service', () => {
   const recording = readRecordings('v1.13.3', 'healthy').find(({ argv }) => argv.join(' ').startsWith('service etcd'));
   const key = getPartRequestKey('serviceEvents', 'kubelet');
-  const events = reported(partValue({ part: 'serviceEvents', words: ['etcd'] }, recording?.stdout ?? ''));
+  const events = reported(partValue({ part: 'serviceEvents', args: ['etcd'] }, recording?.stdout ?? ''));
 
   it('are read once they are asked for', async () => {
     const app = await renderTab('services', {}, { state: degraded });

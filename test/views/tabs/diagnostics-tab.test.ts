@@ -65,7 +65,7 @@ it('several commands are a line each, to copy', () => {
     name: 'etcd-alarm',
     key: 'alarm',
     node: null,
-    gravity: 'bad',
+    severity: 'bad',
     text: 'etcd is full',
     next: 'Make room.',
     run: 'talosctl etcd defrag\ntalosctl etcd alarm disarm',

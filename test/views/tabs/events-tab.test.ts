@@ -3,7 +3,7 @@ import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 import { notTold, partValue, reported, sheetOf, sheetText, stale } from '../../helpers/tabs.tsx';
 
-const read = (stdout: string) => reported(partValue({ part: 'events', words: [] }, stdout));
+const read = (stdout: string) => reported(partValue({ part: 'events', args: [] }, stdout));
 
 /** What ryzen alone would have told. */
 function recorded(version: string): string {

@@ -5,7 +5,7 @@ const row = (text: string, depth = 0, words?: string): SheetRow => ({
   key: text,
   cells: [text],
   depth,
-  ...(words === undefined ? {} : { words }),
+  ...(words === undefined ? {} : { text: words }),
 });
 
 function sheetWith(rows: readonly SheetRow[]): Sheet {

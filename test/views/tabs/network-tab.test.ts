@@ -25,7 +25,7 @@ const textOf = (readings: Readings, network: Partial<TabChoices['network']> = {}
 /** Recorded without `--all`, which changes nothing of the table. */
 function recordedConnections(version: string): Readings {
   const stdout = readRecordings(version, 'healthy').find(({ argv }) => argv[0] === 'netstat')?.stdout ?? '';
-  return { [getPartRequestKey('connections')]: reported(partValue({ part: 'connections', words: [] }, stdout)) };
+  return { [getPartRequestKey('connections')]: reported(partValue({ part: 'connections', args: [] }, stdout)) };
 }
 
 describe.each(recordedVersions())('the network with talosctl %s', (version) => {

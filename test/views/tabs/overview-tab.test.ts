@@ -25,7 +25,7 @@ import {
 function recordedClock(version: string) {
   const stdout = readRecordings(version, 'healthy').find(({ argv }) => argv[0] === 'time')?.stdout ?? '';
   const own = stdout.split('\n').filter((line) => !/^192\.168\.1\.10[23]/.test(line));
-  return reported(partValue({ part: 'timeCheck', words: [] }, own.join('\n')));
+  return reported(partValue({ part: 'timeCheck', args: [] }, own.join('\n')));
 }
 
 describe.each(recordedVersions())('the overview with talosctl %s', (version) => {

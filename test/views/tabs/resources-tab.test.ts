@@ -26,7 +26,7 @@ const recorded = (version: string, choice: Partial<Choice>): Readings =>
 const textOf = (readings: Readings, choice: Partial<Choice>): string =>
   sheetText(sheetOf('resources', readings, { choices: choose(choice) }));
 
-const yaml = (text: string): unknown => partValue({ part: 'resource', words: ['x', 'y'] }, text);
+const yaml = (text: string): unknown => partValue({ part: 'resource', args: ['x', 'y'] }, text);
 
 describe.each(recordedVersions())('the resources of talosctl %s', (version) => {
   it('all types', () => {
@@ -206,7 +206,7 @@ describe('what is watched', () => {
     `${JSON.stringify({ event, metadata: { id, version: 2, updated: '2026-11-23T05:00:00Z' }, spec }, null, 4)}\n`;
   const watched = (stdout: string): Readings => ({
     [getPartRequestKey('resourceWatch', 'things')]: reported(
-      partValue({ part: 'resourceWatch', words: ['things'] }, stdout),
+      partValue({ part: 'resourceWatch', args: ['things'] }, stdout),
     ),
   });
   const choice = { type: 'things', isWatched: true };

@@ -75,7 +75,7 @@ export async function askForTarget(context: PlanningContext, choices: UpgradeCho
     }
     const target = answer.kind === 'other' ? parseTypedTarget(answer.text, upgrade.releases) : choices.target;
     if (!('problem' in target)) return { ...choices, target };
-    await dialogue.say([target.problem]);
+    await dialogue.print([target.problem]);
   }
 }
 

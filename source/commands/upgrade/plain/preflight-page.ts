@@ -74,16 +74,16 @@ function watchChecks(
 ): CheckWatcher {
   const { promise: known, resolve } = Promise.withResolvers<void>();
   let timer: NodeJS.Timeout | null = null;
-  const heartbeat = setInterval(() => void dialogue.say(preflightStatusLines(printed)), heartbeatIntervalMs);
+  const heartbeat = setInterval(() => void dialogue.print(preflightStatusLines(printed)), heartbeatIntervalMs);
   const deadline = setTimeout(() => {
-    void dialogue.say(['some requests timed out']);
+    void dialogue.print(['some requests timed out']);
     clearInterval(heartbeat);
     resolve();
   }, checksTimeoutMs);
   const printChanges = (): void => {
     timer = null;
     const plan = upgrade.plan(choices);
-    void dialogue.say(changedCheckLines(printed.plan, plan));
+    void dialogue.print(changedCheckLines(printed.plan, plan));
     printed.plan = plan;
     if (listPendingCheckTitles(plan).length > 0) return;
     clearTimeout(deadline);
@@ -130,7 +130,7 @@ async function confirmOverride(
 async function askWhichToOverride(context: PlanningContext, choices: UpgradeChoices): Promise<UpgradeChoices> {
   const open = listOverridableBlockers(context.upgrade.plan(choices));
   if (open.length === 0) {
-    await context.dialogue.say(['none of the findings can be overridden']);
+    await context.dialogue.print(['none of the findings can be overridden']);
     return choices;
   }
   const options = open.map(({ check, word, finding }) => createOption(`${check.title} on ${word}`, finding.reason));
@@ -152,7 +152,7 @@ export async function runPreflightPage(context: PlanningContext, given: UpgradeC
   const { dialogue, upgrade, refresh } = context;
   const printed: LastPrintedPlan = { plan: null };
   let choices = given;
-  await dialogue.say(['preflight: each check is printed when its result is known']);
+  await dialogue.print(['preflight: each check is printed when its result is known']);
   for (;;) {
     const { known, stop } = watchChecks(context, choices, printed);
     await known;
@@ -169,11 +169,11 @@ export async function runPreflightPage(context: PlanningContext, given: UpgradeC
     if (chosen === 1) {
       refresh();
       upgrade.refresh();
-      await dialogue.say(['refreshing']);
+      await dialogue.print(['refreshing']);
     }
     if (chosen !== 0) continue;
     const plan = upgrade.plan(choices);
     if (plan.verdict === 'ready') return { next: 'commands', choices };
-    await dialogue.say([`cannot continue: ${longVerdictLabel(plan).text}`]);
+    await dialogue.print([`cannot continue: ${longVerdictLabel(plan).text}`]);
   }
 }

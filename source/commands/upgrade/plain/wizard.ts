@@ -37,7 +37,7 @@ async function confirmAndStartRun(
   choices: UpgradeChoices,
 ): Promise<'begun' | 'preflight' | 'quit'> {
   const { dialogue, upgrade } = context;
-  await dialogue.say(plannedCommandLines(upgrade.plan(choices), upgrade.shown));
+  await dialogue.print(plannedCommandLines(upgrade.plan(choices), upgrade.shown));
   for (;;) {
     const chosen = await askForOption(context, 'commands', startNoticeLines, startMenuOptions);
     if (chosen === 1) return 'preflight';
@@ -45,7 +45,7 @@ async function confirmAndStartRun(
     const plan = upgrade.plan(choices);
     const refusal = plan.verdict === 'ready' ? upgrade.run.begin(choices) : longVerdictLabel(plan).text;
     if (refusal === null) return 'begun';
-    await dialogue.say([`the run was not started: ${refusal}`]);
+    await dialogue.print([`the run was not started: ${refusal}`]);
   }
 }
 
@@ -94,7 +94,7 @@ function nodeVersionLines({ cluster }: PlanningContext): readonly string[] {
 const maxPrintedNodes = 20;
 
 async function printNodeVersions(options: PlainWizardOptions): Promise<void> {
-  await options.dialogue.say(limitLines(nodeVersionLines(options), maxPrintedNodes));
+  await options.dialogue.print(limitLines(nodeVersionLines(options), maxPrintedNodes));
 }
 
 /** This leaves time for two requests to a node that does not respond. */
@@ -118,7 +118,7 @@ async function connectToCluster(options: PlainWizardOptions): Promise<UpgradeCho
   const { context, clusterName } = cluster.getState();
   const name = getLastValue(clusterName) ?? context;
   const unfinished = run.unfinished(name);
-  await dialogue.say([`connecting to ${name}`, ...(unfinished === null ? [] : [unfinished])]);
+  await dialogue.print([`connecting to ${name}`, ...(unfinished === null ? [] : [unfinished])]);
   dialogue.setStatusLines(() => [
     `still connecting to ${name}`,
     ...nodeVersionLines(options).slice(0, maxPrintedNodes),
@@ -153,7 +153,7 @@ export async function runPlainWizard(options: PlainWizardOptions): Promise<numbe
   const exitCode = await followRunToExitCode(upgrade, dialogue, now);
   const others = exitCode === exitCodes.healthy ? await getChoicesForRemainingNodes(options) : null;
   if (others === null) return exitCode;
-  await dialogue.say(['that run is over; now the nodes that you named']);
+  await dialogue.print(['that run is over; now the nodes that you named']);
   upgrade.run.dismiss();
   return planAndRun(options, others);
 }

@@ -4,7 +4,7 @@ import { formatClockTime } from '../../../views/format.ts';
 
 interface SubjectMessage {
   readonly name: string;
-  readonly words: string;
+  readonly text: string;
 }
 
 /** With more changes than this, short reasons are used, so that nodes with the same text can share a line. */
@@ -26,9 +26,9 @@ function describeCordonChange(before: HealthObservation, now: HealthObservation)
 /** One change may produce several messages, e.g. a new version and that the node is healthy again. */
 function describeChange({ before, now, since }: NoticedChange, isShort: boolean): readonly SubjectMessage[] {
   const start = ` since ${formatClockTime(since)}`;
-  if (!now) return before ? [{ name: before.name, words: `no longer listed${start}` }] : [];
+  if (!now) return before ? [{ name: before.name, text: `no longer listed${start}` }] : [];
   const { name, version } = now;
-  if (!before) return [{ name, words: describeHealth(now, start, isShort) }];
+  if (!before) return [{ name, text: describeHealth(now, start, isShort) }];
   const hasNewVersion = version !== null && before.version !== null && version !== before.version;
   const cordon = describeCordonChange(before, now);
   const others = [
@@ -36,17 +36,17 @@ function describeChange({ before, now, since }: NoticedChange, isShort: boolean)
     ...(cordon === null ? [] : [`${cordon}${start}`]),
   ];
   const words = before.healthKey !== now.healthKey ? [describeHealth(now, start, isShort), ...others] : others;
-  return words.map((text) => ({ name, words: text }));
+  return words.map((text) => ({ name, text }));
 }
 
 function mergeIdenticalMessages(lines: readonly SubjectMessage[]): readonly string[] {
-  const namesBy = Map.groupBy(lines, ({ words }) => words);
-  return [...namesBy].map(([words, own]) => {
+  const namesBy = Map.groupBy(lines, ({ text }) => text);
+  return [...namesBy].map(([text, own]) => {
     const names = joinFirst(
       own.map(({ name }) => name),
       maxNamesPerLine,
     );
-    return `${names}: ${words}`;
+    return `${names}: ${text}`;
   });
 }
 
@@ -61,6 +61,6 @@ export function unhealthyLines(observations: readonly HealthObservation[]): read
   const unhealthy = observations.filter(({ health }) => health !== 'healthy');
   const isShort = unhealthy.length > maxDetailedLines;
   return mergeIdenticalMessages(
-    unhealthy.map((observation) => ({ name: observation.name, words: describeHealth(observation, '', isShort) })),
+    unhealthy.map((observation) => ({ name: observation.name, text: describeHealth(observation, '', isShort) })),
   );
 }

@@ -27,7 +27,7 @@ const changeBatchWindowMs = 1000;
 /** Returns true once the nodes and their health are known. Other data is not awaited, as it is slow on large clusters. */
 function isHealthKnown(state: ClusterState): boolean {
   const isListed = state.members.status !== 'loading' && state.clusterName.status !== 'loading';
-  const isUnreachable = state.trouble !== null;
+  const isUnreachable = state.accessFailure !== null;
   if (state.isCheckingApi && !isUnreachable) return false;
   return (
     (isListed || isUnreachable) && [...selectHealthByKey(state).values()].every((observation) => observation !== null)

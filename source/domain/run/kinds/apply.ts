@@ -72,22 +72,22 @@ export const applyStepDefinition: StepKindDefinition<Extract<RunTask, { readonly
   canRetry: (turn) => !isAppliedExternally(turn),
   repairs: {
     reboot: {
-      does: ({ own }) =>
-        `drains and reboots it. It ${own.condition === 'staged' ? 'uses its new' : 'has its previous'} configuration after that.`,
+      does: ({ nodeState }) =>
+        `drains and reboots it. It ${nodeState.condition === 'staged' ? 'uses its new' : 'has its previous'} configuration after that.`,
     },
   },
   wording: { untouched: () => ['Untouched: the new configuration was not applied.'] },
 };
 
 /** True if a trial is waiting for static pods. The user may still keep it, as they may have been broken before. */
-export function isTrialWaitingForPods({ own: { before, seen, condition } }: CurrentStep): boolean {
+export function isTrialWaitingForPods({ nodeState: { before, observation, condition } }: CurrentStep): boolean {
   const { pods, to } = before?.configuration ?? {};
-  return condition === 'on its way' && pods !== undefined && seen?.configuration?.active === to;
+  return condition === 'on its way' && pods !== undefined && observation?.configuration?.active === to;
 }
 
 /** Somebody else has made the new configuration permanent, so it only has to be accepted. */
-export function isAppliedExternally({ own: { before, seen, condition } }: CurrentStep): boolean {
-  const { active, disk } = seen?.configuration ?? {};
+export function isAppliedExternally({ nodeState: { before, observation, condition } }: CurrentStep): boolean {
+  const { active, disk } = observation?.configuration ?? {};
   const desired = before?.configuration?.to;
   return condition === 'not as planned' && desired !== undefined && active === desired && disk === desired;
 }

@@ -16,7 +16,7 @@ import type {
 export interface CurrentStep {
   readonly task: RunTask;
   readonly node: RunPlanNode;
-  readonly own: RunNodeState;
+  readonly nodeState: RunNodeState;
 }
 
 /** This describes an action that is started on a node, mainly for use in messages. */
@@ -48,7 +48,7 @@ export interface ConditionHistory {
   /** This says what the last upgrade left on the disk. */
   readonly installed: InstallStatus;
   /** This is the last observation of the node. */
-  readonly seen: NodeObservation | null;
+  readonly observation: NodeObservation | null;
 }
 
 /** A repair finishes or undoes a step that has failed. */

@@ -81,8 +81,8 @@ export const rollbackStepDefinition: StepKindDefinition<PowerTaskOfKind<'rollbac
   purpose: 'boot its other installation',
   wanted: 'rolled back',
   wording: {
-    'rolled back': (node, { seen }) => [
-      `Rolled back: it ${describeRollbackResult(node.fromVersion, seen) ?? 'runs its other installation'}, verified.`,
+    'rolled back': (node, { observation }) => [
+      `Rolled back: it ${describeRollbackResult(node.fromVersion, observation) ?? 'runs its other installation'}, verified.`,
     ],
   },
 };

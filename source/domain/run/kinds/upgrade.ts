@@ -32,9 +32,9 @@ export const upgradeStepDefinition: StepKindDefinition = {
   takesDown: true,
   wanted: 'upgraded',
   needsPreparation: () => true,
-  judge({ node, own, before, step, now }) {
+  judge({ node, nodeState, before, step, now }) {
     const { action, end } = step;
-    const installed = action === 'reboot' ? own.installed : step.installed;
+    const installed = action === 'reboot' ? nodeState.installed : step.installed;
     const verdict = assessUpgrade(before, getExpectedSystem(node, action), now, { end, installed });
     return action === 'rollback' ? toRollbackVerdict(node, verdict, now) : verdict;
   },
@@ -229,20 +229,21 @@ function toRollbackVerdict(node: RunPlanNode, verdict: StepVerdict, now: NodeObs
   }
 }
 
-const isNewStillDefault = ({ node, own }: CurrentStep): boolean => getOtherBootVersion(own.seen) === node.toVersion;
+const isNewStillDefault = ({ node, nodeState }: CurrentStep): boolean =>
+  getOtherBootVersion(nodeState.observation) === node.toVersion;
 
 /** After an upgrade to the same version, only the schematic shows that the new installation runs. */
 const isSameVersionNewSchematic = (node: RunPlanNode, seen: NodeObservation | null): boolean =>
   node.fromVersion === node.toVersion && node.schematic !== null && seen?.schematic === node.schematic;
 
-const isRunningNewSchematic = ({ node, own }: CurrentStep): boolean =>
-  isSameVersionNewSchematic(node, own.seen) && own.before?.schematic !== node.schematic;
+const isRunningNewSchematic = ({ node, nodeState }: CurrentStep): boolean =>
+  isSameVersionNewSchematic(node, nodeState.observation) && nodeState.before?.schematic !== node.schematic;
 
 /** Whether the node already runs the new system, so that another upgrade would only reinstall it. */
 function isRunningNewSystem(turn: CurrentStep): boolean {
-  const { node, own } = turn;
-  const runsTarget = own.seen?.version === node.toVersion && node.fromVersion !== node.toVersion;
-  return (runsTarget || isRunningNewSchematic(turn)) && own.condition !== 'not as planned';
+  const { node, nodeState } = turn;
+  const runsTarget = nodeState.observation?.version === node.toVersion && node.fromVersion !== node.toVersion;
+  return (runsTarget || isRunningNewSchematic(turn)) && nodeState.condition !== 'not as planned';
 }
 
 /**
@@ -251,10 +252,11 @@ function isRunningNewSystem(turn: CurrentStep): boolean {
  */
 function canRollBack(state: RunState, turn: CurrentStep): boolean {
   if (isNewStillDefault(turn)) return true;
-  const { node, own } = turn;
+  const { node, nodeState } = turn;
   const runsNew =
-    (own.seen?.version === node.toVersion && node.fromVersion !== node.toVersion) || isRunningNewSchematic(turn);
-  return runsNew && own.condition !== 'rolled back' && (node.role === 'worker' || hasOldEtcdMember(state));
+    (nodeState.observation?.version === node.toVersion && node.fromVersion !== node.toVersion) ||
+    isRunningNewSchematic(turn);
+  return runsNew && nodeState.condition !== 'rolled back' && (node.role === 'worker' || hasOldEtcdMember(state));
 }
 
 /** If the etcd minor version changed, a rollback works only while another member still runs the old etcd. */

@@ -29,7 +29,7 @@ const urgentCodePattern = /SLOW_OP|FULL$|CLOCK_SKEW|TOO_FEW_OSDS/;
 
 const healthDetailRemedy = 'run `ceph health detail` in the Rook toolbox';
 
-function getCheckGravity({ code, severity }: CephHealthCheck, { isExternal }: CephCluster): DataDamage['gravity'] {
+function getCheckSeverity({ code, severity }: CephHealthCheck, { isExternal }: CephCluster): DataDamage['gravity'] {
   if (unavailableCodePattern.test(code)) return 'unavailable';
   // Degraded data in an external Ceph cluster is only a notice, because none of its copies are on these nodes.
   if (isExternal) return 'notice';
@@ -61,7 +61,7 @@ function listReportedDamages(context: CephClusterContext): readonly DataDamage[]
   if (checks.length === 0 && health !== 'HEALTH_OK' && !isExternal)
     return [buildDegradedDamage(context, health, `${title} reports ${health}`)];
   return checks.map((check) => {
-    const [extent, gravity] = [parseCheckExtent(check), getCheckGravity(check, cluster)];
+    const [extent, gravity] = [parseCheckExtent(check), getCheckSeverity(check, cluster)];
     const isUrgent = urgentCodePattern.test(check.code) || (gravity === 'notice' && check.severity === 'HEALTH_ERR');
     return {
       ...buildDegradedDamage(context, check.code, `${title} reports ${check.code}: ${check.message}`),

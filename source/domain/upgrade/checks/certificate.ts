@@ -34,7 +34,7 @@ function checkExpiry(input: PlanInput, draft: PlanDraft): readonly Finding[] {
       ? `the client certificate expires on ${formatUtcDateTime(notAfter)}, too soon to upgrade ${pluralize(targets, 'node')}`
       : diagnosis.text;
     return makeFinding(
-      isTooSoon || diagnosis.gravity === 'bad' ? 'blocked' : 'warning',
+      isTooSoon || diagnosis.severity === 'bad' ? 'blocked' : 'warning',
       reason,
       formatRemedyClause(diagnosis),
     );

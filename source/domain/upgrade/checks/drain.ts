@@ -184,7 +184,8 @@ function assessDrains(input: PlanInput, draft: PlanDraft): Omit<CheckDraft<'drai
   const { kubernetes } = input.survey.cluster;
   const report = getLastValue(kubernetes);
   const cause =
-    getLoadError(kubernetes)?.message ?? (kubernetes.status === 'loading' ? (input.trouble?.message ?? null) : null);
+    getLoadError(kubernetes)?.message ??
+    (kubernetes.status === 'loading' ? (input.accessFailure?.message ?? null) : null);
   if (cause !== null) return { passed: '', findings: warnKubernetesUnreachable(targets, cause) };
   if (!report) return { passed: '', findings: [], reading: 'pods and disruption budgets' };
   const pods = targets.reduce((sum, node) => sum + (report.evictable[getKubernetesNodeName(input, node)] ?? 0), 0);

@@ -11,7 +11,7 @@ export const healthCheck: UpgradeRule = (input, draft) => {
   const { health } = input.survey.cluster;
   const report = getLastValue(health);
   const errorMessage =
-    getLoadError(health)?.message ?? (health.status === 'loading' ? (input.trouble?.message ?? null) : null);
+    getLoadError(health)?.message ?? (health.status === 'loading' ? (input.accessFailure?.message ?? null) : null);
   const cordoned = new Set(filterNodesWithFinding(draft.nodes, 'cordon', input).map(({ address }) => address));
   const steps = report
     ? evaluateHealthSteps(

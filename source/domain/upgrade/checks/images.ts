@@ -98,7 +98,7 @@ function getImageFactResults(targets: readonly NodePlan[], input: PlanInput): No
 /** Checks that every node has an image that keeps its extensions and settings. */
 export const imagesCheck: UpgradeRule = (input, draft) => {
   const targets = getUpgradeTargets(draft).filter(({ image }) => image !== null);
-  const { told: reported, reading, unread } = getImageFactResults(targets, input);
+  const { responses: reported, reading, unread } = getImageFactResults(targets, input);
   // An image that is missing only because data is still being read is not a blocker.
   const known = reported.map(({ node }) => node);
   const all = pluralize(targets.length, 'node');
@@ -153,7 +153,7 @@ export const imagePulledCheck: UpgradeRule = (input, draft) => {
   const getSystemImages = (address: string): Loaded<readonly string[]> =>
     getNodeSurvey(input.survey, address).systemImages;
   const results = groupReadResults(unrequested, input, getSystemImages);
-  const missing = results.told
+  const missing = results.responses
     .filter(({ node, value }) => !value.includes(node.image?.image ?? ''))
     .map(({ node }) => node);
   const all = targets.length === 1 ? 'this node' : formatAllCount(targets.length, 'node');

@@ -73,7 +73,7 @@ function warnUnknownNodeObjects(nodes: readonly NodePlan[], input: PlanInput): r
 
 export const kubernetesCheck: UpgradeRule = (input, { nodes }) => {
   const {
-    told: reported,
+    responses: reported,
     reading,
     unread,
   } = groupReadResults(nodes, input, (address) => getKubernetesNodeFact(input, address));
@@ -128,7 +128,11 @@ function checkVersionsInRange(input: PlanInput, { from, to }: TalosUpgradeStep, 
 
 function warnUnknownVersions(input: PlanInput, { nodes }: PlanDraft): readonly Finding[] {
   const getFacts = createFactsLookup(input);
-  const { told: reported, reading } = groupReadResults(nodes, input, (address) => getFacts(address).kubernetesVersion);
+  const { responses: reported, reading } = groupReadResults(
+    nodes,
+    input,
+    (address) => getFacts(address).kubernetesVersion,
+  );
   const known = reported.filter(({ value }) => value !== null).map(({ node }) => node);
   const unknown = nodes.filter((node) => !known.includes(node) && !reading.includes(node));
   return createGroupFinding(unknown, (names) =>

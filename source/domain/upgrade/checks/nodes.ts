@@ -27,13 +27,13 @@ function checkImageKnown(input: PlanInput, node: NodeRecord): NodeOutcome {
 }
 
 export const nodesCheck: UpgradeRule = (input, draft) => {
-  const { nodes, trouble } = input;
+  const { nodes, accessFailure } = input;
   const id = 'nodes';
   const title = 'Nodes';
   const passed = nodes.length === 1 ? 'the only node responds' : `${formatAllCount(nodes.length, 'node')} respond`;
-  if (trouble !== null) {
+  if (accessFailure !== null) {
     return upgradeCheck(
-      { id, title, passed, findings: [makeFinding('blocked', trouble.message, trouble.hint)] },
+      { id, title, passed, findings: [makeFinding('blocked', accessFailure.message, accessFailure.hint)] },
       input,
     );
   }

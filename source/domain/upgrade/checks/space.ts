@@ -111,10 +111,10 @@ export const spaceCheck: UpgradeRule = (input, draft) => {
   const targets = getUpgradeTargets(draft);
   const space = groupReadResults(targets, input, (address) => getNodeSurvey(input.survey, address).ephemeral);
   const boot = groupReadResults(targets, input, (address) => getNodeSurvey(input.survey, address).bootVolumes);
-  const isUnreported = ({ node, value }: (typeof boot.told)[number]) =>
+  const isUnreported = ({ node, value }: (typeof boot.responses)[number]) =>
     value.length === 0 && isAtLeastMinor('1.8', node.from) === false;
-  const unreported = boot.told.filter(isUnreported).map(({ node }) => ({ node, reason: talosTooOldText }));
-  const reported = boot.told.filter((one) => !isUnreported(one));
+  const unreported = boot.responses.filter(isUnreported).map(({ node }) => ({ node, reason: talosTooOldText }));
+  const reported = boot.responses.filter((one) => !isUnreported(one));
   return upgradeCheck(
     {
       id: 'space',
@@ -122,7 +122,7 @@ export const spaceCheck: UpgradeRule = (input, draft) => {
       passed: 'enough on EPHEMERAL; not measured on the boot volume',
       isNeeded: targets.length > 0,
       findings: [
-        ...space.told.flatMap(({ node, value }) => checkEphemeralSpace(node, value)),
+        ...space.responses.flatMap(({ node, value }) => checkEphemeralSpace(node, value)),
         ...reported.flatMap(({ node, value }) => checkBootVolumeSize(node, value, input)),
         ...createUnreadWarnings('the free space', space.unread),
         ...createUnreadWarnings('the boot volume', [...unreported, ...boot.unread]),

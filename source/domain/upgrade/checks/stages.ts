@@ -95,7 +95,7 @@ export const otherUpgradeCheck: UpgradeRule = (input, draft) => {
   const getFacts = createFactsLookup(input);
   const statuses = groupReadResults(draft.nodes, input, (address) => getFacts(address).machineStatus);
   const responding = new Set(withoutSilentNodes(draft.nodes, input));
-  const findings = statuses.told.flatMap(({ node, value }) => {
+  const findings = statuses.responses.flatMap(({ node, value }) => {
     if (!responding.has(node)) return [];
     const record = input.nodes.find(({ address }) => address === node.address);
     // The `stages` check explains why the node is stuck.

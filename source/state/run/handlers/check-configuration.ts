@@ -38,7 +38,7 @@ const readTimeoutMs = 30_000;
 interface TrialBaseline {
   readonly types: readonly string[];
   readonly derived: readonly [DerivedValuesByPath, DerivedValuesByPath] | null;
-  readonly ailments: readonly string[];
+  readonly problems: readonly string[];
 }
 
 export interface ConfigurationChecks {
@@ -101,10 +101,10 @@ export function createConfigurationChecks(
       if (task.kind !== 'apply') throw new RangeError('no configuration is applied');
       report('generating the new configuration');
       const prepared = await configurations.prepare(task, node.address, signal);
-      if (!('standing' in prepared)) return toBlockedResult(`${node.name}: ${explainNotReady(prepared)}`);
+      if (!('status' in prepared)) return toBlockedResult(`${node.name}: ${explainNotReady(prepared)}`);
       const result = await runStepCheck(options, state, node, 'apply', report, signal);
       if (result.blocked.length > 0 || !result.found) return result;
-      const { change } = prepared.standing;
+      const { change } = prepared.status;
       changedPathsByAddress.set(node.address, change.differences.map(formatConfigLocation));
       const pods = task.upgrade ? [] : listAffectedStaticPods(change, node.role);
       const { blocked, warnings } = await checkPods(task.upgrade, pods, node, report, signal);
@@ -118,7 +118,7 @@ export function createConfigurationChecks(
       if (refusal !== null) return { ...result, blocked: [withUpgradeRemedy(`${node.name} refuses it: ${refusal}`)] };
       const problems = findNodeProblems(state, node, await observeRunNode(options, state, node, signal));
       const last = await readDerivedResources(options, types, node, via);
-      baselines.set(node.address, { types, derived: first && last && [first, last], ailments: problems });
+      baselines.set(node.address, { types, derived: first && last && [first, last], problems });
       const warned = { ...found, warnings: [...found.warnings, ...warnings] };
       return {
         ...result,
@@ -139,7 +139,7 @@ export function createConfigurationChecks(
       const via = { endpoint: command.endpoint, timeoutMs: readTimeoutMs, signal };
       const baseline = baselines.get(node.address);
       const changes = await findChangesSince(options, baseline, node, via);
-      const problems = findNodeProblems(state, node, observation).filter((one) => !baseline?.ailments.includes(one));
+      const problems = findNodeProblems(state, node, observation).filter((one) => !baseline?.problems.includes(one));
       const newProblems = [...new Set([...problems, ...(observation.lacks ?? [])])];
       // A Kubernetes upgrade does not ask the user: the check repeats until the node is healthy or the trial reverts.
       const isUserAsked = getKubeUpgrade(getTaskAt(state.plan, state.at)) === null;

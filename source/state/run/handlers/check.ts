@@ -40,7 +40,7 @@ async function readBootId(
   { address }: RunPlanNode,
   signal: AbortSignal,
 ): Promise<{ readonly id: string } | { readonly problem: string }> {
-  const result = await runWithTimeout(bootReadTimeoutMs, signal, () => feed.ask(address, client.readBootId));
+  const result = await runWithTimeout(bootReadTimeoutMs, signal, () => feed.request(address, client.readBootId));
   const id = result?.values.get(address);
   if (id !== undefined) return { id };
   return { problem: result?.errors.get(address)?.message ?? 'no response' };
@@ -53,7 +53,7 @@ async function readDefaultVersion(
   signal: AbortSignal,
 ): Promise<void> {
   const result = await runWithTimeout(bootReadTimeoutMs, signal, () =>
-    feed.ask(address, (node, via) => client.readSurvey('defaultVersion', [node], via)),
+    feed.request(address, (node, via) => client.readSurvey('defaultVersion', [node], via)),
   );
   if (signal.aborted) return;
   const results = new Map([[address, { value: result?.values.get(address) ?? null }]]);

@@ -89,7 +89,7 @@ async function evictAllPods(job: DrainJob, seconds: number, keepsUnmanaged: bool
     released: report ? listOperatorHeldPods(report, name) : [],
   };
   const end = await evictUntilEmpty({ ...options, limits }, target, notify, signal);
-  return end.kind === 'taken' ? null : `${node.name}: ${end.words}`;
+  return end.kind === 'taken' ? null : `${node.name}: ${end.text}`;
 }
 
 export async function drainRunNode(
@@ -99,7 +99,7 @@ export async function drainRunNode(
   progress: DrainCallbacks,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const isDrainedFirst = getCurrentStep(state)?.own.before?.isDrainedFirst === true;
+  const isDrainedFirst = getCurrentStep(state)?.nodeState.before?.isDrainedFirst === true;
   if (!isDrainedFirst && !shouldDrainForKubelet(state)) return null;
   const job = { ...progress, options, node, name: findKubernetesNodeName(options, node) ?? node.name, signal };
   const isByTalos = state.step !== null && isDrainedByTalos(state.step);

@@ -56,7 +56,7 @@ async function readMemberStatus(
   if (first === undefined) return null;
   const { values, errors } = await request(first);
   const status = values.get(address);
-  if (status || errors.get(address)?.answered || signal.aborted) return status ?? null;
+  if (status || errors.get(address)?.isFromNode || signal.aborted) return status ?? null;
   const retries = await Promise.all(others.slice(0, maxFallbackEndpoints).map(request));
   return retries.flatMap((reading) => reading.values.get(address) ?? [])[0] ?? null;
 }

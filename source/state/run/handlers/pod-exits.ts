@@ -22,7 +22,7 @@ async function readPartList<T>(
 }
 
 const readContainers = (options: PodReadOptions, address: string, signal: AbortSignal) =>
-  readPartList<Container>(options, { part: 'pods', words: [] }, address, signal);
+  readPartList<Container>(options, { part: 'pods', args: [] }, address, signal);
 
 /** Lists the containers that exist before a step, so that their exits are not blamed on the step. */
 export async function listExistingContainers(
@@ -48,20 +48,20 @@ export async function readPodExits(
   address: string,
   { pods, before }: { readonly pods: readonly StaticPod[]; readonly before: ReadonlySet<string> },
   signal: AbortSignal,
-): Promise<ReadonlyMap<string, { readonly words: string; readonly hasLog: boolean }>> {
+): Promise<ReadonlyMap<string, { readonly text: string; readonly hasLog: boolean }>> {
   const failed = pods.filter(({ lastExit }) => lastExit && lastExit.code !== 0 && !before.has(lastExit.container));
   const exits = new Map(
     failed.map((pod) => [
       pod.id,
-      { words: describeExit(getStaticPodName(pod), pod.lastExit?.code ?? null, null), hasLog: false },
+      { text: describeExit(getStaticPodName(pod), pod.lastExit?.code ?? null, null), hasLog: false },
     ]),
   );
   for (const { id, status } of await readContainers(options, address, signal)) {
     const pod = { id: id.split(':', 1)[0] ?? id };
     if (status !== 'CONTAINER_EXITED' || before.has(id) || !findPartForPod(pod)) continue;
-    const log = await readPartList<string>(options, { part: 'containerLogEnd', words: [id] }, address, signal);
+    const log = await readPartList<string>(options, { part: 'containerLogEnd', args: [id] }, address, signal);
     const code = failed.find((one) => one.id === pod.id)?.lastExit?.code ?? null;
-    exits.set(pod.id, { words: describeExit(getStaticPodName(pod), code, log.at(-1) ?? null), hasLog: log.length > 0 });
+    exits.set(pod.id, { text: describeExit(getStaticPodName(pod), code, log.at(-1) ?? null), hasLog: log.length > 0 });
   }
   return exits;
 }
@@ -72,6 +72,6 @@ export async function readKubeletFailure(
   address: string,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const line = (await readPartList<string>(options, { part: 'kubeletLog', words: [] }, address, signal)).at(-1);
+  const line = (await readPartList<string>(options, { part: 'kubeletLog', args: [] }, address, signal)).at(-1);
   return line === undefined ? null : describeExit('kubelet', null, line);
 }

@@ -55,19 +55,19 @@ interface NodeBaseline {
 
 interface PodWatchContext {
   readonly options: HandlerOptions;
-  readonly planes: ControlPlaneReader;
+  readonly controlPlanes: ControlPlaneReader;
   readonly node: RunPlanNode;
   readonly before: NodeBaseline | undefined;
-  readonly seen: NodeObservation;
+  readonly observation: NodeObservation;
   readonly signal: AbortSignal;
 }
 
 async function observeImageUpgrade(upgrade: KubernetesUpgrade, context: PodWatchContext): Promise<PodObservation> {
-  const { options, planes, node, before, seen: observation, signal } = context;
+  const { options, controlPlanes, node, before, observation, signal } = context;
   const { address, role } = node;
   const [pods, kubelet] = await Promise.all([
-    role === 'worker' ? [] : planes.readPods(address, signal),
-    options.feed.ask(address, (one, via) => options.client.readFact('kubernetesVersion', [one], via)),
+    role === 'worker' ? [] : controlPlanes.readPods(address, signal),
+    options.feed.request(address, (one, via) => options.client.readFact('kubernetesVersion', [one], via)),
   ]);
   // When going back to an older patch, an already broken API server is not awaited, because it is reverted last.
   const isRepairedLater =
@@ -76,7 +76,7 @@ async function observeImageUpgrade(upgrade: KubernetesUpgrade, context: PodWatch
     pods?.some((pod) => isPodOfPart(pod, 'kube-apiserver') && hasNewerImage(pod, upgrade.to));
   return {
     pods: (pods ?? []).filter((pod) => findPartForPod(pod) && !hasNewerImage(pod, upgrade.to)),
-    server: role === 'worker' || isRepairedLater ? null : await planes.readServer(address, pods, signal),
+    server: role === 'worker' || isRepairedLater ? null : await controlPlanes.readServer(address, pods, signal),
     lacks: [
       ...listUnmetUpgradeConditions(upgrade, { pods, kubelet: kubelet.values.get(address) }),
       ...(observation.servicesDown === null ? ['its services cannot be read'] : []),
@@ -91,26 +91,26 @@ async function observeChangedPods(
   { plan, nodes, at, step }: RunState,
   context: PodWatchContext,
 ): Promise<PodObservation | null> {
-  const { planes, node, signal } = context;
+  const { controlPlanes, node, signal } = context;
   const upgrade = getKubeUpgrade(getTaskAt(plan, at));
   if (upgrade?.part) return observeImageUpgrade(upgrade, context);
   const changed = nodes[at]?.before?.configuration?.pods;
   if (!changed || step?.action !== 'apply') return null;
-  const all = await planes.readPods(node.address, signal);
+  const all = await controlPlanes.readPods(node.address, signal);
   const pods = all?.filter((pod) => changed.includes(findPartForPod(pod) ? 'control plane' : 'own'));
-  const server = changed.includes('control plane') ? await planes.readServer(node.address, all, signal) : null;
+  const server = changed.includes('control plane') ? await controlPlanes.readServer(node.address, all, signal) : null;
   return { pods: pods ?? [], server, lacks: describeUnreadyPods(pods) };
 }
 
 const listPodProblems = ({ lacks, server }: PodObservation): readonly string[] =>
-  server?.kind === 'down' ? [...lacks, `its API server is not serving: ${server.why}`] : lacks;
+  server?.kind === 'down' ? [...lacks, `its API server is not serving: ${server.reason}`] : lacks;
 
 async function updateCauses(memory: StepWatchState, { pods }: PodObservation, context: PodWatchContext): Promise<void> {
-  const { options, node, before, seen: observation, signal } = context;
+  const { options, node, before, observation, signal } = context;
   if (options.now() - memory.causesAt < causeSearchIntervalMs) return;
   memory.causesAt = options.now();
   const exits = await readPodExits(options, node.address, { pods, before: before?.containers ?? new Set() }, signal);
-  for (const [pod, { words: text, hasLog }] of exits) {
+  for (const [pod, { text, hasLog }] of exits) {
     if (hasLog || !memory.causes.has(pod)) memory.causes.set(pod, text);
   }
   const isKubeletDown = observation.servicesDown?.includes('kubelet');
@@ -139,7 +139,7 @@ async function findUnmetTrialConditions(
   return { lacks, ...(memory.causes.size > 0 && { causes: [...memory.causes.values()] }) };
 }
 
-export function createPodWatch(options: HandlerOptions, planes: ControlPlaneReader): PodWatch {
+export function createPodWatch(options: HandlerOptions, controlPlanes: ControlPlaneReader): PodWatch {
   const baselines = new Map<string, NodeBaseline>();
   let last: StepWatchState | null = null;
 
@@ -152,7 +152,7 @@ export function createPodWatch(options: HandlerOptions, planes: ControlPlaneRead
 
   return {
     async noteBefore({ address }, server, signal) {
-      const pods = (await planes.readPods(address, signal)) ?? [];
+      const pods = (await controlPlanes.readPods(address, signal)) ?? [];
       const containers = await listExistingContainers(options, address, pods, signal);
       baselines.set(address, { containers, wasServing: server !== undefined && server.kind !== 'down' });
       // The state is cleared because tickets start again with each run.
@@ -160,7 +160,7 @@ export function createPodWatch(options: HandlerOptions, planes: ControlPlaneRead
     },
     async complete(state, node, observation, signal) {
       const memory = getMemory(state);
-      const context = { options, planes, node, before: baselines.get(node.address), seen: observation, signal };
+      const context = { options, controlPlanes, node, before: baselines.get(node.address), observation, signal };
       const observed = observation.answers ? await observeChangedPods(state, context) : null;
       // An aborted observation is dropped, so that it does not reset the time for which the pods were healthy.
       if (signal.aborted) return observation;

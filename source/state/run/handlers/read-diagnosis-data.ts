@@ -20,7 +20,7 @@ export async function readNodeForDiagnosis(
   const read = (parts: readonly PartName[], before?: Parameters<typeof readTabs>[3]) =>
     readTabs(
       [node],
-      parts.map((part) => ({ part, words: [] })),
+      parts.map((part) => ({ part, args: [] })),
       { client, readFromNodes: feed.readFromNodes, signal, now },
       before,
     );

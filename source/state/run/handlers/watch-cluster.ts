@@ -63,8 +63,8 @@ const debounceMs = 250;
 const reconnectGraceMs = 30_000;
 
 /** This is expected if the run reboots the only endpoint, and then says nothing about the health of the other nodes. */
-function isClusterUnreachable({ nodes, trouble }: ClusterState): boolean {
-  return trouble !== null || selectNodes(nodes).every(({ contact }) => contact.state !== 'answering');
+function isClusterUnreachable({ nodes, accessFailure }: ClusterState): boolean {
+  return accessFailure !== null || selectNodes(nodes).every(({ contact }) => contact.state !== 'answering');
 }
 
 /** Returns the node that the run is working on, or null. Changes on that node are never disturbances. */
@@ -86,7 +86,7 @@ function listNodesTakenOffline({ plan, nodes }: RunState): readonly string[] {
 /** Lists a node's boot markers from before and after each of its steps. */
 function listRunBootMarkers({ plan, nodes }: RunState, address: string): readonly (string | null)[] {
   const own = nodes.filter((_, index) => plan.nodes[index]?.address === address);
-  return own.flatMap(({ before, seen }) => [before?.bootMarker ?? null, seen?.bootMarker ?? null]);
+  return own.flatMap(({ before, observation }) => [before?.bootMarker ?? null, observation?.bootMarker ?? null]);
 }
 
 /**

@@ -100,7 +100,7 @@ export function createWorkloadWatch(
 
   return {
     async note(run, node, found, signal) {
-      const { starts = 0, before } = getCurrentStep(run)?.own ?? {};
+      const { starts = 0, before } = getCurrentStep(run)?.nodeState ?? {};
       const earlier = starts > 0 ? before?.workloads : undefined;
       const [reading, diagnosed] = await Promise.all([
         readWorkloads(node, undefined, signal),
@@ -121,22 +121,22 @@ export function createWorkloadWatch(
       return { ...found, before: { ...found.before, workloads }, warnings: [...found.warnings, ...warnings] };
     },
     async complete(run, node, observation, signal) {
-      const { task, own } = getCurrentStep(run) ?? {};
-      const noted = own?.before?.workloads;
-      if (!own?.before || !noted) return observation;
+      const { task, nodeState } = getCurrentStep(run) ?? {};
+      const baseline = nodeState?.before?.workloads;
+      if (!nodeState?.before || !baseline) return observation;
       const step = `${run.step?.ticket} ${observation.bootId}`;
       const timer = last.step === step ? last.timer : initialWorkloadTimer;
-      if (!observation.answers || hasRebooted(own.before, observation) !== true) {
+      if (!observation.answers || hasRebooted(nodeState.before, observation) !== true) {
         last = { step, timer: initialWorkloadTimer };
         return observation;
       }
-      const reading = await readWorkloads(node, noted, signal);
+      const reading = await readWorkloads(node, baseline, signal);
       // An aborted observation is dropped, so that it does not reset the time for which the pods were healthy.
       if (signal.aborted) return observation;
       const [at, steadyMs, isReconfigured] = [options.now(), options.steadyMs, task?.kind === 'apply'];
-      const assessed = assessWorkloads({ noted, reading, isReconfigured, node: observation, at, steadyMs }, timer);
+      const assessed = assessWorkloads({ baseline, reading, isReconfigured, node: observation, at, steadyMs }, timer);
       last = { step, timer: assessed.timer };
-      const report = await withFaults(node, noted, assessed, signal);
+      const report = await withFaults(node, baseline, assessed, signal);
       return signal.aborted ? observation : { ...observation, workloads: report };
     },
     async regressions(run, signal) {

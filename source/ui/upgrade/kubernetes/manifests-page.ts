@@ -50,7 +50,7 @@ function statusLines(screen: Screen, columns: number): readonly Line[] {
   if (question) return answerHintLines(question, getPageViewState(screen, 'manifests').field !== null, columns);
   if (work) {
     const elapsed = formatDuration(Math.max(0, screen.now() - work.since));
-    return wrapHanging(` ${statusGlyphs.reading} `, `${work.words} · ${elapsed}`, columns, 'reading');
+    return wrapHanging(` ${statusGlyphs.reading} `, `${work.text} · ${elapsed}`, columns, 'reading');
   }
   if (end === null) return wrapHanging(' ', `Press ${keyLabel('refresh', 'r')} to check the manifests.`, columns);
   const isComplete = end === 'updated' || end === 'current';

@@ -93,7 +93,7 @@ export function progressOf(state: RunState, patch: Partial<RunProgress> = {}): R
     meanwhile: [],
     alsoLeft: [],
     report: null,
-    trouble: null,
+    problem: null,
     ...patch,
   };
 }
@@ -108,7 +108,7 @@ export function followed(state: RunState, patch: Partial<FollowedStep> = {}): Fo
   return {
     ticket: state.step?.ticket ?? -1,
     address: getCurrentStep(state)?.node.address ?? '',
-    told: {
+    reported: {
       generation: 'client-driven',
       steps: [],
       evictions: [],

@@ -128,8 +128,8 @@ describe('the age of a status', () => {
   it('must be refreshed by each cluster after a node was down', () => {
     const first = cephCluster();
     const { marks } = findOutdatedStatuses(storageOf([...first, second(minutesAgo(1))]), new Map());
-    const { obstacles } = findOutdatedStatuses(storageOf([...first, second(minutesAgo(0))]), marks);
-    expect(obstacles.map(({ message }) => message)).toEqual([
+    const { blockers } = findOutdatedStatuses(storageOf([...first, second(minutesAgo(0))]), marks);
+    expect(blockers.map(({ message }) => message)).toEqual([
       'waiting for Ceph rook-ceph/rook-ceph to refresh its status',
     ]);
   });

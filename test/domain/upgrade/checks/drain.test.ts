@@ -124,7 +124,7 @@ it('is being read until the API has answered, unless nothing can be read at all'
     check(
       { kubernetes: loadingState },
       {},
-      makeInput({ trouble: { kind: 'talosctl-missing', message: 'talosctl is missing', hint: null } }),
+      makeInput({ accessFailure: { kind: 'talosctl-missing', message: 'talosctl is missing', hint: null } }),
     ).status,
   ).toBe('warning');
 });

@@ -96,21 +96,21 @@ describe('unknown is never passed', () => {
   it.each([
     {
       health: failedWith('exit 1'),
-      trouble: null,
+      accessFailure: null,
       expected: 'talosctl health has no result: exit 1',
     },
     {
       health: loadingState,
-      trouble: { kind: 'talosctl-missing', message: 'talosctl is missing', hint: null } as const,
+      accessFailure: { kind: 'talosctl-missing', message: 'talosctl is missing', hint: null } as const,
       expected: 'talosctl health has no result: talosctl is missing',
     },
     {
       health: ok({ steps: [], isOver: true, problem: null }),
-      trouble: null,
+      accessFailure: null,
       expected: 'talosctl health: it printed nothing',
     },
-  ])('$expected', ({ health, trouble, expected }) => {
-    const input = makeInput({ survey: surveyWith({}, { health }), trouble });
+  ])('$expected', ({ health, accessFailure, expected }) => {
+    const input = makeInput({ survey: surveyWith({}, { health }), accessFailure });
     expect(said(healthCheck(input, makeDraft(input)))).toEqual(['warning', `warning: ${expected}`]);
   });
 

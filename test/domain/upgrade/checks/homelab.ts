@@ -58,7 +58,7 @@ export function makeInput(rest: Partial<PlanInput> = {}): PlanInput {
     certificateNotAfter: readAt + 300 * 86_400_000,
     readOnly: false,
     production: false,
-    trouble: null,
+    accessFailure: null,
     survey: surveyWith(),
     releases: {
       date: '2026-08-31',

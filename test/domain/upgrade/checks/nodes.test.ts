@@ -103,7 +103,7 @@ describe('nodes', () => {
     const nodes = controlPlanes(3).map((node) => ({ ...node, contact: failingContact(4) }));
     const check = nodesCheck({
       nodes,
-      trouble: {
+      accessFailure: {
         kind: 'talosctl-missing',
         message: 'talosctl cannot be started: ENOENT',
         hint: 'install talosctl',

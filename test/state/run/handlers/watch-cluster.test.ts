@@ -67,7 +67,7 @@ function startWatch(phase: RunPhase = 'checking', task: RunTask = { kind: 'upgra
     },
     /** Its step was between these boots. */
     rebooted(index: number, from: string, to: string) {
-      const was = { before: { ...before, bootMarker: from }, seen: { ...unchanged, bootMarker: to } };
+      const was = { before: { ...before, bootMarker: from }, observation: { ...unchanged, bootMarker: to } };
       const nodes = state.nodes.map((own, at) => (at === index ? { ...own, ...was } : own));
       state = { ...state, nodes };
     },
