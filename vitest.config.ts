@@ -23,6 +23,21 @@ const shared = {
 /** What draws: Ink is loaded for it, which takes longer than most other tests. */
 const drawn = ['test/ui/**/*.test.{ts,tsx}', 'test/views/**/*.test.{ts,tsx}', 'test/helpers/**/*.test.{ts,tsx}'];
 
+const screens = {
+  ...shared,
+  // Otherwise Ink starts three programs for every frame to find out how large the terminal is.
+  env: { ...shared.env, COLUMNS: '80', LINES: '24' },
+  isolate: false,
+  setupFiles: ['test/helpers/ink-for-commonjs.ts', 'test/helpers/no-owner-stacks.ts', 'test/helpers/plain-commands.ts'],
+};
+
+/** These draw hundreds of frames, so they are left to `test:e2e`. */
+const slowScreens = [
+  'test/ui/**/frames.test.tsx',
+  'test/ui/log-screen.test.tsx',
+  'test/ui/{actions/actions,power/power,run/run,upgrade/wizard}.test.tsx',
+];
+
 /**
  * Left to `test:e2e`, so that the tests one runs all day take less than three minutes: what waits for supervisors and calls of
  * talosctl that are real processes, and what lets a cluster live for long in simulated time.
@@ -97,21 +112,8 @@ export default defineConfig({
           include: withOwnModules,
         },
       },
-      {
-        test: {
-          ...shared,
-          // Else Ink starts three programs for every frame to find out how large the terminal is.
-          env: { ...shared.env, COLUMNS: '80', LINES: '24' },
-          name: 'screens',
-          include: drawn,
-          isolate: false,
-          setupFiles: [
-            'test/helpers/ink-for-commonjs.ts',
-            'test/helpers/no-owner-stacks.ts',
-            'test/helpers/plain-commands.ts',
-          ],
-        },
-      },
+      { test: { ...screens, name: 'screens', include: drawn, exclude: slowScreens } },
+      { test: { ...screens, name: 'slow screens', include: slowScreens } },
       {
         test: {
           ...shared,
