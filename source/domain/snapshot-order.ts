@@ -1,3 +1,5 @@
+import { minuteMs } from './duration.ts';
+
 export interface DatedSnapshot {
   readonly file: string;
   /** The time is in ms since the epoch, by the clock of the computer that saved the snapshot. */
@@ -7,7 +9,7 @@ export interface DatedSnapshot {
 }
 
 /** The clocks of two computers that save to one directory may differ by this much. */
-const maxClockSkewMs = 5 * 60_000;
+const maxClockSkewMs = 5 * minuteMs;
 
 /** A date in the future means that a clock was or is wrong. */
 export const isDatedInFuture = ({ at }: Pick<DatedSnapshot, 'at'>, now: number): boolean => at > now + maxClockSkewMs;

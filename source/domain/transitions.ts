@@ -1,4 +1,5 @@
 import { formatTimeSince, parseBootTime } from './age.ts';
+import { minuteMs } from './duration.ts';
 import { describeServiceProblem, isServiceDown } from './health.ts';
 import { getLastValue } from './loaded.ts';
 import type { NodeRecord, TalosService } from './node.ts';
@@ -11,7 +12,7 @@ export function isTransitionalStage(stage: string): boolean {
 }
 
 /** A boot takes at most this long, unless something is wrong. */
-export const maxBootDurationMs = 5 * 60_000;
+export const maxBootDurationMs = 5 * minuteMs;
 
 export const stuckBootRemedy = 'waiting does not help; fix the cause, or continue if this is the fix';
 

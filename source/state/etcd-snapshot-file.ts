@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream, mkdirSync } from 'node:fs';
 import { type FileHandle, link, open, rename, rm, stat } from 'node:fs/promises';
 import path from 'node:path';
+import { minuteMs } from '../domain/duration.ts';
 import type { RunSnapshot } from '../domain/run/types.ts';
 import { pathExistsSync, syncFolder } from '../run-step/durable-files.ts';
 import type { Reading, RequestOptions } from '../talosctl/reading.ts';
@@ -9,7 +10,7 @@ import type { SavedSnapshot, SnapshotInfo } from '../talosctl/run-client.ts';
 import { explainError } from '../text/file-text.ts';
 import { type DatabaseIntegrity, inspectEtcdDatabase } from './etcd-database.ts';
 
-const snapshotTimeoutMs = 10 * 60_000;
+const snapshotTimeoutMs = 10 * minuteMs;
 
 /** etcd appends the SHA-256 of the database, so that a snapshot can be verified before a restore. */
 const checksumBytes = 32;

@@ -7,14 +7,13 @@ import {
   type InspectTarget,
 } from '../../domain/health/types.ts';
 import { exitCodes } from '../../text/errors.ts';
+import { statusGlyphs } from '../../views/check-text.ts';
 import { formatJson } from '../shared/print.ts';
 
 const glyphByHealthState: Readonly<Record<HealthCheckState, string>> = {
-  passed: '✔',
-  warning: '▲',
-  'not allowed': '–',
-  reading: '…',
-  failed: '✖',
+  ...statusGlyphs,
+  'not allowed': statusGlyphs.skipped,
+  failed: statusGlyphs.blocked,
 };
 
 const stateColumnWidth = 'not allowed'.length;

@@ -1,4 +1,5 @@
 import { formatTimeSince } from '../age.ts';
+import { minuteMs } from '../duration.ts';
 import { type EtcdMemberCondition, findEtcdMemberId } from '../etcd.ts';
 import { getLastValue } from '../loaded.ts';
 import { failureThreshold, type NodeRecord, nodeName } from '../node.ts';
@@ -136,7 +137,7 @@ function findLiveMemberBlockers(member: EtcdMemberCondition, node: NodeRecord | 
 }
 
 /** A booting machine can be unresponsive for this long, although most need less. */
-const maxBootDurationMs = 15 * 60_000;
+const maxBootDurationMs = 15 * minuteMs;
 
 /** A node that stopped responding recently may still come back. */
 function listRecentOutageWarnings(node: NodeRecord | null, now: number): readonly string[] {

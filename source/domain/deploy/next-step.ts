@@ -1,3 +1,4 @@
+import { minuteMs } from '../duration.ts';
 import type { InsecureProbeResult } from '../machine.ts';
 import type { NodeRole } from '../node.ts';
 
@@ -21,7 +22,7 @@ export type MachineDeployState =
 /** A machine stays in maintenance mode for a moment after it receives its configuration. */
 const maintenanceGraceMs = 60_000;
 /** Installation takes a few minutes, or longer on a slow connection. */
-const installTimeoutMs = 15 * 60_000;
+const installTimeoutMs = 15 * minuteMs;
 
 /**
  * @param configuredForMs - the time since talos-tui sent the configuration, or null if it has not

@@ -1,4 +1,5 @@
 import { describeCertificateExpiry } from '../age.ts';
+import { dayMs } from '../duration.ts';
 import type { Failure } from '../failure.ts';
 import { isClientSideFailure } from '../health.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
@@ -15,7 +16,7 @@ export interface ClusterAccessState {
 }
 
 /** An expiry within this time is a warning. A later one is only a notice. */
-const expiryWarningMs = 7 * 24 * 3_600_000;
+const expiryWarningMs = 7 * dayMs;
 
 const clusterFindingFields = { node: null, opens: { tab: 'overview' } } as const;
 

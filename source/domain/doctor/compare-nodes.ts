@@ -1,5 +1,6 @@
 import { toCanonicalHost } from '../address.ts';
 import { formatNameList } from '../count-text.ts';
+import { minuteMs } from '../duration.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import { parseLogLine } from '../logs/line.ts';
 import { isUnresponsive, nodeName } from '../node.ts';
@@ -46,7 +47,7 @@ const buildSettingFinding = (
 });
 
 /** A failure that is older than this is over, because Talos retries at least once a minute. */
-const maxFailureAgeMs = 3 * 60_000;
+const maxFailureAgeMs = 3 * minuteMs;
 
 /** Returns the node's latest log line about a recent failed request to this endpoint. */
 function findFailedRequestLine({ node, now, getDetail }: DiagnosedNode, endpoint: string): string | undefined {

@@ -1,4 +1,5 @@
 import { toCanonicalHost } from '../address.ts';
+import { minuteMs } from '../duration.ts';
 import { getLastValue } from '../loaded.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { toLocalClock } from './finding.ts';
@@ -76,7 +77,7 @@ function classifyPeerError({ message, error }: EtcdLogEntry): EtcdPeerError['kin
 }
 
 /** A peer error older than this counts as resolved, because etcd repeats it every few seconds while it lasts. */
-const maxPeerErrorAgeMs = 5 * 60_000;
+const maxPeerErrorAgeMs = 5 * minuteMs;
 
 /** Lists recent peer errors, oldest first, except for peers that have reconnected since. */
 export function listCurrentPeerErrors(diagnosed: DiagnosedNode): readonly EtcdPeerError[] {

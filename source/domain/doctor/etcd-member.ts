@@ -1,6 +1,7 @@
 import { getEtcdService, isAwaitingBootstrap, isEtcdWaitingToJoin } from '../bootstrap.ts';
 import { talosctlLine } from '../command-line.ts';
 import { formatNameList } from '../count-text.ts';
+import { minuteMs } from '../duration.ts';
 import { type EtcdSummary, getFreshEtcdStatus } from '../etcd.ts';
 import type { EtcdMemberView } from '../etcd-members.ts';
 import { etcdNotAllowedMessage, isCorruptEverywhere } from '../etcd-text.ts';
@@ -15,7 +16,7 @@ import { getWaitingServiceRemedy } from './service-waits.ts';
 import { tryAgainRemedy } from './unexplained.ts';
 
 /** A learner normally catches up within this time. If it takes longer, something prevents it from joining. */
-const joinTimeoutMs = 5 * 60_000;
+const joinTimeoutMs = 5 * minuteMs;
 
 export const isWithinJoinTimeout = ({ since }: DoctorFinding, now: number): boolean =>
   since == null || now - since <= joinTimeoutMs;
@@ -28,7 +29,7 @@ function getPreparingSince({ node }: DiagnosedNode): number | null {
 }
 
 /** An etcd that has data starts within this time. */
-const etcdStartTimeoutMs = 2 * 60_000;
+const etcdStartTimeoutMs = 2 * minuteMs;
 
 /** Reports a cluster in which no control plane has etcd data, so each one waits for the others. */
 export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): DoctorCheck {

@@ -1,9 +1,10 @@
+import { minuteMs } from '../duration.ts';
 import { type DiagnosedNode, seesLeader } from './diagnosed-node.ts';
 import { type EtcdLogEntry, getEtcdLogEntries, listCurrentPeerErrors } from './etcd-log.ts';
 import { buildNodeCheck, type DoctorCheck, type Findings } from './finding.ts';
 
 /** etcd counts as slow only after repeated pauses. Single ones are normal, e.g. during a snapshot or defragmentation. */
-const slowThresholds = { tookMs: 500, pauses: 5, withinMs: 10 * 60_000 };
+const slowThresholds = { tookMs: 500, pauses: 5, withinMs: 10 * minuteMs };
 
 const msByDurationUnit: Readonly<Record<string, number>> = { µs: 0.001, ms: 1, s: 1000, m: 60_000 };
 

@@ -1,3 +1,4 @@
+import { minuteMs } from '../duration.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import type { NodeFinding } from './finding.ts';
 import { buildDiskEvidence, createDiskResolver, formatDiskLabel, type IdentifiedDisk } from './kernel-devices.ts';
@@ -117,7 +118,7 @@ interface DiskVerdict extends Pick<NodeFinding, 'name' | 'text' | 'next'> {
 }
 
 /** Errors this close to a file system shutdown are part of the same fault. */
-const sameFaultWindowMs = 10 * 60_000;
+const sameFaultWindowMs = 10 * minuteMs;
 
 /** Detects failures that last until the disk is mounted again. */
 function assessLastingFailure(

@@ -1,3 +1,4 @@
+import { hourMs, minuteMs } from '../duration.ts';
 import { getLastValue } from '../loaded.ts';
 import type { LogLevel } from '../logs/level.ts';
 import { parseLogLine } from '../logs/line.ts';
@@ -49,7 +50,7 @@ export function filterLastMinutes<T extends KernelMessage>(
   minutes: number,
   { node, now }: Pick<DiagnosedNode, 'node' | 'now'>,
 ): readonly T[] {
-  const from = now + node.clockDifferenceMs - minutes * 60_000;
+  const from = now + node.clockDifferenceMs - minutes * minuteMs;
   return messages.filter(({ at }) => at >= from);
 }
 
@@ -64,7 +65,7 @@ export function listKernelMessagesBefore(
   return parseKernelMessages(lines ?? []).filter((one) => one.at <= end && end - one.at < withinMs);
 }
 
-const episodeGapMs = 6 * 3_600_000;
+const episodeGapMs = 6 * hourMs;
 
 /** Returns the messages since the last long gap, so that an incident last month does not set the start time. */
 export function getLatestEpisode(messages: readonly KernelMessage[]): readonly KernelMessage[] {

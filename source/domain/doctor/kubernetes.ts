@@ -1,6 +1,7 @@
 import { toCanonicalHost } from '../address.ts';
 import { kubectlLine, talosTuiLine } from '../command-line.ts';
 import { pluralize } from '../count-text.ts';
+import { minuteMs } from '../duration.ts';
 import type { FindingName } from '../finding-kinds.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import { getLastList, getLastValue, getLoadError, type Loaded } from '../loaded.ts';
@@ -266,7 +267,7 @@ const podEventRules: readonly (readonly [
 const validNamespacePattern = /^[a-z\d-]+$/;
 
 /** A controller retries within 17 minutes, so an event that has not recurred for longer is resolved. */
-const maxEventAgeMs = 20 * 60_000;
+const maxEventAgeMs = 20 * minuteMs;
 
 /** Returns one finding for each namespace and reason. */
 export function checkPodStartFailures(

@@ -1,3 +1,4 @@
+import { minuteMs } from '../duration.ts';
 import type { FindingName } from '../finding-kinds.ts';
 import { countServices, describeServiceProblem, formatLastEvent, hasServiceFailed, isServiceDown } from '../health.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
@@ -215,7 +216,7 @@ function findFlappingService(service: TalosService, machine: NodeContext): Findi
     name: 'service',
     key: `service:${id}`,
     // Three failures may be just a few minutes of heavy load, so a warning needs more of them over a longer time.
-    severity: flaps.times.length >= 5 && flaps.lastsMs >= 15 * 60_000 ? 'warning' : 'notice',
+    severity: flaps.times.length >= 5 && flaps.lastsMs >= 15 * minuteMs ? 'warning' : 'notice',
     text: `${id} is healthy now, but keeps failing its health check`,
     next: `Check its log, and the load on the node's CPU, memory and disk${id === 'etcd' ? ', and the network between the members' : ''}.`,
     opens: { log: id },

@@ -1,4 +1,5 @@
 import { andMore } from '../count-text.ts';
+import { minuteMs } from '../duration.ts';
 import type { Failure } from '../failure.ts';
 import type { PastChange } from '../history.ts';
 import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
@@ -10,7 +11,7 @@ import { createCheck, type DoctorCheck, type DoctorFinding, type Findings } from
 import { isDownForRestart } from './history.ts';
 
 /** A drained node is expected to restart within this time. */
-const maxDrainDurationMs = 30 * 60_000;
+const maxDrainDurationMs = 30 * minuteMs;
 
 /** Checks whether talos-tui just drained the node, or the node is restarting as planned or has just booted. */
 function isInMaintenance(diagnosed: DiagnosedNode, changes: readonly PastChange[]): boolean {

@@ -1,4 +1,5 @@
 import { talosctlLine } from '../command-line.ts';
+import { minuteMs } from '../duration.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import { parseLogLine } from '../logs/line.ts';
 import { isAtLeastMinor } from '../minor-versions.ts';
@@ -94,7 +95,7 @@ function getRemedy({ node }: NodeContext, stage: string, task: OpenTask | null):
 }
 
 /** An orderly shutdown takes a few minutes at most. */
-const shutdownTimeoutMs = 10 * 60_000;
+const shutdownTimeoutMs = 10 * minuteMs;
 
 /** Reports a shutdown that has stopped making progress, usually because a volume cannot be unmounted. */
 export function findStuckShutdown(machine: NodeContext): NodeFinding | null {

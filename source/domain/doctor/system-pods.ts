@@ -1,3 +1,4 @@
+import { minuteMs } from '../duration.ts';
 import { getKubernetesName } from '../kubernetes-nodes.ts';
 import { getLastList, getLastValue, type Loaded } from '../loaded.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
@@ -39,7 +40,7 @@ export const isNodeLevelPod = ({ pod, isDaemon }: PodWarning): boolean =>
 export const getWorkloadName = (id: string): string =>
   id.replace(/^.*\//, '').replace(/(?:-[^aeiouy-]{5,10})?-[a-z\d]{5}$/, '');
 
-export const podStartTimeoutMs = 5 * 60_000;
+export const podStartTimeoutMs = 5 * minuteMs;
 
 interface FailingPod {
   readonly pod: PodFailure;

@@ -1,6 +1,6 @@
 import { joinFirst } from '../count-text.ts';
 import { getShortHostname } from '../drift/match-nodes.ts';
-import { dayMs } from '../duration.ts';
+import { dayMs, minuteMs } from '../duration.ts';
 import { maxRaftLagEntries } from '../etcd.ts';
 import { type EtcdMemberView, pickMemberToQuery } from '../etcd-members.ts';
 import { getKubernetesName } from '../kubernetes-nodes.ts';
@@ -112,7 +112,7 @@ export function listSupersededSaves(all: readonly BackupFile[], now: number): re
   return saves.filter(({ at, revision }) => at <= since && revision <= highest).map(({ file }) => file);
 }
 
-const maxSnapshotDurationMs = 60 * 60_000;
+const maxSnapshotDurationMs = 60 * minuteMs;
 
 /** Lists the unfinished files left behind by snapshot jobs that were killed. */
 export const listAbandonedSnapshots = (

@@ -1,3 +1,4 @@
+import { minuteMs } from '../duration.ts';
 import { formatLastEvent, formatServiceState, isServiceDown } from '../health.ts';
 import { getLastValue } from '../loaded.ts';
 import type { NodeRecord, TalosService } from '../node.ts';
@@ -204,7 +205,7 @@ export function findRegressions(
 }
 
 /** The timeout is generous because a GPU plugin or a new image can take minutes to become ready. */
-export const workloadStartTimeoutMs = 5 * 60_000;
+export const workloadStartTimeoutMs = 5 * minuteMs;
 
 /** This state is carried between observations of a rebooted node. Times are in ms since the epoch. */
 export interface WorkloadTimer {

@@ -1,3 +1,4 @@
+import { minuteMs } from '../duration.ts';
 import { type BootLog, type KernelLogLine, splitKernelLogByBoot } from './boot-log.ts';
 import type { MemoryKill, PastBoot } from './types.ts';
 
@@ -27,7 +28,7 @@ const shutdownSequencePattern = /^(reboot|shutdown|reset|upgrade|stageUpgrade) s
  * Talos may refuse a request, so a request counts only if the machine goes down within this time. The limit allows for
  * an upgrade, which pulls its image first.
  */
-const maxRequestAgeMs = 15 * 60_000;
+const maxRequestAgeMs = 15 * minuteMs;
 
 const isWithinMaxRequestAge = (from: number | null, to: number | null): boolean =>
   from === null || to === null || to - from <= maxRequestAgeMs;

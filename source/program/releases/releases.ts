@@ -1,4 +1,5 @@
 import path from 'node:path';
+import { minuteMs } from '../../domain/duration.ts';
 import { publicFactoryHost } from '../../domain/image-reference.ts';
 import { builtInReleases, extendReleases, type ReleaseTable } from '../../domain/releases.ts';
 import { createReleaseSource, type ReleaseSource } from '../../state/releases/release-source.ts';
@@ -66,7 +67,7 @@ export function getReleaseCatalogue(setup: ReleasesSetup): ReleaseCatalogue {
   return releases;
 }
 
-const refreshIntervalMs = 15 * 60_000;
+const refreshIntervalMs = 15 * minuteMs;
 
 /** Refreshes the release lists when allowed and due. After a failure they keep their old date. Returns a stop function. */
 export function startReleaseRefresh(setup: ReleasesSetup): () => void {

@@ -1,4 +1,5 @@
 import pLimit from 'p-limit';
+import { minuteMs } from '../../domain/duration.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { RecordedHistory } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
@@ -23,7 +24,7 @@ import {
 
 /** The number is limited because the nodes share the connection to the registry. */
 const maxConcurrentPulls = 8;
-const pullTimeoutMs = 15 * 60_000;
+const pullTimeoutMs = 15 * minuteMs;
 
 /** `images` maps each node's address to the image that it should pull. */
 type ImagePuller = (

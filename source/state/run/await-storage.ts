@@ -1,3 +1,4 @@
+import { minuteMs } from '../../domain/duration.ts';
 import { evaluateStorageWait, listHealedBlockers, type StorageReadResult } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunEvent, RunState } from '../../domain/run/types.ts';
@@ -36,7 +37,7 @@ async function waitForHealthyStorage(context: EffectContext, ticket: number, sig
   // This adds up the pauses instead of using the clock, so that a suspended computer does not time out.
   let stalledMs = 0;
   notify('checking the storage');
-  while (stalledMs < stallTimeoutMinutes * 60_000 && !signal.aborted) {
+  while (stalledMs < stallTimeoutMinutes * minuteMs && !signal.aborted) {
     const storage = await readRunStorage(context, signal);
     if (signal.aborted) break;
     const { awaited, marks: next } = evaluateStorageWait(context.state(), storage, marks);

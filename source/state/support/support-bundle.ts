@@ -1,6 +1,7 @@
 import { chmod, open, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { createStore } from 'zustand/vanilla';
+import { minuteMs } from '../../domain/duration.ts';
 import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import { makePrivateFolderSync, pathExistsSync, syncFolder } from '../../run-step/durable-files.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
@@ -38,7 +39,7 @@ async function readEncryptedPayloadSize(path: string): Promise<number | null> {
   }
 }
 
-const collectTimeoutMs = 10 * 60_000;
+const collectTimeoutMs = 10 * minuteMs;
 
 /** Since this version, talosctl encrypts bundles for Sidero Labs by default. */
 const firstEncryptingVersion = '1.14';

@@ -1,3 +1,4 @@
+import { minuteMs } from '../../duration.ts';
 import { matchesLabelSelector } from '../../label-selector.ts';
 import type { DataDamage } from '../types.ts';
 import type { CephCluster } from './ceph-objects.ts';
@@ -74,7 +75,7 @@ function listReportedDamages(context: CephClusterContext): readonly DataDamage[]
 }
 
 /** The status may be this much overdue, because the Rook operator needs time to restart on another node. */
-const operatorRestartMs = 3 * 60_000;
+const operatorRestartMs = 3 * minuteMs;
 
 /** Only the running operator writes the status, so it freezes while the operator is down. */
 function explainOutdatedStatus({ id, checkedAt, intervalMs }: CephCluster, now: number): string | null {

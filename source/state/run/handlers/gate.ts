@@ -1,3 +1,4 @@
+import { minuteMs } from '../../../domain/duration.ts';
 import type { RunPlan, RunPlanNode } from '../../../domain/run/types.ts';
 import type { GateResult } from '../../../run-step/run-gate.ts';
 import { explainErrorMessage } from '../../../text/file-text.ts';
@@ -6,7 +7,7 @@ import { abortableDelay } from '../../pause.ts';
 import type { HandlerOptions, StatusReporter } from '../effect-handlers.ts';
 import { abortedMessage } from './read.ts';
 
-const attemptTimeoutMs = 10 * 60_000;
+const attemptTimeoutMs = 10 * minuteMs;
 const retryDelayMs = 15_000;
 /** The command's last line of output is truncated to this many characters. */
 const maxOutputLength = 200;

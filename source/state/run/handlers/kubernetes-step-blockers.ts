@@ -1,4 +1,5 @@
 import { talosctlLine } from '../../../domain/command-line.ts';
+import { minuteMs } from '../../../domain/duration.ts';
 import { isServiceDown } from '../../../domain/health.ts';
 import { getLastValue, loadingState } from '../../../domain/loaded.ts';
 import { getKubernetesVersion } from '../../../domain/node-facts.ts';
@@ -14,7 +15,7 @@ import { compareVersions } from '../../../domain/versions.ts';
 import { parseConfigDocuments } from '../../../talosctl/parse/configuration-documents.ts';
 import type { HandlerOptions, StatusReporter } from '../effect-handlers.ts';
 
-const imagePullTimeoutMs = 15 * 60_000;
+const imagePullTimeoutMs = 15 * minuteMs;
 
 /** Reports an unhealthy kubelet, which could not start anything new. An unknown state does not block. */
 function findKubeletBlockers(
