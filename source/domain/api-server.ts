@@ -1,5 +1,5 @@
 import type { EtcdSummary } from './etcd.ts';
-import { getLastValue, getLoadError, type Loaded } from './loaded.ts';
+import { getLastValue, type Loaded } from './loaded.ts';
 import { type ApiServerProblem, getNodeRole, type NodeRecord } from './node.ts';
 
 /** Returns null while the machine is starting or going down, because its stage already explains that. */
@@ -24,10 +24,8 @@ export function describeApiServerProblem(problem: ApiServerProblem): readonly [s
  * Checks the last read of the Node objects. Many firewalls let only the Talos API through, so a timeout proves
  * nothing, and a refusal only counts if an earlier read succeeded.
  */
-export function hasApiEndpointFailed(list: Loaded<unknown>): boolean {
-  const kind = getLoadError(list)?.kind;
-  return kind === 'unavailable' || (kind === 'refused' && list.status === 'stale');
-}
+export const hasApiEndpointFailed = (list: Loaded<unknown>): boolean =>
+  list.status === 'stale' && list.error.kind === 'refused';
 
 export const noApiServerMessage = 'the Kubernetes API is down: no API server is serving';
 

@@ -45,7 +45,8 @@ describe.concurrent('a node that reboots', () => {
     await terminal.waitFor(/intel .*✖ not responding /);
     terminal.write('\x1b');
     await terminal.waitFor(noRouteLinePattern);
-    await terminal.waitFor(/ ✖ 1 unhealthy$/m);
+    // It has announced its reboot, so the doctor finds no problem yet either.
+    await terminal.waitFor(/ ✖ 1 starting$/m);
     await terminal.waitFor(/ ✖ no response from 192\.168\.1\.102; trying again$/m);
     reboot.isBack();
     // Its boot falls between two tries.

@@ -34,7 +34,7 @@ import { selectEtcd, selectNodes } from '../../source/state/selectors.ts';
 import { headerTexts } from '../../source/ui/format/header.ts';
 import { doctorReport } from '../../source/views/doctor.ts';
 import { diagnosticsTab } from '../../source/views/tabs/diagnostics-tab.ts';
-import { clusterOf } from '../helpers/cluster.ts';
+import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { addresses, doctorInput } from '../helpers/doctor.ts';
 import { ago, every, iso } from '../helpers/doctor-findings.ts';
 import { etcdStatusOf, type FactOverrides, failingContact, homelabNode, ok, readAt } from '../helpers/nodes.ts';
@@ -353,6 +353,13 @@ describe('the header and the exit code of the doctor', () => {
     const lost = examined({}, { kubernetesNodes: withError(ok([]), error, readAt) });
     lost.stop();
     expect(verdicts({ ...lost, cluster: lost.live.getState() })).toEqual(expected);
+  });
+
+  it('do not blame the endpoint in the live view for a kubeconfig that could not be fetched', () => {
+    const error = { ...noStatus.error, kind: 'unavailable' } as const;
+    expect(selectClusterVerdict(clusterOf(homelabNodes, { kubernetesNodes: { ...noStatus, error } })).health).toBe(
+      'healthy',
+    );
   });
 
   it('agree on storage that cannot be read', () => {

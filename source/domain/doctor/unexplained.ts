@@ -114,8 +114,9 @@ function findApiOutage(
     return { ...common, severity: 'bad', text: noApiServerMessage, next };
   }
   const error = getLoadError(machines);
-  // If the endpoint has never responded here, its refusal counts only once the doctor has made its own request.
-  const hasFailed = hasApiEndpointFailed(machines) || (error?.kind === 'refused' && warnings.status !== 'loading');
+  // A failure that may be on this side, or may be brief, counts only once the doctor has made its own request.
+  const isSuspect = error?.kind === 'refused' || error?.kind === 'unavailable';
+  const hasFailed = hasApiEndpointFailed(machines) || (isSuspect && warnings.status !== 'loading');
   if (!error || !hasFailed || controlPlanes.every(isUnresponsive)) return [];
   return [
     {

@@ -111,14 +111,13 @@ it('finds a worker that comes back with another address, by the list of Kubernet
 });
 
 it.each([
-  ['unavailable', 2],
-  ['refused', 1],
-  ['timeout', 1],
-] as const)('after a first request that fails as %s, there are %i within a minute', async (kind, count) => {
+  ['refused', 3],
+  ['timeout', 2],
+] as const)('after a later request that fails as %s, there have been %i a minute after it', async (kind, count) => {
   start(() => {
-    if (asked === 1) throw new AppError(kind, 'no list');
+    if (asked === 2) throw new AppError(kind, 'no list');
     return machines;
   });
-  await pass(60);
+  await pass(11 * 60 + 10);
   expect(asked).toBe(count);
 });
