@@ -34,7 +34,8 @@ const screens = {
 /** These draw hundreds of frames, so they are left to `test:e2e`. */
 const slowScreens = [
   'test/ui/**/frames.test.tsx',
-  'test/ui/log-screen.test.tsx',
+  'test/ui/{log-screen,panes}.test.tsx',
+  'test/ui/{drift/drift-page,etcd/etcd-page,palette/palette,tabs/resources}.test.tsx',
   'test/ui/{actions/actions,power/power,run/run,upgrade/wizard}.test.tsx',
 ];
 
@@ -45,10 +46,11 @@ const slowScreens = [
 const slow = [
   'test/commands/recovery/guided-restore.test.ts',
   'test/domain/command-line.test.ts',
+  'test/domain/recovery/*-properties.test.ts',
   'test/run-step/**/*.test.ts',
   'test/simulator/deploy-process.test.ts',
   'test/simulator/upgrade-process.test.ts',
-  'test/state/idle.test.ts',
+  'test/state/{idle,feed,partial-answers}.test.ts',
   'test/state/run/lock.test.ts',
   'test/state/run/real-steps.test.ts',
   'test/simulator/practice.test.ts',
