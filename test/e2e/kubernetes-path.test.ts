@@ -33,14 +33,14 @@ async function nextStage({ state, feed }: WholeLab): Promise<UpgradeStage | unde
   return planUpgradeStages(goal, running, builtInReleases)[0];
 }
 
-it('Kubernetes goes up three minors with the Talos upgrades in between, and one API server at most is down', async () => {
+it('Kubernetes goes up three minors with the Talos upgrades in between, and one API server at most is down', async (context) => {
   const versions = { talosVersion: 'v1.12.12', kubernetesVersion: 'v1.34.1' };
   const worker = createFleetScenario(4, 0).nodes.slice(-1);
   const nodes = [...createHomelabScenario(0).nodes, ...worker].map((node) => ({ ...node, ...versions }));
   const lab = await openWholeLab({ nodes });
   const servers = await startApiServers(() => ({ world: lab.runner.world(), token: '', record: () => {} }));
   onTestFinished(servers.stop);
-  const asked = askServers(Object.values(servers.urls), 1000);
+  const asked = askServers(Object.values(servers.urls), 1000, context);
   const done: string[] = [];
   for (let stage = await nextStage(lab); stage; stage = await nextStage(lab)) {
     const { kind, to } = stage;

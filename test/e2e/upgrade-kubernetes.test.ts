@@ -30,7 +30,7 @@ function outagesSince(begun: number, { practice: { directory } }: RunPractice): 
   return moments.filter((names, index) => names !== '' && names !== moments[index - 1]);
 }
 
-it.concurrent('every API server is upgraded after one confirmation, and a killed run asks again', async () => {
+it.concurrent('every API server is upgraded after one confirmation, and a killed run asks again', async (context) => {
   // The command is about the whole cluster, whatever the live view is limited to.
   const lab = await openRunPractice({ pace: 0.1, config: { nodes: ['192.168.1.101'] } });
   const plan = await lab.run('upgrade-k8s', '--to', '1.36', '--dry-run', '--json');
@@ -44,7 +44,7 @@ it.concurrent('every API server is upgraded after one confirmation, and a killed
 
   // Once a second at the pace of this cluster.
   const servers = readFileSync(join(lab.practice.directory, 'api-servers.json'), 'utf8');
-  const asked = askServers(Object.values(JSON.parse(servers) as Record<string, string>), 100);
+  const asked = askServers(Object.values(JSON.parse(servers) as Record<string, string>), 100, context);
   const begun = Date.now();
   const terminal = lab.open(['upgrade-k8s', '--to', '1.35']);
   const question = /Type (\w+) to apply its new configuration/;

@@ -1,5 +1,5 @@
 import { Agent, get } from 'node:http';
-import { onTestFinished } from 'vitest';
+import type { TestContext } from 'vitest';
 
 /** What somebody saw who asked every API server again and again. */
 export interface Asked {
@@ -19,8 +19,11 @@ const isUp = (url: string, agent: Agent): Promise<boolean> =>
     request.on('error', () => resolve(false));
   });
 
-/** Asks them until the test ends, each over its own connection, knowing nothing of the cluster. */
-export function askServers(urls: readonly string[], everyMs: number): Asked {
+/**
+ * Asks them until the test ends, each over its own connection, knowing nothing of the cluster. It needs the test's
+ * context, because the global hook may belong to a concurrent test, whose end would cut the requests in flight.
+ */
+export function askServers(urls: readonly string[], everyMs: number, { onTestFinished }: TestContext): Asked {
   const agent = new Agent({ keepAlive: true });
   const seen: Asked = { max: 0, down: 0 };
   let isAsking = false;
