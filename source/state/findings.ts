@@ -151,7 +151,8 @@ export function selectExcuse(state: ClusterState): { kind: 'starting' | 'muted';
   if (waiting.length > 0) return { kind: 'starting', count: waiting.length };
   const isLoading =
     state.isCheckingApi || selectEtcd(state).isPending || selectNodes(state.nodes).some(isAwaitingResponse);
-  return muted.length === 0 || isLoading ? null : { kind: 'muted', count: muted.length };
+  // A starting machine may look healthy while its etcd member is still joining, which no mute excuses.
+  return muted.length === 0 || starting.length > 0 || isLoading ? null : { kind: 'muted', count: muted.length };
 }
 
 /** A cluster with a starting machine is not healthy yet, so that scripts can wait for it. */

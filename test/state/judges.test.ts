@@ -333,6 +333,19 @@ describe('the header and the exit code of the doctor', () => {
     expect(verdicts(now)).toEqual(['▲ 2 degraded', 1]);
   });
 
+  it('do not let a muted problem excuse a member that is still joining etcd', () => {
+    const joining: Fault = {
+      kind: null,
+      facts: (name) => ({
+        ...status({ ready: true, bootMarker: iso(1) })(name),
+        etcdStatus: { ...etcdStatusOf(name), learner: true },
+      }),
+    };
+    const now = examined({ intel: extension, m1mac: joining }, { muted: ['extension'] });
+    expect(selectProblems(now.cluster)).toEqual([]);
+    expect(selectClusterVerdict(now.cluster).health).toBe('degraded');
+  });
+
   it('call a starting machine no problem, although the cluster is not healthy yet', () => {
     const now = onIntel(status({ stage: 'booting', bootMarker: iso(1) }));
     expect(verdicts(now)).toEqual(['▲ 1 starting', 0]);
