@@ -1,7 +1,7 @@
 import { toCanonicalHost } from './address.ts';
 import { getEtcdService, hasNoEtcdYet, isEtcdWaitingToJoin } from './bootstrap.ts';
 import { type EtcdMember, type EtcdSummary, findEtcdMemberId, getEtcdMemberName, getFreshEtcdStatus } from './etcd.ts';
-import { getLastValue, isNotAllowed, type Loaded } from './loaded.ts';
+import { getLastList, getLastValue, isNotAllowed, type Loaded } from './loaded.ts';
 import { type EtcdAlarm, type EtcdStatus, failureThreshold, getNodeRole, type NodeRecord, nodeName } from './node.ts';
 
 /** `not known` means that there is no evidence either way, or that the view of etcd is incomplete. */
@@ -164,7 +164,7 @@ export function buildMemberViews(
   listed: Loaded<readonly EtcdMember[]>,
   summary: EtcdSummary,
 ): readonly EtcdMemberView[] {
-  const members = getLastValue(listed) ?? [];
+  const members = getLastList(listed);
   const statuses = nodes.map(getFreshEtcdStatus).filter((status) => status !== null);
   const context: MemberContext = { summary, members, maxRaftIndex: Math.max(0, ...statuses.map(getRaftIndex)) };
   const views = new Map<string, EtcdMemberView>();

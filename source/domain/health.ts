@@ -1,7 +1,7 @@
 import { describeApiServerProblem, getApiServerProblem } from './api-server.ts';
 import { describeClockSkew } from './clocks.ts';
 import type { Failure, FailureKind } from './failure.ts';
-import { getLastValue, getLoadError, isNotAllowed } from './loaded.ts';
+import { getLastList, getLastValue, getLoadError, isNotAllowed } from './loaded.ts';
 import type { NodeRecord, TalosService } from './node.ts';
 import { isUnresponsive } from './node.ts';
 
@@ -116,7 +116,7 @@ const isCoveredByServices = (reason: string, down: readonly TalosService[]): boo
 /** Lists everything that the live view shows to be wrong with a responding machine. All assessments use it. */
 export function listSymptoms(node: NodeRecord): readonly NodeSymptom[] {
   const status = getLastValue(node.facts.machineStatus);
-  const down = (getLastValue(node.facts.services) ?? []).filter(isServiceDown);
+  const down = getLastList(node.facts.services).filter(isServiceDown);
   const unmet = status && !status.ready ? status.unmetConditions : [];
   const conditions = unmet.filter(({ name, reason }) => name !== 'services' || !isCoveredByServices(reason, down));
   const clock = describeClockSkew(node);

@@ -1,7 +1,7 @@
 import { formatTimeSince, parseBootTime } from './age.ts';
 import { minuteMs } from './duration.ts';
 import { describeServiceProblem, isServiceDown } from './health.ts';
-import { getLastValue } from './loaded.ts';
+import { getLastList, getLastValue } from './loaded.ts';
 import type { NodeRecord, TalosService } from './node.ts';
 
 /** In these stages a machine is changing its state, regardless of who started the change. */
@@ -28,7 +28,7 @@ export function getBootTime({ facts, clockDifferenceMs }: NodeRecord): number | 
   if (status === null) return null;
   const at = parseBootTime(status.bootMarker);
   if (at !== null) return at - clockDifferenceMs;
-  const changes = (getLastValue(facts.services) ?? []).flatMap(({ changedAt }) => changedAt ?? []);
+  const changes = getLastList(facts.services).flatMap(({ changedAt }) => changedAt ?? []);
   return changes.length === 0 ? null : Math.min(...changes);
 }
 
@@ -40,7 +40,7 @@ export function explainStuckBoot(node: NodeRecord, now: number): string | null {
   const status = getLastValue(node.facts.machineStatus);
   const since = getBootTime(node);
   if (status?.stage !== 'booting' || since === null || now - since < maxBootDurationMs) return null;
-  const down = (getLastValue(node.facts.services) ?? []).filter(isServiceDown);
+  const down = getLastList(node.facts.services).filter(isServiceDown);
   const cause = down.find((service) => !isWaitingForService(service)) ?? down[0];
   const conditions = status.unmetConditions.map(({ reason }) => reason).join(', ');
   const detail = cause ? describeServiceProblem(cause) : conditions;

@@ -9,7 +9,7 @@ import { isAwaitingResponse } from '../domain/doctor/unexplained.ts';
 import { getImpliedHealth } from '../domain/finding-kinds.ts';
 import { describeUnknownStorage, listUnavailableData } from '../domain/health/storage-checks.ts';
 import { getWorstHealth, type HealthVerdict } from '../domain/health.ts';
-import { getLastValue, type Loaded, loadingState } from '../domain/loaded.ts';
+import { getLastList, type Loaded, loadingState } from '../domain/loaded.ts';
 import type { NodeRecord } from '../domain/node.ts';
 import { listUnreadStorage } from '../domain/storage/blockers.ts';
 import type { DataDamage } from '../domain/storage/types.ts';
@@ -32,7 +32,7 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
   const etcd = selectEtcd(cluster);
   // If two Node objects have the same address, the first one wins.
   const objects = new Map(
-    (getLastValue(cluster.kubernetesNodes) ?? [])
+    getLastList(cluster.kubernetesNodes)
       .toReversed()
       .flatMap((one) => one.addresses.map((address) => [toCanonicalHost(address), one] as const)),
   );
@@ -50,7 +50,7 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
     certificateNotAfter: cluster.certificateNotAfter,
     diagnosedNodes,
     etcd,
-    etcdMembers: getLastValue(cluster.etcdMembers) ?? [],
+    etcdMembers: getLastList(cluster.etcdMembers),
     machines: cluster.kubernetesNodes,
     warnings: loadingState,
     storage: cluster.storage ?? loadingState,
@@ -143,7 +143,7 @@ export const selectOtherHealthReasons = (state: ClusterState): readonly string[]
 ];
 
 /** Says why machines look unhealthy although the doctor finds no problem: they are starting, or it is muted. */
-export function selectExcuse(state: ClusterState): { kind: 'starting' | 'muted'; count: number } | null {
+export const selectExcuse = memoize((state: ClusterState): { kind: 'starting' | 'muted'; count: number } | null => {
   const { health } = selectMachinesVerdict(state);
   if (health === 'healthy' || health === 'unknown' || selectProblems(state).length > 0) return null;
   const { starting, muted } = selectLiveDiagnosis(state);
@@ -153,7 +153,7 @@ export function selectExcuse(state: ClusterState): { kind: 'starting' | 'muted';
     state.isCheckingApi || selectEtcd(state).isPending || selectNodes(state.nodes).some(isAwaitingResponse);
   // A starting machine may look healthy while its etcd member is still joining, which no mute excuses.
   return muted.length === 0 || starting.length > 0 || isLoading ? null : { kind: 'muted', count: muted.length };
-}
+});
 
 /** A cluster with a starting machine is not healthy yet, so that scripts can wait for it. */
 export const selectClusterVerdict = memoize((state: ClusterState): HealthVerdict => {

@@ -8,7 +8,7 @@ import { assessCluster } from '../domain/health/cluster.ts';
 import type { HealthVerdict } from '../domain/health.ts';
 import { assessNode } from '../domain/health.ts';
 import { explainIncompleteList, explainUncertainList } from '../domain/incomplete-list.ts';
-import { getLastValue, getLoadError, type Loaded, loadingState, withError } from '../domain/loaded.ts';
+import { getLastList, getLastValue, getLoadError, type Loaded, loadingState, withError } from '../domain/loaded.ts';
 import { type DiskMeter, emptyMeters, getNodeMeters } from '../domain/meters/meters.ts';
 import { type NodeRecord, nodeName } from '../domain/node.ts';
 import { isNonNodeEndpoint } from '../domain/own-endpoint.ts';
@@ -132,7 +132,7 @@ export const selectUncertainListReason = (state: ClusterState): string | null =>
 
 /** An endpoint IP address that belongs to none of the cluster's machines is presumably a virtual IP. */
 export const selectIsVirtualEndpoint: (state: ClusterState) => boolean = memoize(({ endpoint, members, nodes }) => {
-  const listed = getLastValue(members) ?? [];
+  const listed = getLastList(members);
   if (endpoint === null || listed.length === 0) return false;
   return isNonNodeEndpoint(endpoint, selectNodes(nodes), listed);
 });

@@ -1,4 +1,4 @@
-type Environment = Readonly<Record<string, string | undefined>>;
+import type { EnvironmentVariables } from './theme.ts';
 
 /** This is DA2. GNU screen responds with the terminal type 83 ("S"), and tmux with 84 ("T"). */
 const terminalTypeQuery = '\x1b[>c';
@@ -12,10 +12,10 @@ export function recordTerminalType(type: string): void {
 }
 
 /** tmux often sets TERM to "screen", and SSH passes on neither TMUX nor STY. */
-export const getTerminalTypeQuery = ({ TERM = '', TMUX, STY }: Environment): string =>
+export const getTerminalTypeQuery = ({ TERM = '', TMUX, STY }: EnvironmentVariables): string =>
   TERM.startsWith('screen') && !TMUX && !STY ? terminalTypeQuery : '';
 
-export function detectMultiplexer({ TERM = '', TMUX, STY }: Environment): 'tmux' | 'screen' | null {
+export function detectMultiplexer({ TERM = '', TMUX, STY }: EnvironmentVariables): 'tmux' | 'screen' | null {
   if (TMUX || TERM.startsWith('tmux') || reportedType === tmuxTerminalType) return 'tmux';
   return STY || TERM.startsWith('screen') ? 'screen' : null;
 }

@@ -1,8 +1,7 @@
 import { sanitizeLine } from '../text/sanitize.ts';
 import { isBasicConsole, wrapForGnuScreen } from './clipboard.ts';
 import { detectMultiplexer } from './multiplexer.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
+import type { EnvironmentVariables } from './theme.ts';
 
 /** Terminals differ in which of these escape sequences they support for desktop notifications. */
 type NotificationProtocol = 'osc9' | 'osc777' | 'osc99';
@@ -11,7 +10,7 @@ type NotificationProtocol = 'osc9' | 'osc777' | 'osc99';
  * Most terminals support OSC 777, but iTerm2 and Zed only OSC 9. kitty's OSC 99 can be limited to an unfocused window.
  * Other variables are checked too, because tmux and ssh hide the terminal in TERM.
  */
-function detectProtocol(environment: Environment): NotificationProtocol {
+function detectProtocol(environment: EnvironmentVariables): NotificationProtocol {
   const { TERM, KITTY_WINDOW_ID, TERM_PROGRAM = '', LC_TERMINAL, ITERM_SESSION_ID, ZED_TERM } = environment;
   if (TERM === 'xterm-kitty' || KITTY_WINDOW_ID) return 'osc99';
   const isOsc9 = /^(?:iTerm|zed)/i.test(TERM_PROGRAM) || LC_TERMINAL === 'iTerm2';
@@ -39,7 +38,7 @@ const wrapForTmux = (sequence: string): string => `\x1bPtmux;${sequence.replaceA
 export function buildNotificationSequence(
   text: string,
   requested: NotificationProtocol | 'auto',
-  environment: Environment,
+  environment: EnvironmentVariables,
 ): string | null {
   if (isBasicConsole(environment.TERM ?? '')) return null;
   const sequence = buildProtocolSequence(

@@ -1,5 +1,5 @@
 import { hasServiceFailed } from '../health.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import { getNodeRole, type NodeRecord, nodeName, type TalosService } from '../node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { ServiceVerb } from '../service-verbs.ts';
@@ -67,7 +67,7 @@ function describeServiceEffects(name: string, service: string, verb: ServiceVerb
 }
 
 function listServiceWarnings(name: string, service: string, node: NodeRecord): readonly string[] {
-  const current = (getLastValue(node.facts.services) ?? []).find(({ id }) => id === service);
+  const current = getLastList(node.facts.services).find(({ id }) => id === service);
   const isFailing = current !== undefined && (hasServiceFailed(current) || current.health === 'Fail');
   const stage = getLastValue(node.facts.machineStatus)?.stage;
   return [

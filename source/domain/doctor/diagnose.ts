@@ -2,7 +2,7 @@ import type { EtcdMember, EtcdSummary } from '../etcd.ts';
 import { type FindingName, isApplicationFinding, isProblemFinding } from '../finding-kinds.ts';
 import type { PastChange } from '../history.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
-import { getLastValue, type Loaded } from '../loaded.ts';
+import { getLastList, type Loaded } from '../loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
 import { listUnreadStorage } from '../storage/blockers.ts';
 import type { StorageReading } from '../storage/types.ts';
@@ -116,7 +116,7 @@ function getIndirectEvidence({ object, member, etcd }: DiagnosedNode): NonNullab
 
 function runKubernetesChecks(cluster: DiagnosedCluster): readonly DoctorCheck[] {
   const { diagnosedNodes, machines, warnings, changes, now, stops } = cluster;
-  const [objects, events] = [getLastValue(machines) ?? [], getLastValue(warnings) ?? []];
+  const [objects, events] = [getLastList(machines), getLastList(warnings)];
   const notReady = new Set(objects.filter(({ ready }) => !ready).map(({ name }) => name));
   // A machine's own log says more about its reboots than Kubernetes does.
   const stopping = diagnosedNodes.flatMap((diagnosed) =>

@@ -211,7 +211,7 @@ export function checkNodeObjects(
   nodes: readonly NodeRecord[],
   more: Findings<DoctorFinding>,
 ): DoctorCheck {
-  const stale = [...findStaleNodeObjects(getLastValue(machines) ?? [], nodes).values()];
+  const stale = [...findStaleNodeObjects(getLastList(machines), nodes).values()];
   const reading = describeReading(machines, ({ length }) => pluralize(length, 'node'));
   return createCheck('Node objects', 'kubectl get nodes', [stale, more], reading);
 }

@@ -1,6 +1,6 @@
 import { minuteMs } from '../duration.ts';
 import { hasTrait } from '../finding-kinds.ts';
-import { getLastList, getLastValue } from '../loaded.ts';
+import { getLastList } from '../loaded.ts';
 import { isSafeLogName, parseContainerId } from '../logs/source.ts';
 import { getNodeRole } from '../node.ts';
 import { isContainerRunning } from '../tabs/containers.ts';
@@ -173,7 +173,7 @@ export function findLogStorms(
     );
     const storms = logs.flatMap((one) => {
       const log = one.id === 'etcd' ? diagnosed.getDetail('etcdLog') : diagnosed.getDetail(one.part, one.name);
-      return findStormInLog(one, getLastValue(log) ?? [], diagnosed, from);
+      return findStormInLog(one, getLastList(log), diagnosed, from);
     });
     return storms.filter(({ key }, index) => storms.findIndex((one) => one.key === key) === index);
   });

@@ -73,7 +73,7 @@ const parseKernelServiceEvents = memoizeByLog((lines: readonly string[]) => {
 export function findRestartLoop(service: TalosService, { node, now, getDetail }: NodeContext): RestartLoop | null {
   const own = getDetail('serviceHistory', service.id);
   const log = getDetail('kernelLog');
-  const logged = (parseKernelServiceEvents(getLastValue(log) ?? []).get(service.id) ?? []).map((event) => ({
+  const logged = (parseKernelServiceEvents(getLastList(log)).get(service.id) ?? []).map((event) => ({
     ...event,
     at: event.at - node.clockDifferenceMs,
   }));

@@ -2,7 +2,7 @@ import { andMore } from '../count-text.ts';
 import { minuteMs } from '../duration.ts';
 import type { Failure } from '../failure.ts';
 import type { PastChange } from '../history.ts';
-import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
+import { getLastList, getLastValue, getLoadError, type Loaded } from '../loaded.ts';
 import { isUnresponsive } from '../node.ts';
 import { getStorageReadProblem } from '../storage/blockers.ts';
 import type { DataDamage, StorageReading } from '../storage/types.ts';
@@ -59,7 +59,7 @@ export function checkStorageData(
 ): readonly DoctorCheck[] {
   const buildSystemCheck = (name: string, error: Failure | null, found: Findings<DoctorFinding> = null) =>
     createCheck(name, '', found, error === null ? { summary: 'no data is missing' } : { state: 'not read', error });
-  const [systems, error] = [getLastValue(storage) ?? [], getLoadError(storage)];
+  const [systems, error] = [getLastList(storage), getLoadError(storage)];
   if (systems.length === 0) return error === null ? [] : [buildSystemCheck('storage', error)];
   const inMaintenance = diagnosedNodes.filter((one) => isInMaintenance(one, changes));
   const concerns = diagnosedNodes

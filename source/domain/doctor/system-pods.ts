@@ -106,7 +106,7 @@ export function checkSystemPods(
   warnings: Loaded<readonly PodWarning[]>,
   diagnosedNodes: readonly DiagnosedNode[],
 ): readonly DoctorCheck[] {
-  const all = getLastValue(warnings) ?? [];
+  const all = getLastList(warnings);
   const byNode = Map.groupBy(all.filter(isNodeLevelPod), ({ pod }) => pod?.node);
   return diagnosedNodes.flatMap((diagnosed) => {
     const { node, now } = diagnosed;

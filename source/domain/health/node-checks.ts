@@ -8,7 +8,7 @@ import { checkServices } from '../doctor/services.ts';
 import type { Failure } from '../failure.ts';
 import { isProblemFinding } from '../finding-kinds.ts';
 import { describeServiceProblem, isServiceDown } from '../health.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
 import { createHealthCheck, type HealthCheck, type HealthFinding, healthFinding, type InspectTarget } from './types.ts';
 
@@ -114,7 +114,7 @@ export const checkServicesUp = (nodes: readonly NodeRecord[], now: number): Heal
     check(node) {
       const check = checkServices(toBasicDiagnosedNode(node, now));
       const problems = check.findings.filter(isProblemFinding);
-      const down = (getLastValue(node.facts.services) ?? []).filter(isServiceDown);
+      const down = getLastList(node.facts.services).filter(isServiceDown);
       // The text has the full reason, because a health finding has no separate details.
       const findings = problems.map((one, at) => ({
         ...one,

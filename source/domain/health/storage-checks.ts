@@ -1,5 +1,5 @@
 import { formatNameList } from '../count-text.ts';
-import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
+import { getLastList, getLoadError, type Loaded } from '../loaded.ts';
 import { getStorageReadProblem, makeUnreadableBlocker } from '../storage/blockers.ts';
 import type { DataDamage, StorageReading } from '../storage/types.ts';
 import { createHealthCheck, type HealthCheck, healthFinding } from './types.ts';
@@ -7,7 +7,7 @@ import { createHealthCheck, type HealthCheck, healthFinding } from './types.ts';
 type LoadedStorage = Loaded<readonly StorageReading[]>;
 
 const listDamages = (storage: LoadedStorage): readonly DataDamage[] =>
-  (getLastValue(storage) ?? []).flatMap((system) => ('state' in system ? system.state.damages : []));
+  getLastList(storage).flatMap((system) => ('state' in system ? system.state.damages : []));
 
 export const listUnavailableData = (storage: LoadedStorage): readonly DataDamage[] =>
   listDamages(storage).filter(({ gravity }) => gravity === 'unavailable');
@@ -16,7 +16,7 @@ export const listUnavailableData = (storage: LoadedStorage): readonly DataDamage
 export function describeUnknownStorage(storage: LoadedStorage): readonly string[] {
   const error = getLoadError(storage);
   if (error) return [makeUnreadableBlocker('storage', 'the storage', error.message).message];
-  return (getLastValue(storage) ?? []).flatMap((system) => {
+  return getLastList(storage).flatMap((system) => {
     const problem = getStorageReadProblem(system);
     return problem === null ? [] : [makeUnreadableBlocker(system.id, system.title, problem).message];
   });
@@ -27,7 +27,7 @@ export function describeUnknownStorage(storage: LoadedStorage): readonly string[
  * that finding (`isMuted`), it is only a warning.
  */
 export function checkStorageHealth(storage: LoadedStorage, isMuted: boolean): readonly HealthCheck[] {
-  const titles = (getLastValue(storage) ?? []).map(({ title }) => title);
+  const titles = getLastList(storage).map(({ title }) => title);
   const degraded = listDamages(storage).filter((one) => one.gravity === 'degraded' && one.problem === undefined);
   const findings = [
     ...listUnavailableData(storage).map(({ message, remedy }) =>

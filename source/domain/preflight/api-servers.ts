@@ -1,6 +1,6 @@
 import { talosTuiLine } from '../command-line.ts';
 import { formatNameList } from '../count-text.ts';
-import { getLastValue, getLoadError } from '../loaded.ts';
+import { getLastList, getLoadError } from '../loaded.ts';
 import { makeFinding } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import type { RuleResult } from './policy.ts';
@@ -49,7 +49,7 @@ export function findLastApiServerBlocker(
 
 /** If there are several API servers but only one is serving, returns its address. Otherwise returns null. */
 export function findSoleServingAddress({ survey }: PlanInput): string | null {
-  const servers = getLastValue(survey.cluster.apiServers) ?? [];
+  const servers = getLastList(survey.cluster.apiServers);
   const [first, ...others] = servers.filter(({ state }) => state === 'serving');
   return servers.length > 1 && others.length === 0 ? (first?.address ?? null) : null;
 }

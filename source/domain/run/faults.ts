@@ -3,7 +3,7 @@ import type { DiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { type DoctorCheck, type DoctorFinding, toLocalClock } from '../doctor/finding.ts';
 import { parseKernelMessages } from '../doctor/kernel-log.ts';
 import { findingRulesByName, hasTrait, isProblemFinding } from '../finding-kinds.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList } from '../loaded.ts';
 import { getBootTime } from '../transitions.ts';
 import type { FindingsBaseline, WorkloadReport } from './types.ts';
 
@@ -21,8 +21,7 @@ const getFaultId = ({ key, subject = '' }: DoctorFinding): string => `${key} ${s
 
 const shouldStopRun = ({ name }: DoctorFinding): boolean => findingRulesByName[name].afterStep === 'stop';
 
-const getKernelLogLines = ({ getDetail }: DiagnosedNode): readonly string[] =>
-  getLastValue(getDetail('kernelLog')) ?? [];
+const getKernelLogLines = ({ getDetail }: DiagnosedNode): readonly string[] => getLastList(getDetail('kernelLog'));
 
 const findLastBootMessage = (diagnosed: DiagnosedNode) =>
   parseKernelMessages(getKernelLogLines(diagnosed)).findLast(({ isDuringBoot }) => isDuringBoot);

@@ -1,5 +1,5 @@
 import { explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import { isUnresponsive, nodeName } from '../node.ts';
 import { formatApiServerProblem } from '../preflight/api-servers.ts';
 import type { PlanInput } from '../preflight/plan.ts';
@@ -41,7 +41,7 @@ function findEtcdProblems({ etcd }: PlanInput): readonly ClusterProblem[] {
 }
 
 function findApiServerProblems({ survey }: PlanInput): readonly ClusterProblem[] {
-  return (getLastValue(survey.cluster.apiServers) ?? []).flatMap((server) => {
+  return getLastList(survey.cluster.apiServers).flatMap((server) => {
     const text = server.state === 'down' ? formatApiServerProblem(server) : null;
     return text === null ? [] : [{ key: `api-server/${server.name}`, address: server.address, text }];
   });

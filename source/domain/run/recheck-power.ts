@@ -1,4 +1,4 @@
-import { getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import { getMinorVersion, isAtLeastMinor } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord, type NodeRole } from '../node.ts';
 import { findNodeMemberId, getTalosVersion } from '../node-facts.ts';
@@ -149,7 +149,7 @@ export function recheckRestart(context: RecheckContext, action: RestartAction): 
 }
 
 function findApiServerBlockers({ run, node, input, role }: RebootOrRollbackContext): readonly string[] {
-  const servers = getLastValue(input.survey.cluster.apiServers) ?? [];
+  const servers = getLastList(input.survey.cluster.apiServers);
   return role === 'worker' ? [] : withoutNulls(findApiServerBlocker(run, node, input.etcd, servers));
 }
 

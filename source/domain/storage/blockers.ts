@@ -1,5 +1,5 @@
 import { limitLines } from '../count-text.ts';
-import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
+import { getLastList, getLoadError, type Loaded } from '../loaded.ts';
 import type { DataDamage, NodeHazard, StorageReading } from './types.ts';
 
 /** This is a storage-related reason not to take a node down yet. */
@@ -107,6 +107,6 @@ export function findOutdatedStatuses(
 
 /** Returns the titles of the storage systems that are known to be installed, but cannot be read. */
 export const listUnreadStorage = (storage: Loaded<readonly StorageReading[]>): readonly string[] =>
-  (getLastValue(storage) ?? [])
+  getLastList(storage)
     .filter((system) => getStorageReadProblem(system) !== null || getLoadError(storage) !== null)
     .map(({ title }) => title);

@@ -1,5 +1,5 @@
 import { formatLastEvent, hasServiceFailed } from '../health.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
 import { duplicateKillWindowMs } from './change-entries.ts';
 import { filterByKind, maxTimelineAgeMs, type NoteOfKind, type TimelineNote } from './notes.ts';
@@ -83,7 +83,7 @@ export function findNewConfigChange(context: MachineHistoryContext, changedAt: n
 
 /** Returns the services whose state changed both after startup and after `since`. */
 export const listChangedServices = ({ node, boot }: MachineHistoryContext, since: number): readonly string[] =>
-  (getLastValue(node.facts.services) ?? [])
+  getLastList(node.facts.services)
     .filter(({ changedAt }) => changedAt !== null && changedAt > Math.max(since, boot.at + startupDurationMs))
     .map(({ id }) => id);
 

@@ -3,7 +3,7 @@ import type { EtcdMember, EtcdSummary } from '../etcd.ts';
 import type { Failure } from '../failure.ts';
 import type { FindingName } from '../finding-kinds.ts';
 import { assessNodeInDetail, formatLastEvent, hasServiceFailed, isClientSideFailure } from '../health.ts';
-import { getLastValue } from '../loaded.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
 import { getBootMarker, isUnresponsive, type NodeRecord } from '../node.ts';
 import { findLeaderAddress, getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
@@ -78,7 +78,7 @@ function findNodeConditions(node: NodeRecord): readonly ObservedCondition[] {
   if (isNodeDown(node)) return [{ machine, what: 'silent', subject: '', reason: error?.message ?? '', since }];
   const stage = getLastValue(node.facts.machineStatus)?.stage ?? '';
   if (shutdownStages.includes(stage)) return [{ machine, what: 'leaving', subject: stage, reason: '' }];
-  return (getLastValue(node.facts.services) ?? [])
+  return getLastList(node.facts.services)
     .filter((one) => hasServiceFailed(one) || (one.state === 'Running' && one.health === 'Fail'))
     .map((one) => ({
       machine,

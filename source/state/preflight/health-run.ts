@@ -3,7 +3,7 @@ import { rankAddresses } from '../../domain/choose-address.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { HealthReport, HealthStep } from '../../domain/health/types.ts';
 import { buildAddressHints } from '../../domain/inventory.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastList, getLastValue } from '../../domain/loaded.ts';
 import { getNodeRole, type NodeRole } from '../../domain/node.ts';
 import { classifyFailure, stripErrorPrefixes } from '../../talosctl/failures.ts';
 import { createHealthProgressParser } from '../../talosctl/parse/health.ts';
@@ -21,7 +21,7 @@ interface HealthTarget {
 
 /** Prefers the discovery members, because talosctl checks etcd and Kubernetes against them. Else uses known nodes. */
 function listHealthTargets(state: ClusterState): readonly HealthTarget[] {
-  const members = getLastValue(state.members) ?? [];
+  const members = getLastList(state.members);
   if (members.length > 0) {
     // etcd and Kubernetes do not know a machine by its virtual IP.
     const hints = buildAddressHints(selectNodes(state.nodes), {

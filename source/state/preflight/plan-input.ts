@@ -1,4 +1,4 @@
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastList, getLastValue } from '../../domain/loaded.ts';
 import { failureThreshold } from '../../domain/node.ts';
 import { hasContactTimedOut } from '../../domain/node-facts.ts';
 import type { PlanInput, UpgradeChoices } from '../../domain/preflight/plan.ts';
@@ -44,7 +44,7 @@ export function buildPlanInput(
     etcd: selectEtcd(cluster),
     endpoints: cluster.endpoints,
     endpoint: cluster.endpoint,
-    memberAddresses: (getLastValue(cluster.members) ?? []).map(({ addresses }) => addresses),
+    memberAddresses: getLastList(cluster.members).map(({ addresses }) => addresses),
     roles: cluster.roles,
     certificateNotAfter: cluster.certificateNotAfter,
     readOnly: cluster.readOnly,

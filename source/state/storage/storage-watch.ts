@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Failure } from '../../domain/failure.ts';
 import { listUnavailableData } from '../../domain/health/storage-checks.ts';
-import { getLastValue, loadingState, withError, withValue } from '../../domain/loaded.ts';
+import { getLastList, loadingState, withError, withValue } from '../../domain/loaded.ts';
 import type { StorageReading } from '../../domain/storage/types.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
@@ -51,7 +51,7 @@ export function watchStorage(cluster: ClusterStore, readSystems: StorageSystemsR
       saveResult({ problem: error.toFailure() });
     }
     const { storage = loadingState } = cluster.getState();
-    if ((getLastValue(storage) ?? []).length === 0 || signal.aborted) return;
+    if (getLastList(storage).length === 0 || signal.aborted) return;
     const waitMs = listUnavailableData(storage).length > 0 ? unavailablePollIntervalMs : pollIntervalMs;
     timer = setTimeout(() => void read(kubeconfig, timeoutMs), waitMs);
   }

@@ -1,5 +1,5 @@
 import { withoutDialPrefix } from '../../domain/failure.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastList } from '../../domain/loaded.ts';
 import {
   createContainerLogSource,
   createEventLogSource,
@@ -22,7 +22,7 @@ const createChoice = (name: string, place: string, sources: readonly LogSource[]
 });
 
 function listServiceLogs({ address, facts }: NodeRecord): readonly LogSource[] {
-  const services = getLastValue(facts.services) ?? [];
+  const services = getLastList(facts.services);
   return services.map(({ id }) => createServiceLogSource(address, id));
 }
 

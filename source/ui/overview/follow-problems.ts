@@ -1,5 +1,5 @@
 import { getHealthSeverity } from '../../domain/health.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastList } from '../../domain/loaded.ts';
 import { createServiceLogSource, type LogSource } from '../../domain/logs/source.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
@@ -21,7 +21,7 @@ function findWorstNode(shown: readonly NodeRecord[], selected: string | null): N
 
 /** Returns null if a broken service's log is already shown, or if the user has chosen or paused the log. */
 function findBrokenServiceLog(node: NodeRecord, { service, shownLog, log }: ViewState): LogSource | null {
-  const broken = (getLastValue(node.facts.services) ?? []).filter(isBrokenService);
+  const broken = getLastList(node.facts.services).filter(isBrokenService);
   const [first] = broken;
   if (!first || service !== null || log.picked || log.pause) return null;
   const isShown = shownLog?.address === node.address && broken.some(({ id }) => id === shownLog.name);

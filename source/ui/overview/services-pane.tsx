@@ -1,7 +1,7 @@
 import { Box, Text } from 'ink';
 import { memo, type ReactElement, useRef } from 'react';
 import { formatTimeSince } from '../../domain/age.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastList } from '../../domain/loaded.ts';
 import { nodeName, type TalosService } from '../../domain/node.ts';
 import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
 import { LineText, type PaneProps, TitleRule } from '../components/lines.tsx';
@@ -43,7 +43,7 @@ export const ServicesPane = memo(function ServicesPane({ columns, rows, focused 
   const previousTop = useRef(0);
   if (!node) return <TitleRule title="services" columns={columns} focused={focused} />;
 
-  const services = sortServicesForPane(getLastValue(node.facts.services) ?? []);
+  const services = sortServicesForPane(getLastList(node.facts.services));
   const notice = getServicesNotice(node);
   const cursor = getServiceCursorIndex(services, chosen);
   const capacity = Math.max(1, rows - 1 - (notice === null ? 0 : 1));

@@ -1,7 +1,7 @@
 import { formatBytes } from '../../domain/bytes.ts';
 import { pluralize } from '../../domain/count-text.ts';
 import { getKubernetesName } from '../../domain/kubernetes-nodes.ts';
-import { getLastValue, getLoadError, loadingState } from '../../domain/loaded.ts';
+import { getLastList, getLastValue, getLoadError, loadingState } from '../../domain/loaded.ts';
 import { parseContainerId } from '../../domain/logs/source.ts';
 import { getNodeRole } from '../../domain/node.ts';
 import {
@@ -53,7 +53,7 @@ interface UsageIndex {
 function buildUsageIndex(reading: PartReading<readonly ContainerUsage[]>): UsageIndex {
   const samples = getLastTwoReadings(reading);
   return {
-    byId: new Map((getLastValue(reading.loaded) ?? []).map((use) => [use.id, use])),
+    byId: new Map(getLastList(reading.loaded).map((use) => [use.id, use])),
     shares: samples === null ? new Map() : getContainerCpuPercents(samples),
   };
 }
@@ -219,7 +219,7 @@ export const containersTab: TabDefinition = {
     const staticPods = getLastValue(read('staticPods').loaded) ?? [];
     const [usage, talosUsage] = [buildUsageIndex(read('podStats')), buildUsageIndex(read('talosStats'))];
     const { podReports = loadingState } = cluster;
-    const reports = (getLastValue(podReports) ?? []).filter((one) => one.node === getKubernetesName(node));
+    const reports = getLastList(podReports).filter((one) => one.node === getKubernetesName(node));
     const hasReports = getLastValue(podReports) !== null;
     const hasImages = own.some(({ image }) => image !== '');
     const { sort } = choices.containers;

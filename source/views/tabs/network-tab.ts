@@ -2,7 +2,7 @@ import type { LinkAddress } from '../../domain/address.ts';
 import { formatBytes } from '../../domain/bytes.ts';
 import { pluralize } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
-import { getLastValue, getLoadError } from '../../domain/loaded.ts';
+import { getLastList, getLastValue, getLoadError } from '../../domain/loaded.ts';
 import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import type {
   DeviceCounters,
@@ -143,7 +143,7 @@ function linksSection({ read }: TabInput, visible: readonly NetworkLink[]): Shee
   const reading = read('deviceCounters');
   const rates = getDeviceRates(reading);
   const neighbors = getLastValue(read('neighbors').loaded) ?? [];
-  const counters = new Map((getLastValue(reading.loaded) ?? []).map((one) => [one.device, one]));
+  const counters = new Map(getLastList(reading.loaded).map((one) => [one.device, one]));
   return {
     key: 'links',
     title: 'Links',

@@ -2,7 +2,7 @@ import { formatTimeSince } from '../../domain/age.ts';
 import { pluralize } from '../../domain/count-text.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { countServices, isServiceDown } from '../../domain/health.ts';
-import { getLastValue, getLoadError, isNotAllowed } from '../../domain/loaded.ts';
+import { getLastList, getLastValue, getLoadError, isNotAllowed } from '../../domain/loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName, type TalosService } from '../../domain/node.ts';
 import { exitCodes } from '../../text/errors.ts';
 import {
@@ -116,7 +116,7 @@ export const servicesReport: CommandReport = {
       key: 'services',
       columns: [{ title: 'NODE' }, ...serviceColumns],
       rows: listRequestedNodes(input).flatMap((node) =>
-        (getLastValue(node.facts.services) ?? []).map(({ id, state, health, changedAt, message }) => ({
+        getLastList(node.facts.services).map(({ id, state, health, changedAt, message }) => ({
           key: `${node.address} ${id}`,
           cells: [nodeName(node), id, state, health, formatTimeSince(changedAt, input.now), message],
         })),
@@ -157,7 +157,7 @@ export const servicesTab: TabDefinition = {
   live: () => [['service']],
   sheet(input) {
     const { node } = input;
-    const services = getLastValue(node.facts.services) ?? [];
+    const services = getLastList(node.facts.services);
     const ordered = [...services.filter(isServiceDown), ...services.filter((one) => !isServiceDown(one))];
     const { up, total } = countServices(services);
     return {
