@@ -80,7 +80,7 @@ describe('real machines', () => {
     { part: 'talosContainers', args: [] },
     { part: 'serviceEvents', args: ['etcd'] },
     { part: 'images', args: ['system'] },
-  ])('fill the tabs: $part $words', async (part) => {
+  ])('fill the tabs: $part $args', async (part) => {
     const reading = await clientOf('real-healthy').readPart(part, [first], via);
     expect([...reading.errors]).toEqual([]);
     expect(reading.values.get(first)).toMatchSnapshot();
