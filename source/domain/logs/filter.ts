@@ -62,6 +62,7 @@ export function findMatchRanges(
   line: string,
 ): readonly { readonly from: number; readonly to: number }[] {
   const ranges: { from: number; to: number }[] = [];
+  pattern.regex.lastIndex = 0;
   for (const match of prepareSearchText(pattern, line).matchAll(pattern.regex)) {
     if (match[0] === '') continue;
     const from = match.index - (isInsideSurrogatePair(line, match.index) ? 1 : 0);

@@ -77,12 +77,13 @@ export function parseUserRegex(source: string): LineRegex | { readonly problem: 
   const problem = typed.map(findUnsupportedSyntax).find((one) => one !== null);
   if (problem) return { problem };
   const tokens = typed.map(decodeCharCodes);
-  const text = rewriteTokens(tokens);
+  const isCaseSensitive = tokens.some(hasCapital);
+  const text = rewriteTokens(isCaseSensitive ? tokens : tokens.map(addLowerCaseMembers));
   if (text === null || text.length > maxExpandedLength || !canRunInLinearTime(text))
     return { problem: tooLargeMessage };
   const regex = compileRegex(text);
   if (!(regex instanceof RegExp)) return regex;
-  return { regex, isCaseSensitive: tokens.some(hasCapital) };
+  return { regex, isCaseSensitive };
 }
 
 function compileRegex(source: string): RegExp | { readonly problem: string } {
@@ -108,6 +109,23 @@ function isLookaroundOrBackref(text: string): boolean {
 function hasCapital(text: string): boolean {
   if (text.startsWith('(?') || text.startsWith('\\')) return false;
   return /\p{Lu}/u.test(text.replace(/\\(?:x[0-9a-f]{2}|u[0-9a-f]{4}|c[a-z]|.)/gisu, ''));
+}
+
+/** A hyphen at the end of the class is escaped first, or it would form a range with the first new member. */
+function addMembers(characterClass: string, members: string): string {
+  return `${characterClass.slice(0, -1).replace(/\\.|-$/gsu, (part) => (part === '-' ? '\\-' : part))}${members}]`;
+}
+
+/** These are the Latin, Greek and Cyrillic capitals, without İ, which `prepareSearchText` leaves unchanged. */
+const capitals = String.fromCharCode(...Array(0x530).keys()).replace(/\P{Lu}|\u0130/gu, '');
+
+/** A range such as [.-_] spans capitals without naming one. The text is in lower case, so it needs those letters too. */
+function addLowerCaseMembers(token: string): string {
+  if (!token.startsWith('[')) return token;
+  const pattern = new RegExp(token);
+  const isMember = (letter: string): boolean => pattern.test(letter) !== token.startsWith('[^');
+  const letters = [...capitals].filter(isMember).map((capital) => capital.toLowerCase());
+  return addMembers(token, letters.filter((letter) => !isMember(letter)).join(''));
 }
 
 /** Rewrites the regex so that it never matches across line ends, and splits large repeat counts of single tokens. */
@@ -156,8 +174,9 @@ function restrictToLine(text: string): string {
   if (text === '(' || text.startsWith('(?<')) return '(?:';
   const members = singleLineClasses[text];
   if (members !== undefined) return `[${members}]`;
-  if (text.startsWith('[^')) return `${text.slice(0, -1)}\\n]`;
-  if (text.startsWith('[') && !/-\\[sWD]/u.test(text)) {
+  if (text.startsWith('[^')) return addMembers(text, '\\n');
+  // Next to a hyphen, the written-out members could become one end of a range.
+  if (text.startsWith('[') && !/-\\[sWD]|\\[sWD]-[^\]]/u.test(text)) {
     return text.replace(/\\./gsu, (part) => singleLineClasses[part] ?? part);
   }
   // A surrogate pair is grouped so that a count after it applies to both halves.

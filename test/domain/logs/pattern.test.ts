@@ -13,6 +13,14 @@ const problemOf = (typed: string): string | null => {
   return pattern !== null && 'problem' in pattern ? pattern.problem : null;
 };
 
+function isValidRegex(source: string): boolean {
+  try {
+    return new RegExp(source) instanceof RegExp;
+  } catch {
+    return false;
+  }
+}
+
 beforeAll(() => {
   // As source/cli.ts does: no regular expression takes more than linear time.
   setFlagsFromString('--enable-experimental-regexp-engine');
@@ -54,6 +62,28 @@ describe('patterns', () => {
     expect(parts('/[Ee]rr/', 'Err ERR err')).toEqual(['Err', 'err']);
     expect(parts('/\\S+\\W/', 'ABC!')).toEqual(['ABC!']);
     expect(parts('größe', 'GRÖßE')).toEqual(['GRÖßE']);
+  });
+
+  it('ignore case in a range that spans capitals without naming one', () => {
+    expect(parts('/[1-a]+/', 'ERROR error')).toEqual(['ERROR', 'error']);
+    expect(parts('/[^1-a]+/', 'ERROR, error')).toEqual([', ']);
+    expect(parts('/[.-_-]+/', 'ETCD-1')).toEqual(['ETCD-1']);
+    expect(parts('/[a-é]+/', 'GRÖßE')).toEqual(['GRÖßE']);
+    expect(parts('/X[1-a]+/', 'XERROR Xerror')).toEqual(['XERROR']);
+  });
+
+  it('take a hyphen at the end of a class literally', () => {
+    expect(parts('/[^a-z.-]+/', 'kube-1.local:80')).toEqual(['1', ':80']);
+    expect(parts('/[^_\\-]+/', 'a-b_c')).toEqual(['a', 'b', 'c']);
+    expect(parts('/[^\\\\-]+/', 'a-b\\c')).toEqual(['a', 'b', 'c']);
+    expect(parts('/[^+--]+/', 'a,b-c')).toEqual(['a', 'b', 'c']);
+  });
+
+  it('find the first match whatever they matched before', () => {
+    const pattern = patternOf('etcd');
+    expect(matchesSearch(pattern, 'etcd is up')).toBe(true);
+    expect(findMatchRanges(pattern, 'etcd is up')).toEqual([{ from: 0, to: 4 }]);
+    expect(parts('/[^ ]+/', 'etcd is up')).toEqual(['etcd', 'is', 'up']);
   });
 
   it('keep their place behind characters that become two in small letters', () => {
@@ -145,6 +175,19 @@ describe('patterns', () => {
         expect(Array.isArray(findMatchRanges(pattern, line))).toBe(true);
       }),
       { numRuns: 5000 },
+    );
+  });
+
+  it('match in a class what JavaScript matches', () => {
+    const member = fc.constantFrom(...'az19 !._`~é-^'.split(''), '-', '-', '\\-', '\\d', '\\s', '\\W', '\\\\');
+    const line = fc.constantFrom(...'aAmMzZ5 ,-_^\\éÉöÖ'.split(''));
+    fc.assert(
+      fc.property(fc.array(member, { maxLength: 5 }), line, (members, text) => {
+        const source = `[${members.join('')}]`;
+        fc.pre(isValidRegex(source));
+        expect(matchesSearch(patternOf(`/${source}/`), text)).toBe(new RegExp(source, 'i').test(text));
+      }),
+      { numRuns: 2000 },
     );
   });
 
