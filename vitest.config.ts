@@ -18,6 +18,7 @@ const shared = {
   testTimeout: 90_000,
   hookTimeout: 90_000,
   expect: { poll: { timeout: 60_000 } },
+  setupFiles: ['test/helpers/property-seed.ts'],
 };
 
 /** What draws: Ink is loaded for it, which takes longer than most other tests. */
@@ -28,7 +29,12 @@ const screens = {
   // Otherwise Ink starts three programs for every frame to find out how large the terminal is.
   env: { ...shared.env, COLUMNS: '80', LINES: '24' },
   isolate: false,
-  setupFiles: ['test/helpers/ink-for-commonjs.ts', 'test/helpers/no-owner-stacks.ts', 'test/helpers/plain-commands.ts'],
+  setupFiles: [
+    ...shared.setupFiles,
+    'test/helpers/ink-for-commonjs.ts',
+    'test/helpers/no-owner-stacks.ts',
+    'test/helpers/plain-commands.ts',
+  ],
 };
 
 /** These draw hundreds of frames, so they are left to `test:e2e`. */
@@ -104,7 +110,7 @@ export default defineConfig({
           ],
           // What is loaded is loaded once: most of it is pure, and loading took longer than the tests.
           isolate: false,
-          setupFiles: ['test/helpers/plain-commands.ts'],
+          setupFiles: [...shared.setupFiles, 'test/helpers/plain-commands.ts'],
         },
       },
       {

@@ -52,7 +52,7 @@ describe('with Omni', () => {
     expect(run).not.toHaveBeenCalled();
     streams[0]?.say(registered);
     streams[0]?.end(0);
-    await vi.waitFor(async () => expect((await runner.run(call)).stdout).toBe('services'));
+    await expect.poll(() => runner.run(call)).toMatchObject({ stdout: 'services' });
     expect(streams).toHaveLength(1);
   });
 
@@ -62,11 +62,13 @@ describe('with Omni', () => {
     streams[0]?.say(asking);
     await first;
     streams[0]?.end(1);
-    await vi.waitFor(() => {
-      void runner.run(call);
-      streams[1]?.say(asking);
-      expect(streams).toHaveLength(2);
-    });
+    await expect
+      .poll(() => {
+        void runner.run(call);
+        streams[1]?.say(asking);
+        return streams;
+      })
+      .toHaveLength(2);
     expect(run).not.toHaveBeenCalled();
   });
 
@@ -75,7 +77,7 @@ describe('with Omni', () => {
     await signedIn();
     run.mockResolvedValue(answer({ stderr: asking, exitCode: null }));
     const calls = [runner.run(call), runner.run(call)];
-    await vi.waitFor(() => expect(streams).toHaveLength(2));
+    await expect.poll(() => streams).toHaveLength(2);
     streams[1]?.say(asking.replace('ab12', 'cd34'));
     for (const { failure } of await Promise.all(calls)) expect(failure?.hint).toContain('cd34');
     expect(streams).toHaveLength(2);
@@ -85,9 +87,9 @@ describe('with Omni', () => {
     const { runner, streams, signedIn } = omni();
     await signedIn();
     const ended = runner.follow({ ...call, signal: new AbortController().signal, onBytes() {} });
-    await vi.waitFor(() => expect(streams).toHaveLength(2));
+    await expect.poll(() => streams).toHaveLength(2);
     streams[1]?.say(asking);
-    await vi.waitFor(() => expect(streams).toHaveLength(3));
+    await expect.poll(() => streams).toHaveLength(3);
     streams[2]?.say(asking);
     expect((await ended).failure?.kind).toBe('configuration');
   });

@@ -1,4 +1,4 @@
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, expect, it } from 'vitest';
 import { createProcessRunner } from '../../source/talosctl/process-runner.ts';
 import { openProgramServer } from '../../source/talosctl/program-server.ts';
 import type { TalosctlRunner } from '../../source/talosctl/runner.ts';
@@ -53,7 +53,5 @@ it('starts again if the process has died, which its calls tell', async () => {
   for (const { exitCode, failure } of await Promise.all([hangs, dies])) {
     expect([exitCode, failure?.kind]).toEqual([null, 'other']);
   }
-  await vi.waitFor(async () => {
-    expect((await runner.run({ ...target, command: ['config', 'info'] })).exitCode).toBe(4);
-  });
+  expect((await runner.run({ ...target, command: ['config', 'info'] })).exitCode).toBe(4);
 });

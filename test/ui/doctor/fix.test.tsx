@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import { renderApp } from '../../helpers/app.tsx';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
@@ -72,7 +72,7 @@ it('m mutes a finding on one of its nodes, and says why if that cannot be saved'
   await app.press('m');
   expect(saved).toEqual([expect.stringMatching(/"clock:sync".*"192\.168\.1\.10[12]"/)]);
   await app.press('m');
-  await vi.waitFor(() => expect(app.lastFrame()).toContain('not saved: no space left on device'));
+  await expect.poll(app.lastFrame).toContain('not saved: no space left on device');
 });
 
 it.each([
