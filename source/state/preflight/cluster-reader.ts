@@ -1,7 +1,7 @@
 import { awaitingBootstrapMessage, formatBootstrapHint, isAwaitingBootstrap } from '../../domain/bootstrap.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { getNodeRole } from '../../domain/node.ts';
-import type { ApiServerStatus } from '../../domain/preflight/survey.ts';
+import type { ApiServerStatus, ClusterSurvey } from '../../domain/preflight/survey.ts';
 import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
@@ -74,6 +74,26 @@ interface ClusterSurveyReader {
   /** Reads only these facts again, and resolves when that has finished. */
   readAgain(facts: readonly ClusterFactName[]): Promise<void>;
   isComplete(): boolean;
+  /** Returns the labels of the reads that have not finished. */
+  listPending(): readonly string[];
+}
+
+const readLabels = [
+  ['programs', 'the version of talosctl'],
+  ['clusterId', 'the cluster ID'],
+  ['health', 'talosctl health'],
+  ['kubernetes', 'Kubernetes'],
+  ['apiServers', 'the API servers'],
+] as const;
+
+/** A read is pending while its job runs, and until it has a first result. */
+function listPendingReads(
+  jobs: Readonly<Record<keyof ClusterSurvey, CoalescingJob>>,
+  facts: ClusterSurvey,
+): readonly string[] {
+  return readLabels
+    .filter(([name]) => jobs[name].isBusy() || (name !== 'programs' && facts[name].status === 'loading'))
+    .map(([, label]) => label);
 }
 
 const servicesLoadingFailure: Failure = { kind: 'unavailable', message: 'still reading the services', hint: null };
@@ -195,12 +215,11 @@ export function createClusterSurveyReader(options: ClusterReaderOptions): Cluste
       await programs.whenIdle();
       await Promise.all(facts.map((fact) => jobs[fact].begin()));
     },
+    listPending: () => listPendingReads({ ...jobs, programs }, survey.getState().cluster),
     isComplete() {
       // The survey is incomplete until it is known whether a control plane responds.
       if (waiting.size > 0 && selectControlPlanesToTry(cluster.getState())?.length !== 0) return false;
-      const { clusterId, health, kubernetes, apiServers } = survey.getState().cluster;
-      const isBusy = [programs, ...Object.values(jobs)].some((job) => job.isBusy());
-      return !isBusy && [clusterId, health, kubernetes, apiServers].every(({ status }) => status !== 'loading');
+      return listPendingReads({ ...jobs, programs }, survey.getState().cluster).length === 0;
     },
   };
 }

@@ -1,7 +1,7 @@
 import pLimit from 'p-limit';
 import { getLastValue } from '../../domain/loaded.ts';
 import { getMinorVersion } from '../../domain/minor-versions.ts';
-import { getBootMarker, type NodeRecord } from '../../domain/node.ts';
+import { getBootMarker, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { hasContactTimedOut } from '../../domain/node-facts.ts';
 import { emptyNodeSurvey, type NodeSurveyKey, type RecordedHistory } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
@@ -48,6 +48,8 @@ export interface NodeSurveyReader {
   again(): void;
   /** Returns whether every responding node has been read. */
   isComplete(): boolean;
+  /** Returns the names of the nodes whose reads have not finished. */
+  listPending(): readonly string[];
 }
 
 export interface NodeReaderOptions {
@@ -101,6 +103,16 @@ async function readUnlessNodeLost<K extends NodeSurveyKey>(
   return nodeLost.signal.aborted && isCancelled ? 'ended' : reading;
 }
 
+/** Returns true if the node is ready and has not been read since it booted, and marks it as being read. */
+function claimIfDue(node: NodeRecord, bootByAddress: Map<string, string>): boolean {
+  if (node.contact.state === 'failing') bootByAddress.delete(node.address);
+  if (!isReadyForSurvey(node)) return false;
+  const boot = String(getBootMarker(node));
+  if (bootByAddress.get(node.address) === boot) return false;
+  bootByAddress.set(node.address, boot);
+  return true;
+}
+
 export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyReader {
   const { survey, cluster, signal, onIdle } = options;
   const limit = pLimit(maxConcurrentCalls);
@@ -109,6 +121,7 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
   /** This holds the boot marker of each node that has been read or is being read. */
   const bootByAddress = new Map<string, string>();
   const lost = new Set<string>();
+  const pendingBatches = new Set<readonly string[]>();
   let timer: NodeJS.Timeout | null = null;
   let activeReads = 0;
   let isRereadRequested = false;
@@ -145,7 +158,9 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
     // The skipped nodes are read once they are back.
     for (const address of addressesToRead) if (!batch.includes(address)) bootByAddress.delete(address);
     if (batch.length === 0) return;
+    pendingBatches.add(batch);
     const reading = await enqueueRead(fact, batch);
+    pendingBatches.delete(batch);
     if (reading === null || signal.aborted) return;
     if (reading === 'ended') return readBatch(fact, batch);
     const late = [...reading.errors].filter(([, error]) => isConnectionTimeout(error)).map(([address]) => address);
@@ -172,20 +187,10 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
     else onIdle();
   }
 
-  /** Returns true if the node is ready and has not been read since it booted, and marks it as being read. */
-  function isDue(node: NodeRecord): boolean {
-    if (node.contact.state === 'failing') bootByAddress.delete(node.address);
-    if (!isReadyForSurvey(node)) return false;
-    const boot = String(getBootMarker(node));
-    if (bootByAddress.get(node.address) === boot) return false;
-    bootByAddress.set(node.address, boot);
-    return true;
-  }
-
   function scan(isAgain = false): void {
     const { nodes } = cluster.getState();
     updateSurvey(survey, (state) => retainSurveyNodes(state, nodes.ids));
-    const due = selectNodes(nodes).filter(isDue);
+    const due = selectNodes(nodes).filter((node) => claimIfDue(node, bootByAddress));
     if (due.length > 0) void read(due, isAgain);
   }
 
@@ -197,13 +202,18 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
     scan(isAgain);
   }
 
+  const isUnread = ({ contact, address }: NodeRecord): boolean =>
+    contact.state === 'answering' && !bootByAddress.has(address);
+
   return {
     scan: () => scan(),
     again,
-    isComplete: () =>
-      activeReads === 0 &&
-      selectNodes(cluster.getState().nodes).every(
-        ({ contact, address }) => contact.state !== 'answering' || bootByAddress.has(address),
-      ),
+    isComplete: () => activeReads === 0 && !selectNodes(cluster.getState().nodes).some(isUnread),
+    listPending() {
+      const pending = new Set([...pendingBatches].flat());
+      return selectNodes(cluster.getState().nodes)
+        .filter((node) => pending.has(node.address) || isUnread(node))
+        .map(nodeName);
+    },
   };
 }

@@ -9,6 +9,11 @@ const liveReadTimeoutMs = 60_000;
 
 export const completedSentinel = {};
 
+export function describeReadTimeout(subject: string, timeoutMs: number, pending: readonly string[]): string {
+  const waiting = pending.length === 0 ? '' : `, waiting for ${joinFirst(pending, 3)}`;
+  return `reading ${subject} timed out (${timeoutMs / 1000} s)${waiting}`;
+}
+
 /** Reads all nodes and etcd again. Returns null on success, or else the reason for the failure. */
 export async function refreshLiveData(
   { feed, cluster }: { readonly feed: Pick<ClusterFeed, 'readNow'>; readonly cluster?: ClusterStore },
@@ -24,8 +29,7 @@ export async function refreshLiveData(
   const late = (nodes ? selectNodes(nodes) : [])
     .filter(({ address, contact }) => contact.state !== 'answering' || (answeredAt[address] ?? 0) < startedAt)
     .map(nodeName);
-  const waiting = late.length === 0 ? '' : `, waiting for ${joinFirst(late, 3)}`;
-  return `reading all nodes again timed out (${liveReadTimeoutMs / 1000} s)${waiting}`;
+  return describeReadTimeout('all nodes again', liveReadTimeoutMs, late);
 }
 
 /** A change needs a fresh etcd member list, because a stale one could omit a new member and miscount the quorum. */

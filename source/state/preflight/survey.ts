@@ -121,6 +121,8 @@ export interface SurveyReader {
   isComplete(): boolean;
   /** Resolves when the survey is complete. It never resolves if the survey is stopped first. */
   whenComplete(): Promise<void>;
+  /** Names the nodes and the cluster-wide reads that the survey is still waiting for. */
+  listPending(): readonly string[];
 }
 
 export interface SurveyReaderOptions {
@@ -141,6 +143,7 @@ interface SurveySession {
   readonly pull: SurveyReader['pull'];
   readonly stop: () => void;
   readonly isComplete: () => boolean;
+  readonly listPending: SurveyReader['listPending'];
 }
 
 function startSurveySession(options: SurveyReaderOptions, onChange: () => void): SurveySession {
@@ -172,6 +175,7 @@ function startSurveySession(options: SurveyReaderOptions, onChange: () => void):
       abort.abort();
     },
     isComplete: () => nodes.isComplete() && clusterReader.isComplete(),
+    listPending: () => [...nodes.listPending(), ...clusterReader.listPending()],
   };
 }
 
@@ -229,6 +233,7 @@ export function createSurveyReader(options: SurveyReaderOptions): SurveyReader {
     },
     isComplete,
     whenComplete,
+    listPending: () => session?.listPending() ?? [],
   };
 }
 

@@ -76,6 +76,22 @@ describe('a survey', () => {
     ]);
   });
 
+  it('names what it is still waiting for', async () => {
+    const lab = startSurveyLab({
+      cluster: clusterOf([homelabNode('ryzen')]),
+      run: ({ command, nodes }) => (command[1] === 'securitystate' && nodes.includes(intel) ? forever : undefined),
+    });
+    labs.push(lab);
+    lab.reader.start();
+    await complete(lab);
+    expect(lab.reader.listPending()).toEqual([]);
+    setNodes(lab, [homelabNode('ryzen'), homelabNode('intel')]);
+    lab.readKubernetes.mockReturnValue(new Promise(() => {}));
+    void lab.reader.readAgain(['kubernetes']);
+    await vi.advanceTimersByTimeAsync(1000);
+    expect(lab.reader.listPending()).toEqual(['intel', 'Kubernetes']);
+  });
+
   it('asks each minor on its own: an older one does not know what a newer one has', async () => {
     const old = homelabNode('intel', {
       version: { talosVersion: 'v1.9.5', architecture: 'amd64', platform: 'metal' },

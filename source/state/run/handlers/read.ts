@@ -2,7 +2,7 @@ import type { PlanInput, UpgradeChoices } from '../../../domain/preflight/plan.t
 import type { PlanSurvey } from '../../../domain/preflight/survey.ts';
 import { runWithTimeout, waitForState } from '../../pause.ts';
 import { buildPlanInput } from '../../preflight/plan-input.ts';
-import { completedSentinel } from '../../preflight/read-live.ts';
+import { completedSentinel, describeReadTimeout } from '../../preflight/read-live.ts';
 import type { ClusterFactName } from '../../preflight/survey-store.ts';
 import type { HandlerOptions, StatusReporter } from '../effect-handlers.ts';
 
@@ -35,19 +35,23 @@ export async function readWithRetries(
 
 const surveyTimeoutMs = 180_000;
 
-async function awaitSurveyRead(read: () => Promise<unknown>, signal: AbortSignal): Promise<string | null> {
+async function awaitSurveyRead(
+  survey: HandlerOptions['survey'],
+  read: () => Promise<unknown>,
+  signal: AbortSignal,
+): Promise<string | null> {
   const isRead = await runWithTimeout(surveyTimeoutMs, signal, () => read().then(() => completedSentinel));
-  return isRead === null ? `reading what the plan needs timed out (${surveyTimeoutMs / 1000} s)` : null;
+  return isRead === null ? describeReadTimeout('what the plan needs', surveyTimeoutMs, survey.listPending()) : null;
 }
 
 /** Reads all survey data for a plan again. Returns an error message, or null on success. */
 export const rereadSurvey = ({ survey }: HandlerOptions, signal: AbortSignal): Promise<string | null> =>
-  awaitSurveyRead(() => survey.readFresh(), signal);
+  awaitSurveyRead(survey, () => survey.readFresh(), signal);
 
 /** Waits until everything has been read once, however long ago. Returns an error message, or null. */
 export function waitForSurvey({ survey }: HandlerOptions, signal: AbortSignal): Promise<string | null> {
   survey.start();
-  return awaitSurveyRead(() => survey.whenComplete(), signal);
+  return awaitSurveyRead(survey, () => survey.whenComplete(), signal);
 }
 
 /** Returns true once the cluster-wide facts have been read, successfully or not. */

@@ -230,7 +230,7 @@ describe('what is not answered in time', () => {
     const { lab, state } = await prepared();
     lab.intercept = ({ command }) => (command[1] === 'securitystate' ? hangs : undefined);
     const { blocked, found } = await check(lab, state);
-    expect(blocked).toEqual(['reading what the plan needs timed out (180 s)']);
+    expect(blocked).toEqual(['reading what the plan needs timed out (180 s), waiting for ryzen, intel, m1mac']);
     expect(found).toBeNull();
   });
 
