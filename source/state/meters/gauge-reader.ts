@@ -59,7 +59,7 @@ interface GaugeReaderOptions {
 export const isReadyForGauges = ({ contact, facts }: NodeRecord): boolean =>
   contact.state === 'answering' && facts.cpu.status !== 'loading';
 
-/** Reads /var, temperatures, network rates and the busiest pods while they are on the screen. */
+/** Reads /var, temperatures, network rates and the busiest pods. A value that nothing on the screen uses is not read. */
 export class GaugeReader {
   readonly #options: GaugeReaderOptions;
   readonly #entries = new Map<string, NodeGaugeState>();
@@ -119,15 +119,15 @@ export class GaugeReader {
     const mayRead = findPermissionBlocker(state, 'read file') === null;
     const isShown = ({ address }: NodeGaugeState): boolean => address === card || rows.includes(address);
     const isCard = ({ address }: NodeGaugeState): boolean => mayRead && address === card;
-    const isSmall = mayRead && state.nodes.ids.length <= maxNodesReadIndividually;
+    const isSmall = state.nodes.ids.length <= maxNodesReadIndividually;
 
-    // A full disk is a problem in the header, so it is read on every page until it has space again.
+    // A full disk is a problem in the header of every page. A large cluster lists too many mounts to read them all.
     const isFull = ({ address }: NodeGaugeState): boolean => selectFullDisk(state, address) !== null;
-    void this.#readDisks(this.#takeDue('disk', entries, (entry) => isShown(entry) || isFull(entry)));
+    void this.#readDisks(this.#takeDue('disk', entries, (entry) => isSmall || isShown(entry) || isFull(entry)));
     for (const entry of this.#takeDue('traffic', entries, isCard)) void this.#readTraffic(entry);
     const hasPods = ({ address }: NodeGaugeState): boolean => address === card && this.#requested.hasPods === true;
     for (const entry of this.#takeDue('pods', entries, hasPods)) void this.#readPods(entry);
-    const hasTemperature = (entry: NodeGaugeState): boolean => isCard(entry) || (isSmall && isShown(entry));
+    const hasTemperature = (entry: NodeGaugeState): boolean => isCard(entry) || (mayRead && isSmall && isShown(entry));
     for (const entry of this.#takeDue('temperature', entries, hasTemperature)) void this.#readTemperature(entry);
   }
 

@@ -60,6 +60,7 @@ function start(options: FeedLabOptions = {}, isWatched = () => true) {
         .map((value) => (value === unmeasuredMark ? ' ' : value === outageMark ? '-' : 'x'))
         .join(''),
     calls: (since = 0) => lab.runner.calls.filter(({ text, at }) => at >= since && /^(read|list|mounts) /.test(text)),
+    fileReads: (since = 0) => lab.runner.calls.filter(({ text, at }) => at >= since && text.startsWith('read ')),
   };
 }
 
@@ -70,7 +71,7 @@ describe('the first CPU figure', () => {
     expect(addresses.map((address) => getDisplayedCpu(lab.node(address))?.isRough)).toEqual([false, false, false]);
     expect(lab.marks(ryzen, 2)).toBe(' x');
     await pass(2 * minute);
-    expect(lab.calls()).toHaveLength(3);
+    expect(lab.fileReads()).toHaveLength(3);
   });
 
   it('is the average since boot if the role may read no files, and that is never drawn', async () => {
@@ -123,15 +124,25 @@ describe('the series', () => {
 });
 
 describe('the gauges', () => {
-  it('keep reading a full disk that is off the screen, which is a problem until it has space again', async () => {
+  it('find a full disk of a small cluster even if the screen has no room for them', async () => {
     const lab = start();
-    const problems = () => selectProblems(lab.state()).map(({ name, node }) => [name, node]);
     lab.runner.fault({ name: 'disk-full', node: intel });
-    lab.want({ rows: addresses, card: ryzen });
+    await pass(6000);
+    expect(selectProblems(lab.state())).toMatchObject([{ name: 'disk-full', node: intel }]);
+  });
+
+  it('keep reading a full disk of a large cluster off the screen, until it has space again', async () => {
+    const scenario = createFleetScenario(7, now);
+    const rows = scenario.nodes.map(({ address }) => address);
+    const [first = '', full = ''] = rows;
+    const lab = start({ scenario, nodes: rows, endpoints: rows.slice(0, 3) });
+    const problems = () => selectProblems(lab.state()).map(({ name, node }) => [name, node]);
+    lab.runner.fault({ name: 'disk-full', node: full });
+    lab.want({ rows, card: first });
     await pass(6000);
     lab.want({ rows: [], card: null });
     await pass(12 * minute);
-    expect([problems(), lab.of(ryzen).disk]).toEqual([[['disk-full', intel]], null]);
+    expect([problems(), lab.of(first).disk]).toEqual([[['disk-full', full]], null]);
     lab.runner.clear();
     await pass(7 * minute);
     expect(problems()).toEqual([]);
@@ -159,15 +170,15 @@ describe('the gauges', () => {
     expect(lab.of(ryzen).traffic).not.toBeNull();
   });
 
-  it('are not read while they are hidden, and old values go away', async () => {
+  it('are not read while they are hidden, except /var, and old values go away', async () => {
     const lab = start();
     lab.want({ rows: addresses, card: ryzen });
     await pass(6000);
     lab.want({ rows: [], card: null });
     const since = Date.now();
     await pass(6 * minute);
-    expect(lab.calls(since)).toEqual([]);
-    expect(lab.of(ryzen)).toMatchObject({ disk: null, temperature: null, traffic: null });
+    expect(lab.calls(since).map(({ text }) => text.split(' ')[0])).toEqual(['mounts']);
+    expect(lab.of(ryzen)).toMatchObject({ temperature: null, traffic: null });
   });
 
   it('of a larger cluster read files only from the node on which the selection rests', async () => {
@@ -204,7 +215,7 @@ describe('the recent load', () => {
     await pass(2 * minute);
     const since = Date.now();
     await pass(7 * minute);
-    expect(lab.calls(since)).toEqual([]);
+    expect(lab.fileReads(since)).toEqual([]);
     expect(lab.columns(ryzen)).toBe(55);
     lab.attention.wake();
     await pass(5000);
@@ -217,7 +228,7 @@ describe('the recent load', () => {
     async function countCalls(ms: number): Promise<number> {
       const since = Date.now();
       await pass(ms);
-      return lab.calls(since).length;
+      return lab.fileReads(since).length;
     }
     await pass(10_000);
     lab.attention.setFocus(false);
