@@ -121,9 +121,9 @@ const capitals = String.fromCharCode(...Array(0x530).keys()).replace(/\P{Lu}|\u0
 
 /** A range such as [.-_] spans capitals without naming one. The text is in lower case, so it needs those letters too. */
 function addLowerCaseMembers(token: string): string {
-  if (!token.startsWith('[')) return token;
-  const pattern = new RegExp(token);
-  const isMember = (letter: string): boolean => pattern.test(letter) !== token.startsWith('[^');
+  const pattern = token.startsWith('[') ? compileRegex(token) : null;
+  if (!(pattern instanceof RegExp)) return token;
+  const isMember = (letter: string): boolean => (letter.search(pattern) === 0) !== token.startsWith('[^');
   const letters = [...capitals].filter(isMember).map((capital) => capital.toLowerCase());
   return addMembers(token, letters.filter((letter) => !isMember(letter)).join(''));
 }

@@ -86,6 +86,10 @@ describe('patterns', () => {
     expect(parts('/[^ ]+/', 'etcd is up')).toEqual(['etcd', 'is', 'up']);
   });
 
+  it('refuse a range that is out of order only once its character code is read', () => {
+    expect(parseSearch('/[b-\\u{31}]/')).toHaveProperty('problem');
+  });
+
   it('keep their place behind characters that become two in small letters', () => {
     expect(parts('/b+/', 'İİKBB')).toEqual(['BB']);
     expect(parts('bb', 'İİKBB')).toEqual(['BB']);
