@@ -1,13 +1,20 @@
+import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { compileCache } from './test/helpers/sandbox.ts';
+
+// The same commit must give the same result. With SEED=random, property tests look for new counterexamples.
+if (process.env.SEED === 'random') {
+  process.env.SEED = String(randomInt(2 ** 31));
+  process.stderr.write(`SEED=${process.env.SEED} repeats this run.\n`);
+}
 
 /** The Kubernetes client reads these, and the machine's own must not decide a test. */
 const withoutProxy = { HTTPS_PROXY: '', https_proxy: '', NO_PROXY: '', no_proxy: '' };
 
 /**
  * `npm test` runs the fast ones: everything but whole programs in a terminal, and real processes. `test:e2e` runs those,
- * `test:real` what needs a real Kubernetes or etcd, and `test:all` adds `test/long`, for which a change does not wait.
+ * `test:real` what needs a real Kubernetes or etcd. CI runs all three.
  */
 const shared = {
   deps: { interopDefault: false },
@@ -99,15 +106,7 @@ export default defineConfig({
           ...shared,
           name: 'unit',
           include: ['test/**/*.test.{ts,tsx}'],
-          exclude: [
-            'test/e2e/**',
-            'test/long/**',
-            'test/real/**',
-            'test/release/**',
-            ...slow,
-            ...withOwnModules,
-            ...drawn,
-          ],
+          exclude: ['test/e2e/**', 'test/real/**', 'test/release/**', ...slow, ...withOwnModules, ...drawn],
           // What is loaded is loaded once: most of it is pure, and loading took longer than the tests.
           isolate: false,
           setupFiles: [...shared.setupFiles, 'test/helpers/plain-commands.ts'],
@@ -145,17 +144,6 @@ export default defineConfig({
           ...wholeProgram,
           name: 'jump host',
           include: withJumpHost,
-        },
-      },
-      {
-        test: {
-          ...shared,
-          ...wholeProgram,
-          name: 'long',
-          include: ['test/long/**/*.test.ts'],
-          maxWorkers: 1,
-          maxConcurrency: 3,
-          sequence: { groupOrder: 2 },
         },
       },
       {

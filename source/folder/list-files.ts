@@ -13,6 +13,7 @@ const folderLimits = { entries: 10_000, files: 2000, levels: 6 } as const;
 export interface ListedFile {
   /** This is the path relative to the folder, as shown to the user. */
   readonly file: string;
+  /** Starts with the folder as the user named it, even if that is behind a link. */
   readonly path: string;
 }
 
@@ -80,7 +81,7 @@ export async function listFiles(
     if (visited.has(real)) return null;
     visited.add(real);
     if (kind === 'file') {
-      files.push({ file: sanitizeLine(relativePath), path: at });
+      files.push({ file: sanitizeLine(relativePath), path: path.resolve(root, relativePath) });
       return null;
     }
     const reason = findSkipReason(real, level);

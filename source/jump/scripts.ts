@@ -96,7 +96,7 @@ export const buildFolderKeeperCommand = (folder: string): string => buildScriptC
  * marker of 32 letters and digits, then the program and its arguments. Both outputs get the marker before and after the
  * program's output, the second time with its exit code. Any other line, or the end of stdin, kills the program and its
  * children, because sshd leaves a process without a terminal running when we disconnect. For that, the program gets its
- * own process group if setsid exists.
+ * own process group: from setsid, or else from Perl, which macOS has instead.
  * "~/" means the remote home folder. Exit code 255 is reported as 254, because ssh uses 255 for its own failures. The
  * shell's job messages are discarded. The subshell that waits for an interrupt must exit before the next request
  * arrives.
@@ -113,7 +113,11 @@ while IFS= read -r l; do
   case $t in "~/"*) t=$HOME/\${t#"~/"} ;; esac
   set -- "$t" "$@"
   g=
-  command -v setsid >/dev/null && command -v "$t" >/dev/null && g=- && set -- setsid "$@"
+  if command -v "$t" >/dev/null; then
+    if command -v setsid >/dev/null; then g=-; set -- setsid "$@"
+    elif command -v perl >/dev/null; then g=-; set -- env PERL_BADLANG=0 perl -e 'setpgrp; exec {$ARGV[0]} @ARGV; exit 126' -- "$@"
+    fi
+  fi
   printf '\\036%s ' $m
   printf '\\036%s ' $m >&4
   "$@" </dev/null 2>&4 3<&- 4>&- &

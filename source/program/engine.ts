@@ -10,6 +10,7 @@ import { isClusterFullyRead, waitUntilFullyRead } from '../state/fully-read.ts';
 import { type ApiServerWatch, watchApiServers } from '../state/health/api-servers.ts';
 import { createApiServerProber } from '../state/health/probe-api-servers.ts';
 import { createLogStore, createLogTailer, type LogStore, type LogTailer } from '../state/logs/log-tail.ts';
+import { waitSpeed } from '../state/pause.ts';
 import { selectControlPlanesToTry } from '../state/preflight/cluster-sources.ts';
 import { createKubernetesNodePoller, type KubernetesNodePoller } from '../state/preflight/kubernetes-nodes.ts';
 import { fetchAdminKubeconfig, type SurveyReader } from '../state/preflight/survey.ts';
@@ -32,7 +33,7 @@ import type { RememberedNodes } from './remembered-nodes.ts';
 import { getInitialNodes, type Transport, withDialer } from './transport.ts';
 
 /** Each poll costs only one system call. */
-const filePollIntervalMs = 5000;
+const filePollIntervalMs = Math.ceil(5000 / waitSpeed);
 
 /** Calls back when the file is changed or replaced, even through a symbolic link. Deletion does not count. */
 function watchFileChanges(path: string, callback: () => void): { stop(): void } {

@@ -4,6 +4,7 @@ import { createEventLineParser, type NodeEvent } from '../talosctl/parse/events.
 import type { StreamResult } from '../talosctl/runner.ts';
 import { defaultCallTimeoutMs, type FailoverChannel } from './channel.ts';
 import type { ClusterState } from './cluster.ts';
+import { waitSpeed } from './pause.ts';
 import type { ClusterStore } from './store.ts';
 
 interface EventStreamOptions {
@@ -53,7 +54,7 @@ interface EventFeedOptions {
 }
 
 /** Nodes come and go in groups (at start-up, or when a switch fails), so one restart covers the whole group. */
-const restartDebounceMs = 1500;
+const restartDebounceMs = 1500 / waitSpeed;
 /** If the nodes keep changing, the delay between restarts grows up to this limit. */
 const maxRestartDebounceMs = 30_000;
 /** The delay returns to its minimum after this long without a change. */

@@ -65,7 +65,6 @@ describe('parseImage', () => {
         const reference = { ...rest, repository: path.join('/') };
         expect(parseImage(formatImage(reference))).toEqual(reference);
       }),
-      { seed: 6 },
     );
   });
 });

@@ -53,7 +53,6 @@ describe('a label selector', () => {
         expect(holds('NotIn', ...list)).toBe(!holds('In', ...list));
         expect(holds('DoesNotExist')).toBe(!holds('Exists'));
       }),
-      { seed: 6 },
     );
   });
 
@@ -65,7 +64,6 @@ describe('a label selector', () => {
         const both = matchesLabelSelector(selector(others, needs(name, 'In', wanted)), some);
         expect(both).toBe(byLabel && matchesLabelSelector(selector(others), some));
       }),
-      { seed: 6 },
     );
   });
 });

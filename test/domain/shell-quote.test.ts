@@ -21,7 +21,7 @@ it('is read back by a shell word for word', () => {
     maxLength: 8,
   });
   const any = fc.string({ unit: 'grapheme', maxLength: 8 }).map((word) => word.replaceAll('\0', ''));
-  const words = fc.sample(fc.oneof(hostile, any), { numRuns: 1000, seed: 6 });
+  const words = fc.sample(fc.oneof(hostile, any), { numRuns: 1000 });
   const read = execFileSync('/bin/sh', ['-c', `printf '%s\\0' ${quoteForShell(['', ...words])}`]).toString();
   expect(read.split('\0').slice(0, -1)).toEqual(['', ...words]);
 });

@@ -25,18 +25,15 @@ const size = { columns: 150, rows: 30 };
 /** The header shows the endpoint last, after the notices about releases. */
 const wide = { ...size, columns: 200 };
 
-/**
- * The intervals that users have: the services are polled every 90 s, without events every 30 s. `waitFor` gives up
- * after 15 s, so that what it sees of a service was told by an event.
- */
-const standard = { poll: {} } as const;
+/** No poll is due before `waitFor` gives up, even at a third of this interval, so only an event can reveal a failed service. */
+const eventsOnly = { poll: { services: 3600, machineStatus: 3600 } } as const;
 
 /** The endpoint in use, as the header has it. */
 const via = (terminal: Terminal) => /via (\S+)/.exec(terminal.screen()[0] ?? '')?.[1] ?? null;
 
 describe.concurrent('a service that crashes', () => {
   it.concurrent('is told by row, services and header, and so is its return', async () => {
-    const lab = openLab(standard);
+    const lab = openLab(eventsOnly);
     const terminal = lab.view(size);
     await whenHealthy(terminal);
     terminal.write('j');
@@ -53,7 +50,7 @@ describe.concurrent('a service that crashes', () => {
   });
 
   it.concurrent('is heard of also on the node that was away meanwhile', async () => {
-    const lab = openLab(standard);
+    const lab = openLab(eventsOnly);
     const terminal = lab.view(size);
     await whenHealthy(terminal);
     lab.fault('node-down:m1mac');
@@ -69,7 +66,7 @@ describe.concurrent('a service that crashes', () => {
 
 describe.concurrent('an endpoint that fails', () => {
   it.concurrent('is replaced in the header, and events are heard through the other', async () => {
-    const lab = openLab(standard);
+    const lab = openLab(eventsOnly);
     const terminal = lab.view(wide);
     await whenHealthy(terminal);
     const first = via(terminal);
@@ -114,7 +111,7 @@ function withEndpoints(text: string, endpoints: readonly string[]): string {
 
 describe.concurrent('a talosconfig that is replaced', () => {
   it.concurrent('changes the endpoint; a broken one says so, and the next good one heals it', async () => {
-    const lab = openLab({ ...standard, scenario: { hasVaryingLoad: true } });
+    const lab = openLab({ ...eventsOnly, scenario: { hasVaryingLoad: true } });
     const file = lab.practice.talosconfigPath;
     const replace = (text: string) => {
       writeFileSync(`${file}.new`, text, { mode: 0o600 });

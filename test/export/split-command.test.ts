@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { splitCommand } from '../../source/export/open-lines.ts';
+import { createRandom } from '../helpers/property-seed.ts';
 
 describe('splitCommand', () => {
   it.each<[string, readonly string[]]>([
@@ -26,11 +27,7 @@ describe('splitCommand', () => {
   });
 
   it('gives back any words that were quoted', () => {
-    let seed = 7;
-    const random = (below: number): number => {
-      seed = (seed * 1_103_515_245 + 12_345) % 2 ** 31;
-      return Math.floor((seed / 2 ** 31) * below);
-    };
+    const random = createRandom();
     const characters = `ab -\t"$\\;|é`;
     for (let round = 0; round < 500; round++) {
       const words = Array.from({ length: 1 + random(4) }, () =>

@@ -42,6 +42,7 @@ const server = '/usr/sbin/sshd';
 
 /** Why no jump host can be had here; null when it can. */
 export const whyNoJumpServer = existsSync(server) ? null : 'no OpenSSH server is installed (.ci/run installs it)';
+if (whyNoJumpServer !== null && process.env.CI === 'true') throw new Error(`CI skips no tests, but ${whyNoJumpServer}`);
 
 /** Below those that the system gives to whoever connects: a server that is started again gets its port back. */
 const freePort = (): Promise<number> =>

@@ -1,5 +1,15 @@
 import fc from 'fast-check';
+import { seededRandom } from '../../source/simulator/seeded-random.ts';
 
-// The same commit must give the same result. With SEED=random, property tests look for new counterexamples.
-const { SEED = '1' } = process.env;
-if (SEED !== 'random') fc.configureGlobal({ seed: Number(SEED) });
+// vitest.config.ts has replaced SEED=random with a number, so that one number repeats the whole run.
+const seed = Number(process.env.SEED ?? 1);
+fc.configureGlobal({ seed });
+
+/** A number from 0 to 2³²−1 that depends only on SEED and the parts. */
+export const randomFor = (...parts: readonly (string | number)[]): number => seededRandom(seed, ...parts);
+
+/** Each call of the result draws the next whole number under `below`. */
+export function createRandom(): (below: number) => number {
+  let draws = 0;
+  return (below) => randomFor(draws++) % below;
+}

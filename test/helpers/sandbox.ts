@@ -52,6 +52,8 @@ export function openSandbox(): Sandbox {
       // A node name that the cluster does not know is looked up. With this, glibc asks no name server.
       RES_OPTIONS: 'attempts:0',
       NODE_COMPILE_CACHE: compileCache,
+      // Grace periods and pauses between polls pass sooner (source/state/pause.ts).
+      TALOS_TUI_TEST_SPEED: '3',
       // The times on the screen are then the same everywhere.
       TZ: 'UTC',
     },

@@ -82,7 +82,7 @@ it('one that is not there says so, and one that floods is cut', async () => {
   const { runner } = openThere();
   const missing = await runner.run({ ...target, command: ['/no/such/talosctl'] });
   expect(missing).toMatchObject({ exitCode: 127, failure: null });
-  expect(missing.stderr).toContain('not found');
+  expect(missing.stderr).toMatch(/not found|No such file/);
   const flood = await runner.run({ ...target, command: ['yes'] });
   expect(flood.failure?.kind).toBe('output-limit');
 });

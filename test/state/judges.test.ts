@@ -447,7 +447,7 @@ it('for random faults, every judge names each problem or its row says "ignore", 
         if (kind !== 'clock' || problem) expectNamed(now, name, problem ?? expect.unreachable(`no ${kind} on ${name}`));
       }
     }),
-    { numRuns: 200, seed: 1 },
+    { numRuns: 200 },
   );
 });
 

@@ -8,6 +8,7 @@ import type { TalosClient } from '../../talosctl/client.ts';
 import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { waitUntilFullyRead } from '../fully-read.ts';
+import { waitSpeed } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
@@ -42,7 +43,7 @@ export interface ApiServerWatchOptions {
 const healthyPollIntervalMs = 600_000;
 const unhealthyPollIntervalMs = 30_000;
 /** A restart changes the status several times. */
-const changeDebounceMs = 5000;
+const changeDebounceMs = 5000 / waitSpeed;
 const firstReadTimeoutMs = 60_000;
 /** The first read waits this long for the Node objects before it probes the API servers instead. */
 const nodeListTimeoutMs = 2000;

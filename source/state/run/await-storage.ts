@@ -4,7 +4,7 @@ import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunEvent, RunState } from '../../domain/run/types.ts';
 import { type StatusTimesAfterReturn, type StorageBlocker, summarizeBlockers } from '../../domain/storage/blockers.ts';
 import { explainError } from '../../text/file-text.ts';
-import { abortableDelay } from '../pause.ts';
+import { abortableDelay, waitSpeed } from '../pause.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode } from './effect-context.ts';
 
 export const storagePollIntervalMs = 5000;
@@ -47,7 +47,7 @@ async function waitForHealthyStorage(context: EffectContext, ticket: number, sig
       context.dispatch({ type: 'storage awaited', ticket, awaited });
     stalledMs = JSON.stringify(awaited) === JSON.stringify(last) ? stalledMs + storagePollIntervalMs : 0;
     [marks, last] = [next, awaited];
-    await abortableDelay(storagePollIntervalMs, signal);
+    await abortableDelay(storagePollIntervalMs / waitSpeed, signal);
   }
   return {
     type: 'gate failed',

@@ -2,7 +2,7 @@ import { type FinalCheckRound, nextFinalCheckRound } from '../../domain/run/fina
 import type { RunState } from '../../domain/run/types.ts';
 import { summarizeProblems } from '../../domain/storage/blockers.ts';
 import { explainError } from '../../text/file-text.ts';
-import { abortableDelay } from '../pause.ts';
+import { abortableDelay, waitSpeed } from '../pause.ts';
 import { readRunStorage, storagePollIntervalMs } from './await-storage.ts';
 import type { EffectContext, EffectOfType } from './effect-context.ts';
 
@@ -27,7 +27,7 @@ export function runFinalCheck(context: EffectContext, { ticket }: EffectOfType<'
     for (
       let last: FinalCheckRound | null = null;
       !signal.aborted;
-      await abortableDelay(storagePollIntervalMs, signal)
+      await abortableDelay(storagePollIntervalMs / waitSpeed, signal)
     ) {
       const round: FinalCheckRound = await readFinalCheckRound(context, last, signal);
       if (signal.aborted) return;

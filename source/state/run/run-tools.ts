@@ -5,6 +5,7 @@ import { followStep } from '../../run-step/follow-step.ts';
 import { startStep } from '../../run-step/start-step.ts';
 import { getStepEndTime, type StepCommand, withdrawPendingStep } from '../../run-step/step-state.ts';
 import type { AuditLog } from '../audit.ts';
+import { waitSpeed } from '../pause.ts';
 import type { EffectHandlers } from './effect-handlers.ts';
 
 /** All values are in ms. */
@@ -33,13 +34,13 @@ export interface RunTimings {
 }
 
 export const defaultRunTimings: RunTimings = {
-  observe: 2.5 * secondMs,
-  observeFailed: 15 * secondMs,
+  observe: (2.5 * secondMs) / waitSpeed,
+  observeFailed: (15 * secondMs) / waitSpeed,
   members: 5 * secondMs,
   silence: 15 * minuteMs,
   quiet: 10 * minuteMs,
   maxWait: 60 * minuteMs,
-  grace: 30 * secondMs,
+  grace: (30 * secondMs) / waitSpeed,
   question: 10 * minuteMs,
   retry: 5 * secondMs,
   publish: 100,

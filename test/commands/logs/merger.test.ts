@@ -5,7 +5,7 @@ import { apiRequestLevel, type StoredLineLevel } from '../../../source/domain/lo
 import { compileLogFilter, parseSearch } from '../../../source/domain/logs/filter.ts';
 import type { LogRing } from '../../../source/domain/logs/ring.ts';
 import { createKernelLogSource, createServiceLogSource } from '../../../source/domain/logs/source.ts';
-import { seededRandom } from '../../../source/simulator/seeded-random.ts';
+import { randomFor } from '../../helpers/property-seed.ts';
 
 const everything = compileLogFilter({ include: [], exclude: [], level: 0 }, null);
 const all = { test: everything, since: null, until: null, tail: null };
@@ -63,7 +63,7 @@ describe('lines of several logs', () => {
   it('are given in batches that make up the same whole, however many are taken at a time', () => {
     const { archive, rings } = open('a', 'b', 'c');
     const written = Array.from({ length: 9000 }, (_, number) => ({
-      at: seededRandom('line', number) % 5000,
+      at: randomFor('line', number) % 5000,
       number,
     }));
     for (const { at, number } of written.toSorted((x, y) => x.at - y.at)) {

@@ -5,7 +5,7 @@ import { toPlainLine } from '../../../source/commands/shared/dialogue.ts';
 import type { ProgressStep } from '../../../source/domain/run/progress.ts';
 import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
 import type { RunEvent, RunState } from '../../../source/domain/run/types.ts';
-import { pickBySeed, seededRandom } from '../../../source/simulator/seeded-random.ts';
+import { pickBySeed } from '../../../source/simulator/seeded-random.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import {
   drive,
@@ -19,6 +19,7 @@ import {
   upgraded,
   working,
 } from '../../domain/run/run-lab.ts';
+import { randomFor } from '../../helpers/property-seed.ts';
 import { followed, ours, startedAt } from '../upgrade/plain/plain-lab.ts';
 
 const none: RunView = { kind: 'none' };
@@ -222,7 +223,7 @@ type Any = <Value>(values: readonly Value[]) => Value;
 
 it('has harmless words for whatever happens, also with hostile names', () => {
   let draws = 0;
-  const any: Any = (values) => pickBySeed(values, seededRandom('plain', draws++));
+  const any: Any = (values) => pickBySeed(values, randomFor('plain', draws++));
   const hostile = '\x1b[2Jin\ntel\u202e';
   const nodes = [runNode(hostile, '10.0.0.1'), runNode('pi', '10.0.0.2', 'worker')];
   for (let run = 0; run < 300; run++) {

@@ -170,7 +170,7 @@ it('whatever comes, in whatever order', () => {
       }
       hold(state.isOver && !isActionInProgress(state), 'it ends');
     }),
-    { numRuns: 3000, seed: 8 },
+    { numRuns: 3000 },
   );
   // The draws have led somewhere.
   expect(reached.started).toBeGreaterThan(2000);

@@ -12,6 +12,7 @@ import type {
   KubeconfigWriteOptions,
 } from '../../../source/domain/kubeconfig/types.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
+import { createRandom } from '../../helpers/property-seed.ts';
 
 const offered: AdminKubeconfigInfo = {
   cluster: 'homelab',
@@ -145,11 +146,7 @@ describe('a file of its own', () => {
 });
 
 it('keeps every entry of the file that may not be replaced, whatever is wished', () => {
-  let seed = 7;
-  const random = (below: number): number => {
-    seed = (seed * 1_103_515_245 + 12_345) % 2_147_483_648;
-    return Math.floor((seed / 2_147_483_648) * below);
-  };
+  const random = createRandom();
   const names = ['homelab', 'homelab-1', 'admin@homelab', 'admin@homelab-1', 'x'];
   const some = (): readonly string[] => names.filter(() => random(2) === 0);
   for (let round = 0; round < 500; round += 1) {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { LogLevel } from '../../../source/domain/logs/level.ts';
 import { type LogLine, parseLogLine, parseTimeAndLevel } from '../../../source/domain/logs/line.ts';
-import { seededRandom } from '../../../source/simulator/seeded-random.ts';
 import { sanitizeLine } from '../../../source/text/sanitize.ts';
+import { randomFor } from '../../helpers/property-seed.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 
 const near = Date.UTC(2026, 10, 23, 5);
@@ -112,9 +112,9 @@ const special = [
 
 /** The line with something of it cut off, doubled, replaced, or put into it. */
 function mutated(text: string, seed: number): string {
-  const at = seededRandom(seed, 'at') % (text.length + 1);
-  const to = at + (seededRandom(seed, 'to') % 20);
-  const put = special[seededRandom(seed, 'put') % special.length] ?? '';
+  const at = randomFor(seed, 'at') % (text.length + 1);
+  const to = at + (randomFor(seed, 'to') % 20);
+  const put = special[randomFor(seed, 'put') % special.length] ?? '';
   const choices = [
     text.slice(0, at),
     text.slice(at),
@@ -124,7 +124,7 @@ function mutated(text: string, seed: number): string {
     text.slice(0, at) + put.repeat(600) + text.slice(at),
     text.repeat(1 + (seed % 40)),
   ];
-  return choices[seededRandom(seed, 'choice') % choices.length] ?? '';
+  return choices[randomFor(seed, 'choice') % choices.length] ?? '';
 }
 
 describe('whatever a line is', () => {

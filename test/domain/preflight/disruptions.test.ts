@@ -195,7 +195,6 @@ describe('which evictions are refused', () => {
         const one = budgets.slice(0, 1).map((first) => ({ ...first, disruptionsAllowed: 1 }));
         expect(report(pods, one).blocked).toEqual([]);
       }),
-      { seed: 6 },
     );
   });
 });

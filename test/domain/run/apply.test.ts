@@ -278,7 +278,7 @@ it('no order of events leaves a node without a name for its state, or starts wha
     }
     expect(replayRun(plan, past)).toEqual(state);
   });
-  fc.assert(property, { numRuns: 1000, seed: 11 });
+  fc.assert(property, { numRuns: 1000 });
   for (const what of [
     ...['start apply', 'start keep', 'start reboot', 'on trial', 'on trial, without an end'],
     ...['reverted', 'staged', 'configured', 'not as planned', 'untouched', 'not well'],

@@ -256,7 +256,7 @@ describe('any sequence of events', () => {
     const reached = new Map<string, number>();
     const tally: Tally = (what) => reached.set(what, count(reached, what) + 1);
     const runs = fc.property(plans, draws, (plan, sequence) => follow(plan, sequence, tally));
-    fc.assert(runs, { numRuns: 6000, seed: 7 });
+    fc.assert(runs, { numRuns: 6000 });
     const phases = ['preparing', 'checking', 'confirming', 'working', 'between', 'paused', 'failed', 'ended'];
     const conditions = ['untouched', 'installed, not rebooted', 'perhaps installed', 'left cordoned', 'on its way'];
     const others = ['does not answer', 'rolled back', 'not as planned', 'not well', 'all done'];

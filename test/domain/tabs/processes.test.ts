@@ -5,6 +5,7 @@ import {
   type Process,
   sortProcesses,
 } from '../../../source/domain/tabs/processes.ts';
+import { createRandom } from '../../helpers/property-seed.ts';
 
 const process = (pid: number, given: Partial<Process> = {}): Process => ({
   pid,
@@ -70,11 +71,7 @@ describe('the tree', () => {
 
   it('loses nobody, whatever is told of parents', () => {
     expect(tree({ 1: 2, 2: 1, 3: 1 }, 1, 2, 3)).toEqual(['1', '-2', '-3']);
-    let seed = 3;
-    const random = (below: number): number => {
-      seed = (seed * 1103515245 + 12345) % 2 ** 31;
-      return seed % below;
-    };
+    const random = createRandom();
     for (let round = 0; round < 200; round++) {
       const pids = Array.from({ length: 20 }, (_, at) => at + 1);
       const parents = Object.fromEntries(pids.map((pid) => [String(pid), random(24) || null]));

@@ -66,6 +66,6 @@ function walk({ talosVersions, kubernetesVersions, target }: Case): void {
 
 describe('every path', () => {
   it('leads to the target a minor at a time, with Kubernetes always in the range of the Talos it runs on', () => {
-    fc.assert(fc.property(cases, walk), { seed: 6, numRuns: 500 });
+    fc.assert(fc.property(cases, walk), { numRuns: 500 });
   });
 });

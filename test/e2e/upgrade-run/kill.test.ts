@@ -7,7 +7,7 @@ afterAll(closeRunPractices);
 
 /**
  * Many blows to a run for the sake of time. A talos-tui that is killed needs the time of the step to be back, so that it is hit
- * once in a step. Together with test/long/kill.test.ts every step is hit with every victim.
+ * once in a step. Together with kill-other-steps.test.ts every step is hit with every victim.
  */
 const runs: Readonly<Record<string, readonly Blow[]>> = {
   'talos-tui, from the snapshot to the report': [

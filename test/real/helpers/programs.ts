@@ -29,6 +29,7 @@ export const lacksKubernetes = missing.length > 0;
 /** Vitest calls this once, before the tests. */
 export function setup(): void {
   if (missing.length === 0) return;
+  if (process.env.CI === 'true') throw new Error(`CI skips no tests, but cannot find: ${missing.join(', ')}`);
   process.stderr.write(
     `Not found: ${missing.join(', ')}. The tests that need them are skipped.\n` +
       'Put them on PATH, or set TALOS_TUI_REAL_BIN to their directory; see CONTRIBUTING.md.\n',

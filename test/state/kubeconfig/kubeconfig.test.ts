@@ -5,6 +5,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -132,8 +133,8 @@ describe('what is written', () => {
     writeFileSync(at('real/config'), other);
     symlinkSync(at('real/config'), at('config'));
     const { look, result } = await write('config');
-    expect(look?.path).toBe(at('real/config'));
-    expect(result).toMatchObject({ path: at('real/config') });
+    expect(look?.path).toBe(realpathSync(at('real/config')));
+    expect(result).toMatchObject({ path: realpathSync(at('real/config')) });
     expect(read('real/config')).toContain('admin@homelab');
     expect(readdirSync(folder)).toEqual(['config', 'real']);
   });

@@ -7,10 +7,10 @@ import {
   type LogSource,
 } from '../../../source/domain/logs/source.ts';
 import type { Scenario } from '../../../source/simulator/scenario.ts';
-import { seededRandom } from '../../../source/simulator/seeded-random.ts';
 import { sanitizeLogLine } from '../../../source/state/logs/output-parser.ts';
 import type { StreamCall } from '../../../source/talosctl/runner.ts';
 import { followThrough, marksOf, openTail, shownOf } from '../../helpers/log-lab.ts';
+import { randomFor } from '../../helpers/property-seed.ts';
 import { simulatedRunner } from '../../helpers/simulated-runner.ts';
 
 const start = Date.parse('2026-11-23T05:00:00Z');
@@ -81,7 +81,7 @@ describe('logs that break off again and again', () => {
     async (seed) => {
       let cuts = 0;
       const lab = openLab(() => {
-        const chance = seededRandom('cut', seed, cuts++);
+        const chance = randomFor('cut', seed, cuts++);
         // Also where it would have told its history; else after a while (log-cut).
         return chance % 3 === 0 ? chance % (seed % 2 ? 4000 : 90_000) : null;
       });
@@ -143,7 +143,7 @@ describe('events that break off again and again', () => {
     let cuts = 0;
     let isBad = true;
     const cut = openLab((call) => {
-      return call.command[0] === 'events' && isBad ? seededRandom('events', cuts++) % 40_000 : null;
+      return call.command[0] === 'events' && isBad ? randomFor('events', cuts++) % 40_000 : null;
     });
     const whole = openLab();
     const source = createEventLogSource(intel);

@@ -60,7 +60,8 @@ function start(options: FeedLabOptions = {}, isWatched = () => true) {
         .map((value) => (value === unmeasuredMark ? ' ' : value === outageMark ? '-' : 'x'))
         .join(''),
     calls: (since = 0) => lab.runner.calls.filter(({ text, at }) => at >= since && /^(read|list|mounts) /.test(text)),
-    fileReads: (since = 0) => lab.runner.calls.filter(({ text, at }) => at >= since && text.startsWith('read ')),
+    callsExceptMounts: (since = 0) =>
+      lab.runner.calls.filter(({ text, at }) => at >= since && /^(read|list) /.test(text)),
   };
 }
 
@@ -71,7 +72,7 @@ describe('the first CPU figure', () => {
     expect(addresses.map((address) => getDisplayedCpu(lab.node(address))?.isRough)).toEqual([false, false, false]);
     expect(lab.marks(ryzen, 2)).toBe(' x');
     await pass(2 * minute);
-    expect(lab.fileReads()).toHaveLength(3);
+    expect(lab.callsExceptMounts()).toHaveLength(3);
   });
 
   it('is the average since boot if the role may read no files, and that is never drawn', async () => {
@@ -215,7 +216,7 @@ describe('the recent load', () => {
     await pass(2 * minute);
     const since = Date.now();
     await pass(7 * minute);
-    expect(lab.fileReads(since)).toEqual([]);
+    expect(lab.callsExceptMounts(since)).toEqual([]);
     expect(lab.columns(ryzen)).toBe(55);
     lab.attention.wake();
     await pass(5000);
@@ -228,7 +229,7 @@ describe('the recent load', () => {
     async function countCalls(ms: number): Promise<number> {
       const since = Date.now();
       await pass(ms);
-      return lab.fileReads(since).length;
+      return lab.callsExceptMounts(since).length;
     }
     await pass(10_000);
     lab.attention.setFocus(false);

@@ -147,5 +147,5 @@ it.each(['v1.13.3', 'v1.14.0-rc.1'])('applied differences are gone, and nothing 
     const done = new Set(applied.map(fieldOf));
     expect(compare(wanted, changed)).toEqual(all.filter((difference) => !done.has(fieldOf(difference))));
   });
-  fc.assert(property, { numRuns: 30, seed: 3 });
+  fc.assert(property, { numRuns: 30 });
 });

@@ -4,6 +4,7 @@ import {
   parseConfigurationText,
   withoutConfigurationSecrets,
 } from '../../../source/talosctl/parse/configuration-text.ts';
+import { createRandom } from '../../helpers/property-seed.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 
 /** As `get machineconfig v1alpha1 -o yaml` prints a configuration. */
@@ -200,11 +201,7 @@ describe('what is hidden', () => {
   });
 
   it('is every secret, wherever and however it is written', () => {
-    let seed = 11;
-    const random = (below: number): number => {
-      seed = (seed * 1103515245 + 12345) % 2 ** 31;
-      return seed % below;
-    };
+    const random = createRandom();
     const names = [
       'token',
       'key',

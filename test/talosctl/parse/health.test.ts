@@ -40,7 +40,7 @@ describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('health as recorded with %s', (ve
         const pieces = places.slice(1).map((end, index) => text.slice(places[index], end));
         expect(stepsOf(...pieces)).toEqual(whole);
       }),
-      { seed: 1, numRuns: 50 },
+      { numRuns: 50 },
     );
   });
 });

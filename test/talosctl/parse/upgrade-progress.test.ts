@@ -490,7 +490,7 @@ describe.each(all.map((one) => ({ ...one, name: nameOf(one) })))('$name', ({ ver
       fc.property(fc.array(fc.nat(text.length), { maxLength: 40 }), (cuts) => {
         expect(atOnce(command, cutAt(text, cuts))).toEqual(whole);
       }),
-      { seed: 7, numRuns: 15 },
+      { numRuns: 15 },
     );
   });
 
@@ -499,7 +499,7 @@ describe.each(all.map((one) => ({ ...one, name: nameOf(one) })))('$name', ({ ver
       fc.property(fc.nat(text.length), (end) => {
         expectForward(command, [text.slice(0, end), text.slice(end)]);
       }),
-      { seed: 7, numRuns: 30 },
+      { numRuns: 30 },
     );
   });
 });
@@ -546,7 +546,7 @@ describe('lines in any order, with garbage among them', () => {
       fc.property(commands, fc.array(line, { maxLength: 60 }), (command, some) => {
         expectForward(command, lines(...some));
       }),
-      { seed: 7, numRuns: 1000 },
+      { numRuns: 1000 },
     );
   });
 });

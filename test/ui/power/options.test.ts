@@ -54,7 +54,7 @@ it.each(Object.entries(defaultTasksByKind))(
         expectSound(task, abilities);
       }
     });
-    fc.assert(property, { numRuns: 300, seed: 8 });
+    fc.assert(property, { numRuns: 300 });
   },
 );
 

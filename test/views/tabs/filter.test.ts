@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { filterSheet, type Sheet, type SheetRow } from '../../../source/views/sheet.ts';
+import { createRandom } from '../../helpers/property-seed.ts';
 
 const row = (text: string, depth = 0, words?: string): SheetRow => ({
   key: text,
@@ -51,11 +52,7 @@ describe('a filter', () => {
   });
 
   it('keeps every row that has the words, and every row above it that is less deep', () => {
-    let seed = 7;
-    const random = (below: number): number => {
-      seed = (seed * 1103515245 + 12345) % 2 ** 31;
-      return seed % below;
-    };
+    const random = createRandom();
     for (let round = 0; round < 200; round++) {
       const rows = Array.from({ length: 30 }, (_, at) => row(`${at} ${'xyz'[random(3)]}`, random(5)));
       const kept = new Set(left(rows, 'x'));

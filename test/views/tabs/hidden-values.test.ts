@@ -2,17 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { hiddenSecretText } from '../../../source/domain/tabs/secrets.ts';
 import { maskYamlValues, shouldHideSecret, shouldHideSpecValue } from '../../../source/views/tabs/resources-tab.ts';
+import { createRandom } from '../../helpers/property-seed.ts';
 
 const resource = (spec: string): string =>
   `node: 192.168.1.101\nmetadata:\n    id: a\n    type: Configs.talos.dev\n${spec}`;
-
-/** The same numbers each time. */
-function* numbers(seed: number): Generator<number> {
-  for (let state = seed; ; ) {
-    state = (state * 1_103_515_245 + 12_345) % 2_147_483_648;
-    yield state;
-  }
-}
 
 describe('secrets in the YAML of a resource', () => {
   it('are hidden by their names, whatever their form; the rest stays as it is', () => {
@@ -78,8 +71,8 @@ describe('secrets in the YAML of a resource', () => {
   });
 
   it('never stand in what is shown, whatever they are', () => {
-    const next = numbers(9);
-    const pick = <T>(list: readonly T[]): T => list[(next.next().value ?? 0) % list.length] as T;
+    const random = createRandom();
+    const pick = <T>(list: readonly T[]): T => list[random(list.length)] as T;
     const names = ['token', 'clientSecret', 'password', 'private_key', 'key', 'encryptionSalt'];
     const around = ['', '\n', ' # ', ': ', '"', "'", '{', ']', '\t', '|', '\\', 'é', '\r\n', '- '];
     for (let round = 0; round < 400; round++) {

@@ -9,7 +9,7 @@ import { getFreshStorageReadings, listSoleCopiesOnNode } from '../../../domain/r
 import { getKubeUpgrade, getTaskAt } from '../../../domain/run/transitions.ts';
 import type { PendingConfirmation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { findApiRestartBlocker } from '../../../domain/upgrade-k8s/step-blockers.ts';
-import { abortableDelay } from '../../pause.ts';
+import { abortableDelay, waitSpeed } from '../../pause.ts';
 import { refreshLiveData } from '../../preflight/read-live.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
 import type { ControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
@@ -19,7 +19,7 @@ import { getCurrentPlanInput, refreshClusterFacts } from './read.ts';
 import type { WorkloadWatch } from './workloads.ts';
 
 /** These retries outlast the restart of a controller manager that lost its lease, e.g. in an etcd election. */
-const regressionRetryPolicy = { count: 6, pauseMs: 5000 };
+const regressionRetryPolicy = { count: 6, pauseMs: 5000 / waitSpeed };
 
 const regressionRemedy = 'repair that and continue, or abort the run and roll that node back';
 

@@ -127,7 +127,7 @@ describe('quorum', () => {
         expect(faults.every((one) => one === 'none')).toBe(true);
         expect(faults.length).toBeGreaterThan(2);
       }),
-      { seed: 6, numRuns: 60 },
+      { numRuns: 60 },
     );
   });
 

@@ -1,11 +1,11 @@
 import { afterAll, describe, it } from 'vitest';
-import { closeRunPractices } from '../helpers/run-practice.ts';
-import { type Blow, endsWell, waiting, working } from '../helpers/run-survivor.ts';
+import { closeRunPractices } from '../../helpers/run-practice.ts';
+import { type Blow, endsWell, waiting, working } from '../../helpers/run-survivor.ts';
 
 // Concurrent: each waits for its cluster most of the time.
 afterAll(closeRunPractices);
 
-/** The steps and victims that test/e2e/upgrade-run/kill.test.ts leaves out, because they take minutes. */
+/** The steps and victims that kill.test.ts leaves out. */
 const runs: Readonly<Record<string, readonly Blow[]>> = {
   'talos-tui, from the confirmation to the uncordon': [
     working('confirmed', 'intel', 'talos-tui'),
