@@ -3,6 +3,7 @@ import { createServer, type Socket } from 'node:net';
 import { executeTalosctl } from '../../source/simulator/execute.ts';
 import { encodeOutputBytes, openPracticeEnvironment, readScenario } from '../../source/simulator/practice-folder.ts';
 import type { Scenario } from '../../source/simulator/scenario.ts';
+import { replayCall } from './replay-call.ts';
 
 /**
  * Whole-program tests start talosctl thousands of times, and starting a Node took most of their time. Here the test's
@@ -58,7 +59,21 @@ function readQuestion(received: string): Question | null {
   return { talosconfig: talosconfig === '' ? undefined : talosconfig.slice(1), argv: words.slice(0, -1) };
 }
 
-function serve(socket: Socket, directory: string, scenario: Scenario): void {
+type Responder = (question: Question) => Promise<Answer | null>;
+
+export function fromPractice(directory: string): Responder {
+  const scenario = readScenario(directory);
+  return (question) => answer(directory, scenario, question);
+}
+
+export const fromRecordings =
+  (place: string): Responder =>
+  async ({ argv }) => {
+    const { file, exitCode, stdout, stderr } = replayCall(argv, place);
+    return file ? null : { exitCode, stdout: Buffer.from(stdout), stderr: Buffer.from(stderr) };
+  };
+
+function serve(socket: Socket, respond: Responder): void {
   let received = '';
   // Whoever asked may be killed at any time.
   socket.on('error', () => socket.destroy());
@@ -66,7 +81,7 @@ function serve(socket: Socket, directory: string, scenario: Scenario): void {
     received += piece;
     const question = readQuestion(received);
     if (!question) return;
-    const answered = await answer(directory, scenario, question);
+    const answered = await respond(question);
     if (!answered) socket.end('left\n');
     else {
       const { exitCode, stdout, stderr } = answered;
@@ -75,10 +90,9 @@ function serve(socket: Socket, directory: string, scenario: Scenario): void {
   });
 }
 
-/** Answers for the practice cluster in this folder, on a port that is written into a file as soon as it is there. */
-export function answerQuickly(directory: string, portFile: string): { readonly stop: () => void } {
-  const scenario = readScenario(directory);
-  const server = createServer((socket) => serve(socket, directory, scenario));
+/** Answers on a port that is written into a file as soon as it is there. */
+export function answerQuickly(respond: Responder, portFile: string): { readonly stop: () => void } {
+  const server = createServer((socket) => serve(socket, respond));
   server.listen(0, '127.0.0.1', () => {
     const address = server.address();
     if (address && typeof address === 'object') writeFileSync(portFile, `${address.port}\n`);

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import process from 'node:process';
 import { practiceFolderEnvName } from '../../source/simulator/practice-folder.ts';
-import { answerQuickly, quickProgram } from './quick-answers.ts';
+import { answerQuickly, fromPractice, fromRecordings, quickProgram } from './quick-answers.ts';
 import type { Sandbox } from './sandbox.ts';
 
 /** A program named `talosctl` in a sandbox's PATH. */
@@ -21,15 +21,21 @@ export interface TalosctlProgram {
 /** Answers with the recordings of `VERSION/SCENARIO`. */
 export function installReplay(sandbox: Sandbox, place: string): TalosctlProgram {
   const log = join(sandbox.binaries, 'calls');
-  const path = sandbox.put('bin/talosctl', nodeProgram('replay', 'TALOS_TUI_REPLAY', place, log), 0o755);
-  return program(path, log, () => {});
+  const portFile = join(sandbox.binaries, 'port');
+  const script = sandbox.put('bin/talosctl.cjs', nodeProgram('replay', 'TALOS_TUI_REPLAY', place));
+  const path = sandbox.put(
+    'bin/talosctl',
+    quickProgram(log, portFile, `exec '${process.execPath}' '${script}'`),
+    0o755,
+  );
+  return program(path, log, answerQuickly(fromRecordings(place), portFile).stop);
 }
 
 /** The practice cluster's talosctl, on the practice folder given. */
 export function installSimulator(sandbox: Sandbox, practiceFolder: string): TalosctlProgram {
   const log = join(sandbox.binaries, 'calls');
   const portFile = join(sandbox.binaries, 'port');
-  const script = sandbox.put('bin/talosctl.cjs', nodeProgram('simulator', practiceFolderEnvName, practiceFolder, null));
+  const script = sandbox.put('bin/talosctl.cjs', nodeProgram('simulator', practiceFolderEnvName, practiceFolder));
   const executable = process.env.TALOS_TUI_COMMAND?.split(' ').at(-1);
   // On a machine without Node, the executable has the simulator in it. It goes by the name of talosctl, as the script does.
   const own =
@@ -37,7 +43,7 @@ export function installSimulator(sandbox: Sandbox, practiceFolder: string): Talo
       ? `exec '${process.execPath}' '${script}'`
       : `${practiceFolderEnvName}='${practiceFolder}' exec -a "$0" ${executable} /dev/null/talos-tui/simulated-talosctl.js`;
   const path = sandbox.put('bin/talosctl', quickProgram(log, portFile, own), 0o755);
-  return program(path, log, answerQuickly(practiceFolder, portFile).stop);
+  return program(path, log, answerQuickly(fromPractice(practiceFolder), portFile).stop);
 }
 
 const scripts = {
@@ -45,21 +51,8 @@ const scripts = {
   simulator: resolve('dist/simulated-talosctl.js'),
 };
 
-/** @param log - gets a line for each call: its pid and its words; null: somebody else cares for that */
-function nodeProgram(script: keyof typeof scripts, variable: string, value: string, log: string | null): string {
-  const lines = [
-    `#!${process.execPath}`,
-    `process.env[${JSON.stringify(variable)}] = ${JSON.stringify(value)};`,
-    ...(log === null ? [] : notes(log)),
-    `import(${JSON.stringify(scripts[script])});`,
-  ];
-  return `${lines.join('\n')}\n`;
-}
-
-const notes = (log: string): readonly string[] => [
-  `const line = process.pid + ' ' + process.argv.slice(2).join(' ') + '\\n';`,
-  `require('node:fs').appendFileSync(${JSON.stringify(log)}, line);`,
-];
+const nodeProgram = (script: keyof typeof scripts, variable: string, value: string): string =>
+  `process.env[${JSON.stringify(variable)}] = ${JSON.stringify(value)};\nimport(${JSON.stringify(scripts[script])});\n`;
 
 function program(path: string, log: string, stop: () => void): TalosctlProgram {
   const logged = () => (existsSync(log) ? readFileSync(log, 'utf8').split('\n').filter(Boolean) : []);
