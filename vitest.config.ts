@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { compileCache } from './test/helpers/sandbox.ts';
 
 // The same commit must give the same result. With SEED=random, property tests look for new counterexamples.
@@ -18,6 +19,8 @@ const withoutProxy = { HTTPS_PROXY: '', https_proxy: '', NO_PROXY: '', no_proxy:
  */
 const shared = {
   deps: { interopDefault: false },
+  // Each project would otherwise transform the same sources again.
+  fsModuleCache: true,
   // Times are shown in the local zone: frames must not depend on the machine's.
   // Programs that tests start find there what Node has compiled before.
   env: { TZ: 'UTC', NODE_COMPILE_CACHE: compileCache, ...withoutProxy },
@@ -53,7 +56,7 @@ const slowScreens = [
 ];
 
 /**
- * Left to `test:e2e`, so that the tests one runs all day take less than three minutes: what waits for supervisors and calls of
+ * Left to `test:e2e`, so that the tests one runs all day take about two minutes: what waits for supervisors and calls of
  * talosctl that are real processes, and what lets a cluster live for long in simulated time.
  */
 const slow = [
@@ -78,7 +81,7 @@ const withJumpHost = ['test/e2e/jump/**/*.test.ts'];
 
 const wholeProgram = {
   // They wait half of their time, for clusters and terminals: each core has work for more than one file.
-  maxWorkers: Math.ceil(1.5 * availableParallelism()),
+  maxWorkers: 2 * availableParallelism(),
   maxConcurrency: 2,
   sequence: { groupOrder: 1 },
   globalSetup: ['test/helpers/build-once.ts'],
@@ -96,8 +99,20 @@ const withOwnModules = [
   'test/state/kubeconfig/kubeconfig.test.ts',
 ];
 
+/** These files are small but take longest. If they started last, the cores would be idle while they end. */
+const longRunningPattern = /kill|journey|power|upgrade|kubernetes|recovery|restore|notify|deploy/;
+
+class LongRunningFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const isLong = ({ moduleId }: TestSpecification) =>
+      Number(longRunningPattern.test(moduleId.split('/test/e2e/')[1] ?? ''));
+    return (await super.sort(files)).sort((a, b) => isLong(b) - isLong(a));
+  }
+}
+
 export default defineConfig({
   test: {
+    sequence: { sequencer: LongRunningFirst },
     // The main process has little to do beside them.
     maxWorkers: '100%',
     projects: [
@@ -120,7 +135,7 @@ export default defineConfig({
         },
       },
       { test: { ...screens, name: 'screens', include: drawn, exclude: slowScreens } },
-      { test: { ...screens, name: 'slow screens', include: slowScreens } },
+      { test: { ...screens, ...wholeProgram, name: 'slow screens', include: slowScreens } },
       {
         test: {
           ...shared,

@@ -114,8 +114,8 @@ while IFS= read -r l; do
   set -- "$t" "$@"
   g=
   if command -v "$t" >/dev/null; then
-    if command -v setsid >/dev/null; then g=-; set -- setsid "$@"
-    elif command -v perl >/dev/null; then g=-; set -- env PERL_BADLANG=0 perl -e 'setpgrp; exec {$ARGV[0]} @ARGV; exit 126' -- "$@"
+    if command -v setsid >/dev/null; then set -- setsid "$@"; g=-
+    elif command -v perl >/dev/null; then set -- env PERL_BADLANG=0 perl -e 'setpgrp; exec {$ARGV[0]} @ARGV; exit 126' -- "$@"; g=-
     fi
   fi
   printf '\\036%s ' $m

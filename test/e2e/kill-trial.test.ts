@@ -8,7 +8,7 @@ afterAll(closeRunPractices);
 it('killed during a trial and started again: the question is asked again, and the trial reverts', async () => {
   const lab = await openRunPractice({ pace: 0.05 });
   const args = ['--folder', join(lab.practice.directory, 'configuration')];
-  const first = drive(lab, lab.open(args));
+  const first = drive(lab, lab.open(args, { columns: 200 }));
   await first.sees(/m1mac .* 1 differs/);
   first.key('G');
   await first.sees(/▸ m1mac/);

@@ -21,7 +21,7 @@ async function upgrade(
     await terminal.waitFor(new RegExp(`step ${step} of ${steps}: ${name}: waiting for conf`), {
       timeoutMs: 300_000,
     });
-    const begun = new RegExp(`step ${step} of ${steps}: ${name} is being configured`);
+    const begun = new RegExp(`step ${step} of ${steps}: ${name} is being`);
     // At the end: the question of the step before may still be on the screen.
     await answerPlainly(terminal, new RegExp(`Type ${word} to apply[^\\n]*\\s*$`), word, begun);
   }

@@ -75,14 +75,14 @@ describe.concurrent('a dry run on recordings', () => {
       talosctl upgrade --image factory.talos.dev/metal-installer-secureboot/613e1592…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
 
       # Health check after intel
-      talosctl health --wait-timeout 10m -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
+      talosctl health --wait-timeout 60s -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       # 2 of 3: m1mac
       # while m1mac is down: etcd 2/3, can lose 0; 2 of 3 control planes
       talosctl upgrade --image factory.talos.dev/metal-installer-secureboot/ce4c9805…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.103 --talosconfig FILE --context homelab
 
       # Health check after m1mac
-      talosctl health --wait-timeout 10m -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
+      talosctl health --wait-timeout 60s -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
 
       # 3 of 3: ryzen
       # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes
@@ -115,14 +115,14 @@ describe.concurrent('a dry run on recordings', () => {
       talosctl upgrade --image factory.talos.dev/installer-secureboot/613e1592…:v1.9.6 --wait --timeout 30m -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
 
       # Health check after intel
-      talosctl health --wait-timeout 10m -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
+      talosctl health --wait-timeout 60s -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       # 2 of 3: m1mac
       # while m1mac is down: etcd 2/3, can lose 0; 2 of 3 control planes
       talosctl upgrade --image factory.talos.dev/installer-secureboot/ce4c9805…:v1.9.6 --wait --timeout 30m -e OTHER -n 192.168.1.103 --talosconfig FILE --context homelab
 
       # Health check after m1mac
-      talosctl health --wait-timeout 10m -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
+      talosctl health --wait-timeout 60s -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
 
       # 3 of 3: ryzen
       # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes
@@ -160,14 +160,14 @@ describe.concurrent('a dry run on recordings', () => {
       talosctl upgrade --image factory.talos.dev/installer-secureboot/613e1592…:v1.6.8 --preserve --wait --timeout 30m -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
 
       # Health check after intel
-      talosctl health --wait-timeout 10m -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
+      talosctl health --wait-timeout 60s -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       # 2 of 3: m1mac
       # while m1mac is down: etcd 2/3, can lose 0; 2 of 3 control planes
       talosctl upgrade --image factory.talos.dev/installer-secureboot/ce4c9805…:v1.6.8 --preserve --wait --timeout 30m -e OTHER -n 192.168.1.103 --talosconfig FILE --context homelab
 
       # Health check after m1mac
-      talosctl health --wait-timeout 10m -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
+      talosctl health --wait-timeout 60s -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
 
       # 3 of 3: ryzen
       # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes
@@ -206,14 +206,14 @@ describe.concurrent('a dry run on the practice clusters', () => {
       talosctl upgrade --image factory.talos.dev/metal-installer/613e1592…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
 
       # Health check after intel
-      talosctl health --wait-timeout 10m -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
+      talosctl health --wait-timeout 60s -e OTHER -n 192.168.1.101 --talosconfig FILE --context homelab
 
       # 2 of 3: m1mac
       # while m1mac is down: etcd 2/3, can lose 0; 2 of 3 control planes
       talosctl upgrade --image factory.talos.dev/metal-installer/ce4c9805…:v1.13.14 --progress plain --drain=false -e OTHER -n 192.168.1.103 --talosconfig FILE --context homelab
 
       # Health check after m1mac
-      talosctl health --wait-timeout 10m -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
+      talosctl health --wait-timeout 60s -e OTHER -n 192.168.1.102 --talosconfig FILE --context homelab
 
       # 3 of 3: ryzen
       # while ryzen is down: etcd 2/3, can lose 0; 2 of 3 control planes

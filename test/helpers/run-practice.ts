@@ -61,7 +61,7 @@ interface Opened extends RunPractice {
 const opened: Opened[] = [];
 
 /** Seconds: fast enough for a test to see a change soon, slow enough for two cores; a slow answer there is no node that is away. */
-const fastPoll = { machineStatus: 1, services: 2, kubernetes: 2, etcd: 2, probeTimeout: 30 };
+const fastPoll = { machineStatus: 3, services: 6, kubernetes: 3, etcd: 3, probeTimeout: 30 };
 const size = { columns: 120, rows: 40 };
 
 export async function openRunPractice(options: RunPracticeOptions = {}): Promise<RunPractice> {

@@ -46,7 +46,7 @@ const brief: Partial<Record<Stage, string>> = { snapshot: 'etcd snapshot', image
 type Due = 'blow' | 'confirm' | 'choose' | 'abort' | 'over';
 
 /** Seconds: several of these runs share two cores, on which an answer may take long without a node that is away. */
-const poll = { machineStatus: 2, services: 5, kubernetes: 5, etcd: 5, probeTimeout: 60 };
+const poll = { machineStatus: 5, services: 15, kubernetes: 10, etcd: 10, probeTimeout: 60 };
 const upgrade = ['upgrade', '--to', 'v1.13.3'];
 
 interface Survivor {

@@ -10,6 +10,7 @@ import type {
   RunTransition,
   StateBeforeStep,
 } from '../../../source/domain/run/types.ts';
+import { randomFor } from '../../helpers/property-seed.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { type Draw, draws, eventOf } from './random-events.ts';
 import { newVersion, nodesOfLab, runPlan } from './run-lab.ts';
@@ -257,6 +258,10 @@ describe('any sequence of events', () => {
     const tally: Tally = (what) => reached.set(what, count(reached, what) + 1);
     const runs = fc.property(plans, draws, (plan, sequence) => follow(plan, sequence, tally));
     fc.assert(runs, { numRuns: 6000 });
+    // A rollback is rare, so some seeds need more runs to reach enough of them.
+    for (let round = 0; round < 20 && count(reached, 'start rollback') <= 10; round++) {
+      fc.assert(runs, { numRuns: 2000, seed: randomFor(round) });
+    }
     const phases = ['preparing', 'checking', 'confirming', 'working', 'between', 'paused', 'failed', 'ended'];
     const conditions = ['untouched', 'installed, not rebooted', 'perhaps installed', 'left cordoned', 'on its way'];
     const others = ['does not answer', 'rolled back', 'not as planned', 'not well', 'all done'];
