@@ -71,7 +71,7 @@ const pollSchema = z.strictObject({
     1,
     60,
     5,
-    'Seconds before a request to a single node times out: at startup, and while it is not responding.',
+    'The shortest timeout of any read, in seconds. Timeouts grow by themselves if nodes are slow.',
   ),
 });
 

@@ -1,5 +1,5 @@
 import { toCanonicalHost } from './address.ts';
-import { awaitingBootstrapMessage, formatBootstrapHint, isAwaitingBootstrap } from './bootstrap.ts';
+import { awaitingBootstrapMessage, formatBootstrapHint, isAwaitingBootstrap, isEtcdNotRunning } from './bootstrap.ts';
 import type { VolumeStatus } from './disks.ts';
 import type { Failure } from './failure.ts';
 import { getLastValue, getLoadError, isNotAllowed, type Loaded } from './loaded.ts';
@@ -39,6 +39,8 @@ export interface EtcdMemberCondition {
   readonly reason: string | null;
   /** The reason as a code, unset if healthy. `leaderless` means that etcd itself reports having no leader. */
   readonly problem?: 'not-started' | 'silent' | 'leaderless' | 'error' | 'electing' | 'lagging';
+  /** Its machine responds and its service is up, but the status timed out. That blocks a plan, and is no outage. */
+  readonly isSlow?: true;
 }
 
 /** The state of etcd as a whole. Counts are null if they could not be read or the role may not read them. */
@@ -49,7 +51,7 @@ export interface EtcdSummary {
   readonly memberCount: number | null;
   readonly learners: number | null;
   readonly healthyVoters: number | null;
-  /** The number of voters whose nodes respond. It is undefined until known. */
+  /** The number of voters that respond in time. It is undefined until known. */
   readonly readVoters?: number;
   readonly quorum: Quorum | null;
   readonly alarms: readonly EtcdAlarm[] | null;
@@ -142,6 +144,14 @@ function getMemberListState(nodes: readonly NodeRecord[], listed: Loaded<readonl
 function isStatusForbidden(node: NodeRecord): boolean {
   return getFreshEtcdStatus(node) === null && isNotAllowed(node.facts.etcdStatus);
 }
+
+const hasStatusTimedOut = ({ facts }: NodeRecord): boolean => getLoadError(facts.etcdStatus)?.kind === 'timeout';
+
+const isMemberSlow = (node: NodeRecord): boolean =>
+  hasStatusTimedOut(node) &&
+  !isUnresponsive(node) &&
+  !isEtcdNotRunning(node) &&
+  getLastValue(node.facts.services)?.find(({ id }) => id === 'etcd')?.health !== 'Fail';
 
 function findMemberProblem(
   member: EtcdMember,
@@ -250,14 +260,15 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
       learner: status?.learner ?? member.learner,
       healthy: diagnosis.reason === null,
       ...diagnosis,
+      ...(node && isMemberSlow(node) && { reason: 'is slow to respond', isSlow: true }),
     };
   });
   const voters = conditions.filter((member) => !member.learner);
   const healthyVoters = voters.filter((member) => member.healthy).length;
   const quorum = computeQuorum(voters.length, healthyVoters);
-  const readVoters = voters.filter(
-    ({ id }) => (nodesByMember.get(id)?.contact.failures ?? 0) < failureThreshold,
-  ).length;
+  const readVoters = voters
+    .flatMap(({ id }) => nodesByMember.get(id) ?? [])
+    .filter((node) => !isUnresponsive(node) && !hasStatusTimedOut(node)).length;
   // A leader implies a quorum, so the other members are up and merely unreachable from here.
   const hasLeader = hasCurrentLeader(nodes) && readVoters < quorum.needed;
   return {
@@ -272,10 +283,11 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
   };
 }
 
-/** Returns true if a member has reported a leader after the others fell silent. Earlier reports prove nothing. */
+/** Whether a member has reported a leader since the others were found to be down. A timeout is no such finding. */
 function hasCurrentLeader(nodes: readonly NodeRecord[]): boolean {
   const silentSince = nodes
     .filter(({ contact, facts }) => contact.failures > 0 && getLastValue(facts.machineStatus) !== null)
+    .filter(({ contact }) => contact.error?.kind !== 'timeout')
     .map(({ contact }) => contact.since ?? 0);
   const from = Math.max(0, ...silentSince);
   return nodes.some((node) => {

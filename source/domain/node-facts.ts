@@ -12,13 +12,17 @@ export function getKubernetesVersion(node: NodeRecord): string | null {
   return getLastValue(node.facts.kubernetesVersion);
 }
 
-/** A plan waits this long for a machine that hangs or is off. */
-const planWaitTimeoutMs = 5000;
+/** How long a quick cluster gets to respond, with default settings. */
+export const usualPatienceMs = 5000;
 
 /** Returns true for a node that a plan no longer waits for. */
-export function hasContactTimedOut({ contact: { state, failures, since } }: NodeRecord, now: number): boolean {
+export function hasContactTimedOut(
+  { contact: { state, failures, since } }: NodeRecord,
+  now: number,
+  patienceMs = usualPatienceMs,
+): boolean {
   if (state === 'answering') return false;
-  return failures >= failureThreshold || (since !== null && now - since >= planWaitTimeoutMs);
+  return failures >= failureThreshold || (since !== null && now - since >= patienceMs);
 }
 
 /** Only the kubelet can stop evicted pods, so without it a drain would time out and nothing would reboot. */

@@ -13,6 +13,8 @@ export interface AlternateAddresses {
   readonly isDoubtful: boolean;
   /** Whether the address in use is a virtual IP, which can move to another machine. */
   readonly isVirtual: boolean;
+  /** The addresses that the machine announces only because it holds a virtual IP now. */
+  readonly virtual: readonly string[];
   /**
    * An address that belongs to this machine alone according to the cluster's lists, by default the one in use. It is
    * null if there are only shared ones. Only the machine itself knows for sure (`findStableAddresses`).
@@ -112,8 +114,9 @@ export function createAddressLookup(
     const exclusive = others.filter((one) => !isVirtual(one) && !isOwnedByOther(one));
     const isCertain = isIpAddress(host) && !isDoubtful;
     return {
-      addresses: others.filter((one) => !used.has(one)),
+      addresses: others.filter((one) => !used.has(one) && !isVirtual(one)),
       isDoubtful,
+      virtual: listed.filter(isVirtual),
       isVirtual: isIpAddress(host) && isVirtual(host),
       own: isCertain ? node.address : (exclusive[0] ?? (isDoubtful ? null : node.address)),
     };

@@ -137,12 +137,18 @@ export async function withKubernetesClient<T>(
   const connection = parseApiConnection(kubeconfig);
   const controller = new AbortController();
   const signal = AbortSignal.any([limits.signal, controller.signal]);
-  const requests = createRequester(connection, { ...limits, signal });
-  const timer = setTimeout(() => {
-    const problem = `did not respond within ${limits.timeoutMs / 1000} s`;
+  const giveUp = (ms: number): void => {
     const hint = `check that this machine reaches it, e.g. with \`${kubectlLine('version')}\``;
-    controller.abort(createApiError(connection, 'timeout', problem, hint));
-  }, limits.timeoutMs);
+    controller.abort(createApiError(connection, 'timeout', `did not respond within ${ms / 1000} s`, hint));
+  };
+  const onReached = (): void => {
+    limits.onReached?.();
+    if (limits.reachedTimeoutMs === undefined) return;
+    clearTimeout(timer);
+    timer = setTimeout(giveUp, limits.reachedTimeoutMs, limits.reachedTimeoutMs);
+  };
+  const requests = createRequester(connection, { ...limits, signal, onReached });
+  let timer = setTimeout(giveUp, limits.timeoutMs, limits.timeoutMs);
   try {
     return await work(createApiClient(connection, requests, signal));
   } finally {

@@ -17,6 +17,10 @@ export interface ApiRequestOptions {
   readonly timeoutMs: number;
   /** Without a dialer, this computer connects to the server directly or through its proxy. */
   readonly dial?: Dialer;
+  /** Called after a TLS handshake, which tells a slow server from an unreachable one. */
+  readonly onReached?: () => void;
+  /** Replaces `timeoutMs` once the server has been reached. */
+  readonly reachedTimeoutMs?: number;
 }
 
 /**
@@ -67,10 +71,16 @@ function createAgent(connection: ApiConnection, { dial, signal }: ApiRequestOpti
 /** A machine that is off does not refuse the connection but stays silent, so a timeout is needed. */
 const connectTimeoutMs = 5000;
 
-function sendRequest(url: URL, options: http.RequestOptions, body?: string): Promise<http.IncomingMessage> {
+function sendRequest(
+  url: URL,
+  options: http.RequestOptions,
+  body?: string,
+  onReached?: () => void,
+): Promise<http.IncomingMessage> {
   return new Promise((resolve, reject) => {
     const request = (url.protocol === 'http:' ? http : https).request(url, options, resolve);
     request.on('socket', (socket) => {
+      if (onReached && !request.reusedSocket) socket.once('secureConnect', onReached);
       if (!socket.connecting) return;
       const timeoutError = Object.assign(new Error('connect ETIMEDOUT'), { code: 'ETIMEDOUT' });
       const timer = setTimeout(() => request.destroy(timeoutError), connectTimeoutMs);
@@ -146,7 +156,12 @@ export function createRequester(connection: ApiConnection, limits: ApiRequestOpt
       ...(body && { 'content-type': body.type }),
     };
     const to = new URL(base + path, url.origin);
-    const response = await sendRequest(to, { agent, signal, method, headers }, body && JSON.stringify(body.value));
+    const response = await sendRequest(
+      to,
+      { agent, signal, method, headers },
+      body && JSON.stringify(body.value),
+      limits.onReached,
+    );
     const text = await readResponseText(connection, response);
     return { status: response.statusCode ?? 0, headers: response.headers, text };
   }

@@ -1,3 +1,4 @@
+import type { Settings } from '../config/settings.ts';
 import { type AuditedCall, createAuditedRunner } from '../talosctl/audited-runner.ts';
 import { withExpiredCertDetection } from '../talosctl/certificate-runner.ts';
 import { createTalosClient, type TalosClient } from '../talosctl/client.ts';
@@ -19,7 +20,7 @@ export interface TalosClientHandle {
  */
 export function openTalosClient(
   transport: Transport,
-  talosctlPath: string,
+  { talosctlPath, poll }: Pick<Settings, 'talosctlPath' | 'poll'>,
   notAfter: () => number | null,
   note: (call: AuditedCall) => void,
 ): TalosClientHandle {
@@ -27,7 +28,7 @@ export function openTalosClient(
   const others = new Set<TalosctlRunner>();
   let version: string | undefined;
   return {
-    client: createTalosClient(runner, () => version),
+    client: createTalosClient(runner, { programVersion: () => version, minTimeoutMs: poll.probeTimeout }),
     async readProgramVersion(path, signal) {
       const programRunner = transport.open(path);
       others.add(programRunner);

@@ -6,13 +6,17 @@ import type { LinkState, SshLink } from '../jump/link.ts';
 import { type AuditLog, openAuditLog, withAuditIds } from '../state/audit.ts';
 import { type ClusterState, createInitialClusterState } from '../state/cluster.ts';
 import { type ClusterFeed, createClusterFeed } from '../state/feed.ts';
-import { isClusterFullyRead, waitUntilFullyRead } from '../state/fully-read.ts';
+import { isClusterFullyRead, stretchDeadline, waitUntilFullyRead } from '../state/fully-read.ts';
 import { type ApiServerWatch, watchApiServers } from '../state/health/api-servers.ts';
 import { createApiServerProber } from '../state/health/probe-api-servers.ts';
 import { createLogStore, createLogTailer, type LogStore, type LogTailer } from '../state/logs/log-tail.ts';
 import { waitSpeed } from '../state/pause.ts';
 import { selectControlPlanesToTry } from '../state/preflight/cluster-sources.ts';
-import { createKubernetesNodePoller, type KubernetesNodePoller } from '../state/preflight/kubernetes-nodes.ts';
+import {
+  createKubernetesNodePoller,
+  type KubernetesNodePoller,
+  type NodePollerOptions,
+} from '../state/preflight/kubernetes-nodes.ts';
 import { fetchAdminKubeconfig, type SurveyReader } from '../state/preflight/survey.ts';
 import type { ReadResult, SurveyStore } from '../state/preflight/survey-store.ts';
 import { failSilentNodesEarly } from '../state/silence-limit.ts';
@@ -58,7 +62,7 @@ export interface Engine {
   /** The survey reads the extra data that an upgrade plan needs, but only between its `start` and `stop`. */
   readonly survey: SurveyReader;
   readonly surveyStore: SurveyStore;
-  /** Reads the admin kubeconfig. Without `keepUpdated`, the first successful result is cached. */
+  /** Returns the admin kubeconfig, which is fetched once and kept in memory. */
   readonly readKubeconfig: (signal: AbortSignal) => Promise<ReadResult<string>>;
   /** This tracks the nodes that only Kubernetes lists. */
   readonly kubernetesNodes: KubernetesNodePoller;
@@ -164,7 +168,7 @@ function openStorageWatch(store: ClusterStore, { transport, settings, showsHealt
   const calls = createKubernetesCalls(transport);
   const storage = watchStorage(store, calls.readStorage);
   const readStorage = (kubeconfig: string): void => {
-    if (showsHealth || readsStorage) void storage.read(kubeconfig, storageTimeoutMs);
+    if (showsHealth || readsStorage) void storage.read(kubeconfig, stretchDeadline(store, storageTimeoutMs)());
   };
   const requestReadyz: KubernetesCalls['requestReadyz'] = async (kubeconfig, ...rest) => {
     const response = await calls.requestReadyz(kubeconfig, ...rest);
@@ -175,15 +179,21 @@ function openStorageWatch(store: ClusterStore, { transport, settings, showsHealt
   return { storage, readStorage, requestReadyz };
 }
 
-/** @param shouldCache - reuses the first kubeconfig, for a command that reads the cluster only once */
-function kubeconfigReader(survey: SurveyReader, store: ClusterStore, shouldCache: boolean): Engine['readKubeconfig'] {
-  let cached: ReadResult<string> | undefined;
-  return async (signal) => {
-    const result = cached ?? (await fetchAdminKubeconfig(survey, store, signal));
-    if (shouldCache && 'value' in result) cached = result;
-    return result;
+const createMachineLister =
+  (
+    transport: Transport,
+    survey: SurveyReader,
+    onListed: (kubeconfig: string) => void,
+  ): NodePollerOptions['listMachines'] =>
+  async (kubeconfig, limits) => {
+    const { listKubernetesMachines } = await importKubernetesReader();
+    const machines = await listKubernetesMachines(kubeconfig, withDialer(transport, limits)).catch((error: unknown) => {
+      survey.doubtKubeconfig();
+      throw error;
+    });
+    onListed(kubeconfig);
+    return machines;
   };
-}
 
 /**
  * An API server that has lost etcd takes 2 s to say so. A one-time report gets a shorter timeout, because behind a
@@ -219,7 +229,7 @@ export function startEngine(options: EngineOptions): Engine {
   const note = (call: AuditedCall) => audit.note({ cluster: context ?? '', ...call });
   const store = createClusterStore(clusterStateFromSettings(settings, options.remembered));
   const notAfter = () => store.getState().certificateNotAfter;
-  const opened = openTalosClient(transport, settings.talosctlPath, notAfter, note);
+  const opened = openTalosClient(transport, settings, notAfter, note);
   const { client, stop } = opened;
   const feed = createClusterFeed({
     client,
@@ -231,21 +241,16 @@ export function startEngine(options: EngineOptions): Engine {
   });
   feed.start();
   if (keepUpdated) feed.keepUpdated();
-  const silence = keepUpdated ? null : failSilentNodesEarly(store, getMaxCpuWaitMs);
+  const silence = keepUpdated ? null : failSilentNodesEarly(store, client.pace, getMaxCpuWaitMs);
   const { log, archive, logTail } = openLogs(settings, store, feed, client);
   const { survey, surveyStore } = openSurvey({ ...options, opened, cluster: store, channel: feed });
-  const readKubeconfig = kubeconfigReader(survey, store, !keepUpdated);
+  const readKubeconfig = (signal: AbortSignal) => fetchAdminKubeconfig(survey, store, signal);
   const { storage, readStorage, requestReadyz } = openStorageWatch(store, options);
   const kubernetesNodes = createKubernetesNodePoller({
     cluster: store,
     feed,
     readKubeconfig,
-    async listMachines(kubeconfig, limits) {
-      const { listKubernetesMachines } = await importKubernetesReader();
-      const machines = await listKubernetesMachines(kubeconfig, withDialer(transport, limits));
-      readStorage(kubeconfig);
-      return machines;
-    },
+    listMachines: createMachineLister(transport, survey, readStorage),
     fixedNodes: settings.nodesFrom === 'configuration',
     isSnapshot: !keepUpdated,
   });
@@ -310,7 +315,6 @@ export async function waitForAllNodesRead(
   { store, kubernetesNodes }: Pick<Engine, 'store' | 'kubernetesNodes'>,
   deadlineMs: number,
 ): Promise<boolean> {
-  const until = performance.now() + deadlineMs;
   const settled = waitUntilFullyRead(store, deadlineMs);
   // Kubernetes is read early rather than last, because it may be reached through a machine that is off.
   const kubernetesReady = waitUntilFullyRead(
@@ -319,5 +323,5 @@ export async function waitForAllNodesRead(
     (state) => isClusterFullyRead(state) || (selectControlPlanesToTry(state) ?? []).length > 0,
   );
   const [wasSettled] = await Promise.all([settled, kubernetesReady.then(() => kubernetesNodes.read())]);
-  return (await waitUntilFullyRead(store, Math.max(0, until - performance.now()))) && wasSettled;
+  return wasSettled && waitUntilFullyRead(store, deadlineMs);
 }

@@ -11,27 +11,20 @@ export function listStartupCalls(settings: Settings): readonly [RunnerCall, ...R
   const { nodes } = getInitialNodes(settings);
   const { machineStatus, services, members } = planFirstReads(nodes);
   const endpoints = createEndpointSelector(settings.endpoints);
-  const call = (
-    command: readonly string[],
-    targets: readonly string[],
-    timeoutMs = defaultCallTimeoutMs,
-  ): RunnerCall => ({
+  const call = (command: readonly string[], targets: readonly string[]): RunnerCall => ({
     command,
     nodes: targets,
     endpoint: endpoints.for(targets[0] ?? ''),
-    timeoutMs,
+    timeoutMs: Math.max(defaultCallTimeoutMs, settings.poll.probeTimeout),
   });
-  // A call to a single node has its own timeout.
-  const limit = machineStatus.length === 1 ? settings.poll.probeTimeout : defaultCallTimeoutMs;
   return [
-    call(['get', 'machinestatus', '-o', 'json'], machineStatus, limit),
+    call(['get', 'machinestatus', '-o', 'json'], machineStatus),
     call(['service'], services),
     call(['get', 'members', '-o', 'json'], [members]),
   ];
 }
 
-const getCallKey = ({ command, nodes, endpoint, timeoutMs }: RunnerCall): string =>
-  JSON.stringify([command, nodes, endpoint, timeoutMs]);
+const getCallKey = ({ command, nodes, endpoint }: RunnerCall): string => JSON.stringify([command, nodes, endpoint]);
 
 export interface PrefetchedCalls {
   /** The first use of a prefetched call gets its response. Any other call runs as usual. */

@@ -134,7 +134,7 @@ export async function resolveMachineNames(
   };
 
   const runner = transport.open(settings.talosctlPath);
-  const client = createTalosClient(runner);
+  const client = createTalosClient(runner, { minTimeoutMs: settings.poll.probeTimeout });
   try {
     const members = await readFromAnyNode(context, client.readMembers);
     machines = members === null ? [] : buildNodeRecords({ members, etcdMembers: null }, settings);

@@ -29,6 +29,7 @@ import { simulateImage } from './images.ts';
 import type { Scenario } from './scenario.ts';
 import { runNetstatCommand } from './sockets.ts';
 import { getWorldAt } from './world.ts';
+import type { World } from './world-state.ts';
 
 /** A hostile or broken machine may send these: cursor moves, a window title, a link, bells, C1 and NUL bytes. */
 const hostileOutputText =
@@ -119,18 +120,40 @@ export async function executeTalosctl(argv: readonly string[], environment: Simu
   const { scenario, line, hasTalosconfig } = declared.bare
     ? await applyTalosconfigContext(declared, parsed, effects.files.read(talosconfig))
     : { scenario: declared, line: parsed, hasTalosconfig: checkTalosconfig(parsed) };
-  const { actions, now } = effects.readActionLog();
-  const world = getWorldAt(scenario, actions, now);
+  function readWorld(): World {
+    const { actions, now } = effects.readActionLog();
+    return getWorldAt(scenario, actions, now);
+  }
   let failsInPart = false;
   const failInPart = (): void => {
     failsInPart = true;
   };
-  const call: TalosctlCall = { ...effects, world, line, hasTalosconfig, talosconfig, failInPart };
+  let call: TalosctlCall = { ...effects, world: readWorld(), line, hasTalosconfig, talosconfig, failInPart };
   const hasFault = (name: FaultName) => hasFaultForCall(call, name);
   if (hasFault('hang')) await call.wait(Number.POSITIVE_INFINITY);
+  if (hasFault('overloaded') && !argv.includes('--client')) {
+    await shareProcessor(call, declared);
+    call = { ...call, world: readWorld() };
+  }
   if (hasFault('half')) return runWithHalfOutput(call);
   const exitCode = await (hasFault('garbage') ? runWithGarbageOutput(call, dispatchCommand) : dispatchCommand(call));
   return failsInPart ? 1 : exitCode;
+}
+
+/** The calls that each cluster is working on. `--demo` handles all reads in one process. */
+const busyCalls = new WeakMap<Scenario, Set<TalosctlCall>>();
+const sliceMs = 250;
+
+/** All calls share one slow processor. A `get` costs more, because it first lists every resource definition. */
+async function shareProcessor(call: TalosctlCall, scenario: Scenario): Promise<void> {
+  const busy = busyCalls.get(scenario) ?? new Set();
+  busyCalls.set(scenario, busy.add(call));
+  try {
+    for (let leftMs = call.line.args[0] === 'get' ? 1300 : 800; leftMs > 0; leftMs -= sliceMs / busy.size)
+      await call.wait(sliceMs);
+  } finally {
+    busy.delete(call);
+  }
 }
 
 /** With bare machines, the CA, endpoints and default nodes come from the real talosconfig file. */

@@ -1,5 +1,10 @@
 import { getUplinkName, listSimulatedLinks } from './network-links.ts';
-import { buildUnchangedResource, type ResourceBuildersByType, type SimulatedResource } from './resource-specs.ts';
+import {
+  buildUnchangedResource,
+  listHeldVirtualIps,
+  type ResourceBuildersByType,
+  type SimulatedResource,
+} from './resource-specs.ts';
 import type { SimulatedLink } from './scenario.ts';
 import { seededRandom } from './seeded-random.ts';
 import { hourMs, minuteMs } from './units.ts';
@@ -110,15 +115,12 @@ function listLinkAddresses(state: NodeState, world: World): readonly LinkAddress
   const uplink = getUplinkName(state);
   const own: LinkAddress = [`${state.node.address}/24`, uplink, 'global'];
   if (!state.hasVaryingLoad) return [own];
-  const { virtualAddress } = state.installed;
   const loopback: LinkAddress = ['127.0.0.1/8', 'lo', 'host'];
   if (state.reachability === 'maintenance') return [own, loopback];
   const pods = getPodSubnetPrefix(state, world);
   return [
     own,
-    ...(virtualAddress === null || state.has('virtual-ip-missing')
-      ? []
-      : [[`${virtualAddress}/32`, uplink, 'global'] as const]),
+    ...listHeldVirtualIps(state, world).map((ip) => [`${ip}/32`, uplink, 'global'] as const),
     [
       `fe80::${seededRandom(state.node.address, 'link-local').toString(16).slice(0, 4)}:1ff:fe22:3344/64`,
       uplink,

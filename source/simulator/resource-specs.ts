@@ -179,14 +179,16 @@ export function buildExtensionStatuses(state: NodeState): readonly SimulatedReso
  * Every node lists all members by hostname, including those that are down. A reset node removes itself until it is
  * configured again (DiscoveryServiceController, which waits for the MachineResetSignal).
  */
-export function buildMemberResources(state: NodeState, { nodes, faults }: World): readonly SimulatedResource[] {
+export function buildMemberResources(state: NodeState, world: World): readonly SimulatedResource[] {
+  const { nodes, faults } = world;
   return nodes
     .filter(({ node }) => !isFaultActive(faults, 'maintenance', node.address))
     .toSorted((a, b) => (a.hostname < b.hostname ? -1 : 1))
-    .map(({ node, hostname }) => {
+    .map((member) => {
+      const { node, hostname } = member;
       const operatingSystem = `Talos (${node.talosVersion})`;
       const spec = {
-        addresses: [node.address],
+        addresses: [...listHeldVirtualIps(member, world), node.address].sort(),
         ...(node.role === 'controlplane' ? { controlPlane: { port: 6443 } } : {}),
         hostname,
         machineType: node.role,
@@ -231,4 +233,14 @@ export function buildMemoryStatResource(state: NodeState, now: number): Simulate
   const zeros = Object.fromEntries(zeroMeminfoFields.split(' ').map((field) => [field, 0]));
   const spec = { ...zeros, total, available, buffers, cached, used: total - free };
   return { id: 'latest', change, spec };
+}
+
+/** Only one control plane holds the virtual IP, and announces it as its own (recording real-vip-one-node). */
+export function listHeldVirtualIps(
+  { node, installed: { virtualAddress }, has }: NodeState,
+  { nodes }: World,
+): readonly string[] {
+  if (virtualAddress === null || has('virtual-ip-missing')) return [];
+  const holder = nodes.find((one) => one.installed.virtualAddress === virtualAddress && one.reachability === 'answers');
+  return holder?.node.address === node.address ? [virtualAddress] : [];
 }

@@ -1,10 +1,10 @@
-import pLimit from 'p-limit';
 import { findEtcdMemberId } from '../domain/etcd.ts';
 import { isNamedByUser } from '../domain/inventory.ts';
 import type { MembershipLists } from '../domain/kubernetes-nodes.ts';
 import { getLastValue } from '../domain/loaded.ts';
 import { getNodeIdentity } from '../domain/machine.ts';
 import type { NodeRecord } from '../domain/node.ts';
+import { isUnresponsive } from '../domain/node.ts';
 import { type AlternateAddresses, createAddressLookup } from '../domain/other-addresses.ts';
 import type { FailoverChannel } from './channel.ts';
 import type { ClusterState } from './cluster.ts';
@@ -35,8 +35,6 @@ export interface AddressFinderOptions {
   readonly onFound: (address: string) => void;
 }
 
-/** Concurrency is limited because each search starts a talosctl process. */
-const maxConcurrentSearches = 4;
 const maxAddressesPerSearch = 4;
 /** The member lists are re-read for unresponsive nodes at most this often. */
 const minListRefreshIntervalMs = 30_000;
@@ -81,7 +79,6 @@ function moveNodeAddress(state: ClusterState, from: string, to: string): Cluster
 
 export function createAddressFinder(options: AddressFinderOptions): AddressFinder {
   const { store, channel, timeoutMs, readLists, onFound } = options;
-  const limit = pLimit(maxConcurrentSearches);
   const searching = new Set<string>();
   /** These candidate addresses failed, and are not retried while the machine responds at its current address. */
   const tried = new Set<string>();
@@ -122,7 +119,7 @@ export function createAddressFinder(options: AddressFinderOptions): AddressFinde
     if (searching.has(address)) return;
     searching.add(address);
     try {
-      await limit(work);
+      await work();
     } finally {
       searching.delete(address);
     }
@@ -131,6 +128,13 @@ export function createAddressFinder(options: AddressFinderOptions): AddressFinde
   async function searchLost(address: string): Promise<void> {
     const node = nodeAt(address);
     if (!node || store.getState().accessFailure !== null) return;
+    // A node whose address is known to be right may only be slow, and its other address may be a virtual IP.
+    if (
+      !isUnresponsive(node) &&
+      (isNamedByUser(node) || store.getState().answeredAt[address]) &&
+      node.contact.error?.kind === 'timeout'
+    )
+      return;
     const hasMoved = getLastValue(node.facts.identity) !== null && node.contact.failures > 1;
     if (hasMoved && performance.now() - listsReadAt > minListRefreshIntervalMs) {
       listsReadAt = performance.now();

@@ -1,4 +1,3 @@
-import pLimit from 'p-limit';
 import { getLastValue } from '../domain/loaded.ts';
 import { type FactName, getHostname, getNodeRole, type NodeRecord } from '../domain/node.ts';
 import type { ClusterListReader } from './lists.ts';
@@ -84,9 +83,6 @@ const deferredFacts: readonly FactName[] = [
   'identity',
 ];
 
-/** Each talosctl occupies a CPU while it starts, so running more at once delays the first responses. */
-const maxConcurrentArrivalReads = 4;
-
 /** The reads of the deferred facts wait at most this long for the etcd status. */
 const etcdStatusWaitMs = 1000;
 
@@ -135,13 +131,11 @@ interface ArrivalReaderOptions {
  */
 export function createArrivalReader(options: ArrivalReaderOptions) {
   const { store, arrivals, facts, lists, opening, afterLists } = options;
-  const limit = pLimit(maxConcurrentArrivalReads);
   let groups = 0;
   /** The deferred facts of these nodes have not been read yet. */
   const waiting = new Set<string>();
 
-  const read = (fact: FactName, addresses: readonly string[], canWait = false): Promise<boolean> =>
-    limit(() => facts.read(fact, addresses, canWait));
+  const { read } = facts;
   /** Returns the addresses of the nodes for which `of` returns null. */
   const filterMissing = (addresses: readonly string[], of: (node: NodeRecord) => unknown): readonly string[] =>
     addresses.filter((address) => {

@@ -1,3 +1,7 @@
+import { getLastValue } from '../domain/loaded.ts';
+import { getMinorVersion } from '../domain/minor-versions.ts';
+import type { NodeRecord } from '../domain/node.ts';
+
 /** When the endpoint forwards a call to the nodes, their number is limited only by the command line's length. */
 export const maxNodesPerCall = 1000;
 
@@ -28,4 +32,14 @@ export function planBatches(
   const slow = candidates.filter((candidate) => candidate.slow).map(({ address }) => address);
   const nodesPerSlowBatch = Math.ceil(slow.length / maxSlowBatches);
   return [...splitIntoChunks(together, nodesPerBatch), ...splitIntoChunks(slow, nodesPerSlowBatch)];
+}
+
+/** A hanging batch is split again and again until the hanging node is alone. */
+export const splitHungBatch = (nodes: readonly string[], parts = 4): readonly (readonly string[])[] =>
+  splitIntoChunks(nodes, Math.max(1, Math.ceil(nodes.length / parts)));
+
+/** A `get` reads nothing if its first node lacks the resource type, so newer types need a call for each Talos minor. */
+export function groupByTalosMinor(nodes: readonly NodeRecord[]): readonly (readonly string[])[] {
+  const groups = Map.groupBy(nodes, (node) => getMinorVersion(getLastValue(node.facts.version)?.talosVersion ?? ''));
+  return [...groups.values()].map((group) => group.map(({ address }) => address));
 }

@@ -2,7 +2,7 @@ import type { Failure, FailureKind } from '../domain/failure.ts';
 import type { FactName, FactValues } from '../domain/node.ts';
 import type { TalosClient } from '../talosctl/client.ts';
 import type { Reading, RequestOptions } from '../talosctl/reading.ts';
-import type { StreamCall, StreamResult } from '../talosctl/runner.ts';
+import type { QueueOptions, StreamCall, StreamResult } from '../talosctl/runner.ts';
 import { type EndpointSelector, endpointTrustWindowMs } from './endpoints.ts';
 
 /** talosctl stops dialling after 20 s, so a call that takes longer is either connected or stuck. */
@@ -22,7 +22,7 @@ export interface FailoverChannel {
   readFact<K extends FactName>(
     fact: K,
     nodes: readonly string[],
-    options?: { readonly signal?: AbortSignal; readonly timeoutMs?: number; readonly endpoint?: string },
+    options?: Partial<RequestOptions>,
   ): Promise<Reading<FactValues[K]>>;
   /** Runs any other read on one node. */
   request<T>(node: string, read: (node: string, via: RequestOptions) => Promise<Reading<T>>): Promise<Reading<T>>;
@@ -30,7 +30,7 @@ export interface FailoverChannel {
   readFromNodes<T>(
     nodes: readonly string[],
     read: (nodes: readonly string[], via: RequestOptions) => Promise<Reading<T>>,
-    options: { readonly signal: AbortSignal; readonly timeoutMs?: number },
+    options: QueueOptions & { readonly signal: AbortSignal; readonly timeoutMs?: number },
   ): Promise<Reading<T>>;
   follow(nodes: readonly string[], stream: StreamRequest): Promise<StreamResult>;
 }
@@ -97,9 +97,9 @@ export function createFailoverChannel(
   }
 
   return {
-    async readFact(fact, nodes, { signal, timeoutMs = defaultCallTimeoutMs, endpoint } = {}) {
+    async readFact(fact, nodes, { timeoutMs = defaultCallTimeoutMs, endpoint, ...options } = {}) {
       const read = (one: string): ReturnType<typeof client.readFact<typeof fact>> =>
-        client.readFact(fact, nodes, { endpoint: one, timeoutMs, ...(signal ? { signal } : {}) });
+        client.readFact(fact, nodes, { endpoint: one, timeoutMs, ...options });
       if (endpoint === undefined) return readWithFailover(listCandidateEndpoints(nodes), read);
       // A caller-chosen endpoint gets no failover, and its failure says nothing about the endpoint in use.
       const reading = await read(endpoint);
@@ -111,10 +111,10 @@ export function createFailoverChannel(
       readWithFailover(listCandidateEndpoints([node]), (endpoint) =>
         read(node, { endpoint, timeoutMs: defaultCallTimeoutMs }),
       ),
-    readFromNodes: (nodes, read, { signal, timeoutMs = defaultCallTimeoutMs }) =>
+    readFromNodes: (nodes, read, { timeoutMs = defaultCallTimeoutMs, ...options }) =>
       readWithFailover(
         listCandidateEndpoints(nodes),
-        (endpoint) => read(nodes, { endpoint, timeoutMs, signal }),
+        (endpoint) => read(nodes, { endpoint, timeoutMs, ...options }),
         false,
       ),
   };

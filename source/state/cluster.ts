@@ -53,6 +53,10 @@ export interface ClusterState {
   readonly diagnosed?: readonly DoctorFinding[];
   /** In the live view, this is true until the API servers have been read once. */
   readonly isCheckingApi?: boolean;
+  /** The kubeconfig, or an API server that this computer reaches, did not respond in time. */
+  readonly isKubernetesSlow?: boolean;
+  /** How long the slowest node may take for a read (talosctl/read-pace.ts). The default is `usualPatienceMs`. */
+  readonly patienceMs?: number;
   /** The time of each node's last response, in ms since the epoch, by address. */
   readonly answeredAt: Readonly<Record<string, number>>;
   /** This maps the old address of each machine that has moved to its new one. */

@@ -1,19 +1,17 @@
-import pLimit from 'p-limit';
 import { getEtcdService, isEtcdNotRunning } from '../domain/bootstrap.ts';
 import { type FactName, type FactValues, getNodeRole, hasNewBootMarker, type NodeRecord } from '../domain/node.ts';
 import { getFactFanOutMode } from '../talosctl/client.ts';
 import { isConnectionTimeout, type Reading } from '../talosctl/reading.ts';
-import { maxNodesPerCall, planBatches, splitIntoChunks } from './batches.ts';
+import type { ReadPriority } from '../talosctl/runner.ts';
+import { maxNodesPerCall, planBatches, splitHungBatch } from './batches.ts';
 import { defaultCallTimeoutMs, type FailoverChannel } from './channel.ts';
 import { type ContactTracker, isNoResponseError, isUnreachableError } from './contact-tracker.ts';
 import type { LatencyTracker } from './latency-tracker.ts';
+import { createStartTimer } from './pause.ts';
 import type { RollCall } from './roll-call.ts';
 import type { FactReader } from './startup-reader.ts';
 import { type ClusterStore, updateStore } from './store.ts';
 import { applyInventory, applyReading } from './updates.ts';
-
-/** The number is limited because each batch needs a process that occupies a CPU. */
-const maxConcurrentBatches = 8;
 
 interface BatchResult {
   /** Whether at least one node returned a value. */
@@ -24,15 +22,14 @@ interface BatchResult {
   readonly hung: readonly string[];
 }
 
-/** A hanging batch is repeatedly split into this many parts until the hanging node is found. */
-const hungBatchSplitCount = 4;
-
 export interface FactReaderOptions {
   readonly store: ClusterStore;
   readonly channel: FailoverChannel;
   readonly contacts: ContactTracker;
   readonly rollCall: RollCall;
   readonly pace: LatencyTracker;
+  /** How long a read of these nodes may take before it is suspect. */
+  readonly overdueMs: (nodes: readonly string[]) => number;
   readonly fixedNodes: boolean;
   /** This is called if a node has rebooted since the last read, because any of its facts may have changed. */
   readonly onBoot: (address: string) => void;
@@ -56,7 +53,6 @@ const getBatchTimeoutMs = (nodes: readonly NodeRecord[], fact: FactName, slowMs:
 
 export function createFactReader(options: FactReaderOptions): FactReader {
   const { store, channel, contacts, rollCall, pace, fixedNodes, onBoot } = options;
-  const limit = pLimit(maxConcurrentBatches);
 
   function listReadableNodes(fact: FactName, addresses: readonly string[]): readonly NodeRecord[] {
     const { byId } = store.getState().nodes;
@@ -94,17 +90,20 @@ export function createFactReader(options: FactReaderOptions): FactReader {
   }
 
   /** Runs one batch. If it is slow, its nodes are checked, and it is aborted if it cannot succeed. */
-  async function readBatch<K extends FactName>(fact: K, batch: readonly string[]): Promise<BatchResult> {
+  async function readBatch<K extends FactName>(
+    fact: K,
+    batch: readonly string[],
+    priority: ReadPriority,
+  ): Promise<BatchResult> {
     const abort = new AbortController();
     const kind = `${getFactFanOutMode(fact) === 'sequential' ? 'get ' : ''}${fact}`;
-    const startedAt = Date.now();
     const slowMs = pace.slowBatchMs(kind, batch.length);
-    const watch = setTimeout(async () => {
+    const { onStart, stop } = createStartTimer(Math.max(slowMs, options.overdueMs(batch)), async (startedAt) => {
       if (await rollCall.doubt(batch, startedAt)) abort.abort();
-    }, slowMs);
+    });
     const timeoutMs = getBatchTimeoutMs(listReadableNodes(fact, batch), fact, slowMs);
-    const reading = await channel.readFact(fact, batch, { signal: abort.signal, timeoutMs });
-    clearTimeout(watch);
+    const reading = await channel.readFact(fact, batch, { signal: abort.signal, timeoutMs, priority, onStart });
+    stop();
     const isComplete = reading.values.size === batch.length;
     const [only] = batch;
     if (isComplete && batch.length > 1) pace.recordBatch(kind, reading.durationMs, batch.length);
@@ -146,14 +145,13 @@ export function createFactReader(options: FactReaderOptions): FactReader {
       })),
       getFactFanOutMode(fact) === 'sequential' ? nodesPerGet : maxNodesPerCall,
     );
-    limit.concurrency = pace.callsAtOnce(maxConcurrentBatches);
-    const outcomes = await Promise.all(batches.map((batch) => limit(() => readBatch(fact, batch))));
+    const outcomes = await Promise.all(
+      batches.map((batch) => readBatch(fact, batch, canWait ? 'background' : 'screen')),
+    );
     const dropped = outcomes.flatMap((outcome) => outcome.dropped);
     // The nodes of an aborted batch are read again. Unresponsive ones are excluded from batches by now.
     const again = dropped.length > 0 ? [dropped] : [];
-    const parts = outcomes.flatMap(({ hung }) =>
-      splitIntoChunks(hung, Math.max(1, Math.ceil(hung.length / hungBatchSplitCount))),
-    );
+    const parts = outcomes.flatMap(({ hung }) => splitHungBatch(hung));
     const more = await Promise.all([...again, ...parts].map((part) => read(fact, part)));
     return outcomes.length === 0 || outcomes.some(({ good }) => good) || more.includes(true);
   }

@@ -1,6 +1,7 @@
 import { explainEndpointFailure } from '../domain/endpoint-failure.ts';
 import type { Failure } from '../domain/failure.ts';
 import type { DiscoveryMember, KubernetesMachine } from '../domain/kubernetes-nodes.ts';
+import { usualPatienceMs } from '../domain/node-facts.ts';
 import type { TalosClient } from '../talosctl/client.ts';
 import { type AddressFinder, createAddressFinder } from './address-finder.ts';
 import { createArrivalBatcher, createArrivalReader } from './arrivals.ts';
@@ -86,9 +87,10 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
   const { client, store, poll, fixedNodes, random = Math.random } = options;
   const endpoints = createEndpointSelector(options.endpoints);
   const pace = createLatencyTracker();
+  const overdueMs = (nodes: readonly string[]): number => client.pace.overdueMs({ command: [], nodes });
   const channel = createFailoverChannel(client, endpoints, {
     onAnswer() {
-      updateStore(store, (state) => withWorkingEndpoint(state, endpoints.current()));
+      updateStore(store, (state) => withPatience(withWorkingEndpoint(state, endpoints.current()), client));
       // Any response means that the outage is over, so the nodes whose retries were paused are probed again.
       const parked = contacts.takeParked();
       if (parked.length > 0) void rollCall.call(parked);
@@ -99,7 +101,7 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
   const prober = createNodeProber({
     channel,
     endpoints,
-    pace,
+    overdueMs,
     timeoutMs: poll.probeTimeout,
     onSlow: (address) => contacts.slow(address),
     isAway: (address) => store.getState().nodes.byId[address]?.contact.state === 'failing',
@@ -126,6 +128,7 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     contacts,
     rollCall,
     pace,
+    overdueMs,
     fixedNodes,
     onBoot: arrivals.add,
   });
@@ -137,14 +140,13 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     noteMembers: (value) => saveMemberList(options, value, askNew),
   });
   const endpointSwitcher = createEndpointSwitcher({ store, channel, endpoints, timeoutMs: poll.probeTimeout });
-  const isKnown = (node: string): boolean => store.getState().nodes.byId[node] !== undefined;
   const reactions = createEventReadScheduler(facts.read);
   const announcements = createEventTimeTracker();
   const events = createEventFeed({
     store,
     channel,
     onEvents(received) {
-      const ours = received.filter(({ node }) => node !== null && isKnown(node));
+      const ours = received.filter(({ node }) => node !== null && node in store.getState().nodes.byId);
       announcements.note(ours);
       reactions.add(ours);
     },
@@ -206,6 +208,11 @@ function withEndpointFailure(state: ClusterState, failure: Failure, tried: reado
   return isSame ? state : { ...state, accessFailure: { kind, message, hint } };
 }
 
+function withPatience(state: ClusterState, { pace }: TalosClient): ClusterState {
+  const patienceMs = Math.max(usualPatienceMs, pace.patienceMs());
+  return patienceMs === (state.patienceMs ?? usualPatienceMs) ? state : { ...state, patienceMs };
+}
+
 function withWorkingEndpoint(state: ClusterState, endpoint: string | null): ClusterState {
   const same = state.accessFailure === null && state.endpoint === endpoint;
   return same ? state : { ...state, accessFailure: null, endpoint };
@@ -230,6 +237,7 @@ export function createClusterFeed(options: FeedOptions): ClusterFeed {
 
   return {
     start() {
+      updateStore(options.store, (state) => withPatience(state, options.client));
       const nodes = listUnprobedNodes(options.store.getState());
       probeNewNodes();
       parts.opening.begin(nodes);

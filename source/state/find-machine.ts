@@ -39,6 +39,7 @@ export async function verifyMachineIdentity(
   const { values, errors } = await client.readFact('identity', [node], {
     endpoint,
     timeoutMs: callTimeoutMs,
+    priority: 'guard',
     signal,
   });
   const identity = values.get(node);

@@ -9,7 +9,7 @@ import { isAwaitingResponse } from '../domain/doctor/unexplained.ts';
 import { getImpliedHealth } from '../domain/finding-kinds.ts';
 import { describeUnknownStorage, listUnavailableData } from '../domain/health/storage-checks.ts';
 import { getWorstHealth, type HealthVerdict } from '../domain/health.ts';
-import { getLastList, type Loaded, loadingState } from '../domain/loaded.ts';
+import { getLastList, getLoadError, type Loaded, loadingState } from '../domain/loaded.ts';
 import type { NodeRecord } from '../domain/node.ts';
 import { listUnreadStorage } from '../domain/storage/blockers.ts';
 import type { DataDamage } from '../domain/storage/types.ts';
@@ -132,8 +132,16 @@ export const selectOtherProblems = memoize((state: ClusterState): readonly Docto
 export const formatProblemWithNode = (state: ClusterState, { node, text }: DoctorFinding): string =>
   node === null ? text : `${selectNodeNameLookup(state)(node)}: ${text}`;
 
-const selectUnreadStorageReasons = ({ storage = loadingState }: ClusterState): readonly string[] =>
-  listUnreadStorage(storage).length > 0 ? describeUnknownStorage(storage) : [];
+/** A Kubernetes API that this computer never reaches is no reason, because many users have only the Talos API. */
+function selectUnreadStorageReasons({
+  storage = loadingState,
+  isKubernetesSlow,
+  kubernetesNodes,
+}: ClusterState): readonly string[] {
+  const isLate = kubernetesNodes.status === 'ok' && getLoadError(storage)?.kind === 'timeout';
+  if (isLate || listUnreadStorage(storage).length > 0) return describeUnknownStorage(storage);
+  return isKubernetesSlow ? ['Kubernetes is slow to respond, so its nodes and storage are unknown'] : [];
+}
 
 /** Returns one sentence for each problem that is not about the machines or etcd. */
 export const selectOtherHealthReasons = (state: ClusterState): readonly string[] => [

@@ -1,5 +1,6 @@
 import { getLastValue } from '../domain/loaded.ts';
 import { factNames, failureThreshold, getNodeRole, type NodeRecord } from '../domain/node.ts';
+import { usualPatienceMs } from '../domain/node-facts.ts';
 import type { ClusterState } from './cluster.ts';
 import { runWithTimeout, waitForState } from './pause.ts';
 import type { ClusterStore } from './store.ts';
@@ -30,6 +31,10 @@ export function isClusterFullyRead(state: ClusterState): boolean {
   );
 }
 
+/** A deadline for many reads that suits a quick cluster grows with the timeouts of a slow one. */
+export const stretchDeadline = (store: Pick<ClusterStore, 'getState'> | undefined, ms: number) => (): number =>
+  Math.round((ms * (store?.getState().patienceMs ?? usualPatienceMs)) / usualPatienceMs);
+
 /**
  * Waits for a complete snapshot, or until `isEnough` holds. Returns false if `deadlineMs` (counted from now) passes
  * first, in which case the store has partial data.
@@ -40,5 +45,9 @@ export async function waitUntilFullyRead(
   isEnough: (state: ClusterState) => boolean = isClusterFullyRead,
 ): Promise<boolean> {
   const never = new AbortController().signal;
-  return (await runWithTimeout(deadlineMs, never, (signal) => waitForState(store, isEnough, signal))) !== null;
+  return (
+    (await runWithTimeout(stretchDeadline(store, deadlineMs), never, (signal) =>
+      waitForState(store, isEnough, signal),
+    )) !== null
+  );
 }

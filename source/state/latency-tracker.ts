@@ -1,7 +1,6 @@
-/**
- * Learns from response times what counts as slow. If every response takes three seconds, that is not slow. All
- * durations are in ms.
- */
+import { createRollingMedian } from '../talosctl/read-pace.ts';
+
+/** Learns from response times how large a batch may be, and which nodes are slower than the rest. */
 export interface LatencyTracker {
   recordResponse(durationMs: number): void;
   recordBatch(kind: string, durationMs: number, nodes: number): void;
@@ -13,8 +12,6 @@ export interface LatencyTracker {
   nodesPerGet(): number;
   /** Returns the batch size for background polls. It is larger, because each call needs a process. */
   nodesPerPoll(): number;
-  /** Returns how many calls to run at once: `baseline`, or more if the nodes have high latency. */
-  callsAtOnce(baseline: number): number;
 }
 
 /** The median of this many recent responses is used, so that a few slow nodes do not skew it. */
@@ -28,26 +25,9 @@ const batchLimits = {
   // A poll may take half of the shortest polling interval.
   poll: { ms: 15_000, nodes: 1000 },
 };
-/**
- * Each call normally occupies a CPU. If each node of a `get` takes this long, the call mostly waits for the network, so
- * running more calls at once is faster.
- */
-const highLatencyPerNodeMs = 100;
-const highLatencyConcurrency = 20;
 /** This size applies until the first batch has been timed. */
 const initialNodesPerGet = 25;
 const minSlowBatchThresholdMs = 2000;
-
-function createRollingMedian(): { note(value: number): void; value(): number } {
-  const values: number[] = [];
-  return {
-    note(value) {
-      values.push(value);
-      if (values.length > sampleWindowSize) values.shift();
-    },
-    value: () => [...values].sort((a, b) => a - b)[values.length >> 1] ?? 0,
-  };
-}
 
 /** A `get` reads its nodes one after another, so its duration grows with their number. */
 function isGetCall(kind: string): boolean {
@@ -55,7 +35,7 @@ function isGetCall(kind: string): boolean {
 }
 
 export function createLatencyTracker(): LatencyTracker {
-  const responseTimes = createRollingMedian();
+  const responseTimes = createRollingMedian(sampleWindowSize);
   const batches = new Map<string, ReturnType<typeof createRollingMedian>>();
   const gets: { readonly durationMs: number; readonly nodes: number }[] = [];
   /**
@@ -77,7 +57,7 @@ export function createLatencyTracker(): LatencyTracker {
     recordResponse: responseTimes.note,
     recordBatch(kind, durationMs, nodes) {
       if (!isGetCall(kind)) {
-        const median = batches.get(kind) ?? createRollingMedian();
+        const median = batches.get(kind) ?? createRollingMedian(sampleWindowSize);
         batches.set(kind, median);
         median.note(durationMs);
         return;
@@ -93,7 +73,5 @@ export function createLatencyTracker(): LatencyTracker {
     },
     nodesPerGet: () => (gets.length === 0 ? initialNodesPerGet : getBatchSize(batchLimits.get)),
     nodesPerPoll: () => getBatchSize(batchLimits.poll),
-    callsAtOnce: (baseline) =>
-      (estimatePerNodeMs(responseTimes.value()) ?? 0) < highLatencyPerNodeMs ? baseline : highLatencyConcurrency,
   };
 }

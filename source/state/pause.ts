@@ -26,10 +26,10 @@ export async function delayExcludingStalls(ms: number): Promise<void> {
 
 /**
  * Returns the result of `work`, or null on timeout or abort. In both cases the signal passed to `work` is aborted, and
- * its clean-up is not awaited.
+ * its clean-up is not awaited. A timeout that is a function may grow meanwhile.
  */
 export async function runWithTimeout<T extends object>(
-  milliseconds: number,
+  milliseconds: number | (() => number),
   signal: AbortSignal,
   work: (signal: AbortSignal) => Promise<T>,
 ): Promise<T | null> {
@@ -40,7 +40,12 @@ export async function runWithTimeout<T extends object>(
     ended.resolve(null);
     controller.abort();
   };
-  const timer = setTimeout(end, milliseconds);
+  const getLimitMs = typeof milliseconds === 'number' ? () => milliseconds : milliseconds;
+  const endOrExtend = (waitedMs: number): void => {
+    if (getLimitMs() <= waitedMs) end();
+    else timer = setTimeout(endOrExtend, getLimitMs() - waitedMs, getLimitMs());
+  };
+  let timer = setTimeout(endOrExtend, getLimitMs(), getLimitMs());
   signal.addEventListener('abort', end, { once: true });
   if (signal.aborted) end();
   try {
@@ -75,4 +80,15 @@ export function raceWithAbort<T>(work: Promise<T>, signal: AbortSignal): Promise
   signal.addEventListener('abort', stop);
   if (signal.aborted) stop();
   return Promise.race([work, promise]).finally(() => signal.removeEventListener('abort', stop));
+}
+
+/** Calls back `ms` after a read has left the queue, unless it is stopped first. */
+export function createStartTimer(ms: number, callback: (startedAt: number) => void) {
+  let timer: NodeJS.Timeout | undefined;
+  return {
+    onStart(): void {
+      timer ??= setTimeout(callback, ms, Date.now());
+    },
+    stop: (): void => clearTimeout(timer),
+  };
 }

@@ -1,17 +1,11 @@
-import pLimit from 'p-limit';
 import type { MachineStatus } from '../domain/node.ts';
 import type { Reading } from '../talosctl/reading.ts';
 import type { FailoverChannel } from './channel.ts';
 import { type EndpointSelector, endpointTrustWindowMs } from './endpoints.ts';
-import type { LatencyTracker } from './latency-tracker.ts';
 import { abortableDelay } from './pause.ts';
 
-/** If an endpoint has not responded after this long, another one is tried in parallel. */
-const hedgeDelayMs = 700;
-/** The number is limited because each probe needs a process. */
-const maxActiveProbes = 8;
-/** Unlike the limit above, this one also counts slow probes, which are only waiting and use no CPU. */
-const maxPendingProbes = 24;
+/** If an endpoint has not responded after this share of `overdueMs`, another one is tried in parallel. */
+const hedgeDelayFactor = 7 / 15;
 
 export type ProbeResult = Reading<MachineStatus>;
 
@@ -25,7 +19,8 @@ export interface NodeProber {
 export interface NodeProberOptions {
   readonly channel: FailoverChannel;
   readonly endpoints: EndpointSelector;
-  readonly pace: LatencyTracker;
+  /** How long a read of these nodes may take before it is suspect. */
+  readonly overdueMs: (nodes: readonly string[]) => number;
   readonly timeoutMs: number;
   readonly onSlow: (address: string) => void;
   /** Returns whether the node failed to respond last time. */
@@ -44,16 +39,8 @@ async function rejectIfEmpty(request: Promise<ProbeResult>): Promise<ProbeResult
 }
 
 export function createNodeProber(options: NodeProberOptions): NodeProber {
-  const { channel, endpoints, pace, timeoutMs, onSlow, isAway } = options;
+  const { channel, endpoints, overdueMs, timeoutMs, onSlow, isAway } = options;
   const open = new Map<string, PendingProbe>();
-  // A slow request frees its slot, so that unreachable nodes cannot delay the others.
-  const fresh = pLimit(maxActiveProbes);
-  const all = pLimit(maxPendingProbes);
-
-  function readStatus(address: string, endpoint: string | undefined, signal: AbortSignal): Promise<ProbeResult> {
-    const options = { timeoutMs, signal, ...(endpoint ? { endpoint } : {}) };
-    return channel.readFact('machineStatus', [address], options);
-  }
 
   async function probeViaOtherEndpoint(
     address: string,
@@ -64,10 +51,10 @@ export function createNodeProber(options: NodeProberOptions): NodeProber {
     const startedAt = Date.now();
     if (isAway(address) && endpoints.answeredSince(primary, startedAt - endpointTrustWindowMs))
       throw new Error('not asked');
-    await abortableDelay(hedgeDelayMs, settled);
+    await abortableDelay(hedgeDelayFactor * overdueMs([address]), settled);
     const [other] = endpoints.alternatives(address, primary);
     if (settled.aborted || !other || endpoints.answeredSince(primary, startedAt)) throw new Error('not asked');
-    const reading = await readStatus(address, other, signal);
+    const reading = await channel.readFact('machineStatus', [address], { timeoutMs, signal, endpoint: other });
     if (reading.values.size > 0) {
       endpoints.failed(primary);
       endpoints.recordResponse(other, Date.now());
@@ -76,12 +63,16 @@ export function createNodeProber(options: NodeProberOptions): NodeProber {
   }
 
   /** Repeats the request through another endpoint if the first does not respond. The first good response wins. */
-  async function probeWithHedging(address: string): Promise<ProbeResult> {
+  async function probeWithHedging(address: string, started: PromiseWithResolvers<void>): Promise<ProbeResult> {
     const done = new AbortController();
     const firstSettled = new AbortController();
     const primary = endpoints.for(address);
-    const first = readStatus(address, undefined, done.signal).finally(() => firstSettled.abort());
-    const second = probeViaOtherEndpoint(address, primary, done.signal, firstSettled.signal);
+    const first = channel
+      .readFact('machineStatus', [address], { timeoutMs, signal: done.signal, onStart: started.resolve })
+      .finally(() => firstSettled.abort());
+    const second = Promise.race([started.promise, first]).then(() =>
+      probeViaOtherEndpoint(address, primary, done.signal, firstSettled.signal),
+    );
     try {
       return await Promise.any([rejectIfEmpty(first), rejectIfEmpty(second)]);
     } catch {
@@ -94,27 +85,18 @@ export function createNodeProber(options: NodeProberOptions): NodeProber {
   function startProbe(address: string): PendingProbe {
     const ended = new AbortController();
     const slow = Promise.withResolvers<void>();
-    const result = Promise.withResolvers<ProbeResult>();
-    const run = (): Promise<ProbeResult> => {
-      const pending = probeWithHedging(address);
-      result.resolve(pending);
-      void abortableDelay(pace.slowRequestMs(), ended.signal).then(() => {
-        if (ended.signal.aborted) return;
-        onSlow(address);
-        slow.resolve();
-      });
-      return pending;
-    };
-    // A slow probe gives up its slot in `fresh`, but keeps its slot in `all`.
-    void all(async () => {
-      await fresh(() => Promise.race([run(), slow.promise]));
-      await result.promise;
-    }).catch(() => {});
-    const tidy = result.promise.finally(() => {
+    const started = Promise.withResolvers<void>();
+    void started.promise.then(async () => {
+      await abortableDelay(overdueMs([address]), ended.signal);
+      if (ended.signal.aborted) return;
+      onSlow(address);
+      slow.resolve();
+    });
+    const result = probeWithHedging(address, started).finally(() => {
       open.delete(address);
       ended.abort();
     });
-    return { result: tidy, whenSlow: slow.promise };
+    return { result, whenSlow: slow.promise };
   }
 
   function getOrStartProbe(address: string): PendingProbe {

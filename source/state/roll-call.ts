@@ -1,4 +1,3 @@
-import pLimit from 'p-limit';
 import type { Failure } from '../domain/failure.ts';
 import type { ArrivalBatcher } from './arrivals.ts';
 import { splitIntoChunks } from './batches.ts';
@@ -7,7 +6,7 @@ import type { ContactTracker } from './contact-tracker.ts';
 import type { EndpointSelector } from './endpoints.ts';
 import { followEvents } from './event-feed.ts';
 import type { LatencyTracker } from './latency-tracker.ts';
-import { delayExcludingStalls } from './pause.ts';
+import { createStartTimer, delayExcludingStalls } from './pause.ts';
 import { maxNodesInFirstRead } from './startup-reader.ts';
 import type { ClusterStore } from './store.ts';
 
@@ -91,7 +90,6 @@ interface RollCallOptions {
 
 /** If a request to several nodes gets no response within this time, each node gets its own request. */
 const groupRequestTimeoutMs = 500;
-const maxConcurrentCalls = 4;
 /**
  * If more nodes than this are all silent, this computer is probably overloaded, so they get more time as a group.
  * Individual requests would keep it busy for minutes, and the nodes would count as down meanwhile.
@@ -102,7 +100,6 @@ const groupTimeoutFactor = 2;
 
 export function createRollCall(options: RollCallOptions): RollCall {
   const { store, channel, contacts, endpoints, pace, arrivals } = options;
-  const limit = pLimit(maxConcurrentCalls);
   /** These nodes are part of a pending group request, and must not be read twice. */
   const waiting = new Set<string>();
 
@@ -111,7 +108,6 @@ export function createRollCall(options: RollCallOptions): RollCall {
 
   const isNew = (address: string): boolean => store.getState().nodes.byId[address]?.contact.state === 'unasked';
 
-  /** No limit is needed here, because the prober caps the number of concurrent requests. */
   async function requestEach(addresses: readonly string[]): Promise<void> {
     await Promise.all(addresses.map((address) => contacts.probeUntilSlow(address)));
   }
@@ -147,9 +143,9 @@ export function createRollCall(options: RollCallOptions): RollCall {
   async function requestGroup(addresses: readonly string[]): Promise<void> {
     const abort = new AbortController();
     const timeoutMs = groupTimeoutFactor * pace.slowBatchMs('get machineStatus', addresses.length);
-    const timer = setTimeout(() => abort.abort(), timeoutMs);
-    const reading = await channel.readFact('machineStatus', addresses, { signal: abort.signal });
-    clearTimeout(timer);
+    const { onStart, stop } = createStartTimer(timeoutMs, () => abort.abort());
+    const reading = await channel.readFact('machineStatus', addresses, { signal: abort.signal, onStart });
+    stop();
     contacts.recordResponses(addresses, reading);
     for (const address of addresses) waiting.delete(address);
     await requestEach(addresses.filter((address) => !reading.values.has(address)));
@@ -170,8 +166,7 @@ export function createRollCall(options: RollCallOptions): RollCall {
         onFirst: pace.recordResponse,
         onUp(up) {
           for (const address of up) silent.delete(address);
-          limit.concurrency = pace.callsAtOnce(maxConcurrentCalls);
-          for (const group of splitIntoChunks(up, pace.nodesPerGet())) pending.push(limit(() => requestGroup(group)));
+          for (const group of splitIntoChunks(up, pace.nodesPerGet())) pending.push(requestGroup(group));
         },
       });
       return silent.size < before;

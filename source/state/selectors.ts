@@ -153,6 +153,7 @@ export function findNodeRemains(
     member: selectMembers(state).find(({ address }) => address === knownNode.address) ?? null,
     listed: etcdMembers.status === 'ok' ? etcdMembers.value.map(({ id }) => id) : null,
     objects: kubernetesNodes,
+    patienceMs: state.patienceMs,
     findBlockers: (request) => plan(request).steps.flatMap(({ blocked }) => blocked),
   };
 }

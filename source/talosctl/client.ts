@@ -14,6 +14,8 @@ import type { ResourceReader } from './parse/resources.ts';
 import * as resources from './parse/resources.ts';
 import * as parsers from './parsers.ts';
 import { withNamespaceFlagSupport } from './program-version.ts';
+import { createReadPace, type ReadPace } from './read-pace.ts';
+import { createReadQueue } from './read-queue.ts';
 import {
   mergeReadings,
   proxiedReader,
@@ -113,6 +115,7 @@ export interface TalosClient
     PartsClient,
     ConfigurationClient,
     DerivedResourcesClient {
+  readonly pace: ReadPace;
   readFact<K extends FactName>(fact: K, nodes: readonly string[], via: RequestOptions): Promise<Reading<FactValues[K]>>;
   /** These cluster-wide lists are read from one node, because every node reports the same. */
   readMembers(node: string, via: RequestOptions): Promise<Reading<readonly DiscoveryMember[]>>;
@@ -124,21 +127,10 @@ export interface TalosClient
   follow(stream: StreamCall): Promise<StreamResult>;
 }
 
-/** This limits the concurrent single-node reads when a batch has to be split up. */
-const maxParallelReads = 8;
-
-async function readEachSeparately<T>(
+const readEachSeparately = async <T>(
   nodes: readonly string[],
   read: (node: string) => Promise<Reading<T>>,
-): Promise<Reading<T>> {
-  const rest = [...nodes];
-  const readings: Reading<T>[] = [];
-  const worker = async (): Promise<void> => {
-    for (let node = rest.shift(); node !== undefined; node = rest.shift()) readings.push(await read(node));
-  };
-  await Promise.all(Array.from({ length: Math.min(maxParallelReads, nodes.length) }, worker));
-  return readings.reduce(mergeReadings);
-}
+): Promise<Reading<T>> => (await Promise.all(nodes.map((node) => read(node)))).reduce(mergeReadings);
 
 /** A call that is refused before it starts, e.g. for an invalid address, becomes an ordinary failure. */
 function toRefusedResponse(error: unknown): CallResult {
@@ -146,8 +138,19 @@ function toRefusedResponse(error: unknown): CallResult {
   return { stdout: '', stderr: '', exitCode: null, durationMs: 0, failure: error.toFailure() };
 }
 
-export function createTalosClient(baseRunner: TalosctlRunner, programVersion?: () => string | undefined): TalosClient {
-  const runner = withNamespaceFlagSupport(baseRunner, programVersion);
+interface TalosClientOptions {
+  readonly programVersion?: () => string | undefined;
+  /** No read times out sooner (`poll.probeTimeout`). */
+  readonly minTimeoutMs?: number;
+}
+
+/** A cluster should have only one client, because each has its own queue. */
+export function createTalosClient(
+  baseRunner: TalosctlRunner,
+  { programVersion, minTimeoutMs = 0 }: TalosClientOptions = {},
+): TalosClient {
+  const pace = createReadPace(minTimeoutMs);
+  const runner = createReadQueue(withNamespaceFlagSupport(baseRunner, programVersion), pace);
 
   async function read<T>(reader: Reader<T>, targets: readonly string[], via: RequestOptions): Promise<Reading<T>> {
     const response = await runner.run({ command: reader.command, nodes: targets, ...via }).catch(toRefusedResponse);
@@ -173,6 +176,7 @@ export function createTalosClient(baseRunner: TalosctlRunner, programVersion?: (
   }
 
   return {
+    pace,
     readFact: (fact, nodes, via) =>
       fact === 'kubernetesVersion'
         ? (readKubeletVersion(read, nodes, via) as Promise<Reading<FactValues[typeof fact]>>)

@@ -19,11 +19,12 @@ import { readPciDevices } from './parse/hardware.ts';
 import { quoteOutput } from './parse/quote-output.ts';
 import type { ResourceReader } from './parse/resources.ts';
 import * as resources from './parse/resources.ts';
+import { createReadPace } from './read-pace.ts';
 import { type Reader, resourceReader } from './reading.ts';
 import type { CallResult } from './runner.ts';
 import { diskParts, networkParts, overviewParts } from './tabs/parts.ts';
 
-/** This is ample, because a reachable machine responds within milliseconds. */
+/** Slow machines get longer (read-pace.ts). */
 const readTimeoutMs = 10_000;
 /** Applying gets more time than a read, because talosctl waits until the machine has validated the configuration. */
 const applyTimeoutMs = 60_000;
@@ -116,9 +117,24 @@ const buildInsecureArguments = (
   address,
 ];
 
-export function createMaintenanceClient(program: TalosctlExecutable, run: ProgramRunner): MaintenanceClient {
-  const start = (args: readonly string[], signal: AbortSignal, limitMs = readTimeoutMs): Promise<CallResult> =>
-    run({ ...toTalosctlProcess(program, args), folder: '/', timeoutMs: limitMs, signal });
+export function createMaintenanceClient(
+  program: TalosctlExecutable,
+  run: ProgramRunner,
+  minTimeoutMs = 0,
+): MaintenanceClient {
+  const pace = createReadPace(Math.max(readTimeoutMs, minTimeoutMs));
+
+  async function start(args: readonly string[], signal: AbortSignal, limitMs = readTimeoutMs): Promise<CallResult> {
+    const call = { command: args, nodes: args.slice(-1), endpoint: null, timeoutMs: limitMs };
+    const result = await run({
+      ...toTalosctlProcess(program, args),
+      folder: '/',
+      timeoutMs: pace.timeoutMs(call),
+      signal,
+    });
+    pace.record(call, result);
+    return result;
+  }
 
   return {
     async probe(address, signal) {

@@ -1,7 +1,7 @@
 import type { Failure } from '../domain/failure.ts';
 import type { ResourceReader } from './parse/resources.ts';
 import { createResourceParser, type OutputParser } from './parsers.ts';
-import type { CallResult, TalosctlRunner } from './runner.ts';
+import type { CallResult, QueueOptions, TalosctlRunner } from './runner.ts';
 
 export interface NodeFailure extends Failure {
   /** This is true if the node could not be reached. */
@@ -26,7 +26,7 @@ export interface Reading<T> {
   readonly durationMs: number;
 }
 
-export interface RequestOptions {
+export interface RequestOptions extends QueueOptions {
   readonly endpoint: string;
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;

@@ -7,8 +7,20 @@ export interface CallTarget {
   readonly nodes: readonly string[];
 }
 
+export type ReadPriority = 'guard' | 'screen' | 'background';
+
+/** What a caller tells the queue of reads (read-queue.ts). */
+export interface QueueOptions {
+  /** The default is `screen`. */
+  readonly priority?: ReadPriority;
+  /** Accepts an identical read that began up to this long ago. By default, the read begins after the request. */
+  readonly maxAgeMs?: number;
+  /** Time in the queue says nothing about a node, so stopwatches start here. */
+  readonly onStart?: () => void;
+}
+
 /** One talosctl call, which either only reads or changes exactly one node. */
-export interface RunnerCall extends CallTarget {
+export interface RunnerCall extends CallTarget, QueueOptions {
   /** The arguments, for example `['get', 'members', '-o', 'json']`. */
   readonly command: readonly string[];
   /** After this time the child gets SIGTERM, and SIGKILL 1 s later. */

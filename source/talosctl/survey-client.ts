@@ -147,7 +147,7 @@ export interface SurveyClient {
 }
 
 interface SurveyClientOptions extends ClientOptions {
-  /** Reads each node with a separate call, a few at a time. */
+  /** Reads each node with a separate call. */
   readIndividually<T>(nodes: readonly string[], read: (node: string) => Promise<Reading<T>>): Promise<Reading<T>>;
 }
 

@@ -46,7 +46,7 @@ describe('the condition of an etcd member', () => {
     } as const;
     expect(conditionOf([...others, homelabNode('m1mac', { etcdStatus: stale })], 'm1mac')).toMatchObject({
       healthy: false,
-      reason: 'is not responding',
+      reason: 'is slow to respond',
     });
   });
 

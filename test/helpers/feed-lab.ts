@@ -5,7 +5,7 @@ import { type ClusterState, createInitialClusterState } from '../../source/state
 import { type ClusterFeed, createClusterFeed } from '../../source/state/feed.ts';
 import type { PollIntervals } from '../../source/state/poll-scheduler.ts';
 import { type ClusterStore, createClusterStore } from '../../source/state/store.ts';
-import { createTalosClient } from '../../source/talosctl/client.ts';
+import { createTalosClient, type TalosClient } from '../../source/talosctl/client.ts';
 import type { CallResult, RunnerCall, TalosctlRunner } from '../../source/talosctl/runner.ts';
 import type { Addresses } from './addresses.ts';
 import { type SimulatedRunner, simulatedRunner } from './simulated-runner.ts';
@@ -30,6 +30,7 @@ const intervals = {
 
 export interface FeedLab {
   readonly runner: SimulatedRunner;
+  readonly client: TalosClient;
   readonly store: ClusterStore;
   readonly feed: ClusterFeed;
   state(): ClusterState;
@@ -81,12 +82,16 @@ export function startLab(options: FeedLabOptions = {}): FeedLab {
       now: Date.now(),
     }),
   );
-  const feed = createClusterFeed({
-    client: createTalosClient({
+  const client = createTalosClient(
+    {
       ...runner,
       run: (call) => intercept(call, () => runner.run(call)),
       ...(options.follow ? { follow: options.follow } : {}),
-    }),
+    },
+    { minTimeoutMs: poll.probeTimeout },
+  );
+  const feed = createClusterFeed({
+    client,
     store,
     endpoints,
     poll,
@@ -97,6 +102,7 @@ export function startLab(options: FeedLabOptions = {}): FeedLab {
   feed.keepUpdated();
   return {
     runner,
+    client,
     store,
     feed,
     state: store.getState,

@@ -93,14 +93,14 @@ export interface OpenHandlers {
 
 /** @param options - what takes the place of the usual: e.g. the client, or who reads Kubernetes */
 export function openHandlers(
-  { store, feed, runner }: FeedLab,
+  { store, feed, runner, client: shared }: FeedLab,
   folder: string,
   options: Partial<HandlerOptions> &
     Partial<Pick<ConfigPreparerOptions, 'editedText'>> & {
       readonly readKubernetes?: () => Promise<KubernetesReport>;
     } = {},
 ): OpenHandlers {
-  const { readKubernetes = async () => report, client = createTalosClient(runner) } = options;
+  const { readKubernetes = async () => report, client = shared } = options;
   const { releases: table = releases } = options;
   const surveyStore = createSurveyStore([{ path: 'talosctl', minor: null }]);
   const askPractice: HandlerOptions['requestReadyz'] = async (_, { host }) => {

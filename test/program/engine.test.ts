@@ -66,11 +66,11 @@ async function readOnce(scenario: Scenario, showsHealth = false) {
   return { tookMs, read, calls: runner.calls };
 }
 
-it('has read the cluster for --once after 5 s, though two of four machines have no power', async () => {
+it('has read the cluster for --once soon after poll.probeTimeout, though two of four machines have no power', async () => {
   const scenario = createFleetScenario(4, now);
   const faults = [1, 3].map((at) => ({ name: 'node-blackholed', node: scenario.nodes[at]?.address ?? '' }) as const);
   const { tookMs, read } = await readOnce({ ...scenario, faults });
-  expect(tookMs).toBeLessThanOrEqual(5000);
+  expect(tookMs).toBeLessThanOrEqual(7500);
   const silent = read.filter(({ contact }) => contact.failures >= 2);
   expect(silent.map(({ address }) => address)).toEqual(faults.map(({ node }) => node));
 });

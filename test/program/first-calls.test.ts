@@ -14,18 +14,18 @@ afterEach(() => {
 });
 
 it.each([[addresses], [[addresses[1]]]])('are those that an engine makes first (%j)', async (nodes) => {
-  const made: (readonly [string, number])[] = [];
+  const made: string[] = [];
   lab = startLab({
     nodes,
     intercept(call, answer) {
-      made.push([callText(call), call.timeoutMs]);
+      made.push(callText(call));
       return answer();
     },
   });
   const poll = { probeTimeout: 5000 };
   const settings = { nodes, nodesFrom: 'talosconfig', endpoints: addresses, poll } as unknown as Settings;
   await vi.advanceTimersByTimeAsync(0);
-  const first = listStartupCalls(settings).map((call) => [callText(call), call.timeoutMs]);
+  const first = listStartupCalls(settings).map((call) => callText(call));
   expect(made.sort()).toEqual(first.sort());
 });
 

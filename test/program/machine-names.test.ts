@@ -65,6 +65,7 @@ function cluster(
     endpoints,
     nodes,
     warnings: [],
+    poll: { probeTimeout: 5000 },
     talosctlPath: 'talosctl',
     talosconfig: {},
     roles: ['os:reader'],

@@ -134,7 +134,8 @@ describe.each([
 
   it('it is unhealthy after two tries, and well again when it comes back', async () => {
     lab = startLab({ faults: [on(fault, m1mac)] });
-    await pass(15 * second);
+    // The second attempt waits twice as long as the first.
+    await pass(17 * second);
     expect(contact(m1mac).failures).toBeGreaterThanOrEqual(2);
     expect(contact(m1mac).error?.kind).toBe(kind);
     expect(selectNodeVerdict(lab.node(m1mac)).health).toBe('unhealthy');
@@ -151,7 +152,7 @@ describe('a node that goes away later', () => {
     lab = startLab();
     await pass(10 * second);
     lab.runner.fault(on(fault, ryzen));
-    await pass(20 * second);
+    await pass(25 * second);
     expect(getLastValue(lab.node(ryzen).facts.version)?.talosVersion).toBe('v1.13.1');
     expect(selectNodeVerdict(lab.node(ryzen)).health).toBe('unhealthy');
     const before = Date.now();

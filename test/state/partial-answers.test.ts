@@ -29,8 +29,8 @@ describe('talosctl 1.14, which asks no node where one is away', () => {
   it.each<[FaultName, string, 'at the start' | 'later']>([
     ['node-down', 'no route to host', 'at the start'],
     ['node-down', 'no route to host', 'later'],
-    ['node-blackholed', 'no response within 5 s', 'at the start'],
-    ['node-blackholed', 'no response within 5 s', 'later'],
+    ['node-blackholed', 'no response within|i/o timeout', 'at the start'],
+    ['node-blackholed', 'no response within|i/o timeout', 'later'],
   ])('reads the 19 others of 20 nodes with few starts: %s (%s), %s', async (name, reason, when) => {
     const endpoints = ['10.64.0.1', '10.64.0.2', '10.64.0.3'];
     const scenario = { ...createFleetScenario(20, now), talosctlVersion: '1.14.0-rc.1' } as const;
@@ -49,7 +49,7 @@ describe('talosctl 1.14, which asks no node where one is away', () => {
     expect(wrongFacts()).toEqual([]);
     expect(lab.node(dead).contact).toMatchObject({
       state: 'failing',
-      error: { message: expect.stringContaining(reason) },
+      error: { message: expect.stringMatching(reason) },
     });
     // Without it they cost 80.
     expect(lab.runner.calls.filter(({ at }) => at >= since).length).toBeLessThan(130);

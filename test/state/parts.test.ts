@@ -167,13 +167,6 @@ describe('pace', () => {
     pace.recordResponse(2500);
     expect(pace.nodesPerGet()).toBe(142);
   });
-
-  it('lets more calls wait at once where the nodes are far away', () => {
-    const pace = createLatencyTracker();
-    expect(pace.callsAtOnce(8)).toBe(8);
-    pace.recordBatch('get kubernetes', 3000, 25);
-    expect(pace.callsAtOnce(8)).toBe(20);
-  });
 });
 
 describe('arrivals', () => {

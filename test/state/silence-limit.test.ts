@@ -31,13 +31,16 @@ it.each([
   const faults = dead.map((index) => ({ name: 'node-blackholed', node: all[index] ?? '' }) as const);
   const nodes = all.slice(0, count);
   lab = startLab({ scenario, faults, nodes, endpoints: all.slice(0, 3), source: 'configuration' });
-  limit = failSilentNodesEarly(lab.store, () => 0);
+  limit = failSilentNodesEarly(lab.store, lab.client.pace, () => 0);
   let tookMs = 0;
   void waitUntilFullyRead(lab.store, 60_000).then(() => {
     tookMs = Date.now() - now;
   });
   while (tookMs === 0) await vi.advanceTimersByTimeAsync(100);
-  expect(tookMs).toBeLessThanOrEqual(5000);
+  // Silence lasts at least poll.probeTimeout, and three times as long if nothing at all responds.
+  const patienceMs = count === 1 ? 15_000 : 5000;
+  expect(tookMs).toBeGreaterThanOrEqual(patienceMs);
+  expect(tookMs).toBeLessThanOrEqual(patienceMs + 3500);
   const silent = selectNodes(lab.state().nodes).filter(({ contact }) => contact.failures >= 2);
   expect(silent.map(({ address }) => address).toSorted()).toEqual(dead.map((index) => all[index]).toSorted());
   expect(silent[0]?.contact.error?.kind).toBe('timeout');
@@ -57,7 +60,7 @@ it('does not take machines for dead because this one is busy', async () => {
     intercept: (_, answer) => late(busy.other).then(answer),
     follow: (call) => late(busy.events).then(() => simulated.follow(call)),
   });
-  limit = failSilentNodesEarly(lab.store, () => 0);
+  limit = failSilentNodesEarly(lab.store, lab.client.pace, () => 0);
   let isRead = false;
   void waitUntilFullyRead(lab.store, 60_000).then(() => {
     isRead = true;
@@ -69,7 +72,7 @@ it('does not take machines for dead because this one is busy', async () => {
 it('nor because talosctl gets no processor for longer than that', async () => {
   const late = () => new Promise((resolve) => setTimeout(resolve, 9000));
   lab = startLab({ intercept: (_, answer) => late().then(answer) });
-  limit = failSilentNodesEarly(lab.store, () => Math.min(8000, Date.now() - now));
+  limit = failSilentNodesEarly(lab.store, lab.client.pace, () => Math.min(8000, Date.now() - now));
   await vi.advanceTimersByTimeAsync(8500);
   expect(selectNodes(lab.state().nodes).map(({ contact }) => contact.failures)).toEqual([0, 0, 0]);
   await vi.advanceTimersByTimeAsync(1500);

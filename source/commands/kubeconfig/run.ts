@@ -14,6 +14,7 @@ import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { type Engine, startEngine } from '../../program/engine.ts';
 import { findUserKubeconfig, openKubeconfigExporter } from '../../program/kubeconfig/kubeconfig.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
+import { selectMemberLists } from '../../state/address-finder.ts';
 import type { KubeconfigExporter, KubeconfigRequest } from '../../state/kubeconfig/kubeconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
@@ -96,7 +97,11 @@ async function writeKubeconfigFile(
 }
 
 function warnAboutServer(engine: Engine, { server }: AdminKubeconfigInfo): void {
-  const warning = getServerWarning(server, selectNodes(engine.store.getState().nodes));
+  const warning = getServerWarning(
+    server,
+    selectNodes(engine.store.getState().nodes),
+    selectMemberLists(engine.store.getState()),
+  );
   if (warning !== null) printWarning(warning);
 }
 

@@ -47,12 +47,7 @@ function rejectWriteCommand(): never {
 
 /** `named` lists the nodes that were given on the command line. */
 export function openLogsConnection(settings: Settings, transport: Transport, named: readonly string[]): LogsConnection {
-  const { client, stop } = openTalosClient(
-    transport,
-    settings.talosctlPath,
-    () => settings.certificateNotAfter,
-    rejectWriteCommand,
-  );
+  const { client, stop } = openTalosClient(transport, settings, () => settings.certificateNotAfter, rejectWriteCommand);
   // No listener is needed, because each reading reports its errors to the caller.
   const silentListener = { onAnswer: () => {}, onFailure: () => {} };
   const isNamed = named.length > 0 || settings.nodesFrom !== 'none';

@@ -1,5 +1,6 @@
 import { toCanonicalHost } from '../../domain/address.ts';
 import type { NodeRecord } from '../../domain/node.ts';
+import { usualPatienceMs } from '../../domain/node-facts.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { type Engine, startEngine, waitForAllNodesRead } from '../../program/engine.ts';
 import { resolveMachineNames } from '../../program/machine-names.ts';
@@ -58,7 +59,11 @@ export async function readClusterOnce(
   syncReleasesToStore(engine.store, setup);
   const whole = waitForAllNodesRead(engine, clusterReadTimeoutMs);
   const enough = isEnough ? waitUntilFullyRead(engine.store, clusterReadTimeoutMs, isEnough) : whole;
+  const notice = setTimeout(() => {
+    if (Object.keys(engine.store.getState().answeredAt).length === 0) printWarning('no response yet; still waiting');
+  }, usualPatienceMs);
   if (!(await Promise.race([whole, enough]))) printWarning('some requests timed out');
+  clearTimeout(notice);
   return engine;
 }
 

@@ -1,6 +1,7 @@
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { Engine } from '../../program/engine.ts';
+import { stretchDeadline } from '../../state/fully-read.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
 
 /** The timeout is long because a configuration folder may be rendered by external programs. */
@@ -17,7 +18,7 @@ export function waitForPlan(
   isRead: (survey: PlanSurvey) => boolean,
 ): Promise<PowerPlan> {
   return new Promise((resolve) => {
-    const timer = setTimeout(() => end(), planTimeoutMs);
+    const timer = setTimeout(() => end(), stretchDeadline(engine.store, planTimeoutMs)());
     const stops = [engine.surveyStore.subscribe(check), engine.store.subscribe(check)];
     function end(): void {
       clearTimeout(timer);

@@ -13,6 +13,7 @@ import { buildUpgradeChoices, nodeDiscoveryTimeoutMs } from '../../program/upgra
 import { resolveUpgradeTarget } from '../../program/upgrade/target.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { DataSource } from '../../state/data-source.ts';
+import { stretchDeadline } from '../../state/fully-read.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import { waitForCompleteSurvey } from '../../state/preflight/survey.ts';
 import { withOwnCordons } from '../../state/run/own-cordons.ts';
@@ -105,7 +106,7 @@ async function readUpgradePlan(
   const adjusted = await context.adjust?.(context.setup, engine, typed);
   survey.start();
   const stopReporting = process.stderr.isTTY ? reportSlowSurvey(surveyStore, printWarning) : () => {};
-  const isSurveyed = await waitForCompleteSurvey(survey, surveyTimeoutMs);
+  const isSurveyed = await waitForCompleteSurvey(survey, stretchDeadline(engine.store, surveyTimeoutMs));
   stopReporting();
   if (!isSettled || !isSurveyed) printWarning('some requests timed out');
   const state = store.getState();

@@ -8,6 +8,7 @@ import type { ProgramOptions } from '../../program/program-options.ts';
 import { canTakeBackup } from '../../program/recovery/back-up.ts';
 import { isReadyForRestore } from '../../program/recovery/recovery-context.ts';
 import type { DoctorState } from '../../state/doctor/select-diagnosis.ts';
+import { stretchDeadline } from '../../state/fully-read.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { formatPlainTable, wrapWords } from '../../text/width.ts';
@@ -104,7 +105,7 @@ async function readDoctorState(engine: Engine, setup: ClusterSetup): Promise<Doc
   const isListed = engine.store.getState().kubernetesNodes.status === 'ok';
   const timeoutMs = Math.max(doctorTimeoutsMs.min, doctorTimeoutsMs.perNode * engine.store.getState().nodes.ids.length);
   await Promise.all([
-    doctor.read(AbortSignal.timeout(timeoutMs)),
+    doctor.read(AbortSignal.timeout(stretchDeadline(engine.store, timeoutMs)())),
     ...(isListed ? [] : [engine.kubernetesNodes.read(true)]),
   ]);
   return doctor.store.getState();

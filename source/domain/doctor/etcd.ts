@@ -118,7 +118,7 @@ export function listEtcdMemberProblems(etcd: EtcdSummary): readonly NamedMemberP
       .filter(({ healthy }) => !healthy)
       .map((member) => {
         const { id, reason, problem = 'error' } = member;
-        const hasStatus = problem !== 'silent' && problem !== 'not-started';
+        const hasStatus = member.isSlow === true || (problem !== 'silent' && problem !== 'not-started');
         return toNamedMemberProblem(member, buildUnhealthyProblem(reason, hasStatus, removal(id)), problem);
       }),
     ...all.filter(({ learner }) => learner).map((member) => toNamedMemberProblem(member, learnerProblem, 'learner')),

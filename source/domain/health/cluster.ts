@@ -35,7 +35,10 @@ export function assessEtcdInDetail(etcd: EtcdSummary): HealthAssessment<EtcdHeal
     ...listEtcdMemberProblems(etcd).map(({ reason }) => toEtcdReason(reason)),
   ];
   if (!etcd.quorum.held) return { health: 'unhealthy', reasons };
-  return { health: reasons.length > 0 ? 'degraded' : 'healthy', reasons };
+  if (reasons.length === 0) return { health: 'healthy', reasons };
+  const isOnlySlow =
+    !etcd.alarms?.length && etcd.members.every(({ healthy, isSlow, learner }) => (healthy || isSlow) && !learner);
+  return { health: isOnlySlow ? 'unknown' : 'degraded', reasons };
 }
 
 export function assessEtcd(etcd: EtcdSummary): HealthVerdict {

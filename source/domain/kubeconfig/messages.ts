@@ -1,7 +1,9 @@
 import { isIpAddress, toCanonicalHost } from '../address.ts';
 import { joinFirst } from '../count-text.ts';
 import { dayMs } from '../duration.ts';
+import type { MembershipLists } from '../kubernetes-nodes.ts';
 import { type NodeRecord, nodeName } from '../node.ts';
+import { createAddressLookup } from '../other-addresses.ts';
 import type { AdminKubeconfigInfo, KubeconfigChange, KubeconfigEntryKind, KubeconfigPlan } from './types.ts';
 
 const changeLabels: Readonly<Record<KubeconfigChange, string>> = {
@@ -71,14 +73,14 @@ export function describeWrittenFile(
 const loopbackPattern = /^(127\.|::1$|localhost$)/;
 
 /** Returns a warning about the kubeconfig's API server URL, or null if there is nothing to warn about. */
-export function getServerWarning(server: string, nodes: readonly NodeRecord[]): string | null {
+export function getServerWarning(server: string, nodes: readonly NodeRecord[], lists?: MembershipLists): string | null {
   if (!URL.canParse(server)) return 'the server URL is invalid; kubectl cannot connect';
   const host = new URL(server).hostname.replace(/^\[|\]$/g, '');
   if (loopbackPattern.test(host)) return `the server ${host} is this machine; it works only through a tunnel or proxy`;
   const owner = nodes.find(
     ({ address, announced }) => toCanonicalHost(address) === host || announced.addresses.includes(host),
   );
-  if (owner) {
+  if (owner && !(lists && createAddressLookup(nodes, lists)(owner).virtual.includes(host))) {
     const better = 'if that matters, use a virtual IP or load balancer as the cluster endpoint';
     return `the server ${host} is ${nodeName(owner)}, so kubectl fails while that node is down; ${better}`;
   }

@@ -172,6 +172,7 @@ export function checkClusterEndpoint(
   remedy = 'if that matters, use a virtual IP or load balancer as the cluster endpoint',
 ): Finding | null {
   const owner = nodes.find((node) => listNodeHosts(node, input).has(host));
-  if (!owner) return null;
+  // Discovery lists a virtual IP for the node that holds it, but another control plane takes it over.
+  if (!owner || getVirtualIps(input.survey).has(host)) return null;
   return makeFinding('warning', `${owner.name} is the cluster endpoint: kubectl fails ${until}`, remedy, owner);
 }

@@ -165,13 +165,15 @@ export function planSnapshotCommand(input: PlanInput, name: string): PlannedComm
 
 const isCommand = (command: PlannedCommand | null): command is PlannedCommand => command !== null;
 
+export const healthArgs: readonly string[] = ['health', '--wait-timeout', '60s'];
+
 /**
  * Builds the command whose exit code says whether the next node may go down. `talosctl health` never passes while a
  * node is cordoned (docs/dev/talos.md, "Health"), so in that case only the etcd members are checked.
  */
 function buildHealthGateArgs(input: PlanInput): readonly string[] {
   const isAnyCordoned = input.nodes.some((node) => isCordoned(input, node));
-  return isAnyCordoned ? ['etcd', 'status'] : ['health', '--wait-timeout', '10m'];
+  return isAnyCordoned ? ['etcd', 'status'] : healthArgs;
 }
 
 /** A health check is needed between two nodes, because talosctl waits for the machine but not for etcd. */

@@ -28,6 +28,8 @@ export interface MachineConfigSummary {
   readonly grubUsesImageArguments?: boolean;
   /** The URL comes from `.cluster.controlPlane` or a KubeClusterConfig (Talos 1.14). */
   readonly clusterEndpoint: string | null;
+  /** Set if the configuration pins etcd, which an upgrade of Talos then leaves alone. */
+  readonly etcdImage?: string;
   /** This is the port of the node's own API server. It is omitted if it is the default. */
   readonly apiServerPort?: number;
   /** These are the virtual IPs of all interfaces. */

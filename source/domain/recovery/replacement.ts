@@ -25,6 +25,8 @@ export interface ReplacementObservation {
   readonly listed: readonly string[] | null;
   /** These are all Kubernetes Node objects. A stale list counts as unknown. */
   readonly objects: Loaded<readonly KubernetesMachine[]>;
+  /** How long a machine of this cluster may take to respond. */
+  readonly patienceMs?: number | undefined;
   /** Lists what blocks a removal, e.g. a lack of quorum or a missing role. */
   readonly findBlockers: (request: RemovalRequest) => readonly string[];
 }
@@ -113,7 +115,8 @@ function findReplacementBlocker(
   const { node, member, listed, findBlockers } = observation;
   const name = nodeName(node);
   if (node.contact.state === 'answering') return createBlockedStep('responds', describeRespondingNode(name, member));
-  if (!hasContactTimedOut(node, now)) return createBlockedStep('refused', stillCheckingMessage(name));
+  if (!hasContactTimedOut(node, now, observation.patienceMs))
+    return createBlockedStep('refused', stillCheckingMessage(name));
   const isOutOfEtcd = getNodeRole(node) === 'worker' || history.removed.some(({ kind }) => kind === 'remove member');
   if (listed === null && !isOutOfEtcd) {
     return createBlockedStep(

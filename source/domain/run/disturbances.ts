@@ -54,8 +54,9 @@ function observeNode(node: NodeRecord): NodeObservation {
   };
 }
 
-function getVoterCondition({ healthy, problem }: EtcdMemberCondition): VoterObservation['condition'] {
-  if (healthy) return 'healthy';
+function getVoterCondition({ healthy, problem, isSlow }: EtcdMemberCondition): VoterObservation['condition'] {
+  // The guards read a slow member themselves before a node goes down.
+  if (healthy || isSlow) return 'healthy';
   // During an election, healthy members briefly report these. The node that went down may have been the leader.
   if (problem === 'electing' || problem === 'lagging') return 'unsettled';
   return problem === 'silent' || problem === 'leaderless' ? 'unclear' : 'lost';

@@ -94,7 +94,8 @@ function getObservedRowTimes(
 ): Pick<StepRow, 'startedAt' | 'endedAt'> {
   const { downAt = null, bootedAt = null, runningAt = null } = seen ?? {};
   if (name === 'down') return { startedAt: downAt, endedAt: bootedAt };
-  if (name === 'boot') return { startedAt: bootedAt, endedAt: runningAt };
+  // If one observation saw both, the duration is unknown.
+  if (name === 'boot') return { startedAt: bootedAt === runningAt ? null : bootedAt, endedAt: runningAt };
   return { startedAt: name === 'services' ? runningAt : null, endedAt: null };
 }
 

@@ -156,6 +156,9 @@ function describeCommand(one: PastChange): CommandDescription {
       return ['etcd', 'etcd restored from a snapshot, by you'];
     case 'upgrade':
       return one.restarts ? ['upgrade', `Talos upgraded${formatVersionSuffix(one.version)}, by you`] : null;
+    case 'install':
+      // No boot of the installed system is known, so the installation may have failed.
+      return ['boot', 'installation started, by you'];
     default:
       return isDisruptiveChange(one) ? ['boot', `${describeCompletedOperation(one.kind)}, by you`] : null;
   }

@@ -148,7 +148,9 @@ function foldIntoIncidents(
 ): readonly [readonly EntryDraft[], readonly EntryDraft[]] {
   const sorted = Map.groupBy(parts, (part) => incidents.findLast((incident) => belongs(part, incident)));
   const formatPart = (part: EntryDraft, incident: EntryDraft): string =>
-    part.nodes[0] && !isOnIncidentNode(part, incident) ? `${part.nodes[0].name}: ${part.text}` : part.text;
+    part.nodes[0] && !isOnIncidentNode(part, incident)
+      ? `${part.nodes[0].name}${part.series?.name === 'leader' ? '' : ':'} ${part.text}`
+      : part.text;
   const withParts = (incident: EntryDraft): EntryDraft => ({
     ...incident,
     details: [

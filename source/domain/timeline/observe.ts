@@ -85,7 +85,8 @@ function findNodeConditions(node: NodeRecord): readonly ObservedCondition[] {
       what: 'service',
       subject: one.id,
       reason: formatLastEvent(one),
-      since: one.changedAt,
+      // A failed health check does not change the state, so it may be much newer.
+      ...(hasServiceFailed(one) && { since: one.changedAt }),
     }));
 }
 
@@ -135,12 +136,14 @@ function findClusterConditions(
   causes: readonly RootCause[],
 ): readonly ObservedCondition[] {
   if (problem !== null) return [{ machine: null, what: 'unreachable', subject: '', reason: problem.message }];
-  const members = (etcd.members ?? []).flatMap(({ healthy, learner, name, address, reason }): ObservedCondition[] => {
-    if (healthy || learner) return [];
-    const node = nodes.find((one) => one.address === address);
-    const machine = node ? toMachineSnapshot(node) : { id: null, name, address: address ?? name };
-    return [{ machine, what: 'member', subject: '', reason: reason ?? '' }];
-  });
+  const members = (etcd.members ?? []).flatMap(
+    ({ healthy, learner, isSlow, name, address, reason }): ObservedCondition[] => {
+      if (healthy || learner || isSlow) return [];
+      const node = nodes.find((one) => one.address === address);
+      const machine = node ? toMachineSnapshot(node) : { id: null, name, address: address ?? name };
+      return [{ machine, what: 'member', subject: '', reason: reason ?? '' }];
+    },
+  );
   const quorum: ObservedCondition = { machine: null, what: 'quorum', subject: '', reason: '' };
   const nodeConditions = nodes.flatMap(findNodeConditions);
   return [

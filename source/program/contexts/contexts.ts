@@ -28,7 +28,11 @@ async function probeContext(access: ContextAccess, signal: AbortSignal): Promise
   const runner = transport.open(settings.talosctlPath);
   try {
     const nodes = getInitialNodes(settings).nodes.map(toCanonicalHost);
-    return await checkContext(createTalosClient(runner), { endpoints: settings.endpoints, nodes }, signal);
+    return await checkContext(
+      createTalosClient(runner, { minTimeoutMs: settings.poll.probeTimeout }),
+      { endpoints: settings.endpoints, nodes },
+      signal,
+    );
   } finally {
     await runner.stop();
   }

@@ -113,7 +113,11 @@ function createMemberSource(
       if (!opened || !isSame) {
         void opened?.runner.stop();
         const runner = createAuditedRunner(createProcessRunner(program, identity), note);
-        opened = { identity, runner, members: createMemberClient(createTalosClient(runner)) };
+        opened = {
+          identity,
+          runner,
+          members: createMemberClient(createTalosClient(runner, { minTimeoutMs: setup.settings.poll.probeTimeout })),
+        };
       }
       return opened.members;
     },
@@ -152,7 +156,7 @@ async function findJoinableCluster(
   if (!talosconfig || context === null || isExpired) return null;
   const runner = createProcessRunner(program, { talosconfig: talosconfig.path, context });
   try {
-    return await findCluster(createTalosClient(runner), settings, folder);
+    return await findCluster(createTalosClient(runner, { minTimeoutMs: settings.poll.probeTimeout }), settings, folder);
   } finally {
     await runner.stop();
   }
@@ -200,7 +204,7 @@ export async function openDeployment(
   let joins: boolean | undefined;
   const tools: DeployDependencies = {
     now: Date.now,
-    maintenance: createMaintenanceClient(program, runLocalProgram),
+    maintenance: createMaintenanceClient(program, runLocalProgram, setup.settings.poll.probeTimeout),
     members: () => members.get(deployment.store.getState().record),
     fingerprint: access.fingerprint,
     planFiles: async (choices, machines) =>

@@ -145,6 +145,17 @@ async function validateAllConfigs(
   for (const machine of machines) await withConfiguration(machine, async () => null, signal);
 }
 
+async function findSendBlocker(hostname: string, probe: () => Promise<InsecureProbeResult>): Promise<Failure | null> {
+  const first = await probe();
+  // The second attempt waits twice as long.
+  const response = first === 'silent' ? await probe() : first;
+  if (response === 'answers') return null;
+  if (response === 'silent')
+    return { kind: 'timeout', message: `${hostname} did not respond`, hint: 'Nothing was sent. Try again.' };
+  const message = `${hostname} is no longer waiting for a configuration`;
+  return { kind: 'other', message, hint: 'Nothing was sent. Its row shows its new state.' };
+}
+
 /** `unfinished` is a deployment to resume, or null for a new one. */
 export function createDeployment(tools: DeployDependencies, unfinished: DeployRecord | null): DeploymentController {
   const { maintenance, now } = tools;
@@ -167,10 +178,8 @@ export function createDeployment(tools: DeployDependencies, unfinished: DeployRe
   async function sendConfiguration(machine: DeployedMachineRecord): Promise<Failure | null> {
     const { address, hostname } = machine;
     const command = ['talosctl', 'apply-config', '--insecure', '-n', address, '-f', `${hostname}.yaml`];
-    if ((await maintenance.probe(address, signal)) !== 'answers') {
-      const message = `${hostname} is no longer waiting for a configuration`;
-      return { kind: 'other', message, hint: 'Nothing was sent. Its row shows its new state.' };
-    }
+    const blocker = await findSendBlocker(hostname, () => maintenance.probe(address, signal));
+    if (blocker) return blocker;
     const use = async (file: string): Promise<Failure | null> => {
       tools.note(address, command, 'begun');
       // This is saved before sending, because the machine may receive the configuration even if talos-tui exits.

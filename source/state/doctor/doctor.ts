@@ -1,4 +1,3 @@
-import pLimit from 'p-limit';
 import { createStore } from 'zustand/vanilla';
 import { collectFindings } from '../../domain/doctor/finding.ts';
 import { isComponentFinding, type KubernetesRollback, type PodWarning } from '../../domain/doctor/kubernetes.ts';
@@ -68,9 +67,6 @@ const refreshIntervalsMs = { open: 60_000, closed: 120_000 };
 /** After this timeout, the doctor reads only the nodes that respond. */
 const firstResponseTimeoutMs = 10_000;
 
-/** The number is limited because each read needs at least one process. */
-const maxConcurrentPartReads = 4;
-
 /** Probing an unresponsive machine takes seconds, and when many are down they usually share one cause. */
 const maxInsecureProbes = 8;
 
@@ -134,8 +130,7 @@ export function createDoctor(options: DoctorOptions): DoctorController {
   }
 
   async function readParts(parts: readonly DoctorPartRequest[], signal: AbortSignal): Promise<void> {
-    const limit = pLimit(maxConcurrentPartReads);
-    await Promise.all(parts.map((one) => limit(() => readPart(one, signal))));
+    await Promise.all(parts.map((one) => readPart(one, signal)));
   }
 
   /** The second pass reads what changed before a problem began, and only from the nodes that have a problem. */

@@ -87,8 +87,6 @@ const firstPassRequests: readonly DoctorPartRequest[] = [
   ['bootedEntry'],
   ['serviceLog', isSmallCluster, 'kubelet'],
   ['serviceLog', isSmallCluster, 'cri'],
-  // This makes a machine query its time server, so it only runs on nodes that report an unsynchronised clock.
-  ['timeCheck', (_, { read }) => getLastValue(getPartReading(read, 'timeStatus').loaded)?.synced === false],
 ];
 
 /** talosctl reads a file from one node at a time, so in a large cluster only unhealthy nodes are read. */
@@ -133,6 +131,8 @@ export const planSecondPass = (
   ),
   // The log of a node whose cluster endpoint differs from the others' shows whether that endpoint works.
   ['serviceLog', only(findEndpointOutliers(diagnosedNodes)), 'controller-runtime'],
+  // This makes a machine query its time server, so it only runs on nodes that report an unsynchronised clock.
+  ['timeCheck', (_, { read }) => getLastValue(getPartReading(read, 'timeStatus').loaded)?.synced === false],
   ...listDefaultVersionRequests(diagnosedNodes, unhealthy),
 ];
 

@@ -95,7 +95,7 @@ async function fetchKubeconfigText(
     const controlPlanes = selectControlPlanesToTry(cluster.getState(), tried) ?? [];
     if (controlPlanes.length === 0 || signal.aborted)
       return { problem: failure ?? explainNoControlPlane(cluster.getState()) };
-    const result = await survey.readKubeconfig(controlPlanes, signal);
+    const result = await survey.readKubeconfig(controlPlanes, signal, true);
     if (!('problem' in result)) return result;
     failure ??= result.problem;
     for (const controlPlane of controlPlanes) tried.add(controlPlane);

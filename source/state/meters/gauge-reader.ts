@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import pLimit from 'p-limit';
 import { type TrafficSample, toDiskMeter, toTrafficMeter } from '../../domain/meters/gauges.ts';
 import { emptyGauges, getNodeMeters, type NodeGauges, type VisibleMeters } from '../../domain/meters/meters.ts';
 import { withGauges } from '../../domain/meters/record.ts';
@@ -30,7 +29,6 @@ const unwatchedIntervalMs = 600_000;
 const gaugeNames = Object.keys(intervalMsByGauge) as readonly GaugeName[];
 /** Gauges that need one call per node are read for all nodes only up to this cluster size. */
 export const maxNodesReadIndividually = 6;
-const maxConcurrentCalls = 3;
 /** Reads start once the selection has not moved for this long. */
 const readDebounceMs = 700;
 /** This is the time between the first two samples of a counter. */
@@ -64,7 +62,6 @@ export class GaugeReader {
   readonly #options: GaugeReaderOptions;
   readonly #entries = new Map<string, NodeGaugeState>();
   readonly #abort = new AbortController();
-  readonly #limit = pLimit(maxConcurrentCalls);
   readonly #unsubscribe: () => void;
   #requested: VisibleMeters = { rows: [], card: null };
   #timer: NodeJS.Timeout | null = null;
@@ -181,16 +178,15 @@ export class GaugeReader {
   }
 
   /** Resolves to null once the reader has stopped. */
-  #read<K extends PartName>(part: K, args: readonly string[], addresses: readonly string[]) {
+  async #read<K extends PartName>(part: K, args: readonly string[], addresses: readonly string[]) {
     const { client, channel } = this.#options;
     const { signal } = this.#abort;
-    return this.#limit(async () => {
-      if (signal.aborted) return null;
-      const reading = channel.readFromNodes(addresses, (nodes, via) => client.readPart({ part, args }, nodes, via), {
-        signal,
-      });
-      return (await reading) as Reading<PartValue<K>>;
-    });
+    const reading = await channel.readFromNodes(
+      addresses,
+      (nodes, via) => client.readPart({ part, args }, nodes, via),
+      { signal, priority: 'background' },
+    );
+    return signal.aborted ? null : (reading as Reading<PartValue<K>>);
   }
 
   #createNodeReader({ address }: NodeGaugeState): NodePartReader {

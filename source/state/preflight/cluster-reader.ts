@@ -15,6 +15,7 @@ import {
 } from './cluster-sources.ts';
 import { runHealthWithFallback } from './health-attempts.ts';
 import { buildHealthCommand } from './health-run.ts';
+import type { KeptKubeconfig } from './kept-kubeconfig.ts';
 import {
   type ClusterFactName,
   type ClusterFactValue,
@@ -62,6 +63,7 @@ export type ApiServerReader = (signal: AbortSignal) => Promise<readonly ApiServe
 interface ClusterReaderOptions extends ClusterFactSourcesOptions {
   readonly cluster: ClusterStore;
   readonly channel: Pick<FailoverChannel, 'readFromNodes' | 'follow'>;
+  readonly kubeconfig: KeptKubeconfig;
   readonly readApiServers: ApiServerReader;
   readonly onIdle: () => void;
 }
@@ -174,7 +176,7 @@ export function createClusterSurveyReader(options: ClusterReaderOptions): Cluste
     ),
     health: createFactJob('health', readHealth),
     kubernetes: createFactJob('kubernetes', async (controlPlanes) =>
-      set('kubernetes', await sources.kubernetes(controlPlanes)),
+      set('kubernetes', await sources.kubernetes(controlPlanes, options.kubeconfig)),
     ),
     apiServers: createFactJob('apiServers', async () =>
       set('apiServers', { value: await options.readApiServers(signal) }),

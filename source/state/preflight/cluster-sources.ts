@@ -13,6 +13,7 @@ import type { ApiCallLimits } from '../call-limits.ts';
 import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
+import type { KeptKubeconfig } from './kept-kubeconfig.ts';
 import { type ReadResult, type SurveyStore, updateSurvey, withTalosctlVersion } from './survey-store.ts';
 
 /** Any control plane can provide this data, so they are tried in turn until one does. */
@@ -92,7 +93,7 @@ interface ClusterFactSources {
   /** Returns the admin kubeconfig, which contains secrets. The configured talosctl's version must be known. */
   kubeconfig(controlPlanes: readonly string[]): Promise<ReadResult<string>>;
   /** Reads the Kubernetes report. The configured talosctl's version must be known. */
-  kubernetes(controlPlanes: readonly string[]): Promise<ReadResult<KubernetesReport>>;
+  kubernetes(controlPlanes: readonly string[], kept: KeptKubeconfig): Promise<ReadResult<KubernetesReport>>;
 }
 
 export function createClusterFactSources(options: ClusterFactSourcesOptions): ClusterFactSources {
@@ -141,12 +142,21 @@ export function createClusterFactSources(options: ClusterFactSourcesOptions): Cl
     return readFromFirst(controlPlanes, (node, via) => client.readKubeconfig(node, output, via));
   }
 
-  async function kubernetes(controlPlanes: readonly string[]): Promise<ReadResult<KubernetesReport>> {
-    const kubeconfig = await readKubeconfig(controlPlanes);
+  async function kubernetes(
+    controlPlanes: readonly string[],
+    kept: KeptKubeconfig,
+  ): Promise<ReadResult<KubernetesReport>> {
+    const kubeconfig = await kept.read(controlPlanes, signal);
     if ('problem' in kubeconfig) return kubeconfig;
     try {
-      return { value: await readKubernetes(kubeconfig.value, { signal, timeoutMs: kubernetesTimeoutMs }) };
+      return {
+        value: await readKubernetes(kubeconfig.value, {
+          signal,
+          timeoutMs: Math.max(kubernetesTimeoutMs, client.pace.patienceMs()),
+        }),
+      };
     } catch (error) {
+      kept.doubt();
       if (error instanceof AppError) return { problem: error.toFailure() };
       // The error was caused by cancelling the read.
       if (signal.aborted) return { problem: noControlPlaneFailure };

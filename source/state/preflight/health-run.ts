@@ -5,6 +5,7 @@ import type { HealthReport, HealthStep } from '../../domain/health/types.ts';
 import { buildAddressHints } from '../../domain/inventory.ts';
 import { getLastList, getLastValue } from '../../domain/loaded.ts';
 import { getNodeRole, type NodeRole } from '../../domain/node.ts';
+import { healthArgs } from '../../domain/preflight/planned-commands.ts';
 import { classifyFailure, stripErrorPrefixes } from '../../talosctl/failures.ts';
 import { createHealthProgressParser } from '../../talosctl/parse/health.ts';
 import { quoteOutput } from '../../talosctl/parse/quote-output.ts';
@@ -52,7 +53,7 @@ function buildNodeFlags(state: ClusterState): readonly string[] {
 
 /** The command checks the whole cluster through one control plane. */
 export function buildHealthCommand(state: ClusterState): readonly string[] {
-  return ['health', '--wait-timeout', '60s', ...buildNodeFlags(state)];
+  return [...healthArgs, ...buildNodeFlags(state)];
 }
 
 /** talosctl itself stops after 60 s, so this only applies if it hangs. */

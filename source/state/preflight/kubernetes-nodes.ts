@@ -5,11 +5,13 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { failureThreshold } from '../../domain/node.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
+import { defaultCallTimeoutMs } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { ClusterFeed } from '../feed.ts';
 import { waitUntilFullyRead } from '../fully-read.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
+import { updateStore } from '../store.ts';
 import { explainNoControlPlane } from './cluster-sources.ts';
 import type { ReadResult } from './survey-store.ts';
 
@@ -40,8 +42,8 @@ const pollIntervalMs = 600_000;
 /** Polling is faster for a while if a machine from Kubernetes is offline, because it may return at another address. */
 const fastPollIntervalMs = 30_000;
 const maxFastPollDurationMs = 900_000;
-/** Each timeout covers the kubeconfig and the list together. A snapshot's is shorter because the user waits. */
-const readTimeoutsMs = { usual: 10_000, snapshot: 4000 };
+/** A snapshot's timeout is shorter, because behind a firewall the user waits for all of it. */
+const readTimeoutsMs = { usual: 10_000, snapshot: 5000 };
 
 const adminRequiredFailure: Failure = {
   kind: 'permission',
@@ -57,6 +59,12 @@ function hasRecentlyLostNode({ nodes }: ClusterState): boolean {
   );
 }
 
+function setSlow(cluster: ClusterStore, isKubernetesSlow: boolean): void {
+  updateStore(cluster, (state) =>
+    isKubernetesSlow === (state.isKubernetesSlow ?? false) ? state : { ...state, isKubernetesSlow },
+  );
+}
+
 export function createKubernetesNodePoller(options: NodePollerOptions): KubernetesNodePoller {
   const { cluster, feed, readKubeconfig, listMachines, fixedNodes, isSnapshot = false } = options;
   const stopped = new AbortController();
@@ -64,16 +72,29 @@ export function createKubernetesNodePoller(options: NodePollerOptions): Kubernet
   let unsubscribe = (): void => {};
   let currentRead: Promise<void> | null = null;
   let isLost = false;
+  let mayBeReachable = false;
 
-  async function fetchMachines(signal: AbortSignal, limitMs: number): Promise<readonly KubernetesMachine[]> {
-    const kubeconfig = await readKubeconfig(signal);
+  async function fetchMachines(limitMs: number): Promise<readonly KubernetesMachine[]> {
+    const kubeconfig = await readKubeconfig(stopped.signal);
+    // A late kubeconfig says nothing about whether this computer can reach Kubernetes.
+    mayBeReachable ||= 'problem' in kubeconfig && kubeconfig.problem.kind === 'timeout';
     if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
-    return listMachines(kubeconfig.value, { signal, timeoutMs: limitMs });
+    const timeoutMs = Math.max(limitMs, cluster.getState().patienceMs ?? 0);
+    const onReached = (): void => {
+      mayBeReachable = true;
+    };
+    const limits = {
+      signal: stopped.signal,
+      timeoutMs,
+      reachedTimeoutMs: Math.max(timeoutMs, defaultCallTimeoutMs),
+      onReached,
+    };
+    return listMachines(kubeconfig.value, limits);
   }
 
   async function readOnce(limitMs: number): Promise<void> {
     const state = cluster.getState();
-    if (state.roles !== null && !state.roles.includes('os:admin')) {
+    if (state.roles?.includes('os:admin') === false) {
       feed.saveKubernetesNodes({ problem: adminRequiredFailure });
       return;
     }
@@ -81,13 +102,15 @@ export function createKubernetesNodePoller(options: NodePollerOptions): Kubernet
       feed.saveKubernetesNodes({ problem: explainNoControlPlane(state) });
       return;
     }
-    const signal = AbortSignal.any([stopped.signal, AbortSignal.timeout(limitMs)]);
+    mayBeReachable = false;
     try {
-      const value = await fetchMachines(signal, limitMs);
+      const value = await fetchMachines(limitMs);
       if (!stopped.signal.aborted) feed.saveKubernetesNodes({ value });
+      setSlow(cluster, false);
     } catch (error) {
       if (stopped.signal.aborted) return;
       if (!(error instanceof AppError)) throw error;
+      setSlow(cluster, mayBeReachable && error.kind === 'timeout');
       feed.saveKubernetesNodes({ problem: error.toFailure() });
     }
   }
@@ -111,9 +134,11 @@ export function createKubernetesNodePoller(options: NodePollerOptions): Kubernet
     clearTimeout(timer);
     isLost = hasRecentlyLostNode(cluster.getState());
     // Polling is also faster while the endpoint or a Node has problems, so that the header notices when they clear.
-    const { kubernetesNodes: list } = cluster.getState();
+    const { kubernetesNodes: list, isKubernetesSlow } = cluster.getState();
     const hasProblem =
-      hasApiEndpointFailed(list) || getLastValue(list)?.some(({ problems = [] }) => problems.length > 0);
+      isKubernetesSlow ||
+      hasApiEndpointFailed(list) ||
+      getLastValue(list)?.some(({ problems = [] }) => problems.length > 0);
     timer = setTimeout(() => void refresh(), isLost || hasProblem ? fastPollIntervalMs : pollIntervalMs);
   }
 

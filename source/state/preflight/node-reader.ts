@@ -1,13 +1,10 @@
-import pLimit from 'p-limit';
-import { getLastValue } from '../../domain/loaded.ts';
-import { getMinorVersion } from '../../domain/minor-versions.ts';
 import { getBootMarker, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { hasContactTimedOut } from '../../domain/node-facts.ts';
 import { emptyNodeSurvey, type NodeSurveyKey, type RecordedHistory } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { isConnectionTimeout, type Reading, type RequestOptions } from '../../talosctl/reading.ts';
 import type { SurveyValues } from '../../talosctl/survey-client.ts';
-import { splitIntoChunks } from '../batches.ts';
+import { groupByTalosMinor, splitHungBatch, splitIntoChunks } from '../batches.ts';
 import type { FailoverChannel } from '../channel.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
@@ -15,12 +12,8 @@ import { type ReadResult, retainSurveyNodes, type SurveyStore, updateSurvey, wit
 
 /** During a read, its nodes are checked this often to see whether any has stopped responding. */
 const lostNodeCheckIntervalMs = 500;
-/** The number is limited because each call needs a process. */
-const maxConcurrentCalls = 8;
 /** A call that failed to connect to an otherwise responding node is retried after this delay. */
 const retryDelayMs = 15_000;
-/** A hanging call is repeatedly split into this many parts until the hanging node is found. */
-const hungBatchSplitCount = 4;
 
 /** Reading the default boot entry takes one call per node, so larger clusters read it only once per boot. */
 const maxNodesToReread = 30;
@@ -68,12 +61,6 @@ function isReadyForSurvey({ contact, facts: { version, machineStatus } }: NodeRe
   return contact.state === 'answering' && version.status !== 'loading' && machineStatus.status !== 'loading';
 }
 
-/** Each Talos minor gets its own call, because a `get` reads nothing if its first node lacks the resource type. */
-function groupByTalosMinor(nodes: readonly NodeRecord[]): readonly (readonly string[])[] {
-  const groups = Map.groupBy(nodes, (node) => getMinorVersion(getLastValue(node.facts.version)?.talosVersion ?? ''));
-  return [...groups.values()].map((group) => group.map(({ address }) => address));
-}
-
 function toResultsByAddress<T>(
   { values, errors }: Reading<T>,
   hung: readonly string[],
@@ -84,8 +71,6 @@ function toResultsByAddress<T>(
     ...failed.map(([address, error]) => [address, { problem: error }] as const),
   ]);
 }
-
-const isMissingOrGivenUp = (node: NodeRecord | undefined): boolean => !node || hasContactTimedOut(node, Date.now());
 
 /** One hanging machine delays the whole call, so the call is aborted as soon as any node counts as unresponsive. */
 async function readUnlessNodeLost<K extends NodeSurveyKey>(
@@ -115,9 +100,6 @@ function claimIfDue(node: NodeRecord, bootByAddress: Map<string, string>): boole
 
 export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyReader {
   const { survey, cluster, signal, onIdle } = options;
-  const limit = pLimit(maxConcurrentCalls);
-  // For older Talos versions the client already makes parallel calls per node, so these batches run one at a time.
-  const oneBatch = pLimit(1);
   /** This holds the boot marker of each node that has been read or is being read. */
   const bootByAddress = new Map<string, string>();
   const lost = new Set<string>();
@@ -138,16 +120,10 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
     }, retryDelayMs);
   }
 
-  const isGone = (address: string): boolean => isMissingOrGivenUp(cluster.getState().nodes.byId[address]);
-
-  /** Runs the read when a slot is free. Resolves to null if it was cancelled. */
-  function enqueueRead<K extends NodeSurveyKey>(
-    fact: K,
-    batch: readonly string[],
-  ): Promise<Reading<SurveyValues[K]> | 'ended' | null> {
-    const inTurn = (): Promise<Reading<SurveyValues[K]> | 'ended' | null> =>
-      limit(() => (signal.aborted ? null : readUnlessNodeLost(options, fact, batch, isGone)));
-    return fact === 'kernelArguments' || fact === 'defaultVersion' ? oneBatch(inTurn) : inTurn();
+  function isGone(address: string): boolean {
+    const { nodes, patienceMs } = cluster.getState();
+    const node = nodes.byId[address];
+    return !node || hasContactTimedOut(node, Date.now(), patienceMs);
   }
 
   const isAnswering = (address: string): boolean =>
@@ -159,16 +135,16 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
     for (const address of addressesToRead) if (!batch.includes(address)) bootByAddress.delete(address);
     if (batch.length === 0) return;
     pendingBatches.add(batch);
-    const reading = await enqueueRead(fact, batch);
+    const reading = await readUnlessNodeLost(options, fact, batch, isGone);
     pendingBatches.delete(batch);
-    if (reading === null || signal.aborted) return;
+    if (signal.aborted) return;
     if (reading === 'ended') return readBatch(fact, batch);
     const late = [...reading.errors].filter(([, error]) => isConnectionTimeout(error)).map(([address]) => address);
     const hung = batch.length > 1 ? late.filter(isAnswering) : [];
     updateSurvey(survey, (state) => withNodeFact(state, fact, toResultsByAddress(reading, hung), Date.now()));
     const failed = [...reading.errors].filter(([, error]) => error.connection);
     scheduleRetry(failed.flatMap(([address]) => (hung.includes(address) ? [] : [address])));
-    const parts = splitIntoChunks(hung, Math.max(1, Math.ceil(hung.length / hungBatchSplitCount)));
+    const parts = splitHungBatch(hung);
     await Promise.all(parts.map((part) => readBatch(fact, part)));
   }
 

@@ -12,7 +12,7 @@ import { applyContactStatuses } from '../updates.ts';
 
 /** A hanging machine counts as unresponsive long before its requests time out. */
 function markHangingAsFailed(cluster: ClusterState, now: number): ClusterState {
-  const hanging = selectNodes(cluster.nodes).filter((node) => hasContactTimedOut(node, now));
+  const hanging = selectNodes(cluster.nodes).filter((node) => hasContactTimedOut(node, now, cluster.patienceMs));
   const contacts = hanging.map(({ address, contact }) => {
     const failures = Math.max(failureThreshold, contact.failures);
     return [

@@ -1,6 +1,7 @@
 import { joinFirst } from '../../domain/count-text.ts';
 import { nodeName } from '../../domain/node.ts';
 import type { ClusterFeed } from '../feed.ts';
+import { stretchDeadline } from '../fully-read.ts';
 import { runWithTimeout } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
@@ -20,7 +21,8 @@ export async function refreshLiveData(
   signal: AbortSignal,
 ): Promise<string | null> {
   const startedAt = Date.now();
-  const isRead = await runWithTimeout(liveReadTimeoutMs, signal, async (until) => {
+  const getTimeoutMs = stretchDeadline(cluster, liveReadTimeoutMs);
+  const isRead = await runWithTimeout(getTimeoutMs, signal, async (until) => {
     await feed.readNow(until);
     return completedSentinel;
   });
@@ -29,7 +31,7 @@ export async function refreshLiveData(
   const late = (nodes ? selectNodes(nodes) : [])
     .filter(({ address, contact }) => contact.state !== 'answering' || (answeredAt[address] ?? 0) < startedAt)
     .map(nodeName);
-  return describeReadTimeout('all nodes again', liveReadTimeoutMs, late);
+  return describeReadTimeout('all nodes again', getTimeoutMs(), late);
 }
 
 /** A change needs a fresh etcd member list, because a stale one could omit a new member and miscount the quorum. */

@@ -5,6 +5,7 @@ import type { RecordedHistory } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { isSafeImageName } from '../../talosctl/survey-client.ts';
 import type { FailoverChannel } from '../channel.ts';
+import { runWithTimeout } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';
 import { type ApiServerReader, createClusterSurveyReader } from './cluster-reader.ts';
 import {
@@ -13,6 +14,7 @@ import {
   selectControlPlanesToTry,
   type TalosctlVersionReader,
 } from './cluster-sources.ts';
+import { type KeptKubeconfig, keepKubeconfig } from './kept-kubeconfig.ts';
 import { createNodeSurveyReader } from './node-reader.ts';
 import {
   type ClusterFactName,
@@ -111,8 +113,9 @@ export interface SurveyReader {
   readAgain(facts: readonly ClusterFactName[]): Promise<void>;
   /** Pulls the images on their nodes. This is refused if the cluster is read-only. */
   readonly pull: ImagePuller;
-  /** Reads the admin kubeconfig from one of these control planes. It must never be shown, logged or saved. */
-  readKubeconfig(controlPlanes: readonly string[], signal: AbortSignal): Promise<ReadResult<string>>;
+  /** Returns the admin kubeconfig, which must never be shown, logged or saved. `isFresh` fetches a new one. */
+  readKubeconfig(controlPlanes: readonly string[], signal: AbortSignal, isFresh?: boolean): Promise<ReadResult<string>>;
+  readonly doubtKubeconfig: KeptKubeconfig['doubt'];
   /** Returns the configured talosctl's version, reading it if necessary, or null if talosctl does not report it. */
   programVersion(signal: AbortSignal): Promise<string | null>;
   /** Ends all child processes. The data is retained, and `start` resumes reading. */
@@ -146,12 +149,16 @@ interface SurveySession {
   readonly listPending: SurveyReader['listPending'];
 }
 
-function startSurveySession(options: SurveyReaderOptions, onChange: () => void): SurveySession {
+function startSurveySession(
+  options: SurveyReaderOptions,
+  kubeconfig: KeptKubeconfig,
+  onChange: () => void,
+): SurveySession {
   const { survey, cluster } = options;
   const abort = new AbortController();
   const parts = { ...options, signal: abort.signal, onIdle: onChange };
   const nodes = createNodeSurveyReader(parts);
-  const clusterReader = createClusterSurveyReader(parts);
+  const clusterReader = createClusterSurveyReader({ ...parts, kubeconfig });
   let timer: NodeJS.Timeout | null = null;
   const scan = (): void => {
     timer = null;
@@ -181,6 +188,9 @@ function startSurveySession(options: SurveyReaderOptions, onChange: () => void):
 
 export function createSurveyReader(options: SurveyReaderOptions): SurveyReader {
   let session: SurveySession | null = null;
+  const kubeconfig = keepKubeconfig((controlPlanes, signal) =>
+    createClusterFactSources({ ...options, signal }).kubeconfig(controlPlanes),
+  );
   const listeners = new Set<() => void>();
 
   const isComplete = (): boolean => session?.isComplete() ?? false;
@@ -193,7 +203,7 @@ export function createSurveyReader(options: SurveyReaderOptions): SurveyReader {
 
   function start(): void {
     if (session) return;
-    session = startSurveySession(options, notifyIfComplete);
+    session = startSurveySession(options, kubeconfig, notifyIfComplete);
     session.again();
   }
 
@@ -217,8 +227,11 @@ export function createSurveyReader(options: SurveyReaderOptions): SurveyReader {
       await session?.readAgain(facts);
     },
     pull: (images, pullOptions) => session?.pull(images, pullOptions),
-    readKubeconfig: (controlPlanes, signal) =>
-      createClusterFactSources({ ...options, signal }).kubeconfig(controlPlanes),
+    readKubeconfig(controlPlanes, signal, isFresh) {
+      if (isFresh) kubeconfig.forget();
+      return kubeconfig.read(controlPlanes, signal);
+    },
+    doubtKubeconfig: kubeconfig.doubt,
     async programVersion(signal) {
       const known = (): string | null => {
         const [program] = options.survey.getState().cluster.programs;
@@ -238,13 +251,14 @@ export function createSurveyReader(options: SurveyReaderOptions): SurveyReader {
 }
 
 /** Returns false if the survey is not complete within `deadlineMs`. The store then holds partial data. */
-export async function waitForCompleteSurvey(reader: SurveyReader, deadlineMs: number): Promise<boolean> {
-  const { promise, resolve } = Promise.withResolvers<boolean>();
-  const timer = setTimeout(() => resolve(false), deadlineMs);
-  void reader.whenComplete().then(() => resolve(true));
-  const isComplete = await promise;
-  clearTimeout(timer);
-  return isComplete;
+export async function waitForCompleteSurvey(
+  reader: SurveyReader,
+  deadlineMs: number | (() => number),
+): Promise<boolean> {
+  return (
+    (await runWithTimeout(deadlineMs, new AbortController().signal, () => reader.whenComplete().then(() => reader))) !==
+    null
+  );
 }
 
 /** Reads the admin kubeconfig from a control plane that is currently running. */

@@ -37,6 +37,16 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
     return hasEnded && answers && at - changedAt >= limits.quiet;
   }
 
+  /** Polls slow down while nothing changes, since events and talosctl's exit end the wait. A trial has no time for that. */
+  function getIntervalMs(): number {
+    if (state().phase !== 'working') return limits.observeFailed;
+    const { before, observation } = getCurrentStep(state())?.nodeState ?? {};
+    if (before?.configuration || !observation) return limits.observe;
+    // The live view is also trying a silent node.
+    const maxMs = observation.answers ? limits.observeCalm : limits.observeCalm / 2;
+    return Math.max(limits.observe, Math.min(maxMs, 4 * (now() - changedAt)));
+  }
+
   function waitForNextPoll(signal: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       const end = (): void => {
@@ -45,7 +55,7 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
         wake = () => undefined;
         resolve();
       };
-      const timer = setTimeout(end, state().phase === 'working' ? limits.observe : limits.observeFailed);
+      const timer = setTimeout(end, getIntervalMs());
       signal.addEventListener('abort', end);
       wake = end;
     });

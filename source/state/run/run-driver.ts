@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../../domain/command-line.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunEvent, RunPlan, RunUserChoice } from '../../domain/run/types.ts';
@@ -149,8 +150,13 @@ export function createRunDriver(options: RunDriverOptions): RunDriver {
       hold({ kind: 'none' });
     },
     leftRunning() {
-      const state = ownSession()?.state();
-      return state ? describeRunLeftovers(state) : [];
+      const { state, report } = ownSession()?.progress() ?? {};
+      if (!state) return [];
+      const isReportMissing = state.phase === 'ended' && report === null;
+      return [
+        ...describeRunLeftovers(state),
+        ...(isReportMissing ? [`The report is not written yet. To write it, run: ${talosTuiLine('upgrade')}`] : []),
+      ];
     },
     unfinished: (clusterName, clusterId) => describeUnfinishedRun(stateFolder, clusterName, clusterId),
     nudge: (address) => ownSession()?.nudge(address),

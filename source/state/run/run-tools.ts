@@ -13,6 +13,8 @@ export interface RunTimings {
   /** These are the intervals between observations of the current node, and of a node that has failed. */
   readonly observe: number;
   readonly observeFailed: number;
+  /** While the current node does not change, `observe` grows up to this. */
+  readonly observeCalm: number;
   /** This is the interval between checks of the other etcd members, until the current node reboots. */
   readonly members: number;
   /** A run stops waiting for a node that has been silent for this long. */
@@ -36,6 +38,7 @@ export interface RunTimings {
 export const defaultRunTimings: RunTimings = {
   observe: (2.5 * secondMs) / waitSpeed,
   observeFailed: (15 * secondMs) / waitSpeed,
+  observeCalm: (10 * secondMs) / waitSpeed,
   members: 5 * secondMs,
   silence: 15 * minuteMs,
   quiet: 10 * minuteMs,

@@ -1,12 +1,9 @@
-import pLimit from 'p-limit';
 import type { Failure } from '../../domain/failure.ts';
-import { getLastValue } from '../../domain/loaded.ts';
-import { getMinorVersion } from '../../domain/minor-versions.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { isSingleNodeCommand } from '../../talosctl/commands.ts';
 import { getPart, getPartCommand, getPartTimeout, type PartRequest } from '../../talosctl/tabs/parts.ts';
-import { maxNodesPerCall, splitIntoChunks } from '../batches.ts';
+import { groupByTalosMinor, maxNodesPerCall, splitHungBatch, splitIntoChunks } from '../batches.ts';
 import type { FailoverChannel } from '../channel.ts';
 import {
   emptyTabsState,
@@ -23,8 +20,6 @@ import {
  */
 const callsPerPart = 3;
 const nodesPerGetLimits = { min: 25, max: 250 };
-/** Concurrency is limited because each call costs a process. */
-const maxConcurrentCalls = 8;
 
 export interface ReadTabsOptions {
   readonly client: Pick<TalosClient, 'readPart'>;
@@ -37,19 +32,6 @@ const timeoutFailure: Failure = { kind: 'timeout', message: 'timed out', hint: n
 
 /** YAML output is read as a single text, so each call can cover only one node. */
 const hasYamlOutput = (command: readonly string[]): boolean => command.join(' ').endsWith('-o yaml');
-
-/** A `get` returns nothing at all if its first node lacks the resource, so each Talos minor gets its own call. */
-function groupByTalosMinor(nodes: readonly NodeRecord[], size: number): readonly (readonly string[])[] {
-  const minors = Map.groupBy(nodes, ({ facts }) =>
-    getMinorVersion(getLastValue(facts.version)?.talosVersion ?? ''),
-  ).values();
-  return [...minors].flatMap((group) =>
-    splitIntoChunks(
-      group.map(({ address }) => address),
-      size,
-    ),
-  );
-}
 
 function getBatchSize(part: PartRequest, nodes: number): number {
   const command = getPartCommand(part);
@@ -70,7 +52,7 @@ interface TimedOutNodes {
  */
 function planRetryGroups({ nodes, hasResponse }: TimedOutNodes): readonly (readonly string[])[] {
   if (hasResponse) return nodes.length === 0 ? [] : [nodes];
-  return nodes.length < 2 ? [] : splitIntoChunks(nodes, Math.ceil(nodes.length / maxConcurrentCalls));
+  return nodes.length < 2 ? [] : splitHungBatch(nodes, 8);
 }
 
 /**
@@ -83,7 +65,6 @@ export async function readTabs(
   { client, readFromNodes, signal, now }: ReadTabsOptions,
   before: ReadonlyMap<string, TabsState> = new Map(),
 ): Promise<ReadonlyMap<string, TabsState>> {
-  const limit = pLimit(maxConcurrentCalls);
   const states = new Map(nodes.map(({ address }) => [address, before.get(address) ?? { ...emptyTabsState, address }]));
   const saveResult = (address: string, part: PartRequest, result: PartResult): void => {
     const state = states.get(address) ?? emptyTabsState;
@@ -113,9 +94,11 @@ export async function readTabs(
       if (error !== null) saveResult(node.address, part, { problem: error });
       return error === null;
     });
-    let groups = groupByTalosMinor(targets, getBatchSize(part, targets.length));
+    let groups = groupByTalosMinor(targets).flatMap((group) =>
+      splitIntoChunks(group, getBatchSize(part, targets.length)),
+    );
     while (groups.length > 0) {
-      const late = await Promise.all(groups.map((group) => limit(() => readGroup(group, part))));
+      const late = await Promise.all(groups.map((group) => readGroup(group, part)));
       // If several groups get no response at all, the cause is not a single hanging node.
       const isHopeless = groups.length > 1 && !late.some(({ hasResponse }) => hasResponse);
       groups = isHopeless || signal.aborted ? [] : late.flatMap(planRetryGroups);

@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import pLimit from 'p-limit';
 import type { Failure } from '../../domain/failure.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
@@ -107,8 +106,6 @@ async function followStreamPart(
   }
 }
 
-/** Concurrency is limited because each call costs a process. */
-const maxConcurrentCalls = 4;
 const silentNodeIntervalMs = 30_000;
 
 /** A rate needs two readings that are at least this far apart. */
@@ -148,7 +145,6 @@ const isCancelled = (result: PartResult): boolean => 'problem' in result && resu
 
 export function createTabReader({ cluster, client, channel, now }: TabReaderOptions): TabReader {
   const store = createTabStore();
-  const limit = pLimit(maxConcurrentCalls);
   let current: TabReadRequest | null = null;
   let controller = new AbortController();
 
@@ -169,9 +165,8 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
   /** Returns the node's response, or null if the read was cancelled. */
   async function request(address: string, part: PartRequest, signal: AbortSignal) {
     const options = { signal, ...getPartTimeout(part.part) };
-    const read = () => channel.readFromNodes([address], (nodes, via) => client.readPart(part, nodes, via), options);
-    const reading = await limit(() => (signal.aborted ? null : read()));
-    if (reading === null || signal.aborted) return null;
+    const reading = await channel.readFromNodes([address], (nodes, via) => client.readPart(part, nodes, via), options);
+    if (signal.aborted) return null;
     const error = reading.errors.get(address);
     return error ? { problem: error } : { value: reading.values.get(address) };
   }

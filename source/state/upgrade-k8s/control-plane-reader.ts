@@ -26,7 +26,7 @@ export interface ControlPlaneReaderOptions {
   readonly cluster: ClusterStore;
   readonly client: TalosClient;
   readonly feed: Pick<ClusterFeed, 'readFromNodes'>;
-  readonly survey: Pick<SurveyReader, 'readKubeconfig' | 'programVersion'>;
+  readonly survey: Pick<SurveyReader, 'readKubeconfig' | 'doubtKubeconfig' | 'programVersion'>;
   readonly requestReadyz: ApiServerProberOptions['requestReadyz'];
   /** Returns the time in ms since the epoch. */
   readonly now: () => number;
@@ -51,13 +51,12 @@ export function createControlPlaneReader(options: ControlPlaneReaderOptions): Co
   /** Each entry has the form "address port". */
   const responded = new Set<string>();
   const ports = new Map<string, number>();
-  let kubeconfig: string | null = null;
 
   async function readPods(addresses: readonly string[], signal: AbortSignal) {
     const { values } = await feed.readFromNodes(
       addresses,
       (targets, via) => client.readPart({ part: 'staticPods', args: [] }, targets, via),
-      { signal, timeoutMs: readTimeoutMs },
+      { signal, timeoutMs: readTimeoutMs, priority: 'guard' },
     );
     return values as ReadonlyMap<string, readonly StaticPod[]>;
   }
@@ -74,19 +73,18 @@ export function createControlPlaneReader(options: ControlPlaneReaderOptions): Co
   }
 
   async function probe(address: string, port: number, signal: AbortSignal): Promise<ReadyzResult> {
-    const read = kubeconfig === null ? await fetchAdminKubeconfig(survey, cluster, signal) : { value: kubeconfig };
+    const read = await fetchAdminKubeconfig(survey, cluster, signal);
     if ('problem' in read) return { kind: 'unasked', problem: `no kubeconfig: ${read.problem.message}` };
     const readyz = await requestReadyz(
       read.value,
       { host: toCanonicalHost(address), port },
       {
         signal,
-        timeoutMs: readyzTimeoutMs,
+        timeoutMs: Math.max(readyzTimeoutMs, client.pace.patienceMs([address])),
         ...(!responded.has(`${address} ${port}`) && { connectMs: firstConnectTimeoutMs }),
       },
     );
-    // The kubeconfig is dropped on failure, because its certificate may have expired or the CA changed.
-    kubeconfig = readyz.kind === 'unasked' ? null : read.value;
+    if (readyz.kind === 'unasked') survey.doubtKubeconfig();
     if (readyz.kind === 'serving' || readyz.kind === 'failing') responded.add(`${address} ${port}`);
     return readyz;
   }

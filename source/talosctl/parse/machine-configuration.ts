@@ -46,6 +46,7 @@ const v1alpha1Schema = z.object({
   cluster: z
     .object({
       controlPlane: z.object({ endpoint: optionalTextSchema, localAPIServerPort: z.number().nullish() }).nullish(),
+      etcd: z.object({ image: optionalTextSchema }).nullish(),
       proxy: z.object({ mode: optionalTextSchema }).nullish(),
     })
     .nullish(),
@@ -129,6 +130,8 @@ const toUnnamedDocuments = (fields: readonly z.infer<typeof documentSchema>[]) =
 
 const sanitizeOrNull = (value: string | null | undefined): string | null => (value ? sanitizeLine(value) : null);
 
+const extractEtcdImage = (image: string | null | undefined) => (image ? { etcdImage: sanitizeMessage(image) } : {});
+
 function summarizeConfiguration(documents: readonly unknown[]): MachineConfigSummary {
   // Every running machine has a configuration, so finding no document is an error rather than "nothing is set".
   if (documents.length === 0) throw new Error('no document');
@@ -152,6 +155,7 @@ function summarizeConfiguration(documents: readonly unknown[]): MachineConfigSum
     extraKernelArguments: (install?.extraKernelArgs ?? []).map(sanitizeMessage),
     ...(install?.grubUseUKICmdline ? { grubUsesImageArguments: true } : {}),
     clusterEndpoint: sanitizeOrNull(endpoint) ?? sanitizeOrNull(main.cluster?.controlPlane?.endpoint),
+    ...extractEtcdImage(main.cluster?.etcd?.image),
     ...(apiServerPort ? { apiServerPort } : {}),
     virtualAddresses: listVirtualAddresses(main, others),
     ...(type ? { kubernetesImages: listImageTags(toUnnamedDocuments(others), role) } : {}),

@@ -168,9 +168,12 @@ function finishedStepLines({ record }: DeployState, columns: number): readonly L
   const next = [{ key: formatKey('enter'), does: `open the live view${then}` }];
   const backupAdvice =
     'Keep a copy of the secrets in that folder somewhere safe. You need them to recover the cluster.';
+  const added = record?.machines.filter(({ role, isLeftOut }) => role === 'controlplane' && !isLeftOut) ?? [];
+  const endpointAdvice = `Add the new control planes to the endpoints of your talosconfig, so that upgrades can use them: talosctl config endpoint EXISTING ${added.map(({ address }) => address).join(' ')}`;
+  const advice = isAddition ? (added.length > 0 ? endpointAdvice : null) : backupAdvice;
   return [
     ...resultSummaryLines({ isComplete: true, headline, left: [], facts, next }, columns),
-    ...(isAddition ? [] : [blankLine, ...wrapHanging(' ', backupAdvice, columns)]),
+    ...(advice === null ? [] : [blankLine, ...wrapHanging(' ', advice, columns)]),
   ];
 }
 

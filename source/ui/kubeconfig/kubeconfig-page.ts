@@ -7,6 +7,7 @@ import {
 } from '../../domain/kubeconfig/messages.ts';
 import { isKubeconfigUpToDate } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import type { KubeconfigPlan } from '../../domain/kubeconfig/types.ts';
+import { selectMemberLists } from '../../state/address-finder.ts';
 import type { KubeconfigState } from '../../state/kubeconfig/kubeconfig.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
@@ -80,7 +81,7 @@ function plannedChangeLines(plan: KubeconfigPlan, columns: number): readonly Lin
 function serverAndCertificateLines(screen: Screen, { offered }: KubeconfigState, columns: number): readonly Line[] {
   if (!offered) return [];
   const nodes = selectNodes(screen.cluster().nodes);
-  const warning = getServerWarning(offered.server, nodes);
+  const warning = getServerWarning(offered.server, nodes, selectMemberLists(screen.cluster()));
   const certificate = describeCertExpiry(offered, screen.cluster().clock);
   return [
     ...labelledLines('server', sanitizeLine(offered.server), columns),

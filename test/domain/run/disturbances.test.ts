@@ -74,7 +74,7 @@ describe('a control plane that is cut off', () => {
   const etcdStatus = {
     status: 'failed',
     at: 0,
-    error: { kind: 'timeout', message: 'late', hint: null },
+    error: { kind: 'unavailable', message: 'connection reset', hint: null },
   } as const;
   const unread = withFacts(1, { etcdStatus });
   const cutOff = unread.map((node, at) => (at === 2 ? { ...node, contact: failingContact(1) } : node));

@@ -87,7 +87,7 @@ describe('a machine that was away', () => {
         isOngoing: false,
         nodes: [{ name: 'intel', address: addresses.intel }],
         text: 'down for 4 min: no clean shutdown, the CPU reached its thermal limit',
-        details: ['kubelet failed for 30 s', 'etcd member unhealthy for 5 min', 'ryzen: became the etcd leader'],
+        details: ['kubelet failed for 30 s', 'etcd member unhealthy for 5 min', 'ryzen became the etcd leader'],
         log: { id: 'kernel', at: ago(296.5), isBeforeBoot: true },
       },
     ]);

@@ -59,7 +59,7 @@ describe('a plan with everything fine', () => {
     const image = `factory.talos.dev/metal-installer/${schematic}:v1.13.9`;
     const upgrade = `talosctl upgrade --image ${image} --progress plain --drain-timeout 300s`;
     const pull = `talosctl image pull --namespace system ${image}`;
-    const health = 'talosctl health --wait-timeout 10m';
+    const health = 'talosctl health --wait-timeout 60s';
     expect(linesOf(plan)).toEqual([
       '# Before the first node',
       'talosctl etcd snapshot etcd-homelab-v1.13.1.db -e 192.168.1.102 -n 192.168.1.101',
@@ -90,7 +90,7 @@ describe('between two nodes', () => {
     if (!first) throw new Error('three were made');
     const silent = { ...first, contact: failingContact(3) };
     const nodes = [silent, ...others, ...workers(2)];
-    const health = 'talosctl health --wait-timeout 10m';
+    const health = 'talosctl health --wait-timeout 60s';
     expect(gatesOf({ nodes, choices: { leftOut: ['10.0.0.1'] } })).toEqual([
       // Before cp-3: cp-2, which is back. Before the workers: any.
       `${health} -e 10.0.0.3 -n 10.0.0.2`,

@@ -32,6 +32,7 @@ it('is open in one window only: two would bootstrap two machines', async () => {
   const { workingDirectory, temporary } = openSandbox();
   const found = {
     settings: {
+      poll: { probeTimeout: 5000 },
       ...{
         readOnly: false,
         talosconfig: null,

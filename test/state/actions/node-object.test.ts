@@ -71,18 +71,19 @@ it('not of a node that Kubernetes calls ready, or does not know', async () => {
 it('not where the Kubernetes API, or its kubeconfig, is not to be had', async () => {
   const lab = await startLab();
   lab.listNodes.mockRejectedValueOnce(new AppError('refused', 'the Kubernetes API refused the connection'));
-  lab.actions.begin(request);
-  expect((await lab.until('failed')).progress[0]?.text).toBe(
-    'its Node object cannot be read: the Kubernetes API refused the connection; if kubectl reaches the cluster: kubectl delete node gone',
-  );
   lab.intercept = ({ command }, answer) =>
     command[0] === 'kubeconfig'
       ? answered({ exitCode: 1, stderr: 'rpc error: code = PermissionDenied desc = not authorized\n' })
       : answer();
+  lab.actions.begin(request);
+  expect((await lab.until('failed')).progress[0]?.text).toBe(
+    'its Node object cannot be read: no kubeconfig: not authorized; if kubectl reaches the cluster: kubectl delete node gone',
+  );
+  lab.intercept = (_, answer) => answer();
   lab.actions.retry();
   await lab.until('checking');
   expect((await lab.until('failed')).progress[0]?.text).toBe(
-    'its Node object cannot be read: no kubeconfig: not authorized; if kubectl reaches the cluster: kubectl delete node gone',
+    'its Node object cannot be read: the Kubernetes API refused the connection; if kubectl reaches the cluster: kubectl delete node gone',
   );
 });
 

@@ -433,18 +433,18 @@ describe('a step', () => {
 });
 
 describe('the watch of a node', () => {
-  it('looks at once, every 2.5 s while it is at work, and writes down what is news', async () => {
+  it('observes at once, after 2.5 s, and then every 10 s or on a nudge, and records only changes', async () => {
     lab.world.play = () => undefined;
     const runner = await confirmed();
     const before = typesOf().indexOf('confirmed') + 1;
     await pass(26 * second);
     // Each look takes 0.2 s.
-    expect(looks()).toBe(10);
+    expect(looks()).toBe(4);
     expect(typesOf().slice(before)).toEqual(['started', 'observed']);
     runner.nudge('10.0.0.3');
     runner.nudge('10.0.0.2');
     await pass(100);
-    expect(looks()).toBe(11);
+    expect(looks()).toBe(5);
   });
 
   it('looks every 15 s at one that has failed', async () => {
@@ -574,6 +574,7 @@ describe('the watch of a node', () => {
     await pass(20 * second);
     expect(stateOf(runner).phase).toBe('working');
     lab.world.nodes.set('10.0.0.3', upgraded);
+    runner.nudge('10.0.0.3');
     await pass(25 * second);
     expect(stateOf(runner).phase).toBe('working');
     await pass(10 * second);

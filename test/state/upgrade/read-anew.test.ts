@@ -105,9 +105,9 @@ describe('the kubeconfig', () => {
     lab.reader.start();
     await second();
     lab.reader.stop();
-    expect(await lab.reader.readKubeconfig([intel], never)).toEqual({ value: 'kubeconfig' });
+    expect(await lab.reader.readKubeconfig([intel], never, true)).toEqual({ value: 'kubeconfig' });
     expect(lab.calls.at(-1)).toBe(`kubeconfig --merge=false --force - -n ${intel} -e 127.0.0.1`);
-    expect(await lab.reader.readKubeconfig([], never)).toMatchObject({
+    expect(await lab.reader.readKubeconfig([], never, true)).toMatchObject({
       problem: { message: 'no control plane is responding' },
     });
     expect(JSON.stringify(getLastValue(lab.survey.getState().cluster.kubernetes))).not.toContain('kubeconfig');

@@ -1,6 +1,7 @@
 import { listOpenBlockers } from '../../../domain/preflight/finding.ts';
 import type { Check, UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
 import type { Finding } from '../../../domain/preflight/survey.ts';
+import { stretchDeadline } from '../../../state/fully-read.ts';
 import { longVerdictLabel } from '../../../ui/pages/plan-lines.ts';
 import { checkTextLines, findingText } from '../../../views/check-text.ts';
 import { createOption } from '../../shared/question.ts';
@@ -79,7 +80,7 @@ function watchChecks(
     void dialogue.print(['some requests timed out']);
     clearInterval(heartbeat);
     resolve();
-  }, checksTimeoutMs);
+  }, stretchDeadline(cluster, checksTimeoutMs)());
   const printChanges = (): void => {
     timer = null;
     const plan = upgrade.plan(choices);

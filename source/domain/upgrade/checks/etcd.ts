@@ -1,9 +1,11 @@
+import { getLastValue } from '../../loaded.ts';
 import { formatNodePlanNames } from '../../preflight/answers.ts';
 import { checkEtcdMembers } from '../../preflight/check-etcd.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput, TalosUpgradeStep } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import type { Finding } from '../../preflight/survey.ts';
+import { getNodeSurvey } from '../../preflight/survey.ts';
 import { findRelease } from '../../releases.ts';
 import { getUpgradeTargets, listTargetsGoingDown, type PlanDraft, type UpgradeRule, upgradeCheck } from './check.ts';
 
@@ -64,13 +66,18 @@ const getBundledEtcdVersion = (releases: PlanInput['releases'], version: string)
 export const etcdVersionCheck: UpgradeRule = (input, draft) => {
   const { step } = draft;
   const etcd = step && getBundledEtcdVersion(input.releases, step.to);
+  const images = getUpgradeTargets(draft)
+    .filter(isEtcdNode)
+    .map(({ address }) => getLastValue(getNodeSurvey(input.survey, address).configuration)?.etcdImage);
+  const pinned = images.find(Boolean);
+  const bundled = etcd ? `etcd ${etcd} before and after` : 'etcd is not upgraded';
   return upgradeCheck(
     {
       id: 'etcd-version',
       title: 'etcd version',
-      passed: etcd ? `etcd ${etcd} before and after` : 'etcd is not upgraded',
+      passed: pinned ? `the machine config pins etcd to ${pinned}` : bundled,
       isNeeded: step !== null,
-      findings: checkEtcdVersionChange(input, draft),
+      findings: pinned && images.every(Boolean) ? [] : checkEtcdVersionChange(input, draft),
     },
     input,
   );

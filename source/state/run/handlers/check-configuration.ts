@@ -116,7 +116,7 @@ export function createConfigurationChecks(
       const first = await readDerivedResources(options, types, node, via);
       const refusal = await validateOnNode(node, via);
       if (refusal !== null) return { ...result, blocked: [withUpgradeRemedy(`${node.name} refuses it: ${refusal}`)] };
-      const problems = findNodeProblems(state, node, await observeRunNode(options, state, node, signal));
+      const problems = findNodeProblems(state, node, await observeRunNode(options, state, node, {}, signal));
       const last = await readDerivedResources(options, types, node, via);
       baselines.set(node.address, { types, derived: first && last && [first, last], problems });
       const warned = { ...found, warnings: [...found.warnings, ...warnings] };
@@ -131,7 +131,8 @@ export function createConfigurationChecks(
       report('comparing the node with its previous state');
       const problem = await configurations.takeActive(node.address, before.configuration, signal);
       if (problem !== null) return toBlockedResult(problem);
-      const observation = await watch.complete(state, node, await observeRunNode(options, state, node, signal), signal);
+      const seen = await observeRunNode(options, state, node, {}, signal);
+      const observation = await watch.complete(state, node, seen, signal);
       const input = getCurrentPlanInput(options, state.plan.choices);
       const record = input.nodes.find(({ address }) => address === node.address);
       const command = record ? planCommandOnNode(input, record, permanentApplyArgs) : null;

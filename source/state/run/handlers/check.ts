@@ -7,7 +7,7 @@ import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/pl
 import { recheckStep } from '../../../domain/run/recheck.ts';
 import type { RunAction, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { resolveTarget, verifyMachineIdentity } from '../../find-machine.ts';
-import { runWithTimeout } from '../../pause.ts';
+import { raceWithAbort } from '../../pause.ts';
 import { findStaleEtcdListBlocker, refreshLiveData } from '../../preflight/read-live.ts';
 import { updateSurvey, withNodeFact } from '../../preflight/survey-store.ts';
 import { selectNodes } from '../../selectors.ts';
@@ -21,8 +21,6 @@ import {
   rereadSurvey,
   waitForKubernetesFacts,
 } from './read.ts';
-
-const bootReadTimeoutMs = 30_000;
 
 export const toBlockedResult = (reason: string): StepCheckResult => ({ blocked: [reason], found: null, checks: [] });
 
@@ -40,7 +38,7 @@ async function readBootId(
   { address }: RunPlanNode,
   signal: AbortSignal,
 ): Promise<{ readonly id: string } | { readonly problem: string }> {
-  const result = await runWithTimeout(bootReadTimeoutMs, signal, () => feed.request(address, client.readBootId));
+  const result = await raceWithAbort(feed.request(address, client.readBootId), signal);
   const id = result?.values.get(address);
   if (id !== undefined) return { id };
   return { problem: result?.errors.get(address)?.message ?? 'no response' };
@@ -52,8 +50,9 @@ async function readDefaultVersion(
   { address }: RunPlanNode,
   signal: AbortSignal,
 ): Promise<void> {
-  const result = await runWithTimeout(bootReadTimeoutMs, signal, () =>
+  const result = await raceWithAbort(
     feed.request(address, (node, via) => client.readSurvey('defaultVersion', [node], via)),
+    signal,
   );
   if (signal.aborted) return;
   const results = new Map([[address, { value: result?.values.get(address) ?? null }]]);

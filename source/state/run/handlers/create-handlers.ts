@@ -22,7 +22,7 @@ import { drainRunNode } from './drain.ts';
 import { checkQuorumWithoutNode } from './etcd-members.ts';
 import { waitForGate } from './gate.ts';
 import { createKubernetesReader } from './kubernetes-reader.ts';
-import { observeRunNode } from './observe.ts';
+import { type ObserverMemory, observeRunNode } from './observe.ts';
 import { createPodWatch } from './pod-watch.ts';
 import { prepareRun } from './prepare.ts';
 import { watchForDisturbances } from './watch-cluster.ts';
@@ -86,6 +86,7 @@ export function createEffectHandlers(
   const readKubernetes = createKubernetesReader(options);
   const workloads = createWorkloadWatch(options, planes, readKubernetes);
   const { completeCheck, ...checker } = createClusterChecker(options, planes, workloads);
+  const memory: ObserverMemory = {};
   // These helpers follow a machine that has come back with a new address.
   const nodes = () => selectNodes(options.cluster.getState().nodes);
   const now = (run: RunState): RunState => withCurrentAddresses(run, nodes());
@@ -126,7 +127,12 @@ export function createEffectHandlers(
     configurationFor: (node) => options.configurations.textFor(currentNode(node).address),
     async observe(run, planned, signal) {
       const [state, node] = [now(run), currentNode(planned)];
-      const observation = await watch.complete(state, node, await observeRunNode(options, state, node, signal), signal);
+      const observation = await watch.complete(
+        state,
+        node,
+        await observeRunNode(options, state, node, memory, signal),
+        signal,
+      );
       return workloads.complete(state, node, observation, signal);
     },
     drain: (run, node, ...rest) => drainRunNode(options, run, currentNode(node), ...rest),

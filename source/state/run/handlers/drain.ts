@@ -9,9 +9,9 @@ import { explainError } from '../../../text/file-text.ts';
 import { evictUntilEmpty } from '../../actions/node-objects.ts';
 import { defaultActionTimings } from '../../actions/options.ts';
 import { abortableDelay } from '../../pause.ts';
-import { fetchAdminKubeconfig } from '../../preflight/survey.ts';
 import type { DrainCallbacks, HandlerOptions } from '../effect-handlers.ts';
 import { findKubernetesNodeName, setCordon } from './cordon.ts';
+import { createKubernetesReader } from './kubernetes-reader.ts';
 import { abortedMessage } from './read.ts';
 
 const volumeWaitTimeoutMs = volumeWaitMinutes * minuteMs;
@@ -41,14 +41,9 @@ async function waitUntilNoneLeft(
 ): Promise<void> {
   const { options, notify, signal } = job;
   const until = options.now() + volumeWaitTimeoutMs;
-  let kubeconfig: string | null = null;
   async function listRemaining(): Promise<readonly string[]> {
-    if (kubeconfig === null) {
-      const result = await fetchAdminKubeconfig(options.survey, options.cluster, signal);
-      if ('problem' in result) return [`no kubeconfig: ${result.problem.message}`];
-      kubeconfig = result.value;
-    }
-    return read(kubeconfig, { signal, timeoutMs: defaultActionTimings.kubernetes });
+    const remaining = await createKubernetesReader(options)(read, signal);
+    return 'problem' in remaining ? [remaining.problem] : remaining;
   }
   while (!signal.aborted) {
     const remaining = await listRemaining().catch((error: unknown) => [explainError(error)]);

@@ -1,4 +1,5 @@
 import { toCanonicalHost } from '../../../domain/address.ts';
+import { minuteMs } from '../../../domain/duration.ts';
 import { type EtcdMember, findEtcdMemberId, summarizeEtcd } from '../../../domain/etcd.ts';
 import type { Failure } from '../../../domain/failure.ts';
 import { type EtcdStatus, getNodeRole, type NodeRecord } from '../../../domain/node.ts';
@@ -31,8 +32,8 @@ function withOnlyEtcdStatuses(
 
 /** This is short because the user is waiting. */
 const statusTimeoutMs = 8000;
-/** If the first endpoint gives no response, this many others are tried at once. */
-const maxFallbackEndpoints = 2;
+/** A member that the first call missed is tried through this many endpoints at once. */
+const maxFallbackEndpoints = 3;
 
 /** The member's own address comes first, so that one dead endpoint does not make other members look dead. */
 function rankEndpoints(address: string, all: readonly string[], inUse: string | null): readonly string[] {
@@ -43,22 +44,26 @@ function rankEndpoints(address: string, all: readonly string[], inUse: string | 
   return [...all].sort((a, b) => rank(a) - rank(b));
 }
 
-/** Returns null if the member reports no status. */
-async function readMemberStatus(
+/** Tries one call for all members first. Members that report no status are left out. */
+async function readMemberStatuses(
   { client, cluster }: HandlerOptions,
-  address: string,
+  addresses: readonly string[],
   signal: AbortSignal,
-): Promise<EtcdStatus | null> {
+): Promise<ReadonlyMap<string, EtcdStatus>> {
   const { endpoints, endpoint: inUse } = cluster.getState();
-  const [first, ...others] = rankEndpoints(address, endpoints, inUse);
-  const request = (endpoint: string) =>
-    client.readFact('etcdStatus', [address], { endpoint, timeoutMs: statusTimeoutMs, signal });
-  if (first === undefined) return null;
-  const { values, errors } = await request(first);
-  const status = values.get(address);
-  if (status || errors.get(address)?.isFromNode || signal.aborted) return status ?? null;
-  const retries = await Promise.all(others.slice(0, maxFallbackEndpoints).map(request));
-  return retries.flatMap((reading) => reading.values.get(address) ?? [])[0] ?? null;
+  const request = (nodes: readonly string[], endpoint: string) =>
+    client.readFact('etcdStatus', nodes, { endpoint, timeoutMs: statusTimeoutMs, priority: 'guard', signal });
+  const [first] = rankEndpoints(addresses[0] ?? '', endpoints, inUse);
+  if (first === undefined || addresses.length === 0) return new Map();
+  const { values, errors } = await request(addresses, first);
+  // One hanging member keeps talosctl from printing the others.
+  const missing = addresses.filter((address) => !values.has(address) && !errors.get(address)?.isFromNode);
+  const retries = missing.flatMap((address) =>
+    rankEndpoints(address, endpoints, inUse)
+      .slice(0, maxFallbackEndpoints)
+      .map((endpoint) => request([address], endpoint)),
+  );
+  return new Map([...values, ...(await Promise.all(retries)).flatMap((reading) => [...reading.values])]);
 }
 
 /**
@@ -80,10 +85,7 @@ export async function checkQuorumWithoutNode(
   const others = (members ?? []).flatMap(({ address }) =>
     address === null || address === node.address ? [] : [address],
   );
-  const responses = await Promise.all(
-    others.map(async (address) => [address, await readMemberStatus(options, address, signal)] as const),
-  );
-  const statuses = new Map(responses.flatMap(([address, status]) => (status ? [[address, status]] : [])));
+  const statuses = await readMemberStatuses(options, others, signal);
   feed.note('etcdStatus', statuses);
   const etcd = selectEtcd(withOnlyEtcdStatuses(cluster.getState(), statuses, [node.address]));
   return {
@@ -96,7 +98,7 @@ type MemberCondition = NodeObservation['member'];
 
 interface EtcdReadings {
   readonly statuses: readonly Reading<EtcdStatus>[];
-  readonly memberId: Reading<string | null>;
+  readonly memberId: Pick<Reading<string | null>, 'values'>;
   /** This is null if the member list could not be read. */
   readonly list: readonly EtcdMember[] | null;
 }
@@ -157,6 +159,7 @@ export async function checkMemberRemoved(
 export async function observeEtcdMember(
   options: HandlerOptions,
   record: NodeRecord | null,
+  wasHealthy: boolean,
   via: RequestOptions,
 ): Promise<MemberCondition> {
   if (record === null) return 'not known';
@@ -164,14 +167,18 @@ export async function observeEtcdMember(
   const { address } = record;
   const others = listOtherControlPlanes(options, address);
   const [source = address] = others;
-  // The node is read separately, because one hanging node delays the response of all nodes in a call.
-  const groups = [[address], others].filter((group) => group.length > 0);
-  const [memberId, memberList, ...statuses] = await Promise.all([
-    client.readFact('etcdMemberId', [address], via),
-    client.readEtcdMembers(source, via),
+  // Until it is healthy, the node is read separately, because one hanging node delays the response of all nodes in a call.
+  const groups = (wasHealthy ? [[address, ...others]] : [[address], others]).filter((group) => group.length > 0);
+  const [memberList, ...statuses] = await Promise.all([
+    // A removed member stops reporting its status, so a healthy one needs no new list.
+    client.readEtcdMembers(source, wasHealthy ? { ...via, maxAgeMs: minuteMs } : via),
     ...groups.map((group) => client.readFact('etcdStatus', group, via)),
   ]);
   for (const { values } of statuses) feed.note('etcdStatus', values);
+  const reportedId = statuses[0]?.values.get(address)?.memberId;
+  const memberId = reportedId
+    ? { values: new Map([[address, reportedId]]) }
+    : await client.readFact('etcdMemberId', [address], via);
   feed.note('etcdMemberId', memberId.values);
   const list = memberList.values.get(source) ?? null;
   if (list === null) return 'not known';

@@ -11,18 +11,14 @@ export type KubernetesReader = <T extends object>(
   signal: AbortSignal,
 ) => Promise<T | { readonly problem: string }>;
 
-/** A run reads every few seconds, so the kubeconfig is cached in memory until a read fails. */
-export function createKubernetesReader({ survey, cluster }: HandlerOptions): KubernetesReader {
-  let cachedKubeconfig: string | null = null;
+export function createKubernetesReader({ survey, cluster, client }: HandlerOptions): KubernetesReader {
   return async (read, signal) => {
-    const kubeconfig =
-      cachedKubeconfig === null ? await fetchAdminKubeconfig(survey, cluster, signal) : { value: cachedKubeconfig };
+    const kubeconfig = await fetchAdminKubeconfig(survey, cluster, signal);
     if ('problem' in kubeconfig) return { problem: `no kubeconfig: ${kubeconfig.problem.message}` };
-    cachedKubeconfig = kubeconfig.value;
     try {
-      return await read(kubeconfig.value, { signal, timeoutMs: apiTimeoutMs });
+      return await read(kubeconfig.value, { signal, timeoutMs: Math.max(apiTimeoutMs, client.pace.patienceMs()) });
     } catch (error) {
-      cachedKubeconfig = null;
+      if (!signal.aborted) survey.doubtKubeconfig();
       if (error instanceof AppError) return { problem: error.message };
       throw error;
     }

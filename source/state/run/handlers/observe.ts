@@ -2,18 +2,22 @@ import { toCanonicalHost } from '../../../domain/address.ts';
 import { type FactName, type FactValues, getNodeRole, type MachineStatus } from '../../../domain/node.ts';
 import { chooseEndpointForNode } from '../../../domain/preflight/endpoint.ts';
 import type { PlanInput } from '../../../domain/preflight/plan.ts';
-import { buildObservation, hasRebooted } from '../../../domain/run/health.ts';
+import { buildObservation, hasRebooted, type ObservedFacts } from '../../../domain/run/health.ts';
 import { isDownAfterTask } from '../../../domain/run/kinds.ts';
 import { getTaskAt } from '../../../domain/run/transitions.ts';
 import type { NodeObservation, RunPlanNode, RunState, RunTask, StateBeforeStep } from '../../../domain/run/types.ts';
 import type { Reading, RequestOptions } from '../../../talosctl/reading.ts';
+import { defaultCallTimeoutMs } from '../../channel.ts';
 import { isNoResponseError } from '../../contact-tracker.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 import { checkMemberRemoved, observeEtcdMember } from './etcd-members.ts';
 import { getCurrentPlanInput } from './read.ts';
 
-/** This is short because the next observation follows soon. */
-const callTimeoutMs = 5000;
+/** Short, because a rebooting node swallows requests and the next one follows soon. A slow node gets longer. */
+const statusTimeoutMs = 5000;
+const etcdTimeoutMs = 10_000;
+/** While no verdict is possible, only the machine status is read more often than this. */
+const maxInterimAgeMs = 20_000;
 /** Several endpoints are tried, because the first may be down, possibly along with the node itself. */
 const maxEndpointAttempts = 3;
 
@@ -37,7 +41,7 @@ async function readStatusViaAnyEndpoint(
   for (let tries = 0; tries < maxEndpointAttempts && !signal.aborted; tries += 1) {
     const { endpoint } = chooseEndpointForNode(address, { ...input, endpoints });
     if (endpoint === null) return fallback;
-    const via = { endpoint, timeoutMs: callTimeoutMs, signal };
+    const via = { endpoint, timeoutMs: statusTimeoutMs, signal };
     const reading = await client.readFact('machineStatus', [address], via);
     if (reading.endpointFailure === null) return { reading, via };
     // If the node rather than the endpoint may have failed, this result is used unless another endpoint works.
@@ -75,16 +79,78 @@ async function withDefaultVersion(
   return defaultVersion ? { ...observation, defaultVersion } : observation;
 }
 
+/** The last full reading. It holds only while the attempt, the boot and the stage stay the same, and the node responds. */
+export interface ObserverMemory {
+  last?: { readonly key: string; readonly at: number; readonly facts: ObservedFacts } | undefined;
+}
+
+/** Whether talosctl is still working towards a reboot, or the node is still on its way. */
+function isVerdictFarOff({ step, nodes, at }: RunState, facts: ObservedFacts): boolean {
+  const before = nodes[at]?.before;
+  if (step?.end !== null || !before || before.configuration) return false;
+  return facts.machineStatus?.stage !== 'running' || hasRebooted(before, buildObservation(facts)) === false;
+}
+
+/** Reads the rest of an observation. `known` has what was read earlier in this boot. */
+async function readFacts(
+  options: HandlerOptions,
+  { address }: RunPlanNode,
+  { before, isMember, known }: { before: StateBeforeStep | null; isMember: boolean; known: ObservedFacts | undefined },
+  via: RequestOptions & { readonly signal: AbortSignal },
+): Promise<ObservedFacts> {
+  const { client, feed, cluster } = options;
+  async function read<K extends FactName>(fact: K): Promise<FactValues[K] | undefined> {
+    const { values } = await client.readFact(fact, [address], via);
+    feed.note(fact, values);
+    return values.get(address);
+  }
+  const [version, bootId, extensions, services, kubernetes, member, configuration] = await Promise.all([
+    known?.version ?? read('version'),
+    known?.bootId ?? client.readBootId(address, via).then(({ values }) => values.get(address)),
+    known?.extensions ?? read('extensions'),
+    read('services'),
+    read('kubernetes'),
+    // etcd's calls hang until it runs.
+    isMember
+      ? observeEtcdMember(options, cluster.getState().nodes.byId[address] ?? null, known?.member === 'healthy', {
+          ...via,
+          timeoutMs: etcdTimeoutMs,
+        })
+      : null,
+    readConfigDigests(options, before, address, via.signal),
+  ]);
+  return { version, bootId, extensions, services, kubernetes, member, configuration };
+}
+
+async function completeReading(
+  run: RunState,
+  last: ObserverMemory['last'],
+  machineStatus: MachineStatus | undefined,
+  now: number,
+  read: (known: ObservedFacts | undefined) => Promise<ObservedFacts>,
+): Promise<NonNullable<ObserverMemory['last']>> {
+  const { step } = run;
+  const key = JSON.stringify([step?.command, step?.ticket, step?.end, machineStatus?.bootMarker, machineStatus?.stage]);
+  // A machine without a hardware clock may have the same marker in every boot, but no reboot is that quick.
+  const known = step && last?.key === key && now - last.at < maxInterimAgeMs ? last : undefined;
+  if (known && isVerdictFarOff(run, known.facts)) return { ...known, facts: { ...known.facts, machineStatus } };
+  return { key, at: now, facts: { ...(await read(known?.facts)), machineStatus } };
+}
+
 /**
  * Observes a node once, and stores the results as if the live view had read them. A node that no endpoint reaches is
  * reported as not responding.
  */
 export async function observeRunNode(
   options: HandlerOptions,
-  { plan, nodes, at }: RunState,
+  run: RunState,
   node: RunPlanNode,
+  memory: ObserverMemory,
   signal: AbortSignal,
 ): Promise<NodeObservation> {
+  const { plan, nodes, at } = run;
+  const { last } = memory;
+  memory.last = undefined;
   const { client, feed, cluster } = options;
   const { address } = node;
   const before = nodes[at]?.before ?? null;
@@ -102,32 +168,13 @@ export async function observeRunNode(
     if (!isMember || !isAwayForGood) return { ...silent, ...getProxyEndpoint(node, via) };
     return buildObservation({ member: await checkMemberRemoved(options, node, before, via) });
   }
-  const note = <K extends FactName>(fact: K, { values }: Reading<FactValues[K]>): FactValues[K] | undefined => {
-    feed.note(fact, values);
-    return values.get(address);
-  };
-  const read = async <K extends FactName>(fact: K): Promise<FactValues[K] | undefined> =>
-    note(fact, await client.readFact(fact, [address], via));
-  const [version, bootId, services, kubernetes, extensions, member, configuration] = await Promise.all([
-    read('version'),
-    client.readBootId(address, via).then(({ values }) => values.get(address)),
-    read('services'),
-    read('kubernetes'),
-    read('extensions'),
-    isMember ? observeEtcdMember(options, record ?? null, via) : null,
-    readConfigDigests(options, before, address, signal),
-  ]);
-  const machineStatus = note('machineStatus', first.reading);
-  const observation = buildObservation({
-    machineStatus,
-    version,
-    bootId,
-    services,
-    kubernetes,
-    extensions,
-    member,
-    configuration,
-  });
+  feed.note('machineStatus', first.reading.values);
+  const slowVia = { ...via, timeoutMs: defaultCallTimeoutMs, signal };
+  const current = await completeReading(run, last, first.reading.values.get(address), options.now(), (known) =>
+    readFacts(options, node, { before, isMember, known }, slowVia),
+  );
+  memory.last = signal.aborted ? undefined : current;
+  const observation = buildObservation(current.facts);
   return withDefaultVersion(observation, getTaskAt(plan, at), before, async () =>
     (await client.readSurvey('defaultVersion', [address], via)).values.get(address),
   );

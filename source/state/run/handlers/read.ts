@@ -1,5 +1,6 @@
 import type { PlanInput, UpgradeChoices } from '../../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../../domain/preflight/survey.ts';
+import { stretchDeadline } from '../../fully-read.ts';
 import { runWithTimeout, waitForState } from '../../pause.ts';
 import { buildPlanInput } from '../../preflight/plan-input.ts';
 import { completedSentinel, describeReadTimeout } from '../../preflight/read-live.ts';
@@ -36,22 +37,23 @@ export async function readWithRetries(
 const surveyTimeoutMs = 180_000;
 
 async function awaitSurveyRead(
-  survey: HandlerOptions['survey'],
+  { survey, cluster }: HandlerOptions,
   read: () => Promise<unknown>,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const isRead = await runWithTimeout(surveyTimeoutMs, signal, () => read().then(() => completedSentinel));
-  return isRead === null ? describeReadTimeout('what the plan needs', surveyTimeoutMs, survey.listPending()) : null;
+  const getTimeoutMs = stretchDeadline(cluster, surveyTimeoutMs);
+  const isRead = await runWithTimeout(getTimeoutMs, signal, () => read().then(() => completedSentinel));
+  return isRead === null ? describeReadTimeout('what the plan needs', getTimeoutMs(), survey.listPending()) : null;
 }
 
 /** Reads all survey data for a plan again. Returns an error message, or null on success. */
-export const rereadSurvey = ({ survey }: HandlerOptions, signal: AbortSignal): Promise<string | null> =>
-  awaitSurveyRead(survey, () => survey.readFresh(), signal);
+export const rereadSurvey = (options: HandlerOptions, signal: AbortSignal): Promise<string | null> =>
+  awaitSurveyRead(options, () => options.survey.readFresh(), signal);
 
 /** Waits until everything has been read once, however long ago. Returns an error message, or null. */
-export function waitForSurvey({ survey }: HandlerOptions, signal: AbortSignal): Promise<string | null> {
-  survey.start();
-  return awaitSurveyRead(survey, () => survey.whenComplete(), signal);
+export function waitForSurvey(options: HandlerOptions, signal: AbortSignal): Promise<string | null> {
+  options.survey.start();
+  return awaitSurveyRead(options, () => options.survey.whenComplete(), signal);
 }
 
 /** Returns true once the cluster-wide facts have been read, successfully or not. */
@@ -65,11 +67,13 @@ const kubernetesTimeoutMs = 20_000;
 
 /** A fact that does not arrive in time keeps its old value. The last check before the start reads it again. */
 export async function refreshClusterFacts(
-  { survey }: HandlerOptions,
+  { survey, cluster }: HandlerOptions,
   facts: readonly ClusterFactName[],
   signal: AbortSignal,
 ): Promise<void> {
-  await runWithTimeout(kubernetesTimeoutMs, signal, () => survey.readAgain(facts).then(() => completedSentinel));
+  await runWithTimeout(stretchDeadline(cluster, kubernetesTimeoutMs), signal, () =>
+    survey.readAgain(facts).then(() => completedSentinel),
+  );
 }
 
 /**
@@ -77,12 +81,12 @@ export async function refreshClusterFacts(
  * `isEnough` can require further data.
  */
 export async function waitForKubernetesFacts(
-  { survey, surveyStore }: HandlerOptions,
+  { survey, surveyStore, cluster }: HandlerOptions,
   signal: AbortSignal,
   isEnough: (survey: PlanSurvey) => boolean = hasClusterFacts,
 ): Promise<null> {
   survey.start();
-  await runWithTimeout(kubernetesTimeoutMs, signal, async (until) => {
+  await runWithTimeout(stretchDeadline(cluster, kubernetesTimeoutMs), signal, async (until) => {
     await waitForState(surveyStore, isEnough, until);
     return completedSentinel;
   });

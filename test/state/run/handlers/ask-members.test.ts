@@ -17,12 +17,11 @@ function ask(lab: HandlerLab, task: RunTask = { kind: 'upgrade' }) {
 }
 
 describe('the other etcd members', () => {
-  it('are asked each on its own, through itself, and let a node go while they hold the quorum', async () => {
+  it('are read in one call, through one of them, and let a node go while they hold the quorum', async () => {
     const lab = await startHandlerLab();
     expect(await ask(lab)).toEqual({ blocker: null, hasResponse: true });
     expect(lab.calls.map(({ text }) => text).sort()).toEqual([
-      'etcd status -n 192.168.1.101 -e 192.168.1.101',
-      `etcd status -n ${m1mac} -e ${m1mac}`,
+      `etcd status -n 192.168.1.101,${m1mac} -e 192.168.1.101`,
     ]);
   });
 

@@ -55,7 +55,7 @@ describe('one look', () => {
       expect(seen.bootMarker).not.toBeNull();
       const { address } = nodeNamed(state, name);
       expect(lab.calls.filter(({ text }) => text.endsWith(`-e ${address}`))).toEqual([]);
-      expect(lab.calls.every(({ timeoutMs }) => timeoutMs === 5000)).toBe(true);
+      expect(lab.calls[0]?.timeoutMs).toBe(5000);
       expect(lab.calls.find(({ text }) => text.startsWith('etcd members'))?.text).not.toContain(`-n ${address} `);
     }
   });

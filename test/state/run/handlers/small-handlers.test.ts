@@ -34,8 +34,7 @@ describe('a cordon', () => {
       { node: intel, what, outcome: 'begun' },
       { node: intel, what, outcome: 'done' },
     ]);
-    const asked = lab.calls.find(({ text }) => text.startsWith('kubeconfig'))?.text;
-    expect(asked).not.toContain(`-n ${intel} `);
+    expect(lab.calls.filter(({ text }) => text.startsWith('kubeconfig'))).toEqual([]);
   });
 
   it('is found on every node that has one, asked now', async () => {
@@ -72,6 +71,8 @@ describe('a cordon', () => {
       command[0] === 'kubeconfig'
         ? Promise.resolve(answer({ exitCode: 1, stderr: 'rpc error: code = PermissionDenied desc = no\n' }))
         : undefined;
+    await vi.advanceTimersByTimeAsync(60_000);
+    lab.survey.doubtKubeconfig();
     expect(await attempt()).toMatch(/^intel could not be uncordoned: no kubeconfig: /);
     lab.intercept = () => undefined;
     updateStore(lab.store, (cluster) => ({ ...cluster, readOnly: true }));

@@ -1,0 +1,79 @@
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { describeTooFewRead } from '../../source/domain/etcd.ts';
+import { getServerWarning } from '../../source/domain/kubeconfig/messages.ts';
+import { isUnresponsive } from '../../source/domain/node.ts';
+import { isRunComplete } from '../../source/domain/run/transitions.ts';
+import { createHomelabScenario } from '../../source/simulator/practice.ts';
+import { selectMemberLists } from '../../source/state/address-finder.ts';
+import { selectClusterVerdict } from '../../source/state/findings.ts';
+import { selectEtcd, selectNodes } from '../../source/state/selectors.ts';
+import { applyReading } from '../../source/state/updates.ts';
+import { toTerminationFailure } from '../../source/talosctl/runner.ts';
+import { runCountedUpgrade } from '../helpers/count-upgrade.ts';
+import { addresses, type FeedLabOptions, standardPoll, startLab } from '../helpers/feed-lab.ts';
+
+async function readCluster(options: FeedLabOptions = {}) {
+  vi.useFakeTimers();
+  const lab = startLab({ poll: standardPoll, ...options });
+  await vi.advanceTimersByTimeAsync(5000);
+  return lab;
+}
+
+describe('an upgrade of three nodes', () => {
+  it('makes at most 619 calls, and fetches the kubeconfig once', async () => {
+    const { state, calls, lab } = await runCountedUpgrade();
+    expect(isRunComplete(state)).toBe(true);
+    expect(calls.length).toBeLessThanOrEqual(619);
+    expect(lab.runner.calls.filter(({ text }) => text.startsWith('kubeconfig'))).toHaveLength(1);
+  });
+
+  it('completes without a pause or a lost quorum if calls slow each other down', async () => {
+    const { state, wasQuorumLost } = await runCountedUpgrade({ name: 'overloaded', node: null });
+    expect(state).toMatchObject({ phase: 'ended', reasons: [], finalProblems: [] });
+    expect(wasQuorumLost).toBe(false);
+  });
+});
+
+describe('the live view', () => {
+  afterEach(() => vi.useRealTimers());
+
+  it('reports no outage if calls suddenly slow each other down', async () => {
+    const lab = await readCluster();
+    let alarms = 0;
+    lab.store.subscribe((state) => {
+      if (selectNodes(state.nodes).some(isUnresponsive) || selectEtcd(state).quorum?.held === false) alarms++;
+    });
+    lab.runner.fault({ name: 'overloaded', node: null });
+    lab.feed.refresh();
+    await vi.advanceTimersByTimeAsync(300_000);
+    expect(alarms).toBe(0);
+    expect(selectClusterVerdict(lab.state()).health).toBe('healthy');
+  });
+
+  it('calls etcd unknown, not without quorum, if two statuses time out while the third member has a leader', async () => {
+    const errors = new Map(addresses.slice(1).map((address) => [address, toTerminationFailure('timeout', 5000)]));
+    const state = applyReading((await readCluster()).state(), 'etcdStatus', new Map(), errors, Date.now());
+    expect(describeTooFewRead(selectEtcd(state))).toBe('only 1 of 3 etcd members could be read');
+    expect(selectClusterVerdict(state).health).toBe('unknown');
+  });
+
+  it('is not healthy while Kubernetes is too slow to say how the storage is', async () => {
+    const state = (await readCluster()).state();
+    expect(selectClusterVerdict(state).health).toBe('healthy');
+    expect(selectClusterVerdict({ ...state, isKubernetesSlow: true }).health).toBe('unknown');
+  });
+
+  it('does not take a virtual IP for the address of the node that announces it', async () => {
+    const virtualAddress = '192.168.1.100';
+    const nodes = createHomelabScenario(Date.now()).nodes.map((node) => ({
+      ...node,
+      installation: { ...node.installation, virtualAddress },
+    }));
+    const state = (await readCluster({ scenario: { nodes } })).state();
+    const warn = (host: string) =>
+      getServerWarning(`https://${host}:6443`, selectNodes(state.nodes), selectMemberLists(state));
+    expect(state.nodes.byId[addresses[0]]?.announced.addresses).toContain(virtualAddress);
+    expect(warn(virtualAddress)).toBeNull();
+    expect(warn(addresses[0])).toContain('is ryzen');
+  });
+});
