@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 
 /** Identifies a process, even if another one gets its pid later. */
@@ -10,10 +10,14 @@ export interface ProcessIdentity {
   readonly startedAt: string;
   /** This looks like "laptop/1f0c2a7e", because machines that share a home folder may also share a name. */
   readonly host: string;
+  /** Identifies the table of processes that has the pid. Unlike `host`, it survives a change of the host name. */
+  readonly table?: string;
 }
 
 /** `elsewhere` means that the process is on another machine and cannot be checked. */
 export type ProcessStatus = 'alive' | 'gone' | 'elsewhere';
+
+const bootIdPath = '/proc/sys/kernel/random/boot_id';
 
 /** A zombie has exited but has not been reaped by its parent, which in a container may never happen. */
 const isZombie = (state: string): boolean => /^[ZXx]/.test(state);
@@ -22,7 +26,7 @@ const isZombie = (state: string): boolean => /^[ZXx]/.test(state);
 function readStartTimeFromProc(pid: number): string | 'gone' | null {
   let boot: string;
   try {
-    boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
+    boot = readFileSync(bootIdPath, 'utf8').trim();
   } catch {
     return null;
   }
@@ -58,11 +62,37 @@ export function readStartTimeFromPs(pid: number): string | 'gone' {
   }
 }
 
+const hashId = (id: string): string => createHash('sha256').update(id).digest('hex').slice(0, 8);
+
+/** The machine ID would not do on Linux, because containers and cloned machines share it. */
+function readProcessTableId(): string | null {
+  try {
+    if (process.platform !== 'darwin')
+      return hashId(readFileSync(bootIdPath, 'utf8') + readlinkSync('/proc/self/ns/pid'));
+    const hardware = execFileSync('/usr/sbin/ioreg', ['-rd1', '-c', 'IOPlatformExpertDevice'], {
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'ignore'],
+      timeout: 5000,
+    });
+    const id = /"IOPlatformUUID" = "([^"]+)"/.exec(hardware)?.[1];
+    return id === undefined ? null : hashId(id);
+  } catch {
+    return null;
+  }
+}
+
+let processTableId: string | null | undefined;
+
+function getProcessTableId(): string | null {
+  if (processTableId === undefined) processTableId = readProcessTableId();
+  return processTableId;
+}
+
 /** Returns the host name plus a hash of the machine ID, as many hosts are "localhost". The raw ID is never saved. */
 function getHostId(): string {
   try {
     const id = readFileSync('/etc/machine-id', 'utf8').trim();
-    return id === '' ? hostname() : `${hostname()}/${createHash('sha256').update(id).digest('hex').slice(0, 8)}`;
+    return id === '' ? hostname() : `${hostname()}/${hashId(id)}`;
   } catch {
     return hostname();
   }
@@ -73,18 +103,19 @@ const readStartTime = (pid: number): string | 'gone' => readStartTimeFromProc(pi
 /** Returns null if the process has exited or never existed. */
 export function getProcessIdentity(pid: number): ProcessIdentity | null {
   const startedAt = readStartTime(pid);
-  return startedAt === 'gone' ? null : { pid, startedAt, host: getHostId() };
+  const table = getProcessTableId();
+  return startedAt === 'gone' ? null : { pid, startedAt, host: getHostId(), ...(table !== null && { table }) };
 }
 
 export function getProcessStatus(identity: ProcessIdentity): ProcessStatus {
-  if (identity.host !== getHostId()) return 'elsewhere';
+  if (identity.host !== getHostId() && identity.table !== getProcessTableId()) return 'elsewhere';
   return readStartTime(identity.pid) === identity.startedAt ? 'alive' : 'gone';
 }
 
 /** Validates a value read from a file. Returns null if it is not a process identity. */
 export function parseProcessIdentity(value: unknown): ProcessIdentity | null {
-  const { pid, startedAt, host } = (value ?? {}) as Partial<Record<keyof ProcessIdentity, unknown>>;
+  const { pid, startedAt, host, table } = (value ?? {}) as Partial<Record<keyof ProcessIdentity, unknown>>;
   if (!Number.isSafeInteger(pid) || (pid as number) <= 1) return null;
   if (typeof startedAt !== 'string' || typeof host !== 'string') return null;
-  return { pid: pid as number, startedAt, host };
+  return { pid: pid as number, startedAt, host, ...(typeof table === 'string' && { table }) };
 }

@@ -75,7 +75,7 @@ describe('a pid that somebody else has now', () => {
     await begin();
     await killSupervisorAndTalosctl();
     const own = getProcessIdentity(process.pid);
-    writeFileSync(getStepFiles(lab.folder).child, JSON.stringify({ ...own, host: 'elsewhere' }));
+    writeFileSync(getStepFiles(lab.folder).child, JSON.stringify({ ...own, host: 'elsewhere', table: 'other' }));
     expect((await terminateStep(lab.folder)).kind).toBe('running');
   });
 });

@@ -17,7 +17,14 @@ describe('a process', () => {
     if (own === null) throw new Error('this very process is not seen');
     expect(getProcessStatus(own)).toBe('alive');
     expect(getProcessStatus({ ...own, startedAt: `${own.startedAt}1` })).toBe('gone');
-    expect(getProcessStatus({ ...own, host: 'elsewhere' })).toBe('elsewhere');
+    expect(getProcessStatus({ ...own, host: 'elsewhere', table: 'other' })).toBe('elsewhere');
+  });
+
+  it('is still recognised after the host name has changed', () => {
+    const renamed = parseProcessIdentity({ ...getProcessIdentity(process.pid), host: 'former-name' });
+    if (renamed === null) throw new Error('this very process is not seen');
+    expect(getProcessStatus(renamed)).toBe('alive');
+    expect(getProcessStatus({ ...renamed, startedAt: 'earlier' })).toBe('gone');
   });
 
   it.runIf(existsSync('/etc/machine-id'))('is not taken for one of another machine of the same name', () => {
@@ -27,7 +34,7 @@ describe('a process', () => {
     expect(name).toBe(hostname());
     expect(id).toMatch(/^[0-9a-f]{8}$/);
     const boot = '11111111-2222-3333-4444-555555555555:99';
-    expect(getProcessStatus({ ...own, startedAt: boot, host: `${name}/00000000` })).toBe('elsewhere');
+    expect(getProcessStatus({ pid: own.pid, startedAt: boot, host: `${name}/00000000` })).toBe('elsewhere');
   });
 
   it('is gone once it has ended', async () => {

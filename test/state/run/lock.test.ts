@@ -89,7 +89,7 @@ describe('the lock of a cluster', () => {
 
   it('of another machine is never taken over, and the way out is told', () => {
     lock();
-    const file = rewrite((content) => ({ ...content, host: 'desk\u001b[31m' }));
+    const file = rewrite((content) => ({ ...content, table: 'other', host: 'desk\u001b[31m' }));
     const taken = lock();
     const words = taken.kind === 'taken' ? taken.text : '';
     expect(words).toContain(`it runs on another machine: once it is gone, remove ${file}`);
