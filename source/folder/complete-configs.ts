@@ -130,7 +130,7 @@ function createUnreadableEntry({ file, fileError }: UnreadableFile): FolderConfi
 const mainDocumentId = { kind: 'v1alpha1', name: null } as const;
 
 /** Besides `machine`, the main document or a patch for it may have these keys. SOPS adds the last one. */
-const otherMainDocumentKeys = ['version', 'debug', 'persist', 'cluster', '$patch', 'sops'];
+export const otherMainDocumentKeys = ['version', 'debug', 'persist', 'cluster', '$patch', 'sops'];
 
 /** Tells Talos documents from Kubernetes ones (other API versions) and Helm values (`cluster` among unrelated keys). */
 export const isTalosDocument = ({ value }: ConfigDocument): boolean =>
@@ -150,8 +150,12 @@ function rejectInvalidMachineType(file: FileReadResult): FileReadResult {
   return { file: file.file, path: file.path, fileError, isLikely: true };
 }
 
-/** Explains why a folder has no configuration and what to do, naming an empty file if there is one. */
-export function explainNoConfigs(files: readonly FileReadResult[]): readonly [message: string, hint: string] {
+/** Explains why a folder has no configuration and what to do, naming a broken or empty file if there is one. */
+export function explainNoConfigs(
+  files: readonly FileReadResult[],
+  [broken]: readonly FolderFileError[] = findCompleteConfigs(files).fileErrors,
+): readonly [message: string, hint: string] {
+  if (broken) return [formatFolderError(broken), broken.next ?? correctFileRemedy];
   const parsed = files.filter(isParsedFile);
   const empty = parsed.find(({ file, documents }) => !/[\\/]/.test(file) && documents.length === 0);
   if (empty) return [`${empty.file} is empty`, 'Restore it, e.g. from the history of the repository.'];

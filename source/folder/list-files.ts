@@ -205,4 +205,6 @@ export interface ParsedFile extends ListedFile {
   readonly lineOf: LineFinder;
   /** If true, the file is a list of operations, and `documents` only shows which fields it sets. */
   readonly isJsonPatch: boolean;
+  /** Set if nothing in the text suggests Talos, so it was not parsed. */
+  readonly isSkipped?: true;
 }

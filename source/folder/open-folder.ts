@@ -14,7 +14,8 @@ import { findConfigFolder, findDefaultFolder } from './find-folder.ts';
 import { isToolFolder, readToolFolderConfigs } from './forms/read-form.ts';
 import { listFiles } from './list-files.ts';
 import { applyAdjacentPatches } from './loose-files/adjacent-patches.ts';
-import { findPatchFiles, readPatchFolder } from './loose-files/read-loose-files.ts';
+import { collectPatches, findPatchFiles } from './loose-files/find-patches.ts';
+import { readPatchFolder } from './loose-files/read-loose-files.ts';
 import { parsePatchFolder } from './patch-folder.ts';
 import { parsePatchTarget } from './patches.ts';
 import { createFileReader, type FileReader, isParsedFile } from './read-files.ts';
@@ -187,17 +188,18 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
   async function readFilesOf(path: string, cluster: RunningCluster, signal: AbortSignal): Promise<FolderReading> {
     const list = await listFiles(path, yamlFilePattern, signal);
     if ('problem' in list) return createFailedFolderReading(path, `the folder cannot be read: ${list.problem}`);
-    const files = await readFiles(list.files, signal);
-    const whole = findCompleteConfigs(files);
     const known = { ...cluster, answers: await (options.answers ?? emptyAnswerStore).read(path) };
-    plain = await readPatchFolder(path, files, list.fileErrors, known, signal);
+    const contents = await collectPatches(path, await readFiles(list.files, signal), known.answers, signal);
+    const whole = findCompleteConfigs(contents.files);
+    plain = await readPatchFolder(path, contents, list.fileErrors, known, signal);
     const rendered = plain && (await renderPatchFolder(plain, cluster, formOptions, signal));
     values = rendered?.values ?? null;
     const { entries, fileErrors, given } =
-      rendered ?? (await applyAdjacentPatches(path, whole, files, list.fileErrors, known, signal));
-    if (entries.length === 0 && !plain?.assignments) return createFailedFolderReading(path, ...explainNoConfigs(files));
+      rendered ?? (await applyAdjacentPatches(path, whole, contents, list.fileErrors, known, signal));
+    if (entries.length === 0 && !plain?.assignments)
+      return createFailedFolderReading(path, ...explainNoConfigs(contents.files, fileErrors));
     written = createFileLocator(path, plain, entries, cluster.nodes);
-    const notes = rendered ? [...rendered.notes, ...listStaleOutputNotes(whole)] : [];
+    const notes = [...(rendered ? [...rendered.notes, ...listStaleOutputNotes(whole)] : []), ...contents.notes];
     return {
       kind: 'read',
       path,

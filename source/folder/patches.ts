@@ -86,7 +86,7 @@ const parseJsonPointer = (pointer: string): readonly string[] =>
 function parsePatchOperations(text: string): readonly PlainObject[] | null {
   let read: unknown;
   try {
-    read = parse(text, { logLevel: 'silent' });
+    read = parse(text, { logLevel: 'silent', uniqueKeys: false });
   } catch {
     return null;
   }

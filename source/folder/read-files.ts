@@ -25,7 +25,7 @@ const mayBeTalosFile = (file: string, text: string): boolean =>
   parsePatchTarget(file) !== undefined ||
   /machine|^cluster:|["/]cluster["/]|apiVersion: *["']?v1alpha1/m.test(text);
 
-async function readConfigFile(listedFile: ListedFile, state: string): Promise<FileReadResult | null> {
+async function readConfigFile(listedFile: ListedFile, state: string, canSkip = true): Promise<FileReadResult | null> {
   const { file, path } = listedFile;
   const found = await readTextFile(path);
   if (found === null) return null;
@@ -33,8 +33,8 @@ async function readConfigFile(listedFile: ListedFile, state: string): Promise<Fi
     return { ...listedFile, fileError: { file, line: null, reason: found.problem }, isLikely: true };
   }
   const text = normalizeLineEndings(found.text);
-  if (!mayBeTalosFile(file, text))
-    return { ...listedFile, state, documents: [], lineOf: () => null, isJsonPatch: false };
+  if (canSkip && !mayBeTalosFile(file, text))
+    return { ...listedFile, state, documents: [], lineOf: () => null, isJsonPatch: false, isSkipped: true };
   const read = parseConfigDocuments(text);
   if ('documents' in read) {
     const lineOf = lazyLineFinder(text);
@@ -43,6 +43,16 @@ async function readConfigFile(listedFile: ListedFile, state: string): Promise<Fi
   const patch = readJsonPatch(text);
   if (patch) return { ...listedFile, state, ...patch, isJsonPatch: true };
   return { ...listedFile, fileError: { file, ...read }, isLikely: machineConfigPattern.test(text) };
+}
+
+const parsedBySkippedFile = new WeakMap<ParsedFile, FileReadResult>();
+
+export async function parseIfSkipped(one: FileReadResult): Promise<FileReadResult> {
+  if (!isParsedFile(one) || !one.isSkipped) return one;
+  const { file, path, state } = one;
+  const parsed = parsedBySkippedFile.get(one) ?? (await readConfigFile({ file, path }, state, false)) ?? one;
+  parsedBySkippedFile.set(one, parsed);
+  return parsed;
 }
 
 /** Reads the files, using cached results for unchanged ones. Files that no longer exist are omitted. */

@@ -2,6 +2,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writ
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { NodesByPatch } from '../../source/domain/drift/assignment.ts';
 import { type FolderOptions, openConfigFolder } from '../../source/folder/open-folder.ts';
 import type { NodeConfigReport, RunningCluster, RunningNode } from '../../source/folder/running-cluster.ts';
 import type { ProgramRunner } from '../../source/talosctl/child-process.ts';
@@ -361,6 +362,61 @@ describe('a command of the user', () => {
     );
     expect(await readWith(open({ command, run }), clusterOf(nodes.slice(0, 1)))).toMatchObject({
       fileErrors: [{ file: 'just render ryzen', reason: expect.stringContaining(reason) }],
+    });
+  });
+});
+
+describe('a file that is not recognised as a patch', () => {
+  const sysctls = '  sysctls:\n    a: "1"\n';
+  async function readBeside(file: string, text: string, answers: NodesByPatch = {}) {
+    put('base.yaml', `machine:\n${sysctls}`);
+    put(file, text);
+    const { run } = programs(() => ({ stdout: rendered('ryzen') }));
+    const reading = await open({ run, answers: { read: async () => answers, keep: async () => '' } }).read(
+      clusterOf(nodes),
+      signal,
+    );
+    if (reading.kind !== 'read') throw new Error(reading.kind);
+    return {
+      errors: reading.fileErrors.map((one) => `${one.file}:${one.line}`),
+      notes: (reading.notes ?? []).map((one) => one.file).filter((one) => one === file || one in answers),
+    };
+  }
+
+  it.each([
+    ['patches/a.yaml', `Machine:\n${sysctls}`],
+    ['a.yaml', `machien:\n${sysctls}`],
+    ['nodes/intel.yaml', sysctls],
+    ['a.patch', sysctls],
+    ['a.yaml', 'apiversion: v1alpha1\nkind: HostnameConfig\n'],
+  ])('is an error if %s has %j', async (file, text) => {
+    expect(await readBeside(file, text)).toEqual({ errors: [`${file}:1`], notes: [] });
+  });
+
+  it('is an error next to complete configurations, too', async () => {
+    put('ryzen.yaml', rendered('ryzen'));
+    expect((await readBeside('a.yaml', sysctls)).errors).toEqual(['a.yaml:1']);
+  });
+
+  it('is an error anywhere if config.json lists it, and ignored otherwise', async () => {
+    const file = 'far/away.yaml';
+    expect((await readBeside(file, 'a: 1', { [file]: 'all' })).errors).toEqual([`${file}:1`]);
+    expect(await readBeside(file, 'a: 1')).toEqual({ errors: [], notes: [] });
+  });
+
+  it('gets a note if it only lies among patches or is missing, unless it is assigned to no node', async () => {
+    const [file, text] = ['values.yaml', 'ipam: {mode: kubernetes}\nenv: []'];
+    expect(await readBeside(file, text)).toEqual({ errors: [], notes: [file] });
+    expect(await readBeside(file, text, { [file]: [], 'gone.yaml': 'all' })).toEqual({
+      errors: [],
+      notes: ['gone.yaml'],
+    });
+  });
+
+  it('is named with its line if it is the only patch', async () => {
+    put('patches/a.yaml', 'machine:\n\tsysctls: {}\n');
+    expect(await readWith(open())).toMatchObject({
+      error: { message: 'patches/a.yaml, line 2: a tab is used where YAML needs spaces' },
     });
   });
 });

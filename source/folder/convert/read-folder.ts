@@ -17,6 +17,7 @@ import { parseToolFolder, readToolFolderFiles } from '../forms/registry.ts';
 import { detectContractVersion } from '../gen-config-inputs.ts';
 import { fillBundlePlaceholders, toSecretsBundle } from '../joining-secrets.ts';
 import { listFiles, type ParsedFile } from '../list-files.ts';
+import { collectPatches } from '../loose-files/find-patches.ts';
 import { readPatchFolder, widenGuessedAssignment } from '../loose-files/read-loose-files.ts';
 import { hasEncryptedSecrets } from '../patch-folder.ts';
 import { guessPatchTarget, listPatchesForNode } from '../patches.ts';
@@ -249,7 +250,8 @@ export async function readSourceFolder(folder: string, options: SourceFolderOpti
     nodes: isOffline(options.nodes) ? [] : options.nodes,
     answers: options.answers ?? {},
   };
-  const plain = await readPatchFolder(folder, files, list.fileErrors, { ...known, isCautious: true }, signal);
+  const contents = await collectPatches(folder, files, known.answers, signal);
+  const plain = await readPatchFolder(folder, contents, list.fileErrors, { ...known, isCautious: true }, signal);
   const source = await (plain ? readPatchFolderSource(plain, options) : readFullConfigFolder(files, options));
   const isRead = ({ path, documents }: SourceFile): boolean => path !== null && documents.some(isTalosDocument);
   const encrypted = findFullyEncryptedFiles(files, source.files.some(isRead));

@@ -3,20 +3,21 @@ import type { FolderConfig, FolderFileError } from '../../domain/drift/drift-sta
 import { matchConfigsToNodes } from '../../domain/drift/match-nodes.ts';
 import { type FolderEntries, withAdjacentPatches } from '../complete-configs.ts';
 import { toFileWithProblem } from '../patch-folder.ts';
-import type { FileReadResult } from '../read-files.ts';
+import { isParsedFile } from '../read-files.ts';
 import { matchesNodeNameOrAddress } from '../running-cluster.ts';
-import { findPatchFiles, type LooseFilesOptions, resolveAssignments } from './read-loose-files.ts';
+import type { FolderContents } from './find-patches.ts';
+import { type LooseFilesOptions, resolveAssignments } from './read-loose-files.ts';
 
 /** Combines complete configurations with the patches next to them. Nodes that share a file each get their own patches. */
 export async function applyAdjacentPatches(
   folder: string,
   whole: FolderEntries,
-  files: readonly FileReadResult[],
+  contents: FolderContents,
   unlisted: readonly FolderFileError[],
   options: LooseFilesOptions,
   signal: AbortSignal,
 ): Promise<FolderEntries> {
-  const patches = findPatchFiles(files).filter((one) => !whole.entries.some(({ file }) => file === one.file));
+  const patches = contents.patches.filter((one) => !whole.entries.some(({ file }) => file === one.file));
   const known = (await resolveAssignments(folder, patches.map(toFileWithProblem), options, signal)).filter(
     (one) => !isGuessedAssignment(one),
   );
@@ -30,10 +31,20 @@ export async function applyAdjacentPatches(
     if (isShared) for (const node of own) nodeByEntry.set({ ...entry, addresses: [node.address] }, node);
     else nodeByEntry.set(entry, own.length === 1 ? own[0] : undefined);
   }
-  return withAdjacentPatches({ ...whole, entries: [...nodeByEntry.keys()] }, files, unlisted, (file, entry) => {
-    const targets = known.find((one) => one.file === file)?.nodes;
-    if (typeof targets === 'string') return targets === 'all' || targets === entry.role;
-    const node = nodeByEntry.get(entry);
-    return node && targets?.some((name) => matchesNodeNameOrAddress(node, name));
-  });
+  const files = [...new Set([...contents.files, ...patches])];
+  const broken = patches.flatMap((one) =>
+    isParsedFile(one) || options.answers[one.file]?.length === 0 ? [] : one.fileError,
+  );
+  const fileErrors = [...new Set([...whole.fileErrors, ...broken])];
+  return withAdjacentPatches(
+    { ...whole, fileErrors, entries: [...nodeByEntry.keys()] },
+    files,
+    unlisted,
+    (file, entry) => {
+      const targets = known.find((one) => one.file === file)?.nodes;
+      if (typeof targets === 'string') return targets === 'all' || targets === entry.role;
+      const node = nodeByEntry.get(entry);
+      return node && targets?.some((name) => matchesNodeNameOrAddress(node, name));
+    },
+  );
 }

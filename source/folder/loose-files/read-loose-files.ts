@@ -1,11 +1,9 @@
 import path from 'node:path';
 import { isGuessedAssignment, type NodesByPatch, type PatchAssignment } from '../../domain/drift/assignment.ts';
 import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
-import type { ConfigDocument } from '../../domain/drift/difference.ts';
 import type { FolderFileError } from '../../domain/drift/drift-state.ts';
-import { isPlainObject } from '../../domain/plain-object.ts';
 import { type PatchFolder, parseClusterValues } from '../cluster-values.ts';
-import { findCompleteConfigs, isTalosDocument } from '../complete-configs.ts';
+import { findCompleteConfigs } from '../complete-configs.ts';
 import { listFiles } from '../list-files.ts';
 import {
   buildSopsCommand,
@@ -18,32 +16,8 @@ import { mayHavePatches, type PatchFile, parsePatchTarget } from '../patches.ts'
 import { createFileReader, type FileReadResult, isParsedFile } from '../read-files.ts';
 import type { RunningCluster } from '../running-cluster.ts';
 import { assignPatches } from './assign.ts';
+import { collectPatches, type FolderContents } from './find-patches.ts';
 import { findScriptPatchCommands } from './recipes.ts';
-
-/** Matches the Talos fields under `cluster`, to tell a patch from Helm values that also have a `cluster` key. */
-const talosClusterFieldPattern =
-  /^(?:id|secret|token|ca|clusterName|controlPlane|network|apiServer|controllerManager|scheduler|proxy|discovery|etcd|coreDNS|\$patch)$|Manifest|CAs?$|Scheduling|Secret$|^(?:serviceAccount|externalCloudProvider|adminKubeconfig)$/;
-
-function isPatchDocument(document: ConfigDocument): boolean {
-  const { apiVersion, kind, machine, cluster } = document.value;
-  if (apiVersion !== undefined || kind !== undefined) return apiVersion === 'v1alpha1';
-  const isCluster = isPlainObject(cluster) && Object.keys(cluster).some((name) => talosClusterFieldPattern.test(name));
-  const isMachine =
-    isPlainObject(machine) && /^(?:controlplane|worker|init|.*[{$].*)?$/.test(String(machine.type ?? ''));
-  return isTalosDocument(document) && (isMachine || isCluster);
-}
-
-/** Recognises patches by their content. An unreadable file counts if it looks like a patch. */
-export function findPatchFiles(files: readonly FileReadResult[]): readonly FileReadResult[] {
-  const whole = findCompleteConfigs(files).entries.filter(({ problem }) => problem === undefined);
-  return files
-    .filter((one) => !whole.some(({ file }) => file === one.file) && one !== findUnreadableSecrets(files))
-    .filter((one) =>
-      isParsedFile(one)
-        ? one.documents.some(isPatchDocument)
-        : one.isLikely || parsePatchTarget(one.file) !== undefined,
-    );
-}
 
 export interface LooseFilesOptions extends Pick<RunningCluster, 'nodes' | 'readFromNodes'> {
   /**
@@ -63,12 +37,6 @@ export function widenGuessedAssignment(
   if (!isGuessedAssignment(one) || one.by.kind === 'nodes' || one.nodes === 'controlplane') return one;
   const { role } = getConfigFacts(patches.find(({ file }) => file === one.file)?.documents ?? []);
   return { ...one, nodes: role ?? 'all', by: { kind: 'nothing' } };
-}
-
-async function readNonYamlPatches(folder: string, signal: AbortSignal): Promise<readonly FileReadResult[]> {
-  const list = await listFiles(folder, /\.(?:json|patch)$/i, signal);
-  const files = 'files' in list ? await createFileReader()(list.files, signal) : [];
-  return findPatchFiles(files).filter(isParsedFile);
 }
 
 /** The nodes' configurations are only read if the folder alone leaves an assignment uncertain. */
@@ -111,7 +79,7 @@ function pickSecretsFile(folder: string, files: readonly FileReadResult[]): Patc
  */
 export async function readPatchFolder(
   folder: string,
-  files: readonly FileReadResult[],
+  { files, patches: patchFiles }: FolderContents,
   unlisted: readonly FolderFileError[],
   options: LooseFilesOptions,
   signal: AbortSignal,
@@ -119,9 +87,10 @@ export async function readPatchFolder(
   const plain = parsePatchFolder(folder, files, unlisted);
   const { entries } = findCompleteConfigs(files);
   if (!plain?.patches.length && entries.some(({ problem }) => problem === undefined)) return null;
-  const patchFiles = [...findPatchFiles(files), ...(await readNonYamlPatches(folder, signal))];
   const isStandard = patchFiles.every(({ file }) => parsePatchTarget(file) && /\.ya?ml$/i.test(file));
-  if (!patchFiles.some(isParsedFile)) return plain && (plain.patches.length > 0 || entries.length === 0) ? plain : null;
+  const wouldMissPatch = plain !== null && entries.length === 0 && !isStandard && plain.lost === null;
+  if (!patchFiles.some(isParsedFile) && !wouldMissPatch)
+    return plain && (plain.patches.length > 0 || entries.length === 0) ? plain : null;
   if (plain && isStandard && Object.keys(options.answers).length === 0) return plain;
 
   const read = patchFiles.map(toFileWithProblem);
@@ -156,7 +125,8 @@ export async function getFolderDecryptCommand(folder: string): Promise<readonly 
   const { signal } = new AbortController();
   const list = await listFiles(folder, /\.ya?ml$/i, signal);
   const files = 'files' in list ? await createFileReader()(list.files, signal) : [];
-  const plain = await readPatchFolder(folder, files, [], { nodes: [], answers: {}, isCautious: true }, signal);
+  const contents = await collectPatches(folder, files, {}, signal);
+  const plain = await readPatchFolder(folder, contents, [], { nodes: [], answers: {}, isCautious: true }, signal);
   const command = plain ? buildSopsCommand(plain) : [];
   return command.length === 0 ? null : command;
 }
