@@ -1,6 +1,7 @@
-import { type Document, isMap, isScalar, parseDocument } from 'yaml';
+import { type Document, isMap, isScalar } from 'yaml';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
+import { parseYamlDocument } from '../text/yaml.ts';
 import { parseContextNames } from './talosconfig.ts';
 
 /** These fields identify the client. The rest of a context belongs to the user. */
@@ -8,7 +9,7 @@ const credentialFields = ['ca', 'crt', 'key'] as const;
 
 /** Returns the credentials of the single context that `talosctl config new` wrote. */
 function extractCredentials(generated: string): Readonly<Record<(typeof credentialFields)[number], string>> {
-  const { contexts = {} } = (parseDocument(generated).toJS() ?? {}) as { contexts?: Record<string, object> };
+  const { contexts = {} } = (parseYamlDocument(generated).toJS() ?? {}) as { contexts?: Record<string, object> };
   const [context = {}] = Object.values(contexts) as readonly Record<string, unknown>[];
   const [ca, crt, key] = credentialFields.map((name) => context[name]);
   const isComplete = [ca, crt, key].every((value) => typeof value === 'string' && /^[\w+/=]+$/.test(value));
@@ -23,7 +24,7 @@ function extractCredentials(generated: string): Readonly<Record<(typeof credenti
  */
 export function withNewCertificate(source: string, context: string, generated: string): string {
   const credentials = extractCredentials(generated);
-  const document = parseDocument(source, { logLevel: 'silent' });
+  const document = parseYamlDocument(source);
   const edits = credentialFields.map((name) => {
     const node = document.getIn(['contexts', context, name], true);
     if (document.errors.length > 0 || !isScalar(node) || !node.range || node.anchor !== undefined) {
@@ -34,8 +35,8 @@ export function withNewCertificate(source: string, context: string, generated: s
       );
     }
     const [from, to] = node.range;
-    // The range of a block scalar includes its final line feed, which must be kept.
-    const end = source.slice(from, to).endsWith('\n') ? '\n' : '';
+    // The range of a block scalar includes its final line break, which must be kept.
+    const end = /\r?\n$|\r$/.exec(source.slice(from, to))?.[0] ?? '';
     return { from, to, text: `${credentials[name]}${end}` };
   });
   return edits
@@ -65,7 +66,7 @@ export function parseTalosconfigDocument(text: string, name = 'the file'): Docum
       `${sanitizeLine(name)} ${reason}, so it was not changed`,
       'Repair it, or set another one with --talosconfig.',
     );
-  const file = parseDocument(text, { logLevel: 'silent' });
+  const file = parseYamlDocument(text);
   if (file.errors.length > 0) throw notEditableError('is not valid YAML');
   if (file.contents === null) return file;
   const keys = isMap(file.contents) ? file.contents.items.map(({ key }) => String(key)) : null;
@@ -86,7 +87,7 @@ export function mergeTalosconfig(
   generated: string,
   { name, endpoints, nodes, keepsCurrent = false }: NewContextOptions,
 ): string {
-  const { contexts = {} } = (parseDocument(generated).toJS() ?? {}) as { contexts?: Record<string, object> };
+  const { contexts = {} } = (parseYamlDocument(generated).toJS() ?? {}) as { contexts?: Record<string, object> };
   const [context] = Object.values(contexts);
   if (!context) throw new AppError('other', 'talosctl generated a talosconfig without a context');
   const file = parseTalosconfigDocument(text ?? '');

@@ -1,6 +1,7 @@
-import { parseDocument, stringify } from 'yaml';
+import { stringify } from 'yaml';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
+import { parseYamlDocument } from '../text/yaml.ts';
 import { signClientCertificate, type TalosKeyPair } from './client-certificate.ts';
 import { mergeTalosconfig, withNewCertificate } from './edit-talosconfig.ts';
 import { getContextCa, parseClientCertificate, parseContextNames } from './talosconfig.ts';
@@ -26,7 +27,7 @@ export interface RenewedTalosconfig {
   readonly currentContext: string;
 }
 
-const getCurrentContext = (text: string): string => String(parseDocument(text).get('context') ?? '');
+const getCurrentContext = (text: string): string => String(parseYamlDocument(text).get('context') ?? '');
 
 /** Finds this cluster's context with the given name. Without a name, it prefers the current context. */
 function findExistingContext(text: string, authority: string, named: string | null): string | null {
@@ -39,7 +40,7 @@ function findExistingContext(text: string, authority: string, named: string | nu
 
 /** @throws AppError `configuration` if the roles are unknown, as a guess could turn a reader into an admin */
 function readContextRoles(text: string, context: string): readonly string[] {
-  const crt = parseDocument(text).getIn(['contexts', context, 'crt']);
+  const crt = parseYamlDocument(text).getIn(['contexts', context, 'crt']);
   const { roles } = parseClientCertificate(typeof crt === 'string' ? crt : null);
   if (roles !== null && roles.length > 0) return roles;
   throw new AppError(

@@ -1,9 +1,9 @@
 import { createHash, X509Certificate } from 'node:crypto';
-import { parseDocument } from 'yaml';
 import type { PlainObject } from '../domain/plain-object.ts';
 import { describeYamlError } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
+import { parseYamlDocument } from '../text/yaml.ts';
 import { assertValidContextName, findSimilarName, formatValueForMessage } from './names.ts';
 
 interface ClientCertificateInfo {
@@ -135,14 +135,14 @@ export function parseTalosconfigText(path: string, source: string, choice: Reque
 
 /** Returns the context's CA certificate as base64-encoded PEM, or null if it has none. */
 export function getContextCa(source: string, context: string): string | null {
-  const document = parseDocument(source, { prettyErrors: false, logLevel: 'silent' });
+  const document = parseYamlDocument(source);
   const ca = document.errors.length > 0 ? null : document.getIn(['contexts', context, 'ca']);
   return typeof ca === 'string' ? ca.trim() : null;
 }
 
 /** Returns null if the text cannot be parsed as a talosconfig. */
 export function parseContextNames(source: string): readonly string[] | null {
-  const document = parseDocument(source, { prettyErrors: false, logLevel: 'silent' });
+  const document = parseYamlDocument(source);
   if (document.errors.length > 0) return null;
   try {
     return [...parseTopLevelFields(document.toJS() ?? {}).contexts.keys()];
@@ -153,7 +153,7 @@ export function parseContextNames(source: string): readonly string[] | null {
 }
 
 function parseYaml(path: string, source: string): unknown {
-  const document = parseDocument(source, { prettyErrors: false, logLevel: 'silent' });
+  const document = parseYamlDocument(source);
   const [yamlError] = document.errors;
   if (yamlError) throw invalidTalosconfigError(path, describeYamlError(source, yamlError));
   try {

@@ -37,6 +37,8 @@ export function decodeText(bytes: Uint8Array): DecodeResult {
   return { problem: marked ? 'it is not valid UTF-16' : `line ${findInvalidUtf8Line(bytes)} is not valid UTF-8` };
 }
 
+const lineBreakPattern = /\r\n?|\n/;
+
 /** These are hints for mistakes that are invisible or come from pasting. They are matched against the faulty line. */
 const yamlErrorHints: readonly (readonly [RegExp, string])[] = [
   [/^\s*```/, 'remove the ``` lines of Markdown'],
@@ -52,9 +54,9 @@ export function describeYamlError(
   text: string,
   { code, pos }: { readonly code: string; readonly pos: readonly [number, number] },
 ): string {
-  const line = text.slice(0, pos[0]).split('\n').length;
+  const line = text.slice(0, pos[0]).split(lineBreakPattern).length;
   if (code === 'DUPLICATE_KEY') return `has a duplicate key at line ${line}`;
-  const lineText = text.split('\n', line).at(-1) ?? '';
+  const lineText = text.split(lineBreakPattern, line).at(-1) ?? '';
   const cause = yamlErrorHints.find(([pattern]) => pattern.test(lineText))?.[1];
   return `is not valid YAML at line ${line}${cause === undefined ? '' : `: ${cause}`}`;
 }

@@ -49,6 +49,16 @@ describe('readTalosconfig', () => {
     });
   });
 
+  it('reads CR line ends, and counts them in an error', () => {
+    expect(read(source.replaceAll('\n', '\r'))).toEqual(read(source));
+    expect(() => read('context: a\rcontexts:\r  a: {}\r  a: {}\r')).toThrow('duplicate key at line 4');
+  });
+
+  it('finds a duplicate among 40,000 keys', () => {
+    const keys = Array.from({ length: 40_000 }, (_, index) => `k${index}: 1\n`).join('');
+    expect(() => read(`${keys}k7: 2\n`)).toThrow('duplicate key at line 40001');
+  });
+
   it('keeps no key', () => {
     const text =
       'context: a\ncontexts:\n  a:\n    key: c2VjcmV0\n    ca: Y2E=\n    auth: {siderov1: {identity: kim}}\n';

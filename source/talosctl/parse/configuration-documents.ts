@@ -2,6 +2,7 @@ import * as YAML from 'yaml';
 import type { ConfigDocument } from '../../domain/drift/difference.ts';
 import { isPlainObject } from '../../domain/plain-object.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
+import { parseYamlDocuments } from '../../text/yaml.ts';
 
 /** This limit is in characters. Even configurations with long manifests are only a few hundred kB. */
 const maxConfigLength = 2_000_000;
@@ -68,7 +69,7 @@ export function parseConfigDocuments(text: string): ParseDocumentsResult {
     return { reason: `longer than ${maxConfigLength / 1_000_000} million characters`, line: null };
   const counter = new YAML.LineCounter();
   const documents: ConfigDocument[] = [];
-  for (const one of YAML.parseAllDocuments(text, { ...configYamlOptions, merge: true, lineCounter: counter })) {
+  for (const one of parseYamlDocuments(text, { ...configYamlOptions, merge: true, lineCounter: counter })) {
     const [error] = one.errors;
     if (error) return { reason: describeYamlError(error), line: counter.linePos(error.pos[0]).line };
     const line = counter.linePos(one.range[0]).line;
@@ -136,7 +137,7 @@ export type LineFinder = (
 
 export function createLineFinder(text: string): LineFinder {
   const counter = new YAML.LineCounter();
-  const documents = YAML.parseAllDocuments(text, { ...configYamlOptions, merge: true, lineCounter: counter });
+  const documents = parseYamlDocuments(text, { ...configYamlOptions, merge: true, lineCounter: counter });
   return (at, path) => {
     const same = [...documents].filter((one) => {
       if (!YAML.isMap(one.contents)) return false;

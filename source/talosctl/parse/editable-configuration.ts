@@ -1,6 +1,7 @@
 import * as YAML from 'yaml';
 import { isPlainObject } from '../../domain/plain-object.ts';
 import { hiddenSecretText, withoutSecrets } from '../../domain/tabs/secrets.ts';
+import { parseYamlDocuments } from '../../text/yaml.ts';
 import { type ConfigParseError, configYamlOptions, parseConfigDocuments } from './configuration-documents.ts';
 import {
   applyTextEdits,
@@ -127,7 +128,7 @@ export function toEditableConfiguration(whole: string): EditableConfiguration | 
   if ('reason' in read) return read;
   const collector = createSecretHider(text);
   try {
-    for (const document of YAML.parseAllDocuments(text, configYamlOptions)) {
+    for (const document of parseYamlDocuments(text, configYamlOptions)) {
       const redacted = withoutSecrets(document.toJS({ maxAliasCount: 100 }));
       const kind = isPlainObject(redacted) && typeof redacted.kind === 'string' ? redacted.kind : null;
       hideDocumentSecrets(

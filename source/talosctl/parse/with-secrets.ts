@@ -1,4 +1,5 @@
 import * as YAML from 'yaml';
+import { parseYamlDocuments } from '../../text/yaml.ts';
 import { type ConfigParseError, configYamlOptions, parseConfigDocuments } from './configuration-documents.ts';
 import { normalizeLineEndings } from './editable-configuration.ts';
 import {
@@ -85,7 +86,7 @@ export function restoreSecrets(edited: string, secrets: PlaceholderSecrets): Edi
   const counter = new YAML.LineCounter();
   const edits: TextEdit[] = [];
   let error: ConfigParseError | null = null;
-  for (const document of YAML.parseAllDocuments(text, { ...configYamlOptions, lineCounter: counter })) {
+  for (const document of parseYamlDocuments(text, { ...configYamlOptions, lineCounter: counter })) {
     YAML.visit(document, {
       Scalar(_, scalar, path) {
         const [start] = scalar.range ?? [0];

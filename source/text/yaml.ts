@@ -1,0 +1,30 @@
+import { type Document, isScalar, parseAllDocuments, parseDocument, visit, YAMLParseError } from 'yaml';
+
+type YamlOptions = Parameters<typeof parseDocument>[1];
+
+/** Errors quote nothing, as the text may be secret. The library's own search for duplicate keys takes quadratic time. */
+const baseOptions = { logLevel: 'silent', prettyErrors: false, uniqueKeys: false } as const;
+
+/** Go reads a lone CR as a line break. Offsets stay the same. */
+const replaceLoneCarriageReturns = (text: string): string => text.replace(/\r(?!\n)/g, '\n');
+
+function withDuplicateKeyErrors<T extends Document>(document: T): T {
+  if (document.errors.length > 0) return document;
+  visit(document, {
+    Map(_, { items }) {
+      const seen = new Set<unknown>();
+      for (const { value, range } of items.map(({ key }) => key).filter(isScalar)) {
+        const [start = 0, end = 0] = range ?? [];
+        if (seen.has(value)) document.errors.push(new YAMLParseError([start, end], 'DUPLICATE_KEY', 'duplicate key'));
+        seen.add(value);
+      }
+    },
+  });
+  return document;
+}
+
+export const parseYamlDocument = (text: string): Document.Parsed =>
+  withDuplicateKeyErrors(parseDocument(replaceLoneCarriageReturns(text), baseOptions));
+
+export const parseYamlDocuments = (text: string, options: YamlOptions): readonly Document.Parsed[] =>
+  [...parseAllDocuments(replaceLoneCarriageReturns(text), { ...options, ...baseOptions })].map(withDuplicateKeyErrors);
