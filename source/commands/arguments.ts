@@ -8,6 +8,7 @@ import { allCommands } from './all.ts';
 import { type AnyCommand, type HelpPage, type OptionValues, withSubcommands } from './command.ts';
 import {
   findFirstPositionalIndex,
+  hasOption,
   normalizeArgv,
   parseOptions,
   parsePartialCommandLine,
@@ -110,6 +111,8 @@ function expandAliases(argv: readonly string[]): readonly string[] {
   const at = findFirstPositionalIndex(argv);
   if (at === null) return argv;
   const typed = argv[at] ?? '';
+  // With nodes, `version` asks for their versions, as in talosctl.
+  if (typed === 'version' && hasOption(argv, 'nodes')) return argv.with(at, 'nodes');
   const expansion = commandNames.includes(typed) ? null : expandAlias(typed);
   if (expansion === null) return argv;
   // The alias's options go first, so that they precede any `--` and the user's own `--demo=NAME` overrides them.

@@ -166,6 +166,9 @@ export function parsePartialCommandLine(argv: readonly string[]): PartialCommand
   return { option, values: others, args: positionals };
 }
 
+export const hasOption = (argv: readonly string[], name: string): boolean =>
+  Object.hasOwn(parseArgs({ args: [...argv], options: allOptions, strict: false }).values, name);
+
 /** Returns null if there is no positional argument. `argv` must have passed through `normalizeArgv`. */
 export function findFirstPositionalIndex(argv: readonly string[]): number | null {
   const { tokens } = parseArgs({ args: [...argv], options: allOptions, strict: false, tokens: true });

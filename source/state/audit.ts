@@ -109,7 +109,7 @@ function tryParseJson(line: string): unknown {
 function readFileTail(file: string): string {
   let descriptor: number;
   try {
-    descriptor = openSync(file, constants.O_RDONLY | constants.O_NOFOLLOW);
+    descriptor = openSync(file, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   } catch {
     return '';
   }
@@ -118,6 +118,8 @@ function readFileTail(file: string): string {
     const bytes = Buffer.alloc(Math.min(size, maxTailBytes));
     readSync(descriptor, bytes, 0, bytes.length, size - bytes.length);
     return bytes.toString();
+  } catch {
+    return '';
   } finally {
     closeSync(descriptor);
   }

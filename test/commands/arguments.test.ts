@@ -23,6 +23,13 @@ describe('the command line', () => {
     expect(flags.endpoints).toEqual(['e', 'f']);
   });
 
+  it('lists the versions of the nodes if the word version comes with --nodes', () => {
+    for (const line of ['--nodes a version', 'version -n a'])
+      expect(readArguments(line.split(' '))).toEqual(readArguments(['nodes', '-n', 'a']));
+    for (const line of ['version', '--version', '--version -n a', 'version -e a'])
+      expect(readArguments(line.split(' ')).infoRequest).toBe('version');
+  });
+
   it('takes --json for one snapshot', () => {
     expect(programOf('--json')).toMatchObject({ once: true, json: true });
     expect(programOf('--once')).toMatchObject({ once: true, json: false });

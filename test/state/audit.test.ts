@@ -43,6 +43,11 @@ describe('the audit log', () => {
     expect(changes('other')).toEqual([]);
   });
 
+  it('is empty if a directory has its name', () => {
+    mkdirSync(path.join(file(), 'inner'), { recursive: true });
+    expect(changes()).toEqual([]);
+  });
+
   it('tells what was begun, and how it ended if that is known', () => {
     const { note } = openAuditLog(path.join(folder, 'state'), now);
     for (const outcome of ['begun', 'exit code 1', 'begun', 'exit code 0', 'begun']) note({ ...entry, outcome });

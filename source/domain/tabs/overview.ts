@@ -1,5 +1,4 @@
-import { formatTimeSince } from '../age.ts';
-import { formatClockOffset } from '../duration.ts';
+import { dayMs, formatClockOffset, formatDuration, minuteMs } from '../duration.ts';
 
 /** Holds the firmware's description of the machine, from `get systeminformation`. Missing values are null. */
 export interface SystemInformation {
@@ -58,10 +57,13 @@ export const isClockSkewed = ({ aheadMs }: ClockOffset): boolean => Math.abs(ahe
 /** From this clock offset up, the network delay is too small to be worth mentioning. */
 const largeClockOffsetMs = 120_000;
 
+const formatLargeOffset = (ms: number): string =>
+  ms < 2 * dayMs ? formatDuration(Math.round(ms / minuteMs) * minuteMs) : `${Math.round(ms / dayMs)} d`;
+
 export function describeClockOffset({ server, aheadMs }: ClockOffset): string {
   const offsetMs = Math.abs(aheadMs);
   const side = aheadMs > 0 ? 'ahead of' : 'behind';
-  if (offsetMs >= largeClockOffsetMs) return `${formatTimeSince(0, offsetMs)} ${side} ${server}`;
+  if (offsetMs >= largeClockOffsetMs) return `${formatLargeOffset(offsetMs)} ${side} ${server}`;
   if (offsetMs < 1) return `less than 1 ms off ${server}`;
   return `${formatClockOffset(offsetMs)} ${side} ${server}, including network delay`;
 }

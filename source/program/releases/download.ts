@@ -59,11 +59,16 @@ function resolveRedirect(from: URL, location: string): URL {
   throw new DownloadError('it redirects to an address that is not HTTPS');
 }
 
+const unknownAuthorityPattern = /SELF_SIGNED_CERT|^UNABLE_TO_(?:GET_ISSUER_CERT|VERIFY_LEAF_SIGNATURE)/;
+
 /** The result never quotes the server, so it needs no sanitising. */
 function describeDownloadError(error: unknown): string {
   if (error instanceof DownloadError || error instanceof AppError) return error.message;
   const { code } = error as { readonly code?: unknown };
-  return typeof code === 'string' && /^\w{1,60}$/.test(code) ? code : 'connection failed';
+  if (typeof code !== 'string' || !/^\w{1,60}$/.test(code)) return 'connection failed';
+  return unknownAuthorityPattern.test(code)
+    ? `${code}: to trust a private CA, set NODE_EXTRA_CA_CERTS=FILE or NODE_USE_SYSTEM_CA=1`
+    : code;
 }
 
 /**
@@ -76,6 +81,8 @@ export function createDownloader(environment: NodeJS.ProcessEnv, timeoutMs = 10_
     const { statusCode = 0, headers } = response;
     if (statusCode === 200 || statusCode === 201) return readResponseBody(response);
     response.destroy();
+    if (statusCode === 401)
+      throw new DownloadError('HTTP status 401: it requires a login, which talos-tui does not support');
     if (redirects === 0 || !redirectCodes.includes(statusCode) || headers.location === undefined)
       throw new DownloadError(`HTTP status ${statusCode}`);
     return follow(resolveRedirect(url, headers.location), redirects - 1, signal);

@@ -90,7 +90,7 @@ const firstPassRequests: readonly DoctorPartRequest[] = [
 ];
 
 /** talosctl reads a file from one node at a time, so in a large cluster only unhealthy nodes are read. */
-const listDefaultVersionRequests = (
+const listDefaultEntryRequests = (
   diagnosedNodes: readonly DiagnosedNode[],
   unhealthy: ReadonlySet<string>,
 ): readonly DoctorPartRequest[] =>
@@ -98,7 +98,7 @@ const listDefaultVersionRequests = (
     .filter(({ getDetail }) => getLastValue(getDetail('bootedEntry')))
     .filter(({ node }) => diagnosedNodes.length <= maxSmallClusterSize || unhealthy.has(node.address))
     .slice(0, maxSmallClusterSize)
-    .map(({ node }): DoctorPartRequest => ['defaultVersion', only([node.address])]);
+    .map(({ node }): DoctorPartRequest => ['defaultEntry', only([node.address])]);
 
 /** The second pass sends these requests only to nodes that have a problem. */
 const unhealthyNodeRequests: readonly DoctorPartRequest[] = [
@@ -133,7 +133,7 @@ export const planSecondPass = (
   ['serviceLog', only(findEndpointOutliers(diagnosedNodes)), 'controller-runtime'],
   // This makes a machine query its time server, so it only runs on nodes that report an unsynchronised clock.
   ['timeCheck', (_, { read }) => getLastValue(getPartReading(read, 'timeStatus').loaded)?.synced === false],
-  ...listDefaultVersionRequests(diagnosedNodes, unhealthy),
+  ...listDefaultEntryRequests(diagnosedNodes, unhealthy),
 ];
 
 export const toLogRequest = ({ part, name, addresses }: LogToRead): DoctorPartRequest => [part, only(addresses), name];

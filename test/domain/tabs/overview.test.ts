@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isClockSkewed } from '../../../source/domain/tabs/overview.ts';
+import { describeClockOffset, isClockSkewed } from '../../../source/domain/tabs/overview.ts';
 
 it.each([
   [0, false],
@@ -9,4 +9,13 @@ it.each([
   [-86_400_000, true],
 ])('a clock that is %i ms ahead is off: %s', (aheadMs, isOff) => {
   expect(isClockSkewed({ server: 'time.cloudflare.com', aheadMs })).toBe(isOff);
+});
+
+it.each([
+  [299_980, '5 min ahead of'],
+  [3_540_000, '59 min ahead of'],
+  [-19_800_000, '5 h 30 min behind'],
+  [-400 * 86_400_000, '400 d behind'],
+])('describes a clock offset of %i ms as %s', (aheadMs, text) => {
+  expect(describeClockOffset({ server: 'ntp', aheadMs })).toBe(`${text} ntp`);
 });

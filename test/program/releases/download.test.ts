@@ -1,4 +1,8 @@
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { createServer } from 'node:tls';
 import { expect, it } from 'vitest';
 import { createDownloader } from '../../../source/program/releases/download.ts';
 import { type Reply, serveReleases } from '../../helpers/release-server.ts';
@@ -13,6 +17,11 @@ it.each<[string, Reply, string]>([
   ['far too much', ' '.repeat(1_100_000), 'the response is too long'],
   ['redirects in a circle', redirect('/file'), 'HTTP status 302'],
   ['a redirect to a file', redirect('file:///nothing'), notHttps],
+  [
+    'a login',
+    (response) => response.writeHead(401).end(),
+    'HTTP status 401: it requires a login, which talos-tui does not support',
+  ],
   ['a closed connection', (response) => response.destroy(), 'ECONNRESET'],
 ])('names the problem: %s', async (_, reply, problem) => {
   const { url } = await serveReleases({ '/file': reply });
@@ -65,4 +74,13 @@ it('gives up on a proxy that does not respond', async () => {
   const { environment } = await openProxy((socket) => socket.resume().on('end', () => socket.destroy()));
   const answer = await createDownloader(environment, 100)('https://releases.invalid/file', 0);
   expect(answer).toEqual({ problem: 'timed out after 0.1 s' });
+});
+
+it('says how to trust a private CA', async () => {
+  const [key, cert] = ['key', 'crt'].map((ending) => readFileSync(`test/fixtures/tls/server.${ending}`));
+  const server = createServer({ key, cert }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const result = await createDownloader({})(`https://127.0.0.1:${(server.address() as AddressInfo).port}/`, 0);
+  server.close();
+  expect(result).toEqual({ problem: expect.stringContaining('set NODE_EXTRA_CA_CERTS') });
 });
