@@ -1,12 +1,13 @@
 import { toCanonicalHost } from './address.ts';
 import { minuteMs } from './duration.ts';
+import { findSchematicId, parseImage } from './image-reference.ts';
 import { getNodeIdentity } from './machine.ts';
 import type { NodeRecord } from './node.ts';
 
 /** Describes what a command or a Kubernetes request does. */
 export type AuditedOperation =
   /** `version` is the image's tag, or null if the tag is not a version. */
-  | { readonly kind: 'upgrade'; readonly version: string | null }
+  | { readonly kind: 'upgrade'; readonly version: string | null; readonly schematic?: string }
   /** With `keepsConfiguration`, the machine rejoins without needing a new configuration. */
   | { readonly kind: 'reset'; readonly wipesEtcd: boolean; readonly keepsConfiguration: boolean }
   /** `mode` is talosctl's, e.g. "try". A trial reverts after `trialMs`. For `summary`, see `AuditLine`. */
@@ -112,6 +113,13 @@ function parseConfigure(args: readonly string[], { summary }: AuditLine): Audite
 
 const readOnlyCommands = ['support', 'kubeconfig', 'config', 'image pull'];
 
+function toUpgradeOperation([image = '']: readonly string[]): AuditedOperation {
+  const version = /:(v\d+\.\d+\.\d+[\w.-]*)/.exec(image)?.[1] ?? null;
+  const reference = parseImage(image);
+  const schematic = reference && findSchematicId(reference);
+  return { kind: 'upgrade', version, ...(schematic && { schematic }) };
+}
+
 function parseOperation(args: readonly string[], line: AuditLine): AuditedOperation {
   const { member = null, hosts = [] } = line;
   const [command, verb = '', serviceVerb = ''] = args;
@@ -119,10 +127,8 @@ function parseOperation(args: readonly string[], line: AuditLine): AuditedOperat
   const isRead = readOnlyCommands.includes(command ?? '') || readOnlyCommands.includes(`${command} ${verb}`);
   if (isRead || isFlagSet(args, '--dry-run')) return { kind: 'read' };
   switch (command) {
-    case 'upgrade': {
-      const [image = ''] = getFlagValues(args, '--image');
-      return { kind: 'upgrade', version: /:(v\d+\.\d+\.\d+[\w.-]*)/.exec(image)?.[1] ?? null };
-    }
+    case 'upgrade':
+      return toUpgradeOperation(getFlagValues(args, '--image'));
     case 'reboot':
     case 'shutdown':
     case 'rollback':

@@ -1,3 +1,4 @@
+import { getBootEntryVersion } from './boot-entries.ts';
 import { hourMs } from './duration.ts';
 import type { PastChange } from './history.ts';
 import { compareVersions } from './versions.ts';
@@ -13,7 +14,12 @@ export interface BootRecord {
   readonly version: string | null;
 }
 
-/** An upgrade whose version has not been seen running. */
+interface CurrentBoot extends BootRecord {
+  /** Null for an image without a schematic, and undefined if it is unknown. */
+  readonly schematic?: string | null | undefined;
+}
+
+/** An upgrade whose image has not been seen running. */
 export interface UnbootedUpgrade {
   readonly version: string;
   readonly at: number;
@@ -53,8 +59,14 @@ function replayChange(state: ReplayState, change: PastChange): ReplayState {
   return isWiped ? initialReplayState : state;
 }
 
-function replayBoot({ running, other, upgrade }: ReplayState, { at, version }: BootRecord): ReplayState {
-  const unbooted = upgrade && upgrade.version !== version ? { ...upgrade, boots: [...upgrade.boots, at] } : null;
+/** `missedAt` is the time of an upgrade whose version proves nothing, because another image of that version runs. */
+function replayBoot(
+  { running, other, upgrade }: ReplayState,
+  { at, version }: BootRecord,
+  missedAt: number | null,
+): ReplayState {
+  const isUnbooted = upgrade !== null && (upgrade.version !== version || upgrade.at === missedAt);
+  const unbooted = isUnbooted ? { ...upgrade, boots: [...upgrade.boots, at] } : null;
   if (version === null || version === running) return { running, other, upgrade: unbooted };
   // If neither recorded version runs, somebody else upgraded the machine from an unknown version.
   const isExplained = other === null || other === version;
@@ -62,16 +74,26 @@ function replayBoot({ running, other, upgrade }: ReplayState, { at, version }: B
   return { running: version, other: left, upgrade: unbooted };
 }
 
+function findMissedUpgradeTime(changes: readonly PastChange[], { version, schematic }: CurrentBoot): number | null {
+  const last = changes.findLast(({ kind }) => kind === 'upgrade');
+  if (last?.kind !== 'upgrade' || last.schematic === undefined || schematic === undefined) return null;
+  return last.version === version && last.schematic !== schematic ? last.at : null;
+}
+
 /** Replays one machine's changes and its boots from the timeline, up to the `current` boot. */
 export function inferInstallations(
   changes: readonly PastChange[],
   boots: readonly BootRecord[],
-  current: BootRecord,
+  current: CurrentBoot,
 ): DiskInstallations {
+  const missedAt = findMissedUpgradeTime(changes, current);
   const earlier = boots.filter(({ at }) => at < current.at - sameBootToleranceMs);
   const { other, upgrade } = [...changes, ...earlier, current]
     .toSorted((a, b) => a.at - b.at)
-    .reduce((state, one) => ('kind' in one ? replayChange(state, one) : replayBoot(state, one)), initialReplayState);
+    .reduce(
+      (state, one) => ('kind' in one ? replayChange(state, one) : replayBoot(state, one, missedAt)),
+      initialReplayState,
+    );
   return { other, upgrade };
 }
 
@@ -81,7 +103,7 @@ export interface NextBootVersion {
   /**
    * - `did not boot`: the version is the default, but the machine came back without it.
    * - `installed`: it awaits its first boot.
-   * - `either`: it is the default, and no record shows why.
+   * - `either`: it is the default, and no record shows why. It may even be gone, as the default survives flashing the disk.
    * - `default unknown`: it did not boot, and the default cannot be read.
    */
   readonly state: 'did not boot' | 'installed' | 'either' | 'default unknown';
@@ -92,7 +114,7 @@ function isFirstBootAfter({ at, hasFailed, boots: [first, second] }: UnbootedUpg
   return first !== undefined && second === undefined && first - at < (hasFailed ? hourMs : 24 * hourMs);
 }
 
-/** `defaultVersion` is the version of the boot loader's default entry, or null if it is unknown. */
+/** `defaultVersion` comes from `identifyDefaultEntry`, and is null if it is unknown. */
 export function predictNextBoot(
   running: string,
   defaultVersion: string | null,
@@ -103,6 +125,6 @@ export function predictNextBoot(
     return isUnresolved ? { version: upgrade.version, state: 'default unknown' } : null;
   }
   if (defaultVersion === running) return null;
-  if (upgrade?.version !== defaultVersion) return { version: defaultVersion, state: 'either' };
+  if (upgrade?.version !== getBootEntryVersion(defaultVersion)) return { version: defaultVersion, state: 'either' };
   return { version: defaultVersion, state: upgrade.boots.length > 0 ? 'did not boot' : 'installed' };
 }

@@ -181,7 +181,7 @@ function getExtraSecurityFields(state: NodeState): Readonly<Record<string, strin
 function buildSecurityState(state: NodeState): SimulatedResource {
   const { secureBoot, bootedWithUki } = state.installed;
   const spec = {
-    ...(bootedWithUki === null ? {} : { bootedWithUKI: bootedWithUki }),
+    ...(bootedWithUki ? { bootedWithUKI: true } : {}),
     moduleSignatureEnforced: true,
     secureBoot,
     ...getExtraSecurityFields(state),

@@ -1,9 +1,10 @@
+import { identifyDefaultEntry } from '../domain/boot-entries.ts';
 import { inferPendingKind } from '../domain/drift/node-drift.ts';
 import type { Loaded } from '../domain/loaded.ts';
 import type { MachineConfigSummary, NodeSurvey, NodeSurveyKey } from '../domain/preflight/survey.ts';
 import { AppError } from '../text/errors.ts';
 import { splitResponseByNode } from './attribute-response.ts';
-import { defaultBootEfiVarPath, parseDefaultBootVersion, readBootedEntry } from './parse/boot-entries.ts';
+import { defaultBootEfiVarPath, parseDefaultBootEntry, readBootedEntry } from './parse/boot-entries.ts';
 import { type PrintedConfiguration, parseMachineConfigurations } from './parse/machine-configuration.ts';
 import * as resources from './parse/upgrade-resources.ts';
 import { readClusterId } from './parse/upgrade-resources.ts';
@@ -93,9 +94,9 @@ const surveyReaders: { readonly [K in NodeSurveyKey]: Reader<SurveyValues[K]> } 
 };
 
 /** This reads one node at a time and needs the admin role. */
-export const defaultVersionReader = proxiedReader(
+export const defaultEntryReader = proxiedReader(
   ['read', defaultBootEfiVarPath],
-  createTextParser(parseDefaultBootVersion),
+  createTextParser(parseDefaultBootEntry),
 );
 
 /** These values apply if Talos is too old to have the resource. Facts not listed here remain unknown. */
@@ -183,13 +184,16 @@ export function createSurveyClient({ runner, read, readIndividually, refusal }: 
     const booted = await readSurvey('defaultVersion', requested, via);
     const withEntry = [...booted.values].flatMap(([node, entry]) => (entry === null ? [] : [node]));
     if (withEntry.length === 0) return booted;
-    const defaults = await readIndividually(withEntry, (node) => read(defaultVersionReader, [node], via));
+    const defaults = await readIndividually(withEntry, (node) => read(defaultEntryReader, [node], via));
     // Other errors just give null, because a node installed from a disk image has no default and only admins may read
     // it.
     const isLost = (node: string): boolean => defaults.errors.get(node)?.connection === true;
-    const values = [...booted.values.keys()]
-      .filter((node) => !isLost(node))
-      .map((node) => [node, defaults.values.get(node) ?? null] as const);
+    const values = [...booted.values]
+      .filter(([node]) => !isLost(node))
+      .map(([node, bootedEntry]) => {
+        const entry = defaults.values.get(node);
+        return [node, entry === undefined ? null : identifyDefaultEntry(entry, bootedEntry)] as const;
+      });
     const errors = [...booted.errors, ...[...defaults.errors].filter(([node]) => isLost(node))];
     return { ...mergeReadings(booted, defaults), values: new Map(values), errors: new Map(errors) };
   }

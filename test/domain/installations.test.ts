@@ -3,6 +3,7 @@ import type { PastChange } from '../../source/domain/history.ts';
 import { inferInstallations, predictNextBoot } from '../../source/domain/installations.ts';
 import { buildPowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { PowerTask } from '../../source/domain/power/types.ts';
+import { checkNextBoot } from '../../source/domain/preflight/next-boot.ts';
 import type { PlanInput } from '../../source/domain/preflight/plan.ts';
 import type { Finding } from '../../source/domain/preflight/survey.ts';
 import { getBootTime } from '../../source/domain/transitions.ts';
@@ -10,7 +11,7 @@ import { buildUpgradePlan } from '../../source/domain/upgrade/make-plan.ts';
 import { selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
 import { addresses, doctorInput } from '../helpers/doctor.ts';
 import { failed, pastChange, succeeded } from '../helpers/history.ts';
-import { homelabNode, ok } from '../helpers/nodes.ts';
+import { homelabNode, ok, schematic } from '../helpers/nodes.ts';
 import { makeInput, readSurvey } from '../helpers/plans.ts';
 
 const address = addresses.intel;
@@ -19,6 +20,8 @@ const [older, running, newer] = ['v1.13.0', 'v1.13.1', 'v1.13.3'];
 const at = (minutes: number): number => (getBootTime(homelabNode('intel')) ?? 0) + minutes * 60_000;
 const upgrade = (minutes: number, version: string, end = succeeded) =>
   pastChange(at(minutes), address, `upgrade --image factory.talos.dev/metal-installer/b8e8:${version}`, end);
+const editImage = (minutes: number, id = 'ab'.repeat(32)) =>
+  pastChange(at(minutes), address, `upgrade --image factory.talos.dev/metal-installer/${id}:${running}`, succeeded);
 const rollback = (minutes: number) => pastChange(at(minutes), address, 'rollback', succeeded);
 const boot = (minutes: number, version: string) => ({ at: at(minutes), version });
 const known = (changes: readonly PastChange[], ...boots: readonly ReturnType<typeof boot>[]) =>
@@ -73,6 +76,18 @@ describe('a plan', () => {
     );
   });
 
+  it('blocks an upgrade after another image of the running version did not boot', () => {
+    const entry = 'Talos-v1.13.1~1.efi';
+    expect(said(buildUpgradePlan(inputWith(entry, editImage(-5))))).toContain(
+      `blocked: ${entry} did not boot on intel, but is still the default: an upgrade deletes the current image, which runs, and keeps ${entry}`,
+    );
+  });
+
+  it('needs no rollback before an installer that keeps the chosen entry', () => {
+    const statusFor = (to: string) => checkNextBoot(broken, homelabNode('intel'), 'intel', to)[0]?.status;
+    expect(['v1.14.0-rc.1', 'v1.14.0'].map(statusFor)).toEqual(['blocked', 'warning']);
+  });
+
   it('allows the rollback that repairs it', () => {
     const plan = planOf({ kind: 'rollback' }, broken);
     expect(said(plan).join()).not.toMatch(/blocked|unknown which|forward/);
@@ -99,14 +114,27 @@ describe('a plan', () => {
 });
 
 describe('the doctor', () => {
-  function found(defaultVersion: string, ...changes: readonly PastChange[]) {
-    const { cluster, viewState } = doctorInput({ read: { intel: { defaultVersion } }, changes });
+  function found(entry: string, ...changes: readonly PastChange[]) {
+    const intel = { bootedEntry: `talos-${running}.efi`, defaultEntry: `Talos-${entry}.efi` };
+    const { cluster, viewState } = doctorInput({ read: { intel }, changes });
     return selectDiagnosis(cluster, viewState).groups.map(({ cause }) => `${cause.severity} ${cause.name}`);
   }
 
   it('names a default that did not boot, and does not advise another upgrade', () => {
     expect(found(newer, upgrade(-5, newer))).toEqual(['bad boot-default']);
     expect(found(newer)).toEqual(['warning boot-default']);
+  });
+
+  it('tells two images of one version apart', () => {
+    expect(found(`${running}~1`, editImage(-5))).toEqual(['bad boot-default']);
+    expect(found(`${running}~1`, editImage(-5, schematic))).toEqual(['warning boot-default']);
+    expect(found(`${running}~1`, editImage(5))).toEqual([]);
+    expect(found(running, editImage(-5))).toEqual([]);
+  });
+
+  it('takes an older default for a leftover of flashing, unless our downgrade explains it', () => {
+    expect(found(older)).toEqual([]);
+    expect(found(older, upgrade(-5, older))).toEqual(['bad boot-default']);
   });
 
   it('finds nothing if the default runs, or waits for its first boot', () => {

@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
+import { getBootEntryVersion } from '../../source/domain/boot-entries.ts';
 import type { RecordedAction } from '../../source/simulator/actions.ts';
 import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { createTalosClient } from '../../source/talosctl/client.ts';
-import { defaultBootEfiVarPath, parseDefaultBootVersion } from '../../source/talosctl/parse/boot-entries.ts';
+import { defaultBootEfiVarPath, parseDefaultBootEntry } from '../../source/talosctl/parse/boot-entries.ts';
 import { answer, expectCalls } from '../helpers/fake-runner.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 import { documents, simulate, start } from '../helpers/simulate.ts';
@@ -22,7 +23,7 @@ async function entriesAfter(commands: readonly string[], given: readonly Recorde
     lab = { scenario, actions, now: now + 120_000 };
     const booted = await simulate(`get bootedentry -o json -n ${node}`, lab);
     const variable = await simulate(`read ${defaultBootEfiVarPath} -n ${node}`, lab);
-    seen.push(`${specOf(booted.stdout)?.bootedEntry} ${parseDefaultBootVersion(variable.stdout)}`);
+    seen.push(`${specOf(booted.stdout)?.bootedEntry} ${getBootEntryVersion(parseDefaultBootEntry(variable.stdout))}`);
   }
   return seen;
 }
@@ -61,6 +62,8 @@ it('the default is read after the recorded entry, and is unknown to a role that 
     [answer({ stdout: variableOf('Talos-v1.13.5.efi') }), 'v1.13.5'],
     [answer({ stdout: variableOf('Talos-v1.14.0-rc.1~2.efi') }), 'v1.14.0-rc.1'],
     [answer({ stdout: variableOf('windows.conf') }), null],
+    [answer({ stdout: variableOf('Talos-v1.13.4.efi') }), 'v1.13.4'],
+    [answer({ stdout: variableOf('Talos-v1.13.4~1.efi') }), 'Talos-v1.13.4~1.efi'],
     [denied, null],
   ] as const;
   for (const [given, version] of answers) {

@@ -26,6 +26,9 @@ const createManufacturerMatcher =
   ({ system }: BareMachine): boolean =>
     system !== null && maker.test(`${system.manufacturer ?? ''} ${system.product ?? ''}`);
 
+/** The agent is never proposed: the boot waits for its port, and a machine in maintenance mode does not report that. */
+export const canUseQemuGuestAgent = createManufacturerMatcher(/\bQEMU\b|\bKVM\b|\bUTM\b|Proxmox/i);
+
 /** These extensions come from siderolabs/extensions. Microcode and graphics exist for amd64 only. */
 const extensionRules: readonly ExtensionRule[] = [
   {
@@ -51,12 +54,6 @@ const extensionRules: readonly ExtensionRule[] = [
     reason: 'Intel processor',
     architecture: 'amd64',
     isFor: createProcessorMatcher(/Intel/i),
-  },
-  {
-    extension: 'siderolabs/qemu-guest-agent',
-    reason: 'virtual machine',
-    architecture: null,
-    isFor: createManufacturerMatcher(/\bQEMU\b|\bKVM\b|Apple Virtual|\bUTM\b|Proxmox/i),
   },
   {
     extension: 'siderolabs/realtek-firmware',

@@ -1,10 +1,11 @@
 import { kubectlLine } from '../command-line.ts';
-import { minuteMs } from '../duration.ts';
+import { minuteMs, secondMs } from '../duration.ts';
 import { hasServiceFailed, listSymptoms } from '../health.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
 import type { Findings, NodeFinding } from './finding.ts';
+import { quoteKernelErrorsBefore } from './kernel.ts';
 import { getMessageSignature } from './recurring.ts';
 import { findCurrentStreak, formatTalosMessage, type TalosMessage } from './talos-log.ts';
 
@@ -58,7 +59,28 @@ const isWaitingForNetwork = ({ facts }: NodeRecord): boolean =>
 /** An error longer than this is left out of the headline, and only quoted as evidence. */
 const maxHeadlineErrorLength = 100;
 
-function buildControllerFinding(last: TalosMessage, since: number, verb: string, node: NodeRecord): NodeFinding {
+/** Talos gets only an error number if a module does not load. The driver gives its reason in the kernel log. */
+function explainControllerError(last: TalosMessage, diagnosed: DiagnosedNode): Pick<NodeFinding, 'evidence' | 'next'> {
+  const reasons =
+    last.controller === 'runtime.KernelModuleSpecController'
+      ? quoteKernelErrorsBefore(last.at + secondMs, diagnosed)
+      : [];
+  return {
+    evidence: [{ label: 'Talos log', text: formatTalosMessage(last) }, ...reasons],
+    next:
+      reasons.length > 0
+        ? "Check the kernel's reason. If the driver does not support the device, use an image with one that does, or remove the module from the machine config."
+        : 'Fix what the error names, usually in the machine config. Talos then retries automatically.',
+  };
+}
+
+function buildControllerFinding(
+  last: TalosMessage,
+  since: number,
+  verb: string,
+  diagnosed: DiagnosedNode,
+): NodeFinding {
+  const { node } = diagnosed;
   const quote = formatTalosMessage(last);
   const isShort = quote.length <= maxHeadlineErrorLength;
   // Without its link, address or route, a machine reaches neither its name servers nor its time servers.
@@ -72,8 +94,7 @@ function buildControllerFinding(last: TalosMessage, since: number, verb: string,
     // If a controller that prepares Kubernetes crashes, the node is left with old settings and certificates.
     severity: explains && last.text === 'controller failed' ? 'warning' : 'notice',
     text: `${last.controller} ${verb}${isShort ? `: ${quote}` : verb === 'reports' ? ' an error' : ''}`,
-    evidence: [{ label: 'Talos log', text: quote }],
-    next: 'Fix what the error names, usually in the machine config. Talos then retries automatically.',
+    ...explainControllerError(last, diagnosed),
     ...(!explains && { isAlone: true }),
     opens: controllerLogLink,
     evidenceLogs: [],
@@ -90,13 +111,13 @@ function findFailingControllers(messages: readonly TalosMessage[], diagnosed: Di
     const streak = findCurrentStreak(logErrors, now, minRepeatedFailures, minDurationMs);
     if (streak) {
       const shouldReport = !isToleratedError(streak.last) || (isNodeWaiting(node) && !hasJustBooted(diagnosed));
-      return shouldReport && buildControllerFinding(streak.last, streak.since, 'keeps failing', node);
+      return shouldReport && buildControllerFinding(streak.last, streak.since, 'keeps failing', diagnosed);
     }
     // Some controllers log once what they are missing, and then wait silently.
     const last = all.findLast(({ level }) => level !== 1);
     const waits = last && logErrors.includes(last) && last.text !== 'controller failed' && isEssentialController(last);
     if (!waits || !isNodeWaiting(node) || now - last.at <= 2 * minuteMs) return null;
-    return buildControllerFinding(last, last.at, 'reports', node);
+    return buildControllerFinding(last, last.at, 'reports', diagnosed);
   });
 }
 

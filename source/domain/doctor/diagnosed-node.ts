@@ -87,8 +87,8 @@ export interface NodeDetails {
   readonly clusterEndpoint: string | null;
   /** The systemd-boot entry that was booted, or null with another boot loader. */
   readonly bootedEntry: string | null;
-  /** This is the Talos version of the default boot entry. */
-  readonly defaultVersion: string;
+  /** The systemd-boot entry that the next boot starts. */
+  readonly defaultEntry: string;
   /** The time of the last configuration change, by the machine's clock. */
   readonly configurationAt: number | null;
   /** Each log holds only its last lines, oldest first. */

@@ -15,9 +15,14 @@ const parseKernelArgLine = (line: string): string => line.trim().replace(/^- (['
 export const listKernelArgs = (schematic: string): readonly string[] =>
   listKernelArgLines(schematic).map((line) => hideSecrets(parseKernelArgLine(line)));
 
-/** Checks that the factory would write the argument without quotes. Only then can we compute the schematic's ID. */
-export const isUnquotedKernelArg = (text: string): boolean =>
-  /^-?[A-Za-z][\w./=,:+@?&-]*(?<!:)$/.test(text) && !/^(true|false|yes|no|on|off|null|[yn])$/i.test(text);
+/** Matches visible ASCII without quotes. A name may start with a digit, as in 8250.nr_uarts, but is not a number. */
+const kernelArgPattern = /^-?(?:[a-z]|\d\w*(?:\.[a-z_]{2}|[\w.-]*=))[!#-&(-~]*$/i;
+
+/** The schematic's ID can be computed only if we know how the factory writes the argument. */
+export const isSupportedKernelArg = (text: string): boolean =>
+  kernelArgPattern.test(text) && !/^(true|false|yes|no|on|off|null|[yn])$/i.test(text);
+
+const formatKernelArgLine = (text: string): string => `        - ${text.endsWith(':') ? `'${text}'` : text}\n`;
 
 function withKernelArgs(schematic: string, lines: readonly string[]): string {
   const part = lines.length === 0 ? '' : `    extraKernelArgs:\n${lines.join('')}`;
@@ -39,7 +44,7 @@ function applyEdit(schematic: string, { kind, name, isAdded }: SchematicEdit): s
     (line) => ![parseKernelArgLine(line), hideSecrets(parseKernelArgLine(line))].includes(name),
   );
   if (isAdded === others.length < all.length) return schematic;
-  return withKernelArgs(schematic, isAdded ? [...all, `        - ${name}\n`] : others);
+  return withKernelArgs(schematic, isAdded ? [...all, formatKernelArgLine(name)] : others);
 }
 
 /** Returns the edited schematic and the edits that changed it, with the secrets in those edits hidden. */

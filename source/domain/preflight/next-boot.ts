@@ -1,6 +1,8 @@
+import { describeRunningEntry, isChosenEntryKept } from '../boot-entries.ts';
 import { talosctlLine } from '../command-line.ts';
 import { mapChangesToNodes } from '../history.ts';
 import { type DiskInstallations, inferInstallations, type NextBootVersion, predictNextBoot } from '../installations.ts';
+import { getLastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
 import { getTalosVersion } from '../node-facts.ts';
 import { getBootTime } from '../transitions.ts';
@@ -18,7 +20,8 @@ function getRecordedInstallations({ survey: { past }, nodes }: PlanInput, record
   const [at, version] = [getBootTime(record), getTalosVersion(record)];
   if (!past || at === null) return { other: null, upgrade: null };
   const changes = mapChangesToNodes(past.changes, nodes).filter(({ node }) => node === record.address);
-  return inferInstallations(changes, past.boots[record.address] ?? [], { at, version });
+  const schematic = getLastValue(record.facts.extensions)?.schematic;
+  return inferInstallations(changes, past.boots[record.address] ?? [], { at, version, schematic });
 }
 
 /** Returns null unless there is evidence that the next boot starts another version. */
@@ -45,23 +48,29 @@ export function findRollbackTarget(
 /**
  * Reports a node whose next boot would start another version. That matters for an upgrade, which keeps the default
  * installation and so would delete the running one.
+ * @param upgradeTo - the version to install, if the plan is an upgrade
  */
 export function checkNextBoot(
   input: PlanInput,
   record: NodeRecord,
   name: string,
-  isUpgrade = false,
+  upgradeTo: string | null = null,
 ): readonly Finding[] {
   const next = findNextBootChange(input, record);
   if (next === null) return [];
-  const [{ address }, { version }, running] = [record, next, getTalosVersion(record)];
+  const [{ address }, { version }] = [record, next];
+  const running = describeRunningEntry(getTalosVersion(record) ?? '', version);
+  const isUpgrade = upgradeTo !== null;
+  const isKept = isUpgrade && isChosenEntryKept(upgradeTo);
   const rollback = talosctlLine('-n', address, 'rollback');
   const effect = isUpgrade
-    ? `an upgrade deletes ${running}, which runs, and keeps ${version}`
+    ? `an upgrade ${isKept ? 'may delete' : 'deletes'} ${running}, which runs, and ${isKept ? 'keep' : 'keeps'} ${version}`
     : `its next boot starts ${version}, not ${running}`;
   const warning = (reason: string, remedy: string | null) => [makeFinding('warning', reason, remedy, { address })];
   switch (next.state) {
     case 'did not boot': {
+      if (isKept)
+        return warning(`${version} did not boot on ${name}: this upgrade replaces it, and keeps ${running}`, null);
       const reason = `${version} did not boot on ${name}, but is still the default: ${effect}`;
       const remedy = `roll back first, which makes ${running} the default: ${rollback}`;
       return [makeFinding('blocked', reason, remedy, { address, key: 'boot-default' })];
@@ -70,8 +79,8 @@ export function checkNextBoot(
       return warning(`${name} has ${version} installed: ${effect}`, isUpgrade ? 'reboot it first' : null);
     case 'either':
       return warning(
-        `${version} is the default on ${name}: ${effect}`,
-        `if ${version} has failed to boot, roll back first: ${rollback}`,
+        `${version} is the default on ${name}: if it is still on the disk, ${effect}`,
+        `ignore this if the disk was flashed since; if ${version} has failed to boot, roll back first: ${rollback}`,
       );
     case 'default unknown':
       return warning(

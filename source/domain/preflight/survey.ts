@@ -10,7 +10,7 @@ import type { StorageReading } from '../storage/types.ts';
 /** These values come from `get securitystate`. */
 export interface BootSecurity {
   readonly secureBoot: boolean;
-  /** This is false with GRUB or U-Boot, and null if the Talos version does not report it. */
+  /** Null if Talos omits it, as it does with GRUB. `isBootedWithUki` interprets that. */
   readonly bootedWithUki: boolean | null;
 }
 
@@ -24,7 +24,7 @@ export interface MachineConfigSummary {
   readonly diskSelector?: string;
   /** This is `.machine.install.extraKernelArgs`. */
   readonly extraKernelArguments: readonly string[];
-  /** With `.machine.install.grubUseUKICmdline` (Talos 1.12), GRUB uses the image's kernel arguments. */
+  /** With `grubUseUKICmdline` (Talos 1.12) or an UnattendedInstallConfig, GRUB uses the image's kernel arguments. */
   readonly grubUsesImageArguments?: boolean;
   /** The URL comes from `.cluster.controlPlane` or a KubeClusterConfig (Talos 1.14). */
   readonly clusterEndpoint: string | null;
@@ -39,6 +39,9 @@ export interface MachineConfigSummary {
   readonly kernelModules?: readonly string[];
   /** These are the names of the ExtensionServiceConfig documents, if any. */
   readonly serviceConfigs?: readonly string[];
+  /** The names of the EtcFileConfig documents, which are paths below /etc. */
+  readonly etcFiles?: readonly string[];
+  readonly userVolumes?: readonly string[];
   /** These are the containerd settings that Talos 1.15 no longer supports, if any. */
   readonly oldContainerd?: readonly string[];
   /** These are the image tags of the node's Kubernetes components at its next boot. An unset tag is null. */
@@ -94,7 +97,7 @@ export interface NodeSurvey {
   readonly ephemeral: Loaded<EphemeralSpace | null>;
   /** The value is null if the image was not built by a factory or Talos is older than 1.14. */
   readonly factory: Loaded<FactorySchematic | null>;
-  /** This is the default boot entry's version. It is null with GRUB, before Talos 1.11, or without read access. */
+  /** The result of `identifyDefaultEntry`. It is null with GRUB, before Talos 1.11, or without read access. */
   readonly defaultVersion: Loaded<string | null>;
 }
 

@@ -1,3 +1,4 @@
+import { getBootEntryVersion, isImageOverwritten } from '../boot-entries.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import { getMinorVersion, isAtLeastMinor } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord, type NodeRole } from '../node.ts';
@@ -189,13 +190,17 @@ function checkEtcdForRestart({ input, record, node, role }: RebootOrRollbackCont
 function findRollbackBlockers({ run, node, record, role, input }: RebootOrRollbackContext): readonly string[] {
   const { name, address, fromVersion, toVersion } = node;
   const version = getTalosVersion(record);
+  const { configuration, security } = getNodeSurvey(input.survey, address);
+  if (isImageOverwritten(getLastValue(security), fromVersion, toVersion)) {
+    return [`${name} has no image to roll back to, because Talos ${toVersion} overwrote it`];
+  }
+  const defaultEntry = getDefaultBootVersion(input.survey, address);
   // The node boots the version that it already runs, so its configuration and etcd are unaffected.
-  if (version === fromVersion && getDefaultBootVersion(input.survey, address) === toVersion) return [];
+  if (version === fromVersion && defaultEntry !== null && getBootEntryVersion(defaultEntry) === toVersion) return [];
   const elsewhere =
     version === null || version === toVersion
       ? []
       : [`${name} runs ${version}, not ${toVersion}, so a rollback would not return it to ${fromVersion}`];
-  const { configuration } = getNodeSurvey(input.survey, address);
   const unreadable = findDowngradeConfigBlocker(name, configuration, version, fromVersion);
   if (unreadable !== null) return [...elsewhere, unreadable];
   const { etcdMinor, step } = run.plan;

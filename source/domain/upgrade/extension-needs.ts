@@ -1,7 +1,13 @@
+import { isAtLeastMinor } from '../minor-versions.ts';
+
 /** Lists what an extension needs besides being in the image. Source: the services and READMEs of siderolabs/extensions. */
 export interface ExtensionNeeds {
   /** The extension's service waits for the ExtensionServiceConfig with this name. */
   readonly serviceConfig?: string;
+  /** The service waits for this file below /etc. */
+  readonly etcFile?: string;
+  /** The service waits for the user volume with this name. */
+  readonly userVolume?: string;
   readonly modules?: readonly string[];
   /** One of these extensions must also be installed. */
   readonly oneOf?: readonly string[];
@@ -41,11 +47,37 @@ export const needsByExtension: ReadonlyMap<string, ExtensionNeeds> = new Map<str
   ...listNvidiaNeeds('lts'),
   ...listNvidiaNeeds('production'),
   ['binfmt-misc', { modules: ['binfmt_misc'] }],
-  ['multipath-tools', { serviceConfig: 'multipathd', modules: ['dm_multipath'] }],
+  ['multipath-tools', { etcFile: 'multipath.conf', modules: ['dm_multipath'] }],
+  ['cachefilesd', { etcFile: 'cachefilesd.conf', userVolume: 'fscache', modules: ['cachefiles'], waits: true }],
   ['zfs', { modules: ['zfs'], waits: true }],
   ['qemu-guest-agent', { device: 'a virtual machine whose QEMU guest agent option is on' }],
   ['hyperv-guest-agent', { modules: ['hv_utils'], device: 'a Hyper-V virtual machine' }],
 ]);
+
+/** No service waits for a document before the Talos minor that introduced its kind. */
+const awaitedKinds = [
+  { need: 'serviceConfig', key: 'config', label: 'an ExtensionServiceConfig', field: 'serviceConfigs', since: '1.7' },
+  { need: 'etcFile', key: 'file', label: 'an EtcFileConfig', field: 'etcFiles', since: '1.14' },
+  { need: 'userVolume', key: 'volume', label: 'a UserVolumeConfig', field: 'userVolumes', since: '1.10' },
+] as const;
+
+/** Lists the documents of the machine configuration without which the extension holds up the boot of this Talos. */
+export const listAwaitedDocuments = (extension: string, version: string | null) =>
+  awaitedKinds.flatMap(({ need, label, ...kind }) => {
+    const name = needsByExtension.get(extension)?.[need];
+    if (name === undefined || isAtLeastMinor(kind.since, version) === false) return [];
+    return [{ ...kind, name, text: `${label} named ${name}` }];
+  });
+
+/** Describes everything that the boot waits for because of this extension. */
+export function listBootRequirements(extension: string, version: string | null): readonly string[] {
+  const { modules = [], waits, device } = needsByExtension.get(extension) ?? {};
+  return [
+    ...listAwaitedDocuments(extension, version).map(({ text }) => text),
+    ...(waits ? [`${modules.join(', ')} among the kernel modules`] : []),
+    ...(device ? [device] : []),
+  ];
+}
 
 /** Each pattern matches the CSI drivers and storage systems that need the extension to attach volumes. */
 export const storagePatternByExtension: ReadonlyMap<string, RegExp> = new Map([

@@ -1,3 +1,4 @@
+import { isBootedWithUki } from '../boot-entries.ts';
 import { type ImageReference, parseImage, parseInstallerName, vanillaSchematicId } from '../image-reference.ts';
 import { getLastValue, type Loaded } from '../loaded.ts';
 import { isAtLeastMinor } from '../minor-versions.ts';
@@ -82,13 +83,23 @@ export function getRunningImage(node: NodeRecord, survey: NodeSurvey): RunningIm
     extensions: read?.list.map((extension) => `${extension.name} ${extension.version}`.trim()) ?? null,
     isCustomImage: isCustomImage(read?.list.length ?? 0, schematic),
     secureBoot: needsSecureBootImage(security?.secureBoot ?? null, schematic, configured?.reference ?? null),
-    // Before 1.10, only secure boot used a UKI (Talos 1.10 documentation, "systemd-boot").
-    mayBootUki: security?.bootedWithUki ?? isAtLeastMinor('1.10', version) !== false,
+    mayBootUki: canBootUki(survey, version),
     board: detectBoard(getLastValue(survey.kernelArguments), version, info?.architecture ?? null),
     configured,
     isConfigurationRead: configuration !== null,
     factoryHost: parseHostAndPort(factory?.apiUrl ?? '') ?? read?.factory ?? null,
   };
+}
+
+/**
+ * Before 1.10, only secure boot used a UKI. Later, Talos omits `bootedWithUKI` with GRUB, but also if the default entry
+ * was set in the boot menu, so GRUB's partition must confirm it.
+ */
+function canBootUki({ security, bootVolumes }: NodeSurvey, version: string | null): boolean {
+  const reported = getLastValue(security);
+  const hasGrubVolume = getLastValue(bootVolumes)?.some(({ label }) => label === 'BOOT');
+  if (hasGrubVolume && isBootedWithUki(reported, version) === false) return false;
+  return reported?.bootedWithUki ?? isAtLeastMinor('1.10', version) !== false;
 }
 
 function parseConfiguredImage(text: string | null): RunningImage['configured'] {

@@ -1,5 +1,5 @@
 import { findSimilarName } from '../../config/names.ts';
-import { isUnquotedKernelArg } from '../../domain/extensions/edit-schematic.ts';
+import { isSupportedKernelArg } from '../../domain/extensions/edit-schematic.ts';
 import { normalizeExtension, type SchematicEdit } from '../../domain/schematic-change.ts';
 import { createExtensionsDraftStore, emptyExtensionsDraft } from '../../state/extensions/draft.ts';
 import {
@@ -38,9 +38,9 @@ export function resolveSchematicEditInput(
 ): SchematicEdit | string {
   const quoted = JSON.stringify(sanitizeLine(typed.name));
   if (typed.kind === 'argument') {
-    return !typed.isAdded || isUnquotedKernelArg(typed.name)
+    return !typed.isAdded || isSupportedKernelArg(typed.name)
       ? typed
-      : 'give one kernel argument without spaces or quotes, e.g. intel_iommu=on';
+      : 'give one kernel argument as NAME or NAME=VALUE, without spaces or quotes';
   }
   const full = typed.name.includes('/') ? typed.name : `siderolabs/${typed.name}`;
   if (known === null)

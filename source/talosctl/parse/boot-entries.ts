@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { isBootEntryName } from '../../domain/boot-entries.ts';
 import { type ResourceReader, textSchema } from './resources.ts';
 
 export const defaultBootEfiVarPath =
@@ -11,13 +12,11 @@ export const readBootedEntry: ResourceReader<string | null> = ([first]) =>
   first ? (bootedEntrySchema.parse(first.spec).bootedEntry ?? null) : null;
 
 /**
- * The EFI variable has four bytes of attributes, then a name like "Talos-v1.13.4~1.efi" in UTF-16. The boot menu writes
- * the name in lower case.
+ * The EFI variable has four bytes of attributes, then a name like "Talos-v1.13.4~1.efi" in UTF-16.
  * @throws Error if the entry is not a Talos entry
  */
-export function parseDefaultBootVersion(variable: string): string {
+export function parseDefaultBootEntry(variable: string): string {
   const name = variable.slice(4).replaceAll('\0', '');
-  const version = /^talos-(v\d+\.\d+\.\d+[\w.-]*?)(?:[~+]\d+)?\.efi$/i.exec(name)?.[1];
-  if (version === undefined) throw new Error('the default boot entry is not one of Talos');
-  return version;
+  if (!isBootEntryName(name)) throw new Error('the default boot entry is not one of Talos');
+  return name;
 }

@@ -91,16 +91,22 @@ function listVirtualAddresses(main: z.infer<typeof v1alpha1Schema>, others: read
 function extractModulesAndServices(
   { machine, cluster }: z.infer<typeof v1alpha1Schema>,
   others: readonly z.infer<typeof documentSchema>[],
-): Pick<MachineConfigSummary, 'usesIpvs' | 'kernelModules' | 'serviceConfigs'> {
+): Pick<MachineConfigSummary, 'usesIpvs' | 'kernelModules' | 'serviceConfigs' | 'etcFiles' | 'userVolumes'> {
   const { mode } = kubeProxySchema.parse(others.find(({ kind }) => kind === 'KubeProxyConfig') ?? {});
   const filterByKind = (expectedKind: string) => others.filter(({ kind }) => kind === expectedKind);
   const modules = [...(machine?.kernel?.modules ?? []), ...filterByKind('KernelModuleConfig')];
   const kernelModules = modules.flatMap(({ name }) => sanitizeOrNull(name) ?? []);
-  const serviceConfigs = filterByKind('ExtensionServiceConfig').flatMap(({ name }) => sanitizeOrNull(name) ?? []);
+  const listNames = (...kinds: readonly string[]) =>
+    kinds.flatMap(filterByKind).flatMap(({ name }) => sanitizeOrNull(name) ?? []);
+  const serviceConfigs = listNames('ExtensionServiceConfig');
+  const etcFiles = listNames('EtcFileConfig');
+  const userVolumes = listNames('UserVolumeConfig', 'ExistingVolumeConfig');
   return {
     ...((mode ?? cluster?.proxy?.mode) === 'ipvs' && { usesIpvs: true }),
     ...(kernelModules.length > 0 && { kernelModules }),
     ...(serviceConfigs.length > 0 && { serviceConfigs }),
+    ...(etcFiles.length > 0 && { etcFiles }),
+    ...(userVolumes.length > 0 && { userVolumes }),
   };
 }
 
@@ -147,13 +153,13 @@ function summarizeConfiguration(documents: readonly unknown[]): MachineConfigSum
   const apiServerPort = apiPort || main.cluster?.controlPlane?.localAPIServerPort;
   const kinds = new Set(others.flatMap(({ kind }) => sanitizeOrNull(kind) ?? []));
   const type = main.machine?.type;
-  const role = type === 'controlplane' || type === 'init' ? 'controlplane' : 'worker';
+  const role = ['controlplane', 'init'].some((one) => one === type) ? 'controlplane' : 'worker';
   return {
     installImage: unattended ?? sanitizeOrNull(install?.image),
     ...(unattended === null ? {} : { isUnattendedInstall: true }),
     ...(unattended !== null && diskSelector ? { diskSelector: sanitizeText(diskSelector) } : {}),
     extraKernelArguments: (install?.extraKernelArgs ?? []).map(sanitizeMessage),
-    ...(install?.grubUseUKICmdline ? { grubUsesImageArguments: true } : {}),
+    ...(install?.grubUseUKICmdline || kinds.has('UnattendedInstallConfig') ? { grubUsesImageArguments: true } : {}),
     clusterEndpoint: sanitizeOrNull(endpoint) ?? sanitizeOrNull(main.cluster?.controlPlane?.endpoint),
     ...extractEtcdImage(main.cluster?.etcd?.image),
     ...(apiServerPort ? { apiServerPort } : {}),

@@ -14,7 +14,7 @@ import { messageSchema, type ResourceReader, textSchema } from '../parse/resourc
 import { parseServiceEventLines } from '../parse/services.ts';
 import { groupByNode, type OutputParser } from '../parsers.ts';
 import { proxiedReader, resourceReader } from '../reading.ts';
-import { defaultVersionReader } from '../survey-client.ts';
+import { defaultEntryReader } from '../survey-client.ts';
 import { polledPart } from './part.ts';
 
 /*
@@ -78,9 +78,25 @@ const readClusterEndpoint: ResourceReader<string | null> = (resources) => {
   return first ? `${first.host.includes(':') ? `[${first.host}]` : first.host}:${first.port}` : null;
 };
 
+const kernelLinePattern = /^\S+: (\w+): +\w+: \[\d/;
+
+/** Only the first line of a kernel message has the node and the time. Properties such as " SUBSYSTEM=pci" are dropped. */
+function joinKernelContinuations(lines: readonly string[], nodes: readonly string[]): readonly string[] {
+  const joined: string[] = [];
+  let isInMessage = false;
+  for (const line of lines) {
+    const facility = kernelLinePattern.exec(line)?.[1];
+    if (!isInMessage || facility !== undefined || nodes.some((node) => line.startsWith(`${node}: `))) {
+      joined.push(line);
+      isInMessage = facility === 'kern';
+    } else if (!/^\s*$|^ [A-Z_]+=/.test(line)) joined.push(`${joined.pop()} ${line.trim()}`);
+  }
+  return joined;
+}
+
 /** Groups log lines of the form "192.168.1.101: LINE" by node. */
 export const parseLogLines: OutputParser<readonly string[]> = (stdout, requested, answered) => {
-  const entries = stdout.split('\n').flatMap((line) => {
+  const entries = joinKernelContinuations(stdout.split('\n'), requested).flatMap((line) => {
     const [, node, message] = /^(\S+): (.*)$/.exec(line) ?? [];
     return message === undefined ? [] : [{ node, value: sanitizeMessage(message) }];
   });
@@ -135,7 +151,7 @@ export const doctorParts = {
   sharedAddresses: createResourcePart('operatorspecs', readVirtualIps),
   clusterEndpoint: createResourcePart('kubeprismendpoints', readClusterEndpoint),
   bootedEntry: createResourcePart('bootedentry', readBootedEntry, { since: '1.11' }),
-  defaultVersion: polledPart(defaultVersionReader),
+  defaultEntry: polledPart(defaultEntryReader),
   configurationAt: polledPart({
     command: configDateCommand,
     fanOut: 'sequential',

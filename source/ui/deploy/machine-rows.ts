@@ -7,7 +7,12 @@ import {
   type PreparedMachine,
   withOtherRole,
 } from '../../domain/deploy/choices.ts';
-import { canAddExtensions, listOtherCustomizations, proposeExtensions } from '../../domain/deploy/extensions.ts';
+import {
+  canAddExtensions,
+  canUseQemuGuestAgent,
+  listOtherCustomizations,
+  proposeExtensions,
+} from '../../domain/deploy/extensions.ts';
 import {
   type BareMachine,
   describeDiskContents,
@@ -19,6 +24,8 @@ import {
 } from '../../domain/deploy/machine.ts';
 import type { ChoiceProblem } from '../../domain/deploy/problems.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
+import { normalizeExtension } from '../../domain/schematic-change.ts';
+import { listBootRequirements } from '../../domain/upgrade/extension-needs.ts';
 import type { ChoiceRow } from '../pages/choice-rows.ts';
 
 export const nextInCycle = <T>(all: readonly T[], one: T): T => all[(all.indexOf(one) + 1) % all.length] ?? one;
@@ -105,8 +112,23 @@ function describeImage(machine: BareMachine, extensions: readonly string[]): Ima
   };
 }
 
+/** Adds what the chosen extensions need to boot, or else the guest agent as an option. */
+function withBootRequirements(
+  { help, risk }: ImageDescription,
+  machine: BareMachine,
+  extensions: readonly string[],
+): ImageDescription {
+  const waits = extensions.map(normalizeExtension).flatMap((name) => {
+    const needs = listBootRequirements(name, machine.talos);
+    return needs.length === 0 ? [] : `To finish booting, ${name} needs ${needs.join(' and ')}.`;
+  });
+  if (waits.length > 0) return { help: [...waits, help].join(' '), risk: risk ?? 'may hold up the boot' };
+  const isOffered = canUseQemuGuestAgent(machine) && canAddExtensions(machine.image);
+  return { help: isOffered ? `${help} Add qemu-guest-agent only if the VM's guest agent option is on.` : help, risk };
+}
+
 function extensionsRow({ extensions }: MachineChoices, machine: BareMachine, change: ChoicesUpdater): MachineRowFields {
-  const { help, risk } = describeImage(machine, extensions);
+  const { help, risk } = withBootRequirements(describeImage(machine, extensions), machine, extensions);
   const { isSigned } = machine.image;
   const none = findReadFailureText(machine, 'extensions') ? 'unknown' : 'none';
   const boot = isSigned === null ? ' It is unknown whether it uses Secure Boot: the image will not be signed.' : '';

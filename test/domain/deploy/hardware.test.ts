@@ -49,8 +49,8 @@ describe('extensions', () => {
         processors: processor('Intel-like'),
         system: { manufacturer: 'QEMU', product: 'QEMU Virtual Machine', version: null, serial: null },
       },
-      // Microcode and graphics would break an image for arm64.
-      ['qemu-guest-agent'],
+      // Microcode and graphics would break an image for arm64, and the guest agent may hold up the boot.
+      [],
     ],
   ])('of %s', (_, machine, names) => {
     expect(proposeExtensions(machineOf(machine)).map(({ extension }) => extension)).toEqual(

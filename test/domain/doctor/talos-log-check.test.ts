@@ -155,3 +155,19 @@ it('finds nothing at any moment of the recorded start of a healthy control plane
     expect(checkTalosLog(patient).findings).toEqual([]);
   }
 });
+
+describe('a kernel module that does not load', () => {
+  const failures = repeated(10, 0, says('runtime.KernelModuleSpecController', 'load nvidia failed: no such device'));
+  function quotesWith(minutes: number) {
+    const reason = `kern:     err: [${new Date(ago(minutes)).toISOString()}]: NVRM: This GPU is\nNVRM: too old.\n SUBSYSTEM=pci`;
+    const stdout = [reason, ...failures].map((line) => `10.0.0.1: ${line}\n`).join('');
+    const lines = parseLogLines(stdout, ['10.0.0.1'], () => true, readAt).values.get('10.0.0.1') ?? [];
+    const found = findingsIn(lines).find(({ cause }) => cause.name === 'controller');
+    return found?.cause.evidence?.filter(({ label }) => label === 'kernel').map(({ text }) => text);
+  }
+
+  it("quotes every line of the driver's reason, but no unrelated earlier error", () => {
+    expect(quotesWith(0)).toEqual(['NVRM: This GPU is NVRM: too old.']);
+    expect(quotesWith(20)).toEqual([]);
+  });
+});

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import {
   editSchematic,
   formatRedactedSchematic,
-  isUnquotedKernelArg,
+  isSupportedKernelArg,
   listKernelArgs,
 } from '../../../source/domain/extensions/edit-schematic.ts';
 import { addArgument, addExtension, removed } from '../../helpers/extensions.ts';
@@ -75,7 +75,24 @@ it('shows and reports no secret, and still removes an argument that has one', ()
   expect(listKernelArgs(editSchematic(board, [removed(addArgument(hidden))]).text)).toEqual(['net.ifnames=0']);
 });
 
-it('takes only kernel arguments that need no quotes', () => {
-  expect(['console=ttyS0,115200', '-console', 'pci=1:2'].filter(isUnquotedKernelArg)).toHaveLength(3);
-  expect(['', 'a b', 'a\n    meta:', 'off', '1', 'a:', 'a="b"'].filter(isUnquotedKernelArg)).toEqual([]);
+// These are the forms that Go's YAML library writes.
+it.each([
+  'console=ttyS0,115200',
+  '-console',
+  '8250.nr_uarts=1',
+  'acpi_osi=!',
+  'talos.config=http://[fd00::1]/a%20b#c',
+  "'ip=10.0.0.2:::::eth0:'",
+])('adds and removes the kernel argument %s', (written) => {
+  const edit = addArgument(written.replaceAll("'", ''));
+  const { text } = editSchematic('customization: {}\n', [edit]);
+  expect(isSupportedKernelArg(edit.name)).toBe(true);
+  expect(text).toBe(`customization:\n    extraKernelArgs:\n        - ${written}\n`);
+  expect(editSchematic(text, [removed(edit)]).text).toBe('customization: {}\n');
+});
+
+it('refuses a kernel argument that YAML would read as something else', () => {
+  expect(['', 'a b', 'a\n    meta:', 'off', '1', '1.e3', '0x1f', '*a', 'a="b"'].filter(isSupportedKernelArg)).toEqual(
+    [],
+  );
 });

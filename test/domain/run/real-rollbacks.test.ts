@@ -1,10 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { type AuditLine, listPastChanges } from '../../../source/domain/history.ts';
+import { vanillaSchematicId } from '../../../source/domain/image-reference.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
 import { describeRunNode, describeRunPhase, describeStepCondition } from '../../../source/domain/run/run-text.ts';
-import type { RunEvent, RunPlan } from '../../../source/domain/run/types.ts';
+import type { RunEvent, RunPlan, RunPlanNode } from '../../../source/domain/run/types.ts';
 import { buildTimelineEntries } from '../../../source/domain/timeline/entries.ts';
 import type { TimelineNote } from '../../../source/domain/timeline/notes.ts';
 import { runNodeLines } from '../../../source/ui/run/node-lines.ts';
@@ -19,16 +20,18 @@ const linesOf = <T>(name: string): readonly T[] =>
     .map((line) => JSON.parse(line) as T);
 
 /** The run before the user chose anything. The recorded version did not read the default, so it can be added here. */
-function replayed(name: string, defaultVersion?: string) {
+function replayed(name: string, defaultVersion?: string, planned: Partial<RunPlanNode> = {}) {
   const [head, ...entries] = linesOf<{ plan: RunPlan; event: RunEvent }>(name);
   if (!head) throw new Error(`${name} is empty`);
+  // The last recorded observation lacks the schematic, which a change of extensions waits for.
+  const image = planned.schematic && { schematic: vanillaSchematicId };
   const events = entries
     .map(({ event }) => event)
     .filter(({ type }) => type !== 'chosen')
     .map((event) =>
-      event.type === 'observed' ? { ...event, observation: { ...event.observation, defaultVersion } } : event,
+      event.type === 'observed' ? { ...event, observation: { ...event.observation, defaultVersion, ...image } } : event,
     );
-  return replayRun(head.plan, events);
+  return replayRun({ ...head.plan, nodes: head.plan.nodes.map((node) => ({ ...node, ...planned })) }, events);
 }
 
 describe('a real upgrade that did not boot', () => {
@@ -39,6 +42,14 @@ describe('a real upgrade that did not boot', () => {
     expect(describeStepCondition(state, 0).heading).toMatch(/^Back on v1.13.4 for this boot only/);
     expect(listAvailableChoices(state)).toEqual(['rollback', 'skip', 'abort']);
     expect(describeRunLeftovers(state).join()).toMatch(/starts v1.13.5 again.* rollback$/);
+  });
+
+  it('offers a rollback and no retry if the old image runs again after a change of extensions', () => {
+    const edit = { toVersion: 'v1.13.4', schematic: 'ab'.repeat(32), extensions: ['zfs'] };
+    const state = replayed(journal, 'Talos-v1.13.4~1.efi', edit);
+    expect(state.nodes[0]?.condition).toBe('rolled back');
+    expect(listAvailableChoices(state)).toEqual(['rollback', 'skip', 'abort']);
+    expect(listAvailableChoices(replayed(journal, 'v1.13.4', edit))).toEqual(['retry', 'skip', 'abort']);
   });
 
   it('says that Talos returned only if the default shows it, and offers no rollback otherwise', () => {

@@ -78,6 +78,14 @@ describe('a machine configuration', () => {
     const install = (value: boolean) => one(quoted(`machine: {install: {grubUseUKICmdline: ${value}}}`));
     expect(install(true)).toEqual({ ...nothing, grubUsesImageArguments: true });
     expect(install(false)).toEqual(nothing);
+    expect(one(quoted('machine: {}\n---\nkind: UnattendedInstallConfig'))).toMatchObject({
+      grubUsesImageArguments: true,
+    });
+  });
+
+  it('lists the files and volumes that extensions may wait for', () => {
+    const text = '{kind: EtcFileConfig, name: multipath.conf}\n---\n{kind: UserVolumeConfig, name: fscache}';
+    expect(one(quoted(text))).toMatchObject({ etcFiles: ['multipath.conf'], userVolumes: ['fscache'] });
   });
 
   it('of Talos 1.14 has endpoint, image and virtual addresses in documents of their own', () => {
@@ -107,6 +115,7 @@ name: not-an-address
       ...nothing,
       installImage: 'factory.talos.dev/metal-installer/376567988ad3:v1.14.0',
       isUnattendedInstall: true,
+      grubUsesImageArguments: true,
       diskSelector: 'disk.dev_path == "/dev/nvme0n1"',
       clusterEndpoint: 'https://192.168.1.100:6443',
       virtualAddresses: ['192.168.1.100', '10.0.0.1'],

@@ -156,6 +156,15 @@ describe('the keys of a deployment', () => {
     expect(text()).toContain('x; the rest of its image is lost');
   });
 
+  it('leave the guest agent to the user, and warn if it is chosen', async () => {
+    const system = { manufacturer: 'QEMU', product: 'Standard PC', version: null, serial: null };
+    const { press, text } = await openPages({ state: { machines: { [address]: machineOf({ system }) } } });
+    await press('c', end);
+    expect(text()).toMatch(/Add\s+qemu-guest-agent\s+only/);
+    await press('\r', clear, 'qemu-guest-agent', '\r');
+    expect(text()).toContain('qemu-guest-agent; may hold up the boot');
+  });
+
   it.each([
     ['waiting', { talos: null }, 'Talos version unknown', 'Boot it from a newer image'],
     ['waiting', { disks: [diskOf({ bytes: 4e9 })] }, 'no disk for Talos', 'too small for Talos'],

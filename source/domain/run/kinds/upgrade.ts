@@ -1,3 +1,4 @@
+import { getBootEntryVersion } from '../../boot-entries.ts';
 import { compareMinors, getMinorVersion } from '../../minor-versions.ts';
 import type { TalosUpgradeStep } from '../../preflight/plan.ts';
 import { normalizeExtension } from '../../schematic-change.ts';
@@ -51,7 +52,7 @@ export const upgradeStepDefinition: StepKindDefinition = {
       purpose: ({ fromVersion }) => `roll it back to ${fromVersion}`,
       does: (turn) =>
         isNewStillDefault(turn)
-          ? `makes ${turn.node.fromVersion} the default, and reboots into it.`
+          ? `makes ${turn.node.fromVersion === turn.node.toVersion ? 'the old image' : turn.node.fromVersion} the default, and reboots into it.`
           : `reboots it into ${turn.node.fromVersion}, which is still on its disk.`,
     },
   },
@@ -145,8 +146,11 @@ function listBootDefaultProblems(now: NodeObservation): readonly string[] {
 function isOldSystem(before: StateBeforeStep, expected: ExpectedSystem, now: NodeObservation): boolean {
   if (now.version !== before.version) return false;
   if (now.version !== expected.version) return true;
-  const { schematic } = now;
-  return schematic !== null && schematic === before.schematic && isOtherSchematic(expected, now);
+  // Only the factory adds a schematic, so a stock image reports its extensions without one.
+  const isRead = now.schematic !== null || now.extensions !== null;
+  return (
+    isRead && now.schematic === before.schematic && expected.schematic !== null && now.schematic !== expected.schematic
+  );
 }
 
 const isOtherSchematic = (expected: ExpectedSystem, { schematic }: NodeObservation): boolean =>
@@ -229,8 +233,10 @@ function toRollbackVerdict(node: RunPlanNode, verdict: StepVerdict, now: NodeObs
   }
 }
 
-const isNewStillDefault = ({ node, nodeState }: CurrentStep): boolean =>
-  getOtherBootVersion(nodeState.observation) === node.toVersion;
+function isNewStillDefault(turn: CurrentStep): boolean {
+  const entry = getOtherBootVersion(turn.nodeState.observation);
+  return entry !== null && getBootEntryVersion(entry) === turn.node.toVersion && !isRunningNewSchematic(turn);
+}
 
 /** After an upgrade to the same version, only the schematic shows that the new installation runs. */
 const isSameVersionNewSchematic = (node: RunPlanNode, seen: NodeObservation | null): boolean =>

@@ -1,3 +1,4 @@
+import { isBootedWithUki, isImageOverwritten } from '../../boot-entries.ts';
 import { getLastValue } from '../../loaded.ts';
 import { isAtLeastMinor } from '../../minor-versions.ts';
 import { createUnreadWarnings, describePendingRead, groupReadResults } from '../../preflight/answers.ts';
@@ -47,8 +48,7 @@ function checkGrubKernelArgs(node: NodePlan, survey: NodeSurvey): readonly Findi
   const { name, address, from } = node;
   const configuration = getLastValue(survey.configuration);
   const extra = configuration?.grubUsesImageArguments ? [] : (configuration?.extraKernelArguments ?? []);
-  const security = getLastValue(survey.security);
-  const isUki = security?.bootedWithUki ?? (security?.secureBoot ? true : null);
+  const isUki = isBootedWithUki(getLastValue(survey.security), from);
   if (extra.length === 0 || isUki === true || isAtLeastMinor('1.13', from) !== true) return [];
   const boots = isUki === null ? 'may boot with GRUB' : 'boots with GRUB';
   const reason = `${name} ${boots} and has extraKernelArgs (${extra.join(' ')}): ${describeKernelArgsOutcome(node)}`;
@@ -106,10 +106,18 @@ function checkContainerdSettings({ name, address, from, to }: NodePlan, input: P
   ];
 }
 
+function checkFallbackImage({ name, address, from, to }: NodePlan, { security }: NodeSurvey): readonly Finding[] {
+  if (!isImageOverwritten(getLastValue(security), from, to)) return [];
+  const reason = `${name} will have no image to fall back to: Talos ${to} overwrites the running one and deletes the other`;
+  const remedy = 'choose another Talos version for this change, or have boot media ready';
+  return [makeFinding('warning', reason, remedy, { address })];
+}
+
 function checkNodeBootSettings(node: NodePlan, input: PlanInput): readonly Finding[] {
   const read = getNodeSurvey(input.survey, node.address);
   return [
     ...checkKernelArgsConflict(node, read, input),
+    ...checkFallbackImage(node, read),
     ...checkGrubKernelArgs(node, read),
     ...checkBoardOverlay(node, read),
     ...checkIpvsModules(node, input),
@@ -117,9 +125,9 @@ function checkNodeBootSettings(node: NodePlan, input: PlanInput): readonly Findi
   ];
 }
 
-function checkDefaultBootEntry({ address, name }: NodePlan, input: PlanInput): readonly Finding[] {
+function checkDefaultBootEntry({ address, name, to }: NodePlan, input: PlanInput): readonly Finding[] {
   const record = input.nodes.find((one) => one.address === address);
-  return record ? checkNextBoot(input, record, name, true) : [];
+  return record ? checkNextBoot(input, record, name, to) : [];
 }
 
 const hasNewUpgradeApi = ({ from }: NodePlan) => isAtLeastMinor('1.13', from) !== false;
@@ -127,7 +135,7 @@ const hasValidatingInstaller = ({ to }: NodePlan) => isAtLeastMinor('1.12', to) 
 
 /** Each fact is read only from the nodes for which it makes a difference. */
 const requiredFacts = [
-  { fact: 'security', isNeeded: hasNewUpgradeApi },
+  { fact: 'security', isNeeded: (node: NodePlan) => hasNewUpgradeApi(node) || node.from === node.to },
   { fact: 'configuration', isNeeded: hasValidatingInstaller },
   { fact: 'kernelArguments', isNeeded: ({ from }: NodePlan) => isAtLeastMinor('1.7', from) !== true },
 ] as const;

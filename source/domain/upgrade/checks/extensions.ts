@@ -1,5 +1,6 @@
 import { formatNameList } from '../../count-text.ts';
 import { getLastValue } from '../../loaded.ts';
+import { isAtLeastMinor } from '../../minor-versions.ts';
 import { describePendingRead, groupReadResults } from '../../preflight/answers.ts';
 import { makeFinding, makeOverridableBlocker } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
@@ -10,10 +11,44 @@ import {
   listEditedExtensions,
   normalizeExtension,
 } from '../../schematic-change.ts';
-import { needsByExtension, storagePatternByExtension } from '../extension-needs.ts';
+import { listAwaitedDocuments, needsByExtension, storagePatternByExtension } from '../extension-needs.ts';
 import { getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
 
 const getImageEdits = ({ image }: NodePlan) => image?.edits ?? [];
+
+const listExtensionsAfter = (node: NodePlan): readonly string[] =>
+  applyExtensionEdits(node.image?.extensions ?? [], getImageEdits(node)).map(normalizeExtension);
+
+const describeConfigFix = (what: string): string => `first add ${what} to its machine configuration, and apply that`;
+
+/** Covers the extensions that a node keeps, too, because the target version may need more than the running one. */
+function checkAwaitedDocuments(node: NodePlan, configuration: MachineConfigSummary | null): readonly Finding[] {
+  const { name, address, from, to, image } = node;
+  if (image === null || image.extensionsAfter === 'dropped') return [];
+  const added = listEditedExtensions(getImageEdits(node), true);
+  return listExtensionsAfter(node).flatMap((extension) =>
+    listAwaitedDocuments(extension, to)
+      .filter((one) => !configuration?.[one.field]?.includes(one.name))
+      .flatMap(({ key, text, since }) => {
+        const lack = `${extension} waits for ${text}`;
+        if (isAtLeastMinor(since, from) === false) {
+          const fix = `Talos ${from} rejects that document, so you can only apply it while the new boot waits; go without the extension`;
+          return makeOverridableBlocker(
+            `${extension}/${key}`,
+            `${name} would not finish booting ${to}: ${lack}`,
+            fix,
+            node,
+          );
+        }
+        const fix = describeConfigFix('that document');
+        if (added.includes(extension)) {
+          return makeOverridableBlocker(`${extension}/${key}`, `${name} would not finish booting: ${lack}`, fix, node);
+        }
+        // The node has booted with this extension, so it may be a build that does not wait.
+        return configuration ? makeFinding('warning', `${name} may not finish booting: ${lack}`, fix, { address }) : [];
+      }),
+  );
+}
 
 /** `configuration` is null if it could not be read. */
 function checkExtensionRequirements(
@@ -21,19 +56,14 @@ function checkExtensionRequirements(
   extension: string,
   configuration: MachineConfigSummary | null,
 ): readonly Finding[] {
-  const { serviceConfig, modules = [], waits, device } = needsByExtension.get(extension) ?? {};
+  const { modules = [], waits, device } = needsByExtension.get(extension) ?? {};
   const { name, address } = node;
   const loaded = (configuration?.kernelModules ?? []).map((one) => one.replaceAll('-', '_'));
   const missing = modules.filter((one) => !loaded.includes(one));
-  const fix = (what: string) => `first add ${what} to its machine configuration, and apply that`;
   const findings: Finding[] = [];
-  if (serviceConfig && !configuration?.serviceConfigs?.includes(serviceConfig)) {
-    const reason = `${name} would not finish booting: ${extension} waits for an ExtensionServiceConfig named ${serviceConfig}`;
-    findings.push(makeOverridableBlocker(`${extension}/config`, reason, fix('that document'), node));
-  }
   if (missing.length > 0) {
     const lack = `${extension} needs the kernel ${missing.length === 1 ? 'module' : 'modules'} ${missing.join(', ')}`;
-    const remedy = fix(missing.length === 1 ? 'the module' : 'the modules');
+    const remedy = describeConfigFix(missing.length === 1 ? 'the module' : 'the modules');
     findings.push(
       waits
         ? makeOverridableBlocker(`${extension}/modules`, `${name} would not finish booting: ${lack}`, remedy, node)
@@ -50,7 +80,7 @@ function checkExtensionRequirements(
 /** Reports an extension that would lack its driver, because the extension is new or the driver is removed. */
 function checkExtensionDrivers(node: NodePlan): readonly Finding[] {
   const edits = getImageEdits(node);
-  const after = applyExtensionEdits(node.image?.extensions ?? [], edits).map(normalizeExtension);
+  const after = listExtensionsAfter(node);
   const edited = [...listEditedExtensions(edits, true), ...listEditedExtensions(edits, false)];
   return after.flatMap((extension) => {
     const { oneOf } = needsByExtension.get(extension) ?? {};
@@ -91,14 +121,14 @@ function checkKernelArgumentEdits(node: NodePlan, { survey }: PlanInput): readon
   return [makeOverridableBlocker('arguments', reason, fix, node)];
 }
 
-/** Checks that each node has what its new extensions need, and that the cluster needs none of the removed ones. */
+/** Checks that each node has what its extensions need, and that the cluster needs none of the removed ones. */
 export const extensionsCheck: UpgradeRule = (input, draft) => {
   const targets = getUpgradeTargets(draft).filter((node) => getImageEdits(node).length > 0);
   const getConfiguration = (address: string) => getNodeSurvey(input.survey, address).configuration;
   const removing = targets.filter((node) => listRemovedStorageExtensions(node).length > 0);
   const storage = groupReadResults(removing, input, () => input.survey.cluster.kubernetes);
   // There is no need to wait for the configuration here, because a node has edits only once that read has finished.
-  const findings = targets.flatMap((node) => [
+  const editFindings = targets.flatMap((node) => [
     ...listEditedExtensions(getImageEdits(node), true).flatMap((extension) =>
       checkExtensionRequirements(node, extension, getLastValue(getConfiguration(node.address))),
     ),
@@ -106,6 +136,12 @@ export const extensionsCheck: UpgradeRule = (input, draft) => {
     ...(storage.reading.includes(node) ? [] : checkStorageExtensions(node, input)),
     ...checkKernelArgumentEdits(node, input),
   ]);
+  const findings = [
+    ...getUpgradeTargets(draft).flatMap((node) =>
+      checkAwaitedDocuments(node, getLastValue(getConfiguration(node.address))),
+    ),
+    ...editFindings,
+  ];
   const changes = new Set(targets.flatMap(getImageEdits).map((edit) => describeSchematicEdits([edit])));
   return upgradeCheck(
     {

@@ -77,6 +77,20 @@ const afterBoot: readonly Row[] = [
     isFinal: true,
   },
   {
+    title: 'the stock image of the same version, which has no schematic',
+    now: { ...upgraded, schematic: null, extensions: [] },
+    was: { version: newVersion, schematic: null },
+    condition: 'rolled back',
+    isFinal: true,
+  },
+  {
+    title: 'the same version as the stock image, with its extensions unread',
+    now: { ...upgraded, schematic: null, extensions: null },
+    was: { version: newVersion, schematic: null },
+    condition: 'not well',
+    isFinal: false,
+  },
+  {
     title: 'a third version',
     now: { ...upgraded, version: 'v1.13.2' },
     condition: 'not as planned',

@@ -2,7 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { NodePlan } from '../../../../source/domain/preflight/plan.ts';
 import type { MachineConfigSummary, NodeSurvey } from '../../../../source/domain/preflight/survey.ts';
+import { emptyNodeSurvey } from '../../../../source/domain/preflight/survey.ts';
 import { bootLoaderCheck } from '../../../../source/domain/upgrade/checks/boot-loader.ts';
+import { getRunningImage } from '../../../../source/domain/upgrade/running-image.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 import { commandWith, failedWith, imageWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
 
@@ -83,10 +85,10 @@ it.each([
     how: 'upgraded with --legacy, which keeps them',
   },
   {
-    name: 'it may be GRUB',
+    name: 'Talos omits that it is GRUB',
     security: untold,
     plan: legacy,
-    words: 'may boot with GRUB',
+    words: 'boots with GRUB',
     how: 'upgraded with --legacy, which keeps them',
   },
   {
@@ -168,4 +170,11 @@ it('warns of settings for containerd and of GPU pods that fail with Talos 1.15',
     'ryzen has nvidia-container-toolkit-lts, but Talos v1.15.0 has no runtime "nvidia": pods with that RuntimeClass would fail',
   ]);
   expect(findings('v1.13.9', 'v1.14.8')).toEqual([]);
+});
+
+it('takes an omitted bootedWithUKI for GRUB if there is a BOOT partition', () => {
+  const security = ok({ secureBoot: false, bootedWithUki: null });
+  const withVolume = (label: 'BOOT' | 'EFI') =>
+    getRunningImage(homelabNode('ryzen'), { ...emptyNodeSurvey, security, bootVolumes: ok([{ label, bytes: 2e9 }]) });
+  expect([withVolume('BOOT').mayBootUki, withVolume('EFI').mayBootUki]).toEqual([false, true]);
 });

@@ -8,6 +8,7 @@ import type {
 } from '../../../../source/domain/preflight/survey.ts';
 import { buildUpgradeRunPlan } from '../../../../source/domain/run/plan-run.ts';
 import type { SchematicEdit } from '../../../../source/domain/schematic-change.ts';
+import { bootLoaderCheck } from '../../../../source/domain/upgrade/checks/boot-loader.ts';
 import { extensionsCheck } from '../../../../source/domain/upgrade/checks/extensions.ts';
 import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { addArgument, addExtension, removed } from '../../../helpers/extensions.ts';
@@ -28,11 +29,12 @@ function check(
   node: Partial<NodeSurvey> = {},
   cluster: Partial<ClusterSurvey> = {},
   extensions: readonly string[] = [],
+  versions: { from?: string; to?: string } = {},
 ) {
   const input = makeInput({ nodes: [homelabNode('ryzen')], survey: surveyWith(node, cluster) });
   const { status, findings } = extensionsCheck(
     input,
-    makeDraft(input, () => ({ image: imageWith({ edits, extensions }) })),
+    makeDraft(input, () => ({ image: imageWith({ edits, extensions }), ...versions })),
   );
   return [status, ...findings.flatMap(({ key }) => key ?? [])];
 }
@@ -60,6 +62,55 @@ describe('what an extension needs', () => {
       `${toolkit}/driver`,
     ]);
   });
+});
+
+describe('the needs in the target version', () => {
+  const kernelModules = ['dm_multipath', 'cachefiles'];
+  const add = (name: string, more: Partial<MachineConfigSummary>, version = 'v1.14.1') =>
+    check([addExtension(name)], configured({ kernelModules, ...more }), {}, [], { from: version, to: version });
+
+  it('block an upgrade if a kept extension starts to wait', () => {
+    const upgrade = (to: string) => check([], {}, {}, ['multipath-tools 1'], { to });
+    expect(upgrade('v1.14.0')).toEqual(['blocked', 'multipath-tools/file']);
+    expect(upgrade('v1.13.9')).toEqual(['skipped']);
+    expect(check([], {}, {}, ['tailscale 1'], { from: 'v1.6.8', to: 'v1.7.7' })).toEqual([
+      'blocked',
+      'tailscale/config',
+    ]);
+  });
+
+  it('only warn if the node has booted with the same need', () => {
+    expect(check([], {}, {}, ['tailscale 1'])).toEqual(['warning']);
+    expect(check([], configured({ serviceConfigs: ['tailscale'] }), {}, ['tailscale 1'])).toEqual(['skipped']);
+  });
+
+  it('include files and volumes', () => {
+    expect(add('multipath-tools', {}, 'v1.13.9')).toEqual(['passed']);
+    expect(add('multipath-tools', { serviceConfigs: ['multipathd'] })).toEqual(['blocked', 'multipath-tools/file']);
+    expect(add('multipath-tools', { etcFiles: ['multipath.conf'] })).toEqual(['passed']);
+    expect(add('cachefilesd', { kernelModules: [] })).toEqual([
+      'blocked',
+      'cachefilesd/file',
+      'cachefilesd/volume',
+      'cachefilesd/modules',
+    ]);
+    expect(add('cachefilesd', { etcFiles: ['cachefilesd.conf'], userVolumes: ['fscache'] })).toEqual(['passed']);
+  });
+});
+
+it.each([
+  ['v1.10.9', 'v1.10.9', true, 'warning'],
+  ['v1.10.9', 'v1.10.9', null, 'passed'],
+  ['v1.10.8', 'v1.10.9', true, 'passed'],
+  ['v1.11.0', 'v1.11.0', true, 'passed'],
+])('checks that an image to fall back to remains from %s to %s with UKI %s: %s', (from, to, bootedWithUki, status) => {
+  const input = makeInput({ survey: surveyWith({ security: ok({ secureBoot: false, bootedWithUki }) }) });
+  expect(
+    bootLoaderCheck(
+      input,
+      makeDraft(input, () => ({ from, to })),
+    ).status,
+  ).toBe(status);
 });
 
 it('blocks the removal of what the storage needs, and while that is unknown', () => {
