@@ -78,18 +78,23 @@ const readClusterEndpoint: ResourceReader<string | null> = (resources) => {
   return first ? `${first.host.includes(':') ? `[${first.host}]` : first.host}:${first.port}` : null;
 };
 
-const kernelLinePattern = /^\S+: (\w+): +\w+: \[\d/;
+const kernelLinePattern = /^(\S+): (\w+): +\w+: \[\d/;
 
-/** Only the first line of a kernel message has the node and the time. Properties such as " SUBSYSTEM=pci" are dropped. */
+/** Further lines of a kernel message have no time, and may lack the node. Properties such as " SUBSYSTEM=pci" are dropped. */
 function joinKernelContinuations(lines: readonly string[], nodes: readonly string[]): readonly string[] {
   const joined: string[] = [];
-  let isInMessage = false;
+  const openIndexByNode = new Map<string, number>();
+  let node = '';
   for (const line of lines) {
-    const facility = kernelLinePattern.exec(line)?.[1];
-    if (!isInMessage || facility !== undefined || nodes.some((node) => line.startsWith(`${node}: `))) {
-      joined.push(line);
-      isInMessage = facility === 'kern';
-    } else if (!/^\s*$|^ [A-Z_]+=/.test(line)) joined.push(`${joined.pop()} ${line.trim()}`);
+    const [, sender, facility] = kernelLinePattern.exec(line) ?? [];
+    const named = sender ?? nodes.find((one) => line.startsWith(`${one}: `));
+    node = named ?? node;
+    if (sender !== undefined) openIndexByNode.delete(node);
+    const at = openIndexByNode.get(node);
+    if (facility === 'kern') openIndexByNode.set(node, joined.length);
+    const text = named === undefined ? line : line.slice(named.length + 2);
+    if (at === undefined) joined.push(line);
+    else if (!/^\s*$|^ [A-Z_]+=/.test(text)) joined[at] += ` ${text.trim()}`;
   }
   return joined;
 }

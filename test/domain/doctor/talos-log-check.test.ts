@@ -159,7 +159,7 @@ it('finds nothing at any moment of the recorded start of a healthy control plane
 describe('a kernel module that does not load', () => {
   const failures = repeated(10, 0, says('runtime.KernelModuleSpecController', 'load nvidia failed: no such device'));
   function quotesWith(minutes: number) {
-    const reason = `kern:     err: [${new Date(ago(minutes)).toISOString()}]: NVRM: This GPU is\nNVRM: too old.\n SUBSYSTEM=pci`;
+    const reason = `kern:     err: [${new Date(ago(minutes)).toISOString()}]: NVRM: This GPU is\nNVRM: too\n10.0.0.1: old.\n SUBSYSTEM=pci`;
     const stdout = [reason, ...failures].map((line) => `10.0.0.1: ${line}\n`).join('');
     const lines = parseLogLines(stdout, ['10.0.0.1'], () => true, readAt).values.get('10.0.0.1') ?? [];
     const found = findingsIn(lines).find(({ cause }) => cause.name === 'controller');
