@@ -5,7 +5,9 @@ import type { MachineConfigSummary, NodeSurvey, NodeSurveyKey } from '../domain/
 import { AppError } from '../text/errors.ts';
 import { splitResponseByNode } from './attribute-response.ts';
 import { defaultBootEfiVarPath, parseDefaultBootEntry, readBootedEntry } from './parse/boot-entries.ts';
+import { readPciDevices } from './parse/hardware.ts';
 import { type PrintedConfiguration, parseMachineConfigurations } from './parse/machine-configuration.ts';
+import { readLinks } from './parse/network.ts';
 import * as resources from './parse/upgrade-resources.ts';
 import { readClusterId } from './parse/upgrade-resources.ts';
 import {
@@ -91,6 +93,8 @@ const surveyReaders: { readonly [K in NodeSurveyKey]: Reader<SurveyValues[K]> } 
   factory: resourceReader('imagefactoryschematics', resources.readFactorySchematic, 'null-when-none'),
   // This only finds the nodes that use systemd-boot. `readDefaults` then reads their default version.
   defaultVersion: resourceReader('bootedentry', readBootedEntry, 'null-when-none'),
+  links: resourceReader('links', readLinks),
+  cards: resourceReader('pcidevices', readPciDevices, 'null-when-none'),
 };
 
 /** This reads one node at a time and needs the admin role. */

@@ -36,6 +36,8 @@ export function readSurvey(facts: Partial<NodeSurvey> = {}): NodeSurvey {
     ephemeral: ok({ availableBytes: 80 * gibibyte, totalBytes: 100 * gibibyte }),
     factory: ok(null),
     defaultVersion: ok(null),
+    links: ok([]),
+    cards: ok([]),
     ...facts,
   };
 }

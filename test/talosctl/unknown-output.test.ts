@@ -45,6 +45,8 @@ const surveys: Record<NodeSurveyKey, 0> = {
   ephemeral: 0,
   factory: 0,
   defaultVersion: 0,
+  links: 0,
+  cards: 0,
 };
 
 /** Any text is a valid answer to these, or they return null for "unknown". */

@@ -83,6 +83,13 @@ export interface FactorySchematic {
   readonly apiUrl: string | null;
 }
 
+interface SurveyedLink {
+  readonly name: string;
+  readonly driver: string | null;
+  readonly operationalState: string;
+  readonly hasCarrier: boolean | null;
+}
+
 /** A plan needs this data from each node in addition to the live view. */
 export interface NodeSurvey {
   readonly security: Loaded<BootSecurity>;
@@ -99,6 +106,9 @@ export interface NodeSurvey {
   readonly factory: Loaded<FactorySchematic | null>;
   /** The result of `identifyDefaultEntry`. It is null with GRUB, before Talos 1.11, or without read access. */
   readonly defaultVersion: Loaded<string | null>;
+  /** Links and PCI cards are read only if an extension of the node has a driver or firmware for them. */
+  readonly links: Loaded<readonly SurveyedLink[]>;
+  readonly cards: Loaded<readonly { readonly kind: string; readonly vendor: string; readonly product: string }[]>;
 }
 
 export type NodeSurveyKey = keyof NodeSurvey;
@@ -279,6 +289,8 @@ export const emptyNodeSurvey: NodeSurvey = {
   ephemeral: loadingState,
   factory: loadingState,
   defaultVersion: loadingState,
+  links: loadingState,
+  cards: loadingState,
 };
 
 /** `programs` lists the available talosctl programs, starting with the default one. */

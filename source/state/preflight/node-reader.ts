@@ -1,6 +1,7 @@
 import { getBootMarker, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { hasContactTimedOut } from '../../domain/node-facts.ts';
 import { emptyNodeSurvey, type NodeSurveyKey, type RecordedHistory } from '../../domain/preflight/survey.ts';
+import { deviceFacts, listNeededDeviceFacts } from '../../domain/upgrade/extension-devices.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { isConnectionTimeout, type Reading, type RequestOptions } from '../../talosctl/reading.ts';
 import type { SurveyValues } from '../../talosctl/survey-client.ts';
@@ -18,8 +19,10 @@ const retryDelayMs = 15_000;
 /** Reading the default boot entry takes one call per node, so larger clusters read it only once per boot. */
 const maxNodesToReread = 30;
 
-const allSurveyFacts = Object.keys(emptyNodeSurvey) as readonly NodeSurveyKey[];
-const cheapSurveyFacts = allSurveyFacts.filter((fact) => fact !== 'defaultVersion');
+const commonSurveyFacts = (Object.keys(emptyNodeSurvey) as readonly NodeSurveyKey[]).filter(
+  (fact) => !deviceFacts.some((one) => one === fact),
+);
+const cheapSurveyFacts = commonSurveyFacts.filter((fact) => fact !== 'defaultVersion');
 
 /** Machine configurations get small batches, because they are long and parsing them delays key presses. */
 const batchSizeByFact: Readonly<Record<NodeSurveyKey, number>> = {
@@ -31,6 +34,8 @@ const batchSizeByFact: Readonly<Record<NodeSurveyKey, number>> = {
   ephemeral: 50,
   factory: 25,
   defaultVersion: 10,
+  links: 10,
+  cards: 10,
 };
 
 /** Reads the survey facts of the responding nodes, once per boot. */
@@ -98,10 +103,17 @@ function claimIfDue(node: NodeRecord, bootByAddress: Map<string, string>): boole
   return true;
 }
 
+const groupByDeviceFact = (nodes: readonly NodeRecord[]) =>
+  deviceFacts
+    .map((fact) => ({ fact, needing: nodes.filter((node) => listNeededDeviceFacts(node).includes(fact)) }))
+    .filter(({ needing }) => needing.length > 0);
+
 export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyReader {
   const { survey, cluster, signal, onIdle } = options;
   /** This holds the boot marker of each node that has been read or is being read. */
   const bootByAddress = new Map<string, string>();
+  /** The nodes whose devices were read in this round. That has to wait until their extensions are known. */
+  const withDevices = new Set<string>();
   const lost = new Set<string>();
   const pendingBatches = new Set<readonly string[]>();
   let timer: NodeJS.Timeout | null = null;
@@ -148,11 +160,10 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
     await Promise.all(parts.map((part) => readBatch(fact, part)));
   }
 
-  async function read(nodes: readonly NodeRecord[], isAgain: boolean): Promise<void> {
+  async function read(nodes: readonly NodeRecord[], factsToRead: readonly NodeSurveyKey[]): Promise<void> {
     activeReads++;
     const past = options.readPast?.();
     if (past) updateSurvey(survey, (state) => ({ ...state, past }));
-    const factsToRead = isAgain && nodes.length > maxNodesToReread ? cheapSurveyFacts : allSurveyFacts;
     const batches = groupByTalosMinor(nodes).flatMap((group) =>
       factsToRead.flatMap((fact) => splitIntoChunks(group, batchSizeByFact[fact]).map((batch) => ({ fact, batch }))),
     );
@@ -163,11 +174,19 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
     else onIdle();
   }
 
+  const hasUnreadDevices = (node: NodeRecord): boolean =>
+    bootByAddress.has(node.address) && !withDevices.has(node.address) && listNeededDeviceFacts(node).length > 0;
+
   function scan(isAgain = false): void {
     const { nodes } = cluster.getState();
     updateSurvey(survey, (state) => retainSurveyNodes(state, nodes.ids));
     const due = selectNodes(nodes).filter((node) => claimIfDue(node, bootByAddress));
-    if (due.length > 0) void read(due, isAgain);
+    const isCheap = isAgain && due.length > maxNodesToReread;
+    if (due.length > 0) void read(due, isCheap ? cheapSurveyFacts : commonSurveyFacts);
+    if (!isCheap) for (const { address } of due) withDevices.delete(address);
+    const unread = selectNodes(nodes).filter(hasUnreadDevices);
+    for (const { address } of unread) withDevices.add(address);
+    for (const { fact, needing } of groupByDeviceFact(unread)) void read(needing, [fact]);
   }
 
   function again(): void {
@@ -178,8 +197,8 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
     scan(isAgain);
   }
 
-  const isUnread = ({ contact, address }: NodeRecord): boolean =>
-    contact.state === 'answering' && !bootByAddress.has(address);
+  const isUnread = (node: NodeRecord): boolean =>
+    node.contact.state === 'answering' && (!bootByAddress.has(node.address) || hasUnreadDevices(node));
 
   return {
     scan: () => scan(),

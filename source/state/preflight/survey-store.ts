@@ -49,7 +49,7 @@ export function withNodeFact<K extends NodeSurveyKey>(
   for (const [address, result] of results) {
     const node = survey.nodes[address] ?? emptyNodeSurvey;
     const loaded = applyResult(node[fact] as Loaded<SurveyValues[K]>, result, at);
-    if (loaded !== node[fact]) changed[address] = { ...node, [fact]: loaded };
+    if (!Object.is(loaded, node[fact])) changed[address] = { ...node, [fact]: loaded };
   }
   if (Object.keys(changed).length === 0) return survey;
   return { ...survey, nodes: { ...survey.nodes, ...changed } };

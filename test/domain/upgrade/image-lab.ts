@@ -59,6 +59,8 @@ function surveyOf(runs: Runs): NodeSurvey {
     bootVolumes: ok([]),
     ephemeral: ok(null),
     defaultVersion: ok(null),
+    links: ok([]),
+    cards: ok([]),
     factory:
       factory === undefined
         ? ok(null)

@@ -13,7 +13,9 @@ import { fleet } from '../../helpers/states.ts';
 import { noPods, type SurveyLab, type SurveyLabOptions, startSurveyLab } from '../../helpers/survey-lab.ts';
 
 const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'] as const;
-const facts = Object.keys(emptyNodeSurvey) as (keyof typeof emptyNodeSurvey)[];
+const facts = Object.keys(emptyNodeSurvey).filter(
+  (fact) => !['links', 'cards'].includes(fact),
+) as (keyof typeof emptyNodeSurvey)[];
 const forever = new Promise<CallResult>(() => {});
 
 beforeEach(() => vi.useFakeTimers());

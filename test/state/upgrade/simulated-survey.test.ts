@@ -20,7 +20,9 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-const facts = Object.keys(emptyNodeSurvey) as (keyof typeof emptyNodeSurvey)[];
+const facts = Object.keys(emptyNodeSurvey).filter(
+  (fact) => !['links', 'cards'].includes(fact),
+) as (keyof typeof emptyNodeSurvey)[];
 
 it('the whole survey of the practice cluster, one node of which goes down and comes back', async () => {
   lab = startLab();
@@ -43,6 +45,8 @@ it('the whole survey of the practice cluster, one node of which goes down and co
   for (const node of Object.values(nodes)) {
     expect(facts.filter((fact) => node[fact].status !== 'ok')).toEqual([]);
   }
+  // Only intel has an extension for a PCI card.
+  expect([101, 102, 103].map((last) => nodes[`192.168.1.${last}`]?.cards.status)).toEqual(['loading', 'ok', 'loading']);
   expect(Object.keys(nodes)).toHaveLength(3);
   expect(getLastValue(cluster.clusterId)).not.toBeNull();
   expect(getLastValue(cluster.health)?.steps.every(({ state }) => state === 'passed')).toBe(true);

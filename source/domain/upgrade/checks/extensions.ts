@@ -1,7 +1,7 @@
 import { formatNameList } from '../../count-text.ts';
 import { getLastValue } from '../../loaded.ts';
 import { isAtLeastMinor } from '../../minor-versions.ts';
-import { describePendingRead, groupReadResults } from '../../preflight/answers.ts';
+import { describePendingRead, groupReadResults, withoutSilentNodes } from '../../preflight/answers.ts';
 import { makeFinding, makeOverridableBlocker } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey, type MachineConfigSummary } from '../../preflight/survey.ts';
@@ -13,6 +13,7 @@ import {
 } from '../../schematic-change.ts';
 import { listAwaitedDocuments, needsByExtension, storagePatternByExtension } from '../extension-needs.ts';
 import { getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
+import { checkLostDrivers, isReadingDevices } from './devices.ts';
 
 const getImageEdits = ({ image }: NodePlan) => image?.edits ?? [];
 
@@ -127,6 +128,9 @@ export const extensionsCheck: UpgradeRule = (input, draft) => {
   const getConfiguration = (address: string) => getNodeSurvey(input.survey, address).configuration;
   const removing = targets.filter((node) => listRemovedStorageExtensions(node).length > 0);
   const storage = groupReadResults(removing, input, () => input.survey.cluster.kubernetes);
+  const awaitingDevices = withoutSilentNodes(targets, input).filter((node) =>
+    isReadingDevices(node, getNodeSurvey(input.survey, node.address)),
+  );
   // There is no need to wait for the configuration here, because a node has edits only once that read has finished.
   const editFindings = targets.flatMap((node) => [
     ...listEditedExtensions(getImageEdits(node), true).flatMap((extension) =>
@@ -134,6 +138,7 @@ export const extensionsCheck: UpgradeRule = (input, draft) => {
     ),
     ...checkExtensionDrivers(node),
     ...(storage.reading.includes(node) ? [] : checkStorageExtensions(node, input)),
+    ...checkLostDrivers(node, getNodeSurvey(input.survey, node.address)),
     ...checkKernelArgumentEdits(node, input),
   ]);
   const findings = [
@@ -150,7 +155,8 @@ export const extensionsCheck: UpgradeRule = (input, draft) => {
       passed: `${[...changes].join(', ')}: no known obstacle`,
       isNeeded: targets.length > 0,
       findings,
-      reading: describePendingRead('the storage', storage.reading),
+      reading:
+        describePendingRead('the storage', storage.reading) ?? describePendingRead('the devices', awaitingDevices),
     },
     input,
   );

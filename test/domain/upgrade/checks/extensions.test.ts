@@ -113,6 +113,30 @@ it.each([
   ).toBe(status);
 });
 
+describe('removing a driver or firmware', () => {
+  const remove = (name: string, node: Partial<NodeSurvey>, ...more: readonly SchematicEdit[]) =>
+    check([removed(addExtension(name)), ...more], node, {}, [`${name} 1`]);
+  const linked = (driver: string, isUp = true) => ({
+    links: ok([{ name: 'eno1', driver, operationalState: isUp ? 'up' : 'down', hasCarrier: isUp }]),
+  });
+
+  it('is blocked if a connected link needs it, or if that is unknown', () => {
+    expect(remove('bnx2-bnx2x', linked('bnx2x'))).toEqual(['blocked', 'bnx2-bnx2x/device']);
+    expect(remove('bnx2-bnx2x', { links: failedWith('refused') })).toEqual(['blocked', 'bnx2-bnx2x/device-unknown']);
+    expect(remove('bnx2-bnx2x', { links: loadingState })).toEqual(['reading']);
+    expect(remove('bnx2-bnx2x', linked('bnx2x', false))).toEqual(['passed']);
+    expect(remove('bnx2-bnx2x', linked('igb'))).toEqual(['passed']);
+  });
+
+  it('warns of optional firmware, and of a graphics card that gets no other driver', () => {
+    const cards = ok([{ kind: 'Display controller', vendor: 'Intel Corporation', product: 'Iris Xe' }]);
+    expect(remove('realtek-firmware', linked('r8169'))).toEqual(['warning']);
+    expect(remove('i915', { cards })).toEqual(['warning']);
+    expect(remove('i915', { cards }, addExtension('xe'))).toEqual(['passed']);
+    expect(remove('amdgpu', { cards })).toEqual(['passed']);
+  });
+});
+
 it('blocks the removal of what the storage needs, and while that is unknown', () => {
   const removal = (cluster: Partial<ClusterSurvey>) => check([removed(addExtension('iscsi-tools'))], {}, cluster);
   const storage = [{ id: 'longhorn', title: 'Longhorn', problem: 'forbidden' }];

@@ -25,6 +25,8 @@ export const readNode: NodeSurvey = {
   ephemeral: ok({ availableBytes: 500_100_000_000, totalBytes: 997_800_000_000 }),
   factory: ok(null),
   defaultVersion: ok(null),
+  links: ok([]),
+  cards: ok([]),
 };
 
 const readCluster: ClusterSurvey = {
