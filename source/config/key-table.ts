@@ -57,6 +57,8 @@ run-keep | K | run
 run-revert | V | run
 run-uncordon | U | run
 run-override | o | run
+run-accept | a | run
+run-accept-all | A | run
 run-skip | s | run
 pause | p | run
 run-abort | x | run

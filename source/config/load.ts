@@ -129,6 +129,7 @@ export const defaultConfigValues: Config = {
     gateRetries: 20,
     soak: 0,
     steadyTime: 30,
+    patience: 300,
     order: 'controlplanes-first',
     drainTimeout: 300,
     imageFactory: 'https://factory.talos.dev',

@@ -71,7 +71,7 @@ const pollSchema = z.strictObject({
     1,
     60,
     5,
-    'The shortest timeout of any read, in seconds. Timeouts grow by themselves if nodes are slow.',
+    'Seconds that any read may take at least. Timeouts grow by themselves if nodes are slow.',
   ),
 });
 
@@ -156,6 +156,12 @@ const upgradeSchema = z.strictObject({
     600,
     30,
     'Seconds that the pods and extension services of a rebooted node must stay ready before the node counts as verified.',
+  ),
+  patience: buildSecondsSchema(
+    1,
+    secondsPerDay,
+    300,
+    'Seconds that a run waits for pods, volumes and devices to come back. Any progress restarts the wait.',
   ),
   order: z
     .enum(['controlplanes-first', 'workers-first'])

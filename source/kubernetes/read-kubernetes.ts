@@ -91,7 +91,7 @@ export const podsListRequest = {
   item: podSchema,
 } as const;
 
-const budgetsListRequest = {
+export const budgetsListRequest = {
   path: '/apis/policy/v1/poddisruptionbudgets',
   resource: 'poddisruptionbudgets',
   fieldSelector: null,

@@ -27,7 +27,7 @@ export const listSchema = <T extends z.ZodType>(item: T) =>
     .nullish()
     .transform((items) => items ?? []);
 
-const stringRecordSchema = z
+export const stringRecordSchema = z
   .record(z.string(), z.string())
   .nullish()
   .transform((entries) => entries ?? {});

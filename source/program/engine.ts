@@ -32,6 +32,7 @@ import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import { openTalosClient } from './client.ts';
 import { createKubernetesCalls, type KubernetesCalls } from './kubernetes-calls.ts';
+import { readAllMuted } from './muted-findings.ts';
 import { openSurvey } from './preflight/survey.ts';
 import type { RememberedNodes } from './remembered-nodes.ts';
 import { getInitialNodes, type Transport, withDialer } from './transport.ts';
@@ -227,7 +228,8 @@ export function startEngine(options: EngineOptions): Engine {
   if (!talosconfig) throw new Error('no talosconfig');
   const audit = withAuditIds(openAuditLog(stateFolder), talosconfig.clusterKey, () => store.getState());
   const note = (call: AuditedCall) => audit.note({ cluster: context ?? '', ...call });
-  const store = createClusterStore(clusterStateFromSettings(settings, options.remembered));
+  const initial = clusterStateFromSettings(settings, options.remembered);
+  const store = createClusterStore({ ...initial, muted: readAllMuted(options, initial) });
   const notAfter = () => store.getState().certificateNotAfter;
   const opened = openTalosClient(transport, settings, notAfter, note);
   const { client, stop } = opened;

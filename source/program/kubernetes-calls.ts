@@ -3,13 +3,13 @@ import type { HandlerOptions } from '../state/run/effect-handlers.ts';
 import { type Transport, withDialer } from './transport.ts';
 
 export type KubernetesCalls = Pick<ActionDependencies, 'listNodes' | 'deleteNode' | 'readKubernetes'> &
-  Pick<HandlerOptions, 'setCordon' | 'evictPods' | 'listDetaching' | 'readStorage' | 'listWorkloads' | 'requestReadyz'>;
+  Pick<HandlerOptions, 'setCordon' | 'evictPods' | 'listDetaching' | 'readStorage' | 'readWorkloads' | 'requestReadyz'>;
 
 // These modules are imported lazily, because TLS and HTTP are not needed before the first call.
 const importChanges = () => import('../kubernetes/change-nodes.ts');
 const importReader = () => import('../kubernetes/read-kubernetes.ts');
 const importVolumes = () => import('../kubernetes/attached-volumes.ts');
-const importWorkloads = () => import('../kubernetes/node-workloads.ts');
+const importWorkloads = () => import('../kubernetes/workloads.ts');
 const importReadyz = () => import('../kubernetes/readyz.ts');
 
 /** Returns the calls to the Kubernetes API, which go through the jump host if there is one. */
@@ -28,8 +28,8 @@ export function createKubernetesCalls(transport: Transport): KubernetesCalls {
     readStorage: async (kubeconfig, limits) => (await importReader()).readStorageSystems(kubeconfig, dialed(limits)),
     listDetaching: async (kubeconfig, name, limits) =>
       (await importVolumes()).listDetachingVolumes(kubeconfig, name, dialed(limits)),
-    listWorkloads: async (kubeconfig, name, expected, limits) =>
-      (await importWorkloads()).listWorkloads(kubeconfig, name, expected, dialed(limits)),
+    readWorkloads: async (kubeconfig, baseline, daemonNodes, limits) =>
+      (await importWorkloads()).readWorkloads(kubeconfig, baseline, daemonNodes, dialed(limits)),
     requestReadyz: async (kubeconfig, server, limits) =>
       (await importReadyz()).checkReadyz(kubeconfig, server, dialed(limits)),
   };

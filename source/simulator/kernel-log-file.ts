@@ -84,7 +84,11 @@ export function buildKernelLogFile(world: World, state: NodeState): string {
     const routine = getSimulatedKernelLog(world, { ...state, bootedAt: at }).tail(maxRoutineLinesPerBoot, until);
     const earlier = kills.filter((line) => line.at > at && line.at < (routine[0]?.at ?? until));
     return [
-      createDmesgLine(at, 'kern: notice', 'Linux version 6.18.29-talos (root@buildkitsandbox) #1 SMP'),
+      createDmesgLine(
+        at,
+        'kern: notice',
+        `Linux version ${inventKernelVersion(version)} (root@buildkitsandbox) #1 SMP`,
+      ),
       createDmesgLine(at, 'talos', `[initramfs] booting Talos ${version}`),
       ...earlier,
       ...routine,
@@ -93,3 +97,7 @@ export function buildKernelLogFile(world: World, state: NodeState): string {
   });
   return lines.map(({ text }) => text).join('\n');
 }
+
+/** Each Talos patch release gets another kernel, so that an upgrade has something to compare. */
+export const inventKernelVersion = (talosVersion: string): string =>
+  `6.18.${26 + Number.parseInt(talosVersion.split('.')[2] ?? '0', 10)}-talos`;

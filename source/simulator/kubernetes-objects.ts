@@ -1,5 +1,6 @@
 import { listSimulatedContainers, type SimulatedContainer } from './containers.ts';
 import { isFaultActive } from './faults.ts';
+import { inventKernelVersion } from './kernel-log-file.ts';
 import {
   listPersistentVolumes,
   listPodEvictionBlockers,
@@ -53,6 +54,7 @@ export function buildNodeObject(state: NodeState): object {
     spec: cordoned ? { unschedulable: true } : {},
     status: {
       conditions: [buildReadyCondition(state)],
+      nodeInfo: { kernelVersion: inventKernelVersion(node.talosVersion) },
       addresses: [
         { type: 'InternalIP', address: node.address },
         { type: 'Hostname', address: hostname },

@@ -6,7 +6,7 @@ import type { DiagnosedNode, NodeDetailName } from '../domain/doctor/diagnosed-n
 import { listEtcdMemberProblems } from '../domain/doctor/etcd.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import { isAwaitingResponse } from '../domain/doctor/unexplained.ts';
-import { getImpliedHealth } from '../domain/finding-kinds.ts';
+import { type FindingName, getImpliedHealth } from '../domain/finding-kinds.ts';
 import { describeUnknownStorage, listUnavailableData } from '../domain/health/storage-checks.ts';
 import { getWorstHealth, type HealthVerdict } from '../domain/health.ts';
 import { getLastList, getLoadError, type Loaded, loadingState } from '../domain/loaded.ts';
@@ -112,14 +112,39 @@ export const selectUnavailableData = (state: ClusterState): readonly DataDamage[
     ? listUnavailableData(state.storage ?? loadingState)
     : [];
 
-/**
- * Returns the problems that the node rows, the etcd summary and the unavailable data do not already show. A
- * problem is left out if its node or the cluster already shows as unhealthy, because those reasons come first.
- */
+/** The kinds that a node's row or etcd's summary describes in its own words. */
+const kindsInRows: readonly FindingName[] = [
+  ...([
+    'access',
+    'talosconfig',
+    'other-secrets',
+    'maintenance',
+    'stuck',
+    'not-responding',
+    'etcd-leftover',
+    'lost-node',
+    'clock',
+  ] as const),
+  ...([
+    'service',
+    'extension',
+    'static-pods',
+    'api-down',
+    'cni',
+    'kubernetes',
+    'condition',
+    'stage',
+    'unexplained',
+  ] as const),
+  ...(['bootstrap', 'etcd-join', 'etcd-member', 'etcd-quorum'] as const),
+];
+
+/** Returns the problems that the node rows, the etcd summary and the unavailable data do not already show. */
 export const selectOtherProblems = memoize((state: ClusterState): readonly DoctorFinding[] => {
   const etcdProblemNames = new Set<string>(listEtcdMemberProblems(selectEtcd(state)).map(({ name }) => name));
   const isShown = ({ name, node }: DoctorFinding): boolean => {
     if (etcdProblemNames.has(name)) return true;
+    if (!kindsInRows.includes(name)) return false;
     const record = node === null ? undefined : state.nodes.byId[node];
     return (record ? selectNodeVerdict(record) : selectMachinesVerdict(state)).health !== 'healthy';
   };
@@ -168,11 +193,12 @@ export const selectClusterVerdict = memoize((state: ClusterState): HealthVerdict
   const machines: HealthVerdict =
     selectExcuse(state)?.kind === 'muted' ? { health: 'healthy', reasons: [] } : selectMachinesVerdict(state);
   const others = selectOtherHealthReasons(state);
-  if (others.length === 0) return machines;
+  // etcd's summary knows whether a member is only slow.
+  const problems = selectProblems(state).filter(({ name }) => name !== 'unknown' && name !== 'etcd-member');
   const healths = [
     machines.health,
     ...selectUnavailableData(state).map(() => 'unhealthy' as const),
-    ...selectOtherProblems(state).map(getImpliedHealth),
+    ...problems.map(getImpliedHealth),
     ...selectUnreadStorageReasons(state).map(() => 'unknown' as const),
   ];
   return { health: getWorstHealth(healths), reasons: [...machines.reasons, ...others] };

@@ -50,6 +50,7 @@ describe('a config.json in the working directory', () => {
       order: 'workers-first',
       drainTimeout: 300,
       steadyTime: 30,
+      patience: 300,
       gateRetries: 20,
       soak: 0,
       imageFactory: 'https://factory.talos.dev',

@@ -4,11 +4,11 @@ import type { PowerTask } from '../../source/domain/power/types.ts';
 import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
 import { getConfirmationWord, listAvailableChoices } from '../../source/domain/run/choices.ts';
 import { getCurrentStep, hasRunSucceeded } from '../../source/domain/run/transitions.ts';
-import type { Workload } from '../../source/domain/run/workloads.ts';
 import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { reboot, reset, resetVar, rollback, shutdown } from '../domain/run/power-lab.ts';
 import { passUntil } from '../helpers/handler-lab.ts';
 import { applyRun, openWholeLab, type Program, stateIn, talosRun, type WholeLab } from '../helpers/whole-lab.ts';
+import { podOn, workloadReading } from '../helpers/workloads.ts';
 import { degraded, lastCopy, vault } from '../state/run/storage-world.ts';
 
 const target = { address: '192.168.1.103', name: 'm1mac' };
@@ -63,6 +63,7 @@ interface Moments {
 
 /** How long the user thinks, a backup runs, and a pod or a volume needs to leave. In seconds. */
 const waitSeconds = 8;
+const patienceMs = 90_000;
 
 /** A cluster with a volume of two replicas, a pod with a budget, and a DaemonSet. Each of its waits takes time. */
 function clusterParts(lab: WholeLab, isBroken: (breakage: Breakage) => boolean, moments: Moments, clock: () => number) {
@@ -97,13 +98,12 @@ function clusterParts(lab: WholeLab, isBroken: (breakage: Breakage) => boolean, 
       return [{ pod: 'default/db-0', refusal: null }];
     },
     listDetaching: async () => (isOver('detaching') ? [] : ['media/photos']),
-    async listWorkloads() {
+    patienceMs,
+    async readWorkloads() {
       const isCrashing = isBroken('DaemonSet') && own()?.bootedAt !== firstBoot;
-      const agent = { kind: 'DaemonSet pod', id: 'kube-system/agent', name: 'kube-system/agent-1' } as const;
-      const workload: Workload = isCrashing
-        ? { ...agent, problem: 'CrashLoopBackOff', restarts: 9, failure: 'backing off' }
-        : { ...agent, problem: null, restarts: 0 };
-      return { workloads: [workload], deletedDaemonSets: [] };
+      return workloadReading({
+        'DaemonSet shop/agent': { pods: [podOn(target.name, isCrashing ? 'CrashLoopBackOff' : null)] },
+      });
     },
     editedText: async (_: string, kept: string) => ({
       text: kept.replace(/^machine:$/m, 'machine:\n    env:\n        GRPC_GO_LOG_SEVERITY_LEVEL: info'),
@@ -155,7 +155,7 @@ async function play(kind: RunKind, { breakage, at, killAt }: Trouble) {
   const clock = (): number => (Date.now() - begunAt) / 1000;
   const moments: Moments = {};
   const parts = clusterParts(lab, (one) => one === breakage && clock() >= at, moments, clock);
-  let program = lab.open(parts, { observe: 5000 });
+  let program = lab.open(parts, { observe: 5000, patience: patienceMs });
   const { task } = kind;
   const plan = await (task.kind === 'upgrade'
     ? talosRun(lab, program, task.to, others)
@@ -179,7 +179,7 @@ async function play(kind: RunKind, { breakage, at, killAt }: Trouble) {
   await lab.until(() => isStopped() || (killAt !== null && clock() >= killAt), 'stopped');
   if (!isStopped()) {
     await passUntil(program.close());
-    program = lab.open(parts, { observe: 5000 });
+    program = lab.open(parts, { observe: 5000, patience: patienceMs });
     program.runner.open(plan.clusterId);
     await lab.until(isStopped, 'stopped');
   }

@@ -27,6 +27,7 @@ import { callText } from './fake-runner.ts';
 import { type FeedLab, startLab } from './feed-lab.ts';
 import { releases } from './releases.ts';
 import { choices } from './upgrade.ts';
+import { workloadReading } from './workloads.ts';
 
 const realImmediate = setImmediate;
 
@@ -148,7 +149,8 @@ export function openHandlers(
     evictPods: async () => [],
     listDetaching: async () => [],
     readStorage: async () => (await readKubernetes()).storage ?? [],
-    listWorkloads: async () => ({ workloads: [], deletedDaemonSets: [] }),
+    readWorkloads: async () => workloadReading(),
+    patienceMs: 300_000,
     steadyMs: 30_000,
     requestReadyz,
     note: () => {},

@@ -4,7 +4,6 @@ import { advanceRun, initRunState } from '../../source/domain/run/state-machine.
 import type { RunState } from '../../source/domain/run/types.ts';
 import { listDetachingVolumes } from '../../source/kubernetes/attached-volumes.ts';
 import { cordonNode, evictPods } from '../../source/kubernetes/change-nodes.ts';
-import { listWorkloads } from '../../source/kubernetes/node-workloads.ts';
 import { readKubernetesReport, readStorageSystems } from '../../source/kubernetes/read-kubernetes.ts';
 import { createSurveyStore } from '../../source/state/preflight/survey-store.ts';
 import type { HandlerOptions } from '../../source/state/run/effect-handlers.ts';
@@ -13,7 +12,7 @@ import { createClusterStore } from '../../source/state/store.ts';
 import { foundAt, runNode, runPlan } from '../domain/run/run-lab.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { homelabNode } from '../helpers/nodes.ts';
-import { addNode, addPod, podSpec, podsOn, podsPath, stopTerminatingPods } from './helpers/kubelet.ts';
+import { addNode, addPod, podsOn, podsPath, stopTerminatingPods } from './helpers/kubelet.ts';
 import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
 import { addBudget, addNamespace, budgetsPath, unhurried } from './helpers/objects.ts';
 import { lacksKubernetes } from './helpers/programs.ts';
@@ -242,43 +241,5 @@ describe.skipIf(lacksKubernetes)('the drain of a node with storage', () => {
     skipMinutes(5);
     expect(await ended).toMatch(/not drained after 5 min: 1 pod left: shop\/cart/);
     expect(await podNames()).toEqual(['cart', 'debug']);
-  });
-
-  it('lists the DaemonSet pods and static pods of the node, and notices a DaemonSet that was deleted', async () => {
-    const pod = { namespace: 'shop', node: name };
-    await addPod(cluster, { ...pod, name: 'agent-1', metadata: ownedBy('DaemonSet'), isReady: false });
-    await addPod(cluster, { ...pod, name: `proxy-${name}`, metadata: ownedBy('Node') });
-    await addPod(cluster, { ...pod, name: 'till', metadata: ownedBy('StatefulSet') });
-    const state = { waiting: { reason: 'CrashLoopBackOff' } };
-    const lastState = { terminated: { exitCode: 3 } };
-    const container = {
-      name: 'main',
-      image: 'none',
-      imageID: '',
-      ready: false,
-      restartCount: 6,
-      state,
-      lastState,
-    };
-    await cluster.must('PATCH', `${podsPath('shop')}/agent-1/status`, {
-      status: { containerStatuses: [container] },
-    });
-    const labels = { app: 'plugin' };
-    await cluster.must('POST', '/apis/apps/v1/namespaces/shop/daemonsets', {
-      metadata: { name: 'plugin' },
-      spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: podSpec('') } },
-    });
-    expect(await listWorkloads(cluster.kubeconfig, name, ['shop/owner', 'shop/plugin', 'shop/old'], unhurried)).toEqual(
-      {
-        workloads: [
-          {
-            ...{ kind: 'DaemonSet pod', id: 'shop/owner', name: 'shop/agent-1', restarts: 6 },
-            ...{ problem: 'CrashLoopBackOff, exit code 3', failure: 'backing off' },
-          },
-          { kind: 'static pod', id: 'shop/proxy', name: `shop/proxy-${name}`, problem: null, restarts: 0 },
-        ],
-        deletedDaemonSets: ['shop/old'],
-      },
-    );
   });
 });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import type { NodeDetails } from '../../source/domain/doctor/diagnosed-node.ts';
+import type { DiagnosedNode, NodeDetails } from '../../source/domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
 import {
   type FindingName,
@@ -19,10 +19,8 @@ import { getBootMarker, type NodeRecord, nodeName } from '../../source/domain/no
 import { buildPowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { Finding } from '../../source/domain/preflight/survey.ts';
 import { listDisturbances, observeCluster } from '../../source/domain/run/disturbances.ts';
-import { assessNewFaults, recordExistingFaults } from '../../source/domain/run/faults.ts';
 import { buildObservation, listHealthProblems } from '../../source/domain/run/health.ts';
 import { assessUpgrade } from '../../source/domain/run/kinds/upgrade.ts';
-import { buildWorkloadBaseline, buildWorkloadReading, findRegressions } from '../../source/domain/run/workloads.ts';
 import { trackProblemPeriods } from '../../source/domain/timeline/observe.ts';
 import { buildUpgradePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
@@ -37,8 +35,10 @@ import { diagnosticsTab } from '../../source/views/tabs/diagnostics-tab.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { addresses, doctorInput } from '../helpers/doctor.ts';
 import { ago, every, iso } from '../helpers/doctor-findings.ts';
+import { compareSources, inventorySources } from '../helpers/inventory.ts';
 import { etcdStatusOf, type FactOverrides, failingContact, homelabNode, ok, readAt } from '../helpers/nodes.ts';
 import { makeInput } from '../helpers/plans.ts';
+import { podOn } from '../helpers/workloads.ts';
 
 const names = ['ryzen', 'intel', 'm1mac'] as const;
 type Name = (typeof names)[number];
@@ -217,15 +217,10 @@ function verdictOn({ cluster, viewState, faultOf }: Examined, name: Name): reado
   };
   const seen = buildObservation({ ...reported, member: member?.healthy && !member.learner ? 'healthy' : 'behind' });
   const id = faultOf[name]?.daemonSet;
-  const listPods = (problem: string | null) =>
-    id === undefined ? [] : [{ kind: 'DaemonSet pod', id, name: id, problem, restarts: 0 } as const];
-  const readingOf = (one: NodeRecord) =>
-    buildWorkloadReading({
-      record: one,
-      kubernetesName: name,
-      pods: { workloads: listPods(one === record ? 'exited' : null), deletedDaemonSets: [] },
-      staticPods: [],
-      server: (one.apiServer ? { kind: 'down', why: 'x' } : { kind: 'serving' }) as never,
+  const sourcesOf = (one: DiagnosedNode, problem: string | null) =>
+    inventorySources(one, {
+      daemons: id === undefined ? [] : [[id, podOn(name, problem)]],
+      server: (one.node.apiServer ? { kind: 'down', reason: 'x' } : { kind: 'serving' }) as never,
     });
   const [before, after] = [
     selectDiagnosedNodes(healthy.cluster, healthy.viewState)[index],
@@ -234,8 +229,9 @@ function verdictOn({ cluster, viewState, faultOf }: Examined, name: Name): reado
   if (!before || !after) return expect.unreachable();
   return [
     ...listHealthProblems({ cordoned: false }, { isMember: true }, seen),
-    ...findRegressions(buildWorkloadBaseline(readingOf(before.node)), readingOf(record), false).map(({ text }) => text),
-    ...assessNewFaults(recordExistingFaults(before), after, true).problems,
+    ...compareSources(sourcesOf(before, null), sourcesOf(after, 'exited'))
+      .filter(({ verdict }) => verdict !== 'fine')
+      .map(({ text }) => text),
   ];
 }
 
@@ -254,7 +250,7 @@ function expectNamed(now: Examined, name: Name, problem: DoctorFinding): void {
   const row = findingRulesByName[problem.name];
   const header = selectClusterVerdict(cluster);
   expect(getHealthSeverity(header.health), 'header').toBeGreaterThanOrEqual(
-    Math.min(getHealthSeverity(getImpliedHealth(problem)), getHealthSeverity('degraded')),
+    getHealthSeverity(getImpliedHealth(problem)),
   );
   expect(header.reasons.join(), 'header').toContain(name);
   const checks = [...selectTalosChecks(cluster), ...listOtherProblemChecks(cluster)];
@@ -461,4 +457,25 @@ it('the header forgets what only the doctor has read once nobody refreshes it', 
   });
   stop();
   expect(selectClusterVerdict(live.getState()).health).toBe('healthy');
+});
+
+it('a second fault on a node never improves the header or unblocks the upgrade', () => {
+  const judge = (fault: Fault) => {
+    const now = examined({ intel: fault });
+    return [
+      getHealthSeverity(selectClusterVerdict(now.cluster).health),
+      Number(plans(now, 'intel').upgrade.some((one) => one.status === 'blocked')),
+    ];
+  };
+  // Nothing is known about the disks of a node that does not respond.
+  const seenLive = faults.filter((one) => !one.getDetail && !one.record?.contact);
+  for (const first of faults.filter((one) => one.getDetail && !one.facts)) {
+    for (const second of seenLive) {
+      const both = judge({ ...first, ...second });
+      const isBetter = [judge(first), judge(second)].some((alone) =>
+        alone.some((rank, index) => (both[index] ?? 0) < rank),
+      );
+      expect(isBetter, `${first.kind} and ${second.kind}`).toBe(false);
+    }
+  }
 });

@@ -1,12 +1,13 @@
 import { joinFirst, pluralize } from '../../domain/count-text.ts';
 import { formatDuration } from '../../domain/duration.ts';
+import { describeAccepted, describeComparison } from '../../domain/run/comparison.ts';
 import { formatRunTitle, getRunUnit } from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
 import { buildNodeStepRows, type StepRow } from '../../domain/run/node-steps.ts';
 import { describeDowngradeOption, describeNextUpgradeStep } from '../../domain/run/report.ts';
 import { describeRunNode, describeRunPhase, describeStepCondition } from '../../domain/run/run-text.ts';
 import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
-import { getCurrentStep, isInFinalCheck, isRunComplete } from '../../domain/run/transitions.ts';
+import { getCurrentStep, hasRunSucceeded, isInFinalCheck, isRunComplete } from '../../domain/run/transitions.ts';
 import type { RunNodeState, RunPlanNode, RunState, TalosctlExit } from '../../domain/run/types.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';
@@ -126,7 +127,13 @@ function nodeDoneLines({ state, turns }: RunProgress, index: number, node: RunPl
 }
 
 function nodeVerdictLines(run: RunProgress, index: number, node: RunPlanNode, own: RunNodeState): readonly string[] {
-  if (own.state === 'done') return nodeDoneLines(run, index, node, own);
+  if (own.state === 'done') {
+    const compared = describeComparison(own.observation?.workloads?.comparison, node.name);
+    return [
+      ...nodeDoneLines(run, index, node, own),
+      ...compared.map((line) => `${node.name}: ${line.replaceAll(' → ', ' to ').replaceAll(' · ', '; ')}`),
+    ];
+  }
   if (own.state === 'skipped') return [`${node.name}: ${describeRunNode(run.state, index)}`];
   if (own.state !== 'failed') return [];
   const isReportedDone = run.step?.ticket === run.state.step?.ticket && run.step?.reported.isPostCheckPassed === true;
@@ -197,8 +204,9 @@ function endedRunLines(run: RunProgress): readonly string[] {
   const { state, report } = run;
   const left = describeRunLeftovers(state);
   return [
-    `the run is ${describeRunPhase({ ...state, reasons: state.reasons.filter((reason) => !left.includes(reason)) })}`,
+    `the run ${hasRunSucceeded(state) ? 'is' : 'has'} ${describeRunPhase({ ...state, reasons: state.reasons.filter((reason) => !left.includes(reason)) })}`,
     ...(state.finalProblems ?? []).map((problem) => `problem: ${problem}`),
+    ...describeAccepted(state).map((text) => `accepted: ${text}`),
     ...left.map((sentence) => `left: ${sentence}`),
     ...(report === null ? [] : closingLines(run)),
   ];

@@ -1,5 +1,7 @@
+import { listDecisiveDifferences } from '../../domain/compare/patience.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
+import { listDifferencesToAccept } from '../../domain/run/comparison.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
 import { describeRunChoice, getRunConfirmationText } from '../../domain/run/run-text.ts';
 import { getAwaitedBlockers } from '../../domain/run/storage-wait.ts';
@@ -31,9 +33,15 @@ export interface PendingRunChoice {
 
 /** The key changes with the node, the phase, the question, or the blockers that an override would cover. */
 export const getRunStateKey = (state: RunState): string =>
-  [state.phase, state.at, state.ticket, ...getAwaitedBlockers(state).flatMap(({ key, extent }) => [key, extent])].join(
-    ' ',
-  );
+  [
+    state.phase,
+    state.at,
+    state.ticket,
+    ...[...getAwaitedBlockers(state), ...listDecisiveDifferences(state.comparison)].flatMap(({ key, extent }) => [
+      key,
+      extent,
+    ]),
+  ].join(' ');
 
 type OptionWithIntent = readonly [QuestionOption, AnswerIntent];
 
@@ -123,7 +131,7 @@ function buildChoiceConfirmation({ state, step }: RunProgress, choice: RunUserCh
   const { does } = describeRunChoice(choice, state, step?.reported ?? null);
   const { question, options } = buildQuestion(
     `${word} ${getRunStateKey(state)}`,
-    [does],
+    [does, ...listDifferencesToAccept(choice, state)],
     [[createOption('back'), { kind: 'back' }]],
   );
   return {

@@ -1,4 +1,5 @@
 import type { ConfigChangeStatus } from '../apply/change.ts';
+import type { DoctorFinding } from '../doctor/finding.ts';
 import type { PendingConfigKind } from '../drift/node-drift.ts';
 import type { HealthReport } from '../health/types.ts';
 import type { PastChange } from '../history.ts';
@@ -264,6 +265,8 @@ export interface PlanSurvey {
   /** The keys are node addresses. */
   readonly nodes: Readonly<Record<string, NodeSurvey>>;
   readonly cluster: ClusterSurvey;
+  /** What only the doctor's own reads reveal. Null until they have ended, and absent if nobody makes them. */
+  readonly diagnosed?: readonly DoctorFinding[] | null;
   /** An interrupted talos-tui run left the nodes with these addresses cordoned. */
   readonly ownCordons: readonly string[];
   /** The keys are node addresses. An entry is valid only for its `image`; another image must be pulled again. */

@@ -1,4 +1,5 @@
-import { formatCountOfTotal } from '../count-text.ts';
+import { listDecisiveDifferences } from '../compare/patience.ts';
+import { formatCountOfTotal, pluralize } from '../count-text.ts';
 import { formatCoarseDuration } from '../duration.ts';
 import { getEvictionRemedy } from '../preflight/disruptions.ts';
 import type { BlockedEviction } from '../preflight/survey.ts';
@@ -125,6 +126,8 @@ const choiceLabels: Readonly<Record<Exclude<RunUserChoice, 'skip'>, string>> = {
   keep: 'keep it',
   revert: 'let it revert',
   override: 'override the wait',
+  accept: 'accept',
+  'accept all': 'accept on all nodes',
   abort: 'abort the run',
 };
 
@@ -186,6 +189,9 @@ const describerByChoice: Readonly<Record<RunUserChoice, ChoiceDescriber>> = {
     phase === 'failed'
       ? `Leaves the drain to Talos, which ignores disruption budgets and stops the pods that are left. ${node.name} is checked next, and asks for confirmation.`
       : `Stops waiting, although the storage is not ready: ${summarizeBlockers(storage?.awaited ?? [])}. If ${node.name} goes down now, data may become unavailable or be lost. ${node.name} is checked next, and asks for confirmation.`,
+  accept: (_turn, { comparison }) =>
+    `Goes on despite ${pluralize(listDecisiveDifferences(comparison).length, 'difference')}, which the report will list.`,
+  'accept all': () => 'Goes on, and does not stop for the same on another node.',
   skip: describeSkip,
   abort: (_turn, state) => describeAbort(state),
 };

@@ -1,4 +1,5 @@
 import { shouldDrainForStep } from '../upgrade-k8s/images.ts';
+import { canAcceptDifferences } from './comparison.ts';
 import { isLeftCordoned } from './health.ts';
 import { isAppliedExternally, isTrialWaitingForPods } from './kinds/apply.ts';
 import type { CurrentStep } from './kinds/kind.ts';
@@ -43,8 +44,11 @@ export function listAvailableChoices(state: RunState): readonly RunUserChoice[] 
   if (state.action === 'keep') return ['revert', 'abort'];
   const isSkippable = state.phase === 'confirming' || state.phase === 'paused';
   const isAtRest = turn.nodeState.state === 'waiting' || turn.nodeState.condition === 'staged';
-  return isSkippable && isAtRest ? ['skip', 'abort'] : ['abort'];
+  return [...listAcceptChoices(state), ...(isSkippable && isAtRest ? (['skip'] as const) : []), 'abort'];
 }
+
+const listAcceptChoices = (state: RunState): readonly RunUserChoice[] =>
+  canAcceptDifferences(state) ? ['accept', 'accept all'] : [];
 
 /** A step may only be started again if nothing is in progress. */
 const retryableConditions: readonly NodeCondition[] = [
@@ -91,6 +95,7 @@ function listFailureChoices(state: RunState, turn: CurrentStep): readonly RunUse
   const offers: readonly (readonly [RunUserChoice, boolean])[] = [
     ['retry', retryableConditions.includes(condition) && !isAtTarget && canRetry?.(turn) !== false],
     ['watch', state.step !== null && canStillChange],
+    ...listAcceptChoices(state).map((choice) => [choice, true] as const),
     ['override', state.failedDrain !== undefined],
     ['keep', isOnTrial || isAppliedExternally(turn)],
     ['reboot', conditionsOfferingReboot.includes(condition) || (condition === 'reverted' && needsReboot === true)],

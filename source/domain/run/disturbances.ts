@@ -116,7 +116,7 @@ function describeNodeDisturbance(before: NodeObservation, { name, ...now }: Node
   }
   const isOtherBoot = before.bootMarker !== null && now.bootMarker !== before.bootMarker;
   if (isOtherBoot && now.bootMarker !== null) {
-    return `${name} has rebooted: somebody else may be upgrading`;
+    return `${name} has rebooted: it crashed, or somebody else rebooted it`;
   }
   return before.cordoned === false && now.cordoned === true
     ? `${name} was cordoned: somebody else may be about to upgrade it`

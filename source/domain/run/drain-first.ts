@@ -1,6 +1,7 @@
 import { describeDrainWaits } from '../preflight/drain-waits.ts';
 import type { KubernetesReport } from '../preflight/survey.ts';
 import { shouldDrainForStep } from '../upgrade-k8s/images.ts';
+import { listReturnedNodes } from './comparison.ts';
 import { isDownAfterTask } from './kinds.ts';
 import { getCommandTraits } from './progress.ts';
 import { getKubeUpgrade, getTaskAt } from './transitions.ts';
@@ -36,6 +37,18 @@ function describeBudgetWait(step: StepCommand, report: KubernetesReport, node: s
   return isGuarded ? ['Before talosctl starts, talos-tui drains the node, and asks if a pod cannot leave.'] : [];
 }
 
+/** A node comes back empty. Only the next drain shows whether it can run pods, and talosctl would not wait for that. */
+function describeMoveWait(
+  run: RunState,
+  { nodes, evictable }: KubernetesReport,
+  node: string | null,
+): readonly string[] {
+  const hasPods = nodes.some(({ name, ready }) => name === node && ready && (evictable[name] ?? 0) > 0);
+  return hasPods && listReturnedNodes(run, false).length > 0
+    ? ['Before talosctl starts, talos-tui drains the node, and checks that its pods start on the nodes that are done.']
+    : [];
+}
+
 /** Describes what the user accepts by continuing after a failed drain. */
 function formatFailedDrainWarning({ action }: StepCommand, reason: string): string {
   const wipe = action === 'reset' ? ', and the data that they keep on this node is wiped' : '';
@@ -60,7 +73,10 @@ export function withDrainFirst(
   }
   if (!report) return pending;
   const storageWaits = describeDrainWaits(report, node);
-  const waits = storageWaits.length > 0 ? storageWaits : describeBudgetWait(step, report, node);
+  const waits =
+    [storageWaits, describeBudgetWait(step, report, node), describeMoveWait(run, report, node)].find(
+      (one) => one.length > 0,
+    ) ?? [];
   if (waits.length === 0) return pending;
   // On a retry, the original cordon state counts, because the earlier attempt may have left a cordon.
   const { starts = 0, before } = run.nodes[run.at] ?? {};

@@ -1,11 +1,10 @@
+import type { Difference } from '../compare/types.ts';
 import { explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import { isUnresponsive, nodeName } from '../node.ts';
 import { formatApiServerProblem } from '../preflight/api-servers.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import type { StatusTimesAfterReturn } from '../storage/blockers.ts';
 import { isDownAfterTask } from './kinds.ts';
-import { findFinalStorageBlockers, type StorageReadResult } from './storage-wait.ts';
 import { getTaskAt } from './transitions.ts';
 import type { RunPlan, RunState } from './types.ts';
 
@@ -68,8 +67,8 @@ function listExpectedDownAddresses({ plan, nodes }: RunState): readonly string[]
   });
 }
 
-/** Describes what has broken on the nodes, in etcd and in the API servers since the run started. */
-export function describeNewProblems(run: RunState, input: PlanInput): readonly string[] {
+/** Lists what has broken on the nodes, in etcd and in the API servers since the run started. */
+export function listNewProblems(run: RunState, input: PlanInput): readonly Difference[] {
   const known = new Set(run.plan.baseline);
   const explained = new Set<string | null>(listExpectedDownAddresses(run));
   const servers = known.has(apiServersUnreadKey) ? [] : findApiServerProblems(input);
@@ -77,62 +76,7 @@ export function describeNewProblems(run: RunState, input: PlanInput): readonly s
     ({ key, address }) => !known.has(key) && !explained.has(address),
   );
   // A node that is down takes its etcd member and API server with it, so only its first problem is reported.
-  return [...Map.groupBy(problems, ({ address, key }) => address ?? key).values()].flatMap(
-    ([first]) => first?.text ?? [],
+  return [...Map.groupBy(problems, ({ address, key }) => address ?? key).values()].flatMap(([first]) =>
+    first ? { key: first.key, node: null, verdict: 'settling', text: first.text, extent: 1 } : [],
   );
-}
-
-/** If problems last this long, the run ends and reports them. */
-const problemTimeoutsMs = {
-  /** This applies if a node, etcd, an API server or a pod has failed, or data cannot be read. */
-  failure: 30_000,
-  /**
-   * This timeout restarts on any progress. It is long because Ceph refreshes its status only once a minute, and
-   * Longhorn pauses before it reuses a replica.
-   */
-  recovery: 180_000,
-};
-
-export interface FinalCheckRound {
-  readonly problems: readonly string[];
-  /** Unlike the problem texts, the keys do not change as a rebuild progresses. */
-  readonly keys: readonly string[];
-  readonly kind: keyof typeof problemTimeoutsMs;
-  readonly waitedMs: number;
-  readonly marks: StatusTimesAfterReturn;
-  readonly isFinal: boolean;
-}
-
-interface FinalCheckReading {
-  /** These are the failures of nodes, etcd, API servers and verified workloads. */
-  readonly failures: readonly string[];
-  /** This is null if no node with storage went down. */
-  readonly storage: StorageReadResult | null;
-  /** This is the time since the last round. */
-  readonly pauseMs: number;
-}
-
-/** The check keeps waiting while the cluster is recovering, and gives up once it stops making progress. */
-export function nextFinalCheckRound(
-  run: RunState,
-  { failures, storage, pauseMs }: FinalCheckReading,
-  last: FinalCheckRound | null,
-): FinalCheckRound {
-  const before = last?.marks ?? new Map();
-  const { blockers, marks, isUnavailable } = storage
-    ? findFinalStorageBlockers(run, storage, before)
-    : { blockers: [], marks: before, isUnavailable: false };
-  const problems = [...failures, ...blockers.map(({ message }) => message)];
-  const kind = failures.length > 0 || isUnavailable ? 'failure' : 'recovery';
-  const hasProgress = kind === 'recovery' && problems.join() !== last?.problems.join();
-  const waitedMs = last?.kind === kind && !hasProgress ? last.waitedMs + pauseMs : 0;
-  const keys = [...failures, ...blockers.map(({ key }) => key)];
-  return {
-    problems,
-    keys,
-    kind,
-    waitedMs,
-    marks,
-    isFinal: problems.length === 0 || waitedMs >= problemTimeoutsMs[kind],
-  };
 }

@@ -1,6 +1,7 @@
+import type { ItemKind } from '../compare/types.ts';
 import { isServiceDown } from '../health.ts';
 import type { KubernetesNode, MachineStatus, NodeExtensions, TalosService, VersionInfo } from '../node.ts';
-import type { NodeObservation, StateBeforeStep, StepVerdict, TalosctlExit, WorkloadKind } from './types.ts';
+import type { NodeObservation, StateBeforeStep, StepVerdict, TalosctlExit } from './types.ts';
 
 /** These values are read from a node in one pass. A value that it did not report is undefined. */
 export interface ObservedFacts {
@@ -59,7 +60,7 @@ export function isLeftCordoned(before: StateBeforeStep | null, now: NodeObservat
 }
 
 /** Maps each kind of workload to the Talos readiness condition that stays unmet if it breaks (machine_status.go). */
-const talosConditionByWorkload: Partial<Record<WorkloadKind, string>> = {
+const talosConditionByWorkload: Partial<Record<ItemKind, string>> = {
   service: 'services',
   'static pod': 'staticPods',
 };
@@ -70,7 +71,7 @@ export function listHealthProblems(
   expected: { readonly isMember: boolean },
   now: NodeObservation,
 ): readonly string[] {
-  const broken = before.workloads?.broken ?? [];
+  const broken = [...(before.workloads?.broken ?? []), ...(now.workloads?.excused ?? [])];
   const isExcused = now.unmet?.every((name) => broken.some(({ kind }) => talosConditionByWorkload[kind] === name));
   const servicesDown = now.servicesDown?.filter((name) => !broken.some(({ id }) => id === name));
   return [

@@ -2,6 +2,7 @@ import { formatCountOfTotal, formatNameList, pluralize } from '../count-text.ts'
 import { formatDuration } from '../duration.ts';
 import { quoteForShell } from '../shell-quote.ts';
 import { kubernetesPartLabels } from '../upgrade-k8s/images.ts';
+import { describeComparison } from './comparison.ts';
 import { getConditionLabel } from './condition-text.ts';
 import { getRunUnit, infoByAction } from './kinds.ts';
 import type { ReportCommand, ReportNode, RunReport } from './report.ts';
@@ -180,6 +181,7 @@ function nodeDetailLines(node: ReportNode, _: number, nodes: readonly ReportNode
       ...(node.part ? [] : [`${formatPlannedVersions(node)}; after it: ${escapeText(node.versionAfter ?? 'unknown')}`]),
       `Condition: ${getConditionLabel(node.condition)}`,
       ...node.reasons.map(escapeText),
+      ...describeComparison(node.comparison, node.name).map(escapeText),
       ...(node.image === null ? [] : [`Image: ${inlineCode(node.image)}`]),
       ...(turn.length > 0 ? [`Time: ${turn.join(', ')}`] : []),
       ...(node.commands.length === 0 ? ['No command was run'] : []),
@@ -218,6 +220,7 @@ export function formatReportMarkdown(report: RunReport, undoHints: readonly stri
     ...sectionLines('Problems in the cluster', bulletLines(report.problems.map(escapeText))),
     ...sectionLines('Left running, cordoned or unfinished', bulletLines(left.map(escapeText))),
     ...sectionLines('Nodes', [...nodeTableLines(report.nodes), ...report.nodes.flatMap(nodeDetailLines)]),
+    ...sectionLines('Accepted differences', bulletLines(report.accepted.map(escapeText))),
     ...sectionLines('Overridden', bulletLines(report.overrides.map(escapeText))),
     ...sectionLines(
       'Decisions and problems',

@@ -1,6 +1,7 @@
 import { talosTuiLine } from '../command-line.ts';
 import { listStageCommands } from '../upgrade-k8s/path.ts';
 import type { KubernetesPart } from '../upgrade-k8s/pods.ts';
+import { describeAccepted, type ReportComparison, toReportComparison } from './comparison.ts';
 import { formatRunTitle } from './kinds.ts';
 import { describeRunLeftovers } from './leftovers.ts';
 import { buildRunHistory, type CommandRecord, type StepTimes, type TimedEvent } from './report-history.ts';
@@ -162,6 +163,8 @@ export interface ReportNode {
   readonly endedAt: string | null;
   readonly seconds: number | null;
   readonly commands: readonly ReportCommand[];
+  /** The last comparison after the node's reboot, if there was one. */
+  readonly comparison?: ReportComparison;
 }
 
 /** This type also defines the JSON format of the report. */
@@ -186,6 +189,10 @@ export interface RunReport {
   readonly nodes: readonly ReportNode[];
   /** These are the overridden blockers of the plan and the overridden storage waits. */
   readonly overrides: readonly string[];
+  /** The last comparison of the run, if there was one. */
+  readonly comparison?: ReportComparison;
+  /** The differences that the user accepted. */
+  readonly accepted: readonly string[];
   /** These are the decisions and disturbances, oldest first. */
   readonly incidents: readonly { readonly at: string; readonly words: string }[];
   /** These describe what is still running or was left in a bad state. */
@@ -255,6 +262,7 @@ function toReportNode(
     endedAt: toIsoOrNull(endedAt),
     seconds: startedAt === null || endedAt === null ? null : secondsBetween(startedAt, endedAt),
     commands: commands.map(toReportCommand),
+    ...toReportComparison(own.observation?.workloads?.comparison),
   };
 }
 
@@ -323,6 +331,8 @@ export function buildRunReport(input: ReportInput): RunReport {
       return own ? [{ ...toReportNode(node, own, task.kind, turns[index], stepCommands), ...(part && { part }) }] : [];
     }),
     overrides: [...plan.overridden, ...overrides],
+    ...toReportComparison(state.comparison),
+    accepted: describeAccepted(state),
     incidents: incidents.map(({ at, words }) => ({ at: toIso(at), words })),
     left: [...describeRunLeftovers(state), ...alsoLeft, ...listFollowUpSteps(state), ...describeDowngradeOption(state)],
     installImages: findStaleInstallImages(state, installImages),

@@ -72,12 +72,17 @@ function formatRolledForwardNote({ plan, nodes }: RunState): string {
 
 function describeEndedRun(state: RunState): string {
   const { outcome, reasons, nodes, plan } = state;
-  const done = nodes.filter((own) => own.state === 'done').length;
+  const verified = nodes.filter((own) => own.state === 'done').length;
+  // A node that runs the new version is upgraded, even if it was skipped afterwards.
+  const done = plan.nodes.filter(
+    ({ fromVersion, toVersion }, index) =>
+      nodes[index]?.state === 'done' || (fromVersion !== toVersion && nodes[index]?.observation?.version === toVersion),
+  ).length;
   const unit = getRunUnit(plan.nodes);
-  const count = `${formatCountOfTotal(done, nodes.length, unit)} ${unit === 'step' ? 'done' : getActionParticiple(plan.task.kind, plan)}${formatRolledForwardNote(state)}`;
+  const count = `${formatCountOfTotal(done, nodes.length, unit)} ${unit === 'step' ? 'done' : getActionParticiple(plan.task.kind, plan)}${done > verified ? ` (${done - verified} not verified)` : ''}${formatRolledForwardNote(state)}`;
   if (hasRunSucceeded(state)) return `complete: ${count}`;
   if (isRunComplete(state)) return `ended with problems: ${count}`;
-  if (outcome === 'complete') return `ended: ${count}, ${nodes.length - done} skipped`;
+  if (outcome === 'complete') return `ended: ${count}${done < nodes.length ? `, ${nodes.length - done} skipped` : ''}`;
   return `ended early: ${[count, ...reasons].join('; ')}`;
 }
 
@@ -148,7 +153,8 @@ const listHealthyParts = (seen: NodeObservation, before: StateBeforeStep | null)
   ...(seen.servicesDown?.length === 0 ? ['services'] : []),
   ...(seen.member === 'healthy' ? ['etcd in sync'] : []),
   ...(seen.kubernetesReady === true ? ['Ready'] : []),
-  ...(seen.workloads?.state === 'steady' && before?.workloads?.ready.some(({ kind }) => kind === 'DaemonSet pod')
+  ...(seen.workloads?.state === 'steady' &&
+  before?.workloads?.baseline?.items.some(({ kind }) => kind === 'DaemonSet pod')
     ? ['pods']
     : []),
   ...(seen.servesKubernetes ? ['API server serves'] : []),

@@ -1,4 +1,5 @@
 import { handleChecked, handleConfirmed, listAvailableChoices } from './choices.ts';
+import { acceptDifferences } from './comparison.ts';
 import { stepDefinitionByKind } from './kinds.ts';
 import { describeRunLeftovers } from './leftovers.ts';
 import { withHealedBlockers, withoutOverrides } from './overrides.ts';
@@ -53,6 +54,9 @@ function handleChoice(state: RunState, { address, choice }: RunEventOfType<'chos
       const { overridden = [], awaited = [] } = state.storage ?? {};
       return goToNextPhase(withStorageWait(state, { overridden: [...overridden, ...awaited] }), true);
     }
+    case 'accept':
+    case 'accept all':
+      return acceptDifferences(state, choice === 'accept all');
     case 'skip':
       return moveToNextStep(state, { state: 'skipped' });
     case 'abort':
@@ -137,6 +141,8 @@ export function advanceRun(state: RunState, event: RunEvent): RunTransition {
       return handleStorageEvent(state, event);
     case 'storage improved':
       return withoutEffects(withHealedBlockers(state, event.reduced));
+    case 'compared':
+      return withoutEffects({ ...state, comparison: event.comparison });
     case 'cluster checked':
       return handleClusterChecked(state, event);
     case 'checked':
@@ -192,7 +198,11 @@ function handleClusterChecked(
 
 /** If Kubernetes was unreadable during planning, this check may be the first to find storage. The run then waits for it. */
 function handleCheckResult(before: RunState, event: RunEventOfType<'checked'>): RunTransition {
-  const state = { ...before, plan: withoutOverrides(before.plan, event.endedOverrides ?? []) };
+  const state = {
+    ...before,
+    plan: withoutOverrides(before.plan, event.endedOverrides ?? []),
+    ...(event.baseline && { workloadBaseline: { ...before.workloadBaseline, ...event.baseline } }),
+  };
   if (!event.isStorageFound || state.storage) return handleChecked(state, event);
   const wasNodeDown = state.nodes.some(({ starts }) => starts > 0);
   return goToNextPhase({ ...state, storage: { ...emptyStorageWait, wasNodeDown } });

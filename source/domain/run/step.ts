@@ -42,7 +42,11 @@ export function advanceStep(state: RunState, event: StepEvent): RunTransition {
   const current = { ...turn, step };
   switch (event.type) {
     case 'started':
-      return withoutEffects({ ...state, step: { ...step, isStarted: true } });
+      return withoutEffects({
+        ...state,
+        step: { ...step, isStarted: true },
+        ...(state.comparison && { comparison: undefined }),
+      });
     case 'not started':
       return handleNotStarted(state, event, current);
     case 'step ended':
@@ -106,6 +110,9 @@ function handleSequenceDone(state: RunState, { node, step }: ActiveStep): RunTra
   };
 }
 
+const withObservedComparison = (state: RunState, { workloads }: NodeObservation): RunState =>
+  workloads?.comparison ? { ...state, comparison: workloads.comparison } : state;
+
 function handleObservation(state: RunState, observation: NodeObservation, current: ActiveStep): RunTransition {
   const { task, nodeState, step } = current;
   const verdict = getCurrentVerdict(current, observation);
@@ -115,7 +122,12 @@ function handleObservation(state: RunState, observation: NodeObservation, curren
   const isEndless = nodeState.before?.configuration && condition === 'not as planned' && step.end !== null;
   const noted = withTrialFailureReasons(current, observation);
   const updated = { ...state, step: isEndless ? { ...noted, isTrialOver: true } : noted };
-  const next = withNodeState(updated, { observation, condition, reasons, needsReboot });
+  const next = withNodeState(withObservedComparison(updated, observation), {
+    observation,
+    condition,
+    reasons,
+    needsReboot,
+  });
   if (state.phase === 'failed') return withoutEffects(next);
   if (isDone && step.end !== null) return moveToNextStep(next, buildDoneNodeState(step));
   const follows = stepDefinitionByKind[task.kind].follows?.(condition, step) ?? null;

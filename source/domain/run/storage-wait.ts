@@ -164,15 +164,13 @@ export function findFinalStorageBlockers(run: RunState, result: StorageReadResul
       .map(damageToBlocker),
   );
   if (isDownAfterTask(getTaskAt(run.plan, run.at))) {
-    return { blockers: unavailable, marks: before, isUnavailable: unavailable.length > 0 };
+    return { blockers: unavailable, marks: before };
   }
   const outdated = findOutdatedStatuses('readings' in result ? result.readings : [], before);
   const blockers = findBlockersInScope(run, result, { ...emptyBlockerScope, damages: true, absentNodes: true });
   return {
     blockers: [...blockers, ...outdated.blockers],
     marks: outdated.marks,
-    // An outdated status may still describe the time when the node was down.
-    isUnavailable: unavailable.length > 0 && outdated.blockers.length === 0,
   };
 }
 
@@ -183,11 +181,14 @@ export function listHealedBlockers(run: RunState, result: StorageReadResult): re
   const unread = readings.filter((one) => getStorageReadProblem(one) !== null).map(({ id }) => id);
   const present = listStorageBlockers(readings, { hazards: () => true, damages: true, absentNodes: true });
   const extents = new Map(present.map(({ key, extent }) => [key, extent]));
-  return listAcceptedBlockers(run).flatMap(({ key, extent }) => {
-    const now = extents.get(key) ?? null;
-    const isReduced = (now === null || now < extent) && !unread.some((id) => key.startsWith(id));
-    return isReduced ? [{ key, extent: now }] : [];
-  });
+  const dormant = listDamages(result).map(({ dormantKey }) => dormantKey);
+  return listAcceptedBlockers(run)
+    .filter(({ key }) => !dormant.includes(key))
+    .flatMap(({ key, extent }) => {
+      const now = extents.get(key) ?? null;
+      const isReduced = (now === null || now < extent) && !unread.some((id) => key.startsWith(id));
+      return isReduced ? [{ key, extent: now }] : [];
+    });
 }
 
 /** Runs one round of the storage wait. A status that predates the last node's return also counts as a blocker. */

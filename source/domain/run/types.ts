@@ -1,5 +1,6 @@
 import type { ApplyMethod } from '../apply/change.ts';
 import type { StaticPodGroups } from '../apply/derived.ts';
+import type { AcceptedDifference, Comparison, NodeBaseline, RecordedItem, WorkloadBaseline } from '../compare/types.ts';
 import type { NodeRole } from '../node.ts';
 import type { FollowUpStep, PowerCheckId, PowerOverride, PowerTask } from '../power/types.ts';
 import type { BlockerOverride, CheckId, PlannedCommand, TalosUpgradeStep, UpgradeChoices } from '../preflight/plan.ts';
@@ -96,44 +97,23 @@ export interface HealedStorageBlocker {
   readonly extent: number | null;
 }
 
-export const workloadKinds = ['static pod', 'DaemonSet pod', 'service', 'API server'] as const;
+/** A service or static pod whose state does not count against its node. */
+export type ExcusedItem = Pick<RecordedItem, 'kind' | 'id'>;
 
-export type WorkloadKind = (typeof workloadKinds)[number];
-
-interface WorkloadId {
-  readonly kind: WorkloadKind;
-  readonly id: string;
+interface RecordedWorkloads {
+  readonly broken: readonly ExcusedItem[];
+  /** Journals before version 6 lack it. */
+  readonly baseline?: NodeBaseline | undefined;
 }
 
-/** This records what ran on a node before it went down. */
-export interface WorkloadBaseline {
-  /** This is null if the node was not registered in Kubernetes. */
-  readonly kubernetesName: string | null;
-  /** This is null if the extensions were unknown. */
-  readonly extensions: readonly string[] | null;
-  /** These workloads must become ready again. */
-  readonly ready: readonly (WorkloadId & { readonly restarts: number })[];
-  /** These workloads were already broken, so they do not count. */
-  readonly broken: readonly WorkloadId[];
-  /** Journals of older versions lack this field. */
-  readonly faults?: FindingsBaseline | undefined;
-}
-
-/** This records what the doctor found on a node before it went down. */
-export interface FindingsBaseline {
-  /** These commands identify the doctor checks that could be read. Only those checks are compared later. */
-  readonly read: readonly string[];
-  /** These are the keys of the findings of those checks. */
-  readonly found: readonly string[];
-  /** If true, the boot messages had already left the kernel log, so the next boot's errors cannot be compared. */
-  readonly isLogWrapped?: boolean | undefined;
-}
-
-/** This compares a node's workloads after the reboot with its `WorkloadBaseline`. */
+/** What the comparison means for a node that has rebooted. */
 export interface WorkloadReport {
   /** `settling` means that all are ready but not yet for long enough. `broken` means that waiting will not help. */
   readonly state: 'starting' | 'settling' | 'steady' | 'broken';
   readonly problems: readonly string[];
+  readonly comparison?: Comparison | undefined;
+  /** Muted or accepted. */
+  readonly excused?: readonly ExcusedItem[] | undefined;
 }
 
 export interface StateBeforeStep {
@@ -150,7 +130,7 @@ export interface StateBeforeStep {
   /** If true, the run drains the node and waits for its volumes before talosctl starts. */
   readonly isDrainedFirst?: boolean | undefined;
   /** This is set only for a node that goes down and comes back. Journals before version 5 lack it. */
-  readonly workloads?: WorkloadBaseline | undefined;
+  readonly workloads?: RecordedWorkloads | undefined;
   /** This data has no good copy on another node, so the confirmation names it. */
   readonly onlyCopies?: readonly string[] | undefined;
   /** This is the version of the default boot entry. It is set only if it is known and not the running version. */
@@ -307,6 +287,9 @@ export type RunUserChoice =
   | 'revert'
   /** This stops waiting for the current storage blockers, or continues although the drain has failed. */
   | 'override'
+  /** Accepts the differences that hold the run up: where they are, or on every node. */
+  | 'accept'
+  | 'accept all'
   | 'skip'
   | 'abort';
 
@@ -369,6 +352,11 @@ export interface RunState {
   readonly storage?: StorageWaitState | undefined;
   /** Set if the run's own drain failed and the command would take the node down anyway. The next confirmation clears it. */
   readonly failedDrain?: { readonly reason: string; readonly isOverridden: boolean } | undefined;
+  /** Missing until Kubernetes has been read before a node. */
+  readonly workloadBaseline?: WorkloadBaseline | undefined;
+  /** The latest one. It is dropped when talosctl starts on the next node. */
+  readonly comparison?: Comparison | undefined;
+  readonly acceptedDifferences?: readonly AcceptedDifference[] | undefined;
   /** These are the problems found by the final check. This is missing until the last step is over. */
   readonly finalProblems?: readonly string[] | undefined;
   /** If set, the run pauses for these reasons once the node in progress has its verdict. */
@@ -406,6 +394,8 @@ export type RunEvent =
       readonly found: PendingConfirmation | null;
       /** If true, the check found a storage system that the run did not know about. */
       readonly isStorageFound?: boolean | undefined;
+      /** Only the entries that have changed. */
+      readonly baseline?: WorkloadBaseline | undefined;
       /** The blockers of these overrides are gone. */
       readonly endedOverrides?: readonly RunOverride[] | undefined;
     } & NodeEffectResponse)
@@ -449,6 +439,7 @@ export type RunEvent =
   | ({ readonly type: 'storage awaited'; readonly awaited: readonly StorageBlocker[] } & EffectResponse)
   | ({ readonly type: 'storage whole' } & EffectResponse)
   | { readonly type: 'storage improved'; readonly reduced: readonly HealedStorageBlocker[] }
+  | { readonly type: 'compared'; readonly comparison: Comparison }
   /** This is one round of the final check. Unless `isFinal` is set, it keeps waiting for the problems to clear. */
   | ({
       readonly type: 'cluster checked';

@@ -10,6 +10,8 @@ interface StorageIssue {
 }
 
 export interface DataDamage extends StorageIssue {
+  /** The key that this damage has while its volume is in use. It has not healed meanwhile. */
+  readonly dormantKey?: string;
   /**
    * `degraded` means that copies are missing, and `unavailable` that the data cannot be read. A `notice` is shown but
    * never waited for.

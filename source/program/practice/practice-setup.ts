@@ -14,8 +14,8 @@ import { createLocalTransport } from '../transport.ts';
 import { createFaultControls, openPracticeClusters, type PracticeClusterSet } from './practice.ts';
 import { seedPracticeTimeline } from './practice-night.ts';
 
-/** Practice machines reboot within half a minute, so the wait after a reboot is shorter too. */
-const practiceSteadySeconds = 5;
+/** Practice machines reboot within half a minute, so the waits after a reboot are shorter too. */
+const practiceWaits = { steadyTime: 5, patience: 40 };
 
 function expandSnapshotPath(demo: DemoChoice, { workingDirectory, homeDirectory }: HostEnv): DemoChoice {
   if (typeof demo === 'string') return demo;
@@ -42,7 +42,7 @@ async function resolvePracticeSettings(
   return {
     ...settings,
     ...(await loadPracticeKeyBindings(locations, options.flags.config)),
-    upgrade: { ...settings.upgrade, steadyTime: practiceSteadySeconds },
+    upgrade: { ...settings.upgrade, ...practiceWaits },
     readOnly: settings.readOnly || marks?.readOnly === true,
     production: marks?.production === true,
     roles: [role],

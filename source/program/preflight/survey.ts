@@ -50,6 +50,8 @@ export function openSurvey(options: OpenSurveyOptions): {
     readPast: createNodeHistoryReader(options.stateFolder, cluster, () =>
       readChangeHistory(options, cluster.getState()),
     ),
+    readDiagnosis: async (signal) =>
+      (await import('./read-diagnosis.ts')).readDiagnosis({ ...options, client, survey }, signal),
     readApiServers: (signal) => planes.readServers(signal),
   });
   const requestReadyz = createKubernetesCalls(transport).requestReadyz;

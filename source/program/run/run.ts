@@ -86,6 +86,7 @@ export function openRun(options: OpenRunOptions): RunServices {
   const buildInput = (choices: UpgradeChoices): PlanInput =>
     buildPlanInput(store.getState(), surveyStore.getState(), choices, releases, Date.now());
   const configurations = openPendingConfigurations(engine, options.folder, options);
+  const patienceMs = upgrade.patience * 1000;
   const handlers = createEffectHandlers({
     configurations: configurations.all,
     cluster: store,
@@ -98,6 +99,7 @@ export function openRun(options: OpenRunOptions): RunServices {
     supportFolder: path.join(stateFolder, 'support'),
     talosconfig: talosconfig.path,
     ...createKubernetesCalls(transport),
+    patienceMs,
     steadyMs: upgrade.steadyTime * 1000,
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     now: Date.now,
@@ -108,6 +110,7 @@ export function openRun(options: OpenRunOptions): RunServices {
     stepCommandOf: ({ program, command, endpoint, node }) =>
       transport.step(program, command, { endpoint, nodes: [node] }),
     audit,
+    limits: { patience: patienceMs },
     isReadOnly: readOnly,
     now: Date.now,
   });

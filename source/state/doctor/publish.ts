@@ -1,9 +1,17 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { DoctorFinding } from '../../domain/doctor/finding.ts';
 import { isApplicationFinding } from '../../domain/finding-kinds.ts';
+import type { ClusterState } from '../cluster.ts';
 import { filterDoctorOnlyProblems } from '../findings.ts';
 import { selectMachinesVerdict } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
-import { type DoctorStore, selectDiagnosis } from './select-diagnosis.ts';
+import { type DoctorState, type DoctorStore, selectDiagnosis } from './select-diagnosis.ts';
+
+export const selectDoctorOnlyProblems = (cluster: ClusterState, read: DoctorState): readonly DoctorFinding[] =>
+  filterDoctorOnlyProblems(
+    cluster,
+    selectDiagnosis(cluster, read).problems.filter((one) => !isApplicationFinding(one)),
+  );
 
 /**
  * Copies the problems that only the doctor detects into the cluster state, so that the header agrees with the
@@ -12,8 +20,7 @@ import { type DoctorStore, selectDiagnosis } from './select-diagnosis.ts';
 export function publishDoctorProblems(cluster: ClusterStore, doctor: DoctorStore): () => void {
   function publish(): void {
     const state = cluster.getState();
-    const problems = selectDiagnosis(state, doctor.getState()).problems.filter((one) => !isApplicationFinding(one));
-    const diagnosed = filterDoctorOnlyProblems(state, problems);
+    const diagnosed = selectDoctorOnlyProblems(state, doctor.getState());
     if (!isDeepStrictEqual(diagnosed, state.diagnosed ?? [])) updateStore(cluster, (now) => ({ ...now, diagnosed }));
   }
   const stops = [

@@ -32,7 +32,7 @@ interface CoalescingJob {
   whenIdle(): Promise<void>;
 }
 
-function createCoalescingJob(run: () => Promise<void>, signal: AbortSignal, onIdle: () => void): CoalescingJob {
+export function createCoalescingJob(run: () => Promise<void>, signal: AbortSignal, onIdle: () => void): CoalescingJob {
   let isBusy = false;
   let isRequested = false;
   let working = Promise.resolve();

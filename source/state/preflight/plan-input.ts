@@ -50,7 +50,11 @@ export function buildPlanInput(
     readOnly: cluster.readOnly,
     production: cluster.production,
     accessFailure: cluster.accessFailure,
-    problems: selectProblems(state),
+    problems: [
+      ...new Map(
+        [...(survey.diagnosed ?? []), ...selectProblems(state)].map((one) => [`${one.key} ${one.node}`, one]),
+      ).values(),
+    ],
     survey,
     releases,
     choices,

@@ -1,4 +1,5 @@
 import pLimit from 'p-limit';
+import type { DoctorFinding } from '../../domain/doctor/finding.ts';
 import { minuteMs } from '../../domain/duration.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { RecordedHistory } from '../../domain/preflight/survey.ts';
@@ -7,7 +8,7 @@ import { isSafeImageName } from '../../talosctl/survey-client.ts';
 import type { FailoverChannel } from '../channel.ts';
 import { runWithTimeout } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';
-import { type ApiServerReader, createClusterSurveyReader } from './cluster-reader.ts';
+import { type ApiServerReader, createClusterSurveyReader, createCoalescingJob } from './cluster-reader.ts';
 import {
   createClusterFactSources,
   type KubernetesReportReader,
@@ -137,11 +138,16 @@ export interface SurveyReaderOptions {
   readonly readKubernetes: KubernetesReportReader;
   readonly readApiServers: ApiServerReader;
   readonly readPast?: () => RecordedHistory;
+  readonly readDiagnosis?: (signal: AbortSignal) => Promise<readonly DoctorFinding[]>;
 }
+
+/** The doctor makes some 30 calls, which a quick run need not repeat for every node. */
+const maxDiagnosisAgeMs = 5 * minuteMs;
 
 /** A session lasts from one `start` to the next `stop`. */
 interface SurveySession {
-  readonly again: () => void;
+  /** Unless `isForced`, a recent diagnosis without problems is kept. */
+  readonly again: (isForced?: boolean) => void;
   readonly readAgain: SurveyReader['readAgain'];
   readonly pull: SurveyReader['pull'];
   readonly stop: () => void;
@@ -159,6 +165,15 @@ function startSurveySession(
   const parts = { ...options, signal: abort.signal, onIdle: onChange };
   const nodes = createNodeSurveyReader(parts);
   const clusterReader = createClusterSurveyReader({ ...parts, kubeconfig });
+  let diagnosedAt = Number.NEGATIVE_INFINITY;
+  async function diagnose(): Promise<void> {
+    if (!options.readDiagnosis) return;
+    updateSurvey(survey, (state) => ({ diagnosed: null, ...state }));
+    const diagnosed = await options.readDiagnosis(abort.signal);
+    diagnosedAt = Date.now();
+    if (!abort.signal.aborted) updateSurvey(survey, (state) => ({ ...state, diagnosed }));
+  }
+  const doctor = createCoalescingJob(diagnose, abort.signal, onChange);
   let timer: NodeJS.Timeout | null = null;
   const scan = (): void => {
     timer = null;
@@ -170,9 +185,11 @@ function startSurveySession(
     timer ??= setTimeout(scan, scanDebounceMs);
   });
   return {
-    again() {
+    again(isForced = false) {
       nodes.again();
       clusterReader.again();
+      if (isForced || survey.getState().diagnosed?.length || Date.now() - diagnosedAt > maxDiagnosisAgeMs)
+        void doctor.begin();
     },
     readAgain: clusterReader.readAgain,
     pull: createImagePuller({ ...parts, survey, isReadOnly: () => cluster.getState().readOnly }),
@@ -181,8 +198,12 @@ function startSurveySession(
       unsubscribe();
       abort.abort();
     },
-    isComplete: () => nodes.isComplete() && clusterReader.isComplete(),
-    listPending: () => [...nodes.listPending(), ...clusterReader.listPending()],
+    isComplete: () => nodes.isComplete() && clusterReader.isComplete() && !doctor.isBusy(),
+    listPending: () => [
+      ...nodes.listPending(),
+      ...clusterReader.listPending(),
+      ...(doctor.isBusy() ? ['the doctor'] : []),
+    ],
   };
 }
 
@@ -216,7 +237,7 @@ export function createSurveyReader(options: SurveyReaderOptions): SurveyReader {
 
   return {
     start,
-    refresh: () => session?.again(),
+    refresh: () => session?.again(true),
     readFresh() {
       if (session) session.again();
       else start();

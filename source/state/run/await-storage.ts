@@ -7,9 +7,9 @@ import { explainError } from '../../text/file-text.ts';
 import { abortableDelay, waitSpeed } from '../pause.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode } from './effect-context.ts';
 
-export const storagePollIntervalMs = 5000;
+const storagePollIntervalMs = 5000;
 /** Longhorn starts to rebuild a lost replica after 10 minutes, and Ceph after at most 30, so the wait allows for that. */
-const stallTimeoutMinutes = 30;
+const minStallMinutes = 30;
 
 /** Reads the storage status. If a blocker that the user overrode has gone, its override is ended too. */
 export async function readRunStorage(
@@ -36,6 +36,7 @@ async function waitForHealthyStorage(context: EffectContext, ticket: number, sig
   let last: readonly StorageBlocker[] = [];
   // This adds up the pauses instead of using the clock, so that a suspended computer does not time out.
   let stalledMs = 0;
+  const stallTimeoutMinutes = Math.max(minStallMinutes, Math.round(context.tools.limits.patience / minuteMs));
   notify('checking the storage');
   while (stalledMs < stallTimeoutMinutes * minuteMs && !signal.aborted) {
     const storage = await readRunStorage(context, signal);

@@ -1,5 +1,7 @@
+import type { Comparison, WorkloadBaseline, WorkloadReading } from '../../domain/compare/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
+import type { ComparisonMoment } from '../../domain/run/comparison.ts';
 import type { CordonedNode } from '../../domain/run/leftovers.ts';
 import type { RecheckResult } from '../../domain/run/recheck-power.ts';
 import type { InstallImage } from '../../domain/run/report.ts';
@@ -13,7 +15,6 @@ import type {
   RunSnapshot,
   RunState,
 } from '../../domain/run/types.ts';
-import type { ListedWorkloads } from '../../domain/run/workloads.ts';
 import type { StorageReading } from '../../domain/storage/types.ts';
 import type { runGateCommand } from '../../run-step/run-gate.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
@@ -41,6 +42,8 @@ export interface DrainCallbacks {
 export interface StepCheckResult extends RecheckResult {
   /** These overrides are no longer needed because their blocker has gone. It is absent if there are none. */
   readonly endedOverrides?: readonly RunOverride[];
+  /** The entries of the cluster's baseline that have changed. */
+  readonly baseline?: WorkloadBaseline;
 }
 
 export interface QuorumCheckResult {
@@ -93,10 +96,8 @@ export interface EffectHandlers {
     action: RunAction,
     signal: AbortSignal,
   ): Promise<string | null>;
-  /** Returns one sentence for each thing that has broken on nodes that the run has already verified. */
-  findRegressions(state: RunState, signal: AbortSignal): Promise<readonly string[]>;
-  /** Rereads the cluster and returns a sentence for each problem, except in storage, that is new since the run began. */
-  findNewProblems(state: RunState, signal: AbortSignal): Promise<readonly string[]>;
+  /** Compares the cluster with its baseline once. Unless `isFresh`, recent readings of the hardware are reused. */
+  compare(state: RunState, moment: ComparisonMoment, isFresh: boolean, signal: AbortSignal): Promise<Comparison>;
   /** Returns whether somebody else has replaced or ended the node's trial configuration, or null if it is unreadable. */
   isTrialChanged(state: RunState, node: RunPlanNode, signal: AbortSignal): Promise<boolean | null>;
   /** Returns the node's new configuration right after a check has built it, or null. It contains secrets. */
@@ -160,13 +161,15 @@ export interface HandlerOptions {
   readonly listDetaching: (kubeconfig: string, name: string, limits: ApiCallLimits) => Promise<readonly string[]>;
   /** @throws AppError (free of secrets) if the Kubernetes API cannot be reached */
   readonly readStorage: (kubeconfig: string, limits: ApiCallLimits) => Promise<readonly StorageReading[]>;
-  /** Lists the DaemonSet pods and static pods of a node. @throws AppError (free of secrets) */
-  readonly listWorkloads: (
+  /** @throws AppError (free of secrets) */
+  readonly readWorkloads: (
     kubeconfig: string,
-    name: string,
-    expectedDaemonSets: readonly string[],
+    baseline: WorkloadBaseline,
+    daemonNodes: ReadonlyMap<string, readonly string[]>,
     limits: ApiCallLimits,
-  ) => Promise<ListedWorkloads>;
+  ) => Promise<WorkloadReading>;
+  /** `upgrade.patience` */
+  readonly patienceMs: number;
   /** The workloads of a rebooted node must stay ready for this long. */
   readonly steadyMs: number;
   /** Records a change made without talosctl in the audit log. @throws AppError if the write fails */

@@ -3,10 +3,10 @@ import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunEffect, RunEvent, RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
+import { awaitSettled, runFinalCheck } from './await-settled.ts';
 import { startStorageWait } from './await-storage.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive } from './effect-context.ts';
 import type { StatusReporter, StepCheckResult } from './effect-handlers.ts';
-import { runFinalCheck } from './final-check.ts';
 import { createOutageGuard, createQuestionExpiry, type OutageGuard } from './guards.ts';
 import { createRunNodeWatcher } from './node-watcher.ts';
 import { createDrainController, type DrainController, shouldDrainBeforeStep } from './own-drain.ts';
@@ -102,11 +102,12 @@ export function createEffectRunner(context: EffectContext): EffectRunner {
 
 /** Runs a preparation, check or gate. An internal error becomes a failure, because it must stop the run. */
 async function runCheckEffect(
-  { tools, state, onChecks }: EffectContext,
+  context: EffectContext,
   effect: EffectOfType<'prepare' | 'check' | 'gate'>,
   report: StatusReporter,
   signal: AbortSignal,
 ): Promise<RunEvent> {
+  const { tools, state, onChecks } = context;
   const [{ handlers }, run, { ticket }] = [tools, state(), effect];
   if (effect.type === 'prepare') {
     const problems = (error: unknown) => ({ problems: [explainError(error)], snapshot: null });
@@ -123,11 +124,13 @@ async function runCheckEffect(
     found: null,
     checks: [],
   });
-  const result = await handlers
-    .check(run, getCurrentRunNode(run, address), action, report, signal)
-    .catch(toFailedCheck);
+  const worse = await awaitSettled(context, 'check', signal);
+  const result: StepCheckResult =
+    worse.length > 0
+      ? { blocked: worse, found: null, checks: [] }
+      : await handlers.check(run, getCurrentRunNode(run, address), action, report, signal).catch(toFailedCheck);
   if (!signal.aborted) onChecks(result.checks);
-  const { blocked, found, endedOverrides } = result;
+  const { blocked, found, endedOverrides, baseline } = result;
   const isStorageFound = run.storage === undefined && handlers.hasStorage();
   return {
     type: 'checked',
@@ -136,6 +139,7 @@ async function runCheckEffect(
     blocked,
     found,
     ...(isStorageFound && { isStorageFound }),
+    ...(baseline && { baseline }),
     ...(endedOverrides && { endedOverrides }),
   };
 }
@@ -171,12 +175,10 @@ function runStep(
       // The user confirmed one machine, but its address may belong to another one by now.
       (await tools.handlers.findMachineMismatch(node, step.command, signal).catch(explainError)) ??
       (await tools.handlers.findConfigMismatch(state(), node, step.action, signal).catch(explainError));
-    // This is checked only before the drain, because the drain itself may disturb pods on other nodes.
-    const findRegression = async (): Promise<string | null> =>
-      (await tools.handlers.findRegressions(state(), signal).catch((error: unknown) => [explainError(error)]))[0] ??
-      null;
     const reason =
-      (await findRegression()) ?? (await findTargetMismatch()) ?? (await guard.mayStart(target, false, signal));
+      (await guard.awaitSettled(target, 'start', signal)) ??
+      (await findTargetMismatch()) ??
+      (await guard.mayStart(target, false, signal));
     // If the program stops here, the resumed run will see that this step never started.
     if (signal.aborted) return;
     if (reason === null && shouldDrainBeforeStep(state())) return drain.start(target, findTargetMismatch, signal);

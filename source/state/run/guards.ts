@@ -5,6 +5,7 @@ import type { RunState } from '../../domain/run/types.ts';
 import { type StorageBlocker, summarizeBlockers } from '../../domain/storage/blockers.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
+import { awaitSettled } from './await-settled.ts';
 import { readRunStorage } from './await-storage.ts';
 import { type EffectContext, isStepActive } from './effect-context.ts';
 import type { StatusReporter } from './effect-handlers.ts';
@@ -54,8 +55,6 @@ export function createQuestionExpiry({ tools, tasks, state, dispatch }: EffectCo
 const failuresBeforeStop = 2;
 /** Once a stop is requested, talosctl's progress is checked this often for a safe moment to stop it. */
 const stopPollIntervalMs = 100;
-/** The storage gets this long to settle after a drain. Ceph reports peering for up to a minute. */
-const storageSettleTimeoutMs = 120_000;
 
 interface OutageBlocker {
   readonly reason: string;
@@ -73,6 +72,12 @@ export interface OutageGuard {
    * itself degrades the storage.
    */
   readonly mayStart: (target: StepTarget, isDrained: boolean, signal: AbortSignal) => Promise<string | null>;
+  /** Waits while the cluster settles. Returns the reason the step must not start, or null. */
+  readonly awaitSettled: (
+    target: StepTarget,
+    moment: 'start' | 'drained',
+    signal: AbortSignal,
+  ) => Promise<string | null>;
   /** Cancels the check because the user stopped the step before it started. Returns false if none is running. */
   readonly cancel: () => boolean;
   /** Resolves with a reason if the drain would evict the last good copy of data, or with null on abort. */
@@ -127,10 +132,39 @@ function pickReasonToStop({ cluster, data }: Awaited<ReturnType<typeof findOutag
   return [cluster, data].find((one) => one?.certainty === 'likely') ?? null;
 }
 
+/** Runs the checks between a confirmation and talosctl's start, which end if the user stops the step or the run. */
+function createStartChecks({ tasks, state }: EffectContext) {
+  let pending: AbortController | null = null;
+  return {
+    async run(
+      { step }: StepTarget,
+      signal: AbortSignal,
+      check: (until: AbortSignal) => Promise<string | null>,
+    ): Promise<string | null> {
+      const isNeeded = (now: RunState): boolean => isStepActive(now, step.ticket);
+      const controller = new AbortController();
+      pending = controller;
+      let result: Promise<string | null> = Promise.resolve('the run has ended');
+      tasks.begin('start check', isNeeded, async (ended) => {
+        if (isNeeded(state())) result = check(AbortSignal.any([signal, ended, controller.signal])).catch(explainError);
+        await result;
+      });
+      const reason = await result;
+      pending = null;
+      if (controller.signal.aborted) return 'you stopped it before talosctl was started';
+      return isNeeded(state()) ? reason : 'the run has ended';
+    },
+    cancel(): boolean {
+      pending?.abort();
+      return pending !== null;
+    },
+  };
+}
+
 export function createOutageGuard(context: EffectContext): OutageGuard {
   const { tools, state, stepHandler, dispatch, showMessage, reporter } = context;
   const { limits } = tools;
-  let pendingCheck: AbortController | null = null;
+  const checks = createStartChecks(context);
 
   const isOver = ({ step: { ticket } }: StepTarget, signal: AbortSignal): boolean =>
     signal.aborted || !isStepActive(state(), ticket) || state().step?.end !== null;
@@ -158,7 +192,7 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
   ): Promise<string | null> {
     for (let waitedMs = 0; ; waitedMs += limits.members) {
       const { cluster, data } = await findOutageBlockers(context, target, isDrained, signal);
-      const maySettle = isDrained && data?.certainty === 'likely' && waitedMs < storageSettleTimeoutMs;
+      const maySettle = isDrained && data?.certainty === 'likely' && waitedMs < limits.patience;
       if (cluster || !maySettle || isOver(target, signal)) return (cluster ?? data)?.reason ?? null;
       report(data.reason);
       await abortableDelay(limits.members, signal);
@@ -166,21 +200,15 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
   }
 
   return {
-    async mayStart(target, isDrained, signal) {
-      const controller = new AbortController();
-      pendingCheck = controller;
-      const { notify, done } = reporter(signal);
-      notify('checking the cluster once more before the start');
-      const reason = await findStartBlocker(target, isDrained, notify, AbortSignal.any([signal, controller.signal]));
-      done();
-      pendingCheck = null;
-      if (controller.signal.aborted) return 'you stopped it before talosctl was started';
-      return isStepActive(state(), target.step.ticket) ? reason : 'the run has ended';
-    },
-    cancel() {
-      pendingCheck?.abort();
-      return pendingCheck !== null;
-    },
+    mayStart: (target, isDrained, signal) =>
+      checks.run(target, signal, (until) => {
+        const { notify, done } = reporter(signal);
+        notify('checking the cluster once more before the start');
+        return findStartBlocker(target, isDrained, notify, until).finally(done);
+      }),
+    awaitSettled: (target, moment, signal) =>
+      checks.run(target, signal, async (until) => (await awaitSettled(context, moment, until)).join('; ') || null),
+    cancel: checks.cancel,
     async watchDrain(signal) {
       for (let failures = 0; shouldAwaitStorage(state()); ) {
         await abortableDelay(limits.members, signal);

@@ -1,13 +1,14 @@
 import * as z from 'zod';
+import { differenceVerdicts, itemKinds } from '../../domain/compare/types.ts';
 import { powerCheckIds } from '../../domain/power/types.ts';
 import { checkIds } from '../../domain/preflight/plan.ts';
-import { type RunEvent, type RunPlan, workloadKinds } from '../../domain/run/types.ts';
+import type { RunEvent, RunPlan } from '../../domain/run/types.ts';
 import { kubernetesParts } from '../../domain/upgrade-k8s/pods.ts';
 
 /** Increase this if an older talos-tui would resume a run wrongly. It will then refuse the unknown version. */
-export const journalVersion = 5;
-/** Each version only adds to the one before: 3 added steps, 4 added storage, 5 added workloads and the final check. */
-export const supportedJournalVersions = [2, 3, 4, journalVersion];
+export const journalVersion = 6;
+/** Each version only adds to the one before: 3 steps, 4 storage, 5 the final check, 6 the comparison. */
+export const supportedJournalVersions = [2, 3, 4, 5, journalVersion];
 
 const textsSchema = z.array(z.string());
 const textSchema = z.string();
@@ -133,7 +134,37 @@ const planSchema: z.ZodType<RunPlan> = z.object({
   baseline: textsSchema.optional(),
 });
 
-const workloadSchema = z.object({ kind: z.enum(workloadKinds), id: textSchema });
+const itemIdSchema = z.object({ kind: z.enum(itemKinds), id: textSchema });
+
+const nodeBaselineSchema = z.object({
+  kubernetesName: nullableSchemas.text,
+  kernel: nullableSchemas.text,
+  extensions: textsSchema.nullable(),
+  items: z.array(
+    itemIdSchema.extend({
+      fallbackId: textSchema.optional(),
+      name: textSchema.optional(),
+      amount: z.number().optional(),
+      problem: textSchema.optional(),
+    }),
+  ),
+  sources: textsSchema,
+  kernelPatterns: textsSchema.nullable(),
+});
+
+const comparisonSchema = z.object({
+  workloads: z.object({ back: z.int(), total: z.int() }).nullable(),
+  differences: z.array(
+    z.object({
+      key: textSchema,
+      node: nullableSchemas.text,
+      verdict: z.enum(differenceVerdicts),
+      text: textSchema,
+      extent: z.number(),
+      since: z.number().optional(),
+    }),
+  ),
+});
 
 const nodeBeforeStepSchema = z.object({
   version: textSchema,
@@ -143,15 +174,8 @@ const nodeBeforeStepSchema = z.object({
   cordoned: nullableSchemas.yes,
   memberId: nullableSchemas.text,
   isDrainedFirst: z.boolean().optional(),
-  workloads: z
-    .object({
-      kubernetesName: nullableSchemas.text,
-      extensions: textsSchema.nullable(),
-      ready: z.array(workloadSchema.extend({ restarts: z.number() })),
-      broken: z.array(workloadSchema),
-      faults: z.object({ read: textsSchema, found: textsSchema, isLogWrapped: z.boolean().optional() }).optional(),
-    })
-    .optional(),
+  // Version 5 has more fields here.
+  workloads: z.looseObject({ broken: z.array(itemIdSchema), baseline: nodeBaselineSchema.optional() }).optional(),
   onlyCopies: textsSchema.optional(),
   defaultVersion: textSchema.optional(),
   configuration: z
@@ -195,7 +219,12 @@ const observationSchema = z.object({
   defaultVersion: textSchema.optional(),
   servesKubernetes: z.boolean().optional(),
   workloads: z
-    .object({ state: z.enum(['starting', 'settling', 'steady', 'broken']), problems: textsSchema })
+    .object({
+      state: z.enum(['starting', 'settling', 'steady', 'broken']),
+      problems: textsSchema,
+      comparison: comparisonSchema.optional(),
+      excused: z.array(itemIdSchema).optional(),
+    })
     .optional(),
   member: z.enum(['healthy', 'behind', 'gone', 'not known']).nullable(),
 });
@@ -216,6 +245,8 @@ const choiceSchema = z.enum([
   'keep',
   'revert',
   'override',
+  'accept',
+  'accept all',
   'skip',
   'abort',
 ]);
@@ -233,6 +264,7 @@ const eventSchema: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
     type: z.literal('checked'),
     blocked: textsSchema,
     found: confirmationSchema.nullable(),
+    baseline: z.record(textSchema, z.int()).optional(),
     isStorageFound: z.boolean().optional(),
     endedOverrides: z
       .array(
@@ -277,6 +309,7 @@ const eventSchema: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
     type: z.literal('storage improved'),
     reduced: z.array(z.object({ key: textSchema, extent: z.number().nullable() })),
   }),
+  z.object({ type: z.literal('compared'), comparison: comparisonSchema }),
   z.object({ type: z.literal('cluster checked'), problems: textsSchema, isFinal: z.boolean(), ...ticketFields }),
   z.object({ type: z.literal('disturbed'), reasons: textsSchema }),
   z.object({ type: z.literal('paused') }),

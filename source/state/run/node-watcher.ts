@@ -27,7 +27,14 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
     changedAt = now();
   }
 
-  function isTimeUp({ answers }: NodeObservation): boolean {
+  function isTimeUp({ answers, workloads }: NodeObservation): boolean {
+    // The patience ends a wait for the cluster to settle.
+    if (
+      workloads?.comparison &&
+      workloads.state === 'starting' &&
+      getCurrentStep(state())?.nodeState.condition === 'not well'
+    )
+      return false;
     if (isStuck() || state().phase !== 'working') return false;
     const [at, { since }] = [now(), waited];
     const silentSince = Math.max(since, context.answeredAt() ?? since);

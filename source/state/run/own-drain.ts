@@ -97,6 +97,7 @@ export function createDrainController(
     if (signal.aborted) return;
     const reason =
       refused?.reason ??
+      (await guard.awaitSettled(target, 'drained', signal)) ??
       (await findBlocker()) ??
       (await handOver(target, warn, signal)) ??
       (await guard.mayStart(target, true, signal));

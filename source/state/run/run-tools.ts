@@ -25,6 +25,8 @@ export interface RunTimings {
   readonly maxWait: number;
   /** A run waits this long when only talosctl's exit or an uncordon is still missing, since either may never happen. */
   readonly grace: number;
+  /** How long the cluster may settle without progress (`upgrade.patience`). */
+  readonly patience: number;
   /** A question is withdrawn, and the node checked again, once its check is older than this. */
   readonly question: number;
   /** This is the delay before a failed journal write is retried. */
@@ -44,6 +46,7 @@ export const defaultRunTimings: RunTimings = {
   quiet: 10 * minuteMs,
   maxWait: 60 * minuteMs,
   grace: (30 * secondMs) / waitSpeed,
+  patience: 5 * minuteMs,
   question: 10 * minuteMs,
   retry: 5 * secondMs,
   publish: 100,

@@ -2,6 +2,7 @@ import { hourMs, minuteMs } from '../../domain/duration.ts';
 import { diskUsageDepth } from '../../domain/tabs/files.ts';
 import type { Process, ProcessParents } from '../../domain/tabs/processes.ts';
 import type { PastServiceEvent } from '../../domain/timeline/machine-history.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
 import { meterParts } from '../meters/meter-parts.ts';
 import {
   initialWatchParserState,
@@ -165,6 +166,14 @@ export const overviewParts = {
   memoryModules: polledPart(
     resourceReader('memorymodules', hardware.readMemoryModules, 'null-when-none'),
     hardwarePartOptions,
+  ),
+  kernelModules: polledPart(
+    resourceReader(
+      'loadedkernelmodules',
+      (all): readonly string[] => all.map(({ metadata }) => sanitizeLine(String(metadata.id))),
+      'null-when-none',
+    ),
+    { since: '1.11' },
   ),
   timeStatus: polledPart(resourceReader('timestatus', hardware.readTimeStatus), { maxAgeMs: 60_000 }),
   /** Each check makes the node query a third-party time server, so checks should be rare. */

@@ -6,7 +6,10 @@ import type { Screen } from '../core/screen.ts';
 import type { ConfirmPrompt } from './confirm-field.ts';
 
 /** These choices need a typed confirmation. */
-export type ChoiceToConfirm = Extract<RunUserChoice, 'skip' | 'abort' | 'uncordon' | 'end talosctl' | 'override'>;
+export type ChoiceToConfirm = Extract<
+  RunUserChoice,
+  'skip' | 'abort' | 'uncordon' | 'end talosctl' | 'override' | 'accept' | 'accept all'
+>;
 
 type ChoicePrompt = ConfirmPrompt & { readonly word: string };
 
@@ -15,6 +18,8 @@ const promptsByChoice: Readonly<Record<ChoiceToConfirm, (name: string, state: Ru
   abort: () => ({ word: 'abort', purpose: 'end the run' }),
   uncordon: (name) => ({ word: 'uncordon', purpose: `uncordon ${name}` }),
   'end talosctl': () => ({ word: 'end', purpose: 'stop talosctl' }),
+  accept: () => ({ word: 'accept', purpose: 'go on with these differences' }),
+  'accept all': () => ({ word: 'all', purpose: 'accept these differences on every node' }),
   // To override, the user must type the node's name, just as when overriding a blocker in a plan.
   override: (name, { phase }) => ({
     word: name,
@@ -36,6 +41,8 @@ export const defaultKeysByChoice: Readonly<Record<RunUserChoice, string>> = {
   keep: 'K',
   revert: 'V',
   override: 'o',
+  accept: 'a',
+  'accept all': 'A',
   skip: 's',
   abort: 'x',
 };
@@ -49,9 +56,11 @@ export const getChoiceBindingName = (choice: RunUserChoice): string => `run-${ch
 
 export const minWidthForBothLogs = 160;
 
-/** Until the user chooses a log, talosctl's output appears only after a failure. */
-export const getVisibleRunLog = ({ log }: RunPageState, view: RunView): RunLogName =>
-  log ?? (getRunProgress(view)?.state.phase === 'failed' ? 'talosctl' : 'none');
+/** Until the user chooses a log, the kernel's is shown while a node is in progress, and talosctl's after a failure. */
+export function getVisibleRunLog({ log }: RunPageState, view: RunView): RunLogName {
+  const phase = getRunProgress(view)?.state.phase;
+  return log ?? (phase === 'failed' ? 'talosctl' : phase === 'working' ? 'kernel' : 'none');
+}
 
 /** Returns the run to show, whether this or another talos-tui owns it, or null if there is none. */
 export function getRunProgress(view: RunView): RunProgress | null {

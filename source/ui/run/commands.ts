@@ -11,13 +11,7 @@ import type { Screen } from '../core/screen.ts';
 import { buildTimestampedFileName } from '../format/file-name.ts';
 import { getPageViewState, openPageField, updatePageView } from '../pages/commands.ts';
 import type { ConfirmPrompt } from '../pages/confirm-field.ts';
-import {
-  type ChoiceToConfirm,
-  getActiveRunNode,
-  getRunProgress,
-  getVisibleRunLog,
-  minWidthForBothLogs,
-} from '../pages/run-view.ts';
+import { type ChoiceToConfirm, getActiveRunNode, getRunProgress, minWidthForBothLogs } from '../pages/run-view.ts';
 import { findReadOnlyBlocker, getUpgradeView, goToWizardPage, updateUpgradeView } from '../pages/upgrade-view.ts';
 
 export function updateRunPageView(screen: Screen, change: Partial<RunPageState>): void {
@@ -97,6 +91,8 @@ const blockersByChoice: Readonly<Record<RunUserChoice, string>> = {
   keep: 'no configuration is on trial',
   revert: 'no configuration is on trial',
   override: 'the run is not waiting for the storage',
+  accept: 'no difference has stopped the run',
+  'accept all': 'no difference has stopped the run',
   skip: 'only a waiting or failed node can be skipped',
   abort: 'nothing to abort',
 };
@@ -167,8 +163,7 @@ export async function collectRunSupportBundle(screen: Screen): Promise<void> {
 
 /** Shows the next log, or hides the log after the last one. */
 export function cycleRunLog(screen: Screen): void {
-  const view = screen.upgrade.run.getState();
-  const shown = getVisibleRunLog(getUpgradeView(screen).run, view);
+  const shown = getUpgradeView(screen).run.log ?? (getRunState(screen)?.phase === 'failed' ? 'talosctl' : 'none');
   const isLast = shown === 'kernel' || screen.layout().needs.columns >= minWidthForBothLogs;
   const isStarted = ['working', 'failed'].includes(getRunState(screen)?.phase ?? '');
   if (shown === 'none') updateRunPageView(screen, { log: isStarted ? 'talosctl' : 'kernel' });

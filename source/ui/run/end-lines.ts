@@ -1,6 +1,7 @@
 import { joinFirst, pluralize } from '../../domain/count-text.ts';
 import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
 import { formatDuration } from '../../domain/duration.ts';
+import { describeAccepted, describeComparison } from '../../domain/run/comparison.ts';
 import { describeDowngradeOption, describeNextUpgradeStep, type RunReport } from '../../domain/run/report.ts';
 import { describeRunPhase } from '../../domain/run/run-text.ts';
 import { getKubeUpgrade, hasRunSucceeded, isRunComplete } from '../../domain/run/transitions.ts';
@@ -132,6 +133,10 @@ export function endedRunLines({ screen, run, columns }: RunLinesInput): readonly
       .map(sanitizeLine),
     facts: [
       ...listFailedNodeErrors(run).map((text) => ['error', text] as const),
+      ...describeComparison(state.comparison, null)
+        .slice(0, 1)
+        .map((text) => ['compared', text] as const),
+      ...describeAccepted(state).map((text) => ['accepted', text] as const),
       ...(ended ? listReportFacts(ended, journal.replace(/jsonl$/, 'md')) : []),
       ...undoHints.map((text) => ['to undo', text] as const),
     ],

@@ -1,4 +1,5 @@
 import { formatBytes } from '../../domain/bytes.ts';
+import { listDecisiveDifferences } from '../../domain/compare/patience.ts';
 import { joinFirst } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
@@ -34,6 +35,7 @@ import {
 } from '../text/lines.ts';
 import { nextKeyLines } from '../text/summary.ts';
 import { findRunControlBlocker } from './commands.ts';
+import { comparisonLines, describeOtherNodes } from './comparison-lines.ts';
 import { endedRunLines, type RunLinesInput } from './end-lines.ts';
 
 export interface RunBodyInput extends RunLinesInput {
@@ -97,6 +99,15 @@ const minRowsForGaps = 34;
 
 export const hasSpaceForGaps = (screen: Screen): boolean => screen.layout().page >= minRowsForGaps;
 
+const liveComparisonLines = ({ screen, run, now, columns }: RunBodyInput): readonly Line[] =>
+  comparisonLines(run.state, now, columns, hasSpaceForGaps(screen) ? 8 : 3);
+
+/** While the run waits for differences, its activity only repeats them. */
+const activityOrComparisonLines = (input: RunBodyInput): readonly Line[] => [
+  ...liveComparisonLines(input),
+  ...(listDecisiveDifferences(input.run.state.comparison).length > 0 ? [] : activityLines(input)),
+];
+
 function confirmingLines(input: RunBodyInput): readonly Line[] {
   const { screen, run, columns } = input;
   const { pendingConfirmation, plan, at } = run.state;
@@ -114,6 +125,7 @@ function confirmingLines(input: RunBodyInput): readonly Line[] {
     ...whileDown.flatMap((text) => wrapHanging(' ', text, columns)),
   ];
   const parts = [
+    liveComparisonLines(input),
     effects,
     [
       toLine(` Will run on ${name}:`, 'dim'),
@@ -140,14 +152,16 @@ function workingLines(input: RunBodyInput): readonly Line[] {
     isCurrent && step.reported.steps.some(({ name, state: how }) => name === 'drain' && how === 'running');
   const late = isDraining ? filterSlowEvictions(step.reported.evictions, now) : [];
   const { pods, options } = describeDrainDelay(late, kubernetes?.blocked ?? [], now);
+  const others = describeOtherNodes(screen.cluster(), state);
   return [
-    ...(run.activity === null ? [] : activityLines(input)),
+    ...(run.activity === null ? liveComparisonLines(input) : activityOrComparisonLines(input)),
     ...bulletLines(listTalosctlErrors(isCurrent ? step : null), columns, statusGlyphs.warning, 'warning'),
     ...(pods.length === 0 ? [] : [toLine(' The drain waits for:', 'bold')]),
     ...bulletLines(pods, columns, '▲', 'warning'),
     ...bulletLines(options, columns, '→', 'plain'),
     ...bulletLines(getCurrentStep(state)?.nodeState.observation?.lacks ?? [], columns, '· waiting:', 'plain'),
     ...bulletLines(state.pauseWanted ?? [], columns, '▲ pauses after this node:', 'warning'),
+    ...(others === '' ? [] : wrapHanging(' other nodes: ', others, columns, 'dim')),
   ];
 }
 
@@ -189,7 +203,7 @@ function pausedLines(input: RunBodyInput): readonly Line[] {
 
 function finalCheckLines(input: RunBodyInput): readonly Line[] {
   const { run, columns } = input;
-  const problems = run.activity ? [run.activity.text] : (run.state.finalProblems ?? []);
+  const problems = run.state.finalProblems ?? [];
   return [
     ...wrapHanging(' … ', describeRunPhase(run.state), columns),
     ...bulletLines(problems, columns, statusGlyphs.warning, 'warning'),
@@ -209,6 +223,7 @@ function betweenNodesLines(input: RunBodyInput): readonly Line[] {
       ? wrapHanging(' … ', summarizeBlockers(awaited), columns)
       : activityLines(input);
   return [
+    ...liveComparisonLines(input),
     ...summary,
     ...bulletLines(listDistinctRemedies(awaited), columns, '→', 'plain'),
     ...(canOverride ? wrapHanging(' ', override, columns, 'dim') : []),
@@ -219,7 +234,7 @@ function betweenNodesLines(input: RunBodyInput): readonly Line[] {
 export const lineBuildersByPhase: Readonly<Record<RunPhase, (input: RunBodyInput) => readonly Line[]>> = {
   preparing: (input) => [...activityLines(input), ...snapshotSavedLines(input), ...imagePullLines(input)],
   // The results of the previous preflight are hidden because they no longer apply.
-  checking: (input) => [...activityLines(input), ...snapshotSavedLines(input)],
+  checking: (input) => [...activityOrComparisonLines(input), ...snapshotSavedLines(input)],
   confirming: confirmingLines,
   working: workingLines,
   between: betweenNodesLines,

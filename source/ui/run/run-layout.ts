@@ -1,6 +1,7 @@
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { formatCoarseDuration, minuteMs } from '../../domain/duration.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
+import { listDifferencesToAccept } from '../../domain/run/comparison.ts';
 import { formatRunHeading, getRunUnit } from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
 import { describeRunChoice, getRunConfirmationText } from '../../domain/run/run-text.ts';
@@ -114,6 +115,7 @@ function buildChoiceConfirmBody(screen: Screen, columns: number): RunPageBody | 
     title: label,
     lines: [
       ...wrapHanging(' ', does, columns, 'warning'),
+      ...bulletLines(listDifferencesToAccept(field.kind, state), columns, '✖', 'blocked'),
       ...left.flatMap((text) => wrapHanging(' · ', `now: ${text}`, columns)),
       toLine(' Escape cancels.', 'dim'),
     ],
@@ -211,9 +213,11 @@ export function layoutRunPage(screen: Screen, columns: number, pageRows: number,
   const { length } = body.lines;
   const [titleRows, questionRows] = [Math.min(1, length), Number(question !== null)];
   const wantsLog = sheet === null && shouldShowLog(run.state.phase, getVisibleRunLog(page, view));
+  // A log that nobody asked for gets only the rows that are left over.
+  const isLogReserved = wantsLog && (page.log !== null || run.state.phase === 'failed');
   const below =
     Math.max(usualBody, length + 1) +
-    (wantsLog ? Math.max(usualLog, Math.floor(rows * logHeightShare)) : 0) +
+    (isLogReserved ? Math.max(usualLog, Math.floor(rows * logHeightShare)) : 0) +
     questionRows;
   const theirs = view.kind === 'theirs' ? wrapHanging(' ▲ ', view.text, columns, 'warning') : [];
   const gap = hasSpaceForGaps(screen) ? [blankLine] : [];

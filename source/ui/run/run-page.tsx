@@ -126,9 +126,10 @@ export function RunPage({ screen, columns, rows }: PageProps): ReactElement {
       {body.lines.length === 0 ? null : (
         <TitleRule title={withLineRange(body.title, top, bodyRows, body.lines.length)} columns={columns} />
       )}
-      <Box flexDirection="column" height={bodyRows} flexShrink={0} overflow="hidden">
+      <Box flexDirection="column" height={Math.min(bodyRows, body.lines.length)} flexShrink={0} overflow="hidden">
         <LineList lines={body.lines.slice(top, top + bodyRows)} />
       </Box>
+      {question ? <LineText line={question} /> : null}
       {logRows === 0 || !node ? null : (
         <RunLogPanes
           node={node}
@@ -138,7 +139,6 @@ export function RunPage({ screen, columns, rows }: PageProps): ReactElement {
           rows={logRows}
         />
       )}
-      {question ? <LineText line={question} /> : null}
     </Box>
   );
 }

@@ -1,11 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
-import {
-  buildProblemBaseline,
-  describeNewProblems,
-  type FinalCheckRound,
-  nextFinalCheckRound,
-} from '../../../source/domain/run/final-check.ts';
+import { buildProblemBaseline, listNewProblems } from '../../../source/domain/run/final-check.ts';
 import { getActiveOverrides } from '../../../source/domain/run/overrides.ts';
 import { getOverrideObsoleteFlags } from '../../../source/domain/run/recheck.ts';
 import { initRunState } from '../../../source/domain/run/state-machine.ts';
@@ -51,21 +46,6 @@ describe('after the last node', () => {
     expect([run.state().phase, hasRunSucceeded(run.state())]).toEqual(['ended', false]);
   });
 
-  /** How many seconds the check waits if each round has this damage. */
-  function secondsWith(damage: (round: number) => DataDamage): number {
-    let last: FinalCheckRound | null = null;
-    for (let round = 0; ; round += 1) {
-      const storage = { readings: [vault({ damages: [damage(round)] })], node: 'm1mac' };
-      last = nextFinalCheckRound(afterLastNode().state(), { failures: [], storage, pauseMs: 5000 }, last);
-      if (last.isFinal) return round * 5;
-    }
-  }
-
-  it('the check waits briefly for unavailable data, and for a rebuild as long as it makes progress', () => {
-    expect(secondsWith(() => faulted)).toBe(30);
-    expect(secondsWith((round) => degraded('photos', 1, `${Math.min(round, 100)}%`))).toBe(500 + 180);
-  });
-
   it('only what has broken since the plan counts', () => {
     const nodes = [...controlPlanes(3), ...workers(2)];
     const silent = (count: number) =>
@@ -73,7 +53,7 @@ describe('after the last node', () => {
         nodes: nodes.map((node, at) => (at < 5 - count ? node : { ...node, contact: failingContact(3) })),
       });
     const { state } = initRunState({ ...plan, baseline: buildProblemBaseline(silent(1)) });
-    expect([describeNewProblems(state, silent(1)), describeNewProblems(state, silent(2))]).toEqual([
+    expect([1, 2].map((count) => listNewProblems(state, silent(count)).map(({ text }) => text))).toEqual([
       [],
       ['w-1 is not responding'],
     ]);

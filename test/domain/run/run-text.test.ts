@@ -58,6 +58,8 @@ const phases: Readonly<Record<RunPhase, true>> = {
   ended: true,
 };
 const choices: Readonly<Record<RunUserChoice, true>> = {
+  accept: true,
+  'accept all': true,
   retry: true,
   watch: true,
   'stop waiting': true,

@@ -53,6 +53,13 @@ const of = { ticket: 3, address: '10.0.0.1' };
 
 /** One of each type: a type that the journal's schema does not know fails here. */
 export const examples: { readonly [Type in RunEvent['type']]: Extract<RunEvent, { type: Type }> } = {
+  compared: {
+    type: 'compared',
+    comparison: {
+      workloads: { back: 1, total: 2 },
+      differences: [{ key: 'link eno1', node: 'intel', verdict: 'settling', text: 'slower', extent: 0.6, since: 1 }],
+    },
+  },
   'sequence done': { type: 'sequence done', ...of },
   'trial over': { type: 'trial over', ...of },
   'trial changed': { type: 'trial changed', ...of },

@@ -78,8 +78,7 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
     findMachineMismatch: async () => null,
     findConfigMismatch: async () => null,
     findRestartBlocker: async () => null,
-    findRegressions: async () => [],
-    findNewProblems: async () => [],
+    compare: async () => ({ workloads: null, differences: [] }),
     isTrialChanged: async () => false,
     async observe(_state, node, signal) {
       calls.push(`observe ${node.address}`);

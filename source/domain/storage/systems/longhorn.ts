@@ -55,7 +55,8 @@ function findVolumeDamage(volume: LonghornVolume): DataDamage | null {
   }
   const isNew = robustness === 'unknown' && !replicas.some(({ isUsed }) => isUsed);
   const missing = isSharded || isNew ? 0 : wanted - goodReplicaNodes.length;
-  if (state === 'detached') return missing > 0 ? assessDetachedVolume(volume) : null;
+  if (state === 'detached')
+    return missing > 0 ? { ...assessDetachedVolume(volume), dormantKey: about('degraded').key } : null;
   if (robustness === 'degraded' || missing > 0) {
     const extent = Math.max(missing, 1);
     return {

@@ -48,7 +48,8 @@ export const stagesCheck: UpgradeRule = (input, draft) => {
   const reading =
     describePendingRead('the stage', stages.reading) ??
     describePendingRead('the services', services.reading) ??
-    describePendingRead('the configuration', configurations.reading);
+    describePendingRead('the configuration', configurations.reading) ??
+    (input.survey.diagnosed === null ? 'reading logs, disks and links' : null);
   const passed = 'all nodes are running and ready, and all services are healthy';
   return upgradeCheck({ id: 'stages', title: 'Stages', passed, findings, reading }, input);
 };

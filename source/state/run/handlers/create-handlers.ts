@@ -17,6 +17,7 @@ import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import { findMachineMismatch, pinCommandToMachine, runStepCheck } from './check.ts';
 import { type ConfigurationCheck, createConfigurationChecks } from './check-configuration.ts';
 import { createClusterChecker } from './cluster-checker.ts';
+import { Comparer } from './comparer.ts';
 import { findKubernetesNodeName, listCordons, setCordon } from './cordon.ts';
 import { drainRunNode } from './drain.ts';
 import { checkQuorumWithoutNode } from './etcd-members.ts';
@@ -26,7 +27,6 @@ import { type ObserverMemory, observeRunNode } from './observe.ts';
 import { createPodWatch } from './pod-watch.ts';
 import { prepareRun } from './prepare.ts';
 import { watchForDisturbances } from './watch-cluster.ts';
-import { createWorkloadWatch } from './workloads.ts';
 
 /** Batches are small because a machine configuration is long. */
 const nodesPerCall = 10;
@@ -84,8 +84,8 @@ export function createEffectHandlers(
     keep: beforeKeep,
   };
   const readKubernetes = createKubernetesReader(options);
-  const workloads = createWorkloadWatch(options, planes, readKubernetes);
-  const { completeCheck, ...checker } = createClusterChecker(options, planes, workloads);
+  const comparer = new Comparer(options, planes);
+  const { completeCheck, ...checker } = createClusterChecker(options, planes, comparer);
   const memory: ObserverMemory = {};
   // These helpers follow a machine that has come back with a new address.
   const nodes = () => selectNodes(options.cluster.getState().nodes);
@@ -133,7 +133,7 @@ export function createEffectHandlers(
         await observeRunNode(options, state, node, memory, signal),
         signal,
       );
-      return workloads.complete(state, node, observation, signal);
+      return comparer.verify(state, observation, signal);
     },
     drain: (run, node, ...rest) => drainRunNode(options, run, currentNode(node), ...rest),
     setCordon: (node, ...rest) => setCordon(options, currentNode(node), ...rest),

@@ -57,7 +57,8 @@ export function waitForSurvey(options: HandlerOptions, signal: AbortSignal): Pro
 }
 
 /** Returns true once the cluster-wide facts have been read, successfully or not. */
-export const hasClusterFacts = ({ cluster }: PlanSurvey): boolean =>
+export const hasClusterFacts = ({ cluster, diagnosed }: PlanSurvey): boolean =>
+  diagnosed !== null &&
   cluster.kubernetes.status !== 'loading' &&
   cluster.clusterId.status !== 'loading' &&
   cluster.programs.every(({ version }) => version.status !== 'loading');

@@ -1,0 +1,173 @@
+import type { FindingName } from '../finding-kinds.ts';
+import type {
+  Difference,
+  ItemKind,
+  NodeBaseline,
+  NodeInventory,
+  NodeItem,
+  RecordedItem,
+  WorkloadReading,
+} from './types.ts';
+
+export interface ComparedNode {
+  readonly name: string;
+  readonly baseline: NodeBaseline;
+  readonly now: NodeInventory;
+  /** A new configuration may rename the node, and remove whatever it sets up. */
+  readonly isReconfigured: boolean;
+  /** Only for the node that went down last are harmless changes listed. */
+  readonly isLatest: boolean;
+}
+
+type NodeDifference = Omit<Difference, 'node'>;
+
+/** Pairs each recorded item with a different present one: first by id, then by its fallback. */
+export function pairItems({ baseline, now }: ComparedNode): readonly (readonly [RecordedItem, NodeItem | undefined])[] {
+  const free = new Set(now.items);
+  function take(before: RecordedItem, field: 'id' | 'fallbackId'): NodeItem | undefined {
+    const found = [...free].find(
+      (one) => one.kind === before.kind && one[field] !== undefined && one[field] === before[field],
+    );
+    if (found) free.delete(found);
+    return found;
+  }
+  return baseline.items
+    .map((before) => [before, take(before, 'id')] as const)
+    .map(([before, found]) => [before, found ?? take(before, 'fallbackId')] as const)
+    .filter(([before]) => before.problem === undefined);
+}
+
+/** Disks and links have other ids on every node, so their names make the key. */
+export const getItemKey = ({ kind, id, name }: RecordedItem): string =>
+  `${kind} ${kind === 'disk' || kind === 'link' ? name : id}`;
+
+export const getItemLabel = ({ kind, id, name }: RecordedItem): string =>
+  `${kind === 'DaemonSet pod' ? 'pod' : kind} ${name ?? id}`;
+
+function isDaemonUnwanted(id: string, node: string | null, kubernetes: WorkloadReading | null): boolean {
+  const { nodeSelector, wanted, pods = [] } = kubernetes?.workloads.get(`DaemonSet ${id}`) ?? {};
+  if (!nodeSelector) return true;
+  const labels = kubernetes?.nodes.get(node ?? '')?.labels;
+  if (wanted !== undefined) return wanted <= pods.length;
+  return labels !== undefined && Object.entries(nodeSelector).some(([key, value]) => labels[key] !== value);
+}
+
+function isRemovedOnPurpose(
+  { kind, id }: RecordedItem,
+  node: ComparedNode,
+  kubernetes: WorkloadReading | null,
+): boolean {
+  const { baseline, now, isReconfigured } = node;
+  if (kind === 'DaemonSet pod') return isDaemonUnwanted(id, now.kubernetesName, kubernetes);
+  if (kind === 'disk') return false;
+  const hasLostExtension = baseline.extensions?.some((name) => now.extensions?.includes(name) === false) === true;
+  return isReconfigured || (hasLostExtension && ['service', 'module', 'device'].includes(kind));
+}
+
+function compareAmounts(before: RecordedItem, now: NodeItem): NodeDifference | null {
+  const [from, to] = [before.amount, now.amount];
+  if (from === undefined || to === undefined || from === to) return null;
+  const text = now.kind === 'link' ? `${now.name} ${from / 1000} → ${to / 1000} Gbit/s` : `${now.id} ${from} → ${to}`;
+  return {
+    key: getItemKey(before),
+    verdict: to < from ? 'settling' : 'fine',
+    text,
+    extent: Math.max(0, 1 - to / from),
+    progress: String(to),
+  };
+}
+
+function compareItem(
+  before: RecordedItem,
+  now: NodeItem | undefined,
+  node: ComparedNode,
+  kubernetes: WorkloadReading | null,
+): NodeDifference | null {
+  const key = getItemKey(before);
+  if (!now) {
+    const label = before.kind === 'DaemonSet pod' ? `the pod of the DaemonSet ${before.id}` : getItemLabel(before);
+    return isRemovedOnPurpose(before, node, kubernetes)
+      ? { key, verdict: 'fine', text: `${label} was removed`, extent: 0 }
+      : { key, verdict: 'settling', text: `${label} is missing`, extent: 1 };
+  }
+  if (now.problem === undefined) return compareAmounts(before, now);
+  const text = `${getItemLabel(now)} is not ready: ${now.problem}`;
+  return { key, verdict: now.isFinal ? 'worse' : 'settling', text, extent: 1, progress: now.stage ?? 'present' };
+}
+
+const findingNamesByKind: Partial<Record<ItemKind, FindingName>> = {
+  service: 'extension',
+  link: 'link',
+  volume: 'volume',
+};
+
+const asMuted = (one: NodeDifference): NodeDifference => ({ ...one, verdict: 'fine', text: `${one.text} (muted)` });
+
+function listNewFindings({ baseline, now }: ComparedNode): readonly NodeDifference[] {
+  return (
+    now.items
+      .filter(
+        ({ kind, id, source = '' }) =>
+          kind === 'finding' &&
+          baseline.sources.includes(source) &&
+          !baseline.items.some((one) => one.kind === kind && one.id === id),
+      )
+      // Without the last boot's log, nobody knows whether it had the same errors.
+      .filter(({ isBootError }) => !(isBootError && baseline.kernelPatterns === null))
+      .map((one) => {
+        const found = {
+          key: getItemKey(one),
+          verdict: one.isFinal ? 'worse' : 'settling',
+          text: `new since its reboot: ${one.problem}`,
+          extent: 1,
+        } as const;
+        return one.isMuted ? asMuted(found) : found;
+      })
+  );
+}
+
+const maxKernelMessages = 8;
+
+function listNotes({ baseline, now }: ComparedNode): readonly NodeDifference[] {
+  const note = (key: string, text: string): NodeDifference => ({ key, verdict: 'fine', text, extent: 0 });
+  const [from, to] = [baseline.kernel, now.kernel].map((version) => version?.replace(/-talos$/, ''));
+  const added = [...now.kernelMessages].filter(([digest]) => baseline.kernelPatterns?.includes(digest) === false);
+  const more = added.length - maxKernelMessages;
+  return [
+    ...(from && to && from !== to ? [note('kernel', `kernel ${from} → ${to}`)] : []),
+    ...added
+      .slice(0, maxKernelMessages)
+      .map(([digest, text]) => note(`message ${digest}`, `new in the kernel log: ${text.slice(0, 200)}`)),
+    ...(more > 0 ? [note('messages', `${more} more new in the kernel log`)] : []),
+  ];
+}
+
+function findRename({ baseline, now, isReconfigured }: ComparedNode): readonly NodeDifference[] {
+  const [before, name] = [baseline.kubernetesName, now.kubernetesName];
+  if (isReconfigured || before === null || name === null || name === before) return [];
+  const text = `it came back as ${name}: the Node ${before} keeps its labels and local volumes, and stays NotReady; set its host name in the machine configuration`;
+  return [{ key: 'name', verdict: 'worse', text, extent: 1 }];
+}
+
+export function compareNode(
+  node: ComparedNode,
+  kubernetes: WorkloadReading | null,
+  muted: readonly string[],
+): readonly Difference[] {
+  const { baseline, now } = node;
+  const unread = Object.entries(now.unread).flatMap(([what, error]): readonly NodeDifference[] => {
+    const isSource = baseline.sources.includes(what);
+    if (error === null || !(isSource || baseline.items.some(({ kind }) => kind === what))) return [];
+    const text = isSource ? `talosctl ${what} failed: ${error}` : `its ${what}s cannot be read: ${error}`;
+    return [{ key: `unread ${what}`, verdict: 'settling', text, extent: 1 }];
+  });
+  const changed = pairItems(node).flatMap(([before, item]) => {
+    const found = before.kind in now.unread ? null : compareItem(before, item, node, kubernetes);
+    if (!found) return [];
+    return muted.includes(findingNamesByKind[before.kind] ?? '') ? asMuted(found) : found;
+  });
+  return [...findRename(node), ...listNewFindings(node), ...changed, ...unread, ...listNotes(node)].map((one) => ({
+    ...one,
+    node: node.name,
+  }));
+}

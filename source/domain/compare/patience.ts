@@ -1,0 +1,127 @@
+import { minuteMs } from '../duration.ts';
+import { type RestartCount, sortDifferences } from './compare.ts';
+import type { Comparison, Difference, DifferenceVerdict } from './types.ts';
+
+/** What one wait remembers between comparisons. Its times count from the start of the wait, unless they are dates. */
+export interface Patience {
+  readonly lastDate: number;
+  readonly waitedMs: number;
+  readonly progressAtMs: number;
+  /** Everything that has been settling. It stays after it has healed, so that flapping renews nothing. */
+  readonly seen: ReadonlyMap<string, { readonly atMs: number; readonly date: number }>;
+  /** The progress that has counted already. */
+  readonly marks: ReadonlySet<string>;
+  readonly restarts: ReadonlyMap<string, number>;
+  /** For how long everything has been fine, or null if it is not. */
+  readonly steadyMs: number | null;
+}
+
+/** A longer gap between comparisons is a suspended computer. */
+const maxGapMs = 2 * minuteMs;
+/** Keeps the journal and the screen small. The others show once these have healed or are accepted. */
+const maxDifferences = 40;
+
+const getId = ({ key, node }: Pick<Difference, 'key' | 'node'>): string => `${node} ${key}`;
+
+export const getOverallVerdict = ({ differences }: Comparison): DifferenceVerdict => differences[0]?.verdict ?? 'fine';
+
+interface PatienceInput {
+  readonly comparison: Comparison;
+  readonly restarts?: readonly RestartCount[];
+  readonly date: number;
+  readonly patienceMs: number;
+}
+
+function listOpenDifferences(
+  { comparison: { differences }, restarts = [] }: PatienceInput,
+  last: Patience | null,
+): readonly Difference[] {
+  const restarted = restarts
+    .filter(
+      (one) =>
+        one.count > (last?.restarts.get(one.label) ?? one.count) &&
+        !differences.some((other) => getId(other) === getId(one) && other.verdict !== 'fine'),
+    )
+    .map(
+      ({ key, node, label }): Difference => ({
+        key,
+        node,
+        verdict: 'settling',
+        text: `${label} has restarted again`,
+        extent: 1,
+      }),
+    );
+  // In a large cluster something is always restarting, and the wait would never end. The next wait takes it up.
+  const isLateBystander = (one: Difference): boolean =>
+    one.isElsewhere === true && last !== null && !last.seen.has(getId(one));
+  return [...differences.filter((one) => !isLateBystander(one)), ...restarted];
+}
+
+/**
+ * Turns `settling` into `worse` once nothing has made progress for the whole patience. Any progress counts for all,
+ * because a kubelet pulls one image at a time, and an application waits for its database.
+ */
+export function trackPatience(
+  input: PatienceInput,
+  last: Patience | null,
+): { readonly comparison: Comparison; readonly patience: Patience } {
+  const { comparison, restarts = [], date, patienceMs } = input;
+  const gapMs = last ? Math.max(0, Math.min(maxGapMs, date - last.lastDate)) : 0;
+  const waitedMs = (last?.waitedMs ?? 0) + gapMs;
+  const all = listOpenDifferences(input, last);
+  const open = new Map(all.filter(({ verdict }) => verdict !== 'fine').map((one) => [getId(one), one]));
+  const getMark = (id: string): string => `${id} ${open.has(id) ? open.get(id)?.progress : 'healed'}`;
+  const hasProgress = [...(last?.seen.keys() ?? [])].some((id) => !last?.marks.has(getMark(id)));
+  const progressAtMs = hasProgress ? waitedMs : (last?.progressAtMs ?? 0);
+  const seen = new Map([
+    ...[...open.keys()].map((id) => [id, { atMs: waitedMs, date }] as const),
+    ...(last?.seen ?? []),
+  ]);
+  const differences = all.map(({ progress: _progress, isElsewhere: _isElsewhere, ...one }): Difference => {
+    const first = seen.get(getId(one));
+    if (one.verdict !== 'settling' || !first) return one;
+    const isOver = waitedMs - Math.max(first.atMs, progressAtMs) >= patienceMs;
+    return { ...one, since: first.date, verdict: isOver ? 'worse' : 'settling' };
+  });
+  const steadyMs = last?.steadyMs == null ? 0 : last.steadyMs + gapMs;
+  return {
+    comparison: { ...comparison, differences: sortDifferences(differences).slice(0, maxDifferences) },
+    patience: {
+      lastDate: date,
+      waitedMs,
+      progressAtMs,
+      seen,
+      marks: new Set([...(last?.marks ?? []), ...[...seen.keys()].map(getMark)]),
+      restarts: new Map(restarts.map(({ label, count }) => [label, count])),
+      steadyMs: open.size > 0 ? null : steadyMs,
+    },
+  };
+}
+
+/** The differences that hold the run up: the worse ones, or else those that it waits for. */
+export const listDecisiveDifferences = (comparison: Comparison | undefined): readonly Difference[] =>
+  comparison?.differences.filter(({ verdict }) => verdict !== 'fine' && verdict === getOverallVerdict(comparison)) ??
+  [];
+
+/** @param about - a node that the text around it names already */
+export const formatDifference = (
+  { node, text }: Pick<Difference, 'node' | 'text'>,
+  about: string | null = null,
+): string => (node === null || node === about ? text : `${node}: ${text}`);
+
+/** Returns e.g. "kernel 6.18.5 → 6.18.9 · 41 of 42 workloads back", and the differences that this leaves out. */
+export function summarizeComparison<T extends Pick<Difference, 'key' | 'text'>>({
+  workloads,
+  differences,
+}: Pick<Comparison, 'workloads'> & { readonly differences: readonly T[] }): {
+  readonly summary: string;
+  readonly details: readonly T[];
+} {
+  const details = differences.filter(({ key }) => key !== 'kernel');
+  const parts = [
+    ...differences.filter(({ key }) => key === 'kernel').map(({ text }) => text),
+    workloads ? `${workloads.back} of ${workloads.total} workloads back` : 'workloads not compared',
+    ...(details.length === 0 ? ['no other difference'] : []),
+  ];
+  return { summary: parts.join(' · '), details };
+}

@@ -1,0 +1,139 @@
+export const itemKinds = [
+  'disk',
+  'volume',
+  'link',
+  'module',
+  'device',
+  'service',
+  'static pod',
+  'API server',
+  'DaemonSet pod',
+  'finding',
+] as const;
+
+export type ItemKind = (typeof itemKinds)[number];
+
+/** Something that a node has, as the journal stores it. */
+export interface RecordedItem {
+  readonly kind: ItemKind;
+  /** Survives a reboot, such as a disk's serial number. */
+  readonly id: string;
+  /** Finds the item if its id has changed after all: a disk's size, or the name of a link with a random MAC address. */
+  readonly fallbackId?: string | undefined;
+  /** What users call it, if that is not the id. */
+  readonly name?: string | undefined;
+  /** A link's speed in Mbit/s, or a number of devices. */
+  readonly amount?: number | undefined;
+  /** Why it does not work. A finding always has one. */
+  readonly problem?: string | undefined;
+}
+
+export interface NodeItem extends RecordedItem {
+  /** Waiting will not help: the kernel has logged it, or Talos does not restart it. */
+  readonly isFinal?: boolean;
+  readonly isMuted?: boolean;
+  /** A finding that the kernel may log at every boot. */
+  readonly isBootError?: boolean;
+  /** The command whose output has the finding. */
+  readonly source?: string;
+  readonly stage?: string;
+  readonly restarts?: number;
+}
+
+/** What a node had before it went down. */
+export interface NodeBaseline {
+  readonly kubernetesName: string | null;
+  readonly kernel: string | null;
+  readonly extensions: readonly string[] | null;
+  readonly items: readonly RecordedItem[];
+  /** The commands that gave findings. Others could not be read, so their findings would all look new. */
+  readonly sources: readonly string[];
+  /** Digests of the kernel's warnings and errors. Null if its boot had already left the log. */
+  readonly kernelPatterns: readonly string[] | null;
+}
+
+export interface NodeInventory extends Pick<NodeBaseline, 'kubernetesName' | 'kernel' | 'extensions' | 'sources'> {
+  readonly items: readonly NodeItem[];
+  /** By kind or source: why it could not be read. Null if it was not asked for, or this Talos lacks it. */
+  readonly unread: Readonly<Record<string, string | null>>;
+  /** The kernel's warnings and errors, one for each digest. */
+  readonly kernelMessages: ReadonlyMap<string, string>;
+  readonly hasBootLog: boolean;
+}
+
+/** The available replicas of each workload, and 1 for each budget that allows an eviction. Keys are "KIND NAMESPACE/NAME". */
+export type WorkloadBaseline = Readonly<Record<string, number>>;
+
+/** A pod that its owner keeps running. */
+export interface WorkloadPod {
+  readonly name: string;
+  readonly node: string | null;
+  /** Null if it is ready. */
+  readonly problem: string | null;
+  /** How far it has come, e.g. "pulling". There are few stages, so a crash loop cannot look like progress for long. */
+  readonly stage: string;
+  readonly hasStarted: boolean;
+  readonly restarts: number;
+  /** It keeps crashing, even if it is ready at this moment. */
+  readonly isUnstable?: boolean;
+}
+
+export interface Workload {
+  readonly pods: readonly WorkloadPod[];
+  /** The replicas that its owner wants. Read only if some are missing, and absent if the owner is gone or does not say. */
+  readonly wanted?: number | undefined;
+  /** A DaemonSet's selector, if it still exists. */
+  readonly nodeSelector?: Readonly<Record<string, string>> | undefined;
+  /** Why the owner cannot create a pod. */
+  readonly problem?: string | undefined;
+}
+
+export interface WorkloadReading {
+  readonly workloads: ReadonlyMap<string, Workload>;
+  readonly budgets: ReadonlyMap<
+    string,
+    { readonly allowed: number; readonly healthy: number; readonly expected: number }
+  >;
+  readonly nodes: ReadonlyMap<
+    string,
+    {
+      readonly kernel: string | null;
+      readonly labels: Readonly<Record<string, string>>;
+      readonly devices: Readonly<Record<string, number>>;
+    }
+  >;
+}
+
+/** From best to worst. */
+export const differenceVerdicts = ['fine', 'settling', 'worse'] as const;
+
+export type DifferenceVerdict = (typeof differenceVerdicts)[number];
+
+export interface Difference {
+  /** The same on every node, so that it can be accepted for all. */
+  readonly key: string;
+  /** The node's name, or null for the cluster. */
+  readonly node: string | null;
+  readonly verdict: DifferenceVerdict;
+  readonly text: string;
+  /** How much is missing. Accepting it does not cover more. */
+  readonly extent: number;
+  /** A value that was not seen before renews the patience. */
+  readonly progress?: string | undefined;
+  /** Only pods on nodes that the run has not touched are affected. */
+  readonly isElsewhere?: boolean | undefined;
+  /** When the wait for it began, in ms since the epoch. */
+  readonly since?: number | undefined;
+}
+
+/** A null `extent` covers the difference on every node, however large. */
+export interface AcceptedDifference extends Pick<Difference, 'key' | 'node' | 'text'> {
+  readonly extent: number | null;
+}
+
+export interface Comparison {
+  /** Null if Kubernetes was not read. */
+  readonly workloads: { readonly back: number; readonly total: number } | null;
+  /** The worst come first. */
+  readonly differences: readonly Difference[];
+}

@@ -1,0 +1,160 @@
+import { getItemKey } from '../compare/compare-node.ts';
+import {
+  formatDifference,
+  getOverallVerdict,
+  listDecisiveDifferences,
+  summarizeComparison,
+} from '../compare/patience.ts';
+import type { Comparison, Difference, NodeBaseline } from '../compare/types.ts';
+import { limitLines } from '../count-text.ts';
+import { infoByAction, isDownAfterTask } from './kinds.ts';
+import { getCurrentStep, getTaskAt, goToNextPhase, resumeWatchingNode } from './transitions.ts';
+import type { ExcusedItem, RunPlanNode, RunState, RunTransition, RunUserChoice, WorkloadReport } from './types.ts';
+
+/** When a run compares, apart from the verification of a node. */
+export type ComparisonMoment = 'check' | 'start' | 'drained' | 'end';
+
+export interface ReturnedNode {
+  readonly node: RunPlanNode;
+  readonly baseline: NodeBaseline;
+  readonly isReconfigured: boolean;
+}
+
+/** The nodes that are done and have a baseline, oldest first. With `withCurrent`, the node in progress comes last. */
+export function listReturnedNodes({ plan, nodes, at }: RunState, withCurrent: boolean): readonly ReturnedNode[] {
+  const latest = new Map<string, ReturnedNode>();
+  for (const [index, node] of plan.nodes.entries()) {
+    const { state, before, starts = 0 } = nodes[index] ?? {};
+    const baseline = before?.workloads?.baseline;
+    const isReconfigured = ['apply', 'reset'].includes(getTaskAt(plan, index).kind);
+    if (starts > 0) latest.delete(node.address);
+    if (baseline && (state === 'done' || (withCurrent && index === at)))
+      latest.set(node.address, { node, baseline, isReconfigured });
+  }
+  return [...latest.values()];
+}
+
+/** The nodes that the run has emptied, and that take no pods again: shut down, still cordoned, or skipped after a failure. */
+export const listNodesKeptAway = ({ plan, nodes }: RunState): readonly RunPlanNode[] =>
+  plan.nodes.filter((_, index) => {
+    const { starts = 0, state, before, observation } = nodes[index] ?? {};
+    if (starts === 0) return false;
+    if (state === 'skipped') return observation?.kubernetesReady !== true || observation.cordoned === true;
+    return before?.cordoned === true || (state === 'done' && isDownAfterTask(getTaskAt(plan, index)));
+  });
+
+/** Differences never keep a failed node from being repaired, or a cluster from being shut down. */
+export function isComparisonDue(run: RunState, moment: ComparisonMoment): boolean {
+  if (moment === 'end') return true;
+  const earlierStarts = (getCurrentStep(run)?.nodeState.starts ?? 0) - (moment === 'check' ? 0 : 1);
+  const isRepair = earlierStarts > 0 && getCurrentStep(run)?.task.kind !== 'apply';
+  const hasHistory =
+    moment === 'drained'
+      ? listReturnedNodes(run, false).length > 0
+      : run.nodes.slice(0, run.at).some(({ starts }) => starts > 0);
+  const isEndingCluster = run.plan.baseline === undefined && isDownAfterTask(getTaskAt(run.plan, run.at));
+  return (
+    infoByAction[run.action].takesDown &&
+    hasHistory &&
+    !isEndingCluster &&
+    !(isRepair && run.action !== run.plan.task.kind)
+  );
+}
+
+const maxReasons = 5;
+
+export const describeDecisiveDifferences = (
+  comparison: Comparison | undefined,
+  about: string | null = null,
+): readonly string[] =>
+  limitLines(
+    listDecisiveDifferences(comparison).map((one) => formatDifference(one, about)),
+    maxReasons,
+  );
+
+/** Talos calls a node "not ready" for a broken service or static pod, which must not count if it is fine with the run. */
+export const listExcusedItems = (
+  { items }: NodeBaseline,
+  isExcused: (item: NodeBaseline['items'][number]) => boolean,
+): readonly ExcusedItem[] =>
+  items
+    .filter((item) => (item.kind === 'service' || item.kind === 'static pod') && isExcused(item))
+    .map(({ kind, id }) => ({ kind, id }));
+
+/** @param missingSteadyMs - how long everything has to stay fine, or null if it has done so */
+export function toWorkloadReport(
+  comparison: Comparison,
+  { node, baseline }: ReturnedNode,
+  missingSteadyMs: number | null,
+): WorkloadReport {
+  const fine = comparison.differences
+    .filter((one) => one.verdict === 'fine' && one.node === node.name)
+    .map(({ key }) => key);
+  const shared = { comparison, excused: listExcusedItems(baseline, (item) => fine.includes(getItemKey(item))) };
+  const verdict = getOverallVerdict(comparison);
+  if (verdict !== 'fine')
+    return {
+      ...shared,
+      state: verdict === 'worse' ? 'broken' : 'starting',
+      problems: describeDecisiveDifferences(comparison, node.name),
+    };
+  if (missingSteadyMs === null) return { ...shared, state: 'steady', problems: [] };
+  return {
+    ...shared,
+    state: 'settling',
+    problems: [`its pods and services must stay ready for ${missingSteadyMs / 1000} s`],
+  };
+}
+
+export const canAcceptDifferences = ({ phase, comparison }: RunState): boolean =>
+  (phase === 'failed' || phase === 'paused') && listDecisiveDifferences(comparison).length > 0;
+
+/** Accepts what holds the run up, and compares again. Nothing is started. */
+export function acceptDifferences(state: RunState, isForAll: boolean): RunTransition {
+  const added = listDecisiveDifferences(state.comparison).map(({ key, node, text, extent }) => ({
+    key,
+    node,
+    text,
+    extent: isForAll ? null : extent,
+  }));
+  const next = {
+    ...state,
+    comparison: undefined,
+    acceptedDifferences: [...(state.acceptedDifferences ?? []), ...added],
+  };
+  const isVerifying = state.phase === 'failed' && getCurrentStep(state)?.nodeState.observation?.workloads !== undefined;
+  return isVerifying ? resumeWatchingNode(next) : goToNextPhase(next);
+}
+
+export const describeAccepted = ({ acceptedDifferences = [] }: RunState): readonly string[] =>
+  acceptedDifferences.map((one) => `${formatDifference(one)}${one.extent === null ? ' (on all nodes)' : ''}`);
+
+export interface ReportComparison extends Pick<Comparison, 'workloads'> {
+  readonly differences: readonly Pick<Difference, 'key' | 'node' | 'verdict' | 'text'>[];
+}
+
+export const toReportComparison = (found: Comparison | undefined): { readonly comparison?: ReportComparison } =>
+  found
+    ? {
+        comparison: {
+          workloads: found.workloads,
+          differences: found.differences.map(({ key, node, verdict, text }) => ({ key, node, verdict, text })),
+        },
+      }
+    : {};
+
+/** The summary, and a line for each difference. */
+export function describeComparison(comparison: ReportComparison | undefined, about: string | null): readonly string[] {
+  if (!comparison) return [];
+  const { summary, details } = summarizeComparison(comparison);
+  return [
+    summary,
+    ...details.map((one) => `${one.verdict === 'fine' ? '' : `${one.verdict}: `}${formatDifference(one, about)}`),
+  ];
+}
+
+/** What the confirmation of this choice has to show. */
+export const listDifferencesToAccept = (choice: RunUserChoice, { comparison }: RunState): readonly string[] =>
+  choice === 'accept' || choice === 'accept all'
+    ? listDecisiveDifferences(comparison).map((one) => formatDifference(one))
+    : [];

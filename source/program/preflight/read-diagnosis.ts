@@ -1,0 +1,62 @@
+import type { Settings } from '../../config/settings.ts';
+import type { DoctorFinding } from '../../domain/doctor/finding.ts';
+import { getImpliedHealth } from '../../domain/finding-kinds.ts';
+import { listPodWarnings } from '../../kubernetes/list-warnings.ts';
+import { createDoctor } from '../../state/doctor/doctor.ts';
+import { selectDoctorOnlyProblems } from '../../state/doctor/publish.ts';
+import { stretchDeadline, waitUntilFullyRead } from '../../state/fully-read.ts';
+import { runWithTimeout } from '../../state/pause.ts';
+import { fetchAdminKubeconfig, type SurveyReader, type SurveyReaderOptions } from '../../state/preflight/survey.ts';
+import { AppError, asAppErrorOrRethrow } from '../../text/errors.ts';
+import { readChangeHistory } from '../history.ts';
+import { type Transport, withDialer } from '../transport.ts';
+
+interface DiagnosisOptions extends Pick<SurveyReaderOptions, 'cluster' | 'client' | 'channel'> {
+  readonly survey: SurveyReader;
+  readonly settings: Settings;
+  readonly stateFolder: string;
+  readonly transport: Transport;
+}
+
+/** After this, the plan uses what has been read. */
+const diagnosisTimeoutMs = 60_000;
+const kubernetesTimeoutMs = 10_000;
+
+/** Reads what the doctor reads, for a plan. Silent machines and unexpected boots have their own checks there. */
+export async function readDiagnosis(options: DiagnosisOptions, signal: AbortSignal): Promise<readonly DoctorFinding[]> {
+  const { cluster, client, channel, survey, transport } = options;
+  const doctor = createDoctor({
+    cluster,
+    client,
+    readFromNodes: channel.readFromNodes,
+    probe: async () => 'silent',
+    async readWarnings(until, isSmall) {
+      const kubeconfig = await fetchAdminKubeconfig(survey, cluster, until);
+      if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
+      return listPodWarnings(
+        kubeconfig.value,
+        withDialer(transport, { signal: until, timeoutMs: kubernetesTimeoutMs }),
+        isSmall,
+      );
+    },
+    readChanges: () => readChangeHistory(options, cluster.getState()),
+    readRollback: async () => null,
+    toFailure: (error) => asAppErrorOrRethrow(error).toFailure(),
+    muted: cluster.getState().muted ?? [],
+    now: Date.now,
+  });
+  await runWithTimeout(stretchDeadline(cluster, diagnosisTimeoutMs), signal, async (until) => {
+    // The roles and versions decide what is read from each node.
+    await waitUntilFullyRead(cluster, diagnosisTimeoutMs, ({ nodes }) => {
+      const responding = Object.values(nodes.byId).filter(
+        ({ contact }) => contact.state === 'answering' || contact.state === 'unasked',
+      );
+      return responding.every(({ facts }) => facts.machineType.status !== 'loading');
+    });
+    await doctor.read(until);
+    return doctor;
+  });
+  return selectDoctorOnlyProblems(cluster.getState(), doctor.store.getState()).filter(
+    (one) => getImpliedHealth(one) !== 'healthy',
+  );
+}

@@ -1,0 +1,233 @@
+import {
+  type ComparisonInput,
+  compareWithBaseline,
+  listBaselineChanges,
+  listRestartCounts,
+} from '../../../domain/compare/compare.ts';
+import { buildInventory, buildNodeBaseline } from '../../../domain/compare/inventory.ts';
+import { type Patience, trackPatience } from '../../../domain/compare/patience.ts';
+import type { Comparison } from '../../../domain/compare/types.ts';
+import { isContainerNode, isUnresponsive } from '../../../domain/node.ts';
+import {
+  type ComparisonMoment,
+  listExcusedItems,
+  listNodesKeptAway,
+  listReturnedNodes,
+  type ReturnedNode,
+  toWorkloadReport,
+} from '../../../domain/run/comparison.ts';
+import { hasRebooted } from '../../../domain/run/health.ts';
+import { isDownAfterTask } from '../../../domain/run/kinds.ts';
+import { getCurrentStep, getTaskAt } from '../../../domain/run/transitions.ts';
+import type {
+  NodeObservation,
+  PendingConfirmation,
+  RunPlanNode,
+  RunState,
+  WorkloadReport,
+} from '../../../domain/run/types.ts';
+import { waitSpeed } from '../../pause.ts';
+import type { ControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
+import type { HandlerOptions, StepCheckResult } from '../effect-handlers.ts';
+import { findKubernetesNodeName } from './cordon.ts';
+import { createKubernetesReader } from './kubernetes-reader.ts';
+import { createSourcesLookup, noMachineReadings, readMachines } from './read-inventory.ts';
+
+/** While a run waits, kernel logs, disks and links are read again this often. */
+const hardwareIntervalMs = 30_000 / waitSpeed;
+/** Each kernel log is read whole, so a comparison reads those of the latest nodes and some of the others, in turn. */
+const nodesPerComparison = { latest: 6, others: 24 };
+
+function chooseNodesToRead(all: readonly ReturnedNode[], round: number): readonly ReturnedNode[] {
+  const { latest, others } = nodesPerComparison;
+  const older = all.slice(0, -latest);
+  const turns = Math.ceil(older.length / others);
+  return [...older.filter((_, index) => index % turns === round % turns), ...all.slice(-latest)];
+}
+
+function listDaemonNodes(nodes: readonly ReturnedNode[]): ReadonlyMap<string, readonly string[]> {
+  const pairs = nodes.flatMap(({ baseline: { items, kubernetesName } }) =>
+    items
+      .filter(({ kind, problem }) => kind === 'DaemonSet pod' && problem === undefined)
+      .map(({ id }) => [`DaemonSet ${id}`, kubernetesName ?? ''] as const),
+  );
+  return new Map([...Map.groupBy(pairs, ([key]) => key)].map(([key, own]) => [key, own.map(([, name]) => name)]));
+}
+
+/** Reads what `compareWithBaseline` needs. Its memory is lost with the program, and the wait then starts again. */
+export class Comparer {
+  readonly #options: HandlerOptions;
+  readonly #planes: ControlPlaneReader;
+  #machines = noMachineReadings;
+  /** How often the hardware has been read, and when last. */
+  #hardware = { round: 0, at: Number.NEGATIVE_INFINITY };
+  #verification: { readonly key: string; readonly patience: Patience | null } = { key: '', patience: null };
+
+  constructor(options: HandlerOptions, planes: ControlPlaneReader) {
+    this.#options = options;
+    this.#planes = planes;
+  }
+
+  #readWorkloads(run: RunState, nodes: readonly ReturnedNode[], signal: AbortSignal) {
+    return createKubernetesReader(this.#options)(
+      (kubeconfig, limits) =>
+        this.#options.readWorkloads(kubeconfig, run.workloadBaseline ?? {}, listDaemonNodes(nodes), limits),
+      signal,
+    );
+  }
+
+  async #readMachines(nodes: readonly ReturnedNode[], isFull: boolean, signal: AbortSignal): Promise<void> {
+    const { feed, client, now } = this.#options;
+    const round = this.#hardware.round + Number(isFull);
+    const targets = chooseNodesToRead(nodes, round);
+    const addresses = targets.map(({ node }) => node.address);
+    const hasServices = targets.some(({ baseline }) => baseline.items.some(({ kind }) => kind === 'service'));
+    const [machines, services] = await Promise.all([
+      readMachines(
+        this.#options,
+        this.#planes,
+        { targets, isFull, before: isFull ? noMachineReadings : this.#machines },
+        signal,
+      ),
+      isFull && hasServices
+        ? feed.readFromNodes(addresses, (all, via) => client.readFact('services', all, via), { signal })
+        : null,
+    ]);
+    if (signal.aborted) return;
+    if (services) feed.note('services', services.values);
+    this.#machines = machines;
+    if (isFull) this.#hardware = { round, at: now() };
+  }
+
+  #isHardwareOld(): boolean {
+    return this.#options.now() - this.#hardware.at >= hardwareIntervalMs;
+  }
+
+  async #readInput(
+    run: RunState,
+    moment: ComparisonMoment | 'verify',
+    isFull: boolean,
+    signal: AbortSignal,
+  ): Promise<ComparisonInput> {
+    const options = this.#options;
+    const current = getCurrentStep(run);
+    // The preflight and the final check report a node that does not respond.
+    const returned = listReturnedNodes(run, moment === 'verify').filter(({ node }) => {
+      const record = options.cluster.getState().nodes.byId[node.address];
+      return (moment === 'verify' && node === current?.node) || (record !== undefined && !isUnresponsive(record));
+    });
+    const [kubernetes] = await Promise.all([
+      this.#readWorkloads(run, returned, signal),
+      this.#readMachines(returned, isFull, signal),
+    ]);
+    const getSources = createSourcesLookup(options, this.#machines, 'problem' in kubernetes ? null : kubernetes);
+    // A failed attempt may have drained the node already.
+    const isDrained =
+      moment === 'drained' ||
+      (current?.nodeState.starts ?? 0) > ({ check: 0, start: 1 }[moment as string] ?? Number.POSITIVE_INFINITY);
+    const away = [...listNodesKeptAway(run), ...(isDrained && current ? [current.node] : [])];
+    return {
+      baseline: run.workloadBaseline,
+      kubernetes,
+      nodes: returned.flatMap((one) => {
+        const sources = getSources(one);
+        return sources
+          ? { ...one, name: one.node.name, now: buildInventory(sources), isLatest: one === returned.at(-1) }
+          : [];
+      }),
+      away: away.map((node) => findKubernetesNodeName(options, node) ?? node.name),
+      isDrained,
+      accepted: run.acceptedDifferences ?? [],
+      muted: options.cluster.getState().muted ?? [],
+    };
+  }
+
+  /** @param isFresh - reads everything now, as the node is about to go down */
+  async compare(run: RunState, moment: ComparisonMoment, isFresh: boolean, signal: AbortSignal): Promise<Comparison> {
+    return compareWithBaseline(await this.#readInput(run, moment, isFresh || this.#isHardwareOld(), signal));
+  }
+
+  /** Adds the baselines of the node and the cluster to the result of a check. */
+  async record(
+    run: RunState,
+    node: RunPlanNode,
+    found: PendingConfirmation,
+    signal: AbortSignal,
+  ): Promise<Pick<StepCheckResult, 'found' | 'baseline'>> {
+    const options = this.#options;
+    const { starts = 0, before } = getCurrentStep(run)?.nodeState ?? {};
+    // A retry keeps the first baseline, so that whatever the failed attempt broke still counts.
+    if (starts > 0 && before?.workloads?.baseline)
+      return { found: { ...found, before: { ...found.before, workloads: before.workloads } } };
+    const targets = isDownAfterTask(getTaskAt(run.plan, run.at)) ? [] : [{ node }];
+    // A repair must not wait for an API that the checks have just failed to reach, and have warned of.
+    const isReachable = options.surveyStore.getState().cluster.kubernetes.status === 'ok';
+    const [read, machines] = await Promise.all([
+      isReachable ? this.#readWorkloads(run, [], signal) : null,
+      readMachines(options, this.#planes, { targets, isFull: true, before: noMachineReadings }, signal),
+    ]);
+    const kubernetes = read && !('problem' in read) ? read : null;
+    const cluster = kubernetes && {
+      baseline: listBaselineChanges(
+        run.workloadBaseline,
+        kubernetes,
+        run.nodes.some((one) => one.starts > 0),
+      ),
+    };
+    const sources = targets[0] && createSourcesLookup(options, machines, kubernetes)(targets[0]);
+    if (!sources) return { found, ...cluster };
+    const baseline = buildNodeBaseline(sources);
+    const unread = Object.entries({
+      ...buildInventory(sources).unread,
+      ...(read && 'problem' in read && { pod: read.problem }),
+    })
+      .filter(([what, error]) => error !== null && !(what === 'dmesg' && isContainerNode(sources.diagnosed.node)))
+      .map(
+        ([what, error]) =>
+          `the ${{ dmesg: 'kernel log', 'get smartstatuses': 'SMART data' }[what] ?? `${what}s`} of ${node.name} will not be compared: ${error}`,
+      );
+    const workloads = { baseline, broken: listExcusedItems(baseline, ({ problem }) => problem !== undefined) };
+    return {
+      found: { ...found, before: { ...found.before, workloads }, warnings: [...found.warnings, ...unread] },
+      ...cluster,
+    };
+  }
+
+  /** Adds the comparison to an observation of the node, once it has rebooted. */
+  async verify(run: RunState, observation: NodeObservation, signal: AbortSignal): Promise<NodeObservation> {
+    const before = getCurrentStep(run)?.nodeState.before;
+    if (!before?.workloads) return observation;
+    const key = `${run.step?.ticket} ${observation.bootMarker} ${before.bootId}`;
+    const node = listReturnedNodes(run, true).at(-1);
+    if (observation.stage !== 'running' || hasRebooted(before, observation) !== true) {
+      this.#verification = { key, patience: null };
+      return observation.answers && hasRebooted(before, observation)
+        ? { ...observation, workloads: { state: 'starting', problems: [] } }
+        : observation;
+    }
+    if (!node || !before.workloads.baseline) return { ...observation, workloads: { state: 'steady', problems: [] } };
+    // Until its kubelet reports, Kubernetes lists the pods as they were. And none come back before the uncordon.
+    const isBack = observation.kubernetesReady !== false && (observation.cordoned !== true || before.cordoned === true);
+    return { ...observation, workloads: await this.#reportWorkloads(run, { node, key, isBack }, signal) };
+  }
+
+  async #reportWorkloads(
+    run: RunState,
+    { node, key, isBack }: { node: ReturnedNode; key: string; isBack: boolean },
+    signal: AbortSignal,
+  ): Promise<WorkloadReport> {
+    const { now, steadyMs, patienceMs } = this.#options;
+    const last = this.#verification.key === key ? this.#verification.patience : null;
+    if (last === null) [this.#machines, this.#hardware] = [noMachineReadings, { ...this.#hardware, at: now() }];
+    const mayEnd = (last?.steadyMs == null ? 0 : last.steadyMs + now() - last.lastDate) >= steadyMs;
+    const isFull = mayEnd || (last?.steadyMs == null && this.#isHardwareOld());
+    const input = await this.#readInput(run, 'verify', isFull, signal);
+    if (signal.aborted) return { state: 'starting', problems: [] };
+    const { comparison, patience } = trackPatience(
+      { comparison: compareWithBaseline(input), restarts: listRestartCounts(input), date: now(), patienceMs },
+      last,
+    );
+    this.#verification = { key, patience: isBack ? patience : { ...patience, steadyMs: null } };
+    return toWorkloadReport(comparison, node, isBack && mayEnd ? null : steadyMs);
+  }
+}

@@ -1,0 +1,131 @@
+import type { InventorySources } from '../../../domain/compare/inventory.ts';
+import type { NodeBaseline, WorkloadPod, WorkloadReading } from '../../../domain/compare/types.ts';
+import { hasKernelDiskErrors } from '../../../domain/doctor/kernel-disks.ts';
+import { getLastList, getLastValue } from '../../../domain/loaded.ts';
+import type { NodeRecord } from '../../../domain/node.ts';
+import { getNodeSurvey } from '../../../domain/preflight/survey.ts';
+import type { RunPlanNode } from '../../../domain/run/types.ts';
+import type { ApiServerState } from '../../../domain/upgrade-k8s/serving.ts';
+import type { PartName } from '../../../talosctl/tabs/parts.ts';
+import { createDetailsLookup } from '../../doctor/select-diagnosis.ts';
+import { selectEtcd } from '../../selectors.ts';
+import { readTabs } from '../../tabs/read-tabs.ts';
+import { emptyTabsState, getPartReading, type TabsState } from '../../tabs/tab-store.ts';
+import type { ControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
+import type { HandlerOptions } from '../effect-handlers.ts';
+import { findKubernetesNodeName } from './cordon.ts';
+
+/** A node to read. It has no baseline while that is being recorded. */
+export interface InventoryTarget {
+  readonly node: RunPlanNode;
+  readonly baseline?: NodeBaseline;
+}
+
+/** What was read from Talos, by address. It is kept between comparisons, which need not read everything each time. */
+export interface MachineReadings {
+  readonly parts: ReadonlyMap<string, TabsState>;
+  readonly servers: ReadonlyMap<string, ApiServerState>;
+}
+
+export const noMachineReadings: MachineReadings = { parts: new Map(), servers: new Map() };
+
+const hardwareParts: readonly PartName[] = ['kernelLog', 'disks', 'volumes', 'links', 'wantedLinks', 'diskHealth'];
+
+const listConfiguredModules = (
+  { surveyStore }: HandlerOptions,
+  { node, baseline }: InventoryTarget,
+): readonly string[] =>
+  baseline?.items.filter(({ kind }) => kind === 'module').map(({ id }) => id) ??
+  getLastValue(getNodeSurvey(surveyStore.getState(), node.address).configuration)?.kernelModules ??
+  [];
+
+/** Reads the static pods and API servers of these nodes, and with `isFull` their hardware, in one call for each part. */
+export async function readMachines(
+  options: HandlerOptions,
+  planes: ControlPlaneReader,
+  { targets, isFull, before }: { targets: readonly InventoryTarget[]; isFull: boolean; before: MachineReadings },
+  signal: AbortSignal,
+): Promise<MachineReadings> {
+  const { cluster, client, feed, now } = options;
+  let { parts } = before;
+  async function read(names: readonly PartName[], from: readonly InventoryTarget[]): Promise<void> {
+    // The live view may not have noticed yet that the node is back.
+    const records = from
+      .flatMap(({ node }) => cluster.getState().nodes.byId[node.address] ?? [])
+      .map((record): NodeRecord => ({ ...record, contact: { ...record.contact, state: 'answering' } }));
+    const requests = names.map((part) => ({ part, args: [] }));
+    parts = new Map([
+      ...parts,
+      ...(await readTabs(records, requests, { client, readFromNodes: feed.readFromNodes, signal, now }, parts)),
+    ]);
+  }
+  const getDetail = ({ node }: InventoryTarget) => createDetailsLookup(parts.get(node.address));
+  await read(
+    ['staticPods'],
+    targets.filter(
+      ({ baseline }) => baseline?.items.some(({ kind }) => kind === 'static pod' || kind === 'API server') ?? true,
+    ),
+  );
+  if (isFull) {
+    await read(hardwareParts, targets);
+    await read(
+      ['kernelModules'],
+      targets.filter((one) => listConfiguredModules(options, one).length > 0),
+    );
+    // The mounts tell a machine's own disk from a pod's volume.
+    const withErrors = targets.filter((one) => hasKernelDiskErrors(getLastList(getDetail(one)('kernelLog'))));
+    await read(
+      ['mounts'],
+      targets.filter((one) => !one.baseline || withErrors.includes(one)),
+    );
+    await read(['systemDisk'], withErrors);
+  }
+  const servers = targets
+    .filter(({ node }) => node.role !== 'worker')
+    .map(async (one) => {
+      const pods = getDetail(one)('staticPods');
+      return [
+        one.node.address,
+        await planes.readServer(one.node.address, pods.status === 'ok' ? pods.value : undefined, signal),
+      ] as const;
+    });
+  return { parts, servers: new Map([...before.servers, ...(await Promise.all(servers))]) };
+}
+
+/** Returns what gathers a node's part of the readings. That gives null for a node that has left the cluster. */
+export function createSourcesLookup(
+  options: HandlerOptions,
+  { parts, servers }: MachineReadings,
+  kubernetes: WorkloadReading | null,
+) {
+  const state = options.cluster.getState();
+  const daemons = Map.groupBy(
+    [...(kubernetes?.workloads ?? [])].flatMap(([key, { pods }]) => {
+      const [kind, id = ''] = key.split(' ');
+      return kind === 'DaemonSet' ? pods.map((pod): readonly [string, WorkloadPod] => [id, pod]) : [];
+    }),
+    ([, pod]) => pod.node,
+  );
+  return (target: InventoryTarget): InventorySources | null => {
+    const { address } = target.node;
+    const node = state.nodes.byId[address];
+    if (!node) return null;
+    const kubernetesName = findKubernetesNodeName(options, target.node);
+    return {
+      diagnosed: {
+        node,
+        now: options.now(),
+        getDetail: createDetailsLookup(parts.get(address)),
+        member: undefined,
+        etcd: selectEtcd(state),
+      },
+      kubernetesName,
+      kubernetes,
+      daemons: daemons.get(kubernetesName ?? '') ?? [],
+      server: servers.get(address) ?? null,
+      modules: getPartReading(parts.get(address) ?? emptyTabsState, 'kernelModules').loaded,
+      configuredModules: listConfiguredModules(options, target),
+      muted: state.muted ?? [],
+    };
+  };
+}

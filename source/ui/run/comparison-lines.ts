@@ -1,0 +1,59 @@
+import { formatDifference, summarizeComparison } from '../../domain/compare/patience.ts';
+import type { Difference } from '../../domain/compare/types.ts';
+import { joinFirst } from '../../domain/count-text.ts';
+import { formatDuration } from '../../domain/duration.ts';
+import { nodeName } from '../../domain/node.ts';
+import { getCurrentStep } from '../../domain/run/transitions.ts';
+import type { RunState } from '../../domain/run/types.ts';
+import type { ClusterState } from '../../state/cluster.ts';
+import { selectNodes, selectNodeVerdict } from '../../state/selectors.ts';
+import { type Line, statusGlyphs, toLine, wrapHanging } from '../text/lines.ts';
+
+const statusByVerdict = { fine: 'passed', settling: 'reading', worse: 'blocked' } as const;
+/** A coarse clock, so that a wait does not repaint its lines every second. */
+const waitStepMs = 10_000;
+
+function differenceLines(one: Difference, about: string | null, now: number, columns: number): readonly Line[] {
+  const text = formatDifference(one, about);
+  if (one.verdict === 'fine') return wrapHanging('   · ', text, columns, 'dim');
+  const waitedMs = Math.floor((now - (one.since ?? now)) / waitStepMs) * waitStepMs;
+  const status = statusByVerdict[one.verdict];
+  const shown =
+    one.verdict === 'worse' ? text : `waiting: ${text}${waitedMs > 0 ? ` (${formatDuration(waitedMs)})` : ''}`;
+  return wrapHanging(`   ${statusGlyphs[status]} `, shown, columns, one.verdict === 'worse' ? status : 'plain');
+}
+
+/** The cluster beside its baseline, after the node that went down last. */
+export function comparisonLines(state: RunState, now: number, columns: number, maxDetails: number): readonly Line[] {
+  const { comparison, plan, nodes } = state;
+  if (!comparison) return [];
+  const { summary, details } = summarizeComparison(comparison);
+  const name =
+    plan.nodes[nodes.findLastIndex(({ state: how, observation }) => how === 'done' || observation?.workloads)]?.name ??
+    null;
+  const status = statusByVerdict[details[0]?.verdict ?? 'fine'];
+  return [
+    ...wrapHanging(
+      ` ${statusGlyphs[status]} `,
+      `${name === null ? '' : `after ${name}: `}${summary}`,
+      columns,
+      status === 'reading' ? 'bold' : status,
+    ),
+    ...details.slice(0, maxDetails).flatMap((one) => differenceLines(one, name, now, columns)),
+    ...(maxDetails > 0 && details.length > maxDetails
+      ? [toLine(`     and ${details.length - maxDetails} more`, 'dim')]
+      : []),
+  ];
+}
+
+/** Returns e.g. "2 healthy; m1mac: kubelet failed", or an empty text if there is no other node. */
+export function describeOtherNodes({ nodes }: ClusterState, state: RunState): string {
+  const others = selectNodes(nodes).filter(({ address }) => address !== getCurrentStep(state)?.node.address);
+  const healthy = others.filter((node) => selectNodeVerdict(node).health === 'healthy');
+  const unwell = others
+    .filter((node) => !healthy.includes(node))
+    .map((node) => `${nodeName(node)}: ${selectNodeVerdict(node).reasons[0]}`);
+  return [joinFirst(unwell, 2), healthy.length > 0 ? `${joinFirst(healthy.map(nodeName), 4)} healthy` : '']
+    .filter(Boolean)
+    .join('; ');
+}

@@ -1,0 +1,223 @@
+import { describe, expect, it } from 'vitest';
+import type { InventorySources } from '../../../source/domain/compare/inventory.ts';
+import { listHealthProblems } from '../../../source/domain/run/health.ts';
+import { selectDiagnosedNodes } from '../../../source/state/doctor/select-diagnosis.ts';
+import { clusterOf } from '../../helpers/cluster.ts';
+import { doctorInput } from '../../helpers/doctor.ts';
+import { ago, iso } from '../../helpers/doctor-findings.ts';
+import { compareSources, inventorySources } from '../../helpers/inventory.ts';
+import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
+import { podOn, workloadReading } from '../../helpers/workloads.ts';
+import { upgraded } from '../run/run-lab.ts';
+
+function ryzen(details: object = {}, more: Partial<InventorySources> = {}, facts: object = {}) {
+  const { cluster, viewState } = doctorInput({
+    cluster: clusterOf([homelabNode('ryzen', facts)]),
+    read: { ryzen: { kernelLog: [], ...details } },
+  });
+  return inventorySources(selectDiagnosedNodes(cluster, viewState)[0] ?? expect.unreachable(), more);
+}
+
+const differences = (...pair: Parameters<typeof compareSources>) =>
+  compareSources(...pair).map(({ verdict, text }) => `${verdict}: ${text}`);
+const problems = (...pair: Parameters<typeof compareSources>) =>
+  differences(...pair).filter((one) => !one.startsWith('fine'));
+
+describe('the kernel log', () => {
+  const boot = `kern: notice: [${iso(5)}]: Linux version 6.18.29-talos`;
+  const line = (minutes: number, text: string) => `kern: err: [${iso(minutes)}]: ${text}`;
+  const logged = (...kernelLog: string[]) => ryzen({ kernelLog });
+  const gaveUp = 'amdgpu 0000:03:00.0: amdgpu: Fatal error during GPU init';
+  const diskError = 'I/O error, dev sda, sector 263176 op 0x1:(WRITE) flags 0x0';
+  const oops = 'BUG: kernel NULL pointer dereference, address: 08';
+
+  it.each([gaveUp, diskError, oops])('is worse at once, and quoted, when "%s" is new', (text) => {
+    const [found, ...others] = problems(ryzen(), logged(line(1, text)));
+    expect([found, others]).toEqual([expect.stringMatching(/^worse: new since its reboot/), []]);
+    expect(found).toContain(text);
+  });
+
+  it('ignores an error that the node had before, even one too old for the doctor', () => {
+    expect(problems(logged(line(120, gaveUp)), logged(line(1, gaveUp)))).toEqual([]);
+  });
+
+  it('ignores a muted finding and a notice', () => {
+    expect(problems(ryzen(), { ...logged(line(1, gaveUp)), muted: ['driver'] })).toEqual([]);
+    expect(problems(ryzen(), logged(line(1, 'watchdog: BUG: soft lockup - CPU#1 stuck for 26s!')))).toEqual([]);
+  });
+
+  it('excuses only driver errors at boot when the previous boot had left the log', () => {
+    const wrapped = logged(line(120, 'something else'));
+    expect(problems(wrapped, logged(boot, line(4.9, gaveUp)))).toEqual([]);
+    expect(problems(logged(boot), logged(boot, line(4.9, gaveUp)))).toHaveLength(1);
+    for (const late of [line(1, gaveUp), line(4.9, diskError), line(4.9, oops)])
+      expect(problems(wrapped, logged(boot, late))).toHaveLength(1);
+  });
+
+  it('lists a new warning without stopping, but not one that differs only in its numbers', () => {
+    const after = logged(boot, line(4, 'frob0: took 17 ms'), line(4, 'frob0: no firmware'));
+    expect(differences(logged(boot, line(4, 'frob0: took 5 ms')), after)).toEqual([
+      'fine: new in the kernel log: frob0: no firmware',
+    ]);
+  });
+
+  it('is waited for when it becomes unreadable, and not compared when it was unreadable before', () => {
+    const failed = {
+      status: 'failed',
+      at: readAt,
+      error: { kind: 'timeout', message: 'timed out', hint: null },
+    } as const;
+    const { diagnosed } = ryzen();
+    const unread = inventorySources({
+      ...diagnosed,
+      getDetail: (part) => (part === 'kernelLog' ? failed : diagnosed.getDetail(part)),
+    });
+    expect(differences(ryzen(), unread)).toEqual(['settling: talosctl dmesg failed: timed out']);
+    expect(problems(unread, logged(line(1, gaveUp)))).toEqual([]);
+  });
+});
+
+describe('hardware', () => {
+  const disk = (id: string, serial: string | null, more = {}) => ({
+    id,
+    path: `/dev/${id}`,
+    serial,
+    wwid: null,
+    model: 'WD Red',
+    bytes: 4e12,
+    ...more,
+  });
+  const withDisks = (...disks: object[]) => ryzen({ disks });
+  const withLink = (more = {}) =>
+    ryzen({
+      links: [
+        {
+          name: 'eno1',
+          index: 2,
+          type: 'ether',
+          kind: '',
+          mac: '02:00:00:00:00:01',
+          operationalState: 'up',
+          masterIndex: null,
+          speedMegabits: 2500,
+          ...more,
+        },
+      ],
+    });
+
+  it('is unchanged when disks swap names, or a link is renamed', () => {
+    expect(
+      differences(withDisks(disk('sda', 'A'), disk('sdb', 'B')), withDisks(disk('sda', 'B'), disk('sdb', 'A'))),
+    ).toEqual([]);
+    expect(differences(withLink(), withLink({ name: 'enp2s0' }))).toEqual([]);
+  });
+
+  it.each([
+    ['A', 'B'],
+    [null, null],
+  ])('misses one of two equal disks with serial numbers %s and %s', (first, second) => {
+    expect(differences(withDisks(disk('sda', first), disk('sdb', second)), withDisks(disk('sda', first)))).toEqual([
+      expect.stringMatching(/^settling: disk sdb \(WD Red, .*\) is missing/),
+    ]);
+  });
+
+  it('ignores disks that leave with their pods', () => {
+    expect(differences(withDisks(disk('sdc', 'C', { transport: 'iscsi' }), disk('rbd0', null)), withDisks())).toEqual(
+      [],
+    );
+  });
+
+  it('waits for a slower link, and only notes a faster one', () => {
+    const slow = withLink({ speedMegabits: 1000 });
+    expect(differences(withLink(), slow)).toEqual(['settling: eno1 2.5 → 1 Gbit/s']);
+    expect(differences(slow, withLink())).toEqual(['fine: eno1 1 → 2.5 Gbit/s']);
+  });
+
+  it('waits for a volume that is no longer ready', () => {
+    const withVolume = (phase: string, error: string | null) =>
+      ryzen({ volumes: [{ name: 'u-data', type: 'partition', phase, error, changedAt: null }] });
+    expect(problems(withVolume('ready', null), withVolume('failed', 'no disks matched'))).toContain(
+      'settling: volume u-data is not ready: no disks matched',
+    );
+  });
+
+  it('misses a configured module and a GPU, and notes the new kernel', () => {
+    const node = (kernel: string, modules: string[], devices: Record<string, number>) =>
+      ryzen(
+        {},
+        {
+          configuredModules: ['nvidia-uvm'],
+          modules: ok(modules),
+          kubernetes: workloadReading({}, { nodes: new Map([['ryzen', { kernel, labels: {}, devices }]]) }),
+        },
+      );
+    expect(
+      differences(node('6.18.5-talos', ['nvidia_uvm', 'other'], { 'nvidia.com/gpu': 1 }), node('6.18.9-talos', [], {})),
+    ).toEqual([
+      'settling: module nvidia_uvm is missing',
+      'settling: device nvidia.com/gpu is missing',
+      'fine: kernel 6.18.5 → 6.18.9',
+    ]);
+  });
+});
+
+describe('an extension service', () => {
+  const withService = (state: string | null, list = [{ name: 'tailscale' }]) =>
+    ryzen(
+      {},
+      {},
+      {
+        services: state
+          ? [{ id: 'ext-tailscale', state, health: '?', message: 'exit code 1', changedAt: ago(60) }]
+          : [],
+        extensions: { list },
+      },
+    );
+
+  it('is worse at once when Talos has given up on it, unless it had failed before', () => {
+    expect(problems(withService('Running'), withService('Failed'))).toEqual([
+      expect.stringMatching(/^worse: service ext-tailscale/),
+    ]);
+    expect(problems(withService('Failed'), withService('Failed'))).toEqual([]);
+  });
+
+  it('may go only with its extension, or with a new configuration', () => {
+    expect(problems(withService('Running'), withService(null))).toHaveLength(1);
+    expect(problems(withService('Running'), withService(null, []))).toEqual([]);
+    expect(problems(withService('Running'), withService(null), true)).toEqual([]);
+  });
+
+  it('that was broken before excuses "not ready", but nothing else', () => {
+    const workloads = { broken: [{ kind: 'service', id: 'ext-tailscale' }] } as const;
+    const now = { ...upgraded, ready: false, unmet: ['services'], servicesDown: ['ext-tailscale'] };
+    const list = (seen: typeof now) => listHealthProblems({ cordoned: false, workloads }, { isMember: true }, seen);
+    expect(list(now)).toEqual([]);
+    expect(list({ ...now, servicesDown: ['ext-tailscale', 'kubelet'] })).toHaveLength(1);
+    expect(list({ ...now, unmet: ['services', 'time'] })).toEqual(['not ready']);
+  });
+});
+
+describe('a DaemonSet pod', () => {
+  const withPod = (...pod: [string | null, object?]) =>
+    ryzen({}, { daemons: [['shop/agent', podOn('ryzen', ...pod)]] });
+
+  it.each([
+    ['its DaemonSet still wants it', { nodeSelector: {}, wanted: 1 }, 1],
+    ['its DaemonSet wants fewer pods', { nodeSelector: {}, wanted: 0 }, 0],
+    ['its DaemonSet was deleted', {}, 0],
+  ])('that is gone while %s', (_, owner, count) => {
+    const kubernetes = workloadReading({ 'DaemonSet shop/agent': { pods: [], ...owner } });
+    expect(problems(withPod(null), ryzen({}, { kubernetes }))).toHaveLength(count);
+  });
+
+  it('that crashes counts only if it was stable before', () => {
+    const before = [withPod(null), withPod('CrashLoopBackOff'), withPod(null, { isUnstable: true })];
+    expect(before.map((one) => problems(one, withPod('CrashLoopBackOff')).length)).toEqual([1, 0, 0]);
+  });
+});
+
+it('a node that comes back under another name is worse, unless it got a new configuration', () => {
+  const renamed = ryzen({}, { kubernetesName: 'talos-x1' });
+  expect(problems(ryzen(), renamed)).toEqual([expect.stringMatching(/^worse: it came back as talos-x1/)]);
+  expect(problems(ryzen(), renamed, true)).toEqual([]);
+});

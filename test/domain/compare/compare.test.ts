@@ -1,0 +1,217 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import {
+  type ComparisonInput,
+  compareWithBaseline,
+  listBaselineChanges,
+  listRestartCounts,
+} from '../../../source/domain/compare/compare.ts';
+import { getOverallVerdict, type Patience, trackPatience } from '../../../source/domain/compare/patience.ts';
+import { differenceVerdicts, type NodeItem, type Workload } from '../../../source/domain/compare/types.ts';
+import { podOn, workloadReading } from '../../helpers/workloads.ts';
+
+const [web, db, budget] = ['Deployment shop/web', 'StatefulSet shop/db', 'PodDisruptionBudget shop/web'];
+const items: readonly NodeItem[] = [
+  { kind: 'disk', id: 'A', name: 'sdb' },
+  { kind: 'link', id: 'mac', name: 'eno1', amount: 2500 },
+  { kind: 'service', id: 'ext-iscsid' },
+  { kind: 'DaemonSet pod', id: 'shop/agent', restarts: 0 },
+];
+
+/** What can be changed in a cluster in which ryzen and intel are done. */
+const createWorld = () => ({
+  workloads: {
+    [web]: { wanted: 2, pods: [podOn('ryzen'), podOn('m1mac')] },
+    [db]: { wanted: 1, pods: [podOn('intel')] },
+  } as Record<string, Workload>,
+  budget: { allowed: 1, healthy: 2, expected: 2 },
+  items: { ryzen: [...items], intel: [...items] },
+  isReadable: true,
+});
+
+type Change = (world: ReturnType<typeof createWorld>) => unknown;
+
+function inputWith(changes: readonly Change[], more: Partial<ComparisonInput> = {}): ComparisonInput {
+  const world = createWorld();
+  for (const change of changes) change(world);
+  const nodes = Object.entries(world.items).map(([name, now]) => {
+    const shared = { kubernetesName: name, kernel: null, extensions: [], sources: ['dmesg'] };
+    return {
+      ...{
+        name,
+        isReconfigured: false,
+        isLatest: name === 'intel',
+        baseline: { ...shared, items, kernelPatterns: [] },
+      },
+      now: { ...shared, items: now, unread: {}, kernelMessages: new Map(), hasBootLog: true },
+    };
+  });
+  const kubernetes = world.isReadable
+    ? workloadReading(world.workloads, { budgets: new Map([[budget, world.budget]]) })
+    : { problem: 'refused' };
+  return {
+    baseline: { [web]: 2, [db]: 1, [budget]: 1 },
+    kubernetes,
+    nodes,
+    away: [],
+    isDrained: false,
+    accepted: [],
+    muted: [],
+    ...more,
+  };
+}
+
+const setPods =
+  (key: string, wanted: number | undefined, ...pods: Workload['pods']): Change =>
+  (world) =>
+    Object.assign(world.workloads, { [key]: { wanted, pods } });
+const setItem =
+  (node: 'ryzen' | 'intel', index: number, change: Partial<NodeItem>): Change =>
+  (world) =>
+    world.items[node].splice(index, 1, { ...items[index], ...change } as NodeItem);
+const verdictOf = (...input: Parameters<typeof inputWith>) =>
+  getOverallVerdict(compareWithBaseline(inputWith(...input)));
+const stuck = setPods(db, 1, podOn('intel', 'FailedMount'));
+
+describe('a workload', () => {
+  it.each([
+    ['fine', 'scaled down', setPods(web, 1, podOn('ryzen'))],
+    ['fine', 'deleted', setPods(web, undefined)],
+    [
+      'fine',
+      'rolling out with a surge pod',
+      setPods(web, 2, podOn('ryzen'), podOn('m1mac'), podOn('intel', 'pulling')),
+    ],
+    ['fine', 'broken, but not in the baseline', setPods('Deployment shop/new', 1, podOn('intel', 'ErrImagePull'))],
+    ['settling', 'missing a pod that its owner wants', setPods(web, 2, podOn('ryzen'))],
+    ['settling', 'pending under an unknown owner', setPods(db, undefined, podOn(null, 'not scheduled'))],
+  ])('is %s when it is %s', (verdict, _, change) => {
+    expect(verdictOf([change])).toBe(verdict);
+  });
+
+  it('that is short is counted, with the reason of its pod', () => {
+    expect(compareWithBaseline(inputWith([stuck]))).toMatchObject({
+      workloads: { back: 2, total: 3 },
+      differences: [{ text: 'StatefulSet shop/db has 0 of 1 ready: pod-1 on intel: FailedMount' }],
+    });
+  });
+
+  it('holds a drained node up only if its pod does not start on a node that is done', () => {
+    const drained = { away: ['m1mac'], isDrained: true };
+    const stranded = setPods(web, 2, podOn('ryzen'), podOn(null, 'not scheduled'));
+    const needsStranded = setPods(db, 1, podOn('intel', 'starting', { hasStarted: true }));
+    expect(
+      [[stuck], [stranded], [stranded, stuck], [stranded, needsStranded]].map((one) => verdictOf(one, drained)),
+    ).toEqual(['settling', 'fine', 'settling', 'fine']);
+  });
+});
+
+it('an accepted difference covers neither a larger one nor another node, unless it was accepted for all', () => {
+  const slow = (node: 'ryzen' | 'intel', amount = 1000) => [setItem(node, 1, { amount })];
+  const accepted = compareWithBaseline(inputWith(slow('ryzen'))).differences;
+  expect([slow('ryzen'), slow('ryzen', 100), slow('intel')].map((one) => verdictOf(one, { accepted }))).toEqual([
+    'fine',
+    'settling',
+    'settling',
+  ]);
+  expect(verdictOf(slow('intel'), { accepted: accepted.map((one) => ({ ...one, extent: null })) })).toBe('fine');
+});
+
+it('the baseline records only changes, and only rises once a node has gone down', () => {
+  const reading = workloadReading(createWorld().workloads);
+  expect(listBaselineChanges({ [web]: 2, [db]: 1 }, reading, true)).toEqual({});
+  expect(listBaselineChanges({ [web]: 3 }, reading, false)).toEqual({ [web]: 2, [db]: 1 });
+  expect(listBaselineChanges({ [web]: 3 }, reading, true)).toEqual({ [db]: 1 });
+});
+
+/** The verdict every 10 s, with a patience of 300 s. */
+function watch(getChanges: (seconds: number) => readonly Change[], untilSeconds: number) {
+  let last: Patience | null = null;
+  return Array.from({ length: untilSeconds / 10 + 1 }, (_, step) => {
+    const input = inputWith(getChanges(step * 10));
+    const tracked = trackPatience(
+      {
+        comparison: compareWithBaseline(input),
+        restarts: listRestartCounts(input),
+        date: step * 10_000,
+        patienceMs: 300_000,
+      },
+      last,
+    );
+    last = tracked.patience;
+    return getOverallVerdict(tracked.comparison);
+  });
+}
+
+describe('the patience', () => {
+  const findWorseSecond = (getChanges: Parameters<typeof watch>[0]) => watch(getChanges, 1000).indexOf('worse') * 10;
+
+  it('ends when nothing has changed for its whole length', () => {
+    expect(findWorseSecond(() => [stuck])).toBe(300);
+  });
+
+  it('restarts when a pod reaches a new stage', () => {
+    expect(
+      findWorseSecond((at) => [
+        setPods(db, 1, podOn('intel', 'starting', { stage: at < 200 ? 'pulling' : 'started' })),
+      ]),
+    ).toBe(500);
+  });
+
+  it('ends for a pod that flaps, or that restarts between two comparisons', () => {
+    expect(findWorseSecond((at) => (at % 20 === 0 ? [stuck] : []))).toBe(320);
+    expect(findWorseSecond((at) => [setItem('intel', 3, { restarts: at })])).toBe(310);
+  });
+
+  it('does not run out while the computer is suspended', () => {
+    const input = { comparison: compareWithBaseline(inputWith([stuck])), date: 0, patienceMs: 300_000 };
+    expect(
+      getOverallVerdict(trackPatience({ ...input, date: 3_600_000 }, trackPatience(input, null).patience).comparison),
+    ).toBe('settling');
+  });
+});
+
+describe('with several faults at once', () => {
+  const healing: readonly Change[] = [
+    stuck,
+    setPods(web, 2, podOn('ryzen'), podOn(null, 'not scheduled')),
+    (world) => Object.assign(world.budget, { allowed: 0, healthy: 1 }),
+    (world) => Object.assign(world, { isReadable: false }),
+    ...(['ryzen', 'intel'] as const).flatMap((node) => [
+      setItem(node, 0, { id: 'other' }),
+      setItem(node, 1, { amount: 1000 }),
+      setItem(node, 3, { problem: 'CrashLoopBackOff' }),
+    ]),
+  ];
+  const all: Change[] = [
+    ...healing,
+    setItem('intel', 2, { problem: 'failed', isFinal: true }),
+    (world) =>
+      world.items.ryzen.push({ kind: 'finding', id: 'disk', source: 'dmesg', problem: 'I/O errors', isFinal: true }),
+  ];
+
+  it('adding one never improves the verdict, and any that lasts stops the run', () => {
+    const ranks = (changes: readonly Change[]) =>
+      watch(() => changes, 300).map((one) => differenceVerdicts.indexOf(one));
+    fc.assert(
+      fc.property(fc.subarray(all), fc.constantFrom(...all), (faults, added) => {
+        const [fewer, more] = [ranks(faults), ranks([...faults, added])];
+        expect(more.filter((rank, step) => rank < (fewer[step] ?? 0))).toEqual([]);
+        expect(more.at(-1)).toBe(differenceVerdicts.indexOf('worse'));
+      }),
+    );
+  });
+
+  it('whatever heals within the patience never stops the run', () => {
+    const period = fc.record({ change: fc.constantFrom(...healing), from: fc.nat(400), length: fc.nat(299) });
+    fc.assert(
+      fc.property(fc.uniqueArray(period, { selector: ({ change }) => change }), (periods) => {
+        const verdicts = watch(
+          (at) => periods.filter(({ from, length }) => at >= from && at < from + length).map(({ change }) => change),
+          700,
+        );
+        expect([verdicts.includes('worse'), verdicts.at(-1)]).toEqual([false, 'fine']);
+      }),
+    );
+  });
+});

@@ -1,0 +1,142 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { compareWithBaseline, listBaselineChanges } from '../../source/domain/compare/compare.ts';
+import type { WorkloadBaseline } from '../../source/domain/compare/types.ts';
+import { readWorkloads } from '../../source/kubernetes/workloads.ts';
+import { addNode, podSpec, podsOn, podsPath, reportPod, stopTerminatingPods } from './helpers/kubelet.ts';
+import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
+import { addBudget, addNamespace, unhurried } from './helpers/objects.ts';
+import { lacksKubernetes } from './helpers/programs.ts';
+
+describe.skipIf(lacksKubernetes)('the comparison, with real controllers', () => {
+  let cluster: RealKubernetes;
+  beforeAll(async () => {
+    cluster = await startKubernetes({
+      controllers: ['deployment', 'replicaset', 'statefulset', 'daemonset', 'disruption'],
+    });
+  });
+  afterAll(() => cluster?.stop());
+
+  const read = (baseline: WorkloadBaseline = {}, daemonNodes = new Map<string, string[]>()) =>
+    readWorkloads(cluster.kubeconfig, baseline, daemonNodes, unhurried);
+
+  /** Starts a workload called app. Its namespace and its node both get the given name. */
+  async function startApp(name: string, kind: string, replicas: number, spec: object = {}) {
+    await Promise.all([addNamespace(cluster, name), addNode(cluster, name)]);
+    const [path, labels] = [`/apis/apps/v1/namespaces/${name}/${kind.toLowerCase()}s`, { app: 'app' }];
+    const template = { metadata: { labels }, spec: podSpec(name) };
+    await cluster.must('POST', path, {
+      metadata: { name: 'app' },
+      spec: { replicas, selector: { matchLabels: labels }, template, ...spec },
+    });
+    const listPods = async () => (await podsOn(cluster, name)).map(({ metadata }) => metadata.name);
+    async function runKubelet() {
+      await stopTerminatingPods(cluster, name);
+      for (const pod of await listPods()) await reportPod(cluster, { namespace: name, name: pod });
+    }
+    let baseline: WorkloadBaseline = {};
+    async function record() {
+      baseline = listBaselineChanges(undefined, await read(), false);
+      return baseline;
+    }
+    async function compare() {
+      const { differences } = compareWithBaseline({
+        baseline,
+        kubernetes: await read(baseline),
+        nodes: [],
+        away: [],
+        isDrained: false,
+        accepted: [],
+        muted: [],
+      });
+      return differences
+        .filter(({ key }) => key.includes(` ${name}/`))
+        .map(({ verdict, text }) => `${verdict}: ${text}`);
+    }
+    await expect.poll(() => runKubelet().then(record)).toMatchObject({ [`${kind} ${name}/app`]: replicas });
+    return { path: `${path}/app`, listPods, runKubelet, record, compare };
+  }
+
+  it('waits during a rollout, and finds no difference once all pods are replaced', async () => {
+    const app = await startApp('rollout', 'Deployment', 2, { strategy: { type: 'Recreate' } });
+    const old = await app.listPods();
+    await cluster.must('PATCH', app.path, { spec: { template: { metadata: { annotations: { version: '2' } } } } });
+    await expect.poll(app.compare).toEqual(['settling: Deployment rollout/app has 0 of 2 ready: a pod is missing']);
+    await expect.poll(() => app.runKubelet().then(app.compare)).toEqual([]);
+    expect((await app.listPods()).filter((name) => old.includes(name))).toEqual([]);
+  });
+
+  it('accepts a Deployment that its owner scales down', async () => {
+    const app = await startApp('scale', 'Deployment', 2);
+    await cluster.must('PATCH', app.path, { spec: { replicas: 0 } });
+    await expect.poll(app.compare).toEqual(['fine: Deployment scale/app was scaled to 0']);
+    await cluster.must('DELETE', app.path);
+    await expect.poll(app.compare).toEqual(['fine: Deployment scale/app was removed']);
+  });
+
+  it('waits for a budget until it allows an eviction again', async () => {
+    const app = await startApp('budget', 'Deployment', 2);
+    await addBudget(cluster, { namespace: 'budget', name: 'one', healthy: 2 }, { maxUnavailable: 1, selector: {} });
+    await expect.poll(app.record).toMatchObject({ 'PodDisruptionBudget budget/one': 1 });
+    await cluster.must('DELETE', `${podsPath('budget')}/${(await app.listPods())[0]}?gracePeriodSeconds=0`);
+    await expect
+      .poll(app.compare)
+      .toContain('settling: PodDisruptionBudget budget/one allows no eviction: 1 of 2 pods are healthy');
+    await expect.poll(() => app.runKubelet().then(app.compare)).toEqual([]);
+  });
+
+  it('quotes the event of a stuck StatefulSet pod, and not that of its predecessor', async () => {
+    const app = await startApp('stuck', 'StatefulSet', 2);
+    const pod = `${podsPath('stuck')}/app-1`;
+    async function addEvent(message: string) {
+      const { metadata } = await cluster.must<{ metadata: { uid: string } }>('GET', pod);
+      const involvedObject = { kind: 'Pod', namespace: 'stuck', name: 'app-1', uid: metadata.uid };
+      await cluster.must('POST', '/api/v1/namespaces/stuck/events', {
+        metadata: { generateName: 'app-1-' },
+        involvedObject,
+        type: 'Warning',
+        reason: 'FailedMount',
+        message,
+      });
+    }
+    await addEvent('an old problem');
+    await cluster.must('DELETE', `${pod}?gracePeriodSeconds=0`);
+    const waiting = 'settling: StatefulSet stuck/app has 1 of 2 ready: app-1 on stuck: starting';
+    await expect.poll(app.compare).toEqual([waiting]);
+    await addEvent('iscsiadm not found');
+    expect(await app.compare()).toEqual([`${waiting}; FailedMount: iscsiadm not found`]);
+  });
+
+  it('reads the crash of a DaemonSet pod, and tells an existing DaemonSet from a deleted one', async () => {
+    await Promise.all([addNamespace(cluster, 'agents'), addNode(cluster, 'gpu', { labels: { gpu: 'yes' } })]);
+    const [labels, nodeSelector] = [{ app: 'agent' }, { gpu: 'yes' }];
+    await cluster.must('POST', '/apis/apps/v1/namespaces/agents/daemonsets', {
+      metadata: { name: 'agent' },
+      spec: {
+        selector: { matchLabels: labels },
+        template: { metadata: { labels }, spec: { ...podSpec('gpu'), nodeSelector } },
+      },
+    });
+    await expect.poll(() => podsOn(cluster, 'gpu')).toHaveLength(1);
+    const crash = {
+      restartCount: 6,
+      state: { waiting: { reason: 'CrashLoopBackOff' } },
+      lastState: { terminated: { exitCode: 3 } },
+    };
+    await cluster.must('PATCH', `${podsPath('agents')}/${(await podsOn(cluster, 'gpu'))[0]?.metadata.name}/status`, {
+      status: { containerStatuses: [{ name: 'main', image: 'none', imageID: '', ready: false, ...crash }] },
+    });
+    const keys = ['DaemonSet agents/agent', 'DaemonSet agents/old'];
+    const readBoth = () =>
+      read({}, new Map(keys.map((key) => [key, ['gpu']]))).then(({ workloads }) =>
+        keys.map((key) => workloads.get(key)),
+      );
+    await expect.poll(readBoth).toEqual([
+      {
+        wanted: 1,
+        nodeSelector,
+        pods: [expect.objectContaining({ problem: 'CrashLoopBackOff, exit code 3', restarts: 6 })],
+      },
+      { pods: [] },
+    ]);
+  });
+});
