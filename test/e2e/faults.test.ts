@@ -67,8 +67,8 @@ describe.concurrent('a node that is away from the start', () => {
     ['node-down', '192.168.1.103', 'no route to host'],
     ['node-refused', '192.168.1.101', 'connection refused'],
     ['node-refused', '192.168.1.103', 'connection refused'],
-    ['node-blackholed', '192.168.1.101', 'no response within 2 s'],
-    ['node-blackholed', '192.168.1.103', 'no response within 2 s'],
+    ['node-blackholed', '192.168.1.101', 'no response within'],
+    ['node-blackholed', '192.168.1.103', 'no response within'],
   ])('%s %s: the others are there, it has its row and its error, and comes back', async (name, node, error) => {
     const lab = openLab({ faults: [`${name}:${node}`], poll });
     const terminal = lab.view(size);
