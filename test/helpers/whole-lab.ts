@@ -54,7 +54,7 @@ export interface WholeLab extends FeedLab {
 }
 
 /** @param scenario - what differs from the homelab */
-export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<WholeLab> {
+export async function openWholeLab(scenario: Partial<Scenario> = {}, evictable: Record<string, number> = {}): Promise<WholeLab> {
   vi.useFakeTimers({ now: Date.UTC(2026, 11, 21, 12) });
   const folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-whole-'));
   const nodes = scenario.nodes?.map(({ address }) => address);
@@ -90,7 +90,7 @@ export async function openWholeLab(scenario: Partial<Scenario> = {}): Promise<Wh
     const all = talosctl.world().nodes;
     return {
       nodes: all.map((one) => ({ name: one.hostname, cordoned: one.cordoned, ready: one.kubernetesReady })),
-      evictable: {},
+      evictable,
       blocked: [],
     };
   };

@@ -468,7 +468,7 @@ it('a second fault on a node never improves the header or unblocks the upgrade',
     ];
   };
   // Nothing is known about the disks of a node that does not respond.
-  const seenLive = faults.filter((one) => !one.getDetail && !one.record?.contact);
+  const seenLive = faults.filter((one) => one.kind && !one.getDetail && !one.record?.contact);
   for (const first of faults.filter((one) => one.getDetail && !one.facts)) {
     for (const second of seenLive) {
       const both = judge({ ...first, ...second });

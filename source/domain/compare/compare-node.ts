@@ -3,7 +3,7 @@ import type {
   Difference,
   ItemKind,
   NodeBaseline,
-  NodeInventory,
+  CurrentInventory,
   NodeItem,
   RecordedItem,
   WorkloadReading,
@@ -12,7 +12,7 @@ import type {
 export interface ComparedNode {
   readonly name: string;
   readonly baseline: NodeBaseline;
-  readonly now: NodeInventory;
+  readonly now: CurrentInventory;
   /** A new configuration may rename the node, and remove whatever it sets up. */
   readonly isReconfigured: boolean;
   /** Only for the node that went down last are harmless changes listed. */

@@ -16,7 +16,7 @@ import type { StaticPod } from '../tabs/containers.ts';
 import { isLinkUp, isVirtualLink, type NetworkLink } from '../tabs/network.ts';
 import { getBootTime } from '../transitions.ts';
 import type { ApiServerState } from '../upgrade-k8s/serving.ts';
-import type { NodeBaseline, NodeInventory, NodeItem, WorkloadPod, WorkloadReading } from './types.ts';
+import type { NodeBaseline, CurrentInventory, NodeItem, WorkloadPod, WorkloadReading } from './types.ts';
 
 export interface InventorySources {
   readonly diagnosed: DiagnosedNode;
@@ -179,7 +179,7 @@ function readKernelAndFindings(diagnosed: DiagnosedNode, muted: readonly string[
   };
 }
 
-function listUnread(readings: Readonly<Record<string, Loaded<unknown>>>): NodeInventory['unread'] {
+function listUnread(readings: Readonly<Record<string, Loaded<unknown>>>): CurrentInventory['unread'] {
   const unread = Object.entries(readings).filter(([, { status }]) => status !== 'ok');
   return Object.fromEntries(
     unread.map(([name, loaded]) => {
@@ -193,7 +193,7 @@ function listUnread(readings: Readonly<Record<string, Loaded<unknown>>>): NodeIn
 /** The kernel lists a module with underscores, however it was named. */
 const toModuleId = (name: string): string => name.replaceAll('-', '_');
 
-export function buildInventory(sources: InventorySources): NodeInventory {
+export function buildInventory(sources: InventorySources): CurrentInventory {
   const { diagnosed, kubernetesName, kubernetes, daemons, server, modules, configuredModules, muted } = sources;
   const { node, getDetail } = diagnosed;
   const object = kubernetes?.nodes.get(kubernetesName ?? '');

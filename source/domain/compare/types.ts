@@ -52,7 +52,7 @@ export interface NodeBaseline {
   readonly kernelPatterns: readonly string[] | null;
 }
 
-export interface NodeInventory extends Pick<NodeBaseline, 'kubernetesName' | 'kernel' | 'extensions' | 'sources'> {
+export interface CurrentInventory extends Pick<NodeBaseline, 'kubernetesName' | 'kernel' | 'extensions' | 'sources'> {
   readonly items: readonly NodeItem[];
   /** By kind or source: why it could not be read. Null if it was not asked for, or this Talos lacks it. */
   readonly unread: Readonly<Record<string, string | null>>;

@@ -122,7 +122,7 @@ export function acceptDifferences(state: RunState, isForAll: boolean): RunTransi
     comparison: undefined,
     acceptedDifferences: [...(state.acceptedDifferences ?? []), ...added],
   };
-  const isVerifying = state.phase === 'failed' && getCurrentStep(state)?.nodeState.observation?.workloads !== undefined;
+  const isVerifying = state.phase === 'failed' && state.step?.isStarted === true;
   return isVerifying ? resumeWatchingNode(next) : goToNextPhase(next);
 }
 

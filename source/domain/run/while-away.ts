@@ -16,16 +16,16 @@ export function describeChangesWhileAway(before: RunState, now: RunState): reado
   return [
     ...(node ? describeTalosctlChange(node, before, now) : []),
     ...nodeChanges,
-    ...(now.nodes.some((one) => one.starts > 0 && one.before?.workloads && !one.before.workloads.baseline) ||
-    isOlderUpgrade(now)
+    ...(lacksBaseline(now)
       ? ['an older talos-tui began this run without a baseline, so the nodes that it started are not compared']
       : []),
     ...describeHowRunContinues(before, now),
   ];
 }
 
-const isOlderUpgrade = ({ plan, nodes }: RunState): boolean =>
-  plan.task.kind === 'upgrade' && plan.baseline === undefined && nodes.some(({ starts }) => starts > 0);
+/** Before journal version 5, a plan had no baseline either. */
+const lacksBaseline = ({ plan, nodes }: RunState): boolean =>
+  nodes.some(({ starts, before }) => starts > 0 && (before?.workloads ? !before.workloads.baseline : plan.task.kind === 'upgrade' && !plan.baseline));
 
 /** Describes what happened to a talosctl that may have been running. */
 function describeTalosctlChange(node: RunPlanNode, before: RunState, now: RunState): readonly string[] {

@@ -145,7 +145,7 @@ describe('what has happened in a run', () => {
     const before = ours(working().state());
     const ended = ours(run.state());
     const lines = news(before, ended);
-    expect(lines[0]).toBe('the run is ended early: 0 of 3 nodes upgraded');
+    expect(lines[0]).toBe('the run has ended early: 0 of 3 nodes upgraded');
     expect(lines[1]).toMatch(/^left: talosctl upgrade of m1mac may be running/);
     expect(news(ended, ours(run.state(), { report: '# Report' }))).toEqual([
       'report: /state/runs/2026-11-23T0420-homelab.md',

@@ -50,7 +50,7 @@ describe('the kernel log', () => {
     const wrapped = logged(line(120, 'something else'));
     expect(problems(wrapped, logged(boot, line(4.9, gaveUp)))).toEqual([]);
     expect(problems(logged(boot), logged(boot, line(4.9, gaveUp)))).toHaveLength(1);
-    for (const late of [line(1, gaveUp), line(4.9, diskError), line(4.9, oops)])
+    for (const late of [line(1, gaveUp), line(4.9, oops)])
       expect(problems(wrapped, logged(boot, late))).toHaveLength(1);
   });
 

@@ -29,7 +29,7 @@ const status = (stage: string, bootMarker = '2026-11-21T01:00:00Z') => ({
   machineStatus: { stage, ready: true, unmetConditions: [], bootMarker },
 });
 const cordon = (cordoned: boolean) => ({ kubernetes: { name: 'cp-2', ready: true, cordoned } });
-const rebooted = 'cp-2 has rebooted: somebody else may be upgrading';
+const rebooted = 'cp-2 has rebooted: it crashed, or somebody else rebooted it';
 
 describe('disturbancesOf', () => {
   it('is none where nothing has changed', () => {

@@ -6,8 +6,8 @@ import { type Recorder, record, upgradeNext } from './recorder.ts';
 import { exit, rolledBack, runPlan, silent, unchanged, upgraded } from './run-lab.ts';
 
 /** What is said of this, after the journal had told so much. */
-function since(journal: (run: Recorder) => void, meanwhile: (run: Recorder) => void): readonly string[] {
-  const run = record(runPlan());
+function since(journal: (run: Recorder) => void, meanwhile: (run: Recorder) => void, plan = runPlan({ baseline: [] })): readonly string[] {
+  const run = record(plan);
   journal(run);
   const before: RunState = run.state();
   run.send({ type: 'resumed' });
@@ -171,4 +171,8 @@ it('is null while the run continues by itself, has ended, or the user paused it'
     expect(words({ phase })).toBeNull();
   }
   expect(words({ phase: 'paused', reasons: ['paused by you'], disturbances: [] })).toBeNull();
+});
+
+it('says that the nodes of an older journal are not compared', () => {
+  expect(since(started, () => {}, runPlan()).join()).toContain('without a baseline');
 });

@@ -16,7 +16,7 @@ interface Progress {
 
 /** Upgrades two nodes of a cluster with one workload, until the run needs more than a confirmation. */
 async function upgrade(key: string, listPods: (progress: Progress) => WorkloadPod[]) {
-  const lab = await openWholeLab();
+  const lab = await openWholeLab({}, { intel: 1, m1mac: 1 });
   const began = Date.now();
   function sinceUpgrade(name: string) {
     const bootedAt = lab.runner.world().byName.get(name)?.bootedAt ?? 0;

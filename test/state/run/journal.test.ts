@@ -155,11 +155,11 @@ describe('a journal is refused', () => {
   };
 
   it('of another version, with both', () => {
-    withFirstLine((header) => ({ ...header, version: 6, plan: { of: 'the future' } }));
+    withFirstLine((header) => ({ ...header, version: 7, plan: { of: 'the future' } }));
     expect(() => readJournal(journal.path)).toThrow(
-      `${journal.path} has journal version 6, but this talos-tui reads version 5`,
+      `${journal.path} has journal version 7, but this talos-tui reads version 6`,
     );
-    expect(() => reopenJournal(journal.path)).toThrow('version 5');
+    expect(() => reopenJournal(journal.path)).toThrow('version 6');
   });
 
   it('with a line that is none of ours, which is named', () => {

@@ -44,6 +44,6 @@ it('a run with several steps for a node is resumed at the right one, by another 
 it('its journal is refused by older programs, which know one step for each node', () => {
   lab.open().begin(alternating);
   expect(JSON.parse(readFileSync(lab.journal(), 'utf8').split('\n', 1)[0] ?? '')).toMatchObject({
-    version: 5,
+    version: 6,
   });
 });
