@@ -266,7 +266,8 @@ export function summarizeEtcd(nodes: readonly NodeRecord[], listed: Loaded<reado
   const voters = conditions.filter((member) => !member.learner);
   const healthyVoters = voters.filter((member) => member.healthy).length;
   const quorum = computeQuorum(voters.length, healthyVoters);
-  const getReadTime = (node?: NodeRecord): number => (node?.facts.etcdStatus.status === 'ok' ? node.facts.etcdStatus.at : 0);
+  const getReadTime = (node?: NodeRecord): number =>
+    node?.facts.etcdStatus.status === 'ok' ? node.facts.etcdStatus.at : 0;
   const latestRead = Math.max(...nodes.map(getReadTime));
   const readVoters = voters
     // A status that is older than the others only seems to lag.

@@ -54,7 +54,10 @@ export interface WholeLab extends FeedLab {
 }
 
 /** @param scenario - what differs from the homelab */
-export async function openWholeLab(scenario: Partial<Scenario> = {}, evictable: Record<string, number> = {}): Promise<WholeLab> {
+export async function openWholeLab(
+  scenario: Partial<Scenario> = {},
+  evictable: Record<string, number> = {},
+): Promise<WholeLab> {
   vi.useFakeTimers({ now: Date.UTC(2026, 11, 21, 12) });
   const folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-whole-'));
   const nodes = scenario.nodes?.map(({ address }) => address);

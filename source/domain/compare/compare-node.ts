@@ -1,9 +1,9 @@
 import type { FindingName } from '../finding-kinds.ts';
 import type {
+  CurrentInventory,
   Difference,
   ItemKind,
   NodeBaseline,
-  CurrentInventory,
   NodeItem,
   RecordedItem,
   WorkloadReading,

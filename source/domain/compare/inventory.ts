@@ -16,7 +16,7 @@ import type { StaticPod } from '../tabs/containers.ts';
 import { isLinkUp, isVirtualLink, type NetworkLink } from '../tabs/network.ts';
 import { getBootTime } from '../transitions.ts';
 import type { ApiServerState } from '../upgrade-k8s/serving.ts';
-import type { NodeBaseline, CurrentInventory, NodeItem, WorkloadPod, WorkloadReading } from './types.ts';
+import type { CurrentInventory, NodeBaseline, NodeItem, WorkloadPod, WorkloadReading } from './types.ts';
 
 export interface InventorySources {
   readonly diagnosed: DiagnosedNode;

@@ -25,7 +25,10 @@ export function describeChangesWhileAway(before: RunState, now: RunState): reado
 
 /** Before journal version 5, a plan had no baseline either. */
 const lacksBaseline = ({ plan, nodes }: RunState): boolean =>
-  nodes.some(({ starts, before }) => starts > 0 && (before?.workloads ? !before.workloads.baseline : plan.task.kind === 'upgrade' && !plan.baseline));
+  nodes.some(
+    ({ starts, before }) =>
+      starts > 0 && (before?.workloads ? !before.workloads.baseline : plan.task.kind === 'upgrade' && !plan.baseline),
+  );
 
 /** Describes what happened to a talosctl that may have been running. */
 function describeTalosctlChange(node: RunPlanNode, before: RunState, now: RunState): readonly string[] {

@@ -6,7 +6,11 @@ import { type Recorder, record, upgradeNext } from './recorder.ts';
 import { exit, rolledBack, runPlan, silent, unchanged, upgraded } from './run-lab.ts';
 
 /** What is said of this, after the journal had told so much. */
-function since(journal: (run: Recorder) => void, meanwhile: (run: Recorder) => void, plan = runPlan({ baseline: [] })): readonly string[] {
+function since(
+  journal: (run: Recorder) => void,
+  meanwhile: (run: Recorder) => void,
+  plan = runPlan({ baseline: [] }),
+): readonly string[] {
   const run = record(plan);
   journal(run);
   const before: RunState = run.state();
