@@ -59,6 +59,7 @@ run-uncordon | U | run
 run-override | o | run
 run-accept | a | run
 run-accept-all | A | run
+run-take-over | O | run
 run-skip | s | run
 pause | p | run
 run-abort | x | run

@@ -37,6 +37,11 @@ export interface KubernetesClient {
    */
   readonly patch: (path: string, resource: string, change: object) => Promise<void>;
   /**
+   * Creates or replaces one object. Returns false if somebody else was faster (409).
+   * @throws AppError, including when the signal aborts; the server may still have accepted the change
+   */
+  readonly write: (method: 'POST' | 'PUT', path: string, resource: string, object: object) => Promise<boolean>;
+  /**
    * Deletes one object. A missing object (404) counts as deleted.
    * @param resource - the name used in error messages, e.g. "the node intel"
    * @throws AppError, including when the signal aborts; the server may still have accepted the request
@@ -105,6 +110,11 @@ function createApiClient(connection: ApiConnection, { request }: ApiRequester, s
     async patch(path, resource, value) {
       const response = await send('PATCH', path, { type: 'application/strategic-merge-patch+json', value });
       if (response.status !== 200) throw toChangeError(resource, response);
+    },
+    async write(method, path, resource, value) {
+      const response = await send(method, path, { type: 'application/json', value });
+      if (![200, 201, 409].includes(response.status)) throw toChangeError(resource, response);
+      return response.status !== 409;
     },
     async evict(path, resource, value) {
       const response = await send('POST', path, { type: 'application/json', value });

@@ -3,13 +3,24 @@ import type { HandlerOptions } from '../state/run/effect-handlers.ts';
 import { type Transport, withDialer } from './transport.ts';
 
 export type KubernetesCalls = Pick<ActionDependencies, 'listNodes' | 'deleteNode' | 'readKubernetes'> &
-  Pick<HandlerOptions, 'setCordon' | 'evictPods' | 'listDetaching' | 'readStorage' | 'readWorkloads' | 'requestReadyz'>;
+  Pick<
+    HandlerOptions,
+    | 'setCordon'
+    | 'evictPods'
+    | 'listDetaching'
+    | 'readStorage'
+    | 'readWorkloads'
+    | 'requestReadyz'
+    | 'requestLease'
+    | 'readCordons'
+  >;
 
 // These modules are imported lazily, because TLS and HTTP are not needed before the first call.
 const importChanges = () => import('../kubernetes/change-nodes.ts');
 const importReader = () => import('../kubernetes/read-kubernetes.ts');
 const importVolumes = () => import('../kubernetes/attached-volumes.ts');
 const importWorkloads = () => import('../kubernetes/workloads.ts');
+const importLease = () => import('../kubernetes/lease.ts');
 const importReadyz = () => import('../kubernetes/readyz.ts');
 
 /** Returns the calls to the Kubernetes API, which go through the jump host if there is one. */
@@ -30,6 +41,10 @@ export function createKubernetesCalls(transport: Transport): KubernetesCalls {
       (await importVolumes()).listDetachingVolumes(kubeconfig, name, dialed(limits)),
     readWorkloads: async (kubeconfig, baseline, daemonNodes, limits) =>
       (await importWorkloads()).readWorkloads(kubeconfig, baseline, daemonNodes, dialed(limits)),
+    requestLease: async (kubeconfig, request, limits) =>
+      (await importLease()).requestLease(kubeconfig, request, dialed(limits)),
+    readCordons: async (kubeconfig, nodes, limits) =>
+      (await importLease()).readCordons(kubeconfig, nodes, dialed(limits)),
     requestReadyz: async (kubeconfig, server, limits) =>
       (await importReadyz()).checkReadyz(kubeconfig, server, dialed(limits)),
   };

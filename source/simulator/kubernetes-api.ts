@@ -166,6 +166,8 @@ function routeRequest(
   record: RequestContext['record'],
 ): ApiResponse {
   const url = new URL(path ?? '/', 'http://127.0.0.1');
+  // A practice cluster has one user, so its lease is granted and not stored.
+  if (method === 'POST' && url.pathname.endsWith('/leases')) return { code: 201, value: {} };
   if (method === 'PATCH') return handleNodePatch(url.pathname, body, world, record);
   if (method === 'DELETE') return handleNodeDelete(url.pathname, world, record);
   if (method === 'POST') return handleEviction(url.pathname, world, record);

@@ -116,6 +116,7 @@ describe('resolveSettings', () => {
           "imageFactory": "https://factory.talos.dev",
           "installerImage": null,
           "order": "controlplanes-first",
+          "patience": 300,
           "releases": [],
           "soak": 0,
           "steadyTime": 30,

@@ -467,8 +467,8 @@ it('a second fault on a node never improves the header or unblocks the upgrade',
       Number(plans(now, 'intel').upgrade.some((one) => one.status === 'blocked')),
     ];
   };
-  // Nothing is known about the disks of a node that does not respond.
-  const seenLive = faults.filter((one) => one.kind && !one.getDetail && !one.record?.contact);
+  // Nothing is known about the disks of a node that does not respond, and a wrong clock would age these log lines.
+  const seenLive = faults.filter((one) => one.kind && one.kind !== 'clock' && !one.getDetail && !one.record?.contact);
   for (const first of faults.filter((one) => one.getDetail && !one.facts)) {
     for (const second of seenLive) {
       const both = judge({ ...first, ...second });

@@ -37,6 +37,7 @@ export const getRunStateKey = (state: RunState): string =>
     state.phase,
     state.at,
     state.ticket,
+    ...(state.awaitedLease ? [state.awaitedLease.since] : []),
     ...[...getAwaitedBlockers(state), ...listDecisiveDifferences(state.comparison)].flatMap(({ key, extent }) => [
       key,
       extent,

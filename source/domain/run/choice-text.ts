@@ -7,6 +7,7 @@ import { summarizeBlockers } from '../storage/blockers.ts';
 import { getConditionLabel } from './condition-text.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { getRunUnit, infoByAction, stepDefinitionByKind } from './kinds.ts';
+import { describeLeaseHolder } from './lease.ts';
 import { describeRunLeftovers, describeStepLeftovers, isRunDrainingNode } from './leftovers.ts';
 import type { PendingEviction, ProgressStepName, ReportedProgress } from './progress.ts';
 import { getCurrentStep, isInFinalCheck } from './transitions.ts';
@@ -126,6 +127,7 @@ const choiceLabels: Readonly<Record<Exclude<RunUserChoice, 'skip'>, string>> = {
   keep: 'keep it',
   revert: 'let it revert',
   override: 'override the wait',
+  'take over': 'take over the lease',
   accept: 'accept',
   'accept all': 'accept on all nodes',
   abort: 'abort the run',
@@ -192,6 +194,8 @@ const describerByChoice: Readonly<Record<RunUserChoice, ChoiceDescriber>> = {
   accept: (_turn, { comparison }) =>
     `Goes on despite ${pluralize(listDecisiveDifferences(comparison).length, 'difference')}, which the report will list.`,
   'accept all': () => 'Goes on, and does not stop for the same on another node.',
+  'take over': ({ node }, { awaitedLease }) =>
+    `${awaitedLease ? `${describeLeaseHolder(awaitedLease)}. ` : ''}Take over only if that run has ended and its talosctl has exited, or two nodes may go down together. ${node.name} is checked next, and asks for confirmation.`,
   skip: describeSkip,
   abort: (_turn, state) => describeAbort(state),
 };

@@ -4,6 +4,7 @@ import { isLeftCordoned } from './health.ts';
 import { isAppliedExternally, isTrialWaitingForPods } from './kinds/apply.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { stepDefinitionByKind } from './kinds.ts';
+import { isAwaitingLease } from './lease.ts';
 import { getLeftoverCordons } from './leftovers.ts';
 import {
   getCurrentStep,
@@ -41,7 +42,12 @@ export function listAvailableChoices(state: RunState): readonly RunUserChoice[] 
   if (state.phase === 'failed') return listFailureChoices(state, turn);
   if (state.phase === 'working') return [state.step?.end === null ? 'end talosctl' : 'stop waiting', 'abort'];
   if (isAwaitingStorage(state) && state.storage?.awaited.length) return ['override', 'abort'];
+  if (isAwaitingLease(state)) return ['take over', 'abort'];
   if (state.action === 'keep') return ['revert', 'abort'];
+  return listWaitingChoices(state, turn);
+}
+
+function listWaitingChoices(state: RunState, turn: CurrentStep): readonly RunUserChoice[] {
   const isSkippable = state.phase === 'confirming' || state.phase === 'paused';
   const isAtRest = turn.nodeState.state === 'waiting' || turn.nodeState.condition === 'staged';
   return [...listAcceptChoices(state), ...(isSkippable && isAtRest ? (['skip'] as const) : []), 'abort'];

@@ -1,6 +1,7 @@
 import { handleChecked, handleConfirmed, listAvailableChoices } from './choices.ts';
 import { acceptDifferences } from './comparison.ts';
 import { stepDefinitionByKind } from './kinds.ts';
+import { isAwaitingLease } from './lease.ts';
 import { describeRunLeftovers } from './leftovers.ts';
 import { withHealedBlockers, withoutOverrides } from './overrides.ts';
 import { advanceStep, stopWaitingForNode } from './step.ts';
@@ -54,6 +55,8 @@ function handleChoice(state: RunState, { address, choice }: RunEventOfType<'chos
       const { overridden = [], awaited = [] } = state.storage ?? {};
       return goToNextPhase(withStorageWait(state, { overridden: [...overridden, ...awaited] }), true);
     }
+    case 'take over':
+      return goToNextPhase({ ...state, awaitedLease: undefined, leaseTakenFrom: state.awaitedLease });
     case 'accept':
     case 'accept all':
       return acceptDifferences(state, choice === 'accept all');
@@ -141,6 +144,8 @@ export function advanceRun(state: RunState, event: RunEvent): RunTransition {
       return handleStorageEvent(state, event);
     case 'storage improved':
       return withoutEffects(withHealedBlockers(state, event.reduced));
+    case 'lease awaited':
+      return withoutEffects({ ...state, awaitedLease: event.holder ?? undefined });
     case 'compared':
       return withoutEffects({ ...state, comparison: event.comparison });
     case 'cluster checked':
@@ -156,7 +161,7 @@ export function advanceRun(state: RunState, event: RunEvent): RunTransition {
     case 'trial changed':
       return handleTrialChanged(state, event);
     case 'disturbed':
-      return pauseRun(state, event.reasons, event.reasons);
+      return handleDisturbed(state, event);
     case 'paused':
       return pauseRun(state, ['paused by you'], []);
     case 'continued':
@@ -167,6 +172,10 @@ export function advanceRun(state: RunState, event: RunEvent): RunTransition {
       return advanceStep(state, event);
   }
 }
+
+/** The run that holds the lease disturbs the cluster on purpose, and everything is checked after it. */
+const handleDisturbed = (state: RunState, { reasons }: RunEventOfType<'disturbed'>): RunTransition =>
+  isAwaitingLease(state) ? withoutEffects(state) : pauseRun(state, reasons, reasons);
 
 /** Whether the event responds to the latest request and concerns the current node. */
 function isExpectedResponse(

@@ -75,6 +75,8 @@ function handleNotStarted(
   // The step's drain may have started, in which case the cordon belongs to the run.
   const before = shouldDrainForStep(getKubeUpgrade(task)) ? nodeState.before : prior.before;
   const restored = withNodeState({ ...state, step: last }, { ...prior, confirmations, before });
+  // The other run will change the cluster, so this node is checked and confirmed again after it.
+  if (state.awaitedLease && state.phase === 'working') return goToNextPhase({ ...restored, pauseWanted: null });
   // Whatever an earlier step left behind, e.g. a trial, may still change, so it is watched again.
   const effects: readonly RunEffect[] = last ? [{ type: 'watch', address: node.address, ticket: last.ticket }] : [];
   const failedDrain = isDrainFailed && { failedDrain: { reason, isOverridden: false } };

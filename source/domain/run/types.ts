@@ -97,6 +97,14 @@ export interface HealedStorageBlocker {
   readonly extent: number | null;
 }
 
+/** Times are by the API server's clock, in ms since the epoch. */
+export interface LeaseHolder {
+  readonly identity: string;
+  readonly node: string;
+  readonly since: number;
+  readonly until: number;
+}
+
 /** A service or static pod whose state does not count against its node. */
 export type ExcusedItem = Pick<RecordedItem, 'kind' | 'id'>;
 
@@ -290,6 +298,8 @@ export type RunUserChoice =
   /** Accepts the differences that hold the run up: where they are, or on every node. */
   | 'accept'
   | 'accept all'
+  /** Takes the cluster's lease from the run that this one waits for. */
+  | 'take over'
   | 'skip'
   | 'abort';
 
@@ -356,6 +366,9 @@ export interface RunState {
   readonly workloadBaseline?: WorkloadBaseline | undefined;
   /** The latest one. It is dropped when talosctl starts on the next node. */
   readonly comparison?: Comparison | undefined;
+  /** Set while another run holds the cluster's lease. */
+  readonly awaitedLease?: LeaseHolder | undefined;
+  readonly leaseTakenFrom?: LeaseHolder | undefined;
   readonly acceptedDifferences?: readonly AcceptedDifference[] | undefined;
   /** These are the problems found by the final check. This is missing until the last step is over. */
   readonly finalProblems?: readonly string[] | undefined;
@@ -439,6 +452,7 @@ export type RunEvent =
   | ({ readonly type: 'storage awaited'; readonly awaited: readonly StorageBlocker[] } & EffectResponse)
   | ({ readonly type: 'storage whole' } & EffectResponse)
   | { readonly type: 'storage improved'; readonly reduced: readonly HealedStorageBlocker[] }
+  | { readonly type: 'lease awaited'; readonly holder: LeaseHolder | null }
   | { readonly type: 'compared'; readonly comparison: Comparison }
   /** This is one round of the final check. Unless `isFinal` is set, it keeps waiting for the problems to clear. */
   | ({

@@ -2,6 +2,7 @@ import type { Comparison, WorkloadBaseline, WorkloadReading } from '../../domain
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { ComparisonMoment } from '../../domain/run/comparison.ts';
+import type { LeaseRequest, LeaseResponse } from '../../domain/run/lease.ts';
 import type { CordonedNode } from '../../domain/run/leftovers.ts';
 import type { RecheckResult } from '../../domain/run/recheck-power.ts';
 import type { InstallImage } from '../../domain/run/report.ts';
@@ -58,6 +59,13 @@ export interface QuorumCheckResult {
  * failure. Once its signal is aborted, a handler starts nothing new, ends its child processes and settles soon.
  */
 export interface EffectHandlers {
+  readonly requestLease: (
+    run: RunState,
+    action: LeaseRequest['action'],
+    signal: AbortSignal,
+  ) => Promise<LeaseResponse | { readonly problem: string }>;
+  /** Notes the state of the other control planes. The result tells whether one has begun to go down since. */
+  readonly watchPeers: (run: RunState) => (signal: AbortSignal) => Promise<string | null>;
   /** Takes the etcd snapshot and pulls the images, skipping whatever is already done. */
   prepare(
     state: RunState,
@@ -141,6 +149,14 @@ export interface EffectHandlers {
 type CordonSetter = (kubeconfig: string, name: string, cordoned: boolean, limits: ApiCallLimits) => Promise<void>;
 
 export interface HandlerOptions {
+  /** Names this user and computer in the cluster's lease. */
+  readonly getLeaseIdentity: () => string;
+  readonly requestLease: (kubeconfig: string, request: LeaseRequest, limits: ApiCallLimits) => Promise<LeaseResponse>;
+  readonly readCordons: (
+    kubeconfig: string,
+    nodes: readonly string[],
+    limits: ApiCallLimits,
+  ) => Promise<readonly (boolean | null)[]>;
   readonly cluster: ClusterStore;
   readonly feed: Pick<ClusterFeed, 'request' | 'readFromNodes' | 'readNow' | 'note' | 'seek'>;
   readonly client: TalosClient;

@@ -8,6 +8,7 @@ import { startStorageWait } from './await-storage.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive } from './effect-context.ts';
 import type { StatusReporter, StepCheckResult } from './effect-handlers.ts';
 import { createOutageGuard, createQuestionExpiry, type OutageGuard } from './guards.ts';
+import { LeaseKeeper } from './lease-keeper.ts';
 import { createRunNodeWatcher } from './node-watcher.ts';
 import { createDrainController, type DrainController, shouldDrainBeforeStep } from './own-drain.ts';
 
@@ -49,18 +50,19 @@ export interface EffectRunner {
 export function createEffectRunner(context: EffectContext): EffectRunner {
   const { tasks, state } = context;
   const watching = createRunNodeWatcher(context);
-  const guard = createOutageGuard(context);
+  const lease = new LeaseKeeper(context);
+  const guard = createOutageGuard(context, lease);
   const drain = createDrainController(context, guard);
   const age = createQuestionExpiry(context);
   return {
     begin(effect, before) {
       switch (effect.type) {
         case 'prepare':
-          return startCheckEffect(context, effect, 'preparing');
+          return startCheckEffect(context, lease, effect, 'preparing');
         case 'check':
-          return startCheckEffect(context, effect, 'checking');
+          return startCheckEffect(context, lease, effect, 'checking');
         case 'gate':
-          return startCheckEffect(context, effect, 'between');
+          return startCheckEffect(context, lease, effect, 'between');
         case 'await storage':
           return startStorageWait(context, effect);
         case 'final check':
@@ -71,8 +73,9 @@ export function createEffectRunner(context: EffectContext): EffectRunner {
           return age.begin(effect.ticket);
         case 'start':
         case 'attach':
-          return runStep(context, guard, drain, effect);
+          return runStep(context, { guard, drain, lease }, effect);
         case 'watch':
+          if (state().step?.isStarted) lease.resume();
           return watching.begin(effect, before);
         case 'grace':
           return startGracePeriod(context, effect);
@@ -87,7 +90,7 @@ export function createEffectRunner(context: EffectContext): EffectRunner {
             () => true,
             async (signal) => {
               // A CLI command exits after the report, so the cordon of an aborted drain is removed first.
-              await drain.settled();
+              await Promise.all([drain.settled(), lease.settled()]);
               if (!signal.aborted) await context.report(signal);
             },
           );
@@ -103,6 +106,7 @@ export function createEffectRunner(context: EffectContext): EffectRunner {
 /** Runs a preparation, check or gate. An internal error becomes a failure, because it must stop the run. */
 async function runCheckEffect(
   context: EffectContext,
+  lease: LeaseKeeper,
   effect: EffectOfType<'prepare' | 'check' | 'gate'>,
   report: StatusReporter,
   signal: AbortSignal,
@@ -124,6 +128,7 @@ async function runCheckEffect(
     found: null,
     checks: [],
   });
+  const warnings = await lease.awaitFree(report, signal);
   const worse = await awaitSettled(context, 'check', signal);
   const result: StepCheckResult =
     worse.length > 0
@@ -137,7 +142,7 @@ async function runCheckEffect(
     ticket,
     address,
     blocked,
-    found,
+    found: found && { ...found, warnings: [...found.warnings, ...warnings] },
     ...(isStorageFound && { isStorageFound }),
     ...(baseline && { baseline }),
     ...(endedOverrides && { endedOverrides }),
@@ -146,13 +151,14 @@ async function runCheckEffect(
 
 function startCheckEffect(
   context: EffectContext,
+  lease: LeaseKeeper,
   effect: EffectOfType<'prepare' | 'check' | 'gate'>,
   phase: RunState['phase'],
 ): void {
   const isNeeded = (now: RunState): boolean => now.phase === phase && now.ticket === effect.ticket;
   context.tasks.begin('question', isNeeded, async (signal) => {
     const { notify, done } = context.reporter(signal);
-    const answer = await runCheckEffect(context, effect, notify, signal);
+    const answer = await runCheckEffect(context, lease, effect, notify, signal);
     done();
     if (!signal.aborted) context.dispatch(answer);
   });
@@ -160,8 +166,7 @@ function startCheckEffect(
 
 function runStep(
   context: EffectContext,
-  guard: OutageGuard,
-  drain: DrainController,
+  { guard, drain, lease }: { guard: OutageGuard; drain: DrainController; lease: LeaseKeeper },
   effect: EffectOfType<'start' | 'attach'>,
 ): void {
   const { tools, tasks, stepHandler, state, stepAt } = context;
@@ -176,6 +181,7 @@ function runStep(
       (await tools.handlers.findMachineMismatch(node, step.command, signal).catch(explainError)) ??
       (await tools.handlers.findConfigMismatch(state(), node, step.action, signal).catch(explainError));
     const reason =
+      (await guard.takeLease(target, signal)) ??
       (await guard.awaitSettled(target, 'start', signal)) ??
       (await findTargetMismatch()) ??
       (await guard.mayStart(target, false, signal));
@@ -192,6 +198,8 @@ function runStep(
       // The previous talos-tui may have been killed during its drain.
       const resumed = isRunDrainingNode(state()) ? drain.withUndo(target, signal) : target;
       await (effect.type === 'start' ? start(signal) : stepHandler.attach(resumed, signal));
+      lease.resume();
+      if (lease.warning !== null && state().step?.isStarted) context.showMessage(lease.warning);
       await guard.watch(target, shouldDrainBeforeStep(state()), signal);
     },
   );

@@ -9,6 +9,7 @@ import { awaitSettled } from './await-settled.ts';
 import { readRunStorage } from './await-storage.ts';
 import { type EffectContext, isStepActive } from './effect-context.ts';
 import type { StatusReporter } from './effect-handlers.ts';
+import type { LeaseKeeper } from './lease-keeper.ts';
 import type { StepTarget } from './step-handler.ts';
 
 /** Expires a question after a while, so that the user cannot confirm a step on the basis of old checks. */
@@ -72,6 +73,8 @@ export interface OutageGuard {
    * itself degrades the storage.
    */
   readonly mayStart: (target: StepTarget, isDrained: boolean, signal: AbortSignal) => Promise<string | null>;
+  /** Returns the reason the step must not start, or null. */
+  readonly takeLease: (target: StepTarget, signal: AbortSignal) => Promise<string | null>;
   /** Waits while the cluster settles. Returns the reason the step must not start, or null. */
   readonly awaitSettled: (
     target: StepTarget,
@@ -161,28 +164,61 @@ function createStartChecks({ tasks, state }: EffectContext) {
   };
 }
 
-export function createOutageGuard(context: EffectContext): OutageGuard {
-  const { tools, state, stepHandler, dispatch, showMessage, reporter } = context;
-  const { limits } = tools;
-  const checks = createStartChecks(context);
+const isStepOver = (run: RunState, { step: { ticket } }: StepTarget, signal: AbortSignal): boolean =>
+  signal.aborted || !isStepActive(run, ticket) || run.step?.end !== null;
 
-  const isOver = ({ step: { ticket } }: StepTarget, signal: AbortSignal): boolean =>
-    signal.aborted || !isStepActive(state(), ticket) || state().step?.end !== null;
+async function watchRunningStep(
+  context: EffectContext,
+  lease: LeaseKeeper,
+  { target, isDrained }: { target: StepTarget; isDrained: boolean },
+  signal: AbortSignal,
+): Promise<void> {
+  const { tools, state, stepHandler, dispatch, showMessage } = context;
+  let isStopped = false;
 
-  const getStoppability = ({ step: { ticket } }: StepTarget) => {
+  /** @param isUrgent - does not wait for the installer, because the cordon after it would alarm the other run */
+  function getStoppability(isUrgent = false) {
+    if (isStopped || isStepOver(state(), target, signal)) return 'no';
     const followed = stepHandler.followed();
     const isEmpty = getCurrentStep(state())?.nodeState.before?.isDrainedFirst === true;
-    return getStopOpportunity(followed?.ticket === ticket ? followed.reported : null, isEmpty);
-  };
+    return getStopOpportunity(followed?.ticket === target.step.ticket ? followed.reported : null, isEmpty || isUrgent);
+  }
 
-  async function stop(target: StepTarget, reason: string, signal: AbortSignal): Promise<void> {
-    while (getStoppability(target) === 'later' && !isOver(target, signal))
-      await abortableDelay(stopPollIntervalMs, signal);
-    if (isOver(target, signal) || getStoppability(target) !== 'now') return;
+  async function stopWhen(
+    findReason: () => Promise<string | null>,
+    intervalMs: number,
+    isUrgent: boolean,
+  ): Promise<void> {
+    let reason: string | null = null;
+    while (reason === null && getStoppability() !== 'no') {
+      await abortableDelay(intervalMs, signal);
+      if (getStoppability() !== 'no') reason = await findReason();
+    }
+    while (getStoppability(isUrgent) === 'later') await abortableDelay(stopPollIntervalMs, signal);
+    if (getStoppability(isUrgent) !== 'now') return;
+    isStopped = true;
     dispatch({ type: 'disturbed', reasons: [`talosctl was stopped before the reboot: ${reason}`] });
     const problem = await stepHandler.end(target);
     if (problem !== null && !signal.aborted) showMessage(problem);
   }
+
+  let failures = 0;
+  async function findOutage(): Promise<string | null> {
+    const blocker = pickReasonToStop(await findOutageBlockers(context, target, isDrained, signal));
+    failures = blocker ? failures + 1 : 0;
+    return blocker && (blocker.certainty === 'certain' || failures >= failuresBeforeStop) ? blocker.reason : null;
+  }
+
+  await Promise.all([
+    stopWhen(findOutage, tools.limits.members, false),
+    stopWhen(() => lease.findRival(signal), tools.limits.members / 5, true),
+  ]);
+}
+
+export function createOutageGuard(context: EffectContext, lease: LeaseKeeper): OutageGuard {
+  const { tools, state, reporter } = context;
+  const { limits } = tools;
+  const checks = createStartChecks(context);
 
   async function findStartBlocker(
     target: StepTarget,
@@ -193,7 +229,8 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
     for (let waitedMs = 0; ; waitedMs += limits.members) {
       const { cluster, data } = await findOutageBlockers(context, target, isDrained, signal);
       const maySettle = isDrained && data?.certainty === 'likely' && waitedMs < limits.patience;
-      if (cluster || !maySettle || isOver(target, signal)) return (cluster ?? data)?.reason ?? null;
+      if (cluster || !maySettle || isStepOver(state(), target, signal))
+        return (cluster ?? data)?.reason ?? lease.findRival(signal);
       report(data.reason);
       await abortableDelay(limits.members, signal);
     }
@@ -208,6 +245,7 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
       }),
     awaitSettled: (target, moment, signal) =>
       checks.run(target, signal, async (until) => (await awaitSettled(context, moment, until)).join('; ') || null),
+    takeLease: (target, signal) => checks.run(target, signal, (until) => lease.take(until)),
     cancel: checks.cancel,
     async watchDrain(signal) {
       for (let failures = 0; shouldAwaitStorage(state()); ) {
@@ -219,17 +257,6 @@ export function createOutageGuard(context: EffectContext): OutageGuard {
       }
       return null;
     },
-    async watch(target, isDrained, signal) {
-      const isStoppable = (): boolean => !isOver(target, signal) && getStoppability(target) !== 'no';
-      for (let failures = 0; isStoppable(); ) {
-        await abortableDelay(limits.members, signal);
-        const blocker = isStoppable()
-          ? pickReasonToStop(await findOutageBlockers(context, target, isDrained, signal))
-          : null;
-        failures = blocker ? failures + 1 : 0;
-        if (blocker && (blocker.certainty === 'certain' || failures >= failuresBeforeStop))
-          return stop(target, blocker.reason, signal);
-      }
-    },
+    watch: (target, isDrained, signal) => watchRunningStep(context, lease, { target, isDrained }, signal),
   };
 }

@@ -7,7 +7,7 @@ import { kubernetesParts } from '../../domain/upgrade-k8s/pods.ts';
 
 /** Increase this if an older talos-tui would resume a run wrongly. It will then refuse the unknown version. */
 export const journalVersion = 6;
-/** Each version only adds to the one before: 3 steps, 4 storage, 5 the final check, 6 the comparison. */
+/** Each version only adds to the one before: 3 steps, 4 storage, 5 the final check, 6 the comparison and the lease. */
 export const supportedJournalVersions = [2, 3, 4, 5, journalVersion];
 
 const textsSchema = z.array(z.string());
@@ -247,6 +247,7 @@ const choiceSchema = z.enum([
   'override',
   'accept',
   'accept all',
+  'take over',
   'skip',
   'abort',
 ]);
@@ -308,6 +309,10 @@ const eventSchema: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
   z.object({
     type: z.literal('storage improved'),
     reduced: z.array(z.object({ key: textSchema, extent: z.number().nullable() })),
+  }),
+  z.object({
+    type: z.literal('lease awaited'),
+    holder: z.object({ identity: textSchema, node: textSchema, since: z.number(), until: z.number() }).nullable(),
   }),
   z.object({ type: z.literal('compared'), comparison: comparisonSchema }),
   z.object({ type: z.literal('cluster checked'), problems: textsSchema, isFinal: z.boolean(), ...ticketFields }),

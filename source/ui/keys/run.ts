@@ -73,6 +73,7 @@ const runPageBindings: readonly KeyBinding[] = [
   createChoiceBinding('override', 'override', 'stop waiting for the storage before this node'),
   createChoiceBinding('accept', 'accept', 'accept the differences that stopped the run'),
   createChoiceBinding('accept all', 'accept on all', 'accept the same differences on every node'),
+  createChoiceBinding('take over', 'take over', "take the cluster's lease from another run"),
   createChoiceBinding('skip', 'skip', 'skip this node and continue with the next'),
   {
     name: 'pause',

@@ -8,7 +8,7 @@ import type { ConfirmPrompt } from './confirm-field.ts';
 /** These choices need a typed confirmation. */
 export type ChoiceToConfirm = Extract<
   RunUserChoice,
-  'skip' | 'abort' | 'uncordon' | 'end talosctl' | 'override' | 'accept' | 'accept all'
+  'skip' | 'abort' | 'uncordon' | 'end talosctl' | 'override' | 'accept' | 'accept all' | 'take over'
 >;
 
 type ChoicePrompt = ConfirmPrompt & { readonly word: string };
@@ -18,6 +18,7 @@ const promptsByChoice: Readonly<Record<ChoiceToConfirm, (name: string, state: Ru
   abort: () => ({ word: 'abort', purpose: 'end the run' }),
   uncordon: (name) => ({ word: 'uncordon', purpose: `uncordon ${name}` }),
   'end talosctl': () => ({ word: 'end', purpose: 'stop talosctl' }),
+  'take over': () => ({ word: 'take over', purpose: 'take the lease from the other run' }),
   accept: () => ({ word: 'accept', purpose: 'go on with these differences' }),
   'accept all': () => ({ word: 'all', purpose: 'accept these differences on every node' }),
   // To override, the user must type the node's name, just as when overriding a blocker in a plan.
@@ -41,6 +42,7 @@ export const defaultKeysByChoice: Readonly<Record<RunUserChoice, string>> = {
   keep: 'K',
   revert: 'V',
   override: 'o',
+  'take over': 'O',
   accept: 'a',
   'accept all': 'A',
   skip: 's',

@@ -91,6 +91,7 @@ const blockersByChoice: Readonly<Record<RunUserChoice, string>> = {
   keep: 'no configuration is on trial',
   revert: 'no configuration is on trial',
   override: 'the run is not waiting for the storage',
+  'take over': 'no other run holds the lease',
   accept: 'no difference has stopped the run',
   'accept all': 'no difference has stopped the run',
   skip: 'only a waiting or failed node can be skipped',

@@ -62,12 +62,12 @@ const observations: fc.Arbitrary<NodeObservation> = fc.oneof(
 const anyType: readonly Draw['type'][] = [
   ...(['prepared', 'checked', 'confirmed', 'started', 'not started', 'step ended', 'observed'] as const),
   ...(['time is up', 'cordon failed', 'chosen', 'gate passed', 'gate failed', 'disturbed'] as const),
-  ...(['paused', 'continued', 'resumed', 'again', 'sequence done', 'compared'] as const),
+  ...(['paused', 'continued', 'resumed', 'again', 'sequence done', 'compared', 'lease awaited'] as const),
 ];
 
 const choices: readonly RunUserChoice[] = [
   ...(['retry', 'retry', 'reboot', 'reboot', 'rollback', 'rollback', 'watch', 'uncordon'] as const),
-  ...(['end talosctl', 'skip', 'stop waiting', 'accept'] as const),
+  ...(['end talosctl', 'skip', 'stop waiting', 'accept', 'take over'] as const),
 ];
 
 export const draws: fc.Arbitrary<readonly Draw[]> = fc.array(
@@ -125,6 +125,11 @@ export function eventOf(draw: Draw, state: RunState, past: readonly RunEvent[]):
       };
     case 'confirmed':
       return { type, ticket, address, typed: draw.typed ?? word };
+    case 'lease awaited':
+      return {
+        type,
+        holder: problems.map(() => ({ identity: 'other', node: 'intel', since: 1, until: 2 }))[0] ?? null,
+      };
     case 'compared': {
       const differences = problems.map(
         (text) => ({ key: text, node: null, verdict: 'worse', text, extent: 1 }) as const,

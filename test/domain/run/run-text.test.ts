@@ -58,6 +58,7 @@ const phases: Readonly<Record<RunPhase, true>> = {
   ended: true,
 };
 const choices: Readonly<Record<RunUserChoice, true>> = {
+  'take over': true,
   accept: true,
   'accept all': true,
   retry: true,

@@ -152,6 +152,7 @@ describe('a run that has ended', () => {
     const whole = (run: Recorder) => {
       prepared(run);
       for (let turn = 0; turn < 3; turn += 1) upgradeNext(run, upgraded);
+      run.send({ type: 'cluster checked', ticket: run.state().ticket, problems: [], isFinal: true });
     };
     expect(since(whole, () => {})).toEqual([]);
   });

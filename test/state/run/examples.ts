@@ -53,6 +53,7 @@ const of = { ticket: 3, address: '10.0.0.1' };
 
 /** One of each type: a type that the journal's schema does not know fails here. */
 export const examples: { readonly [Type in RunEvent['type']]: Extract<RunEvent, { type: Type }> } = {
+  'lease awaited': { type: 'lease awaited', holder: { identity: 'admin@laptop_1', node: 'intel', since: 1, until: 2 } },
   compared: {
     type: 'compared',
     comparison: {

@@ -78,6 +78,8 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
     findMachineMismatch: async () => null,
     findConfigMismatch: async () => null,
     findRestartBlocker: async () => null,
+    requestLease: async () => ({ holder: null, now: 0 }),
+    watchPeers: () => async () => null,
     compare: async () => ({ workloads: null, differences: [] }),
     isTrialChanged: async () => false,
     async observe(_state, node, signal) {

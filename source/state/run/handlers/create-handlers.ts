@@ -24,6 +24,7 @@ import { checkQuorumWithoutNode } from './etcd-members.ts';
 import { waitForGate } from './gate.ts';
 import { createKubernetesReader } from './kubernetes-reader.ts';
 import { type ObserverMemory, observeRunNode } from './observe.ts';
+import { createOtherRunHandlers } from './other-runs.ts';
 import { createPodWatch } from './pod-watch.ts';
 import { prepareRun } from './prepare.ts';
 import { watchForDisturbances } from './watch-cluster.ts';
@@ -113,6 +114,7 @@ export function createEffectHandlers(
       );
     },
     ...checker,
+    ...createOtherRunHandlers(options),
     checkQuorum: (run, node, ...rest) => checkQuorumWithoutNode(options, now(run), currentNode(node), ...rest),
     findMachineMismatch: (...rest) => findMachineMismatch(options, ...rest),
     async findConfigMismatch(run, node, action, signal) {

@@ -1,0 +1,80 @@
+import { getLastValue, getLoadError } from '../../../domain/loaded.ts';
+import { getNodeRole, nodeName } from '../../../domain/node.ts';
+import { observeCluster } from '../../../domain/run/disturbances.ts';
+import { isQuorumLossAccepted } from '../../../domain/run/etcd.ts';
+import { isDownAfterTask } from '../../../domain/run/kinds.ts';
+import { describePeerGoingDown, type PeerState } from '../../../domain/run/lease.ts';
+import { withCurrentAddresses } from '../../../domain/run/plan-run.ts';
+import { getCurrentStep, getTaskAt } from '../../../domain/run/transitions.ts';
+import type { RunState } from '../../../domain/run/types.ts';
+import { explainError } from '../../../text/file-text.ts';
+import { fetchAdminKubeconfig } from '../../preflight/survey.ts';
+import { selectEtcd, selectNodes } from '../../selectors.ts';
+import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
+
+const leaseTimeoutMs = 15_000;
+const cordonsTimeoutMs = 3000;
+
+/** The other control planes, without those that this run has taken down for good. */
+function listPeers({ cluster }: HandlerOptions, planned: RunState) {
+  const all = selectNodes(cluster.getState().nodes);
+  const { plan, at } = withCurrentAddresses(planned, all);
+  if (plan.nodes[at]?.role === 'worker' || isQuorumLossAccepted(planned)) return [];
+  const own = plan.nodes.filter((_, index) => index === at || (index < at && isDownAfterTask(getTaskAt(plan, index))));
+  return all.filter(
+    (node) => getNodeRole(node) === 'controlplane' && !own.some(({ address }) => address === node.address),
+  );
+}
+
+/** Finds out whether somebody else is taking a node down. */
+export function createOtherRunHandlers(options: HandlerOptions): Pick<EffectHandlers, 'requestLease' | 'watchPeers'> {
+  const { survey, surveyStore, cluster } = options;
+  let identity: string | undefined;
+  const getKnownApiError = () => getLoadError(surveyStore.getState().cluster.kubernetes);
+
+  async function callApi<T extends object>(
+    call: (kubeconfig: string) => Promise<T>,
+    signal: AbortSignal,
+  ): Promise<T | { problem: string }> {
+    const kubeconfig = await fetchAdminKubeconfig(survey, cluster, signal);
+    if ('problem' in kubeconfig) return { problem: `no kubeconfig: ${kubeconfig.problem.message}` };
+    return call(kubeconfig.value).catch((error: unknown) => ({ problem: explainError(error) }));
+  }
+
+  return {
+    requestLease(run, action, signal) {
+      // A laptop's host name can change with its network.
+      identity ??= options.getLeaseIdentity();
+      const request = { action, identity, node: getCurrentStep(run)?.node.name ?? '', takeFrom: run.leaseTakenFrom };
+      // A repair must not wait long for an API that has just failed.
+      const timeoutMs = getKnownApiError() ? cordonsTimeoutMs : leaseTimeoutMs;
+      return callApi((kubeconfig) => options.requestLease(kubeconfig, request, { signal, timeoutMs }), signal);
+    },
+    watchPeers(run) {
+      const observe = () => observeCluster(listPeers(options, run), selectEtcd(cluster.getState())).nodes;
+      const first: Record<string, PeerState> = { ...observe() };
+      return async (signal) => {
+        const peers = listPeers(options, run);
+        const names = peers.map((node) => getLastValue(node.facts.kubernetes)?.name ?? nodeName(node));
+        // Talos sends an event for a new stage, but none for a cordon.
+        const read = (kubeconfig: string) =>
+          options.readCordons(kubeconfig, names, { signal, timeoutMs: cordonsTimeoutMs });
+        const cordons = peers.length === 0 || getKnownApiError() ? [] : await callApi(read, signal);
+        const observed = observe();
+        const reasons = peers.flatMap(({ address }, index) => {
+          const seen = observed[address];
+          if (!seen) return [];
+          const now = { ...seen, cordoned: ('problem' in cordons ? null : cordons[index]) ?? seen.cordoned };
+          const before = {
+            name: now.name,
+            stage: first[address]?.stage ?? now.stage,
+            cordoned: first[address]?.cordoned ?? now.cordoned,
+          };
+          first[address] = before;
+          return describePeerGoingDown(before, now) ?? [];
+        });
+        return reasons[0] ?? null;
+      };
+    },
+  };
+}

@@ -1,0 +1,67 @@
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import type { LeaseRequest } from '../../source/domain/run/lease.ts';
+import { readCordons, requestLease } from '../../source/kubernetes/lease.ts';
+import { addNode } from './helpers/kubelet.ts';
+import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
+import { unhurried } from './helpers/objects.ts';
+import { lacksKubernetes } from './helpers/programs.ts';
+
+const path = '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/talos-tui';
+
+describe.skipIf(lacksKubernetes)('the lease, on a real API server', () => {
+  let cluster: RealKubernetes;
+  beforeAll(async () => {
+    cluster = await startKubernetes();
+  });
+  beforeEach(async () => void (await cluster.request('DELETE', path)));
+  afterAll(() => cluster?.stop());
+
+  const send = async (identity: string, action: LeaseRequest['action'], takeFrom?: LeaseRequest['takeFrom'] | null) =>
+    (
+      await requestLease(
+        cluster.kubeconfig,
+        { identity, action, node: `node of ${identity}`, takeFrom: takeFrom ?? undefined },
+        unhurried,
+      )
+    ).holder;
+
+  it('goes to exactly one of eight runs that race for it, whether it is new or released', async () => {
+    const runs = [...'abcdefgh'];
+    for (let round = 0; round < 5; round++) {
+      const holders = await Promise.all(runs.map((one) => send(one, 'hold')));
+      const identity = runs[holders.indexOf(null)] ?? '';
+      expect(holders.filter(Boolean)).toMatchObject(Array(7).fill({ identity, node: `node of ${identity}` }));
+      await send(identity, 'release');
+    }
+  });
+
+  it('is not created by a read or a release', async () => {
+    await Promise.all([send('a', 'read'), send('a', 'release')]);
+    expect((await cluster.request('GET', path)).status).toBe(404);
+  });
+
+  it('keeps its start when it is renewed, and is free once it has expired', async () => {
+    const past = '2020-01-01T00:00:00.000000Z';
+    await send('a', 'hold');
+    await cluster.must('PATCH', path, { spec: { acquireTime: past } });
+    await send('a', 'hold');
+    expect(await send('b', 'hold')).toMatchObject({ since: Date.parse(past) });
+    await cluster.must('PATCH', path, { spec: { renewTime: past } });
+    expect(await send('b', 'hold')).toBeNull();
+  });
+
+  it('is taken over only from the holder that the user saw, who can no longer renew or release it', async () => {
+    await send('a', 'hold');
+    const seen = await send('b', 'read');
+    expect(await send('b', 'hold', seen)).toBeNull();
+    expect([await send('a', 'release'), await send('a', 'hold'), await send('c', 'hold', seen)]).toMatchObject(
+      Array(3).fill({ identity: 'b' }),
+    );
+  });
+
+  it('reads the cordons of named nodes', async () => {
+    await Promise.all([addNode(cluster, 'open'), addNode(cluster, 'closed')]);
+    await cluster.must('PATCH', '/api/v1/nodes/closed', { spec: { unschedulable: true } });
+    expect(await readCordons(cluster.kubeconfig, ['open', 'closed', 'gone'], unhurried)).toEqual([false, true, null]);
+  });
+});
