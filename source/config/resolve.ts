@@ -220,6 +220,8 @@ function settingsFromConfig({ path, config }: LoadedConfig) {
       patience: upgrade.patience,
       order: upgrade.order,
       drainTimeout: upgrade.drainTimeout,
+      rebootMode: upgrade.rebootMode,
+      powercycleNodes: upgrade.powercycleNodes,
       releases: upgrade.releases ?? [],
       imageFactory: upgrade.imageFactory,
       kubernetesReleases: upgrade.kubernetesReleases,

@@ -173,6 +173,16 @@ const upgradeSchema = z.strictObject({
     .max(secondsPerDay)
     .default(300)
     .describe('Seconds allowed for draining a node before it goes down (Talos 1.13 and newer).'),
+  rebootMode: z
+    .enum(['default', 'powercycle'])
+    .optional()
+    .describe('How nodes reboot in an upgrade: `default` uses kexec, and `powercycle` goes through the firmware.'),
+  powercycleNodes: z
+    .array(buildPatternSchema(addressPattern, addressRuleText))
+    .optional()
+    .describe(
+      'Names or addresses of nodes that use `powercycle` whatever `rebootMode` says, e.g. because they hang with kexec.',
+    ),
   releases: z
     .array(releaseSchema)
     .min(1)

@@ -93,6 +93,8 @@ export interface Settings {
     readonly order: Config['upgrade']['order'];
     /** The timeout is in seconds, as talosctl expects. */
     readonly drainTimeout: number;
+    readonly rebootMode?: Config['upgrade']['rebootMode'];
+    readonly powercycleNodes?: Config['upgrade']['powercycleNodes'];
     /** These releases are added to the built-in release table. */
     readonly releases: NonNullable<Config['upgrade']['releases']>;
     /** The address of the Image Factory that lists newer releases. */

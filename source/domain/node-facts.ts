@@ -1,6 +1,7 @@
+import { isSameHostName } from './address.ts';
 import { type EtcdSummary, findEtcdMemberId } from './etcd.ts';
 import { getLastValue } from './loaded.ts';
-import { failureThreshold, getNodeRole, type NodeRecord } from './node.ts';
+import { failureThreshold, getHostname, getNodeRole, type NodeRecord } from './node.ts';
 
 /** Returns e.g. "v1.13.1", or null if the version is unknown. */
 export function getTalosVersion(node: NodeRecord): string | null {
@@ -45,4 +46,15 @@ export function findLeaderAddress(nodes: readonly NodeRecord[], etcd: EtcdSummar
   const { leaderId } = etcd;
   if (leaderId === null) return null;
   return nodes.find((node) => findNodeMemberId(node, etcd) === leaderId)?.address ?? null;
+}
+
+/** The address in use comes first. */
+export function listNamesAndAddresses(node: NodeRecord): readonly string[] {
+  const { address, announced } = node;
+  return [address, getHostname(node) ?? address, ...announced.addresses];
+}
+
+/** A short host name also matches. */
+export function hasNameOrAddress(node: NodeRecord, name: string): boolean {
+  return listNamesAndAddresses(node).some((one) => isSameHostName(one, name));
 }

@@ -4,12 +4,13 @@ import { isIpAddress, toCanonicalHost } from '../domain/address.ts';
 import { mergeInventory, type NodeInventory } from '../domain/inventory.ts';
 import type { KubernetesMachine, MembershipLists } from '../domain/kubernetes-nodes.ts';
 import { createNodeRecord, type NodeRecord, nodeName } from '../domain/node.ts';
+import { hasNameOrAddress } from '../domain/node-facts.ts';
 import { withSharedNames } from '../domain/shared-hostnames.ts';
 import { abortableDelay } from '../state/pause.ts';
 import { createTalosClient, type TalosClient } from '../talosctl/client.ts';
 import type { Reading, RequestOptions } from '../talosctl/reading.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
-import { findClosestName, formatNodeList, hasNameOrAddress, pickNodeByName } from './node-names.ts';
+import { findClosestName, formatNodeList, pickNodeByName } from './node-names.ts';
 import type { RememberedNodes } from './remembered-nodes.ts';
 import { type Transport, withDialer } from './transport.ts';
 

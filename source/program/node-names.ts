@@ -1,7 +1,8 @@
 import { findSimilarName } from '../config/names.ts';
-import { isSameHostName, toCanonicalHost } from '../domain/address.ts';
+import { toCanonicalHost } from '../domain/address.ts';
 import { joinFirst } from '../domain/count-text.ts';
-import { getHostname, type NodeRecord, nameWithAddress } from '../domain/node.ts';
+import { type NodeRecord, nameWithAddress } from '../domain/node.ts';
+import { listNamesAndAddresses } from '../domain/node-facts.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
@@ -10,17 +11,6 @@ const maxNodesInError = 20;
 /** Returns text such as "ryzen (10.0.0.1), intel (10.0.0.2)". */
 export function formatNodeList(nodes: readonly NodeRecord[]): string {
   return joinFirst(nodes.map(nameWithAddress), maxNodesInError);
-}
-
-/** The address in use comes first. */
-function listNamesAndAddresses(node: NodeRecord): readonly string[] {
-  const { address, announced } = node;
-  return [address, getHostname(node) ?? address, ...announced.addresses];
-}
-
-/** A short host name also matches. */
-export function hasNameOrAddress(node: NodeRecord, name: string): boolean {
-  return listNamesAndAddresses(node).some((one) => isSameHostName(one, name));
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { SettingsFlags } from '../config/settings.ts';
-import type { UpgradeOrder } from '../domain/preflight/plan.ts';
+import type { UpgradeOrder, UpgradeRebootMode } from '../domain/preflight/plan.ts';
 
 /** These are the names of the built-in practice clusters. */
 export const demoNames = ['homelab', 'storage', 'fleet', 'aged', 'bare', '1.14'] as const;
@@ -33,6 +33,8 @@ export interface NodeArgs {
   readonly canary: string | null;
   /** If this is null, the configured order is used. */
   readonly order: UpgradeOrder | null;
+  /** If set, this overrides the configuration for every node. */
+  readonly rebootMode?: UpgradeRebootMode | undefined;
 }
 
 /** Holds the upgrade options as typed. Nodes are given by name or address. */

@@ -160,6 +160,7 @@ export function changeExtensions(
     leaveOut: [],
     canary: null,
     order: null,
+    rebootMode: request.rebootMode,
   };
   return request.dryRun
     ? runUpgradeDryRun(program, upgrade, shutdown, (...rest) => prepareDryRun(request, ...rest))

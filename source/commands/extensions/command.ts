@@ -1,6 +1,8 @@
+import type { UpgradeRebootMode } from '../../domain/preflight/plan.ts';
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
+import { parseRebootModeOption, rebootModeOption } from '../upgrade/reboot-mode.ts';
 import { requireTerminal, splitCommaLists, usageError } from '../usage.ts';
 
 const extensionsOptions = {
@@ -15,6 +17,7 @@ const extensionsOptions = {
     value: 'VERSION',
     help: 'also upgrade to this Talos version; default: the running one',
   },
+  'reboot-mode': rebootModeOption,
   'dry-run': { type: 'boolean', help: 'only print the new schematics and the plan; sends no schematic' },
   plain: { type: 'boolean', help: 'has no effect: extensions always prints lines' },
 } as const;
@@ -26,6 +29,7 @@ export interface ExtensionsRequest {
   /** The changes to make, with names as the user typed them. If there are none, the command only lists or searches. */
   readonly edits: readonly SchematicEdit[];
   readonly to: string | null;
+  readonly rebootMode?: UpgradeRebootMode | undefined;
   readonly dryRun: boolean;
 }
 
@@ -54,7 +58,7 @@ function parseExtensionsRequest(
   ];
   if (edits.length === 0) throw usageError(`extensions ${verb} needs a name or --kernel-arg`);
   if (values.json && !dryRun) throw usageError('--json works only with --dry-run');
-  return { ...request, edits };
+  return { ...request, edits, rebootMode: parseRebootModeOption(values['reboot-mode']) };
 }
 
 export const extensionsCommand = defineCommand({

@@ -3,6 +3,7 @@ import type { UpgradeArgs } from '../../program/program-options.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { defineCommand, type OptionValues, type SharedValues } from '../command.ts';
 import { requireCursorControl, requireTerminal, splitCommaLists, usageError } from '../usage.ts';
+import { parseRebootModeOption, rebootModeOption } from './reboot-mode.ts';
 
 const upgradeOrders: readonly UpgradeOrder[] = ['controlplanes-first', 'workers-first'];
 
@@ -21,6 +22,7 @@ const upgradeOptions = {
     choices: upgradeOrders,
     help: 'controlplanes-first (default) or workers-first',
   },
+  'reboot-mode': rebootModeOption,
   'dry-run': { type: 'boolean', help: 'only print the plan and its commands' },
   plain: {
     type: 'boolean',
@@ -58,6 +60,7 @@ function parseUpgradeRequest(
     leaveOut: splitCommaLists(values['leave-out']) ?? [],
     canary: values.canary ?? null,
     order: parseOrderOption(values.order),
+    rebootMode: parseRebootModeOption(values['reboot-mode']),
     dryRun,
     plain,
   };

@@ -9,6 +9,8 @@ import type { Finding, PlanSurvey } from './survey.ts';
 
 export type UpgradeOrder = 'controlplanes-first' | 'workers-first';
 
+export type UpgradeRebootMode = 'default' | 'powercycle';
+
 /** These choices come from the user or the configuration. Addresses are as passed to `-n`. */
 export interface UpgradeChoices {
   readonly target: UpgradeTarget;
@@ -22,6 +24,8 @@ export interface UpgradeChoices {
   readonly overrides: readonly UpgradeOverride[];
   /** The timeout is in seconds. */
   readonly drainTimeout: number;
+  /** The nodes that reboot through their firmware instead of with kexec, by name or address. */
+  readonly powercycle?: 'all' | readonly string[] | undefined;
 }
 
 /** This placeholder is for code that needs a `PlanInput` but does not plan an upgrade. */

@@ -1,7 +1,7 @@
 import { getLastValue, getLoadError } from '../loaded.ts';
 import { getMinorDistance, getMinorVersion, isAtLeastMinor } from '../minor-versions.ts';
 import type { NodeRecord } from '../node.ts';
-import { getTalosVersion, isControlPlane, isKubeletStopped } from '../node-facts.ts';
+import { getTalosVersion, hasNameOrAddress, isControlPlane, isKubeletStopped } from '../node-facts.ts';
 import { chooseEndpointForNode } from './endpoint.ts';
 import type {
   KubernetesUpgradeStep,
@@ -133,6 +133,9 @@ function isLegacyForced(input: PlanInput, node: NodeRecord): boolean {
   return !isUki && mayHaveArguments;
 }
 
+export const shouldPowercycle = ({ choices: { powercycle = [] } }: PlanInput, node: NodeRecord): boolean =>
+  powercycle === 'all' || powercycle.some((name) => hasNameOrAddress(node, name));
+
 export function planUpgradeCommand(input: PlanInput, node: NodeRecord, image: string): PlannedCommand | null {
   const nodeVersion = getTalosVersion(node);
   if (nodeVersion === null) return null;
@@ -144,7 +147,8 @@ export function planUpgradeCommand(input: PlanInput, node: NodeRecord, image: st
     drain: chooseDrainOptions(input, node),
     isLegacyForced: isLegacyForced(input, node),
   });
-  return command && planCommandOnNode(input, node, command);
+  const mode = shouldPowercycle(input, node) ? ['--reboot-mode', 'powercycle'] : [];
+  return command && planCommandOnNode(input, node, [...command, ...mode]);
 }
 
 /** The pull uses the same endpoint and talosctl as the upgrade. */

@@ -37,16 +37,17 @@ function describeRolledBack(
 ): HeadingWithDetails {
   if (action === 'rollback') return [`Rolled back to ${fromVersion}, as chosen.`];
   if (getOtherBootVersion(observation) !== null) {
+    const [old, failed] = fromVersion === toVersion ? ['the old image', 'the new image'] : [fromVersion, toVersion];
     return [
-      `Back on ${fromVersion} for this boot only: ${toVersion} did not boot, but is still the default.`,
-      `The next reboot or power cut starts ${toVersion} again. Roll back to make ${fromVersion} the default.`,
+      `Back on ${old} for this boot only: ${failed} did not boot, but is still the default.`,
+      `The next reboot or power cut starts ${failed} again. Roll back to make ${old} the default.`,
     ];
   }
   if (installed === 'no') {
     return [`Installer failed: nothing new was installed, and Talos booted ${fromVersion} again.`];
   }
   const heading = `Rolled back to ${fromVersion}: the new system did not boot`;
-  if (observation?.defaultVersion === fromVersion && fromVersion !== toVersion) {
+  if (observation?.defaultVersion === fromVersion) {
     return [`${heading}, so Talos returned to the old one.`];
   }
   return [

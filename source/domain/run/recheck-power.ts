@@ -14,7 +14,7 @@ import { type EtcdBlockers, findEtcdBlockers } from '../preflight/etcd.ts';
 import { getDefaultBootVersion } from '../preflight/next-boot.ts';
 import { checkSurveyPendingConfig } from '../preflight/pending.ts';
 import type { Check, PlanInput, UpgradePlan } from '../preflight/plan.ts';
-import { chooseTalosctl, planCommandOnNode } from '../preflight/planned-commands.ts';
+import { chooseTalosctl, planCommandOnNode, shouldPowercycle } from '../preflight/planned-commands.ts';
 import { repairPolicy } from '../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
 import { findKubeDefaultChanges, formatPinImagesRemedy } from '../upgrade-k8s/talos-default.ts';
@@ -270,7 +270,8 @@ function buildRestartArgs({ input, record }: RebootOrRollbackContext, action: Re
   if (action === 'rollback') return ['rollback'];
   const { version } = chooseTalosctl(getTalosVersion(record), input.survey.cluster.programs);
   const isNewProgram = isAtLeastMinor('1.13', getLastValue(version)) === true;
-  return ['reboot', '--wait', '--timeout', '30m', ...(isNewProgram ? ['--progress', 'plain'] : [])];
+  const mode = shouldPowercycle(input, record) ? ['--mode', 'powercycle'] : [];
+  return ['reboot', ...mode, '--wait', '--timeout', '30m', ...(isNewProgram ? ['--progress', 'plain'] : [])];
 }
 
 /** The reboot that finishes an upgrade also starts the new etcd, and a rollback may change the Kubernetes version. */

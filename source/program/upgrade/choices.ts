@@ -1,12 +1,13 @@
 import type { Settings } from '../../config/settings.ts';
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
+import { hasNameOrAddress } from '../../domain/node-facts.ts';
 import type { UpgradeChoices } from '../../domain/preflight/plan.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { type Engine, waitForAllNodesRead } from '../engine.ts';
-import { findClosestName, formatNodeList, hasNameOrAddress, pickNodeByName } from '../node-names.ts';
+import { findClosestName, formatNodeList, pickNodeByName } from '../node-names.ts';
 import type { NodeArgs } from '../program-options.ts';
 
 function createUnknownNodeError(name: string, nodes: readonly NodeRecord[]): AppError {
@@ -23,6 +24,16 @@ export function resolveNodeAddress(name: string, nodes: readonly NodeRecord[]): 
   return node.address;
 }
 
+type ConfiguredChoices = Pick<Settings['upgrade'], 'order' | 'drainTimeout' | 'rebootMode' | 'powercycleNodes'>;
+
+function choosePowercycle(
+  typed: NodeArgs,
+  { rebootMode, powercycleNodes }: ConfiguredChoices,
+): Pick<UpgradeChoices, 'powercycle'> {
+  if ((typed.rebootMode ?? rebootMode) === 'powercycle') return { powercycle: 'all' };
+  return typed.rebootMode === undefined && powercycleNodes ? { powercycle: powercycleNodes } : {};
+}
+
 /**
  * The command line takes precedence over the configuration.
  * @param nodes - all nodes of the cluster, among which names are looked up
@@ -31,7 +42,7 @@ export function resolveNodeAddress(name: string, nodes: readonly NodeRecord[]): 
 export function buildUpgradeChoices(
   target: UpgradeTarget,
   typed: NodeArgs,
-  configured: Pick<Settings['upgrade'], 'order' | 'drainTimeout'>,
+  configured: ConfiguredChoices,
   nodes: readonly NodeRecord[],
 ): UpgradeChoices {
   const included = typed.nodes.map((name) => resolveNodeAddress(name, nodes));
@@ -56,6 +67,7 @@ export function buildUpgradeChoices(
     canary,
     overrides: [],
     drainTimeout: configured.drainTimeout,
+    ...choosePowercycle(typed, configured),
   };
 }
 

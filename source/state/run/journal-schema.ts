@@ -58,6 +58,7 @@ const choicesSchema = z.object({
   canary: nullableSchemas.text,
   overrides: z.array(z.object({ check: z.enum(checkIds), address: textSchema, key: textSchema.optional() })),
   drainTimeout: z.number(),
+  powercycle: z.union([z.literal('all'), z.array(textSchema)]).optional(),
 });
 
 const overridesSchema = z.array(

@@ -48,6 +48,7 @@ describe('a real upgrade that did not boot', () => {
     const edit = { toVersion: 'v1.13.4', schematic: 'ab'.repeat(32), extensions: ['zfs'] };
     const state = replayed(journal, 'Talos-v1.13.4~1.efi', edit);
     expect(state.nodes[0]?.condition).toBe('rolled back');
+    expect(describeStepCondition(state, 0).heading).toMatch(/^Back on the old image for this boot only/);
     expect(listAvailableChoices(state)).toEqual(['rollback', 'skip', 'abort']);
     expect(listAvailableChoices(replayed(journal, 'v1.13.4', edit))).toEqual(['retry', 'skip', 'abort']);
   });

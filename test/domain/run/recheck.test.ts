@@ -255,6 +255,11 @@ describe('recheck of a reboot', () => {
   const reboot = (now: InputOptions, scene: Scene = {}) =>
     recheckOf({ began: { nodes: controlPlanes(3) }, now, action: 'reboot', ...scene });
 
+  it('goes through the firmware if the upgrade would have', () => {
+    const began = { nodes: controlPlanes(3), choices: { powercycle: ['cp-2'] } };
+    expect(reboot(began, { began }).found?.command.command.slice(0, 3)).toEqual(['reboot', '--mode', 'powercycle']);
+  });
+
   it('finds the command, through another node', () => {
     const { blocked, found, checks } = reboot({ nodes: controlPlanes(3) });
     expect(blocked).toEqual([]);

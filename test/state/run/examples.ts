@@ -24,6 +24,7 @@ export const plan: RunPlan = {
       { check: 'drain', address: '10.0.0.1', key: 'budget/default/web' },
     ],
     drainTimeout: 300,
+    powercycle: ['intel'],
   },
   nodes: [
     {

@@ -1,6 +1,7 @@
 import { isBootedWithUki, isImageOverwritten } from '../../boot-entries.ts';
 import { getLastValue } from '../../loaded.ts';
 import { isAtLeastMinor } from '../../minor-versions.ts';
+import { hasNameOrAddress } from '../../node-facts.ts';
 import { createUnreadWarnings, describePendingRead, groupReadResults } from '../../preflight/answers.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import { checkNextBoot } from '../../preflight/next-boot.ts';
@@ -130,6 +131,18 @@ function checkDefaultBootEntry({ address, name, to }: NodePlan, input: PlanInput
   return record ? checkNextBoot(input, record, name, to) : [];
 }
 
+/** A mistyped name would let a machine hang in kexec. It does not block, because it may be a node of another cluster. */
+const checkPowercycleNames = ({ nodes, choices: { powercycle = [] } }: PlanInput): readonly Finding[] =>
+  (powercycle === 'all' ? [] : powercycle)
+    .filter((name) => !nodes.some((node) => hasNameOrAddress(node, name)))
+    .map((name) =>
+      makeFinding(
+        'warning',
+        `upgrade.powercycleNodes names ${name}, which is not a node of this cluster`,
+        'if that is a typo, correct it in config.json',
+      ),
+    );
+
 const hasNewUpgradeApi = ({ from }: NodePlan) => isAtLeastMinor('1.13', from) !== false;
 const hasValidatingInstaller = ({ to }: NodePlan) => isAtLeastMinor('1.12', to) !== false;
 
@@ -157,6 +170,7 @@ export const bootLoaderCheck: UpgradeRule = (input, draft) => {
       isNeeded: targets.length > 0,
       findings: [
         ...targets.flatMap((node) => [...checkDefaultBootEntry(node, input), ...checkNodeBootSettings(node, input)]),
+        ...checkPowercycleNames(input),
         ...createUnreadWarnings(
           bootLoaderSubjectText,
           results.flatMap(({ unread }) => unread),
