@@ -105,12 +105,24 @@ const { metafile: others } = await build({
 // Installations have no docs/: `talos-tui docs` prints the pages.
 const manual = Object.fromEntries(manualPages.map((name) => [name, readFileSync(`docs/${name}.md`, 'utf8')]));
 writeFileSync('dist/manual.js', `export default ${JSON.stringify(manual)};`);
+/** esbuild copies all exports of a CommonJS module for each file that imports it, hundreds of times in a start. */
+const shareModuleCopies = (text: string): string =>
+  text.replace(
+    /__toESM=(\(mod,isNodeMode,target\)=>.*?:target,mod\)\))/,
+    '__toESM=((copy,copies)=>(mod,isNodeMode)=>isNodeMode?copies.get(mod)??copies.set(mod,copy(mod,1)).get(mod):copy(mod))($1,new Map)',
+  );
 /** esbuild leaves only regular expressions with other characters. One of them, and V8 keeps the whole file with two bytes each. */
 for (const file of globSync('dist/*.js')) {
   const text = readFileSync(file, 'utf8');
-  const escaped = text.replace(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  const escaped = shareModuleCopies(text).replace(
+    /[^\0-\x7f]/g,
+    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
   if (escaped !== text) writeFileSync(file, escaped);
 }
 const inputs = [metafile, others].flatMap((one) => Object.keys(one.inputs));
+const bundled = Object.values(metafile.outputs).flatMap((one) => Object.entries(one.inputs));
+if (bundled.some(([file, { bytesInOutput }]) => file.endsWith('zod/v4/locales/de.js') && bytesInOutput > 0))
+  throw new Error('all of zod is in the bundle, which slows the start: use `import * as z`');
 writeFileSync('dist/LICENSES.txt', noticesOf([...new Set(inputs)]));
 writeFileSync('dist/talos-tui.1', manPage());

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Duplex } from 'node:stream';
-import { connect, type TLSSocket } from 'node:tls';
+import type { TLSSocket } from 'node:tls';
 import * as z from 'zod';
 import { formatSchematicYaml, parseSchematicExtensions } from '../domain/deploy/extensions.ts';
 import {
@@ -229,7 +229,9 @@ export function fetchCertFingerprint(
     const open = (through: Duplex | null): void => {
       // There is no CA to verify against yet, so the user compares the fingerprint instead.
       const options = { rejectUnauthorized: false, ALPNProtocols: ['h2'] };
-      socket = connect(through ? { ...options, socket: through } : { ...options, host, port: talosApiPort });
+      socket = process
+        .getBuiltinModule('node:tls')
+        .connect(through ? { ...options, socket: through } : { ...options, host, port: talosApiPort });
       socket.on('error', stop).on('secureConnect', () => {
         const key = socket?.getPeerX509Certificate()?.publicKey.export({ type: 'spki', format: 'der' });
         end(key ? createHash('sha256').update(key).digest('base64') : null);

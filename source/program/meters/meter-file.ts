@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import { type ClusterMeters, emptyGauges } from '../../domain/meters/meters.ts';
 import { maxSeriesMinutes, outageMark, type PercentSeries } from '../../domain/meters/series.ts';
 import type { ClusterState } from '../../state/cluster.ts';
