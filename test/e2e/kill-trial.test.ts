@@ -9,7 +9,7 @@ it('killed during a trial and started again: the question is asked again, and th
   const lab = await openRunPractice({ pace: 0.05 });
   const args = ['--folder', join(lab.practice.directory, 'configuration')];
   const first = drive(lab, lab.open(args, { columns: 200 }));
-  await first.sees(/m1mac .* 1 differs/);
+  await first.sees(/m1mac .* 1 difference/);
   first.key('G');
   await first.sees(/▸ m1mac/);
   first.key('A');

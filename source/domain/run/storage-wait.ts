@@ -181,7 +181,9 @@ export function listHealedBlockers(run: RunState, result: StorageReadResult): re
   const unread = readings.filter((one) => getStorageReadProblem(one) !== null).map(({ id }) => id);
   const present = listStorageBlockers(readings, { hazards: () => true, damages: true, absentNodes: true });
   const extents = new Map(present.map(({ key, extent }) => [key, extent]));
-  const dormant = listDamages(result).map(({ dormantKey }) => dormantKey);
+  const dormant = listDamages(result).flatMap((one) =>
+    one.dormantKey === undefined ? [] : damageToBlocker({ ...one, key: one.dormantKey, gravity: 'degraded' }).key,
+  );
   return listAcceptedBlockers(run)
     .filter(({ key }) => !dormant.includes(key))
     .flatMap(({ key, extent }) => {

@@ -160,7 +160,12 @@ export async function copyPowerCommands(screen: Screen): Promise<void> {
 function findNextFindingKey(screen: Screen): string | null {
   const plan = getPowerPageData(screen)?.plan;
   if (!plan || plan.verdict === 'nothing to do') return null;
-  const checks = listUnfoldedChecks(plan.checks);
+  // After an override, the next blocker comes first.
+  const overridden =
+    plan.verdict === 'blocked' ? screen.view.getState().power?.request.overrides.map(({ check }) => check) : [];
+  const checks = listUnfoldedChecks(plan.checks).filter(
+    ({ id, status }) => status === 'blocked' || !overridden?.includes(id),
+  );
   const { cursor } = getPageViewState(screen, 'power');
   const at = checks.findIndex(({ id }) => `check ${id}` === cursor);
   const others = [...checks.slice(at + 1), ...checks.slice(0, Math.max(0, at))];

@@ -4,7 +4,7 @@ import { buildProblemBaseline, listNewProblems } from '../../../source/domain/ru
 import { getActiveOverrides } from '../../../source/domain/run/overrides.ts';
 import { getOverrideObsoleteFlags } from '../../../source/domain/run/recheck.ts';
 import { initRunState } from '../../../source/domain/run/state-machine.ts';
-import { findBlockersAfterDrain } from '../../../source/domain/run/storage-wait.ts';
+import { findBlockersAfterDrain, listHealedBlockers } from '../../../source/domain/run/storage-wait.ts';
 import { hasRunSucceeded, isRunComplete } from '../../../source/domain/run/transitions.ts';
 import type { DataDamage } from '../../../source/domain/storage/types.ts';
 import { failingContact, ok } from '../../helpers/nodes.ts';
@@ -86,6 +86,17 @@ describe('an override', () => {
       [false],
       [true],
     ]);
+  });
+
+  it('of a degraded volume lasts while the volume is detached, and ends once it is healthy', () => {
+    const damage = degraded('photos');
+    const { state } = initRunState({ ...plan, ...acceptedWith(vault({ damages: [damage] })) });
+    const countHealed = (...damages: DataDamage[]) =>
+      listHealedBlockers(state, { readings: [vault({ damages })], node: 'm1mac' }).length;
+    expect([
+      countHealed({ ...damage, key: 'detached', gravity: 'notice', dormantKey: damage.key }),
+      countHealed(),
+    ]).toEqual([0, 1]);
   });
 
   it('that is over no longer counts for the run', () => {
