@@ -7,6 +7,9 @@ export interface LogMessageParts {
   readonly rest: string;
 }
 
+/** Captures the key and the value of each field in `rest`. */
+export const logFieldPattern = /(?:^| )([\w.@/-]{1,60})=((?:"(?:[^"\\]|\\.)*"|[^\s"])+)/g;
+
 /** The format of a line, detected from its first few hundred characters. */
 export interface LogLineHead {
   /** The time in fractional epoch milliseconds, or null if the line has none. */
@@ -84,10 +87,21 @@ export type FieldVisitor = (key: string, from: number, to: number) => boolean;
 export type TimeAndLevel = { readonly time: number | null; readonly level: LogLevel };
 
 const timeKeys = new Set(['ts', 'time', 'timestamp', '@timestamp']);
-const levelKeys = new Set(['level', 'severity', 'lvl']);
+const levelKeys = new Set([
+  'level',
+  'severity',
+  'lvl',
+  'levelname',
+  'level_name',
+  'log.level',
+  '@level',
+  '@l',
+  'Level',
+  'LogLevel',
+]);
 
 /** Talos' syslogd writes `content` (internal/app/syslogd). */
-const messageKeys = new Set(['msg', 'message', 'content']);
+const messageKeys = new Set(['msg', 'message', 'Message', '@message', '@m', '@mt', 'content']);
 
 export function isMessageKey(key: string): boolean {
   return messageKeys.has(key);
@@ -113,9 +127,13 @@ function parseTimeField(text: string, from: number, to: number): number | null {
 /** Maps the syslog severities 0 to 7, which Talos' syslogd passes on (RFC 5424, 6.2.1). */
 const syslogLevels: readonly LogLevel[] = [5, 5, 5, 4, 3, 2, 2, 1];
 
+const pinoLevels: readonly LogLevel[] = [1, 1, 2, 3, 4, 5];
+
 function parseLevelField(text: string, key: string, from: number, to: number): LogLevel {
   if (isQuoteAt(text, from)) return parseLogLevel(text.slice(from + 1, to - 1));
-  // Numeric `level` values mean something different in every library.
+  // pino and Bunyan count from 10 to 60. Other numbers mean something different in every library.
+  if (key === 'level' && to - from === 2 && text[to - 1] === '0')
+    return pinoLevels[text.charCodeAt(from) - 49] ?? noLevel;
   if (key === 'severity' && to - from === 1) return syslogLevels[text.charCodeAt(from) - 48] ?? noLevel;
   return parseLogLevel(text.slice(from, to));
 }

@@ -14,7 +14,7 @@ export function parsePlainHead(head: string): LogLineHead {
   const word = parseLeadingLevel(head, at);
   return {
     time: time === null ? null : time.time,
-    level: word === null ? noLevel : word.level,
+    level: word === null ? findLevelAfterPrefix(head, at) : word.level,
     from: word === null ? at : word.end,
     readMessage: parsePlainMessage,
   };
@@ -60,6 +60,31 @@ function parseLeadingLevel(text: string, at: number): { readonly level: LogLevel
   if (end < text.length && text[end] !== ' ') return null;
   const isPlain = end === to && text.slice(from, to) !== text.slice(from, to).toUpperCase();
   return isPlain ? null : { level, end: skipSpaces(text, end) };
+}
+
+/** Matches what applications write before the level: a number or time, a zone, `[thread]` or ` - logger - `. */
+const prefixFieldPattern = /(?:\[[^\]]{0,60}\]:?|\[?\d[\w:.,+/-]{0,40}|UTC\b|- [\w.]{1,60} -|[DIWEF],|[|-]) */y;
+/** Matches `[error]`, `[core:error]`, `Error|`, and a word in capitals. */
+const levelFieldPattern = /\[(?:\w+:)? *([A-Za-z]{3,11}) *\]|([A-Za-z]{4,11}) *\||(?:- )?([A-Z]{3,11})(?=[ :[\]]|$)/y;
+const maxPrefixFields = 6;
+
+/** Finds the level in lines such as `[10:00:00] [ERR] …` (Jellyfin) and `[TIME][7][error][config] …` (Envoy). */
+function findLevelAfterPrefix(text: string, from: number): LogLevel {
+  // .NET writes "fail: Category[0]" for an error.
+  if (text.startsWith('fail: ', from)) return 4;
+  for (let at = from, field = 0; field <= maxPrefixFields; field++, at = prefixFieldPattern.lastIndex) {
+    levelFieldPattern.lastIndex = at;
+    const match = levelFieldPattern.exec(text);
+    const level = match ? parseLogLevel(match[1] ?? match[2] ?? match[3] ?? '') : noLevel;
+    if (level !== noLevel) return level;
+    prefixFieldPattern.lastIndex = at;
+    const [skipped] = prefixFieldPattern.exec(text) ?? [];
+    if (skipped === undefined) break;
+    // The level may share its brackets with the time, as in `[10:00:00 ERR]`.
+    const inner = parseLogLevel(/^\[\d[\dTZ:.,+ -]* ([A-Z]{3,8})\b/.exec(skipped)?.[1] ?? '');
+    if (inner !== noLevel) return inner;
+  }
+  return noLevel;
 }
 
 function findWordEnd(text: string, from: number): number {
