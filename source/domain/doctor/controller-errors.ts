@@ -2,11 +2,15 @@ import { kubectlLine } from '../command-line.ts';
 import { minuteMs, secondMs } from '../duration.ts';
 import { hasServiceFailed, listSymptoms } from '../health.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
+import { getPatternPrefix } from '../logs/pattern-key.ts';
 import type { NodeRecord } from '../node.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
 import type { Findings, NodeFinding } from './finding.ts';
+
+
 import { quoteKernelErrorsBefore } from './kernel.ts';
-import { getMessageSignature } from './recurring.ts';
+
+
 import { findCurrentStreak, formatTalosMessage, type TalosMessage } from './talos-log.ts';
 
 const minRepeatedFailures = 4;
@@ -90,7 +94,7 @@ function buildControllerFinding(
   return {
     name: isLinkController && explains ? 'link' : 'controller',
     key: `controller:${last.controller}`,
-    subject: getMessageSignature(quote),
+    subject: getPatternPrefix(quote),
     // If a controller that prepares Kubernetes crashes, the node is left with old settings and certificates.
     severity: explains && last.text === 'controller failed' ? 'warning' : 'notice',
     text: `${last.controller} ${verb}${isShort ? `: ${quote}` : verb === 'reports' ? ' an error' : ''}`,

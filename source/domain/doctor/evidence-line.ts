@@ -1,4 +1,4 @@
-import { decodeEscapes } from '../logs/format-fields.ts';
+import { decodeEscapes, logFieldPattern } from '../logs/format-fields.ts';
 import { parseCriPrefix } from '../logs/format-system.ts';
 import { type LogLine, parseLogLine } from '../logs/line.ts';
 
@@ -9,7 +9,6 @@ export const cleanMessage = (text: string): string =>
     .replace(/\s+/g, ' ')
     .trim();
 
-const logFieldPattern = /(?:^| )([\w.@/-]{1,60})=((?:"(?:[^"\\]|\\.)*"|[^\s"])+)/g;
 const errorKeys = ['err', 'error', 'reason'];
 /** These fields describe where in the program a line was written, not what happened. */
 const ignoredFieldPattern =

@@ -2,6 +2,7 @@ import { hourMs, minuteMs } from '../duration.ts';
 import { getLastValue } from '../loaded.ts';
 import type { LogLevel } from '../logs/level.ts';
 import { parseLogLine } from '../logs/line.ts';
+import { getPatternKey } from '../logs/pattern-key.ts';
 import { isContainerNode } from '../node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { type NodeFinding, toLocalClock } from './finding.ts';
@@ -86,8 +87,7 @@ export function countOccurrences(messages: readonly KernelMessage[]): number {
 }
 
 /** Returns the same value for messages that differ only in numbers and addresses. */
-export const getKernelMessageSignature = ({ text }: KernelMessage): string =>
-  text.replace(/\b[\da-f]{2,}\b|0x[\da-f]+|\d+/g, '#');
+export const getKernelMessageSignature = ({ text }: KernelMessage): string => getPatternKey(text);
 
 const maxQuotes = 3;
 

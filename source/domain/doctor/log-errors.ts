@@ -1,4 +1,5 @@
 import { minuteMs } from '../duration.ts';
+import { getPatternPrefix } from '../logs/pattern-key.ts';
 import { formatLogQuote, goPanicPattern, parseEvidenceLine, stripCriPrefix } from './evidence-line.ts';
 import { isHarmlessMessage } from './harmless-messages.ts';
 
@@ -107,7 +108,7 @@ const relatedErrorWindowMs = 2 * minuteMs;
 const maxLinesAfterExitReason = 5;
 
 const isError = ({ weight }: LogEntry): boolean => weight === 'fatal' || weight === 'error';
-const getMessageTemplate = ({ text }: LogEntry): string => text.replace(/[\da-f]*\d[\da-f.]*/g, '0').slice(0, 60);
+const getMessageTemplate = ({ text }: LogEntry): string => getPatternPrefix(text, 60);
 
 /** Returns the last entry of each message template, sorted by frequency and then by recency. */
 function rankByFrequency(entries: readonly LogEntry[]): readonly LogEntry[] {

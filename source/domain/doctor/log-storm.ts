@@ -1,6 +1,7 @@
 import { minuteMs } from '../duration.ts';
 import { hasTrait } from '../finding-kinds.ts';
 import { getLastList } from '../loaded.ts';
+import { getPatternPrefix } from '../logs/pattern-key.ts';
 import { isSafeLogName, parseContainerId } from '../logs/source.ts';
 import { getNodeRole } from '../node.ts';
 import { isContainerRunning } from '../tabs/containers.ts';
@@ -12,7 +13,7 @@ import type { DoctorFinding, Findings } from './finding.ts';
 import { isHarmlessMessage } from './harmless-messages.ts';
 import { memoizeByLog } from './kernel-log.ts';
 import { findKeyErrorLines, joinMultilineValues } from './log-errors.ts';
-import { findRecurrence, getMessageSignature, type Recurrence } from './recurring.ts';
+import { findRecurrence, type Recurrence } from './recurring.ts';
 import { getControlPlaneComponent } from './static-pods.ts';
 import { getWorkloadName, isNetworkWorkload, isSystemPod } from './system-pods.ts';
 
@@ -31,8 +32,8 @@ const groupLogErrors = memoizeByLog((lines: readonly string[]) => {
   });
   // Also group by the final reason, because CoreDNS names a different host in each line.
   const kinds = [
-    Map.groupBy(logErrors, ({ message }) => getMessageSignature(message)),
-    Map.groupBy(logErrors, ({ message }) => getMessageSignature(message.split(': ').at(-1) ?? '')),
+    Map.groupBy(logErrors, ({ message }) => getPatternPrefix(message)),
+    Map.groupBy(logErrors, ({ message }) => getPatternPrefix(message.split(': ').at(-1) ?? '')),
   ];
   return kinds.flatMap((kind) => [...kind.values()]).toSorted((a, b) => b.length - a.length);
 });
@@ -129,7 +130,7 @@ function findStormInLog(
         // Other pods fail when the network pods do, so their findings are listed under this one.
         ...(isNetworkWorkload(id) ? { name: 'network-pod' } : { name: 'log-errors', isAlone: true }),
         key: `log-errors:${id}`,
-        subject: getMessageSignature(quote),
+        subject: getPatternPrefix(quote),
         node: node.address,
         severity: 'notice',
         text: `${id} is running, but keeps logging the same error`,

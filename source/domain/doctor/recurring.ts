@@ -30,6 +30,3 @@ export function findRecurrence(all: readonly number[], now: number, maxGapMs: nu
     ? null
     : { times, since, lastsMs: last - since };
 }
-
-/** Returns the same value for messages that differ only in numbers and IDs. */
-export const getMessageSignature = (text: string): string => text.replace(/[\da-f]*\d[\da-f]*/g, '0').slice(0, 40);
