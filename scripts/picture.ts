@@ -124,6 +124,18 @@ async function logs(terminal: Terminal): Promise<void> {
   still(terminal, 'logs.svg', 'The etcd and kernel logs of three nodes, merged, with search matches');
 }
 
+async function patterns(terminal: Terminal): Promise<void> {
+  await press(terminal, '', /● healthy$/m, /m1mac .* 11\/11 /);
+  await press(terminal, 'Lkubelet all', /▸ \[ \] kubelet +all nodes/);
+  await press(terminal, '\r', /following ─/);
+  await press(terminal, 'f', /HEALTH/);
+  await press(terminal, escapeKey, /↵ open/);
+  await press(terminal, 'gj', /▸ intel/);
+  await toggleKubelet(terminal, 'x');
+  await press(terminal, 'lcn1m\r', /only intel +new +E command failed/);
+  still(terminal, 'log-patterns.svg', 'The patterns of three kubelet logs, with a new error that only intel has');
+}
+
 async function doctor(terminal: Terminal): Promise<void> {
   await terminal.waitFor(/clock 3 h behind/);
   await press(terminal, 'h', /intel: .*clock/, /2 problems/, diagnosed);
@@ -138,6 +150,7 @@ async function deploy(terminal: Terminal): Promise<void> {
 const scenes = [
   { play: story, rows: 30, args: '--demo' },
   { play: logs, rows: 22, args: '--demo' },
+  { play: patterns, rows: 22, args: '--demo' },
   { play: doctor, rows: 16, args: '--demo --fault clock-off:intel --fault disk-full:ryzen' },
   { play: deploy, rows: 20, args: 'deploy --demo=bare 192.168.1.101-103' },
 ];

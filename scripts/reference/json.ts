@@ -4,6 +4,7 @@ export const jsonSamples: Readonly<Record<string, string>> = {
   doctor: '--demo --fault service-failed:intel',
   timeline: '--demo',
   logs: '--demo -s etcd --tail 1 -n 192.168.1.101',
+  'logs --patterns': '--demo -s etcd --tail 1 -n 192.168.1.101',
   etcd: '--demo --fault etcd-alarm:intel',
   'etcd snapshot': 'sample.db --demo',
   drift: '--demo',

@@ -212,7 +212,7 @@ describe.concurrent('wrong usage of logs', () => {
     [['logs', 'moon', '-s', 'etcd'], 'no node "moon"; nodes: ryzen (192.168.1.101), intel (192.168.1.102), '],
     [['logs', '-k', 'nonsense'], 'no container matches "nonsense"; the closest matches are '],
     [['logs', 'kubelet', '--dmesg'], 'no node "kubelet"; kubelet is a service: -s kubelet\n'],
-    [['logs', '-s', 'etcd', '--grep', '('], '--grep: invalid regular expression: unterminated group'],
+    [['logs', '-s', 'etcd', '--grep', '('], '--grep: invalid regular expression: missing closing )'],
   ])('%j', async (args, message) => {
     const one = lab();
     const { exitCode, stdout, stderr } = await one.run(...args);

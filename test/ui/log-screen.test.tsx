@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { loadRegexEngine } from '../../source/domain/logs/regex.ts';
 import type { LogMark } from '../../source/domain/logs/ring.ts';
 import { createKernelLogSource, createServiceLogSource } from '../../source/domain/logs/source.ts';
 import { openLogAt } from '../../source/ui/logs/open-at.ts';
@@ -9,6 +10,7 @@ import { expectAtEverySize, expectFits, type Size } from '../helpers/pictures.ts
 import { unmountAllFrames } from '../helpers/render.tsx';
 
 afterEach(unmountAllFrames);
+await loadRegexEngine();
 
 const etcd = createServiceLogSource('192.168.1.101', 'etcd');
 const kubelet = createServiceLogSource('192.168.1.101', 'kubelet');

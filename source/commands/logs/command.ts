@@ -36,6 +36,18 @@ const logsOptions = {
   tail: { type: 'string', value: 'N', help: 'only the last N matching lines of each log' },
   follow: { type: 'boolean', short: 'f', help: 'keep printing new lines until Ctrl+C' },
   raw: { type: 'boolean', help: 'do not format the lines, even on a terminal' },
+  patterns: { type: 'boolean', help: 'print each repeated message once, with its count' },
+  sort: {
+    type: 'string',
+    value: 'ORDER',
+    choices: ['newest', 'frequent', 'rarest'],
+    help: 'order of --patterns: newest (default), frequent or rarest',
+  },
+  'new-since': {
+    type: 'string',
+    value: 'TIME',
+    help: 'mark patterns that began after this time; with --dmesg, also: boot',
+  },
 } as const;
 
 /** The services built into Talos. A node may have more, which its extensions add. */
@@ -73,6 +85,9 @@ function parseLogsRequest(values: LogsOptionValues, typed: readonly string[]) {
     tail: values.tail ?? null,
     follow: values.follow === true,
     raw: values.raw === true,
+    patterns: values.patterns === true,
+    sort: values.sort ?? null,
+    newSince: values['new-since'] ?? null,
   };
 }
 

@@ -22,9 +22,9 @@ export interface LogOutputStyle {
 /** Formats one log line, without a trailing line feed. */
 export type LogLineFormatter = (place: LinePosition) => string;
 
-type AnsiColour = Parameters<typeof styleText>[0];
+export type AnsiColour = Parameters<typeof styleText>[0];
 
-function colourise(colour: AnsiColour | null, text: string): string {
+export function colourise(colour: AnsiColour | null, text: string): string {
   // The caller decides whether to use colours.
   return colour === null ? text : styleText(colour, text, { validateStream: false });
 }
@@ -42,7 +42,7 @@ export function formatLogSourceLabel(source: LogSource, nodeNames: (address: str
 }
 
 /** Formats the time as RFC 3339 in UTC. Returns null if the time is missing or invalid. */
-function toIsoTime(time: number | null): string | null {
+export function toIsoTime(time: number | null): string | null {
   const date = new Date(time ?? Number.NaN);
   return Number.isNaN(date.getTime()) ? null : date.toISOString();
 }

@@ -1,5 +1,6 @@
 import { type LogChunk, markLevelCode } from '../../domain/logs/chunk.ts';
 import type { CompiledLogFilter } from '../../domain/logs/filter.ts';
+import { noLevel } from '../../domain/logs/level.ts';
 import { type LinePosition, mergeForwards } from '../../domain/logs/order.ts';
 import { findChunkIndex, findFirstLineFrom, type LogMark, type LogRing } from '../../domain/logs/ring.ts';
 import { scanLines } from '../../domain/logs/scan.ts';
@@ -53,7 +54,7 @@ function findTailStart(ring: LogRing, options: LogMergerOptions): number {
 }
 
 /** Returns the first line to output. It may lie before the ring's start, so that dropped lines get reported. */
-function findStartLine(ring: LogRing, options: LogMergerOptions): number {
+export function findStartLine(ring: LogRing, options: LogMergerOptions): number {
   const { since } = options;
   const byTail = findTailStart(ring, options);
   const at = since === null ? 0 : findFirstLineFrom(ring, since, false);
@@ -62,7 +63,7 @@ function findStartLine(ring: LogRing, options: LogMergerOptions): number {
 }
 
 /** Returns the line number just after the last line to output. */
-function findEndLine(ring: LogRing, { until }: LogMergerOptions): number {
+export function findEndLine(ring: LogRing, { until }: LogMergerOptions): number {
   return until === null ? ring.next : findFirstLineFrom(ring, until, true);
 }
 
@@ -174,4 +175,19 @@ export function createLogMerger(options: LogMergerOptions): LogMerger {
       return entries;
     },
   };
+}
+
+/** Counts the lines that match, but that `--level` hides because they state no level. */
+export function countLinesWithoutLevel(ring: LogRing, options: LogMergerOptions): number {
+  if (options.test.level === noLevel) return 0;
+  const [start, end] = [findStartLine(ring, options), findEndLine(ring, options)];
+  let count = 0;
+  for (const chunk of ring.chunks) {
+    const [from, to] = [Math.max(0, start - chunk.first), Math.min(chunk.count, end - chunk.first)];
+    if (from >= to) continue;
+    scanLines({ ...options.test, level: noLevel }, chunk, from, to, (line) => {
+      if (chunk.levels[line] === noLevel) count++;
+    });
+  }
+  return count;
 }

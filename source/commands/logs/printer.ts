@@ -43,7 +43,7 @@ export interface LogPrinter {
   readonly notes: number;
 }
 
-interface LogPrinterOptions {
+export interface LogPrinterOptions {
   readonly merger: LogMerger;
   readonly format: LogLineFormatter;
   readonly output: LogOutput;

@@ -5,12 +5,17 @@ import {
   type SearchPattern,
 } from '../../domain/logs/filter.ts';
 import { type LogLevel, levelLetters, levelNames, noLevel, parseLogLevel } from '../../domain/logs/level.ts';
+import { type PatternOrder, patternOrders } from '../../domain/logs/pattern-order.ts';
 import { isRequestLog, isSafeLogName, type LogSource, staticPodNames } from '../../domain/logs/source.ts';
 import { parseTimeInput } from '../../domain/logs/times.ts';
-import { limitRegexBacktracking } from '../../text/linear-regex.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { usageError } from '../usage.ts';
 import type { LogsRequest } from './command.ts';
+
+export interface PatternsQuery {
+  readonly order: PatternOrder;
+  readonly newSince: 'boot' | number | null;
+}
 
 /** The options of `talos-tui logs` after parsing and validation. */
 export interface LogsQuery {
@@ -32,6 +37,8 @@ export interface LogsQuery {
   readonly follow: boolean;
   /** If true, lines are printed unformatted, even on a terminal. */
   readonly raw: boolean;
+  /** If set, patterns are printed instead of lines. */
+  readonly patterns: PatternsQuery | null;
 }
 
 /** Requests to machined's API are noise on a terminal, so they are hidden unless the user is searching. */
@@ -51,7 +58,6 @@ function assertUsableName(what: string, name: string): void {
 
 function parseGrepOption(grep: string | null): SearchPattern | null {
   if (grep === null) return null;
-  limitRegexBacktracking();
   const read = compileRegexSearch(grep);
   if ('problem' in read) throw usageError(`--grep: ${read.problem}`);
   return read;
@@ -105,6 +111,20 @@ function parseTailOption(text: string | null, follow: boolean): number | null {
   return Number(text);
 }
 
+function parsePatternOptions(typed: LogsRequest, now: number): PatternsQuery | null {
+  const { sort, newSince } = typed;
+  if (!typed.patterns) {
+    if (sort === null && newSince === null) return null;
+    throw usageError(`${sort === null ? '--new-since' : '--sort'} needs --patterns`);
+  }
+  if (typed.follow) throw usageError('--patterns does not work with --follow');
+  const order = patternOrders.find((one) => one === (sort ?? 'newest'));
+  if (!order) throw usageError(`--sort ${JSON.stringify(sanitizeLine(sort ?? ''))}; use ${patternOrders.join(', ')}`);
+  if (newSince !== 'boot') return { order, newSince: parseTimeOption('--new-since', newSince, now) };
+  if (!typed.kernel || typed.previous) throw usageError('--new-since boot needs --dmesg, without --previous');
+  return { order, newSince };
+}
+
 /**
  * @param now - the time that durations count back from, in ms since the epoch
  * @throws AppError `configuration` for an invalid option
@@ -123,7 +143,7 @@ export function parseLogsQuery(typed: LogsRequest, now: number): LogsQuery {
     containers: [...new Set([...typed.containers, ...(pods ?? [])])],
     // `--dmesg --previous` selects only the previous boot's kernel log, not the current one as well.
     kernel: typed.kernel && !typed.previous,
-    previous: typed.previous,
+    previous: typed.previous || typed.newSince === 'boot',
     events: typed.events,
     test: compileLogFilter(
       { include: [], exclude: [], level: parseLevelOption(typed.level) },
@@ -133,5 +153,6 @@ export function parseLogsQuery(typed: LogsRequest, now: number): LogsQuery {
     tail: parseTailOption(typed.tail, typed.follow),
     follow: typed.follow,
     raw: typed.raw,
+    patterns: parsePatternOptions(typed, now),
   };
 }

@@ -1,5 +1,8 @@
 import type { Settings } from '../../config/settings.ts';
+import { pluralize } from '../../domain/count-text.ts';
 import { createLogArchive } from '../../domain/logs/archive.ts';
+import { loadRegexEngine } from '../../domain/logs/regex.ts';
+import type { LogRing } from '../../domain/logs/ring.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { startEngine } from '../../program/engine.ts';
@@ -14,10 +17,11 @@ import { type LogsConnection, openLogsConnection } from './cluster.ts';
 import type { LogsRequest } from './command.ts';
 import { describeLogFailures, listFailedReadings } from './failures.ts';
 import { printFollowedLogs } from './follow.ts';
-import { createLogLineFormatter, type LogLineFormatter } from './format.ts';
-import { createLogMerger } from './merger.ts';
+import { createLogLineFormatter, type LogLineFormatter, type LogOutputStyle } from './format.ts';
+import { countLinesWithoutLevel, createLogMerger, type LogMergerOptions } from './merger.ts';
 import { type LogTargetNode, readServiceLogNames, resolveLogNodes } from './nodes.ts';
-import { createLogOutput, createLogPrinter, type LogOutput } from './printer.ts';
+import { createPatternPrinter } from './patterns.ts';
+import { createLogOutput, createLogPrinter, type LogOutput, type LogPrinter } from './printer.ts';
 import { isTailFiltered, type LogsQuery, parseLogsQuery, shouldHideApiRequests } from './query.ts';
 import { readAllLogs } from './read-all.ts';
 import { noLogChosenError, resolveLogSources } from './sources.ts';
@@ -32,6 +36,7 @@ interface LogPrintContext {
   readonly sources: readonly LogSource[];
   readonly nodeNames: (address: string) => string;
   readonly format: LogLineFormatter;
+  readonly style: LogOutputStyle;
   readonly output: LogOutput;
   readonly signal: AbortSignal;
 }
@@ -50,19 +55,39 @@ function openStandardOutput(shutdown: Shutdown, signal: AbortSignal): LogOutput 
   });
 }
 
+function createOneTimePrinter(job: LogPrintContext, rings: readonly LogRing[], limits: LogMergerOptions): LogPrinter {
+  const { wanted, nodeNames, format, style, output } = job;
+  const dropReason = `the logs are larger than ${bufferMegabytesByMode.once} MB in total; use ${limits.isFiltered ? '' : '--tail or '}fewer logs`;
+  const shared = { output, note: printWarning, dropReason };
+  if (wanted.patterns) {
+    const columns = (style.kind === 'columns' && process.stdout.columns) || Infinity;
+    return createPatternPrinter({ ...shared, rings, limits, query: wanted.patterns, style, columns });
+  }
+  const merger = createLogMerger(limits);
+  for (const ring of rings) merger.admit(ring);
+  return createLogPrinter({ ...shared, merger, format, nodeNames });
+}
+
+/** An application may write its errors in a format that is not recognised. */
+function warnOfLinesWithoutLevel(rings: readonly LogRing[], limits: LogMergerOptions): void {
+  const count = rings
+    .filter(({ source }) => source.kind === 'container' || source.name.startsWith('ext-'))
+    .reduce((sum, ring) => sum + countLinesWithoutLevel(ring, limits), 0);
+  if (count > 0) printWarning(`--level hides ${pluralize(count, 'line')} without a level`);
+}
+
 /** Reads each log once and prints them merged. Returns the exit code. */
 async function printLogsOnce(job: LogPrintContext, cluster: LogsConnection): Promise<number> {
-  const { wanted: query, nodes, sources, nodeNames, format, output, signal } = job;
+  const { wanted: query, nodes, sources, nodeNames, signal } = job;
   const { test, since, until, tail } = query;
   const archive = createLogArchive(bufferMegabytesByMode.once * bytesPerMegabyte);
   const isFiltered = isTailFiltered(query);
   const readings = await readAllLogs(sources, { cluster, archive, tail: isFiltered ? null : tail, signal });
   if (signal.aborted) return exitCodes.notHealthy;
-  const merger = createLogMerger({ test, since, until, tail, isFiltered });
-  for (const ring of archive.rings) merger.admit(ring);
-  const dropReason = `the logs are larger than ${bufferMegabytesByMode.once} MB in total; use ${isFiltered ? '' : '--tail or '}fewer logs`;
-  const printer = createLogPrinter({ merger, format, output, nodeNames, note: printWarning, dropReason });
+  const limits = { test, since, until, tail, isFiltered };
+  const printer = createOneTimePrinter(job, archive.rings, limits);
   if (!(await printer.print())) return exitCodes.notHealthy;
+  warnOfLinesWithoutLevel(archive.rings, limits);
   const readServices = () => readServiceLogNames(cluster, nodes);
   for (const text of await describeLogFailures(readings, nodeNames, readServices)) printWarning(text);
   const failed = listFailedReadings(readings).length;
@@ -127,7 +152,8 @@ async function printLogs(
   const isTerminal = process.stdout.isTTY === true;
   const colours = isTerminal && !process.env.NO_COLOR && process.env.TERM !== 'dumb';
   const kind = program.json ? 'json' : isTerminal && !query.raw ? 'columns' : 'raw';
-  const format = createLogLineFormatter(sources, { nodeNames, kind, colours, isOne, clock: Date.now });
+  const style: LogOutputStyle = { nodeNames, kind, colours, isOne, clock: Date.now };
+  const format = createLogLineFormatter(sources, style);
   const hidesRequests = shouldHideApiRequests(kind, query, sources);
   if (hidesRequests) printWarning('machined: requests to its API are hidden; --raw shows them');
   const job = {
@@ -136,6 +162,7 @@ async function printLogs(
     sources,
     nodeNames,
     format,
+    style,
     output,
     signal: abortController.signal,
   };
@@ -152,6 +179,7 @@ async function printLogs(
  * @throws AppError `configuration` for invalid usage, or if there is no talosconfig
  */
 export async function runLogs(program: ProgramOptions, logs: LogsRequest, shutdown: Shutdown): Promise<void> {
+  if (logs.grep !== null) await loadRegexEngine();
   const query = parseLogsQuery(logs, Date.now());
   const { setup, missing } = await loadCommandSetup(program, shutdown);
   if (missing) return shutdown.begin({ kind: 'quit', exitCode: exitCodes.nothingRead, message: null });

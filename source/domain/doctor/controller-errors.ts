@@ -6,11 +6,7 @@ import { getPatternPrefix } from '../logs/pattern-key.ts';
 import type { NodeRecord } from '../node.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
 import type { Findings, NodeFinding } from './finding.ts';
-
-
 import { quoteKernelErrorsBefore } from './kernel.ts';
-
-
 import { findCurrentStreak, formatTalosMessage, type TalosMessage } from './talos-log.ts';
 
 const minRepeatedFailures = 4;

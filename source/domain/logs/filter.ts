@@ -1,23 +1,17 @@
+import type { LogChunk } from './chunk.ts';
 import type { LogLevel } from './level.ts';
-import { parseUserRegex } from './regex.ts';
+import { type LineMatcher, parseUserRegex, type SearchProblem } from './regex.ts';
 
 /** A search for plain text, or for a /regular expression/ between slashes. */
-export interface SearchPattern {
-  /** The regex is global and multiline, so one run searches many lines. Set `lastIndex` before each use. */
-  readonly regex: RegExp;
-  /** Whether the regex expects lower-case text (see `prepareSearchText`). */
-  readonly needsLowerCase: boolean;
+export interface SearchPattern extends LineMatcher {
+  /** For plain text, this global regex searches many lines in one run. Set `lastIndex` before each use. */
+  readonly literal: RegExp | null;
   /** The length of the search text, or 0 for a regular expression. */
   readonly length: number;
 }
 
-interface PatternError {
-  /** The sentence has no initial capital and no full stop. */
-  readonly problem: string;
-}
-
 /** Parses typed input, or returns null if it is empty. Without capitals, case is ignored ("smart case"). */
-export function parseSearch(text: string): SearchPattern | PatternError | null {
+export function parseSearch(text: string): SearchPattern | SearchProblem | null {
   if (!text.startsWith('/')) return compileTextSearch(text);
   if (!/^\/(?:[^\\]|\\.)*\/$/su.test(text)) {
     return { problem: 'the regular expression is not finished: a / is missing at the end' };
@@ -27,10 +21,10 @@ export function parseSearch(text: string): SearchPattern | PatternError | null {
 }
 
 /** `source` is given without slashes. */
-export function compileRegexSearch(source: string): SearchPattern | PatternError {
+export function compileRegexSearch(source: string): SearchPattern | SearchProblem {
   const read = parseUserRegex(source);
   if ('problem' in read) return read;
-  return { regex: read.regex, needsLowerCase: !read.isCaseSensitive, length: 0 };
+  return { ...read, literal: null, length: 0 };
 }
 
 /** Searches for the literal text, even if it has slashes. Returns null for an empty text. */
@@ -38,45 +32,21 @@ export function compileTextSearch(text: string): SearchPattern | null {
   if (text === '') return null;
   const escaped = text.replace(/[\\^$.*+?()[\]{}|/]/gu, '\\$&');
   // Literal text cannot cause backtracking, so V8's own case-insensitive mode is safe here.
-  const flags = /\p{Lu}/u.test(text) ? 'gm' : 'gim';
-  return { regex: new RegExp(escaped, flags), needsLowerCase: false, length: text.length };
+  const flags = /\p{Lu}/u.test(text) ? 'g' : 'gi';
+  const regex = new RegExp(escaped, flags);
+  return {
+    literal: new RegExp(regex),
+    length: text.length,
+    test: (line) => line.search(regex) >= 0,
+    findAll: (line) => [...line.matchAll(regex)].map(({ index }) => ({ from: index, to: index + text.length })),
+  };
 }
 
-/** Converts the text to the form that the pattern's regex expects, without changing any offsets. */
-export function prepareSearchText({ needsLowerCase }: SearchPattern, text: string): string {
-  if (!needsLowerCase) return text;
-  // Lower-casing turns İ into two characters and K (Kelvin) into an ASCII letter, so leave both unchanged.
-  return /[\u0130\u212a]/u.test(text)
-    ? text.replace(/[^\u0130\u212a]+/gu, (part) => part.toLowerCase())
-    : text.toLowerCase();
-}
+export const matchesSearch = (pattern: SearchPattern, line: string): boolean => pattern.test(line);
 
-export function matchesSearch(pattern: SearchPattern, line: string): boolean {
-  pattern.regex.lastIndex = 0;
-  return pattern.regex.test(prepareSearchText(pattern, line));
-}
-
-/** Returns UTF-16 offsets. A range is never empty and never splits a character. */
-export function findMatchRanges(
-  pattern: SearchPattern,
-  line: string,
-): readonly { readonly from: number; readonly to: number }[] {
-  const ranges: { from: number; to: number }[] = [];
-  pattern.regex.lastIndex = 0;
-  for (const match of prepareSearchText(pattern, line).matchAll(pattern.regex)) {
-    if (match[0] === '') continue;
-    const from = match.index - (isInsideSurrogatePair(line, match.index) ? 1 : 0);
-    const end = match.index + match[0].length;
-    const to = end + (isInsideSurrogatePair(line, end) ? 1 : 0);
-    const last = ranges.at(-1);
-    if (last !== undefined && from < last.to) last.to = to;
-    else ranges.push({ from, to });
-  }
-  return ranges;
-}
-
-function isInsideSurrogatePair(text: string, offset: number): boolean {
-  return offset > 0 && offset < text.length && (text.codePointAt(offset - 1) ?? 0) > 0xffff;
+/** Returns UTF-16 offsets. A range is never empty. */
+export function findMatchRanges(pattern: SearchPattern, line: string): ReturnType<LineMatcher['findAll']> {
+  return pattern.test(line) ? pattern.findAll(line).filter(({ from, to }) => to > from) : [];
 }
 
 export interface LogFilter {
@@ -86,6 +56,8 @@ export interface LogFilter {
   readonly level: LogLevel;
   /** Hides the served requests in the log of machined (see `isServedRequest`). */
   readonly hidesRequests?: boolean;
+  /** Decides by a line's pattern, after all other tests have passed. */
+  readonly acceptsPattern?: (chunk: LogChunk, line: number) => boolean;
 }
 
 export interface CompiledLogFilter extends LogFilter {
@@ -107,7 +79,7 @@ const filterTokenPattern = /(-(?=[^\s]))?(?:"([^"]*)("?)|(\/(?:[^\\]|\\.)*?\/(?=
  * Parses the filter syntax: `etcd "two words" /reg.*exp/ -not -/not.*this/`. A line must match all includes and no
  * exclude.
  */
-export function parseLogFilter(text: string): Pick<LogFilter, 'include' | 'exclude'> | PatternError {
+export function parseLogFilter(text: string): Pick<LogFilter, 'include' | 'exclude'> | SearchProblem {
   const include: SearchPattern[] = [];
   const exclude: SearchPattern[] = [];
   for (const [, minus, quoted, quote, regex, word] of text.matchAll(filterTokenPattern)) {

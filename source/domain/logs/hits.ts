@@ -106,7 +106,7 @@ function appendMembers(hits: ChunkHits, members: readonly number[]): void {
   hits.size = size;
 }
 
-function findStepEnd({ starts, count }: LogChunk, start: number): number {
+export function findStepEnd({ starts, count }: LogChunk, start: number): number {
   const limit = (starts[start] as number) + scanStepBytes;
   return binarySearchFirst(start + 1, count, (line) => (starts[line] as number) >= limit);
 }

@@ -1,197 +1,91 @@
-/** Matches one escape, inside or outside a character class. */
-const escapePattern = /\\(?:x[0-9a-f]{2}|u[0-9a-f]{4}|u\{[0-9a-f]{1,6}\}|[pP]\{[^}]*\}|c[a-z]|k<|.)/gisu;
+/** Matches one line at a time. */
+export interface LineMatcher {
+  test(line: string): boolean;
+  /** Returns the matches as UTF-16 offsets. Some may be empty. */
+  findAll(line: string): readonly { readonly from: number; readonly to: number }[];
+}
 
-/** These escapes come from grep, Perl or Go. JavaScript would search for the plain letters and find nothing. */
-const unsupportedEscapes: readonly (readonly [RegExp, (text: string) => string])[] = [
-  [/^\\p/iu, (text) => `Unicode classes such as ${text} are not supported; list the letters, e.g. [a-zà-ÿ]`],
-  [/^\\[<>]$/u, (text) => `${text} is not supported; use \\b for the start or end of a word`],
-  [/^\\[xu]$/u, (text) => `invalid regular expression: ${text} needs a character code, e.g. \\x41`],
-  [/^\\[AzZ]$/u, (text) => `${text} is not supported; use ^ and $ for the start and end of a line`],
-  [/^\\[a-z]$/iu, (text) => `invalid regular expression: ${text} has no meaning`],
-];
+export interface SearchProblem {
+  /** The sentence has no initial capital and no full stop. */
+  readonly problem: string;
+  /** If this is set, call `loadRegexEngine` and try again. */
+  readonly needsEngine?: true;
+}
 
-/** These one-letter escapes mean the same in JavaScript. */
-const supportedEscapePattern = /^\\[bBdDsSwWfnrtv]$/u;
+let engine: typeof import('re2js').RE2JS | null = null;
 
-const posixClassPattern = /^\[.*\[:\^?[a-z]+:\]$/u;
+/** RE2 takes linear time whatever the user types. It is large, so it is loaded for the first regular expression. */
+export async function loadRegexEngine(): Promise<void> {
+  engine ??= (await import('re2js')).RE2JS;
+}
 
-/** Returns a message if a token would not mean what the user expects, or else null. */
-function findUnsupportedSyntax(part: string): string | null {
-  if (posixClassPattern.test(part)) {
-    const name = part.slice(part.indexOf('[:'));
-    return `classes such as ${name} are not supported; write the characters, e.g. [a-z0-9]`;
+/** A token is the start of a special group, an escape, a class, a count without a minimum, or a character. */
+const tokenPattern = /\(\?(?:<?[=!]|P?<[^>]*>)|\\(?:k<|.)|\[(?:\\.|[^\]\\])*\]|\{,\d+\}|./gsu;
+
+/** RE2 reads all but the first as plain text, and would silently find nothing. */
+function findUnsupportedSyntax(token: string): string | null {
+  if (/^(?:\(\?<?[=!]|\\[1-9]|\\k<)/.test(token)) {
+    return 'look-around and back-references are not supported, because they can take forever';
   }
-  if (/^\{,\d+\}$/u.test(part)) return `a count needs a minimum: write {0${part.slice(1)}`;
-  for (const text of part.startsWith('\\') || part.startsWith('[') ? (part.match(escapePattern) ?? []) : []) {
-    if (supportedEscapePattern.test(text)) continue;
-    const [, describe] = unsupportedEscapes.find(([form]) => form.test(text)) ?? [];
-    if (describe) return describe(text);
-  }
-  return null;
+  if (/^\\[<>]$/.test(token)) return `${token} is not supported; use \\b for the start or end of a word`;
+  if (/^\\[eghijlmoqyCF-ORTUVXYZ]$/.test(token)) return `invalid regular expression: ${token} has no meaning`;
+  return token.startsWith('{,') ? `a count needs a minimum: write {0${token.slice(1)}` : null;
 }
 
-/** Replaces character codes with the letters themselves, so that case handling applies to them too. */
-function decodeCharCodes(part: string): string {
-  return part.replace(escapePattern, (text) => {
-    const [, code] = /^\\[xu]\{?([0-9a-f]+)\}?$/iu.exec(text) ?? [];
-    if (code === undefined) return text;
-    const point = Number.parseInt(code, 16);
-    if (point > 0x10ffff) return text;
-    const letter = String.fromCodePoint(point);
-    if (/\p{L}/u.test(letter) || point > 0xffff) return letter;
-    return `\\u${code.padStart(4, '0').slice(-4)}`;
-  });
+const escapePattern = /\\(?:x([\da-f]{2})|u([\da-f]{4})|[xu]\{([\da-f]{1,5})\}|p\{[^}]*\}|.)|\(\?P?<[^>]*>/gis;
+
+/** A letter that is written by its code counts, but `\S` and the name of a group do not. */
+function hasCapital(source: string): boolean {
+  const letters = source.replace(escapePattern, (_, byte, unit, point) =>
+    String.fromCodePoint(Number.parseInt(byte ?? unit ?? point ?? '20', 16)),
+  );
+  return /\p{Lu}|\[:upper:\]/u.test(letters) || source.includes('\\p{Lu}');
 }
 
-/** A user's regular expression, prepared for multi-line text. */
-export interface LineRegex {
-  /** The regex is global and multiline. For case-insensitive searches, it expects lower-case text. */
-  readonly regex: RegExp;
-  readonly isCaseSensitive: boolean;
+/** Returns true unless a flag, a code or a range such as [.-_] could stand for capitals. */
+function isPlainLowerCase(tokens: readonly string[]): boolean {
+  const hasOddRange = (token: string): boolean => /^\[.+-.+\]$/.test(token.replace(/[a-z]-[a-z]|\d-\d/g, 'a'));
+  return !/[^ -~]|\\[xupP0]|\(\?[^:]|\[:/.test(tokens.join('')) && !tokens.some(hasOddRange);
 }
 
-/** A token is the start of a group, an escape, a class, a count or a character. */
-const regexTokenPattern =
-  /\(\?(?:<?[=!]|<[^>]*>|[a-z-]*[:)])|\\(?:x[0-9a-f]{2}|u[0-9a-f]{4}|u\{[0-9a-f]{1,6}\}|p\{[^}]*\}|c[a-z]|k<|.)|\[(?:\\.|[^\]\\])*\]|\{\d+(?:,\d*)?\}\??|\{,\d+\}|./gisuy;
+/** JavaScript reads the hyphen in [.-\w] and [\w-.] as itself. */
+function escapeLooseHyphens(token: string): string {
+  if (!token.startsWith('[')) return token;
+  return token.replace(/^\[\^?|(\\.|[^\\])-(\\.|[^\\\]])|\\./gsu, (part, from = '', to = '') =>
+    [from, to].some((end) => /^\\[dsw]$/i.test(end))
+      ? [from, '-', to].map((one) => (one === '-' ? '\\-' : one)).join('')
+      : part,
+  );
+}
 
-const lookaroundMessage = 'look-around and back-references are not supported, because they can take forever';
-const modifiersMessage = 'modifiers such as (?i) are not supported; lower-case letters match capitals too';
-const tooLargeMessage = 'the regular expression is too large; use counts up to 16';
-/** The limit applies after repeats are written out, because the linear engine may try the whole regex at each step. */
-const maxExpandedLength = 2000;
-/** V8's linear engine does not accept repeat counts above this. */
-const maxRepeatCount = 16;
+/** Each character of a line may cost one step for every instruction. */
+const maxInstructions = 2500;
 
-/**
- * Parses a regular expression in JavaScript syntax, without flags. Ignores case unless it has a capital letter. Refuses
- * what no engine can match in linear time, so that V8's linear engine (see
- * `--enable-experimental-regexp-engine-on-excessive-backtracks`) can always take over. Also refuses syntax that
- * JavaScript reads differently from grep, because it would find nothing.
- */
-export function parseUserRegex(source: string): LineRegex | { readonly problem: string } {
-  const typed = source.match(regexTokenPattern) ?? [];
-  if (typed.some((text) => /^\(\?[a-z-]+[:)]$/iu.test(text))) return { problem: modifiersMessage };
-  const valid = compileRegex(source);
-  if (!(valid instanceof RegExp)) return valid;
-  if (typed.some(isLookaroundOrBackref)) return { problem: lookaroundMessage };
-  const problem = typed.map(findUnsupportedSyntax).find((one) => one !== null);
+/** Parses a regular expression in the syntax of Go or JavaScript. Ignores case unless it has a capital letter. */
+export function parseUserRegex(source: string): LineMatcher | SearchProblem {
+  const tokens = source.match(tokenPattern) ?? [];
+  const problem = tokens.map(findUnsupportedSyntax).find((one) => one !== null);
   if (problem) return { problem };
-  const tokens = typed.map(decodeCharCodes);
-  const isCaseSensitive = tokens.some(hasCapital);
-  const text = rewriteTokens(isCaseSensitive ? tokens : tokens.map(addLowerCaseMembers));
-  if (text === null || text.length > maxExpandedLength || !canRunInLinearTime(text))
-    return { problem: tooLargeMessage };
-  const regex = compileRegex(text);
-  if (!(regex instanceof RegExp)) return regex;
-  return { regex, isCaseSensitive };
-}
-
-function compileRegex(source: string): RegExp | { readonly problem: string } {
+  if (engine === null) return { problem: 'loading regular expressions', needsEngine: true };
   try {
-    const regex = new RegExp(source, 'gm');
-    // V8 compiles on first use, separately for each string encoding, and may only then find the regex too large.
-    for (const text of ['a', '\u2026']) {
-      regex.lastIndex = 0;
-      regex.test(text);
-    }
-    return regex;
+    const text = engine.translateRegExp(tokens.map(escapeLooseHyphens).join(''));
+    const ignoresCase = !hasCapital(source);
+    const regex = engine.compile(text, ignoresCase ? engine.CASE_INSENSITIVE : 0);
+    if (regex.programSize() > maxInstructions) return { problem: 'the regular expression is too large' };
+    // RE2 skips lines that lack the expression's fixed words, but not if it ignores case. That is four times as fast.
+    const lowerCase = ignoresCase && isPlainLowerCase(tokens) ? engine.compile(text) : null;
+    return {
+      test: (line) => (lowerCase && !line.includes('İ') ? lowerCase.test(line.toLowerCase()) : regex.test(line)),
+      findAll(line) {
+        const ranges = [];
+        for (const matcher = regex.matcher(line); matcher.find(); )
+          ranges.push({ from: matcher.start(), to: matcher.end() });
+        return ranges;
+      },
+    };
   } catch (error) {
-    // Only the reason is taken from V8's message, because the screen already shows the expression.
-    const [, reason] = /: ([^:]*)$/.exec(String(error)) ?? [];
-    return { problem: `invalid regular expression: ${(reason ?? 'not understood').toLowerCase()}` };
-  }
-}
-
-function isLookaroundOrBackref(text: string): boolean {
-  return /^(?:\(\?<?[=!]|\\[1-9]|\\k<)/u.test(text);
-}
-
-function hasCapital(text: string): boolean {
-  if (text.startsWith('(?') || text.startsWith('\\')) return false;
-  return /\p{Lu}/u.test(text.replace(/\\(?:x[0-9a-f]{2}|u[0-9a-f]{4}|c[a-z]|.)/gisu, ''));
-}
-
-/** A hyphen at the end of the class is escaped first, or it would form a range with the first new member. */
-function addMembers(characterClass: string, members: string): string {
-  return `${characterClass.slice(0, -1).replace(/\\.|-$/gsu, (part) => (part === '-' ? '\\-' : part))}${members}]`;
-}
-
-/** These are the Latin, Greek and Cyrillic capitals, without İ, which `prepareSearchText` leaves unchanged. */
-const capitals = String.fromCharCode(...Array(0x530).keys()).replace(/\P{Lu}|\u0130/gu, '');
-
-/** A range such as [.-_] spans capitals without naming one. The text is in lower case, so it needs those letters too. */
-function addLowerCaseMembers(token: string): string {
-  const pattern = token.startsWith('[') ? compileRegex(token) : null;
-  if (!(pattern instanceof RegExp)) return token;
-  const isMember = (letter: string): boolean => (letter.search(pattern) === 0) !== token.startsWith('[^');
-  const letters = [...capitals].filter(isMember).map((capital) => capital.toLowerCase());
-  return addMembers(token, letters.filter((letter) => !isMember(letter)).join(''));
-}
-
-/** Rewrites the regex so that it never matches across line ends, and splits large repeat counts of single tokens. */
-function rewriteTokens(tokens: readonly string[]): string | null {
-  const parts: string[] = [];
-  for (const text of tokens) {
-    const atom = parts.at(-1);
-    const count = /^\{(\d+)(,(\d*))?\}(\??)$/u.exec(text);
-    if (count === null || atom === undefined || atom === ')') {
-      parts.push(restrictToLine(text));
-      continue;
-    }
-    const [, min = '', range, max, lazy = ''] = count;
-    const repeated = expandRepeat(atom, Number(min), parseMaxCount(min, range, max), lazy);
-    if (repeated === null) return null;
-    parts[parts.length - 1] = repeated;
-  }
-  return parts.join('');
-}
-
-function parseMaxCount(min: string, range: string | undefined, max: string | undefined): number {
-  if (range === undefined) return Number(min);
-  return max === undefined || max === '' ? Number.POSITIVE_INFINITY : Number(max);
-}
-
-function expandRepeat(atom: string, min: number, max: number, lazy: string): string | null {
-  const more = max - min;
-  if (min * atom.length > maxExpandedLength || (more > maxRepeatCount && max !== Number.POSITIVE_INFINITY)) return null;
-  const always = min > maxRepeatCount ? atom.repeat(min) : `${atom}{${min}}`;
-  if (more === 0) return always;
-  return always + atom + (max === Number.POSITIVE_INFINITY ? '*' : `{0,${more}}`) + lazy;
-}
-
-/**
- * The characters of \s, \W and \D without the line feed, for use inside [ ]. Each list ends with a range, so that a
- * following "-" stays literal.
- */
-const singleLineClasses: Readonly<Record<string, string>> = {
-  '\\s': '\\t\\v\\f\\r \\xa0\\u1680\\u2028\\u2029\\u202f\\u205f\\u3000\\ufeff\\u2000-\\u200a',
-  '\\W': '\\0-\\x09\\x60\\x0b-\\x2f\\x3a-\\x40\\x5b-\\x5e\\x7b-\\uffff',
-  '\\D': '\\0-\\x09\\x0b-\\x2f\\x3a-\\uffff',
-};
-
-/** Keeps a match from running past the line end, which is slow. Groups become non-capturing, as captures are unused. */
-function restrictToLine(text: string): string {
-  if (text === '(' || text.startsWith('(?<')) return '(?:';
-  const members = singleLineClasses[text];
-  if (members !== undefined) return `[${members}]`;
-  if (text.startsWith('[^')) return addMembers(text, '\\n');
-  // Next to a hyphen, the written-out members could become one end of a range.
-  if (text.startsWith('[') && !/-\\[sWD]|\\[sWD]-[^\]]/u.test(text)) {
-    return text.replace(/\\./gsu, (part) => singleLineClasses[part] ?? part);
-  }
-  // A surrogate pair is grouped so that a count after it applies to both halves.
-  return (text.codePointAt(0) ?? 0) > 0xffff ? `(?:${text})` : text;
-}
-
-/** Also returns true if V8's linear engine is not enabled, because then this cannot be checked. */
-function canRunInLinearTime(source: string): boolean {
-  return !canCompile('a', 'l') || canCompile(source, 'gml');
-}
-
-function canCompile(source: string, flags: string): boolean {
-  try {
-    return new RegExp(source, flags) instanceof RegExp;
-  } catch {
-    return false;
+    // Only the reason is taken from the message, because the screen already shows the expression.
+    const [, reason = 'not understood'] = /regexp: ([^:]*)/.exec(String(error)) ?? [];
+    return { problem: `invalid regular expression: ${reason}` };
   }
 }

@@ -42,6 +42,8 @@ export interface LogRing {
   readonly dropped: number;
   /** The chunks, oldest first, are exposed for scanning many lines. They must not be modified. */
   readonly chunks: readonly LogChunk[];
+  /** The retained marks by line number, oldest first. */
+  readonly marks: ReadonlyMap<number, LogMark>;
   /** Returns the sanitised text, or '' for a mark or a line that is not retained. */
   text(line: number): string;
   /**
@@ -107,6 +109,7 @@ export function createLogRing(source: LogSource, chunkBytes: number): MutableLog
   return {
     source,
     chunks,
+    marks,
     get first() {
       return chunks[0]?.first ?? contents.next;
     },
@@ -249,6 +252,11 @@ export function findFirstLineFrom(ring: LogRing, time: number, strictly: boolean
   const chunk = chunks[nextChunk - 1];
   if (chunk === undefined) return ring.first;
   return chunk.first + binarySearchFirst(0, chunk.count, (index) => isMatch(chunk.times[index] as number));
+}
+
+/** Returns the line number of the newest retained mark, or of the newest one of a kind. */
+export function findLastMark({ marks }: LogRing, kind?: LogMark['kind']): number | null {
+  return [...marks].findLast(([, mark]) => kind === undefined || mark.kind === kind)?.[0] ?? null;
 }
 
 function findChunk(chunks: readonly LogChunk[], line: number): LogChunk | null {

@@ -1,5 +1,5 @@
 import { apiRequestLevel, decodeLines, type LogChunk, markLevelCode } from './chunk.ts';
-import { type CompiledLogFilter, matchesSearch, prepareSearchText, type SearchPattern } from './filter.ts';
+import { type CompiledLogFilter, matchesSearch } from './filter.ts';
 import { noLevel } from './level.ts';
 
 /** Reports the matching lines in [from, to) in order, numbered relative to the chunk. Marks never match. */
@@ -8,8 +8,10 @@ export function scanLines(
   chunk: LogChunk,
   from: number,
   to: number,
-  onMatch: (line: number) => void,
+  report: (line: number) => void,
 ): void {
+  const { acceptsPattern } = test;
+  const onMatch = acceptsPattern ? (line: number) => acceptsPattern(chunk, line) && report(line) : report;
   const passes = (line: number): boolean => passesLevelFilter(test, chunk.levels[line] as number);
   const isPlain = test.scan === null && test.exclude.length === 0;
   if (isPlain) {
@@ -21,19 +23,23 @@ export function scanLines(
   if (first === to) return;
   const text = decodeLines(chunk, first, to);
   const ends = findLineEnds(chunk, first, to, text);
+  const { scan } = test;
+  const include = scan && !scan.literal ? [scan, ...test.include] : test.include;
   const check = (index: number): void => {
     if (!passes(first + index)) return;
-    if (test.include.length > 0 || test.exclude.length > 0) {
+    if (include.length > 0 || test.exclude.length > 0) {
       const line = sliceLine(text, ends, index);
-      if (!test.include.every((pattern) => matchesSearch(pattern, line))) return;
+      if (!include.every((pattern) => matchesSearch(pattern, line))) return;
       if (test.exclude.some((pattern) => matchesSearch(pattern, line))) return;
     }
     onMatch(first + index);
   };
-  if (test.scan === null) {
-    for (let index = 0; index < to - first; index++) check(index);
-  } else {
-    scanText(test.scan, prepareSearchText(test.scan, text), ends, check);
+  if (scan?.literal) {
+    scanText(scan.literal, text, ends, check);
+    return;
+  }
+  for (let index = 0; index < to - first; index++) {
+    check(index);
   }
 }
 
@@ -69,8 +75,8 @@ function sliceLine(text: string, ends: LineEnds, index: number): string {
   return text.slice(index === 0 ? 0 : ends.at(index - 1) + 1, ends.at(index));
 }
 
-/** Reports the lines that match the pattern, with a single run over the whole text. */
-function scanText({ regex }: SearchPattern, text: string, ends: LineEnds, onMatch: (index: number) => void): void {
+/** Reports the lines that have the literal text, with a single run over the whole text. */
+function scanText(regex: RegExp, text: string, ends: LineEnds, onMatch: (index: number) => void): void {
   let line = 0;
   let at = 0;
   while (line < ends.count) {
@@ -79,16 +85,10 @@ function scanText({ regex }: SearchPattern, text: string, ends: LineEnds, onMatc
     if (match === null) return;
     line = findLineAtOffset(ends, match.index, line);
     const end = ends.at(line);
-    // A match that runs into the next line does not prove that this line matches, so the line is retested alone.
-    if (match.index + match[0].length <= end || hasMatch(regex, sliceLine(text, ends, line))) onMatch(line);
+    if (match.index + match[0].length <= end) onMatch(line);
     line++;
     at = end + 1;
   }
-}
-
-function hasMatch(regex: RegExp, line: string): boolean {
-  regex.lastIndex = 0;
-  return regex.test(line);
 }
 
 /** Returns the first line from `line` on that ends at or after the offset. */

@@ -1,6 +1,9 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
 import { type LogLevel, noLevel } from '../../domain/logs/level.ts';
 import type { LinePosition, LogSequence } from '../../domain/logs/order.ts';
+import type { PatternMoment } from '../../domain/logs/pattern-marks.ts';
+import type { PatternOrder } from '../../domain/logs/pattern-order.ts';
+import type { PatternTable } from '../../domain/logs/pattern-table.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
 import type { ListedContainer } from '../../domain/logs/successor.ts';
 import type { LogTimeMode } from '../../domain/logs/times.ts';
@@ -40,6 +43,11 @@ export interface LogView {
   /** The filter text as typed (see domain/logs/filter.ts). */
   readonly filter: string;
   readonly level: LogLevel;
+  /** If set, only the lines of the pattern with this ID are shown. */
+  readonly pattern: string | null;
+  readonly hiddenPatterns: readonly string[];
+  readonly patternOrder: PatternOrder;
+  readonly newSince: PatternMoment;
   /** The search text as typed (see domain/logs/filter.ts). */
   readonly search: string;
   /** The starting point of a search that is still scanning for its first match, or null if none is pending. */
@@ -64,6 +72,10 @@ export const initialLogView: LogView = {
   pause: null,
   filter: '',
   level: noLevel,
+  pattern: null,
+  hiddenPatterns: [],
+  patternOrder: 'newest',
+  newSince: 'upgrade',
   search: '',
   seeking: null,
   field: null,
@@ -79,7 +91,7 @@ export const initialLogView: LogView = {
 /** Drops all positions, which belong to the old logs, and retains the display settings. */
 export function resetForNewLogs(view: LogView): LogView {
   const field = view.field && { ...view.field, before: { ...view.field.before, pause: null } };
-  return { ...view, pause: null, seeking: null, marks: [], selectionStart: null, field };
+  return { ...view, pause: null, pattern: null, seeking: null, marks: [], selectionStart: null, field };
 }
 
 export function isSameLinePosition(a: LinePosition | null, b: LinePosition | null): boolean {
@@ -149,8 +161,10 @@ export interface LogReader {
   readonly everything: LogSequence;
   /** Returns the lines that pass the filter and level, as far as they have been scanned. */
   lines(view: LogView): LogSequence;
-  /** Like `lines`, but first finishes the scan, which may take a while. It is used for copying and saving. */
+  /** Like `lines`, but for exports: it includes hidden patterns, and first finishes the scan. */
   allLines(view: LogView): Promise<LogSequence>;
+  /** Returns the patterns of the lines that pass the filter and level, as far as they have been grouped. */
+  patterns(view: LogView): PatternTable;
   page(view: LogView, size: LogWindowSize): VisibleLogPage;
   /** Returns the cursor's line, or the nearest visible one if it is filtered out. Returns null while following the log. */
   cursor(view: LogView): LinePosition | null;

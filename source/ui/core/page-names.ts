@@ -25,6 +25,7 @@ const generalPages = [
   'support',
   'certificate',
   'manifests',
+  'patterns',
   'palette',
 ] as const;
 

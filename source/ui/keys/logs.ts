@@ -18,6 +18,7 @@ import {
   hasSelectedOrMarkedLines,
   openLineDetails,
   openLinesInProgram,
+  openPatterns,
   pauseAtNewestLine,
   resumeFollowing,
   scrollLogSideways,
@@ -38,6 +39,7 @@ import {
   toggleAtCursor,
 } from '../logs/sources-commands.ts';
 import { returnFromLog } from '../tabs/commands.ts';
+import { logPatternBindings } from './log-patterns.ts';
 import { getPageStepSize } from './move.ts';
 
 const logFocuses: readonly KeyboardFocus[] = ['log', 'logs'];
@@ -122,6 +124,16 @@ const viewingBindings: readonly KeyBinding[] = [
     footer: 'logs',
     description: 'choose logs: services, kernel, events or containers',
     run: openLogPicker,
+  },
+  {
+    name: 'patterns',
+    keys: ['c'],
+    focus: logFocuses,
+    footer: 'patterns',
+    footerNow: footerWhileLogShown('patterns'),
+    description: 'count lines by pattern: what is new, rare or on one node',
+    yields: true,
+    run: openPatterns,
   },
   {
     name: 'previous-boot',
@@ -407,5 +419,6 @@ export const logBindings: readonly KeyBinding[] = [
   ...selectAndExportBindings,
   ...fullScreenAndBackBindings,
   ...linePageBindings,
+  ...logPatternBindings,
   ...logPickerBindings,
 ];

@@ -5,6 +5,7 @@ import { getLogSourceKey } from '../../domain/logs/source.ts';
 import { sliceColumns } from '../../text/width.ts';
 import { initialLogView, isSameLinePosition, type LogView } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
+import { getPageViewState, openPage } from '../pages/commands.ts';
 import { describeLogMark, parseLogLineAt } from './format.ts';
 import { buildLineBody } from './line-rows.ts';
 import { findNextMark, iterateExportPositions, iteratePositions, listKeptMarks, withMarkToggled } from './range.ts';
@@ -134,11 +135,23 @@ export function toggleRangeSelection(screen: Screen): void {
   updateLogView(screen, { selectionStart: log.selectionStart ? null : screen.reader.cursor(log) });
 }
 
-/** Clears the first of selection, search, filter and marks that is set. Returns false if none is set. */
+/** From the lines of one pattern, this returns to its row. */
+export function openPatterns(screen: Screen): void {
+  const { pattern } = getLogView(screen);
+  openPage(
+    screen,
+    'patterns',
+    pattern === null ? {} : { filter: getPageViewState(screen, 'patterns').filter, cursor: pattern },
+  );
+  if (pattern !== null) updateLogView(screen, { pattern: null, pause: null, selectionStart: null });
+}
+
+/** Clears the first of selection, search, pattern, filter and marks that is set. Returns false if none is set. */
 export function clearNextLogSetting(screen: Screen): boolean {
-  const { selectionStart, search, filter, level } = getLogView(screen);
+  const { selectionStart, search, filter, level, pattern } = getLogView(screen);
   if (selectionStart) updateLogView(screen, { selectionStart: null });
   else if (search !== '') updateLogView(screen, { search: '' });
+  else if (pattern !== null) openPatterns(screen);
   else if (filter !== '' || level > 0) updateLogView(screen, { filter: '', level: initialLogView.level });
   else if (findNoMarksBlocker(screen) === null) updateLogView(screen, { marks: [] });
   else return false;

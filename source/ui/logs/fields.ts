@@ -1,6 +1,6 @@
 import { parseLogFilter, parseSearch } from '../../domain/logs/filter.ts';
+import { loadRegexEngine, type SearchProblem } from '../../domain/logs/regex.ts';
 import { formatLogDateTime, parseTimeInput } from '../../domain/logs/times.ts';
-import { limitRegexBacktracking } from '../../text/linear-regex.ts';
 import type { LogField, LogFieldKind } from '../core/log-view.ts';
 import type { Screen } from '../core/screen.ts';
 import { buildTimestampedFileName } from '../format/file-name.ts';
@@ -17,24 +17,40 @@ function getInitialFieldText(screen: Screen, kind: LogFieldKind): string {
 }
 
 export function openLogField(screen: Screen, kind: LogFieldKind): void {
-  // Every search and filter pattern is typed into this field, so this runs before any is compiled.
-  limitRegexBacktracking();
   const { search, filter, pause } = screen.view.getState().log;
   const state = createTextField(getInitialFieldText(screen, kind));
   updateLogView(screen, { field: { kind, state, before: { search, filter, pause }, problem: null } });
 }
 
-function findInputError(kind: LogFieldKind, text: string): string | null {
+function findInputError(kind: LogFieldKind, text: string): SearchProblem | null {
   const parsed = kind === 'search' ? parseSearch(text) : kind === 'filter' ? parseLogFilter(text) : null;
-  return parsed !== null && 'problem' in parsed ? parsed.problem : null;
+  return parsed !== null && 'problem' in parsed ? parsed : null;
+}
+
+async function retryWithRegexEngine(screen: Screen): Promise<void> {
+  await loadRegexEngine();
+  const { field } = screen.view.getState().log;
+  if (field) applyTypedText(screen, field);
+}
+
+/** The field closes at once, so that the next keys are not typed into it. It opens again if its text is invalid. */
+async function submitWithRegexEngine(screen: Screen, field: LogField): Promise<void> {
+  updateLogView(screen, { field: null });
+  await loadRegexEngine();
+  const openedSince = screen.view.getState().log.field;
+  applyTypedText(screen, field);
+  if (findInputError(field.kind, field.state.text) !== null) return;
+  updateLogView(screen, { field: openedSince });
+  seekFirstMatch(screen);
 }
 
 /** A search or filter applies while the user types. Invalid text changes nothing. */
 function applyTypedText(screen: Screen, field: LogField): void {
   const { state } = field;
-  const problem = findInputError(field.kind, state.text);
-  updateLogView(screen, { field: { ...field, problem } });
-  if (problem !== null) return;
+  const error = findInputError(field.kind, state.text);
+  updateLogView(screen, { field: { ...field, problem: error && !error.needsEngine ? error.problem : null } });
+  if (error?.needsEngine) void retryWithRegexEngine(screen);
+  if (error !== null) return;
   if (field.kind === 'filter') updateLogView(screen, { filter: state.text });
   if (field.kind !== 'search') return;
   const { pause } = field.before;
@@ -94,6 +110,7 @@ export function goToLogTime(screen: Screen, time: number): string | null {
 
 async function submitLogField(screen: Screen, field: LogField): Promise<void> {
   const { kind, state, problem } = field;
+  if (findInputError(kind, state.text)?.needsEngine) return submitWithRegexEngine(screen, field);
   // The user may have left or edited the field while the file was being written.
   const isFieldUnchanged = () => screen.view.getState().log.field?.state === state;
   if (problem !== null && (kind === 'search' || kind === 'filter')) return;

@@ -1,19 +1,29 @@
 import { Box, Text } from 'ink';
 import { memo, type ReactElement, useMemo } from 'react';
 import type { LinePosition } from '../../domain/logs/order.ts';
+import type { PatternTable } from '../../domain/logs/pattern-table.ts';
+import type { LogState } from '../../state/logs/log-tail.ts';
 import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { truncate } from '../../text/width.ts';
 import { getUnresponsiveAdvice } from '../../views/format.ts';
 import { PaneLines, type PaneProps, TitleRule } from '../components/lines.tsx';
 import { scrollWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
-import { isSameLinePosition, type LogView, type VisibleLogPage } from '../core/log-view.ts';
+import { isSameLinePosition, type LogReader, type LogView, type VisibleLogPage } from '../core/log-view.ts';
 import { useCluster, useLogReader, useLogState, useSelectedNode, useView } from '../core/stores.tsx';
-import { toLine, wrapHanging } from '../text/lines.ts';
+import { type Line, toLine, wrapHanging } from '../text/lines.ts';
 import { goToLogLine } from './commands.ts';
+import { foldedLogLines } from './folded-lines.ts';
 import type { LogLayout } from './format.ts';
 import { createLineRenderer, LogRow } from './log-row.tsx';
 import { getSelectionBounds, isInSelection } from './range.ts';
-import { describeLogErrors, describeSilentNodes, explainEmptyLog, explainMissingLog, formatLogTitle } from './title.ts';
+import {
+  describeLogErrors,
+  describeSilentNodes,
+  explainEmptyLog,
+  explainHiddenLines,
+  explainMissingLog,
+  formatLogTitle,
+} from './title.ts';
 import {
   formatNoWarningsNotice,
   formatWarningsOnlyLabel,
@@ -71,6 +81,24 @@ function VisibleLogLines({ page, format, view, focused }: VisibleLogLinesProps):
   );
 }
 
+/** Shows folded lines or a notice. The wheel scrolls the log behind them, which unfolds it. */
+function PlainLogLines({
+  lines,
+  columns,
+  rows,
+}: Omit<PaneProps, 'focused'> & { readonly lines: readonly Line[] }): ReactElement {
+  const area = useMouseArea({
+    pane: 'log',
+    targetAt: () => null,
+    wheelSteps: (direction) => scrollWheelSteps(direction) + (direction === 1 ? 0 : 1 - rows),
+  });
+  return (
+    <Box ref={area} flexGrow={1} overflow="hidden">
+      <PaneLines lines={lines} columns={columns} />
+    </Box>
+  );
+}
+
 /** This is a separate component, so that a log with lines does not re-render when its node changes. */
 function NoLogPlaceholder({ columns, rows }: Omit<PaneProps, 'focused'>): ReactElement {
   const node = useSelectedNode();
@@ -80,6 +108,17 @@ function NoLogPlaceholder({ columns, rows }: Omit<PaneProps, 'focused'>): ReactE
   const lines = texts.flatMap((text) => wrapHanging('', text, columns - 2, 'dim'));
   return <PaneLines lines={lines.slice(0, rows)} columns={columns} />;
 }
+
+/** `warnings` is set if the pane shows only warnings. */
+function explainEmptyPane(log: LogState, view: LogView, reader: LogReader, warnings: PatternTable | null): string {
+  const passed = warnings ? null : reader.passed(view);
+  const lineCount = warnings?.lineCount ?? passed?.count ?? reader.everything.count;
+  if (lineCount > 0 && view.hiddenPatterns.length > 0) return explainHiddenLines();
+  if (warnings && warnings.progress < 1) return 'No warnings so far …';
+  return (warnings && formatNoWarningsNotice(reader)) ?? explainEmptyLog(log, passed, reader.hidesRequests(view));
+}
+
+const emptyPage: VisibleLogPage = { places: [], cursor: null, unseen: 0 };
 
 /** The pane needs this many rows to show its title, and its error line. */
 const minPaneRows = { withTitle: 2, withProblem: 3 };
@@ -105,12 +144,12 @@ export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: 
   const silence = useCluster((state) => describeSilentNodes(log.sources, state.nodes));
   const problem = describeLogErrors(log.sources, nodeNames);
   const format = buildLogPaneLayout(log, view, { columns, rows }, { nodeNames, clock });
-  const page = reader.page(view, getLogWindowSize(format));
-  const passed = reader.passed(view);
+  const table = isWarningsOnly ? reader.patterns(view) : null;
+  // Once there are too many patterns, folding would hide every new message.
+  const folded = table?.ungroupedCount === 0 ? foldedLogLines(table, format, nodeNames) : null;
+  const page = folded ? emptyPage : reader.page(view, getLogWindowSize(format));
   const filterLabel = isWarningsOnly ? formatWarningsOnlyLabel() : null;
-  const placeholder = (): string =>
-    (isWarningsOnly ? formatNoWarningsNotice(reader, passed?.progress ?? 1) : null) ??
-    explainEmptyLog(log, isWarningsOnly && passed?.progress === 1 ? null : passed, reader.hidesRequests(view));
+  const getPlainLines = () => (folded?.length ? folded : [toLine(explainEmptyPane(log, view, reader, table), 'dim')]);
   return (
     <Box flexDirection="column" height={rows} overflow="hidden">
       {rows < minPaneRows.withTitle ? null : (
@@ -124,7 +163,7 @@ export const LogPane = memo(function LogPane({ columns, rows, focused, joint }: 
       {log.sources.length === 0 ? (
         <NoLogPlaceholder columns={columns} rows={Math.max(1, rows - 1)} />
       ) : page.places.length === 0 ? (
-        <PaneLines lines={[toLine(placeholder(), 'dim')]} columns={columns} />
+        <PlainLogLines lines={getPlainLines()} columns={columns} rows={format.rows} />
       ) : (
         <VisibleLogLines page={page} format={format} view={view} focused={focused} />
       )}

@@ -162,10 +162,8 @@ export function createLogReader(options: LogScannerOptions): LogReader {
     archive,
     everything,
     lines: getFilteredLines,
-    async allLines(view) {
-      await scanner.finish(view);
-      return getFilteredLines(view);
-    },
+    allLines: async (view) => (await scanner.finish(view)) ?? everything,
+    patterns: scanner.patterns,
     page,
     cursor(view) {
       if (!view.pause) return null;

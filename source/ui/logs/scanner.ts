@@ -6,6 +6,8 @@ import {
   parseSearch,
   type SearchPattern,
 } from '../../domain/logs/filter.ts';
+import { createPatternLookup } from '../../domain/logs/pattern-line.ts';
+import { createPatternTable, type PatternTable } from '../../domain/logs/pattern-table.ts';
 import { createFilteredSequence, type FilteredLogSequence } from '../../domain/logs/selection.ts';
 import { isRequestLog } from '../../domain/logs/source.ts';
 import type { LogView } from '../core/log-view.ts';
@@ -20,8 +22,10 @@ export interface LogScanner {
   hits(view: LogView): FilteredLogSequence | null;
   /** Advances the filter and search scans as far as possible within a frame, and schedules the rest. */
   scan(view: LogView): void;
-  /** Finishes scanning for the filter, in slices. */
-  finish(view: LogView): Promise<void>;
+  /** Groups as many lines as fit into a frame, and schedules the rest. */
+  patterns(view: LogView): PatternTable;
+  /** Like `passed`, but includes hidden patterns, and finishes the scan in slices. */
+  finish(view: LogView): Promise<FilteredLogSequence | null>;
   stop(): void;
 }
 
@@ -65,28 +69,43 @@ function buildLogFilter(view: LogView): LogFilter {
   return { ...patterns, level, hidesRequests };
 }
 
-export const hasLogFilter = ({ filter, level }: LogView): boolean => filter.trim() !== '' || level > 0;
+function buildLineFilter(view: LogView): LogFilter {
+  const { pattern, hiddenPatterns } = view;
+  if (pattern === null && hiddenPatterns.length === 0) return buildLogFilter(view);
+  const acceptsPattern = createPatternLookup((id) =>
+    pattern === null ? !hiddenPatterns.includes(id) : id === pattern,
+  );
+  return { ...buildLogFilter(view), acceptsPattern };
+}
+
+const getFilterKey = ({ level, filter, pattern, hiddenPatterns }: LogView): string =>
+  [level, filter, pattern, ...hiddenPatterns].join('\n');
+
+export const hasLogFilter = ({ filter, level, pattern }: LogView): boolean =>
+  filter.trim() !== '' || level > 0 || pattern !== null;
 
 export function createLogScanner({ archive, now, later, onObserved }: LogScannerOptions): LogScanner {
   let cancelScan: (() => void) | null = null;
   let drawnAt = 0;
-  let activeSelections: readonly FilteredLogSequence[] = [];
+  let activeSelections: readonly Pick<FilteredLogSequence, 'advance'>[] = [];
+  let grouped: { readonly key: string; readonly rings: LogArchive['rings']; readonly table: PatternTable } | null =
+    null;
 
   const hidesRequests = (view: LogView): boolean =>
     archive.rings.some(({ source }) => isRequestLog(source)) && buildLogFilter(view).hidesRequests === true;
-  const filtered = memoizeLast((view) =>
-    hasLogFilter(view) || hidesRequests(view)
-      ? createFilteredSequence(archive, compileLogFilter(buildLogFilter(view), null), { withMarks: true })
-      : null,
-  );
+  const selectLines = (view: LogView): FilteredLogSequence | null =>
+    hasLogFilter(view) || hidesRequests(view) || view.hiddenPatterns.length > 0
+      ? createFilteredSequence(archive, compileLogFilter(buildLineFilter(view), null), { withMarks: true })
+      : null;
+  const filtered = memoizeLast(selectLines);
   const searched = memoizeLast((view) => {
     const pattern = parseSearchPattern(view.search);
     return pattern
-      ? createFilteredSequence(archive, compileLogFilter(buildLogFilter(view), pattern), { withMarks: false })
+      ? createFilteredSequence(archive, compileLogFilter(buildLineFilter(view), pattern), { withMarks: false })
       : null;
   });
-  const passed = (view: LogView) => filtered(`${hidesRequests(view)} ${view.level} ${view.filter}`, view);
-  const hits = (view: LogView) => searched(`${view.level} ${view.filter}\n${view.search}`, view);
+  const passed = (view: LogView) => filtered(`${hidesRequests(view)} ${getFilterKey(view)}`, view);
+  const hits = (view: LogView) => searched(`${getFilterKey(view)}\n${view.search}`, view);
 
   /** Returns true if lines remain to be scanned. */
   function scanSlice(): boolean {
@@ -114,9 +133,20 @@ export function createLogScanner({ archive, now, later, onObserved }: LogScanner
       activeSelections = [passed(view), hits(view)].filter((selection) => selection !== null);
       if (activeSelections.length > 0 && scanSlice()) scheduleScan();
     },
+    patterns(view) {
+      const key = `${hidesRequests(view)} ${view.level} ${view.filter}`;
+      const { rings } = archive;
+      if (grouped?.key !== key || grouped.rings !== rings) {
+        grouped = { key, rings, table: createPatternTable(rings, compileLogFilter(buildLogFilter(view), null)) };
+      }
+      activeSelections = [grouped.table];
+      if (cancelScan === null && scanSlice()) scheduleScan();
+      return grouped.table;
+    },
     async finish(view) {
-      const selection = passed(view);
+      const selection = view.hiddenPatterns.length > 0 ? selectLines({ ...view, hiddenPatterns: [] }) : passed(view);
       while (selection?.advance(scanSliceMs, now)) await new Promise<void>((resolve) => later(resolve));
+      return selection;
     },
     stop() {
       cancelScan?.();

@@ -1,3 +1,4 @@
+import { pluralize } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import type { NodeInventory } from '../../domain/inventory.ts';
 import { getLoadError } from '../../domain/loaded.ts';
@@ -72,7 +73,9 @@ const queryWidthSteps = [24, 8] as const;
 function describeFilter(view: LogView, passed: ScanProgress | null, queryWidth: number): string | null {
   if (!passed) return null;
   const level = view.level > 0 ? describeLevelFilter(view.level) : '';
-  const label = [truncate(view.filter.trim(), queryWidth), level].filter(Boolean).join(', ');
+  const label = [view.pattern && 'one pattern', truncate(view.filter.trim(), queryWidth), level]
+    .filter(Boolean)
+    .join(', ');
   return `& ${label}: ${describeMatchCount(passed, 'line', 'lines')}`;
 }
 
@@ -123,6 +126,7 @@ export function formatLogTitle(
       cursor || view.pause ? paused : (silence ?? describeFollowStatus(sources, nodeNames)),
       describeSearch(view, reader.hits(view), queryWidth),
       filterLabel ?? describeFilter(view, reader.passed(view), queryWidth),
+      view.hiddenPatterns.length > 0 ? `${pluralize(view.hiddenPatterns.length, 'pattern')} hidden` : null,
       reader.hidesRequests(view) ? `API requests hidden (${getRawModeKey()})` : null,
       view.selectionStart ? `${describeSelectedLines(reader, view)} selected` : null,
       view.marks.length > 0 ? `${listKeptMarks(reader.archive, view).length} marked` : null,
@@ -157,6 +161,9 @@ export function explainMissingLog(node: NodeRecord | undefined): string {
   if (getLoadError(node.facts.services)) return `The services of ${name} could not be read. ${others}`;
   return `Waiting for the services of ${name} …`;
 }
+
+export const explainHiddenLines = (): string =>
+  `All lines are hidden. In the log, press ${keyLabel('patterns', 'c')} and then ${keyLabel('unhide-patterns', 'X')} to show them.`;
 
 export function explainEmptyLog({ sources }: LogState, passed: ScanProgress | null, hidesRequests: boolean): string {
   if (sources.some(({ error }) => error !== null)) return '';

@@ -24,10 +24,10 @@ export const isServiceBrokenOnNode = (node: NodeRecord | undefined, id: string):
 
 export const formatWarningsOnlyLabel = (): string => `warnings only (${keyLabel('log-pane', 'l')} shows all)`;
 
-/** Returns the notice for a pane whose lines are all filtered out, or null if the log is empty or still being scanned. */
-export function formatNoWarningsNotice({ everything }: LogReader, progress: number): string | null {
+/** Returns the notice for a pane whose lines are all filtered out, or null if the log is empty. */
+export function formatNoWarningsNotice({ everything }: LogReader): string | null {
   const [first] = everything.after(null, 1);
-  if (!first || progress < 1) return null;
+  if (!first) return null;
   const since = formatClockTime(first.ring.time(first.line));
   return `No warnings or errors since ${since}. Press ${keyLabel('log-pane', 'l')} to see every line.`;
 }

@@ -55,6 +55,7 @@ export const routesByFocus: Readonly<Record<KeyboardFocus, NavigationRoute | nul
   log: { key: 'l' },
   logs: { key: 'l', first: 'show the log full screen' },
   line: { key: 'l', first: 'open a line' },
+  patterns: { key: 'l', label: 'c', followUp: (screen) => openPage(screen, 'patterns') },
   sources: { key: 'L' },
   dialog: { key: '?' },
   faults: { key: 'F' },

@@ -12,6 +12,7 @@ import { evidenceLogLines } from '../doctor/evidence-log.ts';
 import { driftPage } from '../drift/drift-page.ts';
 import { extensionsPage } from '../extensions/extensions-page.ts';
 import { kubeconfigPage } from '../kubeconfig/kubeconfig-page.ts';
+import { patternsPage } from '../logs/patterns-page.ts';
 import type { PageDefinition } from '../pages/page.ts';
 import { palettePage } from '../palette/palette-page.ts';
 import { powerPage } from '../power/power-page.ts';
@@ -47,6 +48,7 @@ export const pageDefinitionsByName: Readonly<Record<PageName, PageDefinition>> =
   certificate: certificatePage,
   contexts: contextsPage,
   manifests: manifestsPage,
+  patterns: patternsPage,
   palette: palettePage,
   ...wizardPageDefinitions,
   ...runPageDefinitions,

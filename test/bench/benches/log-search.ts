@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,9 +8,10 @@ import { promisify } from 'node:util';
 import { createLogArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
 import { compileLogFilter, parseLogFilter } from '../../../source/domain/logs/filter.ts';
 import type { LogLevel } from '../../../source/domain/logs/level.ts';
+import { createPatternTable } from '../../../source/domain/logs/pattern-table.ts';
+import { loadRegexEngine } from '../../../source/domain/logs/regex.ts';
 import { createFilteredSequence } from '../../../source/domain/logs/selection.ts';
 import { createContainerLogSource, createServiceLogSource } from '../../../source/domain/logs/source.ts';
-import { limitRegexBacktracking } from '../../../source/text/linear-regex.ts';
 import { type Figure, figure, percentile } from '../report.ts';
 
 const lineCount = 1_000_000;
@@ -36,6 +38,7 @@ const searches: readonly Search[] = [
     filter: '/took [0-9]{4,}\\.[0-9]+ms/',
     grep: ['-E', 'took [0-9]{4,}\\.[0-9]+ms'],
   },
+  { name: 'expression with a wide count', filter: '/error.{0,40}transport/', grep: ['-E', 'error.{0,40}transport'] },
   { name: 'expression that tries for ever', filter: '/(\\w+\\s?)+#/' },
   { name: 'two texts and a level', filter: 'apply -range', level: 3 },
   { name: 'level alone', filter: '', level: 4 },
@@ -43,7 +46,7 @@ const searches: readonly Search[] = [
 
 /** Search and filter over a million kept lines, in slices as the screen does it, beside grep on the same bytes. */
 export async function logSearch(): Promise<readonly Figure[]> {
-  limitRegexBacktracking();
+  await loadRegexEngine();
   const folder = mkdtempSync(join(tmpdir(), 'talos-tui-bench-'));
   try {
     const path = join(folder, 'lines');
@@ -53,6 +56,10 @@ export async function logSearch(): Promise<readonly Figure[]> {
     const held = archive.rings.reduce((sum, ring) => sum + ring.bytes, 0) / 1e6;
     for (const search of searches) figures.push(...(await measure(archive, search, path)));
     const grown = (process.memoryUsage.rss() - before) / 1e6;
+    figures.push(
+      ...measureGrouping('patterns', archive),
+      ...measureGrouping('patterns of random text', loadRandomText()),
+    );
     return [...figures, figure('resident memory', grown, 'MB', `more than before; ${Math.round(held)} MB are held`)];
   } finally {
     rmSync(folder, { recursive: true });
@@ -108,6 +115,37 @@ async function measure(archive: LogArchive, search: Search, path: string): Promi
     ...(selection.count === 0 ? [] : [firstHits]),
     figure('- longest slice', Math.max(...slices), 'ms', `of ${slices.length}`),
   ];
+}
+
+function measureGrouping(name: string, { rings }: LogArchive): readonly Figure[] {
+  const table = createPatternTable(rings, compileLogFilter({ include: [], exclude: [], level: 0 }, null));
+  const slices: number[] = [];
+  for (let isMore = true; isMore; ) {
+    const startedAt = performance.now();
+    isMore = table.advance(sliceMs, () => performance.now());
+    slices.push(performance.now() - startedAt);
+  }
+  const totalMs = slices.reduce((sum, slice) => sum + slice, 0);
+  return [
+    figure(
+      name,
+      totalMs,
+      'ms',
+      `${table.patterns.size} in ${table.lineCount} lines; ${table.ungroupedCount} not grouped`,
+    ),
+    figure('- longest slice', Math.max(...slices), 'ms', `of ${slices.length}; a key waits for one slice`),
+  ];
+}
+
+/** No two of these lines have the same pattern. */
+function loadRandomText(): LogArchive {
+  const archive = createLogArchive(memoryBytes);
+  const ring = archive.open(createContainerLogSource('10.0.0.1', 'noise'));
+  const length = 80;
+  const bytes = randomBytes(lineCount + length).map((byte) => (byte < 40 ? 0x20 : 0x61 + (byte % 26)));
+  for (let line = 0; line < lineCount; line++)
+    archive.append(ring, bytes, line, line + length, startTime + line, levelAt(line), startTime);
+  return archive;
 }
 
 /** @throws Error when it counts otherwise: then it was asked something else */

@@ -30,16 +30,16 @@ export function withWriter<T>(
   });
 }
 
-const notes = ['times in UTC', 'how long ago', 'times as here'];
+const notes = ['times in UTC', 'times as age', 'local times'];
 
 /** From a key to the frame with its answer, while lines come. */
-async function pressKeys(terminal: Terminal, presses: number): Promise<readonly number[]> {
+async function pressKeys(terminal: Terminal, presses: number, key = 't', answers = notes): Promise<readonly number[]> {
   const times: number[] = [];
   for (let press = 0; press < presses; press++) {
     await delay(150);
     const startedAt = performance.now();
-    terminal.write('t');
-    await terminal.waitFor(notes[press % notes.length] ?? '');
+    terminal.write(key);
+    await terminal.waitFor(answers[press % answers.length] ?? '');
     times.push(performance.now() - startedAt);
   }
   return times;
@@ -55,7 +55,7 @@ async function accounted(terminal: Terminal): Promise<{ readonly kept: number; r
   const title = terminal.text();
   return {
     kept: numberIn(title, /SyncLoop: ([\d,]+) lines/),
-    dropped: numberIn(title, /([\d,]+) oldest not kept/),
+    dropped: numberIn(title, /([\d,]+) oldest dropped/),
   };
 }
 
@@ -92,6 +92,20 @@ async function flood(): Promise<readonly Figure[]> {
   });
 }
 
+async function floodPatterns(): Promise<Figure> {
+  return withWriter(floodRate, floodSeconds, async ({ terminal }) => {
+    await delay(settleSeconds * 1000);
+    terminal.write('c');
+    const times = await pressKeys(terminal, 30, 's', ['most frequent first', 'rarest first', 'newest first']);
+    return figure(
+      'key to frame on the patterns, slowest',
+      Math.max(...times),
+      'ms',
+      `of ${times.length}, in the flood`,
+    );
+  });
+}
+
 async function followed(rate: number): Promise<Figure> {
   return withWriter(rate, followSeconds + 20, async ({ terminal }) => {
     // Until the page is full, or nearly so, it is cheaper than later.
@@ -105,7 +119,7 @@ async function followed(rate: number): Promise<Figure> {
 
 /** A flood, what following costs a terminal, and search and filter over a million lines. */
 export async function logs(): Promise<readonly Figure[]> {
-  const flooded = await flood();
+  const flooded = [...(await flood()), await floodPatterns()];
   const quiet = [await followed(2), await followed(20), await followed(2000)];
   return [...flooded, ...quiet, ...(await logSearch())];
 }

@@ -3,8 +3,11 @@ import { readArguments } from '../../../source/commands/arguments.ts';
 import type { LogsRequest } from '../../../source/commands/logs/command.ts';
 import { type LogsQuery, parseLogsQuery, shouldHideApiRequests } from '../../../source/commands/logs/query.ts';
 import { matchesSearch } from '../../../source/domain/logs/filter.ts';
+import { loadRegexEngine } from '../../../source/domain/logs/regex.ts';
 import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import { AppError } from '../../../source/text/errors.ts';
+
+await loadRegexEngine();
 
 const now = Date.UTC(2026, 10, 23, 4, 48, 21);
 
@@ -77,7 +80,7 @@ describe('what is to be printed', () => {
   });
 
   it.each([
-    [['--grep', '('], '--grep: invalid regular expression: unterminated group'],
+    [['--grep', '('], '--grep: invalid regular expression: missing closing )'],
     [['--grep', '(?=a)'], '--grep: look-around and back-references'],
     [['--level', 'loud'], '--level "loud"; use debug, info, warning, error, fatal'],
     [['--level', ' '], '--level ""; use debug'],

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { compileLogFilter, matchesSearch, parseLogFilter } from '../../../source/domain/logs/filter.ts';
+import { loadRegexEngine } from '../../../source/domain/logs/regex.ts';
 import { noFilter, patternOf } from './naive.ts';
 
 /** Which of the lines pass. @throws Error when there is a problem with the filter */
@@ -12,6 +13,8 @@ function passing(typed: string, lines: readonly string[]): readonly string[] {
       !filter.exclude.some((pattern) => matchesSearch(pattern, line)),
   );
 }
+
+await loadRegexEngine();
 
 describe('readFilter', () => {
   it('wants all includes and no exclude', () => {
@@ -43,7 +46,7 @@ describe('readFilter', () => {
     ['-"', 'the quoted text is not finished: a " is missing at the end'],
     ['etcd /two words', 'the regular expression is not finished: a / is missing at the end'],
     ['-/x', 'the regular expression is not finished: a / is missing at the end'],
-    ['ok /(/', 'invalid regular expression: unterminated group'],
+    ['ok /(/', 'invalid regular expression: missing closing )'],
   ])('names the problem of %s', (typed, problem) => {
     expect(parseLogFilter(typed)).toEqual({ problem });
   });

@@ -1,6 +1,9 @@
 import fc from 'fast-check';
 import { type LogFilter, parseSearch, type SearchPattern } from '../../../source/domain/logs/filter.ts';
 import type { LogLevel } from '../../../source/domain/logs/level.ts';
+import { loadRegexEngine } from '../../../source/domain/logs/regex.ts';
+
+await loadRegexEngine();
 
 /** A pattern as typed. @throws Error when there is a problem with it */
 export function patternOf(typed: string): SearchPattern {

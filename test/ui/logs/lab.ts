@@ -1,5 +1,6 @@
 import { createLogArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
 import type { LinePosition } from '../../../source/domain/logs/order.ts';
+import { loadRegexEngine } from '../../../source/domain/logs/regex.ts';
 import { createServiceLogSource, type LogSource } from '../../../source/domain/logs/source.ts';
 import {
   initialLogView,
@@ -83,3 +84,5 @@ export function readerLab(options: { readonly memoryBytes?: number; readonly msP
     view: (change = {}) => ({ ...initialLogView, ...change }),
   };
 }
+
+await loadRegexEngine();

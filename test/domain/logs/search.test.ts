@@ -1,6 +1,5 @@
-import { setFlagsFromString } from 'node:v8';
 import fc from 'fast-check';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { compileTextSearch, findMatchRanges, matchesSearch, parseSearch } from '../../../source/domain/logs/filter.ts';
 import { lineText } from './archive-lab.ts';
 import { naivelyHas, patternOf, typedPatterns } from './naive.ts';
@@ -13,22 +12,15 @@ const problemOf = (typed: string): string | null => {
   return pattern !== null && 'problem' in pattern ? pattern.problem : null;
 };
 
-function isValidRegex(source: string): boolean {
+function isValidRegex(source: string, flags = ''): boolean {
   try {
-    return new RegExp(source) instanceof RegExp;
+    return new RegExp(source, flags) instanceof RegExp;
   } catch {
     return false;
   }
 }
 
-beforeAll(() => {
-  // As source/cli.ts does: no regular expression takes more than linear time.
-  setFlagsFromString('--enable-experimental-regexp-engine');
-  setFlagsFromString('--enable-experimental-regexp-engine-on-excessive-backtracks');
-  setFlagsFromString('--regexp-backtracks-before-fallback=10000');
-});
-
-describe('patterns', () => {
+describe('searches', () => {
   it('match as the naive way does', () => {
     fc.assert(
       fc.property(fc.constantFrom(...typedPatterns), lineText, (typed, line) => {
@@ -101,13 +93,19 @@ describe('patterns', () => {
     expect(findMatchRanges(compileTextSearch('/etc/') ?? patternOf('x'), 'in /etc/ssl')).toEqual([{ from: 3, to: 8 }]);
   });
 
+  it('accept wide counts and the syntax of Go', () => {
+    expect(parts('/error.{0,40}timeout/', 'an ERROR: i/o timeout')).toEqual(['ERROR: i/o timeout']);
+    expect(parts('/error.{0,40}timeout/', `error${' '.repeat(41)}timeout`)).toEqual([]);
+    expect(parts('/(?i)Etcd[[:digit:]]\\p{L}/', 'eTCD3ä')).toEqual(['eTCD3ä']);
+  });
+
   it('give whole characters', () => {
     expect(parts('/./', '😀a')).toEqual(['😀', 'a']);
     expect(parts('/😀{2}/', '😀😀')).toEqual(['😀😀']);
     expect(parts('/x*/', 'axxb')).toEqual(['xx']);
   });
 
-  it('repeat as often as is said, also above what the linear engine counts', () => {
+  it('repeat as often as is said', () => {
     const hex = 'x 0123456789abcdef0123456789abcdef01 y';
     expect(parts('/[0-9a-f]{32}/', hex)).toEqual(['0123456789abcdef0123456789abcdef']);
     expect(parts('/[0-9a-f]{20,}/', hex)).toEqual(['0123456789abcdef0123456789abcdef01']);
@@ -123,25 +121,18 @@ describe('patterns', () => {
     ['/', 'the regular expression is not finished: a / is missing at the end'],
     ['/a\\/', 'the regular expression is not finished: a / is missing at the end'],
     ['//', 'the regular expression is empty'],
-    ['/(/', 'invalid regular expression: unterminated group'],
-    ['/[/', 'invalid regular expression: unterminated character class'],
-    ['/*/', 'invalid regular expression: nothing to repeat'],
-    ['/a\\(b)/', "invalid regular expression: unmatched ')'"],
+    ['/(/', 'invalid regular expression: missing closing )'],
+    ['/[/', 'invalid regular expression: missing closing ]'],
+    ['/*/', 'invalid regular expression: missing argument to repetition operator'],
+    ['/a\\(b)/', 'invalid regular expression: unexpected )'],
     ['/(?=a)/', 'look-around and back-references are not supported, because they can take forever'],
     ['/(?<!a)b/', 'look-around and back-references are not supported, because they can take forever'],
     ['/(a)\\1/', 'look-around and back-references are not supported, because they can take forever'],
     ['/(?<n>a)\\k<n>/', 'look-around and back-references are not supported, because they can take forever'],
-    ['/(ab){20}/', 'the regular expression is too large; use counts up to 16'],
-    ['/(a{9}){9}/', 'the regular expression is too large; use counts up to 16'],
-    ['/a{1,1000}/', 'the regular expression is too large; use counts up to 16'],
-    ['/(?i)etcd/', 'modifiers such as (?i) are not supported; lower-case letters match capitals too'],
-    ['/\\p{L}+/', 'Unicode classes such as \\p{L} are not supported; list the letters, e.g. [a-zà-ÿ]'],
-    ['/[\\d\\P{Lu}]/', 'Unicode classes such as \\P{Lu} are not supported; list the letters, e.g. [a-zà-ÿ]'],
-    ['/[[:digit:]]+/', 'classes such as [:digit:] are not supported; write the characters, e.g. [a-z0-9]'],
+    ['/a{1001}/', 'invalid regular expression: invalid repeat count'],
+    ['/(abc){1000}/', 'the regular expression is too large'],
     ['/\\<etcd/', '\\< is not supported; use \\b for the start or end of a word'],
-    ['/\\Aetcd/', '\\A is not supported; use ^ and $ for the start and end of a line'],
     ['/\\hetcd/', 'invalid regular expression: \\h has no meaning'],
-    ['/\\x4/', 'invalid regular expression: \\x needs a character code, e.g. \\x41'],
     ['/a{,3}/', 'a count needs a minimum: write {0,3}'],
   ])('say what is wrong with %s', (typed, problem) => {
     expect(problemOf(typed)).toBe(problem);
@@ -174,7 +165,8 @@ describe('patterns', () => {
         const pattern = parseSearch(`/${source}/`);
         if (pattern === null) throw new Error('a regular expression is something');
         if ('problem' in pattern) return;
-        const expected = new RegExp(source, 'i').test(line);
+        if (!isValidRegex(source, 'u')) return;
+        const expected = new RegExp(source, 'iu').test(line);
         expect(matchesSearch(pattern, line)).toBe(expected);
         expect(Array.isArray(findMatchRanges(pattern, line))).toBe(true);
       }),

@@ -1,0 +1,150 @@
+import type { LogChunk } from './chunk.ts';
+import type { CompiledLogFilter } from './filter.ts';
+import { findStepEnd } from './hits.ts';
+import type { LogLevel } from './level.ts';
+import type { LinePosition } from './order.ts';
+import { createPatternLookup } from './pattern-line.ts';
+import { findChunkIndex, type LogRing } from './ring.ts';
+import { scanLines } from './scan.ts';
+
+/** The lines that have the same level, message and cause. Times are in epoch ms. Only the table changes a pattern. */
+export interface LogPattern {
+  readonly id: string;
+  readonly level: LogLevel;
+  count: number;
+  firstAt: number;
+  lastAt: number;
+  /** The ring may have dropped this line since. */
+  newest: LinePosition | null;
+  readonly byRing: Map<LogRing, { count: number; readonly firstAt: number }>;
+  /** The number of lines in each period, keyed by its start divided by `bucketMs`. */
+  buckets: Map<number, number>;
+  bucketMs: number;
+}
+
+/** Groups lines a slice at a time. A line stays counted after its ring has dropped it. */
+export interface PatternTable {
+  readonly patterns: ReadonlyMap<string, LogPattern>;
+  /** The time of the first line that was read from each log, whether or not it passed the filter. */
+  readonly startByRing: ReadonlyMap<LogRing, number>;
+  /** The number of lines that passed the filter. */
+  readonly lineCount: number;
+  /** The number of those lines that got no pattern, because their level has too many. */
+  readonly ungroupedCount: number;
+  /** The share of the lines that has been read, from 0 to 1. */
+  readonly progress: number;
+  /** Groups more lines for about `budgetMs` by the clock `now`. Returns true if some are left. */
+  advance(budgetMs: number, now: () => number): boolean;
+}
+
+/** Each level has its own limit, so that random text at one level leaves space for the errors. */
+export const maxPatternsPerLevel = 2000;
+const maxBuckets = 64;
+
+function createPattern(id: string, level: LogLevel): LogPattern {
+  const times = { firstAt: Infinity, lastAt: -Infinity, buckets: new Map(), bucketMs: 1 };
+  return { id, level, count: 0, newest: null, byRing: new Map(), ...times };
+}
+
+function addToBucket(buckets: Map<number, number>, position: number, count: number): void {
+  const index = Math.floor(position);
+  buckets.set(index, (buckets.get(index) ?? 0) + count);
+}
+
+function addLine(pattern: LogPattern, ring: LogRing, line: number, at: number): void {
+  pattern.count++;
+  pattern.firstAt = Math.min(pattern.firstAt, at);
+  if (at >= pattern.lastAt) {
+    pattern.lastAt = at;
+    pattern.newest = { ring, line };
+  }
+  const share = pattern.byRing.get(ring);
+  if (share) share.count++;
+  else pattern.byRing.set(ring, { count: 1, firstAt: at });
+  addToBucket(pattern.buckets, at / pattern.bucketMs, 1);
+  while (pattern.buckets.size > maxBuckets) {
+    const wider = new Map<number, number>();
+    for (const [index, count] of pattern.buckets) addToBucket(wider, index / 2, count);
+    pattern.buckets = wider;
+    pattern.bucketMs *= 2;
+  }
+}
+
+/** Returns the pattern's line counts in `columns` equal periods from `from` to `to`. */
+export function countOverTime(pattern: LogPattern, from: number, to: number, columns: number): readonly number[] {
+  const counts = new Array<number>(columns).fill(0);
+  for (const [index, count] of pattern.buckets) {
+    const at = Math.max(index * pattern.bucketMs, pattern.firstAt);
+    const column = Math.min(columns - 1, Math.floor((to > from ? (at - from) / (to - from) : 1) * columns));
+    counts[column] = (counts[column] ?? 0) + count;
+  }
+  return counts;
+}
+
+/** `getRange` limits a ring to the lines [from, to). By default, all lines count, including those yet to arrive. */
+export function createPatternTable(
+  rings: readonly LogRing[],
+  test: CompiledLogFilter,
+  getRange: (ring: LogRing) => { from: number; to: number } = () => ({ from: 0, to: Infinity }),
+): PatternTable {
+  const patterns = new Map<string, LogPattern>();
+  const startByRing = new Map<LogRing, number>();
+  const sizeByLevel = new Map<LogLevel, number>();
+  const cursors = rings.map((ring) => ({ ring, ...getRange(ring) }));
+  type Cursor = (typeof cursors)[number];
+  let [lineCount, ungroupedCount, readCount] = [0, 0, 0];
+
+  const findPattern = createPatternLookup((id, level) => {
+    const size = sizeByLevel.get(level) ?? 0;
+    if (!patterns.has(id) && size < maxPatternsPerLevel) {
+      patterns.set(id, createPattern(id, level));
+      sizeByLevel.set(level, size + 1);
+    }
+    return patterns.get(id) ?? null;
+  });
+
+  const countUnread = ({ ring, from, to }: Cursor): number =>
+    Math.max(0, Math.min(to, ring.next) - Math.max(from, ring.first));
+
+  function readStep(cursor: Cursor): void {
+    const { ring } = cursor;
+    const first = Math.max(cursor.from, ring.first);
+    const chunk = ring.chunks[findChunkIndex(ring.chunks, first)] as LogChunk;
+    const start = first - chunk.first;
+    const end = Math.min(findStepEnd(chunk, start), cursor.to - chunk.first);
+    if (!startByRing.has(ring)) startByRing.set(ring, ring.time(first));
+    scanLines(test, chunk, start, end, (line) => {
+      const pattern = findPattern(chunk, line);
+      lineCount++;
+      if (pattern) addLine(pattern, ring, chunk.first + line, chunk.times[line] as number);
+      else ungroupedCount++;
+    });
+    readCount += end - start;
+    cursor.from = chunk.first + end;
+  }
+
+  return {
+    patterns,
+    startByRing,
+    get lineCount() {
+      return lineCount;
+    },
+    get ungroupedCount() {
+      return ungroupedCount;
+    },
+    get progress() {
+      const unread = cursors.reduce((sum, cursor) => sum + countUnread(cursor), 0);
+      return unread === 0 ? 1 : readCount / (readCount + unread);
+    },
+    advance(budgetMs, now) {
+      const end = now() + budgetMs;
+      for (const cursor of cursors) {
+        while (countUnread(cursor) > 0) {
+          readStep(cursor);
+          if (now() >= end) return cursors.some((one) => countUnread(one) > 0);
+        }
+      }
+      return false;
+    },
+  };
+}

@@ -1,0 +1,76 @@
+import type { KeyBinding, Screen } from '../core/screen.ts';
+import { cycleLogLevel, getLogView, updateLogView } from '../logs/commands.ts';
+import { cyclePatternOrder, hidePattern, listShownPatterns, showPatternLines } from '../logs/pattern-commands.ts';
+import { openFilterField, openPageField } from '../pages/commands.ts';
+
+const findNoPatternBlocker = (screen: Screen): string | null =>
+  listShownPatterns(screen).length === 0 ? 'no pattern is shown' : null;
+
+export const logPatternBindings: readonly KeyBinding[] = [
+  {
+    keys: ['enter'],
+    focus: ['patterns'],
+    footer: 'lines',
+    description: 'show the pattern’s lines',
+    isRowAction: true,
+    unavailable: findNoPatternBlocker,
+    run: showPatternLines,
+  },
+  {
+    name: 'sort-patterns',
+    keys: ['s'],
+    focus: ['patterns'],
+    footer: 'sort',
+    description: 'sort by newest, most frequent or rarest',
+    yields: true,
+    run: cyclePatternOrder,
+  },
+  {
+    name: 'new-since',
+    keys: ['n'],
+    focus: ['patterns'],
+    footer: 'new since',
+    description: 'mark what is new: since the upgrade, the boot or a time',
+    yields: true,
+    run: (screen) => openPageField(screen, 'patterns', 'since'),
+  },
+  {
+    name: 'hide-pattern',
+    keys: ['x'],
+    focus: ['patterns'],
+    footer: 'hide',
+    description: 'hide the pattern',
+    yields: true,
+    isRowAction: true,
+    unavailable: findNoPatternBlocker,
+    run: hidePattern,
+  },
+  {
+    name: 'unhide-patterns',
+    keys: ['X'],
+    focus: ['patterns'],
+    footer: 'unhide',
+    description: 'show hidden patterns again',
+    yields: true,
+    unavailable: (screen) => (getLogView(screen).hiddenPatterns.length === 0 ? 'nothing is hidden' : null),
+    run: (screen) => updateLogView(screen, { hiddenPatterns: [] }),
+  },
+  {
+    name: 'pattern-level',
+    keys: ['e'],
+    focus: ['patterns'],
+    footer: 'level',
+    description: 'set the minimum level',
+    yields: true,
+    run: cycleLogLevel,
+  },
+  {
+    name: 'filter-patterns',
+    keys: ['/'],
+    focus: ['patterns'],
+    footer: 'filter',
+    description: 'filter the patterns',
+    yields: true,
+    run: (screen) => openFilterField(screen, 'patterns'),
+  },
+];

@@ -1,0 +1,114 @@
+import { cleanMessage } from '../../domain/doctor/evidence-line.ts';
+import { isHarmlessMessage } from '../../domain/doctor/harmless-messages.ts';
+import { levelLetters } from '../../domain/logs/level.ts';
+import { parseLogLine } from '../../domain/logs/line.ts';
+import { splitVariableParts } from '../../domain/logs/pattern-key.ts';
+import { getMessageWithCause, getPatternText } from '../../domain/logs/pattern-line.ts';
+import { listPatternNodes, type PatternMarks } from '../../domain/logs/pattern-marks.ts';
+import { countOverTime, type LogPattern, type PatternTable } from '../../domain/logs/pattern-table.ts';
+import { formatShortLogTime, type LogTimeMode } from '../../domain/logs/times.ts';
+import { fitToWidth, maxWidth, truncateMiddle } from '../../text/width.ts';
+import { renderSparkline } from '../format/graph.ts';
+import { type Line, type Span, span, type Tone } from '../text/lines.ts';
+
+/** Returns the pattern's newest line, or '' if it has been dropped. */
+export const getPatternExample = ({ newest }: LogPattern): string => newest?.ring.text(newest.line) ?? '';
+
+export function getPatternMessage(pattern: LogPattern): string {
+  return cleanMessage(getMessageWithCause(parseLogLine(getPatternExample(pattern), 0))) || getPatternText(pattern.id);
+}
+
+export function isHarmlessPattern(pattern: LogPattern, message = getPatternMessage(pattern)): boolean {
+  const kind = pattern.newest?.ring.source.kind;
+  return (
+    pattern.level < 5 && isHarmlessMessage(kind === 'kernel' || kind === 'earlier-boot' ? 'kernel' : 'service', message)
+  );
+}
+
+const tonesByLevel: readonly Tone[] = ['plain', 'plain', 'plain', 'warning', 'blocked', 'blocked'];
+
+/** Shows the level and the newest message. A long message loses its middle, because the cause is at the end. */
+export function patternMessageLine(pattern: LogPattern, columns: number): Line {
+  const message = getPatternMessage(pattern);
+  // Measuring all of a 64 KiB line would delay the frame.
+  const ends = message.length > 4 * columns ? message.slice(0, 2 * columns) + message.slice(-2 * columns) : message;
+  const tone = isHarmlessPattern(pattern, message) ? 'dim' : tonesByLevel[pattern.level];
+  const parts = splitVariableParts(truncateMiddle(ends, Math.max(1, columns - 2)));
+  return [span(`${levelLetters[pattern.level]} `, tone), ...parts.map((part, at) => span(part, at % 2 ? 'dim' : tone))];
+}
+
+export interface PatternRowOptions {
+  readonly table: PatternTable;
+  readonly marks: PatternMarks;
+  readonly nodeNames: (address: string) => string;
+  readonly columns: number;
+  readonly times: LogTimeMode;
+  readonly now: number;
+}
+
+interface PatternColumn {
+  readonly title: string;
+  /** A column of width 0 is left out. */
+  readonly width: number;
+  readonly align?: 'right';
+  cell(pattern: LogPattern): Span;
+}
+
+const minWideColumns = 110;
+const maxNodeNameWidth = 16;
+
+function defineTrendColumn({ startByRing, patterns }: PatternTable, width: number): PatternColumn {
+  const from = Math.min(...startByRing.values());
+  const to = [...patterns.values()].reduce((max, { lastAt }) => Math.max(max, lastAt), from);
+  const first = [...patterns.values()].reduce((min, { firstAt }) => Math.min(min, firstAt), from);
+  const cell = (pattern: LogPattern): Span => {
+    const counts = countOverTime(pattern, first, to, width);
+    // A single line makes a low bar.
+    const top = Math.max(4, ...counts);
+    const values = counts.map((count) => count || null);
+    return span(renderSparkline(values, { top }), 'cpu');
+  };
+  return { title: 'TREND', width, cell };
+}
+
+function defineNodesColumn({ table, marks, nodeNames }: PatternRowOptions): PatternColumn {
+  const names = [...new Set([...table.startByRing.keys()].map(({ source }) => nodeNames(source.address)))];
+  const nameWidth = Math.min(maxNodeNameWidth, Math.max(4, maxWidth(names)));
+  const cell = (pattern: LogPattern): Span => {
+    const nodes = listPatternNodes(pattern);
+    if (nodes.length > 1) return span(`${nodes.length} nodes`, 'dim');
+    const name = truncateMiddle(nodeNames(nodes[0] ?? ''), nameWidth);
+    return marks.findOnlyNode(pattern) === null ? span(name, 'dim') : span(`only ${name}`, 'bold');
+  };
+  return { title: 'NODES', width: names.length > 1 ? 'only '.length + nameWidth : 0, cell };
+}
+
+/** Lays out the table of patterns, for the page and for `logs --patterns`. */
+export function layoutPatternRows(options: PatternRowOptions): { head: string; toRow(pattern: LogPattern): Line } {
+  const { table, marks, columns, times, now } = options;
+  const isWide = columns >= minWideColumns;
+  const time = (at: number): Span => span(formatShortLogTime(at, times, now), 'dim');
+  const countWidth = Math.max(5, String(table.lineCount).length);
+  const all: readonly PatternColumn[] = [
+    { title: 'COUNT', width: countWidth, align: 'right', cell: ({ count }) => span(String(count)) },
+    defineTrendColumn(table, isWide ? 12 : 6),
+    { title: 'FIRST', width: isWide ? 8 : 0, cell: ({ firstAt }) => time(firstAt) },
+    { title: 'LAST', width: 8, cell: ({ lastAt }) => time(lastAt) },
+    defineNodesColumn(options),
+    { title: '', width: marks.hasEarlierLines ? 3 : 0, cell: (one) => span(marks.isNew(one) ? 'new' : '', 'bold') },
+  ];
+  const shown = all.filter(({ width }) => width > 0);
+  const pad = (text: string, { width, align }: PatternColumn): string =>
+    fitToWidth(text, width, align) + (isWide ? '  ' : ' ');
+  const head = shown.map((column) => pad(column.title, column)).join('');
+  return {
+    head: `${head}MESSAGE`,
+    toRow: (pattern) => [
+      ...shown.map((column) => {
+        const { text, tone } = column.cell(pattern);
+        return span(pad(text, column), tone);
+      }),
+      ...patternMessageLine(pattern, columns - head.length),
+    ],
+  };
+}

@@ -1,0 +1,130 @@
+import { joinFirst, pluralize } from '../../domain/count-text.ts';
+import { keyLabel } from '../../domain/custom-keys.ts';
+import { createPatternMarks, type PatternMarks } from '../../domain/logs/pattern-marks.ts';
+import type { LogPattern, PatternTable } from '../../domain/logs/pattern-table.ts';
+import { formatShortLogTime } from '../../domain/logs/times.ts';
+import { displayWidth, truncate } from '../../text/width.ts';
+import type { Screen } from '../core/screen.ts';
+import { combineFieldsByKind, defineFilterField, getPageViewState } from '../pages/commands.ts';
+import type { PageDefinition } from '../pages/page.ts';
+import { blankLine, type Line, labelledLines, span, toLine } from '../text/lines.ts';
+import { getLogView } from './commands.ts';
+import { findPatternCursor, listShownPatterns, newSinceField } from './pattern-commands.ts';
+import { getPatternExample, getPatternMessage, isHarmlessPattern, layoutPatternRows } from './pattern-rows.ts';
+import { describeSources } from './source-names.ts';
+import { describeLevelFilter, describeLogErrors } from './title.ts';
+
+function findUpgradeTime(screen: Screen, address: string): number | null {
+  const upgrade = screen.sources.timeline
+    .getState()
+    .entries.findLast(
+      ({ kind, nodes }) => kind === 'upgrade' && (nodes.length === 0 || nodes.some((node) => node.address === address)),
+    );
+  return upgrade ? (upgrade.notBefore ?? upgrade.at) : null;
+}
+
+const formatTime = (screen: Screen, at: number): string =>
+  formatShortLogTime(at, getLogView(screen).times, screen.now());
+
+function describeNewPatterns(screen: Screen, patterns: readonly LogPattern[], marks: PatternMarks): string {
+  const { newSince } = getLogView(screen);
+  const moment = typeof newSince === 'number' ? formatTime(screen, newSince) : `the last ${newSince}`;
+  if (marks.hasEarlierLines) return `${patterns.filter(marks.isNew).length} new since ${moment}`;
+  return `new: unknown, no lines from before ${moment} (${keyLabel('new-since', 'n')})`;
+}
+
+const orderLabels = { newest: 'newest first', frequent: 'most frequent first', rarest: 'rarest first' } as const;
+
+const joinParts = (parts: readonly (string | false)[]): string => parts.filter(Boolean).join(' · ');
+
+function headLines(screen: Screen, table: PatternTable, news: string, columns: number): readonly Line[] {
+  const { hiddenPatterns, patternOrder, filter, level } = getLogView(screen);
+  const { sources } = screen.log();
+  const hidden = hiddenPatterns.flatMap((id) => table.patterns.get(id)?.count ?? []);
+  const counts = joinParts([
+    `${pluralize(table.patterns.size, 'pattern')} in ${pluralize(table.lineCount, 'line')}`,
+    hidden.length > 0 &&
+      `${hidden.length} hidden (${pluralize(
+        hidden.reduce((sum, count) => sum + count),
+        'line',
+      )})`,
+    table.progress < 1 && `${Math.floor(table.progress * 100)} % read`,
+  ]);
+  const name = describeSources(
+    sources.map(({ source }) => source),
+    screen.nodeName,
+  );
+  const words = getPageViewState(screen, 'patterns').filter;
+  const settings = [
+    orderLabels[patternOrder],
+    level > 0 && describeLevelFilter(level),
+    filter && `& ${filter}`,
+    words && `/ ${words}`,
+  ];
+  const problems = joinParts([
+    table.ungroupedCount > 0 && `too many patterns: ${pluralize(table.ungroupedCount, 'line')} not grouped`,
+    describeLogErrors(sources, screen.nodeName) ?? false,
+  ]);
+  return [
+    [span(` ${truncate(name, Math.max(16, columns - displayWidth(counts) - 5))}`, 'bold'), span(` · ${counts}`)],
+    toLine(` ${joinParts([...settings, news])}`, 'dim'),
+    ...(problems === '' ? [] : [toLine(` ${problems}`, 'warning')]),
+  ];
+}
+
+/** The details have a fixed height, so that the list does not jump as the cursor moves. */
+const detailHeight = 3;
+
+function detailLines(screen: Screen, pattern: LogPattern, columns: number): readonly Line[] {
+  const logs = [...pattern.byRing]
+    .sort(([, a], [, b]) => b.count - a.count)
+    .map(([{ source }, { count }]) => `${screen.nodeName(source.address)} ${source.name} ${count}×`);
+  const lines = (label: string, text: string) => labelledLines(label, text, columns, 'plain', 8);
+  const message = getPatternMessage(pattern);
+  if (getPageViewState(screen, 'patterns').isWhole) {
+    return [
+      ...lines('logs', logs.join(', ')),
+      ...lines('message', message),
+      ...lines('line', getPatternExample(pattern)),
+    ];
+  }
+  const short = [
+    ...lines('logs', joinFirst(logs, 3)).slice(0, 1),
+    ...lines('message', truncate(message, 2 * (columns - 20))),
+  ];
+  return Array.from({ length: detailHeight }, (_, at) => short[at] ?? blankLine);
+}
+
+const describePattern = (screen: Screen, pattern: LogPattern): string =>
+  joinParts([
+    `first ${formatTime(screen, pattern.firstAt)}, last ${formatTime(screen, pattern.lastAt)}`,
+    isHarmlessPattern(pattern) && 'usually harmless',
+  ]);
+
+/** There can be thousands of rows, so only those near the cursor are formatted. */
+const offScreenRow = toLine(' ');
+
+export const patternsPage: PageDefinition = {
+  content(screen, columns) {
+    const view = getLogView(screen);
+    const table = screen.reader.patterns(view);
+    const patterns = listShownPatterns(screen);
+    const marks = createPatternMarks(table, view.newSince, (address) => findUpgradeTime(screen, address));
+    const style = { nodeNames: screen.nodeName, columns: columns - 4, times: view.times, now: screen.now() };
+    const { head, toRow } = layoutPatternRows({ table, marks, ...style });
+    const cursor = findPatternCursor(screen, patterns);
+    const selected = patterns[cursor];
+    const { page } = screen.layout();
+    const above = headLines(screen, table, describeNewPatterns(screen, patterns, marks), columns);
+    return {
+      head: selected ? [...above, toLine(`   ${head}`, 'dim')] : above,
+      gapAfter: above.length,
+      keys: patterns.map(({ id }) => id),
+      rows: patterns.map((pattern, at) => (Math.abs(at - cursor) < page ? toRow(pattern) : offScreenRow)),
+      title: selected ? describePattern(screen, selected) : '',
+      details: selected ? detailLines(screen, selected, columns) : [toLine(' No patterns to show.', 'dim')],
+    };
+  },
+  isTicking: () => true,
+  field: combineFieldsByKind({ since: newSinceField }, defineFilterField('patterns')),
+};

@@ -1,0 +1,78 @@
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { createServiceLogSource } from '../../source/domain/logs/source.ts';
+import { iterateLinesToSave } from '../../source/ui/logs/commands.ts';
+import { listShownPatterns } from '../../source/ui/logs/pattern-commands.ts';
+import { patternMessageLine } from '../../source/ui/logs/pattern-rows.ts';
+import { type AppFrame, renderApp } from '../helpers/app.tsx';
+import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
+import { readAt } from '../helpers/nodes.ts';
+import { unmountAllFrames } from '../helpers/render.tsx';
+
+afterEach(unmountAllFrames);
+
+const timeOf = (minute: number): string => new Date(readAt - (60 - minute) * 60_000).toISOString();
+const lines = [
+  ...Array.from({ length: 13 }, (_, at) => `${timeOf(at)} ERROR Nameserver limits exceeded by ${at}`),
+  `${timeOf(20)} INFO started`,
+  `${timeOf(50)} ERROR disk 7 is full`,
+];
+
+async function expectAfter(app: AppFrame, keys: string, pattern: RegExp): Promise<void> {
+  await app.press(keys);
+  await vi.waitFor(() => expect(app.lastFrame()).toMatch(pattern));
+}
+
+async function openApp(): Promise<AppFrame> {
+  const app = await renderApp(clusterOf([...homelabNodes]), { columns: 100, rows: 30 });
+  app.showLines(createServiceLogSource('192.168.1.101', 'kubelet'), lines);
+  await expectAfter(app, '', /disk 7/);
+  return app;
+}
+
+describe('log patterns', () => {
+  it('fold the warnings on the first screen', async () => {
+    await expectAfter(
+      await openApp(),
+      '',
+      /warnings only.*\n.* 13× E Nameserver limits exceeded by 12\n.*\d +E disk 7 is full/,
+    );
+  });
+
+  it('follow a regular expression that was entered before its engine had loaded', async () => {
+    await expectAfter(await openApp(), 'l&/disk.{0,40}full/\rc', /1 pattern in 1 line/);
+  });
+
+  it('dim variable parts and harmless messages', async () => {
+    const app = await openApp();
+    await expectAfter(app, 'lc', /3 patterns in 15 lines/);
+    const bright = listShownPatterns(app.screen).map((one) =>
+      patternMessageLine(one, 80)
+        .flatMap(({ text, tone }) => (tone === 'dim' ? [] : text))
+        .join(''),
+    );
+    expect(bright).toEqual(['E disk  is full', 'I started', '']);
+  });
+
+  it('open their lines, and return to the same row', async () => {
+    const app = await openApp();
+    await expectAfter(app, 'lcG', /▸ +13 /);
+    await expectAfter(app, '\r', /one pattern: 13 lines/);
+    await expectAfter(app, '\u001b', /▸ +13 /);
+  });
+
+  it('are hidden on the screen, but not in exports', async () => {
+    const app = await openApp();
+    await expectAfter(app, 'lcsx', /1 hidden \(13 lines\)/);
+    await expectAfter(app, 'q', /1 pattern hidden.*\n.* started\n.* disk 7/);
+    const saved: string[] = [];
+    for await (const line of iterateLinesToSave(app.screen, false)) saved.push(line);
+    expect(saved).toEqual(lines);
+    await expectAfter(app, 'cX', /▸ +13 /);
+  });
+
+  it('are new only if there are earlier lines', async () => {
+    const app = await openApp();
+    await expectAfter(app, `lcn${timeOf(30)}\r`, /1 new since[\s\S]* new E disk 7/);
+    await expectAfter(app, 'nboot\r', /no lines from before the last boot/);
+  });
+});
