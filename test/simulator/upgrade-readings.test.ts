@@ -116,7 +116,10 @@ describe('faults that an upgrade meets', () => {
 
   it('grub: no UKI, a partition BOOT, and kernel arguments of its own', async () => {
     const lab = during(on('grub', 'ryzen'));
-    expect(await spec('get securitystate -n 192.168.1.101', lab)).toMatchObject({ bootedWithUKI: false });
+    expect(await spec('get securitystate -n 192.168.1.101', lab)).toEqual({
+      moduleSignatureEnforced: true,
+      secureBoot: false,
+    });
     const volumes = await simulate('get discoveredvolumes -n 192.168.1.101', lab);
     expect(volumes.stdout).toMatch(/nvme0n1p3 .* BOOT\n/);
     const { spec: settings } = await configuration(lab);
