@@ -105,7 +105,8 @@ async function story(terminal: Terminal): Promise<void> {
   const halfway = screens[Math.floor(screens.length / 2)] ?? [];
   save('upgrade-run.svg', terminalSvg(halfway, 'An upgrade in progress, with a bar for each phase'));
   await sleep(2000);
-  show('The node is verified before you are asked about the next one', 3);
+  await terminal.waitFor(/after intel: kernel/);
+  show('You see what the upgrade changed before you confirm the next node', 4);
   await confirm(terminal, 'm1mac');
   await terminal.waitFor(/Type ryzen /, { timeoutMs: 300_000 });
   await sleep(2000);

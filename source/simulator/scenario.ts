@@ -204,14 +204,14 @@ export const isTalosctlAtLeast = (minor: number, { talosctlVersion }: Pick<Scena
 const yearMs = 365 * dayMs;
 
 /** Models the recorded homelab, which has three control planes. `now` is in ms since the epoch. */
-export function createHomelabScenario(now: number): Scenario {
+export function createHomelabScenario(now: number, talosVersion = 'v1.13.1'): Scenario {
   return {
     clusterName: 'homelab',
     clusterId: '214267d360881aae41cca4c3f14308b1',
     talosctlVersion: '1.13.3',
     platform: 'metal',
     clusterEndpoint: 'https://192.168.1.101:6443',
-    nodes: createHomelabNodes(now),
+    nodes: createHomelabNodes(now, talosVersion),
     endpoints: ['192.168.1.101', '192.168.1.102', '192.168.1.103'],
     role: 'os:admin',
     certificateExpiresAt: now + yearMs,
@@ -223,10 +223,10 @@ export function createHomelabScenario(now: number): Scenario {
   };
 }
 
-function createHomelabNodes(now: number): readonly SimulatedNode[] {
+function createHomelabNodes(now: number, talosVersion: string): readonly SimulatedNode[] {
   const common = {
     role: 'controlplane',
-    talosVersion: 'v1.13.1',
+    talosVersion,
     kubernetesVersion: 'v1.34.1',
     sysctls: { 'vm.max_map_count': '262144' },
   } as const;
@@ -239,7 +239,7 @@ function createHomelabNodes(now: number): readonly SimulatedNode[] {
       schematic: 'b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d176',
       extensions: [{ name: 'amd-ucode', version: '20251125', description: 'AMD microcode' }],
       installation: createInstallation(
-        getFactoryInstallerImage('b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d176'),
+        getFactoryInstallerImage('b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d176', talosVersion),
       ),
       cores: 16,
       memoryMegabytes: 65_536,
@@ -259,7 +259,7 @@ function createHomelabNodes(now: number): readonly SimulatedNode[] {
         { name: 'intel-ucode', version: '20251111', description: 'Intel microcode' },
       ],
       installation: createInstallation(
-        getFactoryInstallerImage('613e1592b2da41ae5e265e8789429f22e121aab91cb4deb6bc3c0b6262961245'),
+        getFactoryInstallerImage('613e1592b2da41ae5e265e8789429f22e121aab91cb4deb6bc3c0b6262961245', talosVersion),
         {
           systemDisk: 'sda',
           encryptionKey: 'nodeID',
@@ -289,7 +289,7 @@ function createHomelabNodes(now: number): readonly SimulatedNode[] {
       schematic: 'ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515',
       extensions: [{ name: 'qemu-guest-agent', version: '10.0.2', description: 'QEMU guest agent' }],
       installation: createInstallation(
-        getFactoryInstallerImage('ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515'),
+        getFactoryInstallerImage('ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515', talosVersion),
         {
           systemDisk: 'vda',
           ephemeral: { totalBytes: 272_477_906_944, availableBytes: 181_200_000_000 },
@@ -309,8 +309,8 @@ function createHomelabNodes(now: number): readonly SimulatedNode[] {
 }
 
 /** The tag is the running Talos version, because upgrades are assumed to have updated the configurations too. */
-function getFactoryInstallerImage(schematic: string): string {
-  return `factory.talos.dev/metal-installer/${schematic}:v1.13.1`;
+function getFactoryInstallerImage(schematic: string, talosVersion: string): string {
+  return `factory.talos.dev/metal-installer/${schematic}:${talosVersion}`;
 }
 
 /** Finds a node by the address or hostname that `-n`, `-e` or a fault gives. */

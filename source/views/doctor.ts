@@ -371,7 +371,9 @@ function reportRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLi
 
 /** Appends the logged message if the notice's text does not already contain it. */
 function noticeLine(row: DoctorRow): string {
-  const [quote] = listUnquotedEvidence(row.finding);
+  const quote = listUnquotedEvidence(row.finding).find(
+    ({ text }) => !row.finding.text.includes(text.slice(0, quoteMatchLength)),
+  );
   return truncate(`notice: ${findingSentence(row)}${quote ? ` (${quote.text})` : ''}`, 240);
 }
 

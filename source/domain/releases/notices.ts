@@ -31,7 +31,7 @@ export function buildReleaseNotice(behind: VersionLag, muted: readonly string[])
 
 export const shouldShowNotice = ({ notices }: ReleaseNotice): boolean => notices.length > 0;
 
-/** Returns the texts that may follow the version, longest first, from "unsupported ↑ v1.14.8" down to "↑". */
+/** Returns the texts that may follow the version, longest first, from "unsupported ↑ v1.14.8" down to "↑ v1.14.8". */
 export function listReleaseBadgeVariants({
   notices,
   version,
@@ -45,5 +45,5 @@ export function listReleaseBadgeVariants({
   const target = patches > 0 && fact !== 'unsupported' ? latest : newest;
   if (target === null || target === version) return [fact];
   if (fact === 'withdrawn') return [`${fact} ↑ ${target}`, fact];
-  return [...(fact === 'behind' ? [] : [`${fact} ↑ ${target}`]), `↑ ${target}`, '↑'];
+  return [...(fact === 'behind' ? [] : [`${fact} ↑ ${target}`]), `↑ ${target}`];
 }

@@ -43,9 +43,12 @@ function getCompileCacheEnv(): Readonly<Record<string, string>> {
   return folder === undefined ? {} : { NODE_COMPILE_CACHE: path.dirname(folder) };
 }
 
+/** The recorded v1.13.1 was withdrawn. Anything newer than this would turn `--demo --to v1.13.3` into an error or a no-op. */
+const homelabTalosVersion = 'v1.13.2';
+
 const scenarioBuilders = {
-  homelab: (now: number): Scenario => withOvernightIncidents(createHomelabScenario(now)),
-  storage: (now: number): Scenario => ({ ...createHomelabScenario(now), storage: true }),
+  homelab: (now: number): Scenario => withOvernightIncidents(createHomelabScenario(now, homelabTalosVersion)),
+  storage: (now: number): Scenario => ({ ...createHomelabScenario(now, homelabTalosVersion), storage: true }),
   fleet: createFleetWithFaults,
   aged: createAgedScenario,
   bare: createBareScenario,

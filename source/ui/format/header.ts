@@ -13,6 +13,7 @@ import {
   selectEtcd,
   selectIsVirtualEndpoint,
   selectKubernetesVersions,
+  selectMachinesVerdict,
   selectNodes,
   selectNodeVerdict,
   selectTalosVersions,
@@ -104,8 +105,7 @@ function versionParts(
   if (oldest === undefined) return [];
   const due = notices.find((one) => one.product === name && shouldShowNotice(one));
   const part = { kind, side: 'left' } as const;
-  if (newest !== undefined)
-    return [{ ...part, text: `${name} mixed: ${oldest}–${newest}`, short: `${name} mixed`, marks: due ? ['↑'] : [] }];
+  if (newest !== undefined) return [{ ...part, text: `${name} mixed: ${oldest}–${newest}`, short: `${name} mixed` }];
   const marks = due ? listReleaseBadgeVariants(due) : [];
   return [{ ...part, text: `${name} ${oldest}`, marks, isWarning: due?.notices[0] === 'withdrawn' }];
 }
@@ -126,6 +126,15 @@ function etcdParts(etcd: EtcdSummary): HeaderPart[] {
   return optionalPart('etcd', 'right', `etcd ${etcd.healthyVoters}/${voters}${learners}, ${quorum}${alarms}`, short);
 }
 
+/** Says why the cluster's health is unknown although that of every node is known. */
+function describeUnknownPart(state: ClusterState): string | null {
+  const etcd = selectEtcd(state);
+  if (etcd.isPending) return 'waiting for etcd';
+  if (state.isCheckingApi || state.isKubernetesSlow) return 'waiting for Kubernetes';
+  if (selectMachinesVerdict(state).health === 'healthy') return 'storage unknown';
+  return etcd.quorum ? null : 'etcd unknown';
+}
+
 /** Shows the cluster's health with the number of affected nodes, followed by the other problem states. */
 function healthParts(state: ClusterState, health: Health): HeaderPart[] {
   const excuse = selectExcuse(state);
@@ -142,8 +151,11 @@ function healthParts(state: ClusterState, health: Health): HeaderPart[] {
     kind !== 'healthy' && counts.has(kind) ? `${healthGlyphs[kind]} ${counts.get(kind)}` : healthGlyphs[kind];
   const describe = (kind: Health): string => `${count(kind)} ${kind}`;
   const others = (['unhealthy', 'degraded', 'unknown'] as const).filter((kind) => kind !== health && counts.has(kind));
+  const awaited = health === 'unknown' && !counts.has(health) ? describeUnknownPart(state) : null;
   return [
-    ...optionalPart('health', 'right', describe(health)),
+    ...(awaited
+      ? optionalPart('health', 'right', `${count(health)} ${awaited}`, describe(health))
+      : optionalPart('health', 'right', describe(health))),
     ...optionalPart('other health', 'right', others.map(describe).join('  ') || null, others.map(count).join('  ')),
   ];
 }

@@ -51,7 +51,11 @@ export function graphLines(input: GraphInput): readonly Line[] {
   if (!hasCurve && share !== null && !isUnresponsive(node)) {
     const { filled, rest } = renderMeterBar(share, width);
     const bar = [span(filled, name), span(rest, 'dim')];
-    return [graphLabelLine(label, text, '0–100 %', width), ...Array.from({ length: height }, () => bar)];
+    const blank = [span(' '.repeat(width))];
+    return [
+      graphLabelLine(label, text, '0–100 %', width),
+      ...Array.from({ length: height }, (_, row) => (row === 0 ? bar : blank)),
+    ];
   }
   const top = name === 'cpu' ? chooseGraphMaximum(values) : 100;
   const note = name === 'cpu' ? `0–${top} %` : `last ${formatTimeSpan(seconds)}`;

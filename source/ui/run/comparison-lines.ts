@@ -57,3 +57,24 @@ export function describeOtherNodes({ nodes }: ClusterState, state: RunState): st
     .filter(Boolean)
     .join('; ');
 }
+
+export const changeHeadings = ['NODE', 'KERNEL', 'WORKLOADS', 'OTHER DIFFERENCES'];
+
+/** One row for each node of an ended run that was compared. */
+export function listChangeRows({ phase, plan, nodes }: RunState): readonly (readonly string[])[] {
+  return (phase === 'ended' ? plan.nodes : []).flatMap(({ name }, index) => {
+    const comparison = nodes[index]?.observation?.workloads?.comparison;
+    if (!comparison) return [];
+    const { workloads, differences } = comparison;
+    const kernel = differences.find(({ key }) => key === 'kernel')?.text.replace('kernel ', '');
+    const others = summarizeComparison(comparison).details.map((one) => formatDifference(one, name));
+    return [
+      [
+        name,
+        kernel ?? '–',
+        workloads ? `${workloads.back} of ${workloads.total} back` : '–',
+        others.join('; ') || 'none',
+      ],
+    ];
+  });
+}

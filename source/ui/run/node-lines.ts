@@ -1,3 +1,4 @@
+import { listDecisiveDifferences } from '../../domain/compare/patience.ts';
 import {
   describeLastSeen,
   describeTypicalDuration,
@@ -100,11 +101,11 @@ export function nodeProgressLines({ run, now, columns }: NodeLinesInput, space: 
   const phases = rows.map((row) => toProgressPhase(row, run));
   // After a failure the bars no longer move, and the page needs their lines for the reason.
   if (state.phase === 'failed') return progressLines(phases, now, columns, 0);
-  // This is what the node's verification is still waiting for. Nothing else on the page shows it.
+  const isInComparison = listDecisiveDifferences(state.comparison).length > 0;
   const missing = rows.find(({ name, state: how }) => name === 'verify' && how !== 'done')?.text ?? null;
   const away = describeWaitTime(run, now);
   const notes = [
-    ...(missing === null ? [] : wrapHanging('   ', `not yet: ${missing}`, columns, 'warning')),
+    ...(missing === null || isInComparison ? [] : wrapHanging('   ', `not yet: ${missing}`, columns, 'warning')),
     ...(away === '' ? [] : wrapHanging('   ', away, columns, 'dim')),
   ];
   return [...progressLines(phases, now, columns, space - notes.length), ...notes];

@@ -7,6 +7,7 @@ import { truncate } from '../../text/width.ts';
 import { Dialog } from '../components/dialog.tsx';
 import { LineList, LineText, TitleRule } from '../components/lines.tsx';
 import { findTextTarget, scrollWheelSteps, useMouseArea } from '../components/mouse-areas.tsx';
+import { ShortTable } from '../components/short-table.tsx';
 import { initialLogView } from '../core/log-view.ts';
 import type { RunLogName } from '../core/page-states.ts';
 import type { PageProps } from '../core/screen.ts';
@@ -15,6 +16,7 @@ import { createLineRenderer, LogRow } from '../logs/log-row.tsx';
 import { buildLogPaneLayout } from '../logs/window.ts';
 import { getActiveRunNode, getRunProgress, getVisibleRunLog, minWidthForBothLogs } from '../pages/run-view.ts';
 import { wizardStepsLine } from '../upgrade/target-page.ts';
+import { changeHeadings, listChangeRows } from './comparison-lines.ts';
 import { quitDialogLines } from './quit.ts';
 import { layoutRunPage } from './run-layout.ts';
 import { useNow, useRun } from './use-run.ts';
@@ -23,6 +25,9 @@ interface PaneSizeProps {
   readonly columns: number;
   readonly rows: number;
 }
+
+/** A gap, the title and the headings. */
+const changeTableExtraRows = 3;
 
 const unselectedRowProps = { isCursor: false, isChosen: false, isMarked: false } as const;
 
@@ -114,6 +119,8 @@ export function RunPage({ screen, columns, rows }: PageProps): ReactElement {
   const { above, body, top, bodyRows, logRows, question } = layout;
   const node = getActiveRunNode(view);
   const isCurrentStep = run?.step?.ticket === run?.state.step?.ticket;
+  const changes = run ? listChangeRows(run.state) : [];
+  const hasChangeTable = changes.length > 0 && changes.length + changeTableExtraRows <= bodyRows - body.lines.length;
   const area = useMouseArea({
     pane: null,
     targetAt: (line, column) => (line === 0 ? findTextTarget(steps, column) : null),
@@ -130,6 +137,12 @@ export function RunPage({ screen, columns, rows }: PageProps): ReactElement {
         <LineList lines={body.lines.slice(top, top + bodyRows)} />
       </Box>
       {question ? <LineText line={question} /> : null}
+      {hasChangeTable && (
+        <Box flexDirection="column" marginTop={1}>
+          <TitleRule title="what changed" columns={columns} />
+          <ShortTable headings={changeHeadings} rows={changes} columns={columns} />
+        </Box>
+      )}
       {logRows === 0 || !node ? null : (
         <RunLogPanes
           node={node}

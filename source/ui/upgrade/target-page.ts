@@ -14,7 +14,6 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { type WizardPage, wizardPages } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
-import type { DetailSection } from '../format/layout.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
 import { findingLines, shortVerdictLabel, upgradePathLines } from '../pages/plan-lines.ts';
@@ -22,6 +21,7 @@ import { getRunProgress } from '../pages/run-view.ts';
 import { type Line, labelledLines, lineToText, type Span, span, toLine, wrapHanging } from '../text/lines.ts';
 import { getKubernetesPlan, getWizardPlan } from './kubernetes/planned-upgrade.ts';
 import { getNodeVersions, kubernetesPathLines, kubernetesTargetCells } from './kubernetes/targets.ts';
+import { releaseLines } from './release-lines.ts';
 
 /** A row offers a target, or lets the user type another one. */
 export interface TargetRow {
@@ -123,10 +123,9 @@ function pathSummaryText({ steps, problems }: UpgradePath, { schematics }: Upgra
 }
 
 /** The first suggestion is the nearest one, and every path leads through it. */
-function suggestionNoteText({ version, note, isNewestStable }: TargetSuggestion, screen: Screen): string {
+function suggestionNoteText({ version, note }: TargetSuggestion, screen: Screen): string {
   const all = suggestTargets(listTalosVersions(screen), screen.upgrade.releases);
-  const advice = version === all[0]?.version ? [all.length > 1 ? 'recommended first' : 'recommended'] : [];
-  return [note, ...advice, ...(isNewestStable ? [] : ['unsupported'])].join(', ');
+  return version === all[0]?.version ? `${note}, ${all.length > 1 ? 'start here' : 'recommended'}` : note;
 }
 
 function targetRowCells({ target, suggestion, kubernetes }: TargetRow, screen: Screen): readonly string[] {
@@ -237,23 +236,20 @@ function targetDetailLines(screen: Screen, row: TargetRow | undefined, columns: 
       ? wrapHanging(' ', 'Only the extensions or kernel arguments change.', columns)
       : upgradePathLines(path, columns)),
     ...(path.steps.length > 1 ? [[span(' You plan and run one step at a time.', 'dim')]] : []),
+    ...releaseLines(path, screen.upgrade.releases, row.suggestion?.isNewestStable === false, columns),
   ];
 }
 
 export function targetPageContent(screen: Screen, columns: number): PageContent {
   const rows = listTargetRows(screen);
   const row = rows[getTargetCursorIndex(screen)];
-  const describe = (one: TargetRow | undefined): DetailSection => ({
-    title: one?.target || one?.kubernetes ? `path to ${getRowKey(one)}` : 'another target',
-    details: targetDetailLines(screen, one, columns),
-  });
   return {
     head: headerLines(screen, columns),
     rows: targetListLines(screen, columns),
     keys: rows.map(getRowKey),
     ...(row && { initial: getRowKey(row) }),
-    ...describe(row),
-    describeRow: (index) => (rows[index]?.target || rows[index]?.kubernetes ? describe(rows[index]) : null),
+    title: row?.target || row?.kubernetes ? `path to ${getRowKey(row)}` : 'another target',
+    details: targetDetailLines(screen, row, columns),
   };
 }
 

@@ -1,0 +1,39 @@
+import { getMinorVersion } from '../../domain/minor-versions.ts';
+import type { UpgradePath } from '../../domain/preflight/plan.ts';
+import { findRelease, type ReleaseTable, type TalosRelease } from '../../domain/releases.ts';
+import { blankLine, type Line, labelledLines } from '../text/lines.ts';
+
+const formatRange = ({ kubernetesRange: range }: TalosRelease): string =>
+  range ? `${range.oldest} to ${range.newest}` : 'unknown';
+
+function listChanges(before: TalosRelease | null, after: TalosRelease | null): readonly string[] {
+  if (!before || !after) return [];
+  if (before.minor === after.minor)
+    return [`a patch release; it supports the same Kubernetes versions, ${formatRange(after)}`];
+  const isNewEtcd = before.etcd && after.etcd && before.etcd !== after.etcd;
+  return [
+    `supported Kubernetes: ${formatRange(before)} → ${formatRange(after)}`,
+    ...(isNewEtcd ? [`etcd ${before.etcd} → ${after.etcd}; no rollback once every control plane runs it`] : []),
+  ];
+}
+
+/** What the release list knows about the end of this path. */
+export function releaseLines(
+  { steps }: UpgradePath,
+  releases: ReleaseTable,
+  isUnsupported: boolean,
+  columns: number,
+): readonly Line[] {
+  const talos = steps.filter(({ kind }) => kind === 'talos');
+  const [from, to] = [talos[0]?.from, talos.at(-1)?.to];
+  if (!from || !to || from === to) return [];
+  const why = `Talos ${getMinorVersion(to)} is no longer supported, but the way to a newer minor leads through its latest patch.`;
+  return [
+    blankLine,
+    ...(isUnsupported ? labelledLines('why', why, columns) : []),
+    ...listChanges(findRelease(releases, from), findRelease(releases, to)).flatMap((text, index) =>
+      labelledLines(index === 0 ? 'changes' : '', text, columns),
+    ),
+    ...labelledLines('notes', `https://github.com/siderolabs/talos/releases/tag/${to}`, columns, 'dim'),
+  ];
+}
