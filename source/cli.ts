@@ -3,6 +3,7 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import packageJson from '../package.json' with { type: 'json' };
 import { readArguments } from './commands/arguments.ts';
+import { canShowUtf8 } from './terminal/charset.ts';
 import { AppError, exitCodes, formatAppError } from './text/errors.ts';
 import { sanitizeText } from './text/sanitize.ts';
 
@@ -24,7 +25,16 @@ function setUpCompileCache(): void {
   }
 }
 
+/** Pipes, files, JSON and raw logs are data, and stay as they are. */
+async function switchToAscii(argv: readonly string[]): Promise<void> {
+  const isData = argv.includes('--json') || argv.includes('--raw');
+  for (const stream of isData ? [process.stderr] : [process.stdout, process.stderr]) {
+    if (stream.isTTY) (await import('./terminal/ascii.ts')).writeOnlyAscii(stream);
+  }
+}
+
 async function runCli(argv: readonly string[]): Promise<void> {
+  if (!canShowUtf8(process.env)) await switchToAscii(argv);
   const args = readArguments(argv);
   const { infoRequest, page } = args;
   if (infoRequest === 'version') process.stdout.write(`${packageJson.version}\n`);

@@ -46,7 +46,7 @@ export function withCustomKeys<Row extends RemappableBinding>(
   }));
 }
 
-const labelsByKey: Readonly<Record<string, string>> = {
+const labelsByKey: Record<string, string> = {
   enter: '↵',
   escape: 'esc',
   tab: 'Tab',
@@ -61,6 +61,11 @@ const labelsByKey: Readonly<Record<string, string>> = {
   home: 'Home',
   end: 'End',
 };
+
+/** In ASCII, an arrow would look like another key, such as `<` or `v`. */
+export function spellOutKeySymbols(): void {
+  Object.assign(labelsByKey, { enter: 'Enter', left: 'Left', right: 'Right', up: 'Up', down: 'Down' });
+}
 
 /** Turns "ctrl+d" into "Ctrl+D". */
 export function formatKey(key: string): string {

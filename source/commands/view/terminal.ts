@@ -1,4 +1,6 @@
 import type { ReadStream, WriteStream } from 'node:tty';
+import { spellOutKeySymbols } from '../../domain/custom-keys.ts';
+import { canShowUtf8 } from '../../terminal/charset.ts';
 import { type InkTerminal, openInkTerminal } from '../../terminal/ink-terminal.ts';
 import { openTerminalOutput, type TerminalOutput } from '../../terminal/output.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
@@ -14,6 +16,7 @@ export function takeOverTerminal(framesPerSecond: number, shutdown: Shutdown): V
   const stdin = process.stdin as ReadStream;
   const stdout = process.stdout as WriteStream;
   const colours = !process.env.NO_COLOR && !/^vt\d/.test(process.env.TERM ?? '');
+  if (!canShowUtf8(process.env)) spellOutKeySymbols();
   // Moves the cursor to the first column, as Ink expects. Entering the alternate screen does not move it.
   stdout.write('\r');
   const output = openTerminalOutput(stdout);

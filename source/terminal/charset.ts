@@ -1,0 +1,10 @@
+import type { EnvironmentVariables } from './theme.ts';
+
+/**
+ * Containers often set no locale although their terminal shows UTF-8, so only another locale rules it out. GNU screen
+ * is the exception, because it turns UTF-8 off without a locale.
+ */
+export function canShowUtf8({ LC_ALL, LC_CTYPE, LANG, STY }: EnvironmentVariables): boolean {
+  const locale = LC_ALL || LC_CTYPE || LANG;
+  return locale ? /utf-?8/i.test(locale) : !STY;
+}
