@@ -7,9 +7,17 @@ import { spawn } from 'node:child_process';
 import { readFileSync, writeSync } from 'node:fs';
 import { constants } from 'node:os';
 import { rawOutputEnvironment } from '../talosctl/early-child.ts';
-import { dialViaJumpHost, openConnectProxy } from './dial.ts';
-import { classifySshFailure } from './failures.ts';
-import { buildSessionArgs, findLiveControlSocket, type JumpStepRequest, type SshTarget } from './jump-host.ts';
+import { dialViaJumpHost } from './dial.ts';
+import { isSessionRefused } from './failures.ts';
+import { openForwarder } from './forwarder.ts';
+import {
+  buildSessionArgs,
+  findLiveControlSocket,
+  type JumpStepRequest,
+  type SshTarget,
+  withOwnLogin,
+} from './jump-host.ts';
+import { isLoginRefused, recordLoginFailure } from './logins.ts';
 import { createMarkerFilter, encodeFileLines, getOutputAfterMarker } from './scripts.ts';
 import { readTalosconfigText, runRemoteCommand } from './session.ts';
 import {
@@ -22,11 +30,12 @@ import {
 
 /** Retries have no limit: they continue as long as the step's result may still be on the jump host. */
 const retryDelayMs = 3000;
+/** A full connection has a free session only between two reads. */
+const sessionRetryDelayMs = 300;
 const maxCleanupAttempts = 5;
 /** The supervisor passes the step's input on this descriptor. */
 const inputFileDescriptor = 3;
 const maxStderrLength = 8192;
-const waitBeforeRetry = () => new Promise((resolve) => setTimeout(resolve, retryDelayMs));
 
 const printError = (text: string): void => void writeSync(2, `${text}\n`);
 
@@ -35,19 +44,32 @@ type RemoteStep = Extract<JumpStepRequest, { mode: 'remote' }>;
 /**
  * Uses the connection of a running talos-tui, or a separate login if there is none. After a refused login, it only
  * waits for a talos-tui connection: a password is needed, and more attempts could lock the account.
+ * @param isCrowded - the shared connection has no session to spare, so a separate login is tried first
  */
-function createJumpHostAccess(sshTarget: SshTarget) {
+function createJumpHostAccess(sshTarget: SshTarget, isCrowded = false) {
   let isRefused = false;
+  let hasFailed = false;
+  let isFull = false;
   return {
     /** Returns null if there is no usable connection. */
     sshTarget(): SshTarget | null {
+      isFull = false;
+      isRefused ||= isLoginRefused(sshTarget);
+      if (isCrowded && !isRefused && !hasFailed) return withOwnLogin(sshTarget);
       const livePath = findLiveControlSocket(sshTarget.controlPath);
       if (livePath === null && isRefused) return null;
-      return { ...sshTarget, controlPath: livePath ?? sshTarget.controlPath, isOnlyShared: isRefused };
+      return { ...sshTarget, controlPath: livePath ?? sshTarget.controlPath, canLogIn: !isRefused };
     },
     failed(sshOutput: string): void {
-      isRefused ||= !classifySshFailure(sshTarget.host.destination, sshOutput).isRetryable;
+      hasFailed = true;
+      isFull = isSessionRefused(sshOutput);
+      isRefused ||= recordLoginFailure(sshTarget, sshOutput);
     },
+    /** If true, the step takes turns with talos-tui's reads instead of holding a session. */
+    isTakingTurns: () => isCrowded && isRefused,
+    isWaitingForTurn: () => isFull && isRefused,
+    waitBeforeRetry: () =>
+      new Promise((resolve) => setTimeout(resolve, isFull && isRefused ? sessionRetryDelayMs : retryDelayMs)),
   };
 }
 
@@ -75,7 +97,7 @@ async function startRemoteStep(
       }
       access.failed(stderr);
     }
-    await waitBeforeRetry();
+    await access.waitBeforeRetry();
   }
 }
 
@@ -88,9 +110,13 @@ function followRemoteOutput(
   const sshTarget = access.sshTarget();
   if (!sshTarget) return Promise.resolve(null);
   return new Promise((resolve) => {
-    const ssh = spawn('ssh', [...buildSessionArgs(sshTarget), buildFollowStepCommand(step, offsets)], {
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
+    const ssh = spawn(
+      'ssh',
+      [...buildSessionArgs(sshTarget), buildFollowStepCommand(step, offsets, access.isTakingTurns())],
+      {
+        stdio: ['ignore', 'pipe', 'pipe'],
+      },
+    );
     let code: number | null = null;
     let sshOutput = '';
     ssh.stderr.setEncoding('utf8').on('data', (chunk: string) => {
@@ -117,11 +143,17 @@ function followRemoteOutput(
 
 async function runStepRemotely(carried: RemoteStep): Promise<number> {
   const { step } = carried;
-  const access = createJumpHostAccess(carried.sshTarget);
+  const access = createJumpHostAccess(carried.sshTarget, carried.isCrowded);
   /** Returns true if the command reached the jump host. */
   const run = async (line: string): Promise<boolean> => {
     const sshTarget = access.sshTarget();
-    return sshTarget !== null && (await runRemoteCommand(sshTarget, line)).exitCode !== 255;
+    if (sshTarget === null) return false;
+    const { exitCode, stderr } = await runRemoteCommand(sshTarget, line);
+    if (exitCode !== 255) return true;
+    access.failed(stderr);
+    if (!access.isWaitingForTurn()) return false;
+    await access.waitBeforeRetry();
+    return run(line);
   };
   // When the user stops the step, the signal is passed on to talosctl, and this program waits until it exits.
   process.on('SIGTERM', () => void run(buildStopStepCommand(step)));
@@ -132,10 +164,10 @@ async function runStepRemotely(carried: RemoteStep): Promise<number> {
     if (code !== null) {
       // The connection may have just dropped. Cleanup is retried only a few times, so the exit code is not held up.
       for (let tries = 1; !(await run(buildCleanupStepCommand(step))) && tries < maxCleanupAttempts; tries++)
-        await waitBeforeRetry();
+        await access.waitBeforeRetry();
       return code;
     }
-    await waitBeforeRetry();
+    await access.waitBeforeRetry();
   }
 }
 
@@ -145,11 +177,18 @@ async function runStepForwarded({
   arguments: args,
   hasInput,
 }: Extract<JumpStepRequest, { mode: 'forward' }>) {
-  const proxy = await openConnectProxy((to) => dialViaJumpHost(sshTarget, to));
+  const access = createJumpHostAccess(sshTarget);
+  const forwarder = await openForwarder((to) => dialViaJumpHost(access.sshTarget() ?? sshTarget, to, access.failed));
+  const endpointIndex = args.lastIndexOf('-e') + 1;
+  const endpoint = await forwarder.route(args[endpointIndex] ?? '');
+  if (typeof endpoint !== 'string') {
+    printError(endpoint.message);
+    return 1;
+  }
   return new Promise<number>((resolve) => {
-    const talosctl = spawn(program, args, {
+    const talosctl = spawn(program, args.with(endpointIndex, endpoint), {
       stdio: ['ignore', 'inherit', 'inherit', ...(hasInput ? [inputFileDescriptor] : [])],
-      env: { ...process.env, ...rawOutputEnvironment, ...proxy.environment },
+      env: { ...process.env, ...rawOutputEnvironment, ...forwarder.environment },
     });
     process.on('SIGTERM', () => talosctl.kill('SIGTERM'));
     talosctl.on('error', ({ message }) => {

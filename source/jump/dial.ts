@@ -3,15 +3,19 @@ import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Duplex } from 'node:stream';
+import { isSessionRefused, toTunnelError } from './failures.ts';
 import { buildTunnelArgs, type SshTarget } from './jump-host.ts';
+import { readMasterLog } from './master-log.ts';
 
 const maxStderrLength = 1024;
 
 /**
  * Returns a stream to this address via the jump host, without waiting. If connecting fails, the stream emits an error.
  * @param to - "host:port", with an IPv6 address in brackets
+ * @param onFailure - receives ssh's output if the login may have failed
  */
-export function dialViaJumpHost(sshTarget: SshTarget, to: string): Duplex {
+export function dialViaJumpHost(sshTarget: SshTarget, to: string, onFailure?: (sshOutput: string) => void): Duplex {
+  const logStart = readMasterLog(sshTarget).length;
   const ssh = spawn('ssh', buildTunnelArgs(sshTarget, to), { detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
   let stderrTail = '';
   // `Duplex.from` is not used, because it drops received data when the other side closes first, as servers do.
@@ -32,17 +36,31 @@ export function dialViaJumpHost(sshTarget: SshTarget, to: string): Duplex {
   });
   // stdin breaks when the connection is lost, which the `close` handler reports.
   ssh.stdin.on('error', () => {});
-  const fail = (reason: string): void => {
-    stream.destroy(new Error(`no connection from the jump host to ${to}: ${reason}`));
+  const fail = (sshOutput: string): void => {
+    if (stream.destroyed) return;
+    // A refused tunnel follows a login that has worked.
+    if (!sshOutput.includes('open failed')) onFailure?.(sshOutput);
+    const reasons = isSessionRefused(sshOutput) ? readMasterLog(sshTarget).slice(logStart) : '';
+    stream.destroy(toTunnelError(sshTarget.host.destination, to, reasons + sshOutput));
   };
   ssh.on('error', ({ message }) => fail(message));
   ssh.on('close', (code) => {
     if (code === 0) stream.push(null);
-    else fail(stderrTail.trim().split('\n').at(-1) || 'ssh has exited');
+    else fail(stderrTail);
   });
   // A request that uses the connection gets the error itself. On an unused connection, it can be ignored.
   stream.on('error', () => {});
   return stream;
+}
+
+/** Passes data both ways, and closes both streams when one ends. */
+export function joinStreams(client: Duplex, upstream: Duplex): void {
+  client.pipe(upstream).pipe(client);
+  const end = (): void => {
+    upstream.destroy();
+    client.destroy();
+  };
+  for (const stream of [client, upstream]) stream.on('error', end).on('close', end);
 }
 
 /** This is a local HTTP CONNECT proxy for our child programs. talosctl finds it through its environment. */
@@ -74,13 +92,8 @@ export async function openConnectProxy(dial: (to: string) => Duplex): Promise<Co
     const upstream = dial(url);
     open.add(upstream);
     client.write('HTTP/1.1 200 Connection established\r\n\r\n');
-    client.pipe(upstream).pipe(client);
-    const end = (): void => {
-      open.delete(upstream);
-      upstream.destroy();
-      client.destroy();
-    };
-    for (const stream of [client, upstream]) stream.on('error', end).on('close', end);
+    upstream.on('close', () => open.delete(upstream));
+    joinStreams(client, upstream);
   });
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);

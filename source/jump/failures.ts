@@ -1,4 +1,5 @@
 import type { Failure } from '../domain/failure.ts';
+import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 
 /** Explains why ssh could not connect, and says whether to retry without the user. */
@@ -7,10 +8,22 @@ export interface SshFailure extends Failure {
 }
 
 /** These causes of a closed connection are known without reading ssh's output. */
-export type SshFailureCause = 'not-started' | 'no-commands' | 'no-space' | 'silent';
+export type SshFailureCause = 'not-started' | 'no-commands' | 'no-space' | 'silent' | 'login-refused' | 'dropped';
+
+/** This code always means that ssh itself failed, because remote programs never exit with it (scripts.ts). */
+export const sshFailureExitCode = 255;
 
 /** ssh prints this if the server refuses a session, e.g. with `MaxSessions 0` (OpenSSH, channels.c). */
-export const refusedSessionPattern = /open failed/;
+export const refusedSessionPattern = /open failed: [a-z ]+: open failed(?!\s+stdio forwarding failed)/;
+
+/** Whether the server refused one more session on the shared connection (OpenSSH, mux.c). */
+export const isSessionRefused = (sshOutput: string): boolean => /Session open refused by peer/.test(sshOutput);
+
+export const sessionLimitFailure: Failure = {
+  kind: 'jump-host',
+  message: 'the jump host allows no more sessions (MaxSessions) and no second login',
+  hint: 'restart with --jump-mode forward, or after adding your key to the agent (`ssh-add`)',
+};
 
 interface SshFailureRule {
   readonly cause?: SshFailureCause;
@@ -60,12 +73,25 @@ const sshFailureRules: readonly SshFailureRule[] = [
     isRetryable: false,
   },
   {
-    pattern: /Permission denied|Too many authentication failures/i,
+    cause: 'login-refused',
+    pattern: /Permission denied(?: \(|,)|Too many authentication failures/i,
     message: 'refuses the login',
     hint: (destination, wasUp) =>
       wasUp
         ? 'you can type a password or passphrase only before the screen opens: restart talos-tui, or add your key to the agent (`ssh-add`)'
-        : `run \`ssh ${destination}\` for details; if your key has a passphrase, add it to the agent (\`ssh-add\`)`,
+        : `talos-tui opens its own connection, even if you have one open: run \`ssh -S none ${destination}\` for details; if your key has a passphrase, add it to the agent (\`ssh-add\`)`,
+    isRetryable: false,
+  },
+  {
+    pattern: /Unable to negotiate/,
+    message: 'has no algorithm in common with your ssh',
+    hint: (destination) => `run \`ssh -S none ${destination}\` to see what it offers`,
+    isRetryable: false,
+  },
+  {
+    pattern: /administratively prohibited/,
+    message: 'cannot be reached: the host before it refuses forwarding',
+    hint: () => 'check ProxyJump in your ssh configuration, and AllowTcpForwarding and PermitOpen on that host',
     isRetryable: false,
   },
   {
@@ -106,9 +132,14 @@ export function classifySshFailure(
   cause: SshFailureCause | null = null,
 ): SshFailure {
   const name = sanitizeLine(destination);
-  const last = sanitizeLine(stderr.trim().split('\n').at(-1) ?? '');
+  const lines = stderr.trim().split('\n');
+  const last = sanitizeLine(lines.findLast((line) => !line.includes('open failed')) ?? '');
   const quoted = last === '' ? '' : `: ${last}`;
-  const rule = sshFailureRules.find((one) => (cause === null ? one.pattern?.test(stderr) : one.cause === cause));
+  const rule = sshFailureRules.find((one) => {
+    // A connection that has worked is always worth another try, whatever was printed while it lasted.
+    if (cause === 'dropped') return one.isRetryable && one.pattern?.test(last);
+    return cause === null ? one.pattern?.test(stderr) : one.cause === cause;
+  });
   if (rule) {
     const { message, hint, isRetryable } = rule;
     return {
@@ -120,4 +151,34 @@ export function classifySshFailure(
   }
   const message = `the connection to the jump host ${name} is lost${quoted}`;
   return { kind: 'jump-host', message, hint: null, isRetryable: true };
+}
+
+const errorCodesByReason = [
+  [/Connection refused/, 'ECONNREFUSED'],
+  [/No route to host|Network is unreachable/, 'EHOSTUNREACH'],
+  [/timed out/, 'ETIMEDOUT'],
+] as const;
+
+/**
+ * Explains a failed tunnel. An AppError blames the jump host; other errors have the code of a direct connection.
+ * @param sshOutput - what ssh has printed since the tunnel was requested
+ */
+export function toTunnelError(destination: string, to: string, sshOutput: string): Error {
+  const lines = sshOutput.trim().split(/\r?\n/);
+  // A refused session has "open failed" in place of a reason.
+  const reason = lines.findLast((line) => /open failed: (?!connect failed: open failed)/.test(line)) ?? '';
+  const blame = (what: string, hint: string) =>
+    new AppError('jump-host', sanitizeLine(`the jump host ${destination} ${what} ${to}`), hint);
+  if (reason.includes('administratively prohibited')) {
+    return blame(
+      'refuses forwarding to',
+      'allow it there (AllowTcpForwarding, PermitOpen); with --jump-mode remote, only Kubernetes needs it',
+    );
+  }
+  if (/not known|name resolution|does not resolve|No address associated/.test(reason)) {
+    return blame('cannot resolve', 'check the name, and DNS on the jump host');
+  }
+  const message = `no connection from the jump host to ${to}: ${reason || lines.at(-1) || 'ssh has exited'}`;
+  const code = errorCodesByReason.find(([pattern]) => pattern.test(reason))?.[1];
+  return Object.assign(new Error(sanitizeLine(message)), { code });
 }

@@ -13,8 +13,8 @@ export interface SshTarget {
   };
   /** This is the socket of the first ssh process, which all others share. */
   readonly controlPath: string;
-  /** If true, only the shared connection is used, because a separate login was refused. */
-  readonly isOnlyShared?: boolean;
+  /** If true, ssh logs in by itself when the shared connection is gone or full. */
+  readonly canLogIn?: boolean;
   /** These options undo tunnel-only settings in the user's ssh configuration; see `findSshOverrides`. */
   readonly overrides?: readonly string[];
 }
@@ -73,6 +73,14 @@ export function findSshOverrides(host: SshTarget['host']): readonly string[] {
 const withoutSessionType = (overrides: readonly string[]): readonly string[] =>
   overrides.filter((option) => !option.startsWith('SessionType='));
 
+/** Below the level INFO, ssh does not print why the server refused a channel. */
+const getMasterOptions = (isInteractive: boolean): readonly string[] => [
+  'LogLevel=INFO',
+  ...(isInteractive ? [] : ['BatchMode=yes']),
+];
+
+export const getMasterLogPath = ({ controlPath }: Pick<SshTarget, 'controlPath'>): string => `${controlPath}.log`;
+
 /**
  * Returns the arguments for the ssh process that all others share. The caller appends a command line.
  * @param isInteractive - ssh may prompt on the terminal for a password, a passphrase or trust in a new host
@@ -81,7 +89,7 @@ export function buildMasterArgs(
   { host, controlPath, overrides = [] }: SshTarget,
   isInteractive: boolean,
 ): readonly string[] {
-  const own = isInteractive ? [] : ['BatchMode=yes', 'LogLevel=ERROR'];
+  const own = getMasterOptions(isInteractive);
   return [
     ...toOptionArguments([
       ...commonSshOptions,
@@ -103,11 +111,13 @@ export function buildForwardOnlyArgs(
   { host, controlPath, overrides = [] }: SshTarget,
   isInteractive: boolean,
 ): readonly string[] {
-  const own = isInteractive ? [] : ['BatchMode=yes', 'LogLevel=ERROR'];
+  const own = getMasterOptions(isInteractive);
   const shared = ['ControlMaster=yes', `ControlPersist=${idleTimeoutSeconds}`, `ControlPath=${controlPath}`];
   return [
     ...toOptionArguments([...commonSshOptions, ...withoutSessionType(overrides), ...own, ...shared]),
     '-N',
+    '-E',
+    getMasterLogPath({ controlPath }),
     ...buildDestinationArgs(host),
   ];
 }
@@ -117,21 +127,34 @@ export function buildControlArgs({ host, controlPath }: SshTarget, order: 'exit'
   return [...toOptionArguments([`ControlPath=${controlPath}`]), '-O', order, ...buildDestinationArgs(host)];
 }
 
-/** The caller appends a command line. The session opens its own connection if the shared one is gone. */
-export function buildSessionArgs({
-  host,
-  controlPath,
-  isOnlyShared = false,
-  overrides = [],
-}: SshTarget): readonly string[] {
-  const own = ['BatchMode=yes', 'LogLevel=ERROR', 'ControlMaster=no', `ControlPath=${controlPath}`];
-  const noOther = isOnlyShared ? ['ProxyCommand=false'] : [];
-  return [...toOptionArguments([...commonSshOptions, ...overrides, ...own, ...noOther]), ...buildDestinationArgs(host)];
+/** ssh falls back to a login of its own, unless its ProxyCommand fails first. */
+const getClientOptions = ({ controlPath, canLogIn }: SshTarget): readonly string[] => [
+  'BatchMode=yes',
+  'LogLevel=ERROR',
+  'ControlMaster=no',
+  `ControlPath=${controlPath}`,
+  ...(canLogIn ? [] : ['ProxyCommand=false']),
+];
+
+export const withOwnLogin = (sshTarget: SshTarget): SshTarget => ({
+  ...sshTarget,
+  controlPath: 'none',
+  canLogIn: true,
+});
+
+/** The caller appends a command line. */
+export function buildSessionArgs(sshTarget: SshTarget): readonly string[] {
+  const { host, overrides = [] } = sshTarget;
+  return [
+    ...toOptionArguments([...commonSshOptions, ...overrides, ...getClientOptions(sshTarget)]),
+    ...buildDestinationArgs(host),
+  ];
 }
 
 /** Returns the arguments that connect stdin and stdout to `to` ("host:port") through the jump host. */
-export function buildTunnelArgs({ host, controlPath, overrides = [] }: SshTarget, to: string): readonly string[] {
-  const own = ['BatchMode=yes', 'LogLevel=ERROR', 'ControlMaster=no', `ControlPath=${controlPath}`];
+export function buildTunnelArgs(sshTarget: SshTarget, to: string): readonly string[] {
+  const { host, overrides = [] } = sshTarget;
+  const own = getClientOptions(sshTarget);
   // `-W` is itself a forwarding, so ClearAllForwardings must be left out.
   const options = commonSshOptions.filter((option) => !option.startsWith('ClearAllForwardings'));
   return [
@@ -192,6 +215,8 @@ export type JumpStepRequest =
       readonly sshTarget: SshTarget;
       /** The step's name consists of letters and digits. */
       readonly step: string;
+      /** If true, the shared connection has no session to spare. */
+      readonly isCrowded?: boolean;
       readonly program: string;
       readonly arguments: readonly string[];
       /** This is the path of the local talosconfig, or null if the jump host has its own. */

@@ -4,34 +4,30 @@ import pLimit from 'p-limit';
 import type { Failure } from '../domain/failure.ts';
 import { isMutatingCommand } from '../talosctl/commands.ts';
 import { privateFileChildPath } from '../talosctl/private-file.ts';
-import type { CallResult, RunnerCall, StreamCall, TalosctlRunner } from '../talosctl/runner.ts';
+import {
+  type CallResult,
+  cancelledFailure,
+  type RunnerCall,
+  type StreamCall,
+  type StreamResult,
+  type TalosctlRunner,
+} from '../talosctl/runner.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
-import { classifySshFailure } from './failures.ts';
+import { isSessionRefused, sessionLimitFailure, sshFailureExitCode } from './failures.ts';
 import type { SshLink } from './link.ts';
+import { getStreamUse } from './remote-runner.ts';
 import { buildFetchFileCommand, buildRemoveFileCommand, buildStoreFileCommand, encodeFileLines } from './scripts.ts';
 import { runRemoteCommand } from './session.ts';
 
-/** This code always means that ssh itself failed, because remote programs never exit with it (scripts.ts). */
-const sshFailureExitCode = 255;
-/**
- * An SSH server allows 10 sessions per connection (MaxSessions). We use one for the folder keeper script, four for
- * calls, four for streams, and one for a step or a file. Any more streams open their own connections.
- */
+/** Leaves room for streams and a step among the 10 sessions that an SSH server allows by default. */
 const maxConcurrentCalls = 4;
-const maxSharedStreams = 4;
-/** The limit stops endless retries on a connection that is up but accepts no more sessions. */
+/** The limit stops endless retries on a connection that is up but whose sessions fail. */
 const maxCallAttempts = 3;
 
-const cancelledFailure: Failure = { kind: 'cancelled', message: 'canceled before it finished', hint: null };
 const connectionLostFailure: Failure = {
   kind: 'jump-host',
   message: 'the connection to the jump host was lost',
   hint: null,
-};
-const sessionLimitFailure: Failure = {
-  kind: 'jump-host',
-  message: 'the jump host accepts no more sessions on this connection, and refuses another login',
-  hint: 'close other logs; to allow more, add your key to the agent (`ssh-add`)',
 };
 /** A shell exits with these codes if it cannot start a program. */
 const notStartedExitCodes = [126, 127];
@@ -43,15 +39,17 @@ export const remoteTalosctlMissingFailure: Failure = {
 const notRunResult = { stderr: '', exitCode: null, durationMs: 0 } as const;
 
 const createDownloadFailure = (stderr: string): Failure => {
+  if (isSessionRefused(stderr)) return sessionLimitFailure;
   const reason = sanitizeLine(stderr.trim().split('\n').at(-1) ?? '');
   const message = `the file could not be copied from the jump host${reason === '' ? '' : `: ${reason}`}`;
   return { ...connectionLostFailure, message };
 };
 
 /** Copies a file from the jump host to a local file that only its owner can read. */
-async function fetchFile({ sshTarget }: SshLink, from: string, to: string): Promise<Failure | null> {
-  const into = createWriteStream(to, { mode: 0o600 });
-  const { exitCode, stderr } = await runRemoteCommand(sshTarget, buildFetchFileCommand(from), { into });
+async function fetchFile(link: SshLink, from: string, to: string): Promise<Failure | null> {
+  const { exitCode, stderr } = await link.inSession((sshTarget) =>
+    runRemoteCommand(sshTarget, buildFetchFileCommand(from), { into: createWriteStream(to, { mode: 0o600 }) }),
+  );
   return exitCode === 0 ? null : createDownloadFailure(stderr);
 }
 
@@ -61,55 +59,21 @@ const withRemotePath = (call: RunnerCall, file: string, remotePath: string): Run
   command: call.command.map((word) => (word === file ? remotePath : word)),
 });
 
-/** Returns true for a stream that ends quickly, e.g. the tail of a log. */
-const isShortStream = ([name, ...args]: readonly string[]): boolean =>
-  name === 'version' || (name === 'logs' && !args.includes('-f'));
-
-/**
- * Streams use the shared connection up to its limit; beyond that, each opens its own. A login that is refused because
- * it needs a password is not retried, as that could lock the account.
- */
-function createStreamFollower(
-  inner: TalosctlRunner,
-  separate: TalosctlRunner,
-  destination: string,
-): TalosctlRunner['follow'] {
-  const open = new Set<StreamCall>();
-  let isRefused = false;
-  return async (call) => {
-    if (open.size < maxSharedStreams) {
-      const leave = (): void => void open.delete(call);
-      open.add(call);
-      // The slot is freed on abort, because the next stream may start before this one has ended.
-      call.signal.addEventListener('abort', leave);
-      return inner.follow(call).finally(leave);
-    }
-    if (isRefused) return { ...notRunResult, failure: sessionLimitFailure };
-    const end = await separate.follow(call);
-    if (end.exitCode !== sshFailureExitCode) return end;
-    const { isRetryable, ...failure } = classifySshFailure(destination, end.stderr);
-    isRefused = !isRetryable;
-    return { ...end, exitCode: null, failure: isRefused ? sessionLimitFailure : failure };
-  };
-}
-
 /**
  * Makes calls wait while the connection is lost, and repeats lost reads. Mutating commands never run twice.
- * @param inner - starts talosctl, remotely or locally
- * @param separate - starts talosctl remotely over its own connection; null if talosctl runs locally
+ * @param inner - starts talosctl, remotely or locally, and calls `onStart`
  */
-export function withReconnect(inner: TalosctlRunner, link: SshLink, separate: TalosctlRunner | null): TalosctlRunner {
+export function withReconnect(inner: TalosctlRunner, link: SshLink): TalosctlRunner {
   const limit = pLimit(maxConcurrentCalls);
-  const follow = separate ? createStreamFollower(inner, separate, link.sshTarget.host.destination) : inner.follow;
+  const isLost = ({ exitCode, failure }: StreamResult): boolean =>
+    !failure && (exitCode === sshFailureExitCode || (exitCode !== 0 && link.getState().kind !== 'up'));
 
   async function request(call: RunnerCall, tries = 1): Promise<CallResult> {
     const signal = call.signal ?? new AbortController().signal;
     const linkResult = await link.whenUp(signal);
     if (linkResult !== 'up') return { ...notRunResult, stdout: '', failure: linkResult ?? cancelledFailure };
     const response = await limit(() => inner.run(call));
-    const isLost =
-      response.exitCode === sshFailureExitCode || (response.exitCode !== 0 && link.getState().kind !== 'up');
-    if (!isLost || response.failure) return response;
+    if (!isLost(response)) return response;
     if (isMutatingCommand(call.command) || call.onOutput !== undefined || tries >= maxCallAttempts)
       return { ...response, exitCode: null, failure: connectionLostFailure };
     // Without this check, all attempts could fail before the link notices that it is lost.
@@ -117,22 +81,33 @@ export function withReconnect(inner: TalosctlRunner, link: SshLink, separate: Ta
     return request(call, tries + 1);
   }
 
-  return {
-    run: (call) => request(call),
-    async follow(call) {
-      const linkResult = await link.whenUp(call.signal);
-      if (linkResult !== 'up') return { ...notRunResult, failure: linkResult ?? cancelledFailure };
-      const end = await (isShortStream(call.command) ? limit(() => inner.follow(call)) : follow(call));
-      return end.exitCode === sshFailureExitCode ? { ...end, exitCode: null, failure: connectionLostFailure } : end;
-    },
-    async stop() {
-      await Promise.all([inner.stop(), separate?.stop()]);
-    },
-  };
+  async function follow(call: StreamCall, tries = 1): Promise<StreamResult> {
+    call.onWait?.();
+    const linkResult = await link.whenUp(call.signal);
+    if (linkResult !== 'up') return { ...notRunResult, failure: linkResult ?? cancelledFailure };
+    let hasOutput = false;
+    const onBytes = (chunk: Buffer): void => {
+      hasOutput = true;
+      call.onBytes(chunk);
+    };
+    const start = () => inner.follow({ ...call, onBytes });
+    const isShort = getStreamUse(call.command) === 'call';
+    const end = await (isShort ? limit(start) : start());
+    if (!isLost(end)) return end;
+    if (!isShort || hasOutput || isMutatingCommand(call.command) || tries >= maxCallAttempts)
+      return { ...end, exitCode: null, failure: connectionLostFailure };
+    await link.check(call.signal);
+    return follow(call, tries + 1);
+  }
+
+  return { reportsStart: true, run: (call) => request(call), follow: (call) => follow(call), stop: inner.stop };
 }
 
 /** Copies the files that a remote talosctl reads or writes. `runner` comes from `withReconnect`. */
 export function withFileTransfer(runner: TalosctlRunner, link: SshLink): TalosctlRunner {
+  const runCommand = (line: string, input = '') =>
+    link.inSession((sshTarget) => runRemoteCommand(sshTarget, line, { input }));
+
   /** @param file - the local path, as the command names it */
   async function runAndFetchFile(call: RunnerCall, file: string): Promise<CallResult> {
     const remotePath = newRemotePath();
@@ -148,7 +123,7 @@ export function withFileTransfer(runner: TalosctlRunner, link: SshLink): Talosct
     const remotePath = newRemotePath();
     const response = await runner.run(withRemotePath(call, privateFileChildPath, remotePath));
     if (response.exitCode !== 0) return response;
-    const { exitCode, stdout, stderr } = await runRemoteCommand(link.sshTarget, buildFetchFileCommand(remotePath));
+    const { exitCode, stdout, stderr } = await runCommand(buildFetchFileCommand(remotePath));
     return exitCode === 0
       ? { ...response, file: stdout }
       : { ...response, exitCode: null, failure: createDownloadFailure(stderr) };
@@ -157,9 +132,7 @@ export function withFileTransfer(runner: TalosctlRunner, link: SshLink): Talosct
   /** The command's input is briefly kept in the private remote folder. */
   async function runWithInput({ input = '', ...call }: RunnerCall): Promise<CallResult> {
     const remotePath = newRemotePath();
-    const { exitCode, stderr } = await runRemoteCommand(link.sshTarget, buildStoreFileCommand(remotePath), {
-      input: encodeFileLines(input),
-    });
+    const { exitCode, stderr } = await runCommand(buildStoreFileCommand(remotePath), encodeFileLines(input));
     if (exitCode !== 0) {
       const message = `the configuration could not be sent to the jump host: ${sanitizeMessage(stderr.trim())}`;
       return { ...notRunResult, stdout: '', failure: { ...connectionLostFailure, message } };
@@ -167,7 +140,7 @@ export function withFileTransfer(runner: TalosctlRunner, link: SshLink): Talosct
     try {
       return await runner.run(withRemotePath(call, privateFileChildPath, remotePath));
     } finally {
-      await runRemoteCommand(link.sshTarget, buildRemoveFileCommand(remotePath));
+      await runCommand(buildRemoveFileCommand(remotePath));
     }
   }
 
@@ -180,13 +153,12 @@ export function withFileTransfer(runner: TalosctlRunner, link: SshLink): Talosct
   }
 
   return {
+    ...runner,
     async run(call) {
       const response = await request(call);
       return notStartedExitCodes.includes(response.exitCode ?? 0)
         ? { ...response, exitCode: null, failure: remoteTalosctlMissingFailure }
         : response;
     },
-    follow: runner.follow,
-    stop: runner.stop,
   };
 }

@@ -4,8 +4,12 @@ import type { Failure } from '../domain/failure.ts';
 import type { JumpHostConnection } from '../state/cluster.ts';
 import { waitForState } from '../state/pause.ts';
 import { classifySshFailure, type SshFailureCause } from './failures.ts';
-import type { SshTarget } from './jump-host.ts';
+import { type SshTarget, withOwnLogin } from './jump-host.ts';
+import { createLoginGate } from './logins.ts';
 import { isCommandRefused, type MasterEvents, type SshMaster, startForwardMaster, startSshMaster } from './master.ts';
+import { workerCommand } from './scripts.ts';
+import { type RemoteCommandResult, spawnRemoteCommand } from './session.ts';
+import { SessionPool, type SessionRoute } from './session-pool.ts';
 
 export type LinkState = JumpHostConnection['state'];
 
@@ -14,6 +18,10 @@ export interface SshLink extends Pick<StoreApi<LinkState>, 'getState' | 'subscri
   readonly sshTarget: SshTarget;
   /** This private folder exists on the jump host while the connection is up. Its path never changes. */
   readonly folder: string;
+  readonly sessions: SessionPool;
+  /** Runs one command within the server's limit on sessions. */
+  inSession(run: (sshTarget: SshTarget) => Promise<RemoteCommandResult>): Promise<RemoteCommandResult>;
+  canRunCommands(): boolean;
   /**
    * Connects for the first time, and resolves to `up` or `lost`.
    * @param isInteractive - ssh may prompt on the terminal, which nothing else uses until this call resolves
@@ -50,6 +58,32 @@ async function waitForStateChange(store: StoreApi<LinkState>, signal: AbortSigna
   await waitForState(store, (state) => state !== before, signal);
 }
 
+function createSessions(sshTarget: SshTarget) {
+  const logins = createLoginGate(sshTarget);
+  const getTarget = (route: SessionRoute): SshTarget => (route === 'shared' ? sshTarget : withOwnLogin(sshTarget));
+  const sessions = new SessionPool((route) => spawnRemoteCommand(getTarget(route), workerCommand), logins);
+  const inSession: SshLink['inSession'] = (run) => sessions.runCommand((route) => run(getTarget(route)));
+  return { logins, sessions, inSession };
+}
+
+/** The link waits for one thing at a time: the next ping, its response, or the next attempt. */
+function createLinkTimer(set: (state: LinkState) => void, reconnect: () => void) {
+  let timer: NodeJS.Timeout | undefined;
+  const stopTimer = (): void => clearTimeout(timer);
+
+  function schedule(ms: number, run: () => void): void {
+    stopTimer();
+    timer = setTimeout(run, ms);
+  }
+
+  function countDown(failure: Failure, seconds: number): void {
+    set({ kind: 'lost', failure, retryInSeconds: seconds });
+    schedule(1000, () => (seconds === 1 ? reconnect() : countDown(failure, seconds - 1)));
+  }
+
+  return { stopTimer, schedule, countDown };
+}
+
 /** @param needsCommands - commands must run on the jump host; if false, forwarding suffices until a talosconfig is sent */
 export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): SshLink {
   const store = createStore<LinkState>()(() => ({ kind: 'connecting' }));
@@ -57,9 +91,10 @@ export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): Ssh
   const set = (state: LinkState): void => store.setState(state, true);
   const closing = new AbortController();
   const folder = `/tmp/talos-tui-${randomBytes(8).toString('hex')}`;
+  const { logins, sessions, inSession } = createSessions(sshTarget);
+  const { stopTimer, schedule, countDown } = createLinkTimer(set, () => connect(false));
   let talosconfig: string | null = null;
   let master: SshMaster | null = null;
-  let timer: NodeJS.Timeout | undefined;
   let tries = 0;
   let wasUp = false;
   /** This is true if the jump host runs no commands, so the connection is held open without one. */
@@ -67,28 +102,20 @@ export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): Ssh
   /** This pings the jump host. It is null while a ping is waiting for its response. */
   let check: (() => void) | null = null;
 
-  function schedule(ms: number, run: () => void): void {
-    clearTimeout(timer);
-    timer = setTimeout(run, ms);
-  }
-
   function handleDisconnect(output: string, cause: SshFailureCause | null): void {
-    clearTimeout(timer);
+    stopTimer();
     master = null;
     if (closing.signal.aborted) return;
-    const { isRetryable, ...failure } = classifySshFailure(sshTarget.host.destination, output, wasUp, cause);
+    sessions.clear('kill');
+    const reason = cause === 'dropped' && logins.status() === 'refused' ? 'login-refused' : cause;
+    const { isRetryable, ...failure } = classifySshFailure(sshTarget.host.destination, output, wasUp, reason);
     const pause = retryDelaysSeconds[Math.min(tries++, retryDelaysSeconds.length - 1)] ?? 1;
     if (isRetryable) countDown(failure, pause);
     else set({ kind: 'lost', failure, retryInSeconds: null });
   }
 
-  function countDown(failure: Failure, seconds: number): void {
-    set({ kind: 'lost', failure, retryInSeconds: seconds });
-    schedule(1000, () => (seconds === 1 ? connect(false) : countDown(failure, seconds - 1)));
-  }
-
   function connect(isInteractive: boolean): void {
-    clearTimeout(timer);
+    stopTimer();
     set({ kind: 'connecting' });
     // The first response has no timeout, because the user may be typing a password and ssh has its own limits.
     let pingedAt: number | null = null;
@@ -96,6 +123,7 @@ export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): Ssh
       onAnswer() {
         const { isTimed } = started;
         const roundTripMs = pingedAt === null || !isTimed ? null : Math.round(performance.now() - pingedAt);
+        if (pingedAt === null && !isInteractive) logins.allow();
         tries = 0;
         wasUp = true;
         check = () => {
@@ -128,11 +156,12 @@ export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): Ssh
     subscribe,
     sshTarget,
     folder,
+    sessions,
+    inSession,
+    canRunCommands: () => !isForwardOnly,
     async open(isInteractive) {
       connect(isInteractive);
-      while (getState().kind === 'connecting' && !closing.signal.aborted)
-        await waitForStateChange(store, closing.signal);
-      return getState();
+      return waitForState(store, ({ kind }) => kind !== 'connecting', closing.signal);
     },
     whenUp: (signal) => waitForUp(store, AbortSignal.any([signal, closing.signal])),
     async check(signal) {
@@ -150,7 +179,8 @@ export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): Ssh
     },
     async close() {
       closing.abort();
-      clearTimeout(timer);
+      sessions.clear('close');
+      stopTimer();
       await master?.leave();
     },
   };

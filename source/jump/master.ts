@@ -1,8 +1,15 @@
 import { spawn } from 'node:child_process';
-import { existsSync, type FSWatcher, watch } from 'node:fs';
+import { existsSync, type FSWatcher, rmSync, watch } from 'node:fs';
 import path from 'node:path';
 import { refusedSessionPattern, type SshFailureCause } from './failures.ts';
-import { buildControlArgs, buildForwardOnlyArgs, buildMasterArgs, type SshTarget } from './jump-host.ts';
+import {
+  buildControlArgs,
+  buildForwardOnlyArgs,
+  buildMasterArgs,
+  getMasterLogPath,
+  type SshTarget,
+} from './jump-host.ts';
+import { appendToMasterLog, readMasterLog } from './master-log.ts';
 import {
   buildFolderKeeperCommand,
   encodeFileLines,
@@ -31,7 +38,15 @@ export interface MasterEvents {
 }
 
 const cleanupTimeoutMs = 1500;
+/** A server with `ChannelTimeout` closes a silent session, and ssh's own keepalives do not count. */
+const keepAliveIntervalMs = 3000;
+const exitGraceMs = 500;
 const maxStderrLength = 8192;
+
+/** A killed ssh leaves its socket behind, and the next one would then not share its connection. */
+function removeOldFiles(sshTarget: SshTarget): void {
+  for (const file of [sshTarget.controlPath, getMasterLogPath(sshTarget)]) rmSync(file, { force: true });
+}
 
 /**
  * @param folder - our private folder on the jump host
@@ -43,6 +58,7 @@ export function startSshMaster(
   isInteractive: boolean,
   { onAnswer, onEnd }: MasterEvents,
 ): SshMaster {
+  removeOldFiles(sshTarget);
   const ssh = spawn('ssh', [...buildMasterArgs(sshTarget, isInteractive), buildFolderKeeperCommand(folder)], {
     stdio: ['pipe', 'pipe', 'pipe'],
     // A detached ssh has no terminal, so it cannot prompt and does not receive Ctrl+C.
@@ -56,6 +72,7 @@ export function startSshMaster(
   let last = '';
   ssh.stderr.setEncoding('utf8').on('data', (chunk: string) => {
     sshOutput = (sshOutput + chunk).slice(-maxStderrLength);
+    appendToMasterLog(sshTarget, chunk);
     // A refused session is not printed, because either our own message reports it or it does not matter.
     if (isInteractive && !isConnected && !refusedSessionPattern.test(chunk)) process.stderr.write(chunk);
   });
@@ -66,6 +83,12 @@ export function startSshMaster(
     hasStarted ||= lines.some((one) => one.endsWith(outputStartMarker));
     last = lines.at(-1) ?? last;
     if (lines.includes('look')) onAnswer();
+  });
+  const keepAlive = setInterval(() => hasStarted && ssh.stdin.write('\n'), keepAliveIntervalMs).unref();
+  ssh.stdout.on('close', () => {
+    clearInterval(keepAlive);
+    // If only our script has ended, its folder is gone, but other sessions would keep ssh running.
+    if (hasStarted && !ssh.stdin.writableEnded) setTimeout(() => ssh.kill(), exitGraceMs).unref();
   });
   // stdin breaks when the connection is lost, which the `exit` handler reports.
   ssh.stdin.on('error', () => {});
@@ -78,7 +101,8 @@ export function startSshMaster(
       // When ssh itself fails, it exits with 255 or is killed by a signal.
       const isRefused = !hasStarted && code !== null && code !== 255;
       if (isRefused) onEnd(line || last || sshOutput.trim(), 'no-commands');
-      else onEnd(getOutputAfterMarker(sshOutput), code === noSpaceExitCode ? 'no-space' : null);
+      else if (!hasStarted) onEnd(sshOutput, null);
+      else onEnd(getOutputAfterMarker(sshOutput), code === noSpaceExitCode ? 'no-space' : 'dropped');
     }),
   );
   return {
@@ -110,6 +134,7 @@ export const isCommandRefused = (sshOutput: string, cause: SshFailureCause | nul
  * login, and exits a minute after its last use, even if talos-tui is gone.
  */
 export function startForwardMaster(sshTarget: SshTarget, isInteractive: boolean, events: MasterEvents): SshMaster {
+  removeOldFiles(sshTarget);
   const ssh = spawn('ssh', buildForwardOnlyArgs(sshTarget, isInteractive), {
     stdio: ['ignore', 'ignore', 'pipe'],
     detached: !isInteractive,
@@ -142,7 +167,7 @@ export function startForwardMaster(sshTarget: SshTarget, isInteractive: boolean,
   ssh.on('error', () => end('', 'not-started'));
   ssh.on('close', (code) => {
     if (isOver) return;
-    if (code !== 0) return end(sshOutput);
+    if (code !== 0) return end(sshOutput + readMasterLog(sshTarget));
     watcher = watch(path.dirname(sshTarget.controlPath), checkSocket);
     events.onAnswer();
     checkSocket();
@@ -151,7 +176,9 @@ export function startForwardMaster(sshTarget: SshTarget, isInteractive: boolean,
     isTimed: false,
     async ping() {
       // Even a refusal of the command is a response from the jump host.
-      await runRemoteCommand({ ...sshTarget, isOnlyShared: true }, 'true');
+      await runRemoteCommand(sshTarget, 'true');
+      appendToMasterLog(sshTarget, '');
+      checkSocket();
       if (!isOver) events.onAnswer();
     },
     sendTalosconfig() {},

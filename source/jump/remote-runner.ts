@@ -12,13 +12,21 @@ import {
   type TerminationReason,
   toTerminationFailure,
 } from '../talosctl/runner.ts';
-import type { RemoteWorker, RemoteWorkerPool } from './workers.ts';
+import { sessionLimitFailure, sshFailureExitCode } from './failures.ts';
+import type { SessionPool, SessionUse } from './session-pool.ts';
+import type { RemoteWorker } from './workers.ts';
 
-const sshFailureExitCode = 255;
 /** An interrupted remote program gets one second to exit. The rest is time for the response to arrive. */
 const interruptTimeoutMs = 3000;
 
 const cancelledStreamResult: StreamResult = { stderr: '', exitCode: null, durationMs: 0, failure: cancelledFailure };
+const noSessionResult: StreamResult = { ...cancelledStreamResult, failure: sessionLimitFailure };
+
+/** A stream that ends by itself, e.g. the tail of a log, counts as a call. */
+export function getStreamUse([name, ...args]: readonly string[]): SessionUse {
+  if (name === 'events' || args.includes('--watch')) return 'events';
+  return args.includes('-f') || args.includes('--follow') ? 'stream' : 'call';
+}
 
 /** Decodes chunks of bytes into text, and keeps only the last `maxLength` characters. */
 function createTextCollector(maxLength: number) {
@@ -40,22 +48,27 @@ function createTextCollector(maxLength: number) {
  * @param buildArgs - returns a call's program and arguments; may throw for a call that is not allowed
  */
 export function createRemoteRunner(
-  workers: RemoteWorkerPool,
+  workers: Pick<SessionPool, 'take' | 'giveBack' | 'wasEvicted'>,
   buildArgs: (call: Pick<RunnerCall, 'command' | 'endpoint' | 'nodes'>) => readonly string[],
 ): TalosctlRunner {
   const stopping = new AbortController();
 
-  /** Returns an ssh session, or null if the call was aborted in the meantime. */
-  async function take(signal: AbortSignal): ReturnType<RemoteWorkerPool['take']> {
-    const worker = await workers.take(signal);
-    if (!signal.aborted || worker === null || 'output' in worker) return worker;
+  /** Returns an ssh session, or the result of a call that gets none. */
+  async function take(signal: AbortSignal, use: SessionUse): Promise<RemoteWorker | StreamResult> {
+    const worker = await workers.take(signal, use);
+    if (worker === null) return cancelledStreamResult;
+    if (worker === 'full') return noSessionResult;
+    if ('output' in worker)
+      return { ...cancelledStreamResult, stderr: worker.output, exitCode: sshFailureExitCode, failure: null };
+    if (!signal.aborted) return worker;
     workers.giveBack(worker);
-    return null;
+    return cancelledStreamResult;
   }
 
   /** @param start - runs the program; receives a function that ends it early */
   async function runOnWorker(
-    call: Pick<RunnerCall, 'command' | 'endpoint' | 'nodes' | 'signal'>,
+    call: Pick<RunnerCall, 'command' | 'endpoint' | 'nodes' | 'signal' | 'onStart'>,
+    use: SessionUse,
     timeoutMs: number,
     start: (
       worker: RemoteWorker,
@@ -65,10 +78,9 @@ export function createRemoteRunner(
   ): Promise<StreamResult> {
     const args = buildArgs(call);
     const abortSignal = AbortSignal.any([stopping.signal, ...(call.signal ? [call.signal] : [])]);
-    const worker = await take(abortSignal);
-    if (worker === null) return cancelledStreamResult;
-    if ('output' in worker)
-      return { ...cancelledStreamResult, stderr: worker.output, exitCode: sshFailureExitCode, failure: null };
+    const worker = await take(abortSignal, use);
+    if ('failure' in worker) return worker;
+    call.onStart?.();
     const startedAt = performance.now();
     let ending: TerminationReason | null = null;
     const timers: NodeJS.Timeout[] = [];
@@ -86,6 +98,7 @@ export function createRemoteRunner(
     for (const timer of timers) clearTimeout(timer);
     workers.giveBack(worker);
     const reason = ending as TerminationReason | null;
+    if (workers.wasEvicted(worker)) return noSessionResult;
     return {
       stderr: '',
       exitCode: reason === null ? (exitCode ?? sshFailureExitCode) : null,
@@ -99,7 +112,7 @@ export function createRemoteRunner(
     const stdout = createTextCollector(onOutput ? 0 : maxOutputChars.stdout);
     const stderr = createTextCollector(maxOutputChars.stderr);
     let length = 0;
-    const end = await runOnWorker(call, call.timeoutMs, (worker, args, endEarly) =>
+    const end = await runOnWorker(call, 'call', call.timeoutMs, (worker, args, endEarly) =>
       worker.run(
         args,
         (chunk) => {
@@ -116,7 +129,7 @@ export function createRemoteRunner(
 
   async function follow(call: StreamCall): Promise<StreamResult> {
     const stderr = createTextCollector(maxStreamErrorChars);
-    const end = await runOnWorker(call, Number.POSITIVE_INFINITY, (worker, args) =>
+    const end = await runOnWorker(call, getStreamUse(call.command), Number.POSITIVE_INFINITY, (worker, args) =>
       worker.run(
         args,
         (chunk) => {

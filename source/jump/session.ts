@@ -3,14 +3,15 @@ import { readFileSync } from 'node:fs';
 import { promises, type Readable, type Writable } from 'node:stream';
 import { decodeText } from '../text/decode.ts';
 import { buildSessionArgs, type SshTarget } from './jump-host.ts';
-import { createMarkerFilter, getOutputAfterMarker } from './scripts.ts';
+import { createMarkerFilter, getOutputAfterMarker, outputStartMarker } from './scripts.ts';
 
-interface RemoteCommandResult {
+export interface RemoteCommandResult {
   /** This is 255 if ssh itself failed, and null if it was killed or its output could not be written. */
   readonly exitCode: number | null;
   /** This is empty if the output went to a stream instead. */
   readonly stdout: string;
   readonly stderr: string;
+  readonly hasStarted?: boolean;
 }
 
 interface RemoteCommandOptions {
@@ -62,6 +63,7 @@ export function runRemoteCommand(
           exitCode,
           stdout: getOutputAfterMarker(captured.stdout),
           stderr: getOutputAfterMarker(captured.stderr),
+          hasStarted: captured.stderr.includes(outputStartMarker),
         });
     });
     // If the command exits before reading all its input, its exit code shows that.

@@ -89,14 +89,27 @@ while :; do
   part err "$e" && e=$((e + n)) && some=1
   [ -n "$some" ] && continue
   [ -n "$x" ] && { echo "$x"; exit 0; }
+  [ -z "$4" ] || exit 0
   i=$((i + 1))
   [ $((i % 10)) = 0 ] && { echo . || exit 1; }
   sleep 1
 done`;
 
-/** @param offsets - how many bytes of standard output and standard error have already been read */
-export const buildFollowStepCommand = (step: string, offsets: { readonly out: number; readonly err: number }): string =>
-  buildScriptCommand(followStepScript, [getStepFolder(step), String(offsets.out), String(offsets.err)]);
+/**
+ * @param offsets - how many bytes of standard output and standard error have already been read
+ * @param isBrief - exits instead of waiting for more output, which frees the session
+ */
+export const buildFollowStepCommand = (
+  step: string,
+  offsets: { readonly out: number; readonly err: number },
+  isBrief = false,
+): string =>
+  buildScriptCommand(followStepScript, [
+    getStepFolder(step),
+    String(offsets.out),
+    String(offsets.err),
+    isBrief ? 'brief' : '',
+  ]);
 
 const stopStepScript = `
 p=$(cat "$1/pid")

@@ -79,7 +79,7 @@ const maxOutputTailLength = 8192;
 const ignoreChunk: ChunkListener = () => {};
 
 /** @param session - a shell that runs `workerCommand` */
-function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }: WorkerEvents): RemoteWorker {
+export function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }: WorkerEvents): RemoteWorker {
   let isReady = false;
   let errorOutput = '';
   let stdoutTail = '';
@@ -136,106 +136,5 @@ function openWorker(session: ChildProcessWithoutNullStreams, { onReady, onEnd }:
     interrupt: () => void stdin.write('end\n'),
     close: () => void stdin.end(),
     kill: () => void session.kill('SIGKILL'),
-  };
-}
-
-export interface RemoteWorkerPool {
-  /** Resolves to a free session, waiting for one if necessary. Resolves to null if the signal aborts first. */
-  take(signal: AbortSignal): Promise<RemoteWorker | SessionFailure | null>;
-  /** Returns the session to the pool once the caller's program has ended. */
-  giveBack(worker: RemoteWorker): void;
-  close(): void;
-}
-
-/** This result means that no session could be opened. */
-interface SessionFailure {
-  readonly output: string;
-}
-
-type WorkerWaiter = (given: RemoteWorker | SessionFailure | null) => void;
-
-const loginTimeoutMs = 60_000;
-
-/**
- * @param open - starts a session that runs `workerCommand`
- * @param maxOpenSessions - how many sessions are kept open; extra ones are closed as soon as they are idle
- */
-export function createWorkerPool(
-  open: () => ChildProcessWithoutNullStreams,
-  maxOpenSessions: number,
-): RemoteWorkerPool {
-  const all = new Set<RemoteWorker>();
-  const free = new Set<RemoteWorker>();
-  const waiting = new Set<WorkerWaiter>();
-  let starting = 0;
-
-  function next(): WorkerWaiter | undefined {
-    const [first] = waiting;
-    if (first) waiting.delete(first);
-    return first;
-  }
-
-  function offer(worker: RemoteWorker): void {
-    if (!all.has(worker)) return;
-    const first = next();
-    if (first) first(worker);
-    else if (all.size <= maxOpenSessions) free.add(worker);
-    else {
-      all.delete(worker);
-      worker.close();
-    }
-  }
-
-  function start(): void {
-    starting += 1;
-    let isStarting = true;
-    const started = (): void => {
-      clearTimeout(limit);
-      isStarting = false;
-      starting -= 1;
-    };
-    const worker = openWorker(open(), {
-      onReady() {
-        started();
-        offer(worker);
-      },
-      onEnd(errorOutput) {
-        all.delete(worker);
-        free.delete(worker);
-        if (!isStarting) return;
-        started();
-        next()?.({ output: errorOutput });
-      },
-    });
-    const limit = setTimeout(worker.kill, loginTimeoutMs);
-    all.add(worker);
-  }
-
-  return {
-    take(signal) {
-      const [worker] = free;
-      if (worker) {
-        free.delete(worker);
-        return Promise.resolve(worker);
-      }
-      return new Promise((resolve) => {
-        const give: WorkerWaiter = (given) => {
-          signal.removeEventListener('abort', leave);
-          resolve(given);
-        };
-        const leave = (): void => {
-          waiting.delete(give);
-          give(null);
-        };
-        if (signal.aborted) return resolve(null);
-        signal.addEventListener('abort', leave);
-        waiting.add(give);
-        if (waiting.size > starting) start();
-      });
-    },
-    giveBack: offer,
-    close() {
-      for (const worker of all) worker.close();
-    },
   };
 }

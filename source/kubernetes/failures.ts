@@ -97,7 +97,9 @@ function isClientCertExpired({ certificateNotAfter }: ApiConnection): boolean {
 }
 
 export function toConnectionError(connection: ApiConnection, error: unknown): AppError {
-  if (error instanceof AppError) return error;
+  // As with a proxy, a refusal by the jump host says nothing about the API server.
+  if (error instanceof AppError)
+    return error.kind === 'jump-host' ? new AppError('no-route', error.message, error.hint) : error;
   const code = String((error as { code?: unknown } | null)?.code ?? '');
   // A server that rejects a client certificate may close the connection with or without an alert.
   const isEnded = /^(ECONNRESET|EPIPE|ERR_SSL_.*ALERT.*)$/.test(code);

@@ -75,7 +75,7 @@ export function getPlannedCommandWords(
     ]);
     return [program, ...withFlags(named, talosTuiFlags)];
   }
-  const permanent = { talosconfig: getLastingTalosconfigPath(identity), context };
+  const permanent = { ...identity, talosconfig: getLastingTalosconfigPath(identity) };
   return [program, ...buildTalosctlArguments(command, { endpoint, nodes: [node] }, permanent)];
 }
 

@@ -36,7 +36,7 @@ export interface FailoverChannel {
 }
 
 /** A long-running command (`events`, `logs -f`), with its output handlers and abort signal. */
-export type StreamRequest = Pick<StreamCall, 'command' | 'signal' | 'onBytes' | 'onErrors'>;
+export type StreamRequest = Pick<StreamCall, 'command' | 'signal' | 'onBytes' | 'onErrors' | 'onWait' | 'onStart'>;
 
 export interface ChannelCallbacks {
   onAnswer(): void;

@@ -1,3 +1,4 @@
+import { isIpAddress, toCanonicalHost } from '../domain/address.ts';
 import { AppError } from '../text/errors.ts';
 import type { CallTarget, RunningChild } from './runner.ts';
 
@@ -152,5 +153,15 @@ export function buildTalosctlArguments(
       throw new AppError('configuration', `refused: ${JSON.stringify(value)} is not an address`);
     }
   }
-  return [...command, '-e', target.endpoint, '-n', target.nodes.join(','), ...shared];
+  return [...command, '-e', formatEndpoint(target.endpoint, identity), '-n', target.nodes.join(','), ...shared];
+}
+
+/**
+ * talosctl resolves a single endpoint itself, but leaves the names in a list to its proxy (`getTarget` in
+ * pkg/machinery/client/connection.go). A name is therefore given twice if the jump host should resolve it.
+ */
+function formatEndpoint(endpoint: string, { jump }: TalosctlIdentity): string {
+  if (jump?.mode !== 'forward' || endpoint.includes('://')) return endpoint;
+  const host = toCanonicalHost(endpoint);
+  return isIpAddress(host) || host === 'localhost' ? endpoint : `${endpoint},${endpoint}`;
 }

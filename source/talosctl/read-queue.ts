@@ -31,13 +31,15 @@ const cancelledResult: CallResult = {
 interface QueuedRead {
   readonly key: string | null;
   readonly call: RunnerCall;
-  readonly execute: (call: RunnerCall) => Promise<CallResult>;
+  readonly execute: (call: RunnerCall, onStart: () => void) => Promise<CallResult>;
   readonly callers: Set<RunnerCall>;
   readonly abort: AbortController;
   readonly result: PromiseWithResolvers<CallResult>;
   /** The lowest goes first. */
   rank: number;
   startedAt: number | null;
+  /** False while a read that has left the queue still waits in the runner. */
+  isSent: boolean;
   isStuck: boolean;
   hasLiveNodes?: boolean;
 }
@@ -73,7 +75,12 @@ function hasRoom(read: QueuedRead, running: readonly QueuedRead[], pace: ReadPac
 }
 
 /** The long wait for a first response ends early if other nodes show meanwhile that the cluster is quick. */
-async function executeInTime({ execute, abort }: QueuedRead, call: RunnerCall, pace: ReadPace): Promise<CallResult> {
+async function executeInTime(
+  { execute, abort }: QueuedRead,
+  call: RunnerCall,
+  pace: ReadPace,
+  onStart: () => void,
+): Promise<CallResult> {
   const timeoutMs = pace.timeoutMs(call);
   let isCutShort = false;
   function cutShortIfQuick(): void {
@@ -81,11 +88,36 @@ async function executeInTime({ execute, abort }: QueuedRead, call: RunnerCall, p
     if (isCutShort) abort.abort();
   }
   const isFirst = pace.latencyMs([]) === null && timeoutMs > call.timeoutMs;
-  const timer = isFirst ? setTimeout(cutShortIfQuick, call.timeoutMs) : undefined;
-  const result = await execute({ ...call, timeoutMs, signal: abort.signal }).finally(() => clearTimeout(timer));
+  let timer: NodeJS.Timeout | undefined;
+  const result = await execute({ ...call, timeoutMs, signal: abort.signal }, () => {
+    clearTimeout(timer);
+    if (isFirst) timer = setTimeout(cutShortIfQuick, call.timeoutMs);
+    onStart();
+  }).finally(() => clearTimeout(timer));
   return isCutShort && result.failure
     ? { ...result, failure: toTerminationFailure('timeout', call.timeoutMs) }
     : result;
+}
+
+function createRead(call: RunnerCall, key: string | null, execute: QueuedRead['execute']): QueuedRead {
+  return {
+    key,
+    call,
+    execute,
+    callers: new Set(),
+    abort: new AbortController(),
+    result: Promise.withResolvers(),
+    rank: Number.POSITIVE_INFINITY,
+    startedAt: null,
+    isSent: false,
+    isStuck: false,
+  };
+}
+
+function runRead(runner: TalosctlRunner, call: RunnerCall, onStart: () => void): Promise<CallResult> {
+  if (runner.reportsStart) return runner.run({ ...call, onStart });
+  onStart();
+  return runner.run(call);
 }
 
 /**
@@ -108,14 +140,18 @@ export function createReadQueue(runner: TalosctlRunner, pace: ReadPace): Talosct
     running.add(read);
     read.startedAt = Date.now();
     read.isStuck = pace.hasTimedOut(call);
-    const timer = setTimeout(() => {
-      read.isStuck = Number.isFinite(call.timeoutMs);
-      startNext();
-    }, pace.overdueMs(call));
+    let timer: NodeJS.Timeout | undefined;
+    function handleStart(): void {
+      read.isSent = true;
+      timer ??= setTimeout(() => {
+        read.isStuck = Number.isFinite(call.timeoutMs);
+        startNext();
+      }, pace.overdueMs(call));
+      for (const { onStart } of read.callers) onStart?.();
+    }
     let keptMs = 0;
     try {
-      for (const { onStart } of read.callers) onStart?.();
-      const result = await executeInTime(read, call, pace);
+      const result = await executeInTime(read, call, pace, handleStart);
       pace.record(call, result);
       if (result.exitCode === 0) keptMs = Math.max(0, ...[...read.callers].map(({ maxAgeMs = 0 }) => maxAgeMs));
       read.result.resolve(result);
@@ -140,17 +176,7 @@ export function createReadQueue(runner: TalosctlRunner, pace: ReadPace): Talosct
   }
 
   function enqueue(call: RunnerCall, key: string | null, execute: QueuedRead['execute']): QueuedRead {
-    const read: QueuedRead = {
-      key,
-      call,
-      execute,
-      callers: new Set(),
-      abort: new AbortController(),
-      result: Promise.withResolvers(),
-      rank: Number.POSITIVE_INFINITY,
-      startedAt: null,
-      isStuck: false,
-    };
+    const read = createRead(call, key, execute);
     waiting.add(read);
     if (key !== null) newest.set(key, read);
     return read;
@@ -172,7 +198,7 @@ export function createReadQueue(runner: TalosctlRunner, pace: ReadPace): Talosct
     read.rank = Math.min(read.rank, performance.now() + delayMsByPriority[call.priority ?? 'screen']);
     call.signal?.addEventListener('abort', leave);
     if (read.startedAt === null) startNext();
-    else call.onStart?.();
+    else if (read.isSent) call.onStart?.();
     return Promise.race([read.result.promise, left.promise]).finally(() =>
       call.signal?.removeEventListener('abort', leave),
     );
@@ -182,7 +208,7 @@ export function createReadQueue(runner: TalosctlRunner, pace: ReadPace): Talosct
     run: (call) =>
       isMutatingCommand(call.command) || isLocalCommand(call.command)
         ? runner.run(call)
-        : request({ ...call }, getJoinKey(call), (paced) => runner.run(paced)),
+        : request({ ...call }, getJoinKey(call), (paced, onStart) => runRead(runner, paced, onStart)),
     async follow(call) {
       // Unlike other streams, `health` keeps the nodes busy for as long as it runs.
       if (call.command[0] !== 'health') return runner.follow(call);

@@ -59,6 +59,9 @@ export interface StreamCall extends CallTarget {
   readonly onBytes: (chunk: Buffer) => void;
   /** Receives stderr as it arrives. If one of several nodes fails, its error appears here and the stream continues. */
   readonly onErrors?: (text: string) => void;
+  /** Called if the stream has to wait for a jump host. Silence says nothing about the node until `onStart` follows. */
+  readonly onWait?: () => void;
+  readonly onStart?: () => void;
 }
 
 export type StreamResult = Omit<CallResult, 'stdout' | 'file'>;
@@ -68,6 +71,8 @@ export type StreamResult = Omit<CallResult, 'stdout' | 'file'>;
  * talosctl or the cluster are part of the `CallResult`.
  */
 export interface TalosctlRunner {
+  /** Set if a call may have to wait, e.g. for an ssh session. The runner then calls `onStart` itself. */
+  readonly reportsStart?: true;
   run(call: RunnerCall): Promise<CallResult>;
   /** Starts a stream and resolves once it has ended for any reason. No callback is called after that. */
   follow(call: StreamCall): Promise<StreamResult>;

@@ -16,6 +16,7 @@ export interface JumpServer {
   left(): readonly string[];
   /** Whether anybody is connected. */
   isUsed(): boolean;
+  countFailedLogins(): number;
   /** Ends all connections, as a network does that has gone; new ones are refused until `start`. */
   stop(): void;
   /** Ends all connections; new ones are taken. */
@@ -60,7 +61,7 @@ const makeKey = (file: string): void => {
 
 const answers = (port: number): Promise<boolean> =>
   new Promise((resolve) => {
-    const socket = spawn('/usr/bin/ssh-keyscan', ['-T', '2', '-p', String(port), '127.0.0.1'], {
+    const socket = spawn('/usr/bin/ssh-keyscan', ['-t', 'ed25519', '-T', '2', '-p', String(port), '127.0.0.1'], {
       stdio: ['ignore', 'pipe', 'ignore'],
     });
     let reported = '';
@@ -72,7 +73,8 @@ const answers = (port: number): Promise<boolean> =>
 
 const open: JumpServer[] = [];
 
-export async function openJumpServer(): Promise<JumpServer> {
+/** @param ownSettings - lines for sshd_config */
+export async function openJumpServer(ownSettings: readonly string[] = []): Promise<JumpServer> {
   const folder = mkdtempSync(join(tmpdir(), 'talos-tui-sshd-'));
   const at = (name: string): string => join(folder, name);
   const port = await freePort();
@@ -94,7 +96,7 @@ export async function openJumpServer(): Promise<JumpServer> {
     KbdInteractiveAuthentication: 'no',
   };
   const lines = Object.entries(settings).map(([key, value]) => `${key} ${value}`);
-  writeFileSync(at('sshd_config'), `${lines.join('\n')}\n`);
+  writeFileSync(at('sshd_config'), `${[...ownSettings, ...lines].join('\n')}\n`);
   const [type, key] = readFileSync(at('host.pub'), 'utf8').split(' ');
   writeFileSync(at('known'), `[127.0.0.1]:${port} ${type} ${key}\n`);
   const client = {
@@ -161,10 +163,11 @@ export async function openJumpServer(): Promise<JumpServer> {
       // The port is free only once the one before has ended.
       do {
         if (child === null || child.exitCode !== null)
-          child = spawn(server, ['-D', '-e', '-f', at('sshd_config')], { stdio: 'ignore' });
+          child = spawn(server, ['-D', '-E', at('log'), '-f', at('sshd_config')], { stdio: 'ignore' });
       } while (!(await answers(port)));
     },
     isUsed: () => connections().length > 0,
+    countFailedLogins: () => readFileSync(at('log'), 'utf8').match(/authenticating user.*preauth/g)?.length ?? 0,
     cut: () => kill(connections()),
     freeze: () => kill(connections(), 'SIGSTOP'),
     stop() {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { classifySshFailure } from '../../source/jump/failures.ts';
+import { classifySshFailure, toTunnelError } from '../../source/jump/failures.ts';
 
 /** As OpenSSH 9.2 says it. */
 const said: readonly (readonly [string, string, boolean])[] = [
@@ -14,6 +14,17 @@ const said: readonly (readonly [string, string, boolean])[] = [
   ['ssh: connect to host h port 22: No route to host', 'no route', true],
   ['ssh: connect to host h port 22: Connection refused', 'no ssh server there', true],
   ['channel 0: open failed: connect failed: open failed', 'runs no commands', false],
+  [
+    'channel 0: open failed: connect failed: Connection refused\r\nstdio forwarding failed',
+    'no ssh server there',
+    true,
+  ],
+  [
+    'channel 0: open failed: administratively prohibited: open failed\r\nstdio forwarding failed',
+    'refuses forwarding',
+    false,
+  ],
+  ['Permission denied to all but staff\nConnection closed by ::1 port 22', 'is lost', true],
   ['Timeout, server h not responding.', 'is not responding', true],
 ];
 
@@ -41,7 +52,7 @@ describe('why a jump host cannot be reached', () => {
   it('is the password that nobody can type any more, where the login was taken before', () => {
     const refused = 'kim@h: Permission denied (publickey,password).';
     expect(classifySshFailure('kim@h', refused, true).hint).toContain('restart talos-tui');
-    expect(classifySshFailure('kim@h', refused).hint).toContain('run `ssh kim@h` for details');
+    expect(classifySshFailure('kim@h', refused).hint).toContain('run `ssh -S none kim@h` for details');
   });
 
   it('has the last words of ssh where nobody knows them, without what they could do to a terminal', () => {
@@ -51,4 +62,20 @@ describe('why a jump host cannot be reached', () => {
     );
     expect(message).toBe('the connection to the jump host h is lost: client_loop: send disconnect: Broken pipe');
   });
+});
+
+it.each(said)('retries a connection that has worked, even after: %s', (old) => {
+  expect(classifySshFailure('h', `${old}\nBroken pipe`, true, 'dropped')).toMatchObject({
+    message: 'the connection to the jump host h is lost: Broken pipe',
+    isRetryable: true,
+  });
+});
+
+it.each([
+  ['administratively prohibited: open failed', { message: 'the jump host h refuses forwarding to cp:1' }],
+  ['connect failed: Name or service not known', { message: 'the jump host h cannot resolve cp:1' }],
+  ['connect failed: No route to host', { code: 'EHOSTUNREACH' }],
+])('explains a tunnel that fails with "%s" while a session is refused too', (reason, error) => {
+  const log = `channel 3: open failed: ${reason}\r\nchannel 5: open failed: connect failed: open failed\r\n`;
+  expect(toTunnelError('h', 'cp:1', log)).toMatchObject(error);
 });

@@ -16,37 +16,7 @@ const refused: StreamResult = {
   failure: null,
 };
 
-/** Notes what is followed; it goes on until the signal. */
-function openRunner(end: StreamResult | null) {
-  const followed: string[] = [];
-  const runner: TalosctlRunner = {
-    run: () => Promise.reject(new Error('nobody asks')),
-    follow({ command, signal }) {
-      followed.push(command.join(' '));
-      if (end) return Promise.resolve(end);
-      return new Promise((resolve) => signal.addEventListener('abort', () => resolve({ ...refused, exitCode: null })));
-    },
-    stop: async () => {},
-  };
-  return { runner, followed };
-}
-
-it('more streams than one connection takes have others; a login that is refused is tried once', async () => {
-  const shared = openRunner(null);
-  const apart = openRunner(refused);
-  const { follow } = withReconnect(shared.runner, link, apart.runner);
-  const first = new AbortController();
-  const start = (name: string, { signal } = new AbortController()) =>
-    follow({ command: ['logs', name, '-f'], endpoint: 'a', nodes: ['a'], signal, onBytes() {} });
-  for (const name of ['one', 'two', 'three', 'four']) void start(name, first);
-  const [five, six] = [await start('five'), await start('six')];
-  expect(five.failure?.message).toContain('accepts no more sessions');
-  expect(six.failure).toEqual(five.failure);
-  expect(apart.followed).toEqual(['logs five -f']);
-  first.abort();
-  void start('seven');
-  await expect.poll(() => shared.followed.at(-1)).toBe('logs seven -f');
-});
+const unused = () => Promise.reject(new Error('unused'));
 
 it('a read that ssh lost is only repeated once the link has been checked', async () => {
   const steps: string[] = [];
@@ -58,7 +28,29 @@ it('a read that ssh lost is only repeated once the link has been checked', async
     await new Promise(setImmediate);
     steps.push('checked');
   };
-  const held = withReconnect({ ...openRunner(null).runner, run }, { ...link, check }, null);
+  const held = withReconnect({ run, follow: unused, stop: unused }, { ...link, check });
   const answer = await held.run({ command: ['version'], endpoint: 'a', nodes: ['a'], timeoutMs: 1000 });
   expect([answer.exitCode, steps]).toEqual([0, ['run', 'checked', 'run']]);
+});
+
+it.each([
+  [3, 'before its first line', false],
+  [1, 'after a line', true],
+])('reads the tail of a log %i times if the connection drops %s', async (times, _, hasOutput) => {
+  let reads = 0;
+  const follow: TalosctlRunner['follow'] = async ({ onBytes }) => {
+    reads += 1;
+    if (hasOutput) onBytes(Buffer.from('line'));
+    return refused;
+  };
+  const runner = withReconnect({ run: unused, follow, stop: unused }, { ...link, check: async () => {} });
+  const { signal } = new AbortController();
+  const { failure } = await runner.follow({
+    command: ['logs', 'etcd'],
+    endpoint: 'a',
+    nodes: ['a'],
+    signal,
+    onBytes() {},
+  });
+  expect([reads, failure?.kind]).toEqual([times, 'jump-host']);
 });

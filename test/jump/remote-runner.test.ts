@@ -4,25 +4,27 @@ import { appendFileSync, mkdtempSync, readFileSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
+import { createLoginGate } from '../../source/jump/logins.ts';
 import { createRemoteRunner } from '../../source/jump/remote-runner.ts';
 import { workerCommand } from '../../source/jump/scripts.ts';
-import { createWorkerPool, type RemoteWorkerPool } from '../../source/jump/workers.ts';
+import { SessionPool } from '../../source/jump/session-pool.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-test-'));
 const target = { endpoint: 'e', nodes: ['n'], timeoutMs: 20_000 };
-const opened: RemoteWorkerPool[] = [];
+const loginGate = createLoginGate({ host: { destination: 'h', port: null }, controlPath: path.join(folder, 's') });
+const opened: SessionPool[] = [];
 afterEach(() => {
-  for (const workers of opened.splice(0)) workers.close();
+  for (const workers of opened.splice(0)) workers.clear('close');
 });
 
 /** As over a connection: a shell that greets, and then runs what ssh sends. A call's command is run there as it is. */
-function openThere(shell = 'sh', kept = 4) {
+function openThere(shell = 'sh') {
   const logins = path.join(mkdtempSync(path.join(folder, 'at-')), 'logins');
   writeFileSync(logins, '');
-  const workers = createWorkerPool(() => {
+  const workers = new SessionPool(() => {
     appendFileSync(logins, '.');
     return spawn(shell, ['-c', `echo Welcome; ${workerCommand}`], { detached: true });
-  }, kept);
+  }, loginGate);
   opened.push(workers);
   const runner = createRemoteRunner(workers, ({ command }) => command);
   return { runner, logins: () => readFileSync(logins, 'utf8').length };
@@ -104,35 +106,35 @@ it('a program ends with the connection', async () => {
 });
 
 it('a login that is refused is told by what ssh says', async () => {
-  const workers = createWorkerPool(() => spawn('sh', ['-c', 'echo "Permission denied" >&2; exit 255']), 4);
+  const workers = new SessionPool(() => spawn('sh', ['-c', 'echo "Permission denied" >&2; exit 255']), loginGate);
   const runner = createRemoteRunner(workers, ({ command }) => command);
   const answer = await runner.run({ ...target, command: ['true'] });
   expect(answer).toMatchObject({ exitCode: 255, stderr: 'Permission denied\n', failure: null });
 });
 
 it('as many run at once as are asked for, and only some sessions are kept', async () => {
-  const { runner, logins } = openThere('sh', 2);
+  const { runner, logins } = openThere();
   const gate = path.join(folder, 'gate');
   const command = ['sh', '-c', `while [ ! -e ${gate} ]; do sleep 0.05; done`];
-  const running = Array.from({ length: 4 }, () => runner.run({ ...target, command }));
-  await expect.poll(logins).toBe(4);
+  const running = Array.from({ length: 6 }, () => runner.run({ ...target, command }));
+  await expect.poll(logins).toBe(6);
   writeFileSync(gate, '');
   await Promise.all(running);
   await Promise.all([1, 2].map(() => runner.run({ ...target, command: ['true'] })));
-  expect(logins()).toBe(4);
+  expect(logins()).toBe(6);
 });
 
 it('what is no longer wanted when a session becomes free does not start', async () => {
   const abort = new AbortController();
   const worker = { run: () => Promise.reject(new Error('started')), interrupt() {}, close() {}, kill() {} };
   const free: unknown[] = [];
-  const workers: RemoteWorkerPool = {
+  const workers: Parameters<typeof createRemoteRunner>[0] = {
     async take() {
       abort.abort();
       return worker;
     },
     giveBack: (one) => void free.push(one),
-    close() {},
+    wasEvicted: () => false,
   };
   const runner = createRemoteRunner(workers, ({ command }) => command);
   const end = await runner.follow({ ...target, command: ['logs'], signal: abort.signal, onBytes() {} });

@@ -103,3 +103,17 @@ describe('the timeout of a read', () => {
     expect(new Set(started.map(({ timeoutMs }) => timeoutMs))).toEqual(new Set([60_000]));
   });
 });
+
+it('starts no stopwatch while a read waits in the runner', async () => {
+  const calls: RunnerCall[] = [];
+  const run = (call: RunnerCall) => new Promise<CallResult>(() => calls.push(call));
+  const queue = createReadQueue({ reportsStart: true, run, follow: vi.fn(), stop: vi.fn() }, createReadPace(5000));
+  const onStart = vi.fn();
+  const call = { command: ['get', 'x'], nodes: ['a'], endpoint: 'a', timeoutMs: 1000, maxAgeMs: 1000, onStart };
+  void queue.run(call);
+  void queue.run(call);
+  await pass(60_000);
+  expect(onStart).toHaveBeenCalledTimes(0);
+  calls[0]?.onStart?.();
+  expect(onStart).toHaveBeenCalledTimes(2);
+});

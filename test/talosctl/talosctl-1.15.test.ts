@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { createRemoteRunner } from '../../source/jump/remote-runner.ts';
 import { workerCommand } from '../../source/jump/scripts.ts';
-import { createWorkerPool } from '../../source/jump/workers.ts';
+import { SessionPool } from '../../source/jump/session-pool.ts';
 import { createTalosClient } from '../../source/talosctl/client.ts';
 import { parseErrorReport } from '../../source/talosctl/failures.ts';
 import { parseResourceTable } from '../../source/talosctl/parse/any-resource.ts';
@@ -79,10 +79,14 @@ describe('any talosctl is asked to print what the node sent', () => {
   });
 
   it('on a jump host', async () => {
-    const workers = createWorkerPool(() => spawn('sh', ['-c', workerCommand], { detached: true }), 1);
+    const workers = new SessionPool(() => spawn('sh', ['-c', workerCommand], { detached: true }), {
+      status: () => 'refused',
+      attempt: async () => {},
+      allow() {},
+    });
     const runner = createRemoteRunner(workers, ({ command }) => command);
     expect((await runner.run({ ...call, command: environment })).stdout).toBe('true\n');
-    workers.close();
+    workers.clear('close');
   });
 });
 

@@ -5,6 +5,7 @@ import type { LogState } from '../../state/logs/log-tail.ts';
 import type { FollowedLog } from '../../state/logs/track.ts';
 import { abortableDelay } from '../../state/pause.ts';
 import type { ClusterStore } from '../../state/store.ts';
+import { AppError } from '../../text/errors.ts';
 import { formatNamesOrCount } from './failures.ts';
 import { getShortLogName } from './format.ts';
 import type { LogMerger } from './merger.ts';
@@ -92,6 +93,7 @@ function createLogErrorReporter(nodeNames: (address: string) => string, note: (t
       for (const { name, error, nodes } of pending.values()) note(`${formatNamesOrCount(nodes)} ${name}: ${error}`);
       pending = new Map();
     },
+    discard: (): void => pending.clear(),
   };
 }
 
@@ -108,19 +110,42 @@ function createStartupErrorReporter(store: ClusterStore, note: (text: string) =>
   };
 }
 
-/** Prints the existing lines and then new ones, until the signal aborts or the output is closed. */
+/** Reports each reason why the jump host is lost, and its return. @throws AppError if only the user can reconnect */
+function createJumpHostReporter(store: ClusterStore, note: (text: string) => void): () => void {
+  let reported: string | null = null;
+  return () => {
+    const state = store.getState().jump?.state;
+    if (state?.kind === 'up' && reported !== null) {
+      reported = null;
+      note('reconnected to the jump host');
+    }
+    if (state?.kind !== 'lost') return;
+    const { message, hint } = state.failure;
+    if (state.retryInSeconds === null) throw new AppError('jump-host', message, hint);
+    if (message !== reported) note(`${message}; reconnecting`);
+    reported = message;
+  };
+}
+
+/**
+ * Prints the existing lines and then new ones, until the signal aborts or the output is closed.
+ * @throws AppError if the jump host is lost for good
+ */
 export async function printFollowedLogs(options: FollowLogsOptions): Promise<void> {
   const { engine, sources, merger, printer, nodeNames, note, signal } = options;
   const { archive, log, logTail } = engine;
   const readyRings = createBacklogGate();
   const errorReporter = createLogErrorReporter(nodeNames, note);
   const reportStartupError = createStartupErrorReporter(engine.store, note);
+  const reportJumpHost = createJumpHostReporter(engine.store, note);
   log.subscribe(errorReporter.check);
   logTail.show(sources);
   for (;;) {
     await abortableDelay(mergeIntervalMs, signal);
     if (signal.aborted) return;
-    errorReporter.notify();
+    // A lost jump host interrupts every log, and is reported once for all of them.
+    if ((engine.store.getState().jump?.state.kind ?? 'up') === 'up') errorReporter.notify();
+    else errorReporter.discard();
     reportStartupError();
     const followed = log.getState().sources.flatMap(({ source, status }) => {
       const ring = archive.ring(source);
@@ -128,5 +153,6 @@ export async function printFollowedLogs(options: FollowLogsOptions): Promise<voi
     });
     for (const ring of readyRings(followed, performance.now())) merger.admit(ring);
     if (!(await printer.print())) return;
+    reportJumpHost();
   }
 }

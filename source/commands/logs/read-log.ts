@@ -114,12 +114,16 @@ export async function runLogProcess(
   const abort = new AbortController();
   let lastAt = Date.now();
   let feed: ((chunk: Buffer) => void) | null = null;
-  const idleTimer = startIdleTimer(() => abort.abort());
+  let idleTimer = startIdleTimer(() => abort.abort());
   const end = await cluster.client.follow({
     command: buildLogCommand(first.source, { tail, follow: false }),
     nodes: captures.map(({ source }) => source.address),
     endpoint,
     signal: AbortSignal.any([signal, abort.signal]),
+    onWait: () => idleTimer.stop(),
+    onStart() {
+      idleTimer = startIdleTimer(() => abort.abort());
+    },
     onBytes(chunk) {
       lastAt = Date.now();
       feed ??= createLogDispatcher(captures.map((capture) => capture.begin()));

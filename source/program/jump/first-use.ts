@@ -8,8 +8,8 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 const noticesByMode = {
   remote: (host: string) =>
     `your talosconfig is copied to a private directory in ${host}:/tmp until you disconnect; --jump-mode forward keeps it on this machine`,
-  forward: (host: string) =>
-    `${host} cannot run talosctl, so it runs on this machine and connects through SSH; nothing is copied to the jump host`,
+  forward: (host: string, hasOneSession: boolean) =>
+    `${host} ${hasOneSession ? 'allows only one session (MaxSessions), so talosctl' : 'cannot run talosctl, so it'} runs on this machine and connects through SSH; nothing is copied to the jump host`,
 } as const;
 
 /**
@@ -20,6 +20,7 @@ export async function takeFirstUseNotices(
   stateFolder: string,
   { destination, port, mode }: JumpHostSettings,
   isConnected: boolean,
+  hasOneSession = false,
 ): Promise<readonly string[]> {
   const folder = path.join(stateFolder, 'jump-hosts');
   const host = createHash('sha256')
@@ -33,5 +34,5 @@ export async function takeFirstUseNotices(
   } catch {
     // If the use cannot be recorded, the notice is shown again next time.
   }
-  return [noticesByMode[mode](sanitizeLine(destination))];
+  return [noticesByMode[mode](sanitizeLine(destination), hasOneSession)];
 }

@@ -1,6 +1,7 @@
 import { getStateFolder } from '../../config/paths.ts';
 import { type ResolveSettingsInput, resolveSettings } from '../../config/resolve.ts';
 import type { JumpHostSettings, Settings, SettingsFlags } from '../../config/settings.ts';
+import { isSessionRefused, sessionLimitFailure } from '../../jump/failures.ts';
 import type { SshLink } from '../../jump/link.ts';
 import { AppError } from '../../text/errors.ts';
 import type { Transport } from '../transport.ts';
@@ -21,11 +22,24 @@ async function connectToJumpHost(jumpHost: JumpHostSettings, handOver: TerminalH
   throw new AppError('jump-host', message, hint);
 }
 
-/** @throws AppError if the file on the jump host is unreadable or empty */
-async function readRemoteTalosconfig({ sshTarget }: SshLink, file: string) {
-  const { buildReadFileCommand } = await import('../../jump/scripts.ts');
+/** @throws AppError if the jump host has no session for the command */
+async function runSetupCommand(link: SshLink, commandLine: string) {
   const { runRemoteCommand } = await import('../../jump/session.ts');
-  const { exitCode, stdout, stderr } = await runRemoteCommand(sshTarget, buildReadFileCommand(file));
+  const result = await link.inSession((sshTarget) => runRemoteCommand(sshTarget, commandLine));
+  if (!isSessionRefused(result.stderr)) return result;
+  await link.close();
+  throw new AppError('jump-host', sessionLimitFailure.message, sessionLimitFailure.hint);
+}
+
+/** @throws AppError if the file on the jump host is unreadable or empty */
+async function readRemoteTalosconfig(link: SshLink, file: string) {
+  const { buildReadFileCommand } = await import('../../jump/scripts.ts');
+  const state = link.getState();
+  if (state.kind === 'lost') {
+    await link.close();
+    throw new AppError('jump-host', state.failure.message, state.failure.hint);
+  }
+  const { exitCode, stdout, stderr } = await runSetupCommand(link, buildReadFileCommand(file));
   const end = stdout.indexOf('\n');
   if (exitCode === 0 && end > 0) return { path: stdout.slice(0, end), text: stdout.slice(end + 1) };
   throw new AppError(
@@ -35,16 +49,22 @@ async function readRemoteTalosconfig({ sshTarget }: SshLink, file: string) {
   );
 }
 
-/** Checks whether the jump host can run this talosctl. Returns null while the host is unreachable. */
-async function checkRemoteTalosctl(link: SshLink, program: string): Promise<'found' | 'missing' | 'no shell' | null> {
+/**
+ * Checks whether the jump host can run this talosctl. Returns null while the host is unreachable.
+ * @param canForward - talosctl could run here instead, which is better than a login for each session
+ */
+async function checkRemoteTalosctl(
+  link: SshLink,
+  program: string,
+  canForward: boolean,
+): Promise<'found' | 'one session' | 'missing' | 'no shell' | null> {
   if (link.getState().kind !== 'up') return null;
+  if (!link.canRunCommands()) return 'no shell';
   const { buildFindProgramCommand } = await import('../../jump/scripts.ts');
   const { runRemoteCommand } = await import('../../jump/session.ts');
-  // If the server refuses the session, a second login would not help.
-  const { stdout } = await runRemoteCommand(
-    { ...link.sshTarget, isOnlyShared: true },
-    buildFindProgramCommand(program),
-  );
+  const line = buildFindProgramCommand(program);
+  const { stdout, stderr } = await (canForward ? runRemoteCommand(link.sshTarget, line) : runSetupCommand(link, line));
+  if (isSessionRefused(stderr)) return 'one session';
   const response = stdout.trim();
   return response === 'found' || response === 'missing' ? response : 'no shell';
 }
@@ -77,20 +97,15 @@ export async function resolveJumpSetup(
   const { jumpHost: requested, talosconfig } = configured;
   const asRequested = withRemoteTalosctl(configured, input.flags);
   if (!requested) return { settings: asRequested, transport: null, settle, openLink: null };
-  if (!talosconfig) {
-    return {
-      settings: asRequested,
-      transport: null,
-      settle,
-      openLink: async () => link ?? connectToJumpHost(requested, handOver),
-    };
-  }
-  const open = link ?? (await connectToJumpHost(requested, handOver));
-  const remoteStatus = requested.mode === 'remote' ? await checkRemoteTalosctl(open, asRequested.talosctlPath) : null;
+  const openLink = async () => link ?? connectToJumpHost(requested, handOver);
+  if (!talosconfig) return { settings: asRequested, transport: null, settle, openLink };
+  const open = await openLink();
+  const canForward = requested.mayForward === true && isInstalled(configured.talosctlPath);
+  const remoteStatus =
+    requested.mode === 'remote' ? await checkRemoteTalosctl(open, asRequested.talosctlPath, canForward) : null;
   // If neither machine has talosctl, the mode stays `remote`, so that the error names the jump host.
-  const shouldForward =
-    requested.mayForward === true &&
-    (remoteStatus === 'no shell' || (remoteStatus === 'missing' && isInstalled(configured.talosctlPath)));
+  const isUnusable = remoteStatus === 'missing' || remoteStatus === 'one session';
+  const shouldForward = remoteStatus === 'no shell' ? requested.mayForward : canForward && isUnusable;
   const resolveInMode = async (flags: SettingsFlags): Promise<Settings> =>
     withRemoteTalosctl(await settle(shouldForward ? { ...flags, jumpMode: 'forward' } : flags), flags);
   const settings = shouldForward ? await resolveInMode(input.flags) : asRequested;
@@ -103,7 +118,10 @@ export async function resolveJumpSetup(
   const send = (path: string): void => open.sendTalosconfig(readTalosconfigText(path));
   if (isSent) send(talosconfig.path);
   const isUp = open.getState().kind === 'up';
-  const notes = isSent || shouldForward ? await takeFirstUseNotices(getStateFolder(input), jumpHost, isUp) : [];
+  const notes =
+    isSent || shouldForward
+      ? await takeFirstUseNotices(getStateFolder(input), jumpHost, isUp, remoteStatus === 'one session')
+      : [];
   // A warning is added because some commands do not print why their nodes could not be read.
   const missing =
     remoteStatus === 'missing' && !shouldForward

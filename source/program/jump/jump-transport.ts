@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { JumpHostSettings, Settings } from '../../config/settings.ts';
-import { dialViaJumpHost, openConnectProxy } from '../../jump/dial.ts';
+import { dialViaJumpHost } from '../../jump/dial.ts';
+import { openForwarder, withForwarder } from '../../jump/forwarder.ts';
 import {
   findSshOverrides,
   getControlSocketPath,
@@ -15,10 +16,7 @@ import {
 import { createSshLink, type SshLink } from '../../jump/link.ts';
 import { withFileTransfer, withReconnect } from '../../jump/link-runner.ts';
 import { createRemoteRunner } from '../../jump/remote-runner.ts';
-import { workerCommand } from '../../jump/scripts.ts';
-import { spawnRemoteCommand } from '../../jump/session.ts';
 import { getStepInputPath, getStepTalosconfigPath } from '../../jump/step-scripts.ts';
-import { createWorkerPool, type RemoteWorkerPool } from '../../jump/workers.ts';
 import { removeFolderOnExit } from '../../talosctl/cleanup-guard.ts';
 import { buildTalosctlArguments } from '../../talosctl/commands.ts';
 import { privateFileChildPath } from '../../talosctl/private-file.ts';
@@ -27,12 +25,6 @@ import { getStepInputOption, getTalosctlEnvironment, getTalosIdentity, type Tran
 
 /** A socket path is limited to about 100 characters, of which ssh needs 17 and our own names need 27. */
 const maxSocketFolderLength = 60;
-
-/**
- * An SSH server allows 10 sessions per connection (MaxSessions): one keeps our remote folder, seven are pooled, and two
- * serve a step or a file. The pool opens one extra while all calls and streams are busy (link-runner.ts).
- */
-const maxPooledSessions = 7;
 
 /** Returns the parent of the folder that will hold the SSH control socket. */
 function findSocketFolder(): string {
@@ -85,18 +77,15 @@ function createRemoteTransport(settings: Settings, link: SshLink, isConfigRemote
   const own = { ...getTalosIdentity(settings), jump };
   const sent = { talosconfig: `${link.folder}/talosconfig`, jump: { ...jump, sentFrom: own.talosconfig } };
   const identity = isConfigRemote ? own : { ...own, ...sent };
-  const shared = createWorkerPool(() => spawnRemoteCommand(sshTarget, workerCommand), maxPooledSessions);
-  const dedicated = createWorkerPool(() => spawnRemoteCommand({ ...sshTarget, controlPath: 'none' }, workerCommand), 0);
   return {
     file: 'ssh',
     identity,
     open(file) {
-      const createRunnerFor = (workers: RemoteWorkerPool) =>
-        createRemoteRunner(workers, ({ command, endpoint, nodes }) => [
-          file,
-          ...buildTalosctlArguments(command, { endpoint, nodes }, identity),
-        ]);
-      return withFileTransfer(withReconnect(createRunnerFor(shared), link, createRunnerFor(dedicated)), link);
+      const runner = createRemoteRunner(link.sessions, ({ command, endpoint, nodes }) => [
+        file,
+        ...buildTalosctlArguments(command, { endpoint, nodes }, identity),
+      ]);
+      return withFileTransfer(withReconnect(runner, link), link);
     },
     step(program, command, target) {
       const step = createStepId();
@@ -107,6 +96,7 @@ function createRemoteTransport(settings: Settings, link: SshLink, isConfigRemote
         mode: 'remote',
         sshTarget,
         step,
+        isCrowded: link.sessions.hasMetLimit(),
         program,
         arguments: buildTalosctlArguments(words, target, stepIdentity),
         talosconfig: isConfigRemote ? null : own.talosconfig,
@@ -114,14 +104,7 @@ function createRemoteTransport(settings: Settings, link: SshLink, isConfigRemote
       });
     },
     dial: (to) => dialViaJumpHost(sshTarget, to),
-    link: {
-      ...link,
-      close() {
-        shared.close();
-        dedicated.close();
-        return link.close();
-      },
-    },
+    link,
   };
 }
 
@@ -138,7 +121,7 @@ async function createForwardTransport(settings: Settings, link: SshLink): Promis
     ...getTalosIdentity(settings),
     jump: { mode: 'forward', ssh: buildSshArguments(sshTarget) },
   } as const;
-  const proxy = await openConnectProxy((to) => dialViaJumpHost(sshTarget, to));
+  const forwarder = await openForwarder((to) => dialViaJumpHost(sshTarget, to));
   return {
     file: settings.talosctlPath,
     identity,
@@ -146,9 +129,9 @@ async function createForwardTransport(settings: Settings, link: SshLink): Promis
       const program = {
         file,
         leadingArguments: [],
-        environment: { ...getTalosctlEnvironment(settings), ...proxy.environment },
+        environment: { ...getTalosctlEnvironment(settings), ...forwarder.environment },
       };
-      return withReconnect(createProcessRunner(program, identity), link, null);
+      return withReconnect(withForwarder(createProcessRunner(program, identity), forwarder, settings.endpoints), link);
     },
     step: (program, command, target) =>
       buildRelayCommand({
@@ -162,7 +145,7 @@ async function createForwardTransport(settings: Settings, link: SshLink): Promis
     link: {
       ...link,
       close() {
-        proxy.close();
+        forwarder.close();
         return link.close();
       },
     },

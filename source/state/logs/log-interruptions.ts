@@ -36,6 +36,8 @@ function toLogInterruption(
       slow: true,
     };
   }
+  if (failure.kind === 'jump-host' && failure.hint !== null)
+    return { error: `${failure.message}; ${failure.hint}`, slow: false };
   if (brokenConnectionPattern.test(failure.message))
     return { error: 'the stream was interrupted; reconnecting', slow: false };
   const connection = 'connection' in failure && failure.connection;

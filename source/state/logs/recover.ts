@@ -34,10 +34,15 @@ export async function readLogTail(
   const limit = new AbortController();
   const combinedSignal = AbortSignal.any([signal, limit.signal]);
   let bytes = 0;
-  const timer = setTimeout(() => limit.abort(), silenceMs);
+  const startTimer = () => setTimeout(() => limit.abort(), silenceMs);
+  let timer = startTimer();
   const reading = follow(nodes, {
     command: buildLogCommand(first, { tail, follow: false }),
     signal: combinedSignal,
+    onWait: () => clearTimeout(timer),
+    onStart() {
+      timer = startTimer();
+    },
     onBytes(chunk) {
       if (combinedSignal.aborted) return;
       // The timeout restarts with each chunk, because a long tail takes a while over a slow link.

@@ -4,6 +4,7 @@ import { printFollowedLogs } from '../../../source/commands/logs/follow.ts';
 import { createLogMerger } from '../../../source/commands/logs/merger.ts';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { compileLogFilter } from '../../../source/domain/logs/filter.ts';
+import type { LinkState } from '../../../source/jump/link.ts';
 import { createLogStore } from '../../../source/state/logs/log-tail.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 
@@ -29,4 +30,31 @@ it('says why nothing can be read where the endpoint is wrong, and what to do', a
     signal: new AbortController().signal,
   });
   expect(notes).toEqual(['endpoint a not reachable', '→ check the endpoint']);
+});
+
+it('reports a lost jump host once and its return, and ends if it will not reconnect', async () => {
+  const lost = (message: string, retryInSeconds: number | null): LinkState => ({
+    kind: 'lost',
+    failure: { kind: 'jump-host', message, hint: null },
+    retryInSeconds,
+  });
+  const states: LinkState[] = [lost('cut', 2), lost('cut', 1), { kind: 'up', roundTripMs: 1 }];
+  const store = createStore(() => clusterOf(homelabNodes));
+  const logTail = { show: () => {} } as unknown as Parameters<typeof printFollowedLogs>[0]['engine']['logTail'];
+  const notes: string[] = [];
+  async function print(): Promise<boolean> {
+    store.setState({ jump: { destination: 'h', state: states.shift() ?? lost('refused', null) } });
+    return true;
+  }
+  const following = printFollowedLogs({
+    engine: { store, logTail, log: createLogStore(), archive: createLogArchive(1_000_000) },
+    sources: [],
+    merger: createLogMerger({ test: everything, since: null, until: null, tail: null }),
+    printer: { notes: 0, print },
+    nodeNames: (address) => address,
+    note: (text) => notes.push(text),
+    signal: new AbortController().signal,
+  });
+  await expect(following).rejects.toThrow('refused');
+  expect(notes).toEqual(['cut; reconnecting', 'reconnected to the jump host']);
 });
