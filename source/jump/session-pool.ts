@@ -1,6 +1,6 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
-import { isSessionRefused, sshFailureExitCode } from './failures.ts';
+import { isSessionRefused } from './failures.ts';
 import type { LoginGate } from './logins.ts';
 import type { RemoteCommandResult } from './session.ts';
 import { openWorker, type RemoteWorker } from './workers.ts';
@@ -108,7 +108,7 @@ export class SessionPool {
         if (this.#shouldLogIn(tries * retryDelayMs)) {
           await this.#logins.attempt(async () => {
             const own = await run('login');
-            if (own.exitCode === sshFailureExitCode && !own.hasStarted) return own.stderr;
+            if (own.hasStarted === false) return own.stderr;
             result = own;
             return null;
           });
