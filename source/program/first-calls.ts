@@ -33,17 +33,13 @@ export interface PrefetchedCalls {
 }
 
 export function prefetchCalls(runner: TalosctlRunner, calls: readonly [RunnerCall, ...RunnerCall[]]): PrefetchedCalls {
-  const started = new Map<
-    string,
-    { readonly result: Promise<CallResult>; readonly abort: AbortController; readonly whenStarted: Promise<void> }
-  >();
+  const started = new Map<string, { readonly result: Promise<CallResult>; readonly abort: AbortController }>();
   const responses = calls.map((call) => {
     const abort = new AbortController();
-    const { promise: whenStarted, resolve: onStart } = Promise.withResolvers<void>();
-    const response = runner.run({ ...call, signal: abort.signal, ...(runner.reportsStart && { onStart }) });
+    const response = runner.run({ ...call, signal: abort.signal });
     // A failed prefetch is dropped. The real call then runs again and reports the error itself.
     response.catch(() => started.delete(getCallKey(call)));
-    started.set(getCallKey(call), { result: response, abort, whenStarted });
+    started.set(getCallKey(call), { result: response, abort });
     return response;
   });
   const prefetching: TalosctlRunner = {
@@ -52,7 +48,6 @@ export function prefetchCalls(runner: TalosctlRunner, calls: readonly [RunnerCal
       const known = started.get(getCallKey(call));
       if (!known) return runner.run(call);
       started.delete(getCallKey(call));
-      void known.whenStarted.then(call.onStart);
       const stop = (): void => known.abort.abort();
       if (call.signal?.aborted) stop();
       call.signal?.addEventListener('abort', stop, { once: true });
