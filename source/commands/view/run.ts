@@ -105,6 +105,8 @@ export async function runLiveView(
   let viewTerminal = earlyTerminal;
   const lend: TerminalHandover = (work) => {
     const lent = async () => {
+      // Node notices a removed 'readable' listener only on the next tick, and ignores a pause until then.
+      await new Promise(setImmediate);
       viewTerminal?.terminal.leave();
       process.stdin.setRawMode(false);
       // An earlier screen has been reading keys, so reading must stop or ssh would miss the input.
