@@ -326,7 +326,7 @@ export function createScreen(options: ScreenOptions): Screen {
     now,
     later,
     shouldDropKey: () => guard.drops() || questions.drops(),
-    onPageClosed: (page) => pageDefinitionsByName[page].onClose?.(screen),
+    pageControls: (page) => pageDefinitionsByName[page],
     showNote: (note) => view.setState({ note }),
     layout,
     dialogOverflow: () => Math.max(0, countDialogLines(screen, size().columns) - getDialogTextHeight(layout().page)),

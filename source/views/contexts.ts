@@ -114,6 +114,7 @@ export const contextsView: ViewDefinition<ContextEntry, ContextListState> = {
   key: 'C',
   keyName: 'contexts',
   description: 'switch cluster: list the contexts of the talosconfig',
+  searchNames: ['contexts', 'ctx', 'context', 'clusters', 'use-context'],
   refresh: 'read the talosconfig and check all clusters again',
   filter: 'filter by name or address',
   rows: ({ viewState: { entries } }) => (entries ?? []).toSorted((a, b) => (a.name < b.name ? -1 : 1)),

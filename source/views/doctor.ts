@@ -310,6 +310,7 @@ export const doctorView: ViewDefinition<DoctorRow, DoctorState> = {
   key: 'h',
   keyName: 'health',
   description: 'run the doctor: what is wrong, and how to fix it',
+  searchNames: ['doctor', 'health', 'problems', 'diagnose', 'popeye', 'pulse', 'pulses'],
   isWanted: (cluster) => ['degraded', 'unhealthy'].includes(selectClusterVerdict(cluster).health),
   refresh: 'check again',
   rows: listPageRows,

@@ -306,6 +306,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
   key: 'e',
   keyName: 'etcd',
   description: 'open etcd: members, databases, alarms, snapshots and maintenance',
+  searchNames: ['etcd', 'members', 'quorum'],
   refresh: 'refresh now',
   rows: ({ cluster }) => selectMembers(cluster),
   getKey: ({ key }) => key,
@@ -359,6 +360,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
       name: 'hand-over',
       footer: 'hand over',
       description: 'move leadership to another member',
+      searchNames: ['move leader', 'leader', 'leadership', 'forfeit', 'forfeit-leadership'],
       needs: 'etcd forfeit leadership',
       request: buildHandOverRequest,
     },
@@ -367,6 +369,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
       name: 'disarm',
       footer: 'disarm',
       description: 'disarm the alarms',
+      searchNames: ['disarm', 'alarm'],
       isRemedy: true,
       needs: 'etcd disarm',
       request(view, cluster) {

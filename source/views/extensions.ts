@@ -135,6 +135,7 @@ export const extensionsView: ViewDefinition<ExtensionRow, ExtensionsDraft> & Com
   keyName: 'extensions',
   yields: true,
   description: 'manage extensions; also shows and changes kernel arguments',
+  searchNames: ['extensions', 'extension', 'schematic', 'kernel arguments', 'drivers', 'iscsi', 'nvidia'],
   refresh: 'refresh now',
   rows: listExtensionRows,
   getKey: ({ key }) => key,

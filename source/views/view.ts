@@ -3,6 +3,9 @@ import type { GuardedCommand } from '../domain/roles.ts';
 import type { ClusterState } from '../state/cluster.ts';
 import type { DetailLine, SheetSection, TabName } from './sheet.ts';
 
+/** The displayed name comes first, then the synonyms that users of talosctl, kubectl, k9s and Linux type. */
+export type PaletteEntryNames = readonly [name: string, ...synonyms: string[]];
+
 /** `Own` is the data that only this view needs. It is read while the view's page is open, or once for its command. */
 export interface ViewInput<Own = null> {
   readonly cluster: ClusterState;
@@ -50,6 +53,7 @@ export interface ViewAction<Row> {
   readonly name: string;
   readonly footer: string;
   readonly description: string;
+  readonly searchNames?: PaletteEntryNames;
   /** This is set if the action is available only when something is wrong. Its key then comes first in the footer. */
   readonly isRemedy?: true;
   /** The talosconfig must be allowed to run this command. */
@@ -73,6 +77,7 @@ export interface ViewDefinition<Row, Own = null> {
    */
   readonly yields?: true;
   readonly description: string;
+  readonly searchNames?: PaletteEntryNames;
   /** Returns true if users probably need the view now, which puts its key first in the node list's footer. */
   isWanted?(cluster: ClusterState): boolean;
   /** The help shows this text for `r`. */

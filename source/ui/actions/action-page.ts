@@ -242,6 +242,7 @@ const confirmationField = defineConfirmField('action', {
 
 /** This page shows a running action's steps, confirmation question and results. */
 export const actionPage: PageDefinition = {
+  source: ({ sources }) => ({ store: sources.actions }),
   content: buildPageContent,
   field: confirmationField,
   isTicking: needsLiveClock,

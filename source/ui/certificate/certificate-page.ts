@@ -153,22 +153,14 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
   };
 }
 
-/** This page shows the talosconfig's client certificate and how to renew it. */
-export const certificatePage: PageDefinition = {
-  content: buildPageContent,
-  field: defineConfirmField('certificate', {
-    ask: (screen) => ({ word: getConfirmationWord(screen), purpose: 'renew the certificate' }),
-    confirmed: (screen) => findRenewalBlocker(screen) ?? screen.sources.certificate.renew(),
-  }),
-};
-
-export const certificateBindings: readonly KeyBinding[] = [
+const certificateBindings: readonly KeyBinding[] = [
   {
     name: 'renew-certificate',
     keys: ['N'],
     focus: ['table', 'services'],
     footer: null,
     description: 'renew your certificate (in the talosconfig); asks first',
+    searchNames: ['renew certificate', 'certificate', 'cert'],
     run: openCertificatePage,
   },
   {
@@ -181,3 +173,14 @@ export const certificateBindings: readonly KeyBinding[] = [
     run: openConfirm,
   },
 ];
+
+/** This page shows the talosconfig's client certificate and how to renew it. */
+export const certificatePage: PageDefinition = {
+  source: ({ sources }) => ({ store: sources.certificate }),
+  bindings: certificateBindings,
+  content: buildPageContent,
+  field: defineConfirmField('certificate', {
+    ask: (screen) => ({ word: getConfirmationWord(screen), purpose: 'renew the certificate' }),
+    confirmed: (screen) => findRenewalBlocker(screen) ?? screen.sources.certificate.renew(),
+  }),
+};

@@ -36,9 +36,7 @@ function activeRunWarningLines(screen: Screen, columns: number): readonly Line[]
   return wrapHanging(' ▲ ', text, columns, 'warning');
 }
 
-export const contextsPage = createViewPage('contexts', { head: activeRunWarningLines });
-
-export const contextsBindings: readonly KeyBinding[] = [
+const contextsBindings: readonly KeyBinding[] = [
   {
     name: 'contexts',
     keys: ['C'],
@@ -68,3 +66,10 @@ export const contextsBindings: readonly KeyBinding[] = [
     },
   },
 ];
+
+export const contextsPage = createViewPage('contexts', {
+  source: ({ sources }) => ({ store: sources.contexts, refresh: sources.contexts.start }),
+  bindings: contextsBindings,
+  head: activeRunWarningLines,
+  onClose: ({ sources }) => sources.contexts.stop(),
+});

@@ -23,6 +23,15 @@ import type { TabReadRequest } from '../../state/tabs/tab-reader.ts';
 import type { TabsState } from '../../state/tabs/tab-store.ts';
 import type { ManifestsUpdateSource } from '../../state/upgrade-k8s/manifests-source.ts';
 
+export interface PageDataSource {
+  /** The page and the footer are redrawn when this changes. */
+  readonly store: DataSource<unknown>;
+  /** A view calls this when it opens. The default is `refresh`. */
+  readonly open?: () => void;
+  /** A view calls this for its refresh key. The default refreshes the cluster data. */
+  readonly refresh?: () => void;
+}
+
 export interface TimelineSource extends DataSource<Timeline> {
   /** Reads new out-of-memory kills and configuration changes from the machines, because these are not polled. */
   again(): void;

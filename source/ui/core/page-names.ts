@@ -14,6 +14,13 @@ export const tabPages: readonly TabPage[] = tabNames.map((name): TabPage => `nod
 
 export const toTabPageName = (tab: TabName): TabPage => `node-${tab}`;
 
+/** A tool page opens with one key from the node table, and has its own section in the help. */
+export const toolPageNames = ['kubeconfig', 'support', 'certificate'] as const;
+
+export type ToolPageName = (typeof toolPageNames)[number];
+
+export const isToolPage = (name: string): name is ToolPageName => toolPageNames.some((one) => one === name);
+
 const generalPages = [
   'actions',
   'action',
@@ -21,9 +28,7 @@ const generalPages = [
   ...viewNames,
   'recovery-plan',
   'recovery',
-  'kubeconfig',
-  'support',
-  'certificate',
+  ...toolPageNames,
   'manifests',
   'patterns',
   'palette',

@@ -12,10 +12,11 @@ import type { DataSource } from '../../state/data-source.ts';
 import type { DeploymentController } from '../../state/deploy/deployment.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { RunView } from '../../state/run/run-view.ts';
+import type { PaletteEntryNames } from '../../views/view.ts';
 import { productionBadgeText } from '../format/header.ts';
 import type { LayoutWithInput } from '../format/layout.ts';
 import type { KeyName } from '../input/keys.ts';
-import type { PageSources } from './data-sources.ts';
+import type { PageDataSource, PageSources } from './data-sources.ts';
 import type { LogPickerEntry, LogReader, LogWindowSize } from './log-view.ts';
 import type { PageName } from './page-names.ts';
 import type { FaultListItem } from './page-states.ts';
@@ -157,6 +158,8 @@ export interface KeyBinding {
   /** Returns a footer label that depends on the current state, or null to omit the key. */
   readonly footerNow?: (screen: Screen) => string | null;
   readonly description: string;
+  /** The palette finds the key by these words. */
+  readonly searchNames?: PaletteEntryNames;
   /** Returns true if the user probably wants this key now, which puts it first in the footer. */
   readonly urgent?: (screen: Screen) => boolean;
   /** Returns the reason why the key is unavailable now, or null. The help shows the key with this reason. */
@@ -192,6 +195,16 @@ export const defineKeyAction = (
   },
 });
 
+/** The part of a page's definition that commands read through `Screen`, because the registry imports them. */
+export interface PageControls {
+  /** Returns the data that the page reads beyond the shared cluster data. */
+  source?(screen: Screen): PageDataSource;
+  /** The keys of a view or a tool page. A tool page's keys include the one that opens it from the node table. */
+  readonly bindings?: readonly KeyBinding[];
+  /** Call this after closing the page, because some pages then stop reading data. */
+  onClose?(screen: Screen): void;
+}
+
 /** Holds everything that key handlers can use. Commands and views reach the program only through this. */
 export interface Screen {
   readonly view: ViewStore;
@@ -225,8 +238,7 @@ export interface Screen {
   later(ms: number, callback: () => void): () => void;
   /** A key or paste must be dropped if it may have been typed before the user could read a prompt. */
   shouldDropKey(): boolean;
-  /** Call this after closing a page, because some pages then stop reading data. */
-  onPageClosed(page: PageName): void;
+  pageControls(page: PageName): PageControls;
   /** Shows the result of a key in the footer until the next key press. */
   showNote(note: string): void;
   cluster(): ClusterState;

@@ -10,7 +10,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { formatUntrustedCommand, trustPromptDetails } from '../../views/drift/drift.ts';
 import type { DriftRow } from '../../views/drift/drift-rows.ts';
 import type { DetailLine } from '../../views/sheet.ts';
-import type { Screen } from '../core/screen.ts';
+import type { KeyBinding, Screen } from '../core/screen.ts';
 import {
   clearFieldWithError,
   closePageField,
@@ -25,14 +25,23 @@ import { getViewRowAtCursor } from '../pages/view-table.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
 import { type Line, labelledLines } from '../text/lines.ts';
 import { createViewPage } from '../views/view-page.ts';
-import { getSelectedRowPatch } from './commands.ts';
+import {
+  applyFolderAction,
+  copyFolderPatchAction,
+  copyNodePatchAction,
+  findWriteValuesBlocker,
+  getSelectedRowPatch,
+  openDriftFileAction,
+  openDriftForNode,
+  openNodeConfigAction,
+} from './commands.ts';
 
 /** Returns the folder's program that still needs the user's permission, or null. */
-export const getUntrustedProgram = (screen: Screen): string | null =>
+const getUntrustedProgram = (screen: Screen): string | null =>
   formatUntrustedCommand(screen.sources.drift.getState().folder);
 
 /** Asks the user whether the folder's program may run. */
-export function openTrustField(screen: Screen): void {
+function openTrustField(screen: Screen): void {
   const command = getUntrustedProgram(screen);
   // The field records the command, because the folder may name a different one by the time the user answers.
   if (command !== null) openPageField(screen, 'drift', command);
@@ -89,12 +98,12 @@ const patchAssignmentField: FieldDefinition = {
   confirms: () => true,
 };
 
-export function getPatchAssignments(screen: Screen) {
+function getPatchAssignments(screen: Screen) {
   const { folder } = screen.sources.drift.getState();
   return folder.kind === 'read' ? folder.assignments : undefined;
 }
 
-export function openPatchesField(screen: Screen): void {
+function openPatchesField(screen: Screen): void {
   screen.sources.drift.patches.propose();
   openPageField(screen, 'drift', 'patches', '', scrollingFieldTicket);
 }
@@ -107,12 +116,12 @@ const patchAssignmentDetails = ({ proposal }: DriftState): readonly DetailLine[]
     ...formatAssignments(proposal?.patches ?? []),
   ].map((text) => ({ label: null, text: sanitizeLine(text), tone: 'plain' }));
 
-export const findConversionBlocker = (screen: Screen): string | null =>
+const findConversionBlocker = (screen: Screen): string | null =>
   screen.sources.drift.getState().oldForm?.files
     ? null
     : 'no file of the folder can get the documents of Talos 1.14 now';
 
-export async function openConversionConfirm(screen: Screen): Promise<void> {
+async function openConversionConfirm(screen: Screen): Promise<void> {
   screen.showNote('checking what can move to the documents of Talos 1.14 …');
   const blocker = await screen.sources.conversion.find();
   screen.showNote(blocker ?? '');
@@ -125,11 +134,11 @@ const hasOutdatedVersions = memoize(({ nodes }: DriftState): boolean =>
   ),
 );
 
-export const findWriteVersionsBlocker = (screen: Screen): string | null =>
+const findWriteVersionsBlocker = (screen: Screen): string | null =>
   hasOutdatedVersions(screen.sources.drift.getState()) ? null : 'the folder has no older version than the nodes';
 
 /** Finds the outdated version lines, and asks whether to update them. */
-export async function openVersionsConfirm(screen: Screen): Promise<void> {
+async function openVersionsConfirm(screen: Screen): Promise<void> {
   const blocker = await screen.sources.drift.findVersions();
   if (blocker === null) openPageField(screen, 'drift', 'versions', '', scrollingFieldTicket);
   else screen.showNote(blocker);
@@ -198,8 +207,111 @@ function fixAdviceLines(screen: Screen, columns: number): readonly Line[] {
   ];
 }
 
+const driftBindings: readonly KeyBinding[] = [
+  {
+    name: 'compare',
+    keys: ['c'],
+    focus: ['node-configuration'],
+    footer: 'drift',
+    description: 'show drift: compare this node with your config files',
+    run: openDriftForNode,
+  },
+  {
+    name: 'allow',
+    keys: ['t'],
+    focus: ['drift'],
+    footer: 'allow',
+    description: 'allow the folder’s config command; asks first',
+    urgent: (screen) => getUntrustedProgram(screen) !== null,
+    unavailable: (screen) => (getUntrustedProgram(screen) === null ? 'no program waits to be allowed' : null),
+    run: openTrustField,
+  },
+  {
+    keys: ['enter'],
+    focus: ['drift'],
+    footer: 'node',
+    description: 'open the node’s configuration, with its differences marked',
+    ...openNodeConfigAction,
+  },
+  {
+    name: 'apply',
+    keys: ['A'],
+    focus: ['drift'],
+    footer: 'apply',
+    description: 'apply your config files to these nodes; shows the changes first',
+    ...applyFolderAction,
+  },
+  {
+    name: 'copy',
+    keys: ['y'],
+    focus: ['drift'],
+    footer: 'copy patch',
+    description: 'copy a patch for the node, so that it matches your files',
+    searchNames: ['copy patch', 'patch'],
+    ...copyNodePatchAction,
+  },
+  {
+    name: 'write-versions',
+    keys: ['v'],
+    focus: ['drift'],
+    footer: 'write versions',
+    description: 'update the versions in your files; shows the changes first',
+    urgent: (screen) => findWriteVersionsBlocker(screen) === null,
+    unavailable: findWriteVersionsBlocker,
+    run: (screen) => void openVersionsConfirm(screen),
+  },
+  {
+    name: 'convert',
+    keys: ['D'],
+    focus: ['drift'],
+    footer: 'convert',
+    description: 'convert your files to Talos 1.14; shows the changes first',
+    urgent: (screen) => findConversionBlocker(screen) === null,
+    unavailable: findConversionBlocker,
+    run: (screen) => void openConversionConfirm(screen),
+  },
+  {
+    name: 'open-file',
+    keys: ['o'],
+    focus: ['drift'],
+    footer: 'open file',
+    description: 'open the file in $EDITOR, at the line of the difference',
+    ...openDriftFileAction,
+  },
+  {
+    name: 'write-values',
+    keys: ['w'],
+    focus: ['drift'],
+    footer: 'write values',
+    description: 'write missing values to cluster.yaml, taken from the nodes',
+    urgent: (screen) => findWriteValuesBlocker(screen) === null,
+    unavailable: findWriteValuesBlocker,
+    run: (screen) => void screen.sources.drift.saveClusterSettings().then(screen.showNote),
+  },
+  {
+    name: 'assign-patches',
+    keys: ['P'],
+    focus: ['drift'],
+    footer: 'patches',
+    description: 'assign patches to nodes',
+    urgent: (screen) => getPatchAssignments(screen)?.isConfirmed === false,
+    unavailable: (screen) => (getPatchAssignments(screen) ? null : 'the folder has no patches to assign'),
+    run: openPatchesField,
+  },
+  {
+    name: 'copy-for-folder',
+    keys: ['Y'],
+    focus: ['drift'],
+    footer: 'copy for folder',
+    description: 'copy a patch for your files, so that they match the node',
+    ...copyFolderPatchAction,
+  },
+];
+
 /** This page shows where the nodes differ from the configuration folder. */
 export const driftPage = createViewPage('drift', {
+  source: ({ sources }) => ({ store: sources.drift, open: sources.conversion.open, refresh: sources.drift.refresh }),
+  bindings: driftBindings,
   replacementLines: getQuestionDetails,
   keyEffectLines: fixAdviceLines,
   field: combineFieldsByKind(
@@ -211,4 +323,5 @@ export const driftPage = createViewPage('drift', {
     },
     trustConfirmField,
   ),
+  onClose: ({ sources }) => sources.conversion.close(),
 });

@@ -139,12 +139,6 @@ function getQuestionDetails(screen: Screen): readonly DetailLine[] | null {
   ];
 }
 
-/** This page shows the extensions and kernel arguments of all nodes side by side. */
-export const extensionsPage = createViewPage(pageName, {
-  replacementLines: getQuestionDetails,
-  field: combineFieldsByKind({ search: searchField, argument: kernelArgumentField }, proposalConfirmField),
-});
-
 /** Marks must not change while their schematics are being sent to the factory. */
 const findMarkBlocker = (screen: Screen): string | null =>
   findReadOnlyBlocker(screen) ?? (getDraft(screen).isAsking ? 'waiting for the Image Factory' : null);
@@ -154,7 +148,7 @@ function findReviewBlocker(screen: Screen): string | null {
   return findMarkBlocker(screen) ?? (getDraft(screen).edits.length > 0 ? null : 'first mark what to add or remove');
 }
 
-export const extensionsBindings: readonly KeyBinding[] = [
+const extensionsBindings: readonly KeyBinding[] = [
   {
     keys: ['enter'],
     focus: [pageName],
@@ -195,3 +189,12 @@ export const extensionsBindings: readonly KeyBinding[] = [
     run: (screen) => openPageField(screen, pageName, 'argument'),
   },
 ];
+
+/** This page shows the extensions and kernel arguments of all nodes side by side. */
+export const extensionsPage = createViewPage(pageName, {
+  source: ({ sources }) => ({ store: sources.extensions }),
+  bindings: extensionsBindings,
+  replacementLines: getQuestionDetails,
+  field: combineFieldsByKind({ search: searchField, argument: kernelArgumentField }, proposalConfirmField),
+  onClose: ({ sources }) => sources.extensions.close(),
+});

@@ -1,6 +1,12 @@
 import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
 import { type ViewName, viewNames } from '../../views/views.ts';
-import { type DeployPageName, deployPageNames, type TabPage } from '../core/page-names.ts';
+import {
+  type DeployPageName,
+  deployPageNames,
+  type TabPage,
+  type ToolPageName,
+  toolPageNames,
+} from '../core/page-names.ts';
 import type { KeyBinding } from '../core/screen.ts';
 import type { KeyboardFocus } from '../core/view-state.ts';
 
@@ -25,9 +31,7 @@ export const keyGroups = [
   ...viewNames,
   'backup and restore',
   'backup and restore: steps',
-  'kubeconfig',
-  'support',
-  'certificate',
+  ...toolPageNames,
   'upgrade',
   'upgrade: target',
   'upgrade: nodes',
@@ -72,15 +76,15 @@ export const keyGroupByFocus: Readonly<Record<KeyboardFocus, KeyGroup>> = {
   power: 'power',
   'recovery-plan': 'backup and restore',
   recovery: 'backup and restore: steps',
-  kubeconfig: 'kubeconfig',
-  support: 'support',
-  certificate: 'certificate',
   palette: 'pages',
   ...(Object.fromEntries(deployPageNames.map((page) => [page, toDeployKeyGroup(page)])) as Record<
     DeployPageName,
     KeyGroup
   >),
-  ...(Object.fromEntries(viewNames.map((name) => [name, name])) as Record<ViewName, KeyGroup>),
+  ...(Object.fromEntries([...viewNames, ...toolPageNames].map((name) => [name, name])) as Record<
+    ViewName | ToolPageName,
+    KeyGroup
+  >),
   ...(Object.fromEntries(tabNames.map((tab) => [`node-${tab}`, `node: ${tabTitles[tab]}`])) as Record<
     TabPage,
     KeyGroup

@@ -3,7 +3,7 @@ import type { KeyboardFocus } from '../core/view-state.ts';
 import { getKeyGroups } from './key-groups.ts';
 
 /** The ID does not change when the user rebinds keys, because a binding without a name has fixed keys. */
-export const getBindingId = ({ name, keys }: KeyBinding): string => name ?? keys[0] ?? '';
+const getBindingId = ({ name, keys }: KeyBinding): string => name ?? keys[0] ?? '';
 
 /** The most used keys come first. A key that is not listed goes to the end of "maintain". */
 const tableKeysBySection = {

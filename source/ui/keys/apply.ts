@@ -51,6 +51,7 @@ export const applyBindings: readonly KeyBinding[] = [
     footer: null,
     isRowAction: true,
     description: 'edit the machine config (in $EDITOR)',
+    searchNames: ['edit config', 'edit'],
     ...editConfigAction,
   },
 ];

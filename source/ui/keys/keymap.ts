@@ -1,6 +1,5 @@
 import { viewNames } from '../../views/views.ts';
 import { clearNodeMarks, clearServiceMarks, getOpenNodeAddress } from '../actions/marks.ts';
-import { certificateBindings } from '../certificate/certificate-page.ts';
 import {
   cyclePane,
   findTableResizeBlocker,
@@ -9,22 +8,21 @@ import {
   resizeNodeTable,
   toggleSelectedFault,
 } from '../core/commands.ts';
-import { pageNames, tabPages } from '../core/page-names.ts';
+import { pageNames, tabPages, toolPageNames } from '../core/page-names.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { findServicesBlocker } from '../core/services.ts';
 import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
 import { cycleSortColumn, reverseSort } from '../format/node-rows.ts';
 import { isTextKey, type KeyName } from '../input/keys.ts';
 import { createTextField } from '../input/text-field.ts';
-import { kubeconfigBindings } from '../kubeconfig/kubeconfig-page.ts';
 import { updateLogView } from '../logs/commands.ts';
 import { openLogPicker } from '../logs/sources-commands.ts';
 import { sharedPageBindings, toggleFullDetails } from '../pages/commands.ts';
 import { getActiveRunNode, getRunProgress } from '../pages/run-view.ts';
 import { openPalette } from '../palette/palette-page.ts';
 import { faultPickerBindings } from '../rehearsal/bindings.ts';
+import { pageDefinitionsByName } from '../router/registry.ts';
 import { requestQuit } from '../run/quit.ts';
-import { supportBindings } from '../support/support-page.ts';
 import { openWizardAndRefresh } from '../upgrade/commands.ts';
 import { actionsBindings } from './actions.ts';
 import { applyBindings } from './apply.ts';
@@ -67,6 +65,7 @@ const coreBindings: readonly KeyBinding[] = [
     focus: ['table'],
     footer: 'filter',
     description: 'filter nodes: by name, address, role or health',
+    searchNames: ['filter', 'find', 'search'],
     run: (screen) => screen.view.setState((view) => ({ filterField: createTextField(view.filter) })),
   },
   {
@@ -79,6 +78,7 @@ const coreBindings: readonly KeyBinding[] = [
       return phase === 'ended' ? 'upgrade' : phase === 'paused' ? 'resume' : 'open run';
     },
     description: 'plan an upgrade: Talos or Kubernetes; or open the run in progress',
+    searchNames: ['upgrade', 'update', 'upgrade-k8s'],
     unavailable: (screen) => (screen.cluster().nodes.ids.length === 0 ? 'no nodes found yet' : null),
     run: openWizardAndRefresh,
   },
@@ -96,6 +96,7 @@ const coreBindings: readonly KeyBinding[] = [
     focus: ['table'],
     footer: null,
     description: 'reverse the sort order',
+    searchNames: ['reverse sort'],
     run: (screen) => screen.view.setState(({ sort }) => ({ sort: reverseSort(sort) })),
   },
   {
@@ -115,6 +116,7 @@ const coreBindings: readonly KeyBinding[] = [
     focus: ['services'],
     footer: 'log',
     description: 'open the selected service’s log',
+    searchNames: ['service log'],
     unavailable: findServicesBlocker,
     run: (screen) => {
       updateLogView(screen, { picked: null });
@@ -209,6 +211,7 @@ const coreBindings: readonly KeyBinding[] = [
     focus: ['table', 'services'],
     footer: 'choose logs',
     description: 'choose logs: services, kernel, events or containers',
+    searchNames: ['logs', 'log', 'dmesg', 'kernel', 'tail'],
     run: openLogPicker,
   },
   {
@@ -216,6 +219,7 @@ const coreBindings: readonly KeyBinding[] = [
     focus: paneFocuses,
     footer: 'pane',
     description: 'go to the next pane: nodes, services, log',
+    searchNames: ['next pane'],
     run: (screen) => cyclePane(screen, 1),
   },
   {
@@ -223,6 +227,7 @@ const coreBindings: readonly KeyBinding[] = [
     focus: paneFocuses,
     footer: null,
     description: 'go to the previous pane',
+    searchNames: ['previous pane'],
     run: (screen) => cyclePane(screen, -1),
   },
   {
@@ -301,6 +306,7 @@ const coreBindings: readonly KeyBinding[] = [
     footer: 'help',
     footerNow: ({ view }) => (view.getState().dialog === 'help' ? null : 'help'),
     description: 'show these keys',
+    searchNames: ['help', 'keys', 'aliases'],
     run: (screen) =>
       screen.view.setState((view) => ({
         dialog: view.dialog === 'help' ? 'none' : 'help',
@@ -325,6 +331,7 @@ const coreBindings: readonly KeyBinding[] = [
     focus: paneFocuses,
     footer: 'quit',
     description: 'quit; on a page, go back',
+    searchNames: ['quit', 'exit'],
     run: requestQuit,
   },
   {
@@ -360,9 +367,7 @@ const explicitBindings: readonly KeyBinding[] = [
   ...recoveryBindings,
   ...powerBindings,
   ...viewBindings,
-  ...kubeconfigBindings,
-  ...supportBindings,
-  ...certificateBindings,
+  ...toolPageNames.flatMap((name) => pageDefinitionsByName[name].bindings ?? []),
   ...applyBindings,
   ...deployBindings,
   ...nodeScreenBindings,

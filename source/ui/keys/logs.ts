@@ -115,6 +115,7 @@ const viewingBindings: readonly KeyBinding[] = [
     footer: 'filter',
     footerNow: footerWhileLogShown('filter'),
     description: 'filter lines: words, "a phrase" or a /regex/; -word excludes',
+    searchNames: ['filter', 'grep'],
     run: (screen) => openLogField(screen, 'filter'),
   },
   {
@@ -161,6 +162,7 @@ const viewingBindings: readonly KeyBinding[] = [
     footer: 'follow',
     urgent: isPaused,
     description: 'follow the latest lines',
+    searchNames: ['follow'],
     unavailable: findFollowBlocker,
     run: resumeFollowing,
   },
@@ -178,6 +180,7 @@ const viewingBindings: readonly KeyBinding[] = [
     focus: logFocuses,
     footer: null,
     description: 'scroll long lines right',
+    searchNames: ['scroll right'],
     unavailable: (screen) => findWrapModeBlocker(screen) ?? findScrollRightBlocker(screen),
     run: (screen) => scrollLogSideways(screen, 1),
   },
@@ -186,6 +189,7 @@ const viewingBindings: readonly KeyBinding[] = [
     focus: logFocuses,
     footer: null,
     description: 'scroll long lines left',
+    searchNames: ['scroll left'],
     unavailable: (screen) =>
       findWrapModeBlocker(screen) ?? (getLogView(screen).shift === 0 ? 'already at the start of the lines' : null),
     run: (screen) => scrollLogSideways(screen, -1),
@@ -271,6 +275,7 @@ const selectAndExportBindings: readonly KeyBinding[] = [
     footer: 'save',
     footerNow: footerWhileLogShown('save'),
     description: 'save to a file: the selection, the marked lines or all filtered lines',
+    searchNames: ['save', 'screendump'],
     run: (screen) => openLogField(screen, hasSelectedOrMarkedLines(screen) ? 'save chosen' : 'save'),
   },
   {

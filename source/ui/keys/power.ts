@@ -1,3 +1,4 @@
+import type { PaletteEntryNames } from '../../views/view.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import type { KeyName } from '../input/keys.ts';
 import { goToWizardPage, openWizard } from '../pages/upgrade-view.ts';
@@ -27,7 +28,12 @@ import type { PowerKind } from '../power/tasks.ts';
 import { chooseTarget } from '../upgrade/commands.ts';
 
 /** The key only opens the plan page and changes nothing on the nodes. */
-function createOpenPageBinding(key: KeyName, kind: PowerKind, description: string): KeyBinding {
+function createOpenPageBinding(
+  key: KeyName,
+  kind: PowerKind,
+  description: string,
+  searchNames: PaletteEntryNames,
+): KeyBinding {
   return {
     name: kind,
     keys: [key],
@@ -35,6 +41,7 @@ function createOpenPageBinding(key: KeyName, kind: PowerKind, description: strin
     footer: null,
     isRowAction: true,
     description,
+    searchNames,
     unavailable: (screen) => findPowerPageBlocker(screen, kind),
     run: (screen) => openPowerPage(screen, kind),
   };
@@ -59,11 +66,14 @@ export function openRunOrFolderUpgrade(screen: Screen): void {
 }
 
 export const powerBindings: readonly KeyBinding[] = [
-  createOpenPageBinding('A', 'apply', 'apply your config files; shows the changes first'),
-  createOpenPageBinding('R', 'reboot', 'reboot; shows the checks first'),
-  createOpenPageBinding('X', 'shutdown', 'shut down; shows the checks first'),
-  createOpenPageBinding('Z', 'rollback', 'roll back Talos: boot the other installation; shows the checks first'),
-  createOpenPageBinding('W', 'reset', 'reset (wipe); shows what is wiped and the checks first'),
+  createOpenPageBinding('A', 'apply', 'apply your config files; shows the changes first', ['apply', 'apply-config']),
+  createOpenPageBinding('R', 'reboot', 'reboot; shows the checks first', ['reboot', 'powercycle', 'restart node']),
+  createOpenPageBinding('X', 'shutdown', 'shut down; shows the checks first', ['shutdown', 'poweroff', 'halt']),
+  createOpenPageBinding('Z', 'rollback', 'roll back Talos: boot the other installation; shows the checks first', [
+    'rollback',
+    'downgrade',
+  ]),
+  createOpenPageBinding('W', 'reset', 'reset (wipe); shows what is wiped and the checks first', ['reset', 'wipe']),
   {
     name: 'start-run',
     keys: ['R'],

@@ -78,6 +78,7 @@ const taskBindings: readonly KeyBinding[] = [
     focus: ['table', 'etcd'],
     yields: true,
     description: 'back up etcd: save a verified copy, encrypt it and delete old ones',
+    searchNames: ['backup', 'back up', 'etcd snapshot'],
     ...buildTaskBinding('backup', (screen) => () => openRecoveryPlan(screen, 'backup')),
   },
   // A restore has no preconditions on the cluster, because it is needed precisely when most of the cluster is down.
@@ -86,6 +87,7 @@ const taskBindings: readonly KeyBinding[] = [
     focus: ['table', 'etcd'],
     yields: true,
     description: 'restore etcd from a backup; for a permanent loss of quorum',
+    searchNames: ['restore', 'recover', 'etcd restore'],
     ...buildTaskBinding('restore', (screen) => () => openRecoveryPlan(screen, 'restore')),
   },
   {

@@ -69,6 +69,7 @@ export const disksBindings: readonly KeyBinding[] = [
     focus: ['node-disks'],
     footer: 'usage',
     description: 'show disk usage by directory for the selected mount',
+    searchNames: ['usage', 'du', 'disk usage'],
     ...defineKeyAction((screen) => {
       const path = getSelectedSheetRow(screen, 'disks')?.path;
       if (path === undefined) return 'only mounts have disk usage; move down to one';

@@ -47,6 +47,7 @@ export const nodeScreenBindings: readonly KeyBinding[] = [
     focus: ['table'],
     footer: 'open',
     description: 'open the selected node',
+    searchNames: ['open node', 'describe'],
     unavailable: (screen) => (screen.shownIds().length === 0 ? 'no nodes to show' : null),
     run: openSelectedNode,
   },

@@ -1,5 +1,6 @@
 import { keyLabel } from '../../domain/custom-keys.ts';
 import type { KubernetesUpgradeStep } from '../../domain/preflight/plan.ts';
+import type { PaletteEntryNames } from '../../views/view.ts';
 import { type WizardPage, wizardPages, wizardStepPageNames } from '../core/page-names.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { cycleOrEditChoice } from '../pages/choice-rows.ts';
@@ -56,6 +57,14 @@ const descriptionByPage: Readonly<Record<WizardPage, string>> = {
   run: 'go to page 5: run',
 };
 
+const searchNamesByPage: Readonly<Record<WizardPage, PaletteEntryNames>> = {
+  target: ['target'],
+  nodes: ['node order'],
+  preflight: ['preflight', 'checks'],
+  commands: ['commands'],
+  run: ['run'],
+};
+
 const findNextPageBlocker = (screen: Screen): string | null => findPageTurnBlocker(screen, 1);
 
 /** Returns the Kubernetes upgrade that must come before the Talos upgrade, or null if there is none. */
@@ -108,6 +117,7 @@ const pageBindings: readonly KeyBinding[] = [
     focus: ['target'],
     footer: null,
     description: 'upgrade Kubernetes: go to its versions',
+    searchNames: ['upgrade-k8s', 'kubernetes', 'k8s'],
     yields: true,
     isPage: true,
     run: goToKubernetesTargets,
@@ -333,6 +343,7 @@ const navigationBindings: readonly KeyBinding[] = [
       focus: [...wizardStepPageNames, 'sheet'],
       footer: null,
       description: descriptionByPage[page],
+      searchNames: searchNamesByPage[page],
       isPage: true,
       run: (screen) => goToWizardPage(screen, page),
     }),

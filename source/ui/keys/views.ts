@@ -1,13 +1,11 @@
 import { getViewDefinition, type ViewName, viewNames } from '../../views/views.ts';
-import { contextsBindings } from '../contexts/contexts-page.ts';
 import { toTabPageName } from '../core/page-names.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import type { KeyboardFocus } from '../core/view-state.ts';
-import { extensionsBindings } from '../extensions/extensions-page.ts';
 import { panesInTabOrder } from '../format/layout.ts';
 import { getPageViewState, openFilterField } from '../pages/commands.ts';
 import { getFilteredViewTable, getViewDataSource, getViewRowAtCursor } from '../pages/view-table.ts';
-import { snapshotBinding } from '../tabs/etcd-snapshot.ts';
+import { pageDefinitionsByName } from '../router/registry.ts';
 import {
   copyViewRow,
   findViewLogBlocker,
@@ -16,37 +14,21 @@ import {
   showViewLog,
   startViewAction,
 } from '../views/commands.ts';
-import { doctorBindings } from './doctor.ts';
-import { driftBindings } from './drift.ts';
-import { shouldShowTimelineKey, timelineBindings } from './timeline.ts';
-
-const extraBindingsByView: Readonly<Partial<Record<ViewName, readonly KeyBinding[]>>> = {
-  doctor: doctorBindings,
-  timeline: timelineBindings,
-  etcd: [snapshotBinding],
-  drift: driftBindings,
-  extensions: extensionsBindings,
-  contexts: contextsBindings,
-};
-
-/** The footer offers a view's key while this condition holds, even if the view is not urgent. */
-const footerConditionByView: Readonly<Partial<Record<ViewName, (screen: Screen) => boolean>>> = {
-  doctor: () => true,
-  timeline: shouldShowTimelineKey,
-};
 
 function createOpenBinding(name: ViewName): KeyBinding {
-  const { title, key, keyName, description, isOfAll, isWanted, yields } = getViewDefinition(name);
+  const { title, key, keyName, description, searchNames, isOfAll, isWanted, yields } = getViewDefinition(name);
+  const { isOffered } = pageDefinitionsByName[name];
   const isUrgent = (screen: Screen): boolean => isWanted?.(screen.cluster()) ?? false;
   return {
     name: keyName,
     keys: [key],
     focus: isOfAll ? panesInTabOrder : ['table'],
     footer: null,
-    footerNow: (screen) => (footerConditionByView[name]?.(screen) || isUrgent(screen) ? title.toLowerCase() : null),
+    footerNow: (screen) => (isOffered?.(screen) || isUrgent(screen) ? title.toLowerCase() : null),
     ...(yields && { yields }),
     urgent: isUrgent,
     description,
+    ...(searchNames && { searchNames }),
     unavailable: (screen) => (isOfAll || screen.cluster().nodes.ids.length > 0 ? null : 'no nodes found yet'),
     run: (screen) => openView(screen, name),
   };
@@ -63,6 +45,7 @@ function createViewActionBindings(name: ViewName): readonly KeyBinding[] {
         focus: focuses,
         footer: action.footer,
         description: action.description,
+        ...(action.searchNames && { searchNames: action.searchNames }),
         urgent: (screen) => action.isRemedy === true && previewViewAction(screen, name, action).reason === null,
         unavailable: (screen) => previewViewAction(screen, name, action).reason,
         run: (screen) => startViewAction(screen, name, action),
@@ -122,7 +105,7 @@ const createCommonBindings = (name: ViewName): readonly KeyBinding[] => [
 ];
 
 function createViewBindings(name: ViewName): readonly KeyBinding[] {
-  const own = extraBindingsByView[name] ?? [];
+  const own = pageDefinitionsByName[name].bindings ?? [];
   const taken = own.filter(({ focus }) => focus.includes(name)).flatMap(({ keys }) => keys);
   return [
     createOpenBinding(name),

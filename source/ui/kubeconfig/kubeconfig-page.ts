@@ -150,22 +150,7 @@ const replaceConfirmField = defineConfirmField('kubeconfig', {
   confirmed: (screen) => void writeKubeconfigNow(screen),
 });
 
-/** This page chooses where to write the cluster's kubeconfig, and shows what that changes. */
-export const kubeconfigPage: PageDefinition = {
-  content: buildPageContent,
-  field: combineFieldsByKind(
-    { confirm: replaceConfirmField },
-    {
-      label: (_, { kind }) => (kind === 'path' ? ' File:' : ' Context name:'),
-      hint: () => 'Esc cancels',
-      submit: submitKubeconfigField,
-      confirms: () => false,
-    },
-  ),
-  onClose: (screen) => screen.sources.files.kubeconfig.close(),
-};
-
-export const kubeconfigBindings: readonly KeyBinding[] = [
+const kubeconfigBindings: readonly KeyBinding[] = [
   {
     name: 'kubeconfig',
     keys: ['K'],
@@ -196,3 +181,20 @@ export const kubeconfigBindings: readonly KeyBinding[] = [
     run: confirmAndWriteKubeconfig,
   },
 ];
+
+/** This page chooses where to write the cluster's kubeconfig, and shows what that changes. */
+export const kubeconfigPage: PageDefinition = {
+  source: ({ sources }) => ({ store: sources.files.kubeconfig }),
+  bindings: kubeconfigBindings,
+  content: buildPageContent,
+  field: combineFieldsByKind(
+    { confirm: replaceConfirmField },
+    {
+      label: (_, { kind }) => (kind === 'path' ? ' File:' : ' Context name:'),
+      hint: () => 'Esc cancels',
+      submit: submitKubeconfigField,
+      confirms: () => false,
+    },
+  ),
+  onClose: (screen) => screen.sources.files.kubeconfig.close(),
+};

@@ -48,7 +48,7 @@ export function closePage(screen: Screen): void {
   const name = getTopPage(screen);
   if (name === null) return;
   screen.view.setState(({ pages: open }) => ({ pages: open.filter((one) => one !== name) }));
-  screen.onPageClosed(name);
+  screen.pageControls(name).onClose?.(screen);
 }
 
 export function closeAllPages(screen: Screen): void {

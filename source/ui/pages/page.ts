@@ -1,5 +1,5 @@
 import type { FieldState, PageField } from '../core/page-states.ts';
-import type { Screen } from '../core/screen.ts';
+import type { PageControls, Screen } from '../core/screen.ts';
 import type { ListPageContent } from '../format/layout.ts';
 import type { Line } from '../text/lines.ts';
 
@@ -31,7 +31,7 @@ export interface FieldDefinition<F extends FieldState = PageField> {
   readonly movesRows?: true;
 }
 
-export interface PageDefinition {
+export interface PageDefinition extends PageControls {
   content(screen: Screen, columns: number): PageContent;
   /** Returns a line that always stays at the top, e.g. the steps of a wizard. */
   first?(screen: Screen, columns: number): Line;
@@ -39,6 +39,7 @@ export interface PageDefinition {
   detailRows?(screen: Screen, columns: number, rows: number): number;
   /** Returns true while something is in progress, so that durations update every second. */
   isTicking?(screen: Screen): boolean;
+  /** Returns true if the footer should offer the key that opens this view, even if the view is not urgent. */
+  isOffered?(screen: Screen): boolean;
   readonly field?: FieldDefinition;
-  onClose?(screen: Screen): void;
 }

@@ -99,7 +99,7 @@ export function openWizard(screen: Screen): void {
   else if (page === 'run') goToWizardPage(screen, planPage);
   const { pages } = screen.view.getState();
   screen.view.setState({ pages: [getWizardStepPage(screen, getUpgradeView(screen).page)] });
-  for (const closed of pages) screen.onPageClosed(closed);
+  for (const closed of pages) screen.pageControls(closed).onClose?.(screen);
   screen.upgrade.start();
   run.open();
   void screen.upgrade.releaseList?.refresh().then((outcome) => reportReleaseUpdate(screen, outcome));

@@ -5,50 +5,9 @@ import { type PageName, toTabPageName } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState, getTopPage } from './commands.ts';
 
-/** Controls the data that only one view needs. The shared cluster data is refreshed whichever view is open. */
-interface ViewDataSource {
-  getState(): unknown;
-  open?(): void;
-  refresh(): void;
-  close?(): void;
-}
-
-/** Only views that read data of their own have an entry here. */
-const dataSourcesByView: Readonly<Partial<Record<ViewName, (screen: Screen) => ViewDataSource>>> = {
-  drift: ({ sources: { drift, conversion } }) => ({
-    getState: drift.getState,
-    open: conversion.open,
-    refresh: drift.refresh,
-    close: conversion.close,
-  }),
-  doctor: ({ sources: { doctor } }) => ({
-    getState: doctor.getState,
-    open: doctor.start,
-    refresh: doctor.start,
-    close: doctor.stop,
-  }),
-  timeline: ({ sources: { timeline } }) => ({
-    getState: timeline.getState,
-    open: timeline.again,
-    refresh: timeline.again,
-  }),
-  extensions: ({ sources: { extensions }, refresh }) => ({
-    getState: extensions.getState,
-    open: refresh,
-    refresh,
-    close: extensions.close,
-  }),
-  contexts: ({ sources: { contexts } }) => ({
-    getState: contexts.getState,
-    open: contexts.start,
-    refresh: contexts.start,
-    close: contexts.stop,
-  }),
-};
-
-export function getViewDataSource(screen: Screen, name: ViewName): ViewDataSource {
-  const { refresh } = screen;
-  return dataSourcesByView[name]?.(screen) ?? { getState: () => null, open: refresh, refresh };
+export function getViewDataSource(screen: Screen, name: ViewName) {
+  const { store, refresh = screen.refresh, open = refresh } = screen.pageControls(name).source?.(screen) ?? {};
+  return { state: store?.getState() ?? null, open, refresh };
 }
 
 export function getViewInput(screen: Screen, name: ViewName): ViewInput<unknown> {
@@ -56,7 +15,7 @@ export function getViewInput(screen: Screen, name: ViewName): ViewInput<unknown>
   const cluster = screen.cluster();
   return {
     cluster,
-    viewState: getViewDataSource(screen, name).getState(),
+    viewState: getViewDataSource(screen, name).state,
     nodes: marked.length > 0 ? marked : cluster.nodes.ids,
     now: cluster.clock,
   };

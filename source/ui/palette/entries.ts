@@ -1,6 +1,7 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
 import { tabNames, tabTitles } from '../../views/tabs/tabs.ts';
+import type { PaletteEntryNames } from '../../views/view.ts';
 import { actionCatalogue } from '../actions/actions-page.ts';
 import { focusPane } from '../core/commands.ts';
 import { getTabForPage, type PageName, tabPages } from '../core/page-names.ts';
@@ -11,8 +12,8 @@ import { sortByUsage } from '../help/key-order.ts';
 import { closeAllPages, closePage, getPageViewState } from '../pages/commands.ts';
 import { closeFullScreenLog, openNodeScreen, showTab } from '../tabs/commands.ts';
 import { getTabKey } from '../tabs/tab-bar.ts';
-import { getBindingSearchNames, getTabSearchNames, type PaletteEntryNames } from './names.ts';
-import { routesByFocus } from './routes.ts';
+import { getBindingSearchNames, getTabSearchNames } from './names.ts';
+import { findRoute } from './routes.ts';
 import { type SearchableEntry, searchEntries } from './search.ts';
 import { shellOnlyCommands } from './shell-commands.ts';
 
@@ -123,7 +124,7 @@ const getKeyLocation = (binding: KeyBinding, target: KeyboardFocus) => ({
 function formatKeyHint(screen: Screen, binding: KeyBinding, target: KeyboardFocus): string {
   const [short = ''] = binding.description.split(/[;:,]/);
   const isOnPage = binding.focus.includes(getFocusBelowPalette(screen));
-  const first = routesByFocus[target]?.first ?? 'open its page';
+  const first = findRoute(screen, target)?.first ?? 'open its page';
   return isOnPage
     ? `press ${getBindingKeyLabel(binding)} to ${short}`
     : `first ${first}, then press ${getBindingKeyLabel(binding)}`;
@@ -176,8 +177,8 @@ function buildDirectEntries(
 
 /** The entry opens the binding's page, or the view in which the user first chooses what that page should show. */
 function buildOtherPageEntry(screen: Screen, below: KeyboardFocus, binding: KeyBinding): PaletteEntry | null {
-  const target = binding.focus.find((one) => routesByFocus[one] !== null);
-  const route = target && routesByFocus[target];
+  const target = binding.focus.find((one) => findRoute(screen, one) !== null);
+  const route = target && findRoute(screen, target);
   const opener = route && screen.bindingOf(route.key, 'table');
   if (!target || !route || !opener) return null;
   const isSameNode = [target, below].every((one) => tabPages.some((page) => page === one));

@@ -2,7 +2,9 @@ import { getViewDefinition, type ViewName, viewNames } from '../../views/views.t
 import {
   deployPageNames,
   getTabForPage,
+  isToolPage,
   type TabPage,
+  type ToolPageName,
   tabPages,
   type WizardPage,
   wizardPages,
@@ -44,7 +46,7 @@ const buildRouteTable = <Place extends KeyboardFocus>(
 ) => Object.fromEntries(targets.map((target) => [target, getRoute(target)])) as Record<Place, NavigationRoute | null>;
 
 /** The route is null for the node table itself, for prompts and for the deployment pages. */
-export const routesByFocus: Readonly<Record<KeyboardFocus, NavigationRoute | null>> = {
+const routesByFocus: Readonly<Record<Exclude<KeyboardFocus, ToolPageName>, NavigationRoute | null>> = {
   table: null,
   services: null,
   palette: null,
@@ -72,9 +74,12 @@ export const routesByFocus: Readonly<Record<KeyboardFocus, NavigationRoute | nul
   power: { key: 'a', first: 'choose an action' },
   'recovery-plan': { key: 'b' },
   recovery: { key: 'b', first: 'start a backup, a restore or a replacement' },
-  kubeconfig: { key: 'K' },
-  support: { key: 'B' },
-  certificate: { key: 'N' },
   ...buildRouteTable<ViewName>(viewNames, (name) => ({ key: getViewDefinition(name).key })),
   ...buildRouteTable(tabPages, routeToNodeTab),
 };
+
+export function findRoute(screen: Screen, target: KeyboardFocus): NavigationRoute | null {
+  if (!isToolPage(target)) return routesByFocus[target];
+  const key = screen.pageControls(target).bindings?.find(({ focus }) => focus.includes('table'))?.keys[0];
+  return key === undefined ? null : { key };
+}

@@ -1,4 +1,4 @@
-import type { PaletteEntryNames } from './names.ts';
+import type { PaletteEntryNames } from '../../views/view.ts';
 
 export interface SearchableEntry {
   readonly keys: string;

@@ -1,4 +1,4 @@
-import type { PaletteEntryNames } from './names.ts';
+import type { PaletteEntryNames } from '../../views/view.ts';
 
 interface ShellCommand {
   /** The first name is the command itself. */

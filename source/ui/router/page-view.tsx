@@ -1,37 +1,22 @@
-import { type ReactElement, useSyncExternalStore } from 'react';
+import { type ReactElement, useMemo, useSyncExternalStore } from 'react';
 import { ListPage } from '../components/list-page.tsx';
-import type { PageSources } from '../core/data-sources.ts';
 import type { PageName } from '../core/page-names.ts';
 import { initialPageViewState } from '../core/page-states.ts';
-import type { PageProps } from '../core/screen.ts';
+import type { PageProps, Screen } from '../core/screen.ts';
 import { useCluster, useSurvey, useView } from '../core/stores.tsx';
 import { RunPage } from '../run/run-page.tsx';
 import { useNow, useRun } from '../run/use-run.ts';
 import { buildPageContent } from './content.ts';
 import { pageDefinitionsByName } from './registry.ts';
 
-/** Re-renders the component whenever one of these sources changes. */
-export function usePageSources({
-  actions,
-  doctor,
-  timeline,
-  files,
-  tabs,
-  drift,
-  contexts,
-  certificate,
-  extensions,
-}: PageSources): void {
-  useSyncExternalStore(actions.subscribe, actions.getState);
-  useSyncExternalStore(doctor.subscribe, doctor.getState);
-  useSyncExternalStore(timeline.subscribe, timeline.getState);
-  useSyncExternalStore(files.kubeconfig.subscribe, files.kubeconfig.getState);
-  useSyncExternalStore(tabs.subscribe, tabs.getState);
-  useSyncExternalStore(drift.subscribe, drift.getState);
-  useSyncExternalStore(contexts.subscribe, contexts.getState);
-  useSyncExternalStore(certificate.subscribe, certificate.getState);
-  useSyncExternalStore(extensions.subscribe, extensions.getState);
-  useSyncExternalStore(files.support.subscribe, files.support.getState);
+/** Re-renders the component whenever any page's source changes, because pages and the footer share their data. */
+export function usePageSources(screen: Screen): void {
+  const stores = useMemo(
+    () => Object.values(pageDefinitionsByName).flatMap(({ source }) => source?.(screen).store ?? []),
+    [screen],
+  );
+  // biome-ignore lint/correctness/useHookAtTopLevel: a screen's stores never change, so neither does the hooks' order.
+  for (const { subscribe, getState } of new Set(stores)) useSyncExternalStore(subscribe, getState);
 }
 
 interface PageViewProps extends PageProps {
@@ -43,7 +28,7 @@ export function Page({ name, screen, columns, rows }: PageViewProps): ReactEleme
   useCluster((state) => state);
   useSurvey(screen);
   useRun(screen.upgrade.run);
-  usePageSources(screen.sources);
+  usePageSources(screen);
   useNow(screen, pageDefinitionsByName[name].isTicking?.(screen) === true);
   useView((view) => view);
   const { top } = useView((view) => view.pageViews[name] ?? initialPageViewState);

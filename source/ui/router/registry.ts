@@ -1,4 +1,3 @@
-import { type ViewName, viewNames } from '../../views/views.ts';
 import { actionPage } from '../actions/action-page.ts';
 import { actionListPage } from '../actions/actions-page.ts';
 import { certificatePage } from '../certificate/certificate-page.ts';
@@ -8,7 +7,7 @@ import { deployChoicesPage } from '../deploy/choices-page.ts';
 import { deployFilesPage } from '../deploy/files-page.ts';
 import { deployMachinesPage } from '../deploy/machines-page.ts';
 import { deployRunPage } from '../deploy/run-page.ts';
-import { evidenceLogLines } from '../doctor/evidence-log.ts';
+import { doctorPage } from '../doctor/doctor-page.ts';
 import { driftPage } from '../drift/drift-page.ts';
 import { extensionsPage } from '../extensions/extensions-page.ts';
 import { kubeconfigPage } from '../kubeconfig/kubeconfig-page.ts';
@@ -20,9 +19,14 @@ import { recoveryPlanPage } from '../recovery/plan-page.ts';
 import { recoveryPage } from '../recovery/session-page.ts';
 import { runPageDefinitions } from '../run/pages.ts';
 import { supportPage } from '../support/support-page.ts';
-import { latestSnapshotLines, snapshotPathField, snapshotProgressLines } from '../tabs/etcd-snapshot.ts';
+import {
+  latestSnapshotLines,
+  snapshotBinding,
+  snapshotPathField,
+  snapshotProgressLines,
+} from '../tabs/etcd-snapshot.ts';
 import { tabPageDefinitions } from '../tabs/tab-page.ts';
-import { timelineStripLines } from '../timeline/strips.ts';
+import { timelinePage } from '../timeline/timeline-page.ts';
 import { manifestsPage } from '../upgrade/kubernetes/manifests-page.ts';
 import { wizardPageDefinitions } from '../upgrade/pages.ts';
 import { createViewPage } from '../views/view-page.ts';
@@ -31,10 +35,10 @@ export const pageDefinitionsByName: Readonly<Record<PageName, PageDefinition>> =
   actions: actionListPage,
   action: actionPage,
   power: powerPage,
-  ...(Object.fromEntries(viewNames.map((name) => [name, createViewPage(name)])) as Record<ViewName, PageDefinition>),
-  doctor: createViewPage('doctor', { filler: evidenceLogLines }),
-  timeline: createViewPage('timeline', { head: timelineStripLines }),
+  doctor: doctorPage,
+  timeline: timelinePage,
   etcd: createViewPage('etcd', {
+    bindings: [snapshotBinding],
     head: latestSnapshotLines,
     progress: snapshotProgressLines,
     field: snapshotPathField,

@@ -165,7 +165,7 @@ export function Footer({ screen, columns, colours }: FooterProps): ReactElement 
   useCluster((state) => selectClusterVerdict(state).health);
   useSurvey(screen);
   useRun(screen.upgrade.run);
-  usePageSources(screen.sources);
+  usePageSources(screen);
   const focus = useView(getFocus);
   const filter = useView((view) => view.filter);
   const openField = getActiveField(screen);

@@ -220,22 +220,7 @@ function buildSupportContent(screen: Screen, columns: number): PageContent {
   };
 }
 
-/** This page shows the target directory, the contents and the progress of support bundles. */
-export const supportPage: PageDefinition = {
-  content: buildSupportContent,
-  field: {
-    label: () => ' Directory:',
-    hint: () => 'Esc cancels',
-    submit: (screen, field) =>
-      submitChoiceField(screen, 'support', listSettingRows(screen), field, (request) =>
-        setSupportSettings(screen, request),
-      ),
-    confirms: () => false,
-  },
-  onClose: handlePageClose,
-};
-
-export const supportBindings: readonly KeyBinding[] = [
+const supportBindings: readonly KeyBinding[] = [
   {
     name: 'support',
     keys: ['B'],
@@ -243,6 +228,7 @@ export const supportBindings: readonly KeyBinding[] = [
     footer: null,
     isRowAction: true,
     description: 'collect support bundles: logs and resources, one file per node; changes nothing',
+    searchNames: ['support bundle', 'support'],
     unavailable: (screen) =>
       getTargetAddresses(screen).length === 0
         ? 'no node is selected'
@@ -270,3 +256,20 @@ export const supportBindings: readonly KeyBinding[] = [
     run: startCollecting,
   },
 ];
+
+/** This page shows the target directory, the contents and the progress of support bundles. */
+export const supportPage: PageDefinition = {
+  source: ({ sources }) => ({ store: sources.files.support }),
+  bindings: supportBindings,
+  content: buildSupportContent,
+  field: {
+    label: () => ' Directory:',
+    hint: () => 'Esc cancels',
+    submit: (screen, field) =>
+      submitChoiceField(screen, 'support', listSettingRows(screen), field, (request) =>
+        setSupportSettings(screen, request),
+      ),
+    confirms: () => false,
+  },
+  onClose: handlePageClose,
+};

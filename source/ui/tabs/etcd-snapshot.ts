@@ -55,6 +55,7 @@ export const snapshotBinding: KeyBinding = {
   focus: ['etcd', 'node-etcd'],
   footer: 'snapshot',
   description: 'save an etcd snapshot to a file and verify it',
+  searchNames: ['snapshot', 'etcd snapshot'],
   unavailable: findSnapshotBlocker,
   run: (screen) =>
     openPageField(screen, getPageShowingView(screen, 'etcd'), 'snapshot', screen.sources.files.snapshotPath()),

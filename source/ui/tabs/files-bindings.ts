@@ -146,6 +146,7 @@ export const filesBindings: readonly KeyBinding[] = [
     footer: 'usage',
     footerNow: (screen) => (getFilesChoices(screen).mode === 'list' ? 'usage' : 'list'),
     description: 'toggle disk usage by directory, largest first',
+    searchNames: ['directory sizes', 'usage', 'du'],
     urgent: (screen) => getFilesChoices(screen).mode === 'list',
     run: toggleUsage,
   },

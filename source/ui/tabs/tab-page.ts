@@ -235,6 +235,7 @@ function buildTabContent(screen: Screen, tab: TabName, columns: number): PageCon
 
 function createTabPage(tab: TabName): PageDefinition {
   return {
+    source: ({ sources }) => ({ store: sources.tabs }),
     content: (screen, columns) => buildTabContent(screen, tab, columns),
     field: combineFieldsByKind(
       { snapshot: snapshotPathField, path: goToPathField },

@@ -20,7 +20,7 @@ export function openView(screen: Screen, name: ViewName): void {
   const selected = screen.selectedId() ?? '';
   const own = view.rows(getViewInput(screen, name)).find((row) => view.getNodes(row).includes(selected));
   openPage(screen, name, own === undefined ? {} : { cursor: view.getKey(own) });
-  getViewDataSource(screen, name).open?.();
+  getViewDataSource(screen, name).open();
 }
 
 /** This describes what an action would do now. `reason` is the blocker, or null if the action is available. */

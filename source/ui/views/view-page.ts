@@ -7,7 +7,7 @@ import { clusterTitle, type Screen } from '../core/screen.ts';
 import { layoutListPage } from '../format/layout.ts';
 import { defineFilterField, getPageViewState } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { getFilteredViewTable, getViewDataSource, getViewInput, getViewRowAtCursor } from '../pages/view-table.ts';
+import { getFilteredViewTable, getViewInput, getViewRowAtCursor } from '../pages/view-table.ts';
 import { cursorIndentSpan, getSectionLines, getTableWidth, sheetDetailLines } from '../tabs/sheet-lines.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
 import { keyHintLines } from '../text/key-lines.ts';
@@ -24,7 +24,7 @@ const styleBySeverity = {
 >;
 
 /** These hooks add content that depends on the screen's state, which a view itself cannot see. */
-interface ViewPageExtras extends Pick<PageDefinition, 'field'> {
+interface ViewPageExtras extends Omit<PageDefinition, 'content'> {
   head?(screen: Screen, columns: number): readonly Line[];
   /** Returns text that replaces the rows, e.g. for a question, or null to show the rows. */
   replacementLines?(screen: Screen): readonly DetailLine[] | null;
@@ -145,8 +145,8 @@ function withFiller(screen: Screen, content: PageContent, { filler }: ViewPageEx
   return { ...content, details: [...content.details, ...filler(screen, columns, rest)] };
 }
 
-export const createViewPage = (name: ViewName, extras: ViewPageExtras = {}): PageDefinition => ({
+export const createViewPage = (name: ViewName, extras: ViewPageExtras): PageDefinition => ({
   content: (screen, columns) => viewPageContent(screen, name, extras, columns),
-  field: extras.field ?? defineFilterField(name),
-  onClose: (screen) => getViewDataSource(screen, name).close?.(),
+  field: defineFilterField(name),
+  ...extras,
 });

@@ -425,6 +425,7 @@ export const driftView: ViewDefinition<DriftRow, DriftState> & CommandReport<Dri
   key: 'c',
   keyName: 'compare',
   description: 'show drift: compare the nodes with your config files',
+  searchNames: ['drift', 'diff', 'compare'],
   refresh: 'read the folder and the nodes again',
   filter: 'filter the differences by place or node',
   rows: ({ viewState, nodes }) => (isForOtherCluster(viewState) ? [] : listDriftRows(viewState, nodes)),

@@ -90,6 +90,7 @@ export const timelineView: ViewDefinition<TimelineEntry, Timeline> = {
   keyName: 'timeline',
   yields: true,
   description: 'show the timeline: outages, reboots and their reasons, upgrades, memory kills',
+  searchNames: ['timeline', 'history', 'outages'],
   refresh: 'ask the nodes for new events',
   filter: 'filter events by node, kind or text',
   rows: listNewestFirst,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { PaletteEntryNames } from '../../../source/ui/palette/names.ts';
 import { searchEntries } from '../../../source/ui/palette/search.ts';
+import type { PaletteEntryNames } from '../../../source/views/view.ts';
 
 const entry = (keys: string, names: PaletteEntryNames, description: string, isHere = true) => ({
   keys,

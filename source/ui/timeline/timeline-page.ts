@@ -3,17 +3,19 @@ import { isActiveSince } from '../../views/timeline/format.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { openLogAt } from '../logs/open-at.ts';
 import { getViewRowAtCursor } from '../pages/view-table.ts';
+import { createViewPage } from '../views/view-page.ts';
+import { timelineStripLines } from './strips.ts';
 
 const getSelectedEntry = (screen: Screen) => getViewRowAtCursor(screen, 'timeline') as TimelineEntry | undefined;
 
 /** A narrow footer shows the key only if something went wrong since the user last opened the timeline. */
-export function shouldShowTimelineKey(screen: Screen): boolean {
+function shouldShowTimelineKey(screen: Screen): boolean {
   const { entries, lastLookedAt } = screen.sources.timeline.getState();
   const isNewProblem = (entry: TimelineEntry) => entry.gravity !== 'calm' && isActiveSince(entry, lastLookedAt ?? 0);
   return screen.layout().side > 0 || entries.some(isNewProblem);
 }
 
-export const timelineBindings: readonly KeyBinding[] = [
+const timelineBindings: readonly KeyBinding[] = [
   {
     keys: ['enter'],
     focus: ['timeline'],
@@ -28,3 +30,10 @@ export const timelineBindings: readonly KeyBinding[] = [
     }),
   },
 ];
+
+export const timelinePage = createViewPage('timeline', {
+  source: ({ sources }) => ({ store: sources.timeline, refresh: sources.timeline.again }),
+  bindings: timelineBindings,
+  head: timelineStripLines,
+  isOffered: shouldShowTimelineKey,
+});

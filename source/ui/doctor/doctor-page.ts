@@ -20,6 +20,8 @@ import { findPowerPageBlocker, openPowerPageFor } from '../power/commands.ts';
 import { defaultTasksByKind } from '../power/tasks.ts';
 import { openNodeScreen, showTabLog, updateTabChoices } from '../tabs/commands.ts';
 import { openWizardAndRefresh } from '../upgrade/commands.ts';
+import { createViewPage } from '../views/view-page.ts';
+import { evidenceLogLines } from './evidence-log.ts';
 
 const getSelectedRow = (screen: Screen) => getViewRowAtCursor(screen, 'doctor') as DoctorRow | undefined;
 const getSelectedFinding = (screen: Screen) => getSelectedRow(screen)?.finding;
@@ -120,7 +122,7 @@ const unmuteAllAction = defineKeyAction((screen) =>
     : () => saveMuteChange(screen, null, 'unmuted all but the names in config.json'),
 );
 
-export const doctorBindings: readonly KeyBinding[] = [
+const doctorBindings: readonly KeyBinding[] = [
   {
     name: 'fix',
     keys: ['f'],
@@ -186,3 +188,11 @@ export const doctorBindings: readonly KeyBinding[] = [
     },
   },
 ];
+
+export const doctorPage = createViewPage('doctor', {
+  source: ({ sources }) => ({ store: sources.doctor, refresh: sources.doctor.start }),
+  bindings: doctorBindings,
+  filler: evidenceLogLines,
+  isOffered: () => true,
+  onClose: ({ sources }) => sources.doctor.stop(),
+});
