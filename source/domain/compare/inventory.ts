@@ -97,7 +97,7 @@ const listServices = ({ node }: DiagnosedNode): readonly NodeItem[] =>
     }));
 
 function toStaticPodItem(
-  { id, isReady, phase, waiting, lastExit, restarts, unmet }: StaticPod,
+  { id, isReady, phase, waiting, lastExit, restarts }: StaticPod,
   node: string | null,
 ): NodeItem {
   const exit = lastExit?.code ? `exit code ${lastExit.code}` : null;
@@ -106,7 +106,7 @@ function toStaticPodItem(
     // The kubelet appends the node's name.
     id: node !== null && id.endsWith(`-${node}`) ? id.slice(0, -node.length - 1) : id,
     name: id,
-    ...(!isReady && phase !== 'Succeeded' && { problem: waiting ?? exit ?? unmet[0] ?? 'starting' }),
+    ...(!isReady && phase !== 'Succeeded' && { problem: waiting ?? exit ?? 'starting' }),
     restarts: restarts ?? 0,
   };
 }
