@@ -32,7 +32,12 @@ const shared = {
 };
 
 /** What draws: Ink is loaded for it, which takes longer than most other tests. */
-const drawn = ['test/ui/**/*.test.{ts,tsx}', 'test/views/**/*.test.{ts,tsx}', 'test/helpers/**/*.test.{ts,tsx}'];
+const drawn = [
+  'test/ui/**/*.test.{ts,tsx}',
+  'test/views/**/*.test.{ts,tsx}',
+  'test/helpers/**/*.test.{ts,tsx}',
+  'test/commands/tabs/output.test.ts',
+];
 
 const screens = {
   ...shared,

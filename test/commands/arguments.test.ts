@@ -59,6 +59,9 @@ describe('the command line', () => {
       tail: '5',
       follow: true,
       raw: true,
+      patterns: false,
+      sort: null,
+      newSince: null,
     });
     expect(program.json).toBe(true);
   });

@@ -42,6 +42,7 @@ async function readOnce(scenario: Scenario, showsHealth = false) {
     talosctlPath: 'talosctl',
     talosctlPerMinor: {},
     poll: standardPoll,
+    doctor: { muted: [] },
     logs: { memoryMegabytes: 1, tailLines: 1 },
     // Kubernetes is not asked.
     roles: ['os:reader'],

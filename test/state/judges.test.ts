@@ -373,7 +373,7 @@ describe('the header and the exit code of the doctor', () => {
 
   it('agree on storage that cannot be read', () => {
     const storage = ok([{ id: 'longhorn', title: 'Longhorn', problem: 'forbidden' }]);
-    expect(verdicts(examined({}, { storage }))).toEqual(['○ unknown', 1]);
+    expect(verdicts(examined({}, { storage }))).toEqual(['○ storage unknown', 1]);
   });
 
   it.each([

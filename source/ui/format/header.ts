@@ -132,7 +132,7 @@ function describeUnknownPart(state: ClusterState): string | null {
   if (etcd.isPending) return 'waiting for etcd';
   if (state.isCheckingApi || state.isKubernetesSlow) return 'waiting for Kubernetes';
   if (selectMachinesVerdict(state).health === 'healthy') return 'storage unknown';
-  return etcd.quorum ? null : 'etcd unknown';
+  return etcd.quorum || etcd.error || state.nodes.ids.length === 0 ? null : 'etcd unknown';
 }
 
 /** Shows the cluster's health with the number of affected nodes, followed by the other problem states. */

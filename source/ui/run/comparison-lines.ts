@@ -58,7 +58,7 @@ export function describeOtherNodes({ nodes }: ClusterState, state: RunState): st
     .join('; ');
 }
 
-export const changeHeadings = ['NODE', 'KERNEL', 'WORKLOADS', 'OTHER DIFFERENCES'];
+export const changeHeadings = ['NODE', 'WORKLOADS', 'DIFFERENCES'];
 
 /** One row for each node of an ended run that was compared. */
 export function listChangeRows({ phase, plan, nodes }: RunState): readonly (readonly string[])[] {
@@ -66,15 +66,7 @@ export function listChangeRows({ phase, plan, nodes }: RunState): readonly (read
     const comparison = nodes[index]?.observation?.workloads?.comparison;
     if (!comparison) return [];
     const { workloads, differences } = comparison;
-    const kernel = differences.find(({ key }) => key === 'kernel')?.text.replace('kernel ', '');
-    const others = summarizeComparison(comparison).details.map((one) => formatDifference(one, name));
-    return [
-      [
-        name,
-        kernel ?? '–',
-        workloads ? `${workloads.back} of ${workloads.total} back` : '–',
-        others.join('; ') || 'none',
-      ],
-    ];
+    const texts = differences.map((one) => formatDifference(one, name));
+    return [[name, workloads ? `${workloads.back} of ${workloads.total} back` : '–', texts.join('; ') || 'none']];
   });
 }

@@ -53,7 +53,7 @@ describe('the tabs of the node screen as commands', () => {
   it('take their own options only', () => {
     expect(tabOf('processes', '--sort', 'memory').choices.processes.sort).toBe('memory');
     expect(() => tabOf('processes', '--sort', 'size')).toThrow('--sort takes cpu, memory, pid, command');
-    expect(() => tabOf('containers', '--sort', 'cpu')).toThrow('--sort works only with the command processes');
+    expect(() => tabOf('containers', '--sort', 'cpu')).toThrow('--sort works only with the command logs or processes');
     expect(tabOf('images', '--namespace', 'system').choices.images.namespace).toBe('system');
     expect(() => tabOf('images', '--once')).toThrow('--once does not work with images');
   });
