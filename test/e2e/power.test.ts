@@ -56,7 +56,7 @@ async function openPage(run: RunDriver, name: string, page: string, title: strin
   await run.sees(new RegExp(`^ ${title} ${name} · \\w+ · ${verdict.source}`, 'm'));
 }
 
-const isReady = /✔ ready/;
+const readyVerdict = /✔ ready/;
 
 /** Chooses the value of the option. */
 async function choose(run: RunDriver, option: string, value: string): Promise<void> {
@@ -149,7 +149,7 @@ it.concurrent('two marked nodes are rebooted one after the other, each by its ow
 it.concurrent('a shutdown that hangs is ended and tried again; the machine is switched on again', async () => {
   const run = await openTable({ faults: ['shutdown-hangs:intel'] });
   const { lab, sees } = run;
-  await openPage(run, 'intel', 'X', 'Shut down', isReady);
+  await openPage(run, 'intel', 'X', 'Shut down', readyVerdict);
   await begin(run, 'intel');
   await sees('intel is being shut down');
   // The node has begun: else nothing is to be waited for.
@@ -218,7 +218,7 @@ it.concurrent('resets of two marked nodes leave etcd, survive kill -9, and wipe 
 it.concurrent('a reset that leaves nothing is told so: the dead member is removed on the page of etcd', async () => {
   const run = await openTable();
   const { lab, sees, key } = run;
-  await openPage(run, 'intel', 'W', 'Reset', isReady);
+  await openPage(run, 'intel', 'W', 'Reset', readyVerdict);
   await choose(run, 'graceful', 'no');
   await choose(run, 'snapshot', 'no');
   await begin(run, 'intel');
@@ -243,7 +243,7 @@ it.concurrent('a reset that leaves nothing is told so: the dead member is remove
 it.concurrent('only EPHEMERAL is wiped: the node comes back as a member of etcd', async () => {
   const run = await openTable();
   const { lab, sees } = run;
-  await openPage(run, 'intel', 'W', 'Reset', isReady);
+  await openPage(run, 'intel', 'W', 'Reset', readyVerdict);
   await choose(run, 'system disk', 'EPHEMERAL');
   await choose(run, 'snapshot', 'no');
   await begin(run, 'intel');
@@ -257,7 +257,7 @@ it.concurrent('only EPHEMERAL is wiped: the node comes back as a member of etcd'
 it.concurrent('a reset that fails is tried again, and is done then', async () => {
   const run = await openTable({ faults: ['reset-fails:intel'] });
   const { lab, sees, key } = run;
-  await openPage(run, 'intel', 'W', 'Reset', isReady);
+  await openPage(run, 'intel', 'W', 'Reset', readyVerdict);
   await choose(run, 'snapshot', 'no');
   await begin(run, 'intel');
   await sees(/▲ talosctl: .*failed to wipe/);
@@ -281,7 +281,7 @@ it.concurrent('a reset that fails is tried again, and is done then', async () =>
 it.concurrent('a member that stays after a graceful reset is told, while it is waited for and afterwards', async () => {
   const run = await openTable({ faults: ['etcd-stays:intel'] });
   const { sees, key } = run;
-  await openPage(run, 'intel', 'W', 'Reset', isReady);
+  await openPage(run, 'intel', 'W', 'Reset', readyVerdict);
   await choose(run, 'snapshot', 'no');
   await begin(run, 'intel');
   await sees('not yet: its etcd member is still listed and must be removed');
@@ -386,7 +386,7 @@ it.concurrent('who may not is told why, at each key and in the list of commands'
 it.concurrent('what Talos itself does not allow has left the node untouched', async () => {
   const run = await openTable({ faults: ['role-operator'] });
   const { lab, sees } = run;
-  await openPage(run, 'intel', 'W', 'Reset', isReady);
+  await openPage(run, 'intel', 'W', 'Reset', readyVerdict);
   await choose(run, 'snapshot', 'no');
   await begin(run, 'intel');
   await sees('Untouched: runs v1.13.1 as before.');
@@ -413,12 +413,12 @@ it.concurrent.each(older)('with talosctl %s a node is rebooted, and another one 
   const run = await openTable({ scenario });
   const { lab, sees } = run;
   const [first, second] = names;
-  await openPage(run, first, 'R', 'Reboot', isReady);
+  await openPage(run, first, 'R', 'Reboot', readyVerdict);
   await begin(run, first);
   await sees(new RegExp(`✔ ${first} .*verified: version, .*services, etcd in sync, Ready`));
   await sees('complete: 1 node rebooted');
   await backToTable(run);
-  await openPage(run, second, 'W', 'Reset', isReady);
+  await openPage(run, second, 'W', 'Reset', readyVerdict);
   await begin(run, second);
   await sees(new RegExp(`✔ ${second} .*reset, now offline`));
   await sees('etcd 2/2, can lose 0');

@@ -13,7 +13,7 @@ const homelab = clusterOf([
   homelabNode('m1mac', {}, { contact: failingContact(2), cpuPercent: 7 }),
 ]);
 
-const checkRows = ({ lastFrame }: AppFrame) =>
+const shownNodeNames = ({ lastFrame }: AppFrame) =>
   lastFrame()
     .split('\n')
     .flatMap((line) => /^ [ ▸] (\S+) +[●✖] /.exec(line)?.[1] ?? []);
@@ -22,17 +22,17 @@ const selectedOf = ({ lastFrame }: AppFrame) => /▸ (\S+)/.exec(lastFrame())?.[
 describe('sorting', () => {
   it('goes on with s, is turned with S, and says so in the heading and in words', async () => {
     const app = await renderApp(homelab);
-    expect(checkRows(app)).toEqual(['ryzen', 'intel', 'm1mac']);
+    expect(shownNodeNames(app)).toEqual(['ryzen', 'intel', 'm1mac']);
     await app.press('s');
-    expect(checkRows(app)).toEqual(['m1mac', 'ryzen', 'intel']);
+    expect(shownNodeNames(app)).toEqual(['m1mac', 'ryzen', 'intel']);
     expect(app.lastFrame()).toMatch(/HEALTH ▼/);
     expect(app.lastFrame()).toMatch(/ by health *$/m);
     await app.press('S');
-    expect(checkRows(app)).toEqual(['ryzen', 'intel', 'm1mac']);
+    expect(shownNodeNames(app)).toEqual(['ryzen', 'intel', 'm1mac']);
     expect(app.lastFrame()).toMatch(/HEALTH ▲/);
     expect(app.lastFrame()).toMatch(/ by health, reversed *$/m);
     await app.press('s');
-    expect(checkRows(app)).toEqual(['intel', 'm1mac', 'ryzen']);
+    expect(shownNodeNames(app)).toEqual(['intel', 'm1mac', 'ryzen']);
     expect(app.lastFrame()).toMatch(/NODE ▲/);
   });
 
@@ -41,11 +41,11 @@ describe('sorting', () => {
     await app.press('j');
     expect(selectedOf(app)).toBe('intel');
     await app.press('ss');
-    expect(checkRows(app)[0]).toBe('intel');
+    expect(shownNodeNames(app)[0]).toBe('intel');
     expect(selectedOf(app)).toBe('intel');
     await app.press('ss');
     expect(app.lastFrame()).toMatch(/CPU ▼/);
-    expect(checkRows(app)).toEqual(['intel', 'm1mac', 'ryzen']);
+    expect(shownNodeNames(app)).toEqual(['intel', 'm1mac', 'ryzen']);
     app.show(
       clusterOf([
         homelabNode('ryzen', {}, { cpuPercent: 90 }),
@@ -54,7 +54,7 @@ describe('sorting', () => {
       ]),
     );
     await app.waitFor('90 %');
-    expect(checkRows(app)).toEqual(['ryzen', 'm1mac', 'intel']);
+    expect(shownNodeNames(app)).toEqual(['ryzen', 'm1mac', 'intel']);
     expect(selectedOf(app)).toBe('intel');
   });
 

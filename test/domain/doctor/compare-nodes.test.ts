@@ -52,7 +52,7 @@ function recordedLog(file: string): readonly string[] {
   return lines.map((one) => one.replace(times, (at) => new Date(Date.parse(at) - last + readAt).toISOString()));
 }
 
-const emptyNodeFacts = { status: 'failed', at: readAt, error: { kind: 'other', message: 'x', hint: null } } as const;
+const failedRead = { status: 'failed', at: readAt, error: { kind: 'other', message: 'x', hint: null } } as const;
 const etcd = (state: string, message = ''): readonly TalosService[] => [
   { id: 'etcd', state, health: 'Fail', message, changedAt: readAt - 3_600_000 },
 ];
@@ -62,7 +62,7 @@ const leaderless = (name: Name, status: Partial<EtcdStatus> = {}) =>
   withStatus(name, { leaderId: null, errors: ['etcdserver: no leader'], ...status });
 const crashing = (name: Name) =>
   homelabNode(name, {
-    etcdStatus: emptyNodeFacts,
+    etcdStatus: failedRead,
     services: etcd(
       'Waiting',
       'Error running Containerd(etcd), going to restart forever: task "etcd" failed: exit code 2',
@@ -99,7 +99,7 @@ describe('members that cannot reach each other', () => {
   it('advises the old addresses, not a restore, after all have moved', () => {
     const cluster = clusterOf(
       names.map((name) => leaderless(name)),
-      { etcdMembers: emptyNodeFacts },
+      { etcdMembers: failedRead },
     );
     const read = each((own) => ({
       etcdLog: names.flatMap((name, at) => (name === own ? [] : probes(`b${at}`, `192.0.2.${at}`))),
@@ -110,7 +110,7 @@ describe('members that cannot reach each other', () => {
   });
 
   it('does not take machines that are gone for moved ones', () => {
-    const cluster = clusterOf([leaderless('ryzen'), leaderless('intel')], { etcdMembers: emptyNodeFacts });
+    const cluster = clusterOf([leaderless('ryzen'), leaderless('intel')], { etcdMembers: failedRead });
     const read = each(() => ({ etcdLog: [...probes('b1', '192.0.2.1'), ...probes('b2', '192.0.2.2')] }));
     expect(keysOf({ cluster, read })[0]).toBe('etcd:quorum');
   });
@@ -133,7 +133,7 @@ describe('members that cannot reach each other', () => {
 
 describe('a lost quorum', () => {
   it('needs a restore if the others were wiped, but not if they are off', () => {
-    const wiped = (name: Name) => homelabNode(name, { services: etcd('Preparing'), etcdStatus: emptyNodeFacts });
+    const wiped = (name: Name) => homelabNode(name, { services: etcd('Preparing'), etcdStatus: failedRead });
     const runWith = (other: typeof off) =>
       causesOf({ cluster: clusterOf([leaderless('ryzen'), other('intel'), other('m1mac')]) }).flatMap(
         ({ run }) => run ?? [],
@@ -154,7 +154,7 @@ describe('a lost quorum', () => {
         errors: ['etcdserver: no leader'],
       },
     });
-    const cluster = clusterOf([alone], { etcdMembers: emptyNodeFacts });
+    const cluster = clusterOf([alone], { etcdMembers: failedRead });
     const causes = causesOf({ cluster, read: { ryzen: { etcdLog: Array(6).fill(log).flat() } } });
     expect(causes.map(({ text, run }) => [text, run])).toEqual([
       ['etcd has no quorum: 1 of 3 running, 2 needed', undefined],
@@ -226,7 +226,7 @@ describe('the member list', () => {
     const wiped = homelabNode('m1mac', {
       services: etcd('Preparing'),
       etcdMemberId: null,
-      etcdStatus: emptyNodeFacts,
+      etcdStatus: failedRead,
     });
     expect(causesOf({ cluster: clusterOf([ryzen, intel, wiped]) })[0]).toMatchObject({
       name: 'etcd-join',
@@ -258,7 +258,7 @@ describe('a setting in which one node differs', () => {
       machineType: 'worker',
       identity: 'twin',
       etcdMemberId: null,
-      etcdStatus: emptyNodeFacts,
+      etcdStatus: failedRead,
     });
     expect(keysOf({ cluster: clusterOf([...homelabNodes, twin]) })).toContain('setting:name');
   });

@@ -34,7 +34,7 @@ const exitsAt = (...seconds: number[]): ServiceHistory => ({
   healthError: '',
   events: seconds.map((one) => ({ state: 'Waiting', message: crashed, at: ago(one) })),
 });
-const checkQuorumForNode = (one: TalosService, read: Partial<NodeDetails> = {}, now = readAt) =>
+const findingForService = (one: TalosService, read: Partial<NodeDetails> = {}, now = readAt) =>
   checkServices(machine(homelabNode('ryzen', { services: [one] }), read, now)).findings[0];
 
 describe('a restart loop', () => {
@@ -47,7 +47,7 @@ describe('a restart loop', () => {
     const serviceHistory = values.get('10.77.0.13') as ServiceHistory;
     expect(values.get('10.77.0.12')).toEqual(serviceHistory);
     expect(serviceHistory.healthError).toContain('connection refused');
-    const found = checkQuorumForNode(service({ id: 'kubelet', health: 'Fail', changedAt: ago(3) }), {
+    const found = findingForService(service({ id: 'kubelet', health: 'Fail', changedAt: ago(3) }), {
       serviceHistory,
     });
     expect(found).toMatchObject({ text: 'kubelet is in a restart loop: exit code 1', hasFailed: true });
@@ -58,7 +58,7 @@ describe('a restart loop', () => {
     ['runs', service()],
     ['waits', service({ state: 'Waiting', message: crashed, changedAt: ago(2) })],
   ])('is as old as its first exit while the service %s, and has no quick fix', (_, one) => {
-    const found = checkQuorumForNode(one, { serviceHistory: exitsAt(35, 100, 165, 230, 90_000) });
+    const found = findingForService(one, { serviceHistory: exitsAt(35, 100, 165, 230, 90_000) });
     expect(found).toMatchObject({ name: 'extension', severity: 'bad', since: ago(230), opens: { log: id } });
     expect(found?.evidence).toEqual([{ label: 'exited', text: 'at least 4 times' }]);
     expect(found?.fix).toBeUndefined();
@@ -67,7 +67,7 @@ describe('a restart loop', () => {
   it('is known from the kernel log, also if the service exits without an error', () => {
     const message = 'Runner Containerd(etcd) exited without error, going to restart it';
     const kernelLog = [20, 14, 8, 2].map((seconds) => talos(seconds, `service[etcd](Waiting): ${message}`));
-    expect(checkQuorumForNode(service({ id: 'etcd', state: 'Waiting', message }), { kernelLog })).toMatchObject({
+    expect(findingForService(service({ id: 'etcd', state: 'Waiting', message }), { kernelLog })).toMatchObject({
       text: 'etcd is in a restart loop: exit code 0',
       since: ago(20),
     });
@@ -75,8 +75,8 @@ describe('a restart loop', () => {
 
   it('lasts between two readings of its events', () => {
     const read = { serviceHistory: exitsAt(3, 9, 15) };
-    expect(checkQuorumForNode(service({ changedAt: ago(-50) }), read, ago(-52))?.hasFailed).toBe(true);
-    expect(checkQuorumForNode(service({ changedAt: ago(-2) }), read, ago(-52))).toBeUndefined();
+    expect(findingForService(service({ changedAt: ago(-50) }), read, ago(-52))?.hasFailed).toBe(true);
+    expect(findingForService(service({ changedAt: ago(-2) }), read, ago(-52))).toBeUndefined();
   });
 
   const onRequest = { state: 'Starting', message: 'Starting service', at: ago(31) };
@@ -87,7 +87,7 @@ describe('a restart loop', () => {
     ['a loop that is over', exitsAt(600, 606, 612)],
     ['exits on different days', exitsAt(35, 90_000, 180_000)],
   ])('is not %s', (_, serviceHistory) => {
-    expect(checkQuorumForNode(service(), { serviceHistory })).toBeUndefined();
+    expect(findingForService(service(), { serviceHistory })).toBeUndefined();
   });
 
   it('is looked for only in services that changed recently or are unhealthy, on at most 30 nodes', () => {
@@ -111,7 +111,7 @@ describe('the advice for a service', () => {
     ['service "cri" to be "up", time sync', 'time server', undefined],
     ['volumes /var/lib, ETCD to be mounted, etcd spec', 'disks tab', undefined],
   ])('that waits for %s', (what, words, does) => {
-    const found = checkQuorumForNode(service({ state: 'Waiting', message: `Waiting for ${what}` }));
+    const found = findingForService(service({ state: 'Waiting', message: `Waiting for ${what}` }));
     expect([found?.next, found?.fix?.action]).toEqual([expect.stringContaining(words), does]);
   });
 
@@ -120,14 +120,14 @@ describe('the advice for a service', () => {
     { state: 'Waiting', message: crashed },
     { health: 'Fail' },
   ] as const)('is no restart for %o', (own) => {
-    const found = checkQuorumForNode(service(own));
+    const found = findingForService(service(own));
     expect(found?.next).not.toMatch(/\brestart\b/);
     expect(found?.fix).toBeUndefined();
   });
 
   it('quotes a failing health check that is not the last event', () => {
     const serviceHistory = { healthError: 'connection refused', events: [] };
-    expect(checkQuorumForNode(service({ health: 'Fail' }), { serviceHistory })?.evidence?.[0]).toEqual({
+    expect(findingForService(service({ health: 'Fail' }), { serviceHistory })?.evidence?.[0]).toEqual({
       label: 'health check',
       text: 'connection refused',
     });

@@ -10,7 +10,7 @@ import { states } from '../../helpers/states.ts';
 
 const day = 86_400_000;
 
-function buildPowerChecks(state: ClusterState): readonly HealthCheck[] {
+function talosChecksOf(state: ClusterState): readonly HealthCheck[] {
   return checkTalosHealth({
     now: state.clock,
     nodes: selectNodes(state.nodes),
@@ -26,9 +26,9 @@ const stateOf = (name: string): ClusterState => {
   return state;
 };
 const shown = (state: ClusterState): readonly string[] =>
-  buildPowerChecks(state).map((check) => `${check.state}: ${check.title}${check.summary && `: ${check.summary}`}`);
+  talosChecksOf(state).map((check) => `${check.state}: ${check.title}${check.summary && `: ${check.summary}`}`);
 const checkOf = (state: ClusterState, id: string): HealthCheck => {
-  const check = buildPowerChecks(state).find((one) => one.id === id);
+  const check = talosChecksOf(state).find((one) => one.id === id);
   if (!check) throw new Error(id);
   return check;
 };
@@ -164,7 +164,7 @@ describe('the checks of Talos alone', () => {
   });
 
   it('are not allowed to a reader where they are not, and fail for nobody', () => {
-    const checks = buildPowerChecks(stateOf('role reader'));
+    const checks = talosChecksOf(stateOf('role reader'));
     expect(checks.map(({ id, state }) => [id, state])).toEqual([
       ['certificate', 'passed'],
       ['answers', 'passed'],
@@ -180,7 +180,7 @@ describe('the checks of Talos alone', () => {
   });
 
   it('have one reason where the certificate has expired', () => {
-    const checks = buildPowerChecks(stateOf('the view lost'));
+    const checks = talosChecksOf(stateOf('the view lost'));
     expect(checks.slice(0, 2)).toMatchObject([
       { state: 'failed', summary: 'the talosconfig’s certificate has expired' },
       {
@@ -210,7 +210,7 @@ describe('the checks of Talos alone', () => {
   });
 
   it('pass nowhere without a node', () => {
-    const checks = buildPowerChecks(stateOf('empty'));
+    const checks = talosChecksOf(stateOf('empty'));
     expect(checks.filter(({ id, state }) => id !== 'certificate' && state === 'passed')).toEqual([]);
   });
 

@@ -74,7 +74,7 @@ const choices: Readonly<Record<RunUserChoice, true>> = {
   skip: true,
   abort: true,
 };
-const formatNodePlanNames = <Name extends string>(record: Readonly<Record<Name, true>>) =>
+const keysOf = <Name extends string>(record: Readonly<Record<Name, true>>) =>
   Object.keys(record) as Name[];
 const states: readonly RunNodeState['state'][] = ['waiting', 'working', 'done', 'failed', 'skipped'];
 
@@ -91,14 +91,14 @@ function atWork(): Recorder {
 const bad = /undefined|null|NaN|\[object/;
 const m1mac = runNode('m1mac', '10.0.0.3');
 
-describe.each(formatNodePlanNames(conditions))('the condition "%s"', (condition) => {
+describe.each(keysOf(conditions))('the condition "%s"', (condition) => {
   it.each(['upgrade', 'reboot', 'rollback'] as const)('after an action %s has a heading', (action) => {
     const { heading, explanation } = describeCondition(condition, m1mac, { action, isPostCheckPassed: true });
     expect(heading).toMatch(/\.$/);
     expect(`${heading} ${explanation}`).not.toMatch(bad);
   });
 
-  it.each(formatNodePlanNames(phases))('in the phase %s is said in full', (phase) => {
+  it.each(keysOf(phases))('in the phase %s is said in full', (phase) => {
     const base = atWork().state();
     const texts = states.flatMap((state) => {
       const own: RunNodeState = { ...base.nodes[0], state, condition } as RunNodeState;
@@ -137,7 +137,7 @@ describe('conditions', () => {
 });
 
 describe('choices', () => {
-  it.each(formatNodePlanNames(choices))('"%s" has a label and says what it does', (choice) => {
+  it.each(keysOf(choices))('"%s" has a label and says what it does', (choice) => {
     const { label, does } = describeRunChoice(choice, atWork().state());
     expect(label).not.toBe('');
     expect(does).toMatch(/^[A-Z].*\.$/);

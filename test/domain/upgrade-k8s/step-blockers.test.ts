@@ -25,7 +25,7 @@ function plane(
   return { name, address: name, pods: [pod], server };
 }
 
-const emptyNodeFacts: ControlPlaneStatus = {
+const unreadControlPlane: ControlPlaneStatus = {
   name: 'm1mac',
   address: 'm1mac',
   pods: undefined,
@@ -47,7 +47,7 @@ describe('a step of an upgrade', () => {
 
   it('does not start while a static pod is not ready or cannot be read', () => {
     expect(findKubernetesStepBlockers(upgrade, [plane('intel', 'v1.36.1')])).toEqual([]);
-    expect(findKubernetesStepBlockers(upgrade, [plane('intel', 'v1.36.1', undefined, false), emptyNodeFacts])).toEqual([
+    expect(findKubernetesStepBlockers(upgrade, [plane('intel', 'v1.36.1', undefined, false), unreadControlPlane])).toEqual([
       'not ready on intel: kube-apiserver-intel',
       'the static pods of m1mac cannot be read',
     ]);
@@ -86,7 +86,7 @@ describe('the way back to an older patch', () => {
   it('restarts no API server that serves while another is down or unknown', () => {
     for (const part of ['kube-apiserver', 'kube-scheduler', 'kubelet'] as const) {
       expect(findKubernetesStepBlockers(back(part), all, on('intel'))).toEqual(restarts);
-      expect(findKubernetesStepBlockers(back(part), [plane('intel', 'v1.36.3'), emptyNodeFacts], on('intel'))).toEqual(
+      expect(findKubernetesStepBlockers(back(part), [plane('intel', 'v1.36.3'), unreadControlPlane], on('intel'))).toEqual(
         restarts,
       );
     }

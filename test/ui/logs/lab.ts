@@ -29,7 +29,7 @@ export function numbered(from: number, to: number): readonly string[] {
 export const numberOf = (place: LinePosition): number => Number(textAt(place).split(' ').at(-1));
 
 /** A window of so many rows, where each line takes one. */
-export const checkRows = (rows: number, heightOf: LineHeightGetter = () => 1): LogWindowSize => ({
+export const windowSize = (rows: number, heightOf: LineHeightGetter = () => 1): LogWindowSize => ({
   rows,
   heightOf,
   key: `${rows}`,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import type { LogView, LogWindowSize, PausedLogPosition } from '../../../source/ui/core/log-view.ts';
-import { checkRows, kubelet, numbered, numberOf, type ReaderLab, readerLab } from './lab.ts';
+import { windowSize, kubelet, numbered, numberOf, type ReaderLab, readerLab } from './lab.ts';
 
-const rows = checkRows(10);
+const rows = windowSize(10);
 
 function shown({ reader }: ReaderLab, view: LogView, size: LogWindowSize = rows) {
   const { places, cursor, unseen } = reader.page(view, size);
@@ -92,15 +92,15 @@ describe('a paused log', () => {
     expect(shown(lab, lab.view({ filter, pause }))).toMatchObject({ lines: [100, 500], cursor: 500 });
     expect(shown(lab, lab.view({ pause }))).toMatchObject({ lines: range(496, 505), cursor: 500 });
     const tall = paused(lab, -1);
-    const high = checkRows(10, () => 5);
+    const high = windowSize(10, () => 5);
     expect(shown(lab, lab.view({ pause: tall }), high)).toMatchObject({ lines: [899, 900], cursor: 899 });
-    expect(shown(lab, lab.view({ pause: tall }), checkRows(2))).toMatchObject({
+    expect(shown(lab, lab.view({ pause: tall }), windowSize(2))).toMatchObject({
       lines: [899, 900],
       cursor: 899,
     });
     // Nothing is left blank below the last line, where there are lines above.
     const last = lab.reader.pausedAt(lab.view(), rows, { ring: lab.archive.open(kubelet), line: 899 });
-    const double = checkRows(10, () => 2);
+    const double = windowSize(10, () => 2);
     expect(shown(lab, lab.view({ pause: last }), double)).toMatchObject({
       lines: range(896, 900),
       cursor: 900,
@@ -131,14 +131,14 @@ describe('a paused log', () => {
     shown(lab, lab.view({ pause, filter }));
     lab.add(numbered(60, 79));
     // 60, 65, 70 and 75 have come since there is a filter.
-    expect(shown(lab, lab.view({ pause, filter }), checkRows(1)).unseen).toBe(4);
+    expect(shown(lab, lab.view({ pause, filter }), windowSize(1)).unseen).toBe(4);
     expect(shown(lab, lab.view({ pause })).unseen).toBe(29);
 
     shown(lab, lab.view({ filter }));
     const filtered = paused(lab, -1, { filter });
     lab.add(numbered(80, 89));
-    expect(shown(lab, lab.view({ pause: filtered, filter }), checkRows(1)).unseen).toBe(2);
-    expect(shown(lab, lab.view({ pause: filtered }), checkRows(1)).unseen).toBe(10);
+    expect(shown(lab, lab.view({ pause: filtered, filter }), windowSize(1)).unseen).toBe(2);
+    expect(shown(lab, lab.view({ pause: filtered }), windowSize(1)).unseen).toBe(10);
   });
 
   it('goes to a line in the middle of the page, unless it is on the page', () => {

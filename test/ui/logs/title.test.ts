@@ -11,7 +11,7 @@ import {
   formatLogTitle,
 } from '../../../source/ui/logs/title.ts';
 import { denied, homelabNode, silentMember } from '../../helpers/nodes.ts';
-import { checkRows, etcd, kubelet, numbered, readerLab } from './lab.ts';
+import { windowSize, etcd, kubelet, numbered, readerLab } from './lab.ts';
 
 const names = (address: string): string => (address === '192.168.1.101' ? 'ryzen' : address);
 const followed = (source = kubelet, status: FollowedLog['status'] = 'following', error: string | null = null) => ({
@@ -24,7 +24,7 @@ function titleOf(sources: readonly FollowedLog[], change: Partial<LogView> = {},
   const lab = readerLab({ memoryBytes: 100_000 });
   lab.add(numbered(1, count));
   const view = lab.view(change);
-  const page = lab.reader.page(view, checkRows(10));
+  const page = lab.reader.page(view, windowSize(10));
   return formatLogTitle({ version: 1, sources }, view, lab.reader, page, { nodeNames: names, columns });
 }
 
@@ -73,7 +73,7 @@ it('says that requests to machined are hidden, and what shows them', () => {
   const lab = readerLab();
   lab.add(['2026/12/21 03:43:59 OK [/cosi.resource.State/List] 26.7ms stream Success (a=b)'], machined);
   const view = lab.view();
-  const page = lab.reader.page(view, checkRows(10));
+  const page = lab.reader.page(view, windowSize(10));
   const state = { version: 1, sources: [followed(machined)] };
   expect(formatLogTitle(state, view, lab.reader, page, { nodeNames: names, columns: 80 })).toBe(
     'ryzen · machined log · following · API requests hidden (o)',

@@ -11,7 +11,7 @@ import {
   scrollToCursor,
 } from '../../../source/ui/logs/window.ts';
 import { appendLines } from '../../helpers/log-lines.ts';
-import { checkRows, kubelet, numbered, numberOf } from './lab.ts';
+import { windowSize, kubelet, numbered, numberOf } from './lab.ts';
 
 function logOf(count: number, memoryBytes = 1_000_000) {
   const archive = createLogArchive(memoryBytes);
@@ -119,7 +119,7 @@ describe('the window of a log that is followed', () => {
     const turns: number[] = [];
     let top: number | null = null;
     for (let count = 1; count < 60; count++) {
-      const places = numbers(follow.places(order, checkRows(10)));
+      const places = numbers(follow.places(order, windowSize(10)));
       if (top !== null && places[0] !== top) turns.push(count);
       top = places[0] ?? null;
       expect(places.at(-1)).toBe(count - 1);
@@ -132,30 +132,30 @@ describe('the window of a log that is followed', () => {
   it('begins full, is full again after it was left, at another size, and for another order', () => {
     const { archive, order } = logOf(100);
     const follow = createFollowWindow(archive);
-    expect(numbers(follow.places(order, checkRows(10)))[0]).toBe(90);
+    expect(numbers(follow.places(order, windowSize(10)))[0]).toBe(90);
     appendLines(archive, kubelet, numbered(100, 100));
-    expect(numbers(follow.places(order, checkRows(10)))[0]).toBe(93);
+    expect(numbers(follow.places(order, windowSize(10)))[0]).toBe(93);
     follow.leave();
-    expect(numbers(follow.places(order, checkRows(10)))[0]).toBe(91);
-    expect(numbers(follow.places(order, checkRows(20)))[0]).toBe(81);
-    expect(numbers(follow.places(createFullSequence(archive), checkRows(20)))[0]).toBe(81);
+    expect(numbers(follow.places(order, windowSize(10)))[0]).toBe(91);
+    expect(numbers(follow.places(order, windowSize(20)))[0]).toBe(81);
+    expect(numbers(follow.places(createFullSequence(archive), windowSize(20)))[0]).toBe(81);
   });
 
   it('is full where more has come than a turn makes room for', () => {
     const { archive, order } = logOf(10);
     const follow = createFollowWindow(archive);
-    follow.places(order, checkRows(12));
+    follow.places(order, windowSize(12));
     appendLines(archive, kubelet, numbered(10, 49));
-    expect(numbers(follow.places(order, checkRows(12)))).toHaveLength(12);
+    expect(numbers(follow.places(order, windowSize(12)))).toHaveLength(12);
   });
 
   it('goes with the lines when the oldest are dropped', () => {
     const { archive, order } = logOf(10, 40_000);
     const follow = createFollowWindow(archive);
-    expect(numbers(follow.places(order, checkRows(50)))[0]).toBe(0);
+    expect(numbers(follow.places(order, windowSize(50)))[0]).toBe(0);
     appendLines(archive, kubelet, numbered(10, 3000));
     expect(archive.open(kubelet).first).toBeGreaterThan(10);
-    const places = numbers(follow.places(order, checkRows(50)));
+    const places = numbers(follow.places(order, windowSize(50)));
     expect(places.at(-1)).toBe(3000);
     expect(places.length).toBeGreaterThanOrEqual(26);
   });
@@ -170,7 +170,7 @@ describe('the window of a log that is followed', () => {
           const follow = createFollowWindow(archive);
           const heightOf = heightsBy(list);
           for (let count = 1; count <= list.length; count++) {
-            const places = follow.places(order, checkRows(rows, heightOf));
+            const places = follow.places(order, windowSize(rows, heightOf));
             expect(numbers(places).at(-1)).toBe(count - 1);
             expect(places.reduce((sum, place) => sum + heightOf(place), 0)).toBeLessThanOrEqual(rows);
             appendLines(archive, kubelet, numbered(count, count));
