@@ -169,14 +169,10 @@ export default defineConfig({
       {
         test: {
           ...shared,
+          ...wholeProgram,
           name: 'real',
           include: ['test/real/**/*.test.ts'],
           globalSetup: ['test/real/helpers/programs.ts'],
-          // Each file starts its own servers, and an API server takes a whole core while it starts.
-          maxWorkers: 2,
-          sequence: { groupOrder: 3 },
-          testTimeout: 300_000,
-          hookTimeout: 300_000,
         },
       },
       // Only for scripts/check-release.ts, which prepares what they need.

@@ -197,3 +197,11 @@ export function listRestartCounts({ baseline, kubernetes, nodes, accepted }: Com
   );
   return [...own, ...scheduled].filter((one) => !isAccepted({ ...one, extent: 1 }, accepted));
 }
+
+/** A node is not blamed for pods on nodes that the run has not touched. The comparison before the next node waits for them. */
+export const excuseOtherNodes = ({ workloads, differences }: Comparison): Comparison => ({
+  workloads,
+  differences: sortDifferences(
+    differences.map(({ isElsewhere, ...one }) => (isElsewhere ? { ...one, verdict: 'fine' } : one)),
+  ),
+});

@@ -101,7 +101,10 @@ export function nodeProgressLines({ run, now, columns }: NodeLinesInput, space: 
   const phases = rows.map((row) => toProgressPhase(row, run));
   // After a failure the bars no longer move, and the page needs their lines for the reason.
   if (state.phase === 'failed') return progressLines(phases, now, columns, 0);
-  const isInComparison = listDecisiveDifferences(state.comparison).length > 0;
+  const { reasons = [], observation } = state.nodes[state.at] ?? {};
+  const isInComparison =
+    listDecisiveDifferences(state.comparison).length > 0 &&
+    reasons.length <= (observation?.workloads?.problems.length ?? 0);
   const missing = rows.find(({ name, state: how }) => name === 'verify' && how !== 'done')?.text ?? null;
   const away = describeWaitTime(run, now);
   const notes = [

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import {
   type ComparisonInput,
   compareWithBaseline,
+  excuseOtherNodes,
   listBaselineChanges,
   listRestartCounts,
 } from '../../../source/domain/compare/compare.ts';
@@ -214,4 +215,11 @@ describe('with several faults at once', () => {
       }),
     );
   });
+});
+
+it('does not blame the upgraded node for a pod that fails on an untouched node', () => {
+  const verdicts = ['m1mac', 'intel'].map((node) =>
+    getOverallVerdict(excuseOtherNodes(compareWithBaseline(inputWith([setPods(db, 1, podOn(node, 'starting'))])))),
+  );
+  expect(verdicts).toEqual(['fine', 'settling']);
 });

@@ -92,7 +92,7 @@ it.concurrent('the etcd member is lost in the reboot', async () => {
   await run.confirm('intel');
   await sees('not yet: its etcd member is gone');
   await run.choose('x', 'abort');
-  await sees('ended early: no node upgraded');
+  await sees('ended early: 1 node upgraded (1 not verified)');
   expectNoDoubleUpgrade(lab);
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
   await expectNothingRuns(lab);
@@ -119,7 +119,7 @@ it.concurrent('another node dies meanwhile, and the next one comes back and is n
   await run.confirm('ryzen');
   await sees(/not yet: .*service kubelet is not healthy/);
   await run.choose('x', 'abort');
-  await sees('ended early: 1 of 2 nodes upgraded');
+  await sees('ended early: 2 of 2 nodes upgraded (1 not verified)');
   expectNoDoubleUpgrade(lab);
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
 });

@@ -1,6 +1,7 @@
 import {
   type ComparisonInput,
   compareWithBaseline,
+  excuseOtherNodes,
   listBaselineChanges,
   listRestartCounts,
 } from '../../../domain/compare/compare.ts';
@@ -224,7 +225,12 @@ export class Comparer {
     const input = await this.#readInput(run, 'verify', isFull, signal);
     if (signal.aborted) return { state: 'starting', problems: [] };
     const { comparison, patience } = trackPatience(
-      { comparison: compareWithBaseline(input), restarts: listRestartCounts(input), date: now(), patienceMs },
+      {
+        comparison: excuseOtherNodes(compareWithBaseline(input)),
+        restarts: listRestartCounts(input),
+        date: now(),
+        patienceMs,
+      },
       last,
     );
     this.#verification = { key, patience: isBack ? patience : { ...patience, steadyMs: null } };
