@@ -193,8 +193,10 @@ export const selectClusterVerdict = memoize((state: ClusterState): HealthVerdict
   const machines: HealthVerdict =
     selectExcuse(state)?.kind === 'muted' ? { health: 'healthy', reasons: [] } : selectMachinesVerdict(state);
   const others = selectOtherHealthReasons(state);
-  // etcd's summary knows whether a member is only slow.
-  const problems = selectProblems(state).filter(({ name }) => name !== 'unknown' && name !== 'etcd-member');
+  // The rows know whether a node is only unreachable from here, and etcd's summary whether a member is only slow.
+  const problems = (machines.health === 'unknown' ? selectOtherProblems : selectProblems)(state).filter(
+    ({ name }) => name !== 'unknown' && name !== 'etcd-member',
+  );
   const healths = [
     machines.health,
     ...selectUnavailableData(state).map(() => 'unhealthy' as const),
