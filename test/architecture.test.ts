@@ -39,12 +39,12 @@ function forbiddenOf({ folder, folders, packages }: Row): readonly string[] {
     );
 }
 
-describe('the folders of the architecture page', () => {
-  it('are those that are there', () => {
+describe('the folders listed on the architecture page', () => {
+  it('match the folders in source/', () => {
     expect(rows.map(({ folder }) => folder).sort()).toEqual([...new Set(files.map(topOf))].sort());
   });
 
-  it.each(rows)('$folder imports what its row lists', (row) => {
+  it.each(rows)('$folder imports only what its row lists', (row) => {
     expect(forbiddenOf(row)).toEqual([]);
   });
 
@@ -83,7 +83,7 @@ function inCircles(needs: ReadonlyMap<string, readonly string[]>): readonly stri
   return [...open.keys()];
 }
 
-it('no files import each other in a circle, not even types', () => {
+it('there are no import cycles between files, even for types', () => {
   expect(inCircles(new Map(files.map((file) => [file, staticImports(file)])))).toEqual([]);
 });
 
@@ -94,7 +94,7 @@ const wiring = /^commands\/(?:(?:all|arguments|help|main|options)\.ts|completion
 const topicOf = (file: string): string => (wiring.test(file) ? 'commands/all' : dirname(file).split(sep, 2).join('/'));
 
 it.each(['domain', 'state', 'commands', 'ui'])(
-  'the topics of %s import each other in no circle, not even types',
+  'there are no import cycles between the subfolders of %s, even for types',
   (layer) => {
     const topics = Map.groupBy(
       files.filter((file) => topOf(file) === layer),

@@ -8,7 +8,7 @@ const page = readFileSync('docs/backup.md', 'utf8');
 const blocks = [...page.matchAll(/^```\w*\n(.*?)^```/gms)].map(([, block = '']) => block);
 const blockWith = (text: string): string => blocks.find((block) => block.includes(text)) ?? '';
 
-describe('the recipe for the talosconfig of a job', () => {
+describe('the recipe that creates a talosconfig for the backup job', () => {
   let folder = '';
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'recipe-'));
@@ -24,7 +24,7 @@ describe('the recipe for the talosconfig of a job', () => {
     spawnSync('sh', ['-c', [...programs, blockWith('config new')].join('\n')], { cwd: folder }).status;
   const textOf = (file: string): string => readFileSync(join(folder, file), 'utf8');
 
-  it('installs a new one, and leaves that of the admin alone', () => {
+  it("installs a new talosconfig and leaves the admin's untouched", () => {
     expect(paste(talosctl, sudo)).toBe(0);
     expect(readdirSync(folder)).toEqual(['installed', 'talosconfig']);
     expect([textOf('installed'), textOf('talosconfig')]).toEqual(['job', 'admin']);

@@ -41,14 +41,15 @@ const dead = clusterOf([
   homelabNode('m1mac', {}, { contact: { ...failingContact(3), since: readAt - 2 * minute } }),
 ]);
 
-it('a dead control plane is a problem', () => expect(doctor({ cluster: dead })).toMatchObject({ code: 1 }));
+it('doctor reports a dead control plane as a problem', () =>
+  expect(doctor({ cluster: dead })).toMatchObject({ code: 1 }));
 
 it.each([
   ['apply-config --file /dev/fd/3 --mode no-reboot', 0],
   ['upgrade-k8s --from 1.35.0 --to 1.35.0 --dry-run', 0],
   ['reboot --wait', 1],
   ['reboot --wait', 0],
-])('it is also one 25 minutes after: %s (exit code %i)', (what, code) => {
+])('doctor still reports a dead control plane 25 minutes after %s (exit code %i)', (what, code) => {
   const { json: _, ...reported } = doctor({
     cluster: dead,
     changes: logged([25 * minute, addresses.m1mac, what, code]),

@@ -15,7 +15,7 @@ const cited = new Set(
     .flatMap((line) => line.split(' | ')),
 );
 
-it('source/ matches only words of other programs, each with its source', () => {
+it('source/ matches only on messages of other programs, each with a cited origin', () => {
   const files = readdirSync('source', { recursive: true, encoding: 'utf8' }).filter(
     (file) => /\.tsx?$/.test(file) && !file.startsWith('simulator'),
   );
@@ -25,7 +25,7 @@ it('source/ matches only words of other programs, each with its source', () => {
   expect(found.length).toBeGreaterThan(100);
 });
 
-describe('the search', () => {
+describe('findMatchedText', () => {
   const wordsIn = (code: string) => {
     const sources = { 'a.ts': code, 'b.ts': "export const away = 'is away';" };
     return [...new Set(findMatchedText(new Map(Object.entries(sources))).map(({ words }) => words))];
@@ -45,7 +45,7 @@ describe('the search', () => {
     expect(wordsIn(code)).toEqual(['is away']);
   });
 
-  it('finds a single word that is cut out of a sentence', () => {
+  it('finds a single word stripped from a message with replace()', () => {
     expect(wordsIn("summary.replace(/^reading /, '')")).toEqual(['reading']);
   });
 
@@ -54,7 +54,7 @@ describe('the search', () => {
     "text.split('\\n')",
     "message === ''",
     "const message = 'is away'; // reason === 'is away'",
-  ])('passes %s', (code) => {
+  ])('ignores %s', (code) => {
     expect(wordsIn(code)).toEqual([]);
   });
 });

@@ -9,7 +9,7 @@ const task = { kind: 'apply', trial: 120, kubernetes: true } as const;
 it.each([
   ['apply', { ...task, source: 'folder' }, true],
   ['upgrade-k8s', { ...task, source: 'upgrade', upgrade: { to: 'v1.36.3' } }, false],
-] as const)('%s names the nodes that are not blocked, if it takes nodes', (_command, own, isNamed) => {
+] as const)('%s suggests the unblocked nodes only if the command accepts node names', (_command, own, isNamed) => {
   const nodes = [makeNode('10.0.0.1', { hostname: 'ryzen' }), makeNode('10.0.0.2', { hostname: 'intel' })];
   const request: PowerRequest = { task: own, addresses: nodes.map(({ address }) => address), overrides: [] };
   const blocked = {

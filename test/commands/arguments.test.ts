@@ -7,7 +7,7 @@ const programOf = (...argv: readonly string[]) => readArguments(argv).program;
 const requestOf = (...argv: readonly string[]) => readArguments(argv).request;
 
 describe('the command line', () => {
-  it('without anything is the view', () => {
+  it('opens the live view when there are no arguments', () => {
     expect(readArguments([]).command).toBe(liveViewCommand);
     expect(programOf()).toMatchObject({
       once: false,
@@ -30,16 +30,16 @@ describe('the command line', () => {
       expect(readArguments(line.split(' ')).infoRequest).toBe('version');
   });
 
-  it('takes --json for one snapshot', () => {
+  it('treats --json as implying --once', () => {
     expect(programOf('--json')).toMatchObject({ once: true, json: true });
     expect(programOf('--once')).toMatchObject({ once: true, json: false });
   });
 
-  it('takes faults with the practice cluster', () => {
+  it('accepts repeated --fault options with --demo', () => {
     expect(programOf('--demo', '--fault', 'a', '--fault', 'b:c').faults).toEqual(['a', 'b:c']);
   });
 
-  it('takes nodes, services and what is looked for after the command logs', () => {
+  it('parses the nodes, services and filters of logs', () => {
     const { request, program } = readArguments([
       ...['logs', 'ryzen,m1mac', '-s', 'etcd,kubelet', 'intel', '-s', 'apid', '--dmesg', '-k', 'a/b'],
       ...['--grep', 'x', '--level', 'warn', '--since', '10m', '--until', '-5m', '--tail', '5', '-f'],
@@ -72,11 +72,11 @@ describe('the command line', () => {
     ['ryzen etcd,ext-tailscale intel', ['ryzen', 'intel'], ['etcd', 'ext-tailscale']],
     ['etcd -s kubelet', ['etcd'], ['kubelet']],
     ['ryzen', ['ryzen'], []],
-  ])('logs %s tells nodes from services', (line, nodes, services) => {
+  ])('logs %s distinguishes nodes from services', (line, nodes, services) => {
     expect(requestOf('logs', ...line.split(' '))).toMatchObject({ nodes, services });
   });
 
-  it('takes what is upgraded, and how, after the command upgrade', () => {
+  it('parses the target, nodes and options of upgrade', () => {
     const { request, program } = readArguments([
       ...['upgrade', '--to', '1.13', '--image', 'a/b:v1.13.9', '-n', 'ryzen,intel', '--nodes', 'm1mac'],
       ...['--leave-out', 'intel', '--leave-out=a, b', '--canary', 'ryzen', '--order', 'workers-first'],
@@ -146,7 +146,7 @@ describe('the command line', () => {
     [['--demo=homelab'], 'homelab'],
     [['--demo=fleet', '--fault', 'half'], 'fleet'],
     [['--demo=aged'], 'aged'],
-  ])('%j is a practice cluster', (argv, demo) => {
+  ])('%j selects a practice cluster', (argv, demo) => {
     expect(programOf(...argv).demo).toBe(demo);
   });
 
@@ -158,7 +158,7 @@ describe('the command line', () => {
     [['--help'], 'view', 'help'],
     [['-v'], 'view', 'version'],
     [['-h', 'nonsense'], 'view', 'help'],
-  ])('%j is the command %s, printed instead: %s', (argv, name, infoRequest) => {
+  ])('%j selects the command %s (help or version request: %s)', (argv, name, infoRequest) => {
     expect(readArguments(argv)).toMatchObject({ command: { name }, infoRequest });
   });
 
@@ -166,13 +166,16 @@ describe('the command line', () => {
     [['--folder', 'talos'], 'talos'],
     [['trust', '--folder'], ''],
     [['--folder', '--json'], ''],
-  ])('%j: the folder %j; empty: as configured', (argv, folder) => {
+  ])('%j sets the folder to %j (empty means the configured one)', (argv, folder) => {
     expect(programOf(...argv).flags.folder).toBe(folder);
   });
 
-  it.each(['mine.json', './mine', '/tmp/mine', '~/mine.json'])('--demo=%s is a snapshot', (snapshot) => {
-    expect(programOf(`--demo=${snapshot}`).demo).toEqual({ snapshot });
-  });
+  it.each(['mine.json', './mine', '/tmp/mine', '~/mine.json'])(
+    '--demo=%s is read as the path of a snapshot',
+    (snapshot) => {
+      expect(programOf(`--demo=${snapshot}`).demo).toEqual({ snapshot });
+    },
+  );
 
   it.each([
     [['--nonsense'], /^unknown option --nonsense$/],
@@ -230,7 +233,7 @@ describe('the command line', () => {
     [['--demo='], 'unknown practice cluster ""; use homelab, storage, fleet, aged, bare, 1.14 or FILE.json'],
     [['--demo', 'moon'], 'unknown command "moon"'],
     [['\u001b[31mx'], 'unknown command "x"'],
-  ])('%j is wrong usage', (argv, message) => {
+  ])('%j is a usage error', (argv, message) => {
     expect(() => readArguments(argv)).toThrow(AppError);
     expect(() => readArguments(argv)).toThrow(message);
   });
@@ -239,7 +242,7 @@ describe('the command line', () => {
     [[], 2],
     [['--fps', '0.1'], 0.1],
     [['--fps=30'], 30],
-  ])('%j: so many paints of new data a second at most', (argv, expected) => {
+  ])('%j sets the frame rate limit', (argv, expected) => {
     expect(programOf(...argv).framesPerSecond).toBe(expected);
   });
 });

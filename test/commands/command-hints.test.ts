@@ -32,7 +32,7 @@ it.each([
   ['describe', 'not a talos-tui command; run kubectl describe'],
   ['frobnicate', 'see talos-tui --help'],
   ['constructor', 'see talos-tui --help'],
-])('%s: %s', (command, hint) => {
+])('the unknown command %s gets the hint: %s', (command, hint) => {
   expect(refusal(command)).toMatchObject({
     kind: 'configuration',
     message: `unknown command "${command}"`,
@@ -66,7 +66,7 @@ it.each([
   expect(refusal(...typed.split(' ')).hint).toBe(`see talos-tui ${name} --help`);
 });
 
-it('names keys that do what it says', () => {
+it('hints name the correct key for actions that exist only in the live view', () => {
   const keys = ['shutdown', 'rollback', 'reset', 'start', 'stop'].map((command) => {
     const key = refusal(command).hint?.at(-1) ?? '';
     return [command, findBinding(key, command.startsWith('st') ? 'services' : 'table')?.description];

@@ -5,11 +5,11 @@ import type { ConversionReport, ConvertedFile } from '../../source/domain/conver
 import { conversionPreviewLines, conversionWarningLines } from '../../source/domain/convert/lines.ts';
 import { convertibleSubsystems } from '../../source/domain/convert/rules.ts';
 
-it('knows all parts by name, without loading the rules', () => {
+it('the static list of subsystem names matches the conversion rules', () => {
   expect(subsystemNames).toEqual(convertibleSubsystems.map(({ name }) => name));
 });
 
-it('reads what is asked for', () => {
+it('parses the options and rejects invalid ones', () => {
   const read = (values: object, words: readonly string[] = []) => convertCommand.read(values as never, words);
   expect(read({ only: ['time,kubelet'], offline: '1.14', 'dry-run': true })).toEqual({
     only: ['time', 'kubelet'],
@@ -93,7 +93,7 @@ talosctl accepts the new configuration of a
 2 files to change`);
 });
 
-it('does not take a folder that cannot be read for one that is converted', () => {
+it('does not report an unreadable folder as already converted', () => {
   const fileErrors = [{ file: 'a.yaml', line: 1, reason: 'a tab' }];
   const nothing = { ...shown, files: [], machines: [] };
   expect(conversionPreviewLines(nothing).map(({ text }) => text)).toContain('nothing to convert');
@@ -112,7 +112,7 @@ it.each<Partial<ConversionReport>>([
   );
 });
 
-it('warns that there is no way back, and of an older talosctl', () => {
+it('warns that a downgrade becomes impossible, and about a pinned older talosctl', () => {
   expect(conversionWarningLines(shown)).toEqual([
     '! A machine with its new configuration cannot go back to Talos 1.13: it would never respond again, not even in maintenance mode.',
     '! ../.mise.toml:3 names Talos 1.13: a talosctl of that version does not know the new documents.',
@@ -122,7 +122,7 @@ it('warns that there is no way back, and of an older talosctl', () => {
   expect(conversionWarningLines(known)).toEqual([expect.stringContaining('cannot go back to Talos 1.11')]);
 });
 
-it('has no file as JSON', () => {
+it('omits file contents from the JSON output', () => {
   expect(formatConversionJson(shown)).not.toContain('secret');
   expect(JSON.parse(formatConversionJson(shown))).toMatchObject({
     folder: '/talos',

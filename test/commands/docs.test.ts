@@ -6,7 +6,7 @@ import { findManualPage, manualPages } from '../../source/commands/docs/pages.ts
 
 const read = (...words: readonly string[]) => docsCommand.read({}, words);
 
-it('takes a page by its name, or as the documentation links it', () => {
+it('accepts a page by name or by its docs/ path', () => {
   expect([read(), read('keys'), read('docs/keys.md')]).toEqual([null, 'keys', 'keys']);
   expect(() => read('key')).toThrow('did you mean keys?');
   expect(() => read('keys', 'logs')).toThrow('it takes one page');
@@ -19,7 +19,7 @@ it('takes the page names of earlier versions', () => {
   expect(read('doctor')).toBe('troubleshooting');
 });
 
-it('has the pages that messages name', () => {
+it('every page that a message refers to exists', () => {
   expect(manualPages.filter((page) => !existsSync(`docs/${page}.md`))).toEqual([]);
   const messages = readdirSync('source', { recursive: true, encoding: 'utf8' })
     .filter((name) => /\.tsx?$/.test(name))

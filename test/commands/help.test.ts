@@ -19,7 +19,7 @@ function argumentsOf(line: string): readonly string[] {
 }
 
 it.each([null, ...pages].map((page) => [page?.name ?? 'view', page] as const))(
-  '%s has two or three examples that it accepts',
+  'the help for %s has two or three valid examples',
   (name, page) => {
     const own = examplesByHelpPage[name] ?? [];
     expect([2, 3]).toContain(own.length);

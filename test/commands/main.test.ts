@@ -27,12 +27,12 @@ beforeEach(() => {
 });
 afterEach(() => void vi.restoreAllMocks());
 
-describe('what a command throws after it has started', () => {
+describe('an error thrown by a running command', () => {
   it.each([
     [new Error('undefined is no function'), 70, /because of an internal error: undefined is no function\n/],
     [new AppError('configuration', 'no such context', 'name one'), 64, /^talos-tui: no such context\n→ name one\n$/],
     [new AppError('permission', 'not authorized'), 2, /^talos-tui: not authorized\n$/],
-  ])('%s ends what was started, and the program', async (error, exitCode, words) => {
+  ])('%s triggers cleanup and exits the program', async (error, exitCode, words) => {
     work.fails = () => error;
     await main(readArguments(['etcd']));
     expect(await exited.promise).toBe(exitCode);

@@ -14,7 +14,7 @@ function refusalOf(...argv: readonly string[]): string {
 }
 
 describe('a command that changes one node', () => {
-  it('takes the node as other commands do, and as talosctl does', () => {
+  it('accepts the node as an argument or with --nodes', () => {
     const cordon = { change: { kind: 'cordon' }, node: 'intel', yes: null, dryRun: false };
     expect(requestOf('cordon', 'intel')).toEqual(cordon);
     expect(requestOf('cordon', '-n', 'intel')).toEqual(cordon);
@@ -49,7 +49,7 @@ describe('a command that changes one node', () => {
       ['drain', 'a', '--once'],
       '--once does not work with drain: --dry-run prints what would be done; see talos-tui drain --help',
     ],
-  ])('%j: %s', (argv, words) => {
+  ])('rejects %j: %s', (argv, words) => {
     expect(refusalOf(...argv)).toBe(words);
   });
 });

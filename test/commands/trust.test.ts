@@ -6,6 +6,6 @@ it.each([
   [['talhelper', 'genconfig', '-o', '{output}'], 'once for each change', 'It generates machine configurations.'],
   [['sops', 'exec-env', 'x.env', './render.sh {node}'], 'once for each node', 'It generates machine configurations.'],
   [['./render.sh', '{node}'], 'once for each node', 'It generates machine configurations.'],
-])('%j runs %s', (command, when, does) => {
+])('describes %j as running %s', (command, when, does) => {
   expect(describeFolderCommand(command)).toEqual({ when, does });
 });

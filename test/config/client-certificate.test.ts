@@ -21,7 +21,7 @@ it.each([
   expect(parseClientCertificate(crt)).toEqual({ roles, notAfter: Date.parse(end) });
 });
 
-it('a CA with a damaged or foreign key signs nothing', () => {
+it('refuses to sign with a damaged or mismatched CA key', () => {
   const withKey = (key: string) => () => signClientCertificate({ ...authorities.os, key }, ['os:admin'], 0);
   expect(withKey('S0VZ')).toThrow('is not a valid certificate with a key');
   expect(withKey(authorities.etcd.key)).toThrow('does not match its key');

@@ -14,7 +14,7 @@ async function resolve(config: object, flags: SettingsFlags = {}) {
 
 const marks = { contexts: { homelab: { production: true }, expired: { readOnly: true } } };
 
-describe('the marks of contexts', () => {
+describe('per-context settings', () => {
   it('apply to the context in use only', async () => {
     expect(await resolve(marks)).toMatchObject({ production: true, readOnly: false, warnings: [] });
     const expired = await resolve(marks, { context: 'expired' });
@@ -23,13 +23,13 @@ describe('the marks of contexts', () => {
     expect(other).toMatchObject({ production: false, readOnly: false });
   });
 
-  it('never lift what makes everything read-only', async () => {
+  it('never override a global read-only setting', async () => {
     const lifted = { readOnly: true, contexts: { homelab: { readOnly: false } } };
     expect(await resolve(lifted)).toMatchObject({ readOnly: true });
     expect(await resolve(marks, { readOnly: true })).toMatchObject({ readOnly: true });
   });
 
-  it('that are misspelled are reported, because the context would be unprotected', async () => {
+  it('warn about a misspelled context name, which would leave the context unprotected', async () => {
     const { warnings } = await resolve({ contexts: { Homelab: { production: true }, elsewhere: {} } });
     expect(warnings).toEqual([
       'config.json marks the context Homelab, which the talosconfig does not have; did you mean homelab?',

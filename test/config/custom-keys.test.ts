@@ -24,8 +24,8 @@ const standard = Object.fromEntries(
   }),
 );
 
-describe('own keys', () => {
-  it('are read as people write them', async () => {
+describe('custom keys', () => {
+  it('are normalized from common spellings such as Ctrl-U', async () => {
     const places = await placesWith({ upgrade: 'Ctrl-U', 'page-up': 'ctrl+b', help: 'H' });
     expect((await loadConfig(places, undefined)).config.keys).toEqual({
       upgrade: 'ctrl+u',
@@ -34,13 +34,13 @@ describe('own keys', () => {
     });
   });
 
-  it('may be those of the documentation', async () => {
+  it('accept the example in the documentation', async () => {
     const example = /^"keys": (\{.*\})$/m.exec(readFileSync('docs/keys.md', 'utf8'))?.[1] ?? '';
     const { config } = await loadConfig(await placesWith(JSON.parse(example)), undefined);
     expect(config.keys).toEqual(JSON.parse(example));
   });
 
-  it('are refused with the file and the entry', async () => {
+  it('are rejected if invalid, naming the file and the entry', async () => {
     const places = await placesWith({ upgarde: 'U', sort: 'F5', reverse: 'u', reboot: 'Esc', edit: 'enter' });
     expect(await errorOf(places.root, () => loadConfig(places, undefined))).toMatchInlineSnapshot(`
       "The configuration file /home/.config/talos-tui/config.json has mistakes:
@@ -53,7 +53,7 @@ describe('own keys', () => {
     `);
   });
 
-  it('take their keys from actions that came later', () => {
+  it('take priority over the default keys of newer actions', () => {
     const own = { 'log-pane': 'o', sort: 'O' };
     expect(listCustomKeyErrors(own)).toEqual([]);
     const keysOf = (name: string) =>
@@ -63,7 +63,7 @@ describe('own keys', () => {
     expect([keysOf('cordon'), keysOf('drain'), keysOf('log-pane')]).toEqual([[], [], ['o']]);
   });
 
-  it('may be the standard ones', () => {
+  it('may repeat the defaults', () => {
     expect(listCustomKeyErrors(standard)).toEqual([]);
     expect(withCustomKeys(defaultBindings, standard)).toEqual(defaultBindings);
   });
@@ -92,7 +92,7 @@ describe('own keys', () => {
   });
 });
 
-it('texts name the standard key of an action', () => {
+it('every keyLabel call passes the default key of its action', () => {
   const files = readdirSync('source', { recursive: true, encoding: 'utf8' }).filter((file) => /\.tsx?$/.test(file));
   const named = files.flatMap((file) =>
     [...readFileSync(join('source', file), 'utf8').matchAll(/keyLabel\('([^']+)', '([^']+)'\)/g)].map(

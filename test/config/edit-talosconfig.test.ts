@@ -19,8 +19,8 @@ contexts:
         nodes: [ 10.0.0.1,10.0.0.2 ]
 `;
 
-describe('a new certificate', () => {
-  it('replaces that of its context, and no other byte of the file', () => {
+describe('withNewCertificate', () => {
+  it("replaces the context's credentials and no other byte of the file", () => {
     expect(withNewCertificate(source, 'work', madeForRenewal)).toBe(`# mine
 context: other
 contexts:
@@ -35,7 +35,7 @@ contexts:
 `);
   });
 
-  it('also in a context on one line, and with Windows line ends', () => {
+  it('handles a single-line context and Windows line endings', () => {
     const renewed = withNewCertificate(source.replaceAll('\n', '\r\n'), 'other', madeForRenewal);
     expect(parse(renewed).contexts.other).toEqual({
       endpoints: ['10.0.0.9'],
@@ -55,7 +55,7 @@ contexts:
     expect(() => withNewCertificate(text, 'work', madeForRenewal)).toThrow('has no plain value for ca');
   });
 
-  it('refuses what is no talosconfig with a certificate', () => {
+  it('rejects a new talosconfig without a valid certificate', () => {
     expect(() => withNewCertificate(source, 'work', 'contexts: {x: {crt: "a b"}}')).toThrow('without a certificate');
   });
 });
@@ -68,13 +68,16 @@ const context = {
   nodes: entry.nodes,
 };
 
-describe('the talosconfig', () => {
-  it.each([null, '', 'context: ""\ncontexts: {}\n', 'contexts:\n'])('%j gets the context', (text) => {
-    expect(parse(mergeTalosconfig(text, made, entry))).toEqual({
-      context: 'homelab',
-      contexts: { homelab: context },
-    });
-  });
+describe('mergeTalosconfig', () => {
+  it.each([null, '', 'context: ""\ncontexts: {}\n', 'contexts:\n'])(
+    'adds the context to the empty talosconfig %j',
+    (text) => {
+      expect(parse(mergeTalosconfig(text, made, entry))).toEqual({
+        context: 'homelab',
+        contexts: { homelab: context },
+      });
+    },
+  );
 
   it('keeps everything else, and replaces an older context of the same name', () => {
     const before =
@@ -95,7 +98,7 @@ describe('the talosconfig', () => {
     ['contexts: [a]\n', 'is not a talosconfig'],
     ['apiVersion: v1\nkind: Config\nclusters: []\ncontexts:\n  - name: a\n', 'is a kubeconfig'],
     ['apiVersion: v1\nkind: Config\nclusters: null\ncontexts: null\n', 'is a kubeconfig'],
-  ])('%j is left alone: it %s', (text, reason) => {
+  ])('rejects %j because it %s', (text, reason) => {
     expect(() => mergeTalosconfig(text, made, entry)).toThrow(reason);
   });
 });

@@ -8,7 +8,7 @@ import { errorOf, put, temporaryPlaces } from './temporary-places.ts';
 const ours = { $schema: './config.schema.json' };
 
 describe('findConfigFile', () => {
-  it('takes --config, TALOS_TUI_CONFIG, the XDG folder, then the working directory', async () => {
+  it('tries --config, TALOS_TUI_CONFIG, the XDG folder, then the working directory', async () => {
     const places = await temporaryPlaces();
     const { root, homeDirectory, workingDirectory, environment } = places;
     const found = async (flag?: string) => (await findConfigFile(places, flag))?.path.replace(root, '') ?? null;
@@ -32,7 +32,7 @@ describe('findConfigFile', () => {
     expect(await found()).toBe('/home/.config/talos-tui/config.json');
   });
 
-  it('passes over the config.json of another program in the working directory', async () => {
+  it("ignores another program's config.json in the working directory", async () => {
     const places = await temporaryPlaces();
     for (const text of [
       '{"$schema": "https://example.org/x.json", "nodes": 3}',
@@ -47,7 +47,7 @@ describe('findConfigFile', () => {
     }
   });
 
-  it('passes over the example in a checkout, whatever program starts there, unless it is named', async () => {
+  it('ignores the example in a talos-tui checkout unless it is named explicitly', async () => {
     const places = await temporaryPlaces();
     const example = await put(join(places.workingDirectory, 'config.json'), ours);
     await put(join(places.workingDirectory, 'package.json'), '{\n  "name": "talos-tui"\n}');
@@ -70,7 +70,7 @@ describe('findConfigFile', () => {
     `);
   });
 
-  it('refuses a file that is too large to be one', async () => {
+  it('rejects a file larger than 1 MiB', async () => {
     const places = await temporaryPlaces();
     const path = await put(join(places.root, 'large.json'), ' '.repeat(1024 * 1024 + 1));
     expect(await errorOf(places.root, () => findConfigFile(places, path))).toMatchInlineSnapshot(`
@@ -79,21 +79,21 @@ describe('findConfigFile', () => {
     `);
   });
 
-  it('takes a byte order mark', async () => {
+  it('accepts a byte order mark', async () => {
     const places = await temporaryPlaces();
     const path = await put(join(places.root, 'bom.json'), '\ufeff{"readOnly": true}');
     expect((await findConfigFile(places, path))?.value).toEqual({ readOnly: true });
   });
 });
 
-describe('mistakes', () => {
+describe('error reporting', () => {
   async function errorFor(content: unknown): Promise<string> {
     const places = await temporaryPlaces();
     const path = await put(join(places.root, 'config.json'), content);
     return errorOf(places.root, () => findConfigFile(places, path));
   }
 
-  it('names a missing file and who named it', async () => {
+  it('names a missing file and the flag or variable that pointed to it', async () => {
     const places = await temporaryPlaces();
     expect(await errorOf(places.root, () => findConfigFile(places, 'none.json'))).toMatchInlineSnapshot(`
       "The configuration file /work/none.json, named by --config, does not exist.
@@ -126,7 +126,7 @@ describe('mistakes', () => {
     `);
   });
 
-  it('tells where the JSON is wrong', async () => {
+  it('gives the line and column of a JSON syntax error', async () => {
     expect(await errorFor('{\n  "nodes": ["192.168.1.101"}\n}')).toMatchInlineSnapshot(`
       "The configuration file /config.json is not valid JSON:
       line 2, column 28: expected a comma or ]
@@ -134,7 +134,7 @@ describe('mistakes', () => {
     `);
   });
 
-  it('tells of a mistake in our own file in the working directory', async () => {
+  it('reports a syntax error in a talos-tui config.json in the working directory', async () => {
     const places = await temporaryPlaces();
     await put(join(places.workingDirectory, 'config.json'), '{"$schema": "./config.schema.json";}');
     expect(await errorOf(places.root, () => findConfigFile(places, undefined))).toMatchInlineSnapshot(`
@@ -144,7 +144,7 @@ describe('mistakes', () => {
     `);
   });
 
-  it('lists unknown keys with the one that was meant', async () => {
+  it('lists unknown keys with suggestions', async () => {
     const content = {
       node: [],
       read_only: true,
@@ -254,7 +254,7 @@ describe('mistakes', () => {
     expect(error).toContain('looks like a secret');
   });
 
-  it('counts what is more than twenty', async () => {
+  it('lists twenty errors and counts the rest', async () => {
     const error = await errorFor(Object.fromEntries(Array.from({ length: 25 }, (_, index) => [`x${index}`, 1])));
     expect(error).toContain('\nand 5 more\n');
   });

@@ -11,7 +11,7 @@ function mistakeIn(text: string): string {
 
 const aValue = 'expected a value: a string in double quotes, a number, true, false, a list or an object';
 
-describe('parseJson', () => {
+describe('parseJsonWithComments', () => {
   it.each([
     ['', `1:1 the file ends too early, ${aValue}`],
     ['{"a": 1', '1:8 the file ends too early, expected a comma or }'],
@@ -33,7 +33,7 @@ describe('parseJson', () => {
     ['{"a": "x\n"}', '1:7 this string is not closed on its line, or has a control character or an unknown \\ sequence'],
     ['{"a": 1, "b": 2, "\\u0061": 3}', '1:18 duplicate key'],
     ['['.repeat(200), '1:102 nested too deeply'],
-  ])('tells the place and the remedy of %j', (text, expected) => {
+  ])('reports the position and cause of the error in %j', (text, expected) => {
     expect(mistakeIn(text)).toBe(expected);
   });
 
@@ -46,7 +46,7 @@ describe('parseJson', () => {
     );
   });
 
-  it('reads what people write by hand: comments, and a comma after the last entry', () => {
+  it('accepts comments and trailing commas', () => {
     const text = `// lab
       { /* two * of / them */ "nodes": ["10.0.0.1", "a//b", /**/ ], // first
         "__proto__": {"x": 1,}, }
@@ -56,7 +56,7 @@ describe('parseJson', () => {
     });
   });
 
-  it('refuses exactly what JSON.parse refuses, equal keys and last commas aside', () => {
+  it('rejects the same input as JSON.parse, apart from duplicate keys and trailing commas', () => {
     const pieces = fc.constantFrom(
       '{',
       '}',

@@ -17,7 +17,7 @@ describe('the jump host', () => {
     ['kim@[fd00::1]:22', 'kim@fd00::1', 22],
     ['kim@[fd00::1]', 'kim@fd00::1', null],
     ['kim@fd00::1', 'kim@fd00::1', null],
-  ])('of --jump %s', (jump, destination, port) => {
+  ])('is parsed from --jump %s', (jump, destination, port) => {
     expect(of(jump)).toEqual({
       destination,
       port,
@@ -39,9 +39,9 @@ describe('the jump host', () => {
     'kim\\@host',
     '$USER@host',
     '@host',
-  ])('is refused as %s', (jump) => expect(() => of(jump)).toThrow('--jump: found'));
+  ])('is rejected for --jump %s', (jump) => expect(() => of(jump)).toThrow('--jump: found'));
 
-  it('may fall back to forwarding only if nothing asks for talosctl there', () => {
+  it('may fall back to forwarding only if no setting requires a remote talosctl', () => {
     const jumpHost = { destination: 'bastion', talosconfig: '.talos/config' };
     expect(of('bastion', { jumpMode: 'remote' })?.mayForward).toBeUndefined();
     expect(of(undefined, { jumpHost })?.mayForward).toBeUndefined();
@@ -52,7 +52,7 @@ describe('the jump host', () => {
     });
   });
 
-  it('is that of the context, else that of all; none is none', () => {
+  it('comes from the context, then the global setting, and is disabled by "none"', () => {
     const config: ConfigInput = {
       jumpHost: { destination: 'all', talosctlPath: '~/bin/talosctl' },
       jumpHosts: { work: { destination: 'kim@work', port: 2200, talosconfig: '.talos/config' } },

@@ -35,7 +35,7 @@ describe('a talosconfig that has expired', () => {
     expect(certificateIn(text, 'home').notAfter).toBeGreaterThan(now);
   });
 
-  it('keeps a reader a reader, unless other roles are asked for', () => {
+  it('keeps the os:reader role unless other roles are requested', () => {
     const { text, context } = run(fileWith('reader'), home);
     expect([context, certificateIn(text, 'reader').roles]).toEqual(['reader', ['os:reader']]);
     const raised = run(file, home, { named: 'reader', roles: ['os:operator'] });
@@ -58,8 +58,8 @@ describe('a talosconfig that has expired', () => {
   });
 });
 
-describe('a talosconfig that is lost', () => {
-  it('gets an admin context of the cluster’s name, with its control planes', () => {
+describe('a lost talosconfig', () => {
+  it('gets an admin context named after the cluster, with the control planes as endpoints', () => {
     const { text, isNew } = run('', home, { clusterName: 'home', endpoints: ['10.0.0.1'] });
     expect([isNew, certificateIn(text, 'home').roles]).toEqual([true, ['os:admin']]);
     expect(parse(text)).toMatchObject({
@@ -68,7 +68,7 @@ describe('a talosconfig that is lost', () => {
     });
   });
 
-  it('or of the name that the user gives; the other contexts and the current one stay', () => {
+  it('gets a context with the given name, keeping the other contexts and the current one', () => {
     const { text } = run(file, third, { named: 'lab', endpoints: ['10.1.1.1'] });
     expect(parse(text)).toEqual({ context: 'work', contexts: { ...contexts, lab: expect.anything() } });
   });

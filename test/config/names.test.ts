@@ -3,7 +3,7 @@ import { assertValidContextName, cleanAddresses, formatValueForMessage } from '.
 import { errorOf } from './temporary-places.ts';
 
 describe('cleanAddresses', () => {
-  it('trims entries and drops repeated ones, in their order', () => {
+  it('trims entries and removes duplicates, preserving order', () => {
     expect(cleanAddresses([' 192.168.1.102', '192.168.1.101 ', '192.168.1.102'], '--nodes')).toEqual([
       '192.168.1.102',
       '192.168.1.101',
@@ -11,7 +11,7 @@ describe('cleanAddresses', () => {
   });
 
   it.each(['node-1', 'n1.example.org', '::1', '[fd00::1]:50000', 'fe80::1%eth0', 'https://lab.omni.siderolabs.io'])(
-    'takes %s',
+    'accepts %s',
     (entry) => {
       expect(cleanAddresses([entry], '--nodes')).toEqual([entry]);
     },
@@ -37,7 +37,7 @@ describe('cleanAddresses', () => {
     expect(() => cleanAddresses(['192.168.1.101', entry], '--nodes')).toThrow('is not an address or a host name');
   });
 
-  it('says which entry, where from, and what to do', async () => {
+  it('names the invalid entry, its source and the fix', async () => {
     expect(await errorOf('', () => cleanAddresses(['192.168.1.101,192.168.1.102'], '--nodes'))).toMatchInlineSnapshot(`
       "--nodes: "192.168.1.101,192.168.1.102" is not an address or a host name (letters, digits and . : - _ % / [ ], not starting with -).
       → Write each one as a separate entry."
@@ -49,15 +49,15 @@ describe('cleanAddresses', () => {
   });
 });
 
-describe('checkContextName', () => {
-  it('takes spaces and @, refuses options and control characters', () => {
+describe('assertValidContextName', () => {
+  it('accepts spaces and @, but rejects a leading dash and control characters', () => {
     expect(() => assertValidContextName('admin@my cluster', '--context')).not.toThrow();
     expect(() => assertValidContextName('-x', '--context')).toThrow('--context: "-x" is not a valid context name');
     expect(() => assertValidContextName('a\u001b[31m', '--context')).toThrow('is not a valid context name');
   });
 });
 
-describe('showValue', () => {
+describe('formatValueForMessage', () => {
   it.each([
     [0, '0'],
     ['x', '"x"'],

@@ -13,7 +13,7 @@ describe.each([
   ['replaceFile', replaceFileAtomically],
   ['createFile', createFileAtomically],
 ])('%s', (_name, write) => {
-  it('writes a file for its user only, and leaves nothing else', async () => {
+  it('writes the file with mode 0600 and leaves no temporary file', async () => {
     const { folder, path } = await setUp();
     await write(path, (file) => file.writeFile('text'));
     expect(await readFile(path, 'utf8')).toBe('text');
@@ -21,7 +21,7 @@ describe.each([
     expect(await readdir(folder)).toEqual(['file']);
   });
 
-  it('shows nothing under the name before all is written', async () => {
+  it('does not expose the file until it is fully written', async () => {
     const { folder, path } = await setUp();
     await write(path, async (file) => {
       await file.writeFile('half');
@@ -40,7 +40,7 @@ describe.each([
     expect(await readdir(folder)).toEqual([]);
   });
 
-  it('takes a name as long as names can be', async () => {
+  it('accepts a 255-character file name', async () => {
     const { folder } = await setUp();
     const name = 'n'.repeat(255);
     await write(join(folder, name), (file) => file.writeFile('text'));
@@ -48,8 +48,8 @@ describe.each([
   });
 });
 
-describe('what is there already', () => {
-  it('is as it was when it cannot be replaced', async () => {
+describe('an existing file', () => {
+  it('is unchanged if replacing it fails', async () => {
     const { folder, path } = await setUp();
     await writeFile(path, 'before');
     await expect(replaceFileAtomically(path, () => Promise.reject(new Error('broken')))).rejects.toThrow('broken');
@@ -57,7 +57,7 @@ describe('what is there already', () => {
     expect(await readdir(folder)).toEqual(['file']);
   });
 
-  it('is not followed when it is a link, but replaced', async () => {
+  it('is replaced, not followed, if it is a symbolic link', async () => {
     const { folder, path } = await setUp();
     const target = join(folder, 'target');
     await writeFile(target, 'before');
@@ -67,7 +67,7 @@ describe('what is there already', () => {
     expect(await readFile(path, 'utf8')).toBe('after');
   });
 
-  it('is left alone by createFile, be it made meanwhile, or a broken symbolic link', async () => {
+  it('is kept by createFileAtomically, even if created concurrently or a broken symbolic link', async () => {
     const { folder, path } = await setUp();
     const late = createFileAtomically(path, async (file) => {
       await file.writeFile('mine');
@@ -84,7 +84,7 @@ describe('what is there already', () => {
 });
 
 describe('makePrivateFolder', () => {
-  it('makes those above it, and has a folder that others could see closed', async () => {
+  it('creates parent folders, and restricts an existing folder to mode 0700', async () => {
     const { folder } = await setUp();
     const open = join(folder, 'a', 'b');
     await mkdir(open, { recursive: true, mode: 0o755 });

@@ -128,7 +128,7 @@ describe('resolveSettings', () => {
     `);
   });
 
-  it('prefers flags to config.json to the talosconfig', async () => {
+  it('prefers flags over config.json, and config.json over the talosconfig', async () => {
     const config = {
       nodes: ['10.0.0.1'],
       endpoints: ['10.0.0.2'],
@@ -190,7 +190,7 @@ describe('resolveSettings', () => {
     });
   });
 
-  it('gives an untrusted folder neither nodes nor a talosconfig, and says so', async () => {
+  it('ignores the nodes and talosconfig of an untrusted folder, with a warning', async () => {
     const { workingDirectory, resolve } = await setUp();
     await put(join(workingDirectory, 'infrastructure/talos/talosconfig'), talosconfig);
     await put(join(workingDirectory, 'config.json'), {
@@ -205,7 +205,7 @@ describe('resolveSettings', () => {
   });
 });
 
-it('takes the folder of configurations from the flag first', async () => {
+it('prefers --folder over configDirectory', async () => {
   const { root, resolve } = await setUp({ configDirectory: 'talos', configCommand: ['~/render', './x'] });
   const folderOf = async (flags: SettingsFlags) => (await resolve(flags)).configDirectory?.replace(root, '') ?? null;
   expect(await folderOf({})).toBe('/home/.config/talos-tui/talos');
@@ -215,7 +215,7 @@ it('takes the folder of configurations from the flag first', async () => {
 });
 
 describe('finding the talosconfig', () => {
-  it('takes flag, TALOSCONFIG, config.json, TALOS_HOME, ~/.talos, the configuration directory', async () => {
+  it('tries the flag, TALOSCONFIG, config.json, TALOS_HOME, ~/.talos, then configDirectory', async () => {
     const places = await temporaryPlaces();
     const { root, homeDirectory, workingDirectory, environment } = places;
     const found = async (flags: SettingsFlags = {}) => {
@@ -241,7 +241,7 @@ describe('finding the talosconfig', () => {
     expect(await found({ talosconfig: '~/.talos/config' })).toBe('/home/.talos/config');
   });
 
-  it('is no error without one: tells where it was looked for', async () => {
+  it('lists the searched locations instead of failing when there is none', async () => {
     const places = await temporaryPlaces();
     await put(join(places.homeDirectory, '.config/talos-tui/config.json'), { configDirectory: 'talos' });
     const settings = await resolveSettings({ ...places, flags: { nodes: ['10.0.0.1'] } });
@@ -266,7 +266,7 @@ describe('finding the talosconfig', () => {
     `);
   });
 
-  it('is an error when a named one does not exist', async () => {
+  it('fails when an explicitly named file does not exist', async () => {
     const { root, environment, resolve } = await setUp({ talosconfig: 'none' });
     expect(await errorOf(root, () => resolve())).toMatchInlineSnapshot(`
       "The talosconfig /home/.config/talos-tui/none, named by talosconfig in config.json, does not exist. Searched, in this order:
@@ -300,27 +300,27 @@ describe('a talosconfig on the jump host', () => {
     return [path, settings.context, settings.jumpHost?.talosconfig];
   };
 
-  it('is used for the context whose jump host it lies on, chosen or current', async () => {
+  it("is used only for that jump host's context, whether selected or current", async () => {
     const config = { jumpHosts: { homelab: there } };
     expect(await settle(config, { context: 'homelab' })).toEqual(['/there/config', 'homelab', '.talos/config']);
     expect(await settle(config)).toEqual(['/there/config', 'homelab', '.talos/config']);
     expect(await settle(config, { context: 'expired' })).toEqual(['/home/.talos/config', 'expired', undefined]);
   });
 
-  it('has a talosctl for a minor beside it, in the home folder there', async () => {
+  it('leaves per-minor talosctl paths to be resolved on the jump host', async () => {
     const perMinor = { '1.9': '~/bin/talosctl-1.9', '1.6': 'talosctl-1.6' };
     const { resolve } = await setUp({ jumpHost: { destination: 'kim@work' }, talosctl: { perMinor } });
     expect((await resolve()).talosctlPerMinor).toEqual(perMinor);
   });
 
-  it('gives way to one that is named for this run, which is sent there', async () => {
+  it('is overridden by a local one given with --talosconfig', async () => {
     const flags = { talosconfig: '~/.talos/config' };
     expect(await settle({ jumpHost: there }, flags)).toEqual(['/home/.talos/config', 'homelab', null]);
   });
 });
 
 describe('endpoints and nodes', () => {
-  it('asks for endpoints only when nobody names any', async () => {
+  it('asks for endpoints only when none are configured', async () => {
     const { root, resolve } = await setUp();
     const context = 'without-endpoints';
     expect(await errorOf(root, () => resolve({ context }))).toMatchInlineSnapshot(`
@@ -336,7 +336,7 @@ describe('endpoints and nodes', () => {
     expect(await errorOf(root, () => resolve())).toContain(`--context 'kim'\\''s; lab' config endpoint`);
   });
 
-  it('has no nodes when nobody names any', async () => {
+  it('has no nodes when none are configured', async () => {
     const { resolve } = await setUp();
     expect(await resolve({ context: 'expired', nodes: [] })).toMatchObject({ nodes: [], nodesFrom: 'none' });
   });

@@ -6,17 +6,18 @@ import { defaultConfigValues, isTalosTuiSchema } from '../../source/config/load.
 import { listLeafKeys } from '../../source/config/problems.ts';
 import { configSchema, keysAllowedWithoutTrust } from '../../source/config/schema.ts';
 
-it('has the defaults that apply without a file', () => expect(configSchema.parse({})).toEqual(defaultConfigValues));
+it("the schema's defaults match those used without a config file", () =>
+  expect(configSchema.parse({})).toEqual(defaultConfigValues));
 
 const example = JSON.parse(readFileSync(join(import.meta.dirname, '../../config.json'), 'utf8'));
 
 describe('config.json of this project', () => {
-  it('has no mistakes and is ours', () => {
+  it('is valid and refers to the talos-tui schema', () => {
     expect(() => configSchema.parse(example)).not.toThrow();
     expect(isTalosTuiSchema(example.$schema)).toBe(true);
   });
 
-  it('shows every default, and beside them only the three-node homelab', () => {
+  it('contains every default, plus only the three-node homelab', () => {
     const { $schema, nodes, configDirectory, ...defaults } = example;
     expect(defaults).toEqual(configSchema.parse({}));
     expect(nodes).toEqual(['192.168.1.101', '192.168.1.102', '192.168.1.103']);
@@ -33,7 +34,7 @@ describe('generated files', () => {
     ).toEqual([]);
   });
 
-  it('describe every key, with the unit of every time', () => {
+  it('describe every key, and give the unit of every poll interval', () => {
     for (const [key, schema] of listLeafKeys()) {
       expect(schema.description, key).toBeTruthy();
       if (key.startsWith('poll.')) expect(schema.description, key).toMatch(/^Seconds /);
@@ -41,7 +42,7 @@ describe('generated files', () => {
   });
 });
 
-describe('isOurSchema', () => {
+describe('isTalosTuiSchema', () => {
   it.each([
     ['./config.schema.json', true],
     ['talos-tui/config.schema.json', true],
@@ -57,7 +58,7 @@ describe('isOurSchema', () => {
   });
 });
 
-describe('keysWithoutTrust', () => {
+describe('keysAllowedWithoutTrust', () => {
   it('leaves out whatever runs a program, names a machine or a file, or chooses a cluster', () => {
     const free = listLeafKeys()
       .map(([key]) => key)

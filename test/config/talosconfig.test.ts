@@ -11,7 +11,7 @@ const read = (text: string, context?: string) =>
 const error = (text: string, context?: string) => errorOf('', () => read(text, context));
 
 describe('readTalosconfig', () => {
-  it('knows a cluster by its CA, whatever the context is called and however the PEM is wrapped', () => {
+  it('identifies a cluster by its CA, regardless of context name and PEM line endings', () => {
     const keyOf = (name: string, body: string, end = '\n') => {
       const pem = ['-----BEGIN CERTIFICATE-----', body, '-----END CERTIFICATE-----', ''].join(end);
       return read(`context: ${name}\ncontexts: { ${name}: { ca: ${btoa(pem)} } }`).clusterKey;
@@ -22,7 +22,7 @@ describe('readTalosconfig', () => {
     expect(keyOf('admin', btoa('abd'))).not.toBe('ba7816bf8f01cfea');
   });
 
-  it('reads the current context, with the roles and the end of the certificate', () => {
+  it("reads the current context, with its certificate's roles and expiry", () => {
     expect(read(source)).toEqual({
       path: '/talosconfig',
       clusterKey: null,
@@ -35,7 +35,7 @@ describe('readTalosconfig', () => {
     });
   });
 
-  it('reads another context, and its certificate whatever its state', () => {
+  it('reads a named context, even if its certificate is expired, garbled or missing', () => {
     expect(read(source, 'expired')).toMatchObject({
       roles: ['os:admin'],
       certificateNotAfter: Date.UTC(2024, 0, 1),
@@ -49,7 +49,7 @@ describe('readTalosconfig', () => {
     });
   });
 
-  it('reads CR line ends, and counts them in an error', () => {
+  it('accepts CR line endings and counts them in error line numbers', () => {
     expect(read(source.replaceAll('\n', '\r'))).toEqual(read(source));
     expect(() => read('context: a\rcontexts:\r  a: {}\r  a: {}\r')).toThrow('duplicate key at line 4');
   });
@@ -59,13 +59,13 @@ describe('readTalosconfig', () => {
     expect(() => read(`${keys}k7: 2\n`)).toThrow('duplicate key at line 40001');
   });
 
-  it('keeps no key', () => {
+  it('returns no credentials', () => {
     const text =
       'context: a\ncontexts:\n  a:\n    key: c2VjcmV0\n    ca: Y2E=\n    auth: {siderov1: {identity: kim}}\n';
     expect(JSON.stringify(read(text))).not.toMatch(/c2VjcmV0|Y2E=|kim/);
   });
 
-  it('takes empty contexts, null lists and a number as a name, as talosctl does', () => {
+  it('accepts empty contexts, null lists and numeric names, as talosctl does', () => {
     expect(read('context: 1\ncontexts:\n  1:\n')).toMatchObject({
       contextName: '1',
       endpoints: [],
@@ -84,11 +84,11 @@ describe('readTalosconfig', () => {
     expect(read(both).endpoints).toEqual(['10.0.0.2', '10.0.0.1']);
   });
 
-  it('does not care for mistakes in other contexts', () => {
+  it('ignores errors in other contexts', () => {
     expect(read('context: a\ncontexts: {a: {}, b: {nodes: 5}, c: x}').contextNames).toEqual(['a', 'b', 'c']);
   });
 
-  it('says which contexts there are and which was meant', async () => {
+  it('lists the contexts and suggests one when the name is unknown', async () => {
     expect(await error(source, 'homelap')).toMatchInlineSnapshot(`
       "The talosconfig /talosconfig has no context "homelap" (--context). Its contexts: "homelab", "expired", "several-roles", "garbled", "without-endpoints", "hostile".
       → Did you mean "homelab"? Choose one with --context, or set a default: \`talosctl config context NAME\`."
@@ -111,7 +111,7 @@ describe('readTalosconfig', () => {
     `);
   });
 
-  it('says what a file is that is no talosconfig', async () => {
+  it('explains why a file is not a usable talosconfig', async () => {
     expect(await error('context: ""\ncontexts: {}\n')).toMatchInlineSnapshot(`
       "The talosconfig /talosconfig has no contexts.
       → Merge one into it with \`talosctl config merge FILE\`, or use another talosconfig with --talosconfig."
@@ -131,7 +131,7 @@ describe('readTalosconfig', () => {
     `);
   });
 
-  it('tells the place of a mistake in the YAML and quotes nothing', async () => {
+  it('gives the line of a YAML error without quoting the file', async () => {
     const text = 'context: a\ncontexts:\n  a:\n    key: "c2VjcmV0\n   nodes: [x\n';
     expect(await error(text)).toMatchInlineSnapshot(`
       "The talosconfig /talosconfig is not valid YAML at line 6.
@@ -144,7 +144,7 @@ describe('readTalosconfig', () => {
     `);
   });
 
-  it('does not unfold aliases without end', async () => {
+  it('rejects exponentially expanding YAML aliases', async () => {
     const lines = ['a0: &a0 [x, x]', ...Array.from({ length: 30 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]`)];
     expect(await error(lines.join('\n'))).toContain('aliases cannot be resolved');
   });
@@ -180,7 +180,7 @@ it('reads the roles of a client certificate', () => {
   expect(parseClientCertificate('bm9uZQ==')).toEqual({ roles: null, notAfter: null });
 });
 
-it('leaves Node’s TLS whole for those that need it later', () => {
+it('node:tls still works after a certificate is parsed', () => {
   const file = path.resolve('source/config/talosconfig.ts');
   const script = `
     const { parseClientCertificate } = await import(${JSON.stringify(file)});

@@ -40,7 +40,7 @@ const everything = {
 };
 
 describe('a config.json in the working directory', () => {
-  it('has only its harmless keys obeyed until it is trusted', async () => {
+  it('applies only its harmless keys until it is trusted', async () => {
     const places = await temporaryPlaces();
     await put(join(places.workingDirectory, 'config.json'), everything);
 
@@ -114,7 +114,7 @@ describe('a config.json in the working directory', () => {
     expect(loaded.config.nodes).toEqual(['192.168.1.101']);
   });
 
-  it('is trusted only when it is ours and has no mistakes', async () => {
+  it('can be trusted only if it is a valid talos-tui configuration', async () => {
     const places = await temporaryPlaces();
     expect(await errorOf(places.root, () => trustWorkingDirectory(places))).toMatchInlineSnapshot(`
       "/work has no config.json for talos-tui.
@@ -145,7 +145,7 @@ describe('the list of trusted folders', () => {
     expect(Object.keys(JSON.parse(await readFile(path, 'utf8')).folders)).toEqual([real]);
   });
 
-  it('keeps earlier folders, and lies in XDG_STATE_HOME', async () => {
+  it('keeps earlier folders and is stored in XDG_STATE_HOME', async () => {
     const places = await temporaryPlaces();
     places.environment.XDG_STATE_HOME = join(places.root, 'state');
     await trustConfigFile(places, places.homeDirectory, 'a');
@@ -155,7 +155,7 @@ describe('the list of trusted folders', () => {
     expect(getTrustListPath(places, trustedFoldersFile)).toBe(join(places.root, 'state/talos-tui/trusted.json'));
   });
 
-  it('says so when it cannot be written', async () => {
+  it('reports an error when it cannot be written', async () => {
     const places = await temporaryPlaces();
     places.environment.XDG_STATE_HOME = await put(join(places.root, 'state'), 'a file');
     expect(await errorOf(places.root, () => trustConfigFile(places, places.homeDirectory, 'a'))).toMatchInlineSnapshot(`
@@ -176,7 +176,7 @@ describe('the list of trusted folders', () => {
   );
 });
 
-it('allows one command in one folder, and nothing else', async () => {
+it('trusting a command allows only that command in that folder', async () => {
   const places = await temporaryPlaces();
   const [folder, other] = [join(places.root, 'talos'), join(places.root, 'other')];
   await put(join(folder, 'x'), '');
@@ -196,7 +196,7 @@ it('allows one command in one folder, and nothing else', async () => {
   expect(await isTrusted(folder, command)).toBe(false);
 });
 
-it('allows SOPS file by file, so that one more encrypted file closes no other', async () => {
+it('trusts SOPS per file, so a new encrypted file does not revoke the others', async () => {
   const places = await temporaryPlaces();
   const folder = join(places.root, 'talos');
   await put(join(folder, 'x'), '');

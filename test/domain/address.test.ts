@@ -16,7 +16,7 @@ it.each([
   expect(toCanonicalHost(text)).toBe(host);
 });
 
-it('tells addresses from names', () => {
+it('distinguishes IP addresses from host names', () => {
   expect(['10.0.0.1', 'fd00::1', 'cp1.lan', '10.cluster.local'].map(isIpAddress)).toEqual([true, true, false, false]);
 });
 
@@ -28,6 +28,6 @@ it.each([
   ['lab-4.home.lan', 'lab-4.work.lan', false],
   ['10.0.0', '10.0.0.1', false],
   ['', 'lab-4', false],
-])('may %s and %s be one machine? %s', (one, other, expected) => {
+])('%s and %s can name the same host: %s', (one, other, expected) => {
   expect(isSameHostName(one, other)).toBe(expected);
 });

@@ -6,7 +6,7 @@ const minute = 60_000;
 const hour = 60 * minute;
 const day = 24 * hour;
 
-describe('how late data is', () => {
+describe('formatStaleAge', () => {
   it.each([
     [0, null],
     [90_000, null],
@@ -22,16 +22,16 @@ describe('how late data is', () => {
     [day, '1 d'],
     [400 * day, '400 d'],
     [-5 * minute, null],
-  ])('after %i ms is %s', (age, text) => {
+  ])('formats %i ms as %s', (age, text) => {
     expect(formatStaleAge(now - age, now)).toBe(text);
   });
 
-  it('is nothing for what never came', () => {
+  it('returns null if no data ever arrived', () => {
     expect(formatStaleAge(null, now)).toBeNull();
   });
 });
 
-describe('how long a machine has been up', () => {
+describe('uptime', () => {
   it.each([
     [0, '<10 min'],
     [10 * minute - 1, '<10 min'],
@@ -45,7 +45,7 @@ describe('how long a machine has been up', () => {
     [-minute, '<10 min'],
     [-minute - 1, null],
     [-2 * hour, null],
-  ])('after %i ms is %s', (up, text) => {
+  ])('formats %i ms as %s', (up, text) => {
     expect(formatUptime(now - up, now)).toBe(text);
   });
 
@@ -54,16 +54,16 @@ describe('how long a machine has been up', () => {
     ['1970-01-01T00:00:12Z', null],
     ['soon', null],
     [null, null],
-  ])('of the boot marker %s', (marker, at) => {
+  ])('parses the boot marker %s', (marker, at) => {
     expect(parseBootTime(marker)).toBe(at);
   });
 
-  it('is nothing without a marker', () => {
+  it('is null without a boot marker', () => {
     expect(formatUptime(null, now)).toBeNull();
   });
 });
 
-describe('the end of the certificate', () => {
+describe('describeCertificateExpiry', () => {
   it.each([
     [365 * day, null],
     [30 * day, null],
@@ -74,11 +74,11 @@ describe('the end of the certificate', () => {
     [1, 'certificate expires today'],
     [0, 'certificate has expired'],
     [-90 * day, 'certificate has expired'],
-  ])('in %d ms', (left, text) => {
+  ])('warns only within 30 days of expiry: %d ms left', (left, text) => {
     expect(describeCertificateExpiry(now + left, now)).toBe(text);
   });
 
-  it('that cannot be told is not told', () => {
+  it('returns null if the expiry is unknown', () => {
     expect(describeCertificateExpiry(null, now)).toBeNull();
   });
 });

@@ -44,7 +44,7 @@ describe('the API server of a real machine', () => {
   const crashed = Date.parse('2026-12-25T21:32:54Z');
   const crashing = () => podsIn('real-api-server-ready-but-not-serving/staticpodstatus');
 
-  it('that is "ready" after a crash is restarting, until it has run for long enough', async () => {
+  it('counts as restarting after a crash, even if "ready", until it has run long enough', async () => {
     const readings = { pods: await crashing(), containers: [server('e2d1dcbe0623', 'CONTAINER_RUNNING')] };
     expect(problemOf(readings, crashed)).toEqual({ kind: 'restarting', exitCode: 255 });
     expect(problemOf(readings, crashed + 3 * minute)).toBeNull();
@@ -55,7 +55,7 @@ describe('the API server of a real machine', () => {
     expect(problemOf(readings, crashed + 60 * minute)?.kind).toBe('restarting');
   });
 
-  it('that ran for days before a power cut is not restarting', async () => {
+  it('does not count as restarting if it ran for days before a power cut', async () => {
     const lastExit = { container: '', code: 255, ranMs: 3000 * minute };
     expect(problemOf({ pods: (await crashing()).map((pod) => ({ ...pod, lastExit })) }, crashed)).toBeNull();
   });
@@ -88,7 +88,7 @@ describe('health', () => {
   const verdictWith = (...problems: readonly (ApiServerProblem | null)[]) =>
     buildJsonSnapshot(clusterWith(...problems), readAt).cluster;
 
-  it('6b: a control plane with such an API server is degraded, and fails the check', () => {
+  it('6b: a control plane with a restarting API server is degraded and fails the check', () => {
     const problems = [null, { kind: 'restarting', exitCode: 255 }, null] as const;
     expect(verdictWith(...problems)).toMatchObject({
       health: 'degraded',

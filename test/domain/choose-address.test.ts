@@ -14,7 +14,7 @@ it.each([
     { near: [own], etcdHosts: new Set([storage]) },
     virtual,
   ],
-])('%s', (_, hints, first) => {
+])('picks the first address: %s', (_, hints, first) => {
   expect(rankAddresses([virtual, storage, own], { ...noHints, ...hints })[0]).toBe(first);
 });
 
@@ -27,6 +27,6 @@ it.each([
   ['fd00:1:2:3::1', 'fd00:1:2:4::1', 1],
   ['fd00::1', '192.168.1.1', 0],
   ['ryzen.lan', '192.168.1.1', 0],
-])('%s and %s are %i near', (a, b, expected) => {
+])('%s and %s have proximity %i', (a, b, expected) => {
   expect(getAddressProximity(a, b)).toBe(expected);
 });

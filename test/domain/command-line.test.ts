@@ -32,7 +32,7 @@ const exempt: Readonly<Record<string, string>> = {
 const mentions =
   /(?:not|[Nn]ever) run talosctl|'kubectl get (?:nodes|events)'|so kubectl |talos-tui docs |talosctl apply-config --insecure/;
 
-it('no text offers a command without its cluster', () => {
+it('no message hard-codes a command without its cluster options', () => {
   const found = sources
     .filter(({ file }) => !(file in exempt))
     .flatMap(({ file, code }) =>
@@ -44,7 +44,7 @@ it('no text offers a command without its cluster', () => {
   expect(found).toEqual([]);
 });
 
-it('no command is made while its module loads, when no cluster is open', async () => {
+it('no module formats a command at import time, before a cluster is open', async () => {
   const made: string[] = [];
   const note = (words: readonly string[]): string => String(made.push(words.join(' ')));
   setCommandFormatters({ talosctl: note, talosTui: note, kubectl: note });

@@ -15,7 +15,7 @@ const waiting = (message: string): TalosService => ({
 it.each([
   'Error running Containerd(kubelet), going to restart forever: task "kubelet" failed: exit code 1',
   'Error running Containerd(kubelet), going to restart until it succeeds: task "kubelet" failed: exit code 1',
-])('a service that waits for its restart has failed, and its log says why: %s', (message) => {
+])('a service waiting to be restarted counts as failed and links to its log: %s', (message) => {
   expect(hasServiceFailed(waiting(message))).toBe(true);
   expect(describeServiceProblem(waiting(message))).toBe('kubelet failed: exit code 1');
   expect(getServiceFindingLink(waiting(message))).toEqual({ log: 'kubelet' });

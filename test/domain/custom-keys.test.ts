@@ -12,11 +12,11 @@ const table = [
 const keysWith = (own: Readonly<Record<string, string>>) =>
   withCustomKeys(table, own).map(({ keys }) => keys.join(' '));
 
-it('an own key replaces the letter of its action', () => {
+it('a custom key replaces the default letter of its action', () => {
   expect(keysWith({ down: 'n', back: 'b' })).toEqual(['n down', ': ctrl+p', 'p', 'escape b', 'escape n', '1']);
 });
 
-it('a further letter gives way to another action of the same place', () => {
+it('an alternative key is dropped when another action on the same screen takes it', () => {
   expect(keysWith({ pager: 'ctrl+p' })[1]).toBe(':');
   expect(keysWith({ palette: 'ctrl+p' })[1]).toBe('ctrl+p');
   expect(keysWith({ pager: 'n' })[4]).toBe('escape n');

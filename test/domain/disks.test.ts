@@ -30,7 +30,7 @@ const view = (changes: Partial<DiskReadings>) =>
   });
 
 describe('disks', () => {
-  it('stand as the kernel counts them, be there dozens, as do their partitions', () => {
+  it('and their partitions are sorted in kernel order, e.g. sdb before sdaa', () => {
     const names = ['nvme10n1', 'nvme1n1', 'sda', 'sdaa', 'sdb'];
     const partitions = ['/dev/sda1', '/dev/sda10', '/dev/sda2'].map((path) => partition(path, '/dev/sda', null));
     const shown = view({ disks: names.map((name) => disk(name)), partitions });
@@ -38,7 +38,7 @@ describe('disks', () => {
     expect(shown[2]?.volumes?.map(({ path }) => path)).toEqual(['/dev/sda1', '/dev/sda2', '/dev/sda10']);
   });
 
-  it('have what is on them; loop devices are none, nor is what an encrypted volume is once it is unlocked', () => {
+  it('list their volumes, and exclude loop devices and unlocked encrypted devices', () => {
     const mounts = [{ device: '/dev/dm-0', place: '/var', totalBytes: 4e9, availableBytes: 1e9, usedPercent: 75 }];
     const shown = view({
       disks: [disk('loop0'), disk('sda'), disk('sdb'), disk('dm-0')],
@@ -73,7 +73,7 @@ describe('disks', () => {
     expect(shown.map(getUnpartitionedBytes)).toEqual([2e9, null]);
   });
 
-  it('are told where nothing else is', () => {
+  it('are listed even when their volumes are unknown', () => {
     const [one] = view({ disks: [disk('sda', null)] });
     expect(one).toMatchObject({ isSystem: false, volumes: null });
     expect(one && getUnpartitionedBytes(one)).toBeNull();
@@ -87,6 +87,6 @@ it.each([
   [volume('IMAGECACHE-ISO', { phase: 'missing' }), false],
   [volume('IMAGECACHE-DISK', { phase: 'failed' }), true],
   [volume('u-data', { error: 'no disk matches' }), true],
-])('%# a volume is not as it should be, or is', (one, is) => {
+])('detects whether a volume has a problem (case %#)', (one, is) => {
   expect(hasVolumeProblem(one)).toBe(is);
 });

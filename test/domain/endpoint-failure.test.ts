@@ -17,7 +17,7 @@ describe('when no endpoint can be used', () => {
       'endpoint https://10.0.0.3:6443 is the Kubernetes API, not the Talos API: x509: unknown authority',
       /^set it to 10\.0\.0\.3, without a port/,
     ],
-  ])('%o of %j is explained', (failure, tried, message, hint) => {
+  ])('explains the failure %o of the endpoints %j', (failure, tried, message, hint) => {
     expect(explainEndpointFailure(failure, tried, [{ sources: ['talosconfig'] }])).toEqual({
       kind: failure.kind,
       message,
@@ -25,13 +25,13 @@ describe('when no endpoint can be used', () => {
     });
   });
 
-  it('says that no nodes are named: a load balancer is none', () => {
+  it('says that no nodes are set, since the endpoint may be a load balancer', () => {
     const { message, hint } = explainEndpointFailure(refused, ['10.0.0.9'], [{ sources: ['endpoint'] }]);
     expect(message).toBe('endpoint 10.0.0.9 not reachable, and no nodes are set: connection refused');
     expect(hint).toContain('set the nodes: --nodes ADDRESS');
   });
 
-  it('leaves alone what is not about one endpoint', () => {
+  it('returns a failure unchanged if it is not specific to an endpoint', () => {
     const expired: Failure = { kind: 'certificate-expired', message: 'expired', hint: null };
     expect(explainEndpointFailure(expired, ['a', 'b'], [])).toBe(expired);
   });
@@ -40,7 +40,7 @@ describe('when no endpoint can be used', () => {
     ['10.0.0.1', 'talosconfig', true],
     ['10.0.0.9', 'endpoint', true],
     ['10.0.0.9', 'talosconfig', false],
-  ])('%s from %s is unknown: %s', (address, source, isUnknown) => {
+  ])('blames the endpoint for the failure of node %s (source: %s): %s', (address, source, isUnknown) => {
     const accessFailure = explainEndpointFailure(refused, ['10.0.0.9'], [{ sources: [source] }]);
     const state = { accessFailure, endpoints: ['10.0.0.9:50000'] };
     const expected = isUnknown ? { ...accessFailure, kind: 'endpoint' } : refused;

@@ -28,7 +28,7 @@ const words = (nodes: readonly NodeRecord[], listed: Loaded<readonly EtcdMember[
   describeEtcd(summarizeEtcd(nodes, listed));
 
 describe('the members of etcd', () => {
-  it('stand in the order of the nodes, with their roles and hosts', () => {
+  it('are listed in node order, with their roles and hosts', () => {
     const shown = views([...homelabNodes].reverse());
     expect(shown.map(({ name, role, health }) => `${name} ${role} ${health}`)).toEqual([
       'm1mac member healthy',
@@ -46,7 +46,7 @@ describe('the members of etcd', () => {
     });
   });
 
-  it('stay listed while nothing is heard of them, with what was last heard', () => {
+  it('stay listed with their last known status while not responding', () => {
     const [, , dead] = views([homelabNode('ryzen'), homelabNode('intel'), silentNode('m1mac')]);
     expect(dead).toMatchObject({
       name: 'm1mac',
@@ -58,14 +58,14 @@ describe('the members of etcd', () => {
     });
   });
 
-  it('that no known node runs come last', () => {
+  it('are listed last if they have no known node', () => {
     const shown = views(homelabNodes.slice(0, 2));
     expect(shown.at(-1)).toMatchObject({ name: 'm1mac', address: null, health: 'not known' });
     expect(shown.at(-1)?.reason).toBe('has no known node');
     expect(shown[0]).toMatchObject({ health: 'not known', reason: 'responds' });
   });
 
-  it('may not be asked: that is no fault of theirs', () => {
+  it('show "not allowed" instead of unhealthy when permission is denied', () => {
     const nodes = homelabNodes.map((node) => ({
       ...node,
       facts: { ...node.facts, etcdStatus: denied },
@@ -74,13 +74,13 @@ describe('the members of etcd', () => {
     expect(words(nodes)).toEqual({ text: 'not allowed to read its status', severity: 'not known' });
   });
 
-  it('are being asked at first', () => {
+  it('show "reading" until their status arrives', () => {
     const nodes = homelabNodes.map((node) => ({ ...node, facts: { ...node.facts, etcdStatus: loadingState } }));
     expect(views(nodes).map(({ health }) => health)).toEqual(Array(3).fill('reading'));
     expect(words(nodes).text).toBe('waiting for the control planes');
   });
 
-  it('are told apart from a control plane that is none', () => {
+  it('are listed along with a control plane marked as not a member', () => {
     const fourth = makeNode('192.168.1.104', {
       hostname: 'new',
       etcdMemberId: null,
@@ -100,7 +100,7 @@ describe('the members of etcd', () => {
     });
   });
 
-  it('that were taken out are none any more', () => {
+  it('no longer count once they are removed', () => {
     const two = ok(homelabMembers.slice(0, 2));
     const shown = views([...homelabNodes.slice(0, 2), silentNode('m1mac')], two);
     expect(shown[2]).toMatchObject({ health: 'unhealthy', reason: 'is no longer an etcd member' });
@@ -113,17 +113,17 @@ describe('the members of etcd', () => {
     });
   });
 
-  it('are not workers, and not nodes of which nothing is known', () => {
+  it('exclude workers and nodes of unknown role', () => {
     const worker = makeNode('10.0.0.9', { machineType: 'worker', etcdMemberId: null, etcdStatus: loadingState });
     expect(views([...homelabNodes, worker, createNodeRecord('10.0.0.10', ['talosconfig'])])).toHaveLength(3);
   });
 
-  it('are one under two names of one machine', () => {
+  it('are listed once for a machine with two addresses', () => {
     const twice = { ...homelabNode('ryzen'), address: '10.9.9.9' };
     expect(views([...homelabNodes, twice])).toHaveLength(3);
   });
 
-  it('lag behind the furthest that is heard now', () => {
+  it('have their lag measured against the highest current raft index', () => {
     const shown = views([
       member('ryzen', { raftIndex: 1_284_300 }),
       member('intel', { raftIndex: 1_284_250 }),
@@ -132,7 +132,7 @@ describe('the members of etcd', () => {
     expect(shown.map(({ lag }) => lag)).toEqual([0, 50, 51]);
   });
 
-  it('have their own alarms, whoever tells of them', () => {
+  it('show their own alarms, whichever member reports them', () => {
     const alarms = [{ memberId: memberId('intel'), alarm: 'NOSPACE' }];
     const shown = views([homelabNode('ryzen'), homelabNode('intel'), member('m1mac', { alarms })]);
     expect(shown.map((view) => view.alarms)).toEqual([[], ['NOSPACE'], []]);
@@ -147,13 +147,13 @@ describe('fragmentation', () => {
     [0, 0, null],
     [null, 5, null],
     [5, null, null],
-  ])('%s with %s in use', (dbBytes, inUseBytes, expected) => {
+  ])('is computed from a size of %s bytes with %s in use', (dbBytes, inUseBytes, expected) => {
     const share = getFragmentationRatio({ ...etcdStatusOf('ryzen'), dbBytes, inUseBytes });
     expect(share === null ? null : Number(share.toFixed(4))).toBe(expected);
   });
 });
 
-describe('whom etcd is asked through', () => {
+describe('choosing the node for etcd requests', () => {
   const nameOf = (nodes: readonly NodeRecord[], preferred?: Name): string | undefined => {
     const shown = views(nodes);
     return pickMemberToQuery(
@@ -179,7 +179,7 @@ describe('whom etcd is asked through', () => {
   });
 });
 
-describe('how etcd stands, in words', () => {
+describe('the etcd summary text', () => {
   const learner = ok(homelabMembers.map((one) => ({ ...one, learner: one.hostname === 'm1mac' })));
   const alarms = [{ memberId: memberId('intel'), alarm: 'NOSPACE' }];
   const unheard = (name: 'intel' | 'm1mac') =>
@@ -222,7 +222,7 @@ describe('how etcd stands, in words', () => {
     expect(reported).toEqual({ text, severity });
   });
 
-  it.each(['NOSPACE', 'CORRUPT', 'OTHER'])('what to do about %s', (alarm) => {
+  it.each(['NOSPACE', 'CORRUPT', 'OTHER'])('has a remedy for the alarm %s', (alarm) => {
     expect(getAlarmRemedy(alarm)).toMatch(/\.$/);
   });
 });

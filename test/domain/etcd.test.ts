@@ -37,7 +37,7 @@ describe('the condition of an etcd member', () => {
     });
   });
 
-  it('that does not answer is not healthy, never unknown-so-fine', () => {
+  it('is unhealthy if its status request times out', () => {
     const stale = {
       status: 'stale',
       value: etcdStatusOf('m1mac'),
@@ -50,7 +50,7 @@ describe('the condition of an etcd member', () => {
     });
   });
 
-  it('is not judged before its node has been asked', () => {
+  it('is not assessed until its node has been queried', () => {
     const fresh = homelabNode('m1mac', { etcdStatus: loadingState });
     expect(summarizeEtcd([...others, fresh], ok(homelabMembers))).toMatchObject({
       members: null,
@@ -62,7 +62,7 @@ describe('the condition of an etcd member', () => {
     expect(conditionOf([...others, silent], 'm1mac')).toMatchObject({ healthy: false });
   });
 
-  it('that has not started says so', () => {
+  it('is "has not started" for a member that was added but never ran', () => {
     const added = {
       id: memberId('m1mac'),
       hostname: '',
@@ -77,8 +77,8 @@ describe('the condition of an etcd member', () => {
   });
 });
 
-describe('etcd as a whole', () => {
-  it('is not known where not one member tells anything: then the view is lost, not the quorum', () => {
+describe('the etcd summary', () => {
+  it('reports an unknown quorum, not a lost one, when no member responds', () => {
     const names = ['ryzen', 'intel', 'm1mac'] as const;
     const nodes = names.map((name) => homelabNode(name, {}, { contact: failingContact(2) }));
     const etcd = summarizeEtcd(nodes, ok(homelabMembers));
@@ -86,7 +86,7 @@ describe('etcd as a whole', () => {
     expect(etcd.error?.kind).toBe('no-route');
   });
 
-  it('is not known while the jump host to some members is lost', () => {
+  it('reports an unknown quorum while the jump host to some members is down', () => {
     const contact = {
       ...failingContact(2),
       error: { kind: 'jump-host', message: 'lost', hint: null },
@@ -98,13 +98,13 @@ describe('etcd as a whole', () => {
     });
   });
 
-  it('is not known where members are not among the nodes that are asked', () => {
+  it('reports an unknown quorum when some members are not among the queried nodes', () => {
     const etcd = summarizeEtcd([homelabNode('intel')], ok(homelabMembers));
     expect(etcd).toMatchObject({ memberCount: 3, members: null, quorum: null, error: null });
     expect(etcd.leaderId).toBe(memberId('ryzen'));
   });
 
-  it('is not known where one member may not be asked, though others may', () => {
+  it('reports an unknown quorum when permission is denied for one member', () => {
     const nodes = [homelabNode('ryzen'), homelabNode('intel', { etcdStatus: denied }), homelabNode('m1mac')];
     expect(summarizeEtcd(nodes, ok(homelabMembers))).toMatchObject({
       notAllowed: true,
@@ -113,19 +113,19 @@ describe('etcd as a whole', () => {
     });
   });
 
-  it('can be told from the statuses where the member list may not be read', () => {
+  it('is derived from the statuses when the member list is unavailable', () => {
     const etcd = summarizeEtcd([homelabNode('ryzen'), homelabNode('intel')], loadingState);
     expect(etcd).toMatchObject({ memberCount: 2, healthyVoters: 2, leaderId: memberId('ryzen') });
     expect(etcd.members?.map(({ name }) => name)).toEqual(['ryzen', 'intel']);
   });
 
-  it('is not made smaller by a member that cannot be asked while there is no list', () => {
+  it('does not undercount when a member is unreachable and there is no member list', () => {
     const away = homelabNode('m1mac', { etcdStatus: loadingState }, { contact: failingContact(2) });
     const etcd = summarizeEtcd([homelabNode('ryzen'), homelabNode('intel'), away], loadingState);
     expect(etcd).toMatchObject({ memberCount: null, quorum: null, leaderId: memberId('ryzen') });
   });
 
-  it('says whether the list of members was read, and waits for it only as long as somebody may tell it', () => {
+  it('reports the member list as loading only while some node can still provide it', () => {
     const node = homelabNode('ryzen');
     const listOf = (nodes: Parameters<typeof summarizeEtcd>[0], list: Parameters<typeof summarizeEtcd>[1]) =>
       summarizeEtcd(nodes, list).list;
@@ -156,7 +156,7 @@ describe('etcd as a whole', () => {
     });
   });
 
-  it('says why it cannot be read', () => {
+  it('includes the error when etcd cannot be read', () => {
     const error = { kind: 'unavailable', message: 'failed to create etcd client', hint: null } as const;
     const node = makeNode('a', { etcdStatus: { status: 'failed', at: readAt, error } });
     expect(summarizeEtcd([node], loadingState)).toMatchObject({ members: null, error });
@@ -177,11 +177,11 @@ describe('the leader', () => {
     });
   const leaderOf = (nodes: Parameters<typeof summarizeEtcd>[0]) => summarizeEtcd(nodes, ok(homelabMembers)).leaderId;
 
-  it('is whom the others name, also while its own status cannot be read', () => {
+  it('is taken from the other members when its own status cannot be read', () => {
     expect(leaderOf([stale('ryzen'), homelabNode('intel'), homelabNode('m1mac')])).toBe(memberId('ryzen'));
   });
 
-  it('stays as it was known while no status can be read, and health says what it must', () => {
+  it('keeps its last known value while no status can be read, but the quorum becomes unknown', () => {
     const nodes = names.map((name) => stale(name));
     const etcd = summarizeEtcd(nodes, ok(homelabMembers));
     expect(etcd.leaderId).toBe(memberId('ryzen'));
@@ -190,11 +190,11 @@ describe('the leader', () => {
     expect(leaderOf(silent)).toBe(memberId('ryzen'));
   });
 
-  it('is not known where one that answers sees none', () => {
+  it('is unknown when a responding member sees no leader', () => {
     expect(leaderOf([member('ryzen', { leaderId: null }), stale('intel'), stale('m1mac')])).toBeNull();
   });
 
-  it('is not known where those that were asked last do not agree, or only one of several said so', () => {
+  it('is unknown when stale statuses disagree, or only one has the newest term', () => {
     const other = { leaderId: memberId('intel') };
     expect(leaderOf([stale('ryzen'), stale('intel', other), stale('m1mac')])).toBeNull();
     expect(leaderOf([stale('ryzen'), stale('intel', { ...other, raftTerm: 8 }), stale('m1mac')])).toBeNull();
@@ -207,8 +207,8 @@ describe('the leader', () => {
   });
 });
 
-describe('the member of a node', () => {
-  it('is what the node says, else the one with its name or address', () => {
+describe('findEtcdMemberId', () => {
+  it('uses the ID the node reports, or else matches by name or address', () => {
     const silent = { etcdMemberId: loadingState, etcdStatus: loadingState, hostname: loadingState } as const;
     expect(findEtcdMemberId(homelabNode('intel'), null)).toBe(memberId('intel'));
     expect(findEtcdMemberId(makeNode('192.168.1.102', silent), homelabMembers)).toBe(memberId('intel'));

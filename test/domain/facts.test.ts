@@ -16,7 +16,7 @@ const timeout = { kind: 'timeout', message: 'no response', hint: null } as const
 const refused = { kind: 'refused', message: 'refused', hint: null } as const;
 
 describe('a remote value', () => {
-  it('goes from loading to ok, stale, another error and back, and is never taken away', () => {
+  it('keeps its last value through errors until the next successful read', () => {
     const read = withValue(loadingState, 1, 10, same);
     expect(read).toEqual({ status: 'ok', value: 1, at: 10 });
     const stale = withError(read, timeout, 20);
@@ -25,21 +25,21 @@ describe('a remote value', () => {
     expect(withValue(stale, 1, 40, same)).toEqual({ status: 'ok', value: 1, at: 40 });
   });
 
-  it('that was never read fails, and keeps when that began', () => {
+  it('is marked failed if it was never read, and keeps the time of the first failure', () => {
     const failed = withError(loadingState, timeout, 10);
     expect(failed).toEqual({ status: 'failed', at: 10, error: timeout });
     expect(withError(failed, refused, 20)).toEqual({ status: 'failed', at: 10, error: refused });
     expect([getLastValue(failed), getLoadError(failed)]).toEqual([null, timeout]);
   });
 
-  it('keeps its object while nothing changes', () => {
+  it('keeps its object identity while nothing changes', () => {
     const read = withValue(loadingState, 1, 10, same);
     expect(withValue(read, 1, 20, same)).toBe(read);
     const stale = withError(read, timeout, 20);
     expect(withError(stale, { ...timeout }, 30)).toBe(stale);
   });
 
-  it('that may not be read is told from one that failed', () => {
+  it('distinguishes permission denied from other failures', () => {
     expect([isNotAllowed(denied), isNotAllowed(withError(loadingState, timeout, 1)), isNotAllowed(ok(1))]).toEqual([
       true,
       false,
@@ -48,7 +48,7 @@ describe('a remote value', () => {
   });
 });
 
-describe('CPU', () => {
+describe('CPU usage between two samples', () => {
   const sample = (version: number, busySeconds: number, totalSeconds: number) => ({
     version,
     busySeconds,
@@ -67,7 +67,7 @@ describe('CPU', () => {
 });
 
 describe('boots', () => {
-  it('a node has booted when its boot marker is another', () => {
+  it('a reboot is detected when the boot marker changes', () => {
     const at = (bootMarker: string | null) =>
       makeNode('a', { machineStatus: { stage: 'running', ready: true, unmetConditions: [], bootMarker } });
     expect(hasNewBootMarker(at('x'), at('y'))).toBe(true);

@@ -13,7 +13,7 @@ const judged = (...mounts: readonly Mount[]) =>
   listFileSystems(mounts).map(({ places, fullness }) => [places.join(' '), fullness]);
 
 describe('file systems', () => {
-  it('are listed once, /var by its name, and the fullest first', () => {
+  it('are listed once each, fullest first, with /var as the primary mount point', () => {
     expect(
       judged(
         mount('tmpfs', '/run', 1),
@@ -31,7 +31,7 @@ describe('file systems', () => {
     ]);
   });
 
-  it('in memory are each their own, though many are as large: one of them may be full', () => {
+  it('in memory are not merged by size alone, since one may be full', () => {
     expect(
       judged(mount('tmpfs', '/run', 1), mount('tmpfs', '/system', 1), mount('tmpfs', '/var/lib/cache', 97)),
     ).toEqual([
@@ -51,7 +51,7 @@ describe('file systems', () => {
     expect(judged(mount('/dev/sda4', '/var', percent))).toEqual([['/var', fullness]]);
   });
 
-  it('that cannot fill up are the last, and nothing is said of them', () => {
+  it('that cannot fill up are listed last and never flagged', () => {
     expect(
       judged(
         mount('/dev/loop0', '/', 100),
@@ -68,7 +68,7 @@ describe('file systems', () => {
   });
 });
 
-it('lists what is on a disk before a fuller file system of the kernel', () => {
+it('lists disk-backed file systems before fuller virtual ones', () => {
   const sizes = { totalBytes: 1e9, availableBytes: 9e8 };
   const all = listFileSystems([
     { device: 'efivarfs', place: '/sys/firmware/efi/efivars', usedPercent: 11, ...sizes },

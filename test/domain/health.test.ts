@@ -21,7 +21,7 @@ import {
 const healthy = { health: 'healthy', reasons: [] };
 
 /** One test for each row of docs/dev/health.md, by the row's number. */
-describe('row 6a: a clock that is off', () => {
+describe('row 6a: clock skew', () => {
   const sample = { version: 1, busySeconds: 1, totalSeconds: 2 };
   const seen = (...minutesAhead: readonly number[]) => {
     const nodes = minutesAhead.map((minutes, index) =>
@@ -39,7 +39,7 @@ describe('row 6a: a clock that is off', () => {
     expect(seen(3)).toEqual(['clock 3 min ahead']);
   });
 
-  it('is that of this computer where most nodes agree', () => {
+  it('is attributed to this computer when most nodes agree with each other', () => {
     expect(seen(-120, -120.4, -120, 0)).toEqual(['', '', '', 'clock 2 h ahead']);
   });
 });
@@ -56,7 +56,7 @@ describe('the health of a node', () => {
     expect(assessNode(makeNode('a', {}, { contact: failingContact(1) }))).toEqual(healthy);
   });
 
-  it('1: a fault on this side says nothing about the node', () => {
+  it('1: is unknown when the failure is on the client side', () => {
     for (const kind of ['talosctl-missing', 'certificate-expired', 'configuration'] as const) {
       const contact = { ...failingContact(5), error: { kind, message: 'here', hint: null } };
       expect(assessNode(makeNode('a', {}, { contact }))).toEqual({ health: 'unknown', reasons: ['here'] });
@@ -68,7 +68,7 @@ describe('the health of a node', () => {
     expect(assessNode(node)).toEqual({ health: 'unknown', reasons: ['still loading'] });
   });
 
-  it('2: what nothing was read of is unknown', () => {
+  it('2: is unknown before the first response', () => {
     const node = makeNode('a', { machineStatus: loadingState }, { contact: initialContact });
     expect(assessNode(node)).toEqual({ health: 'unknown', reasons: ['no response yet'] });
   });
@@ -79,7 +79,7 @@ describe('the health of a node', () => {
     expect(assessNode(node)).toEqual({ health: 'unknown', reasons: ['the response cannot be read'] });
   });
 
-  it('2: a node that answers, but tells its status or services no more, is unknown', () => {
+  it('2: is unknown if the node responds but its status or services can no longer be read', () => {
     const error = { kind: 'parse', message: 'the response cannot be read', hint: null } as const;
     for (const fact of ['machineStatus', 'services'] as const) {
       const loaded = makeNode('a').facts[fact];
@@ -90,7 +90,7 @@ describe('the health of a node', () => {
     }
   });
 
-  it('3: another stage than running is degraded', () => {
+  it('3: is degraded in any stage other than running', () => {
     const machineStatus = { stage: 'booting', ready: true, unmetConditions: [], bootMarker: null };
     expect(assessNode(makeNode('a', { machineStatus }))).toEqual({
       health: 'degraded',
@@ -110,12 +110,12 @@ describe('the health of a node', () => {
     ]);
   });
 
-  it('4: not ready without a word says so', () => {
+  it('4: gives the reason "not ready" when no unmet condition is listed', () => {
     const machineStatus = { stage: 'running', ready: false, unmetConditions: [], bootMarker: null };
     expect(assessNode(makeNode('a', { machineStatus })).reasons).toEqual(['not ready']);
   });
 
-  it('5: a service that is not up is degraded, and said once', () => {
+  it('5: is degraded by a service that is down, which is reported only once', () => {
     const machineStatus = {
       stage: 'running',
       ready: false,
@@ -143,19 +143,19 @@ describe('the health of a node', () => {
     expect(assessNode(makeNode('a', { kubernetes }))).toEqual(healthy);
   });
 
-  it('8: what may not be read does not count', () => {
+  it('8: ignores data that the role may not read', () => {
     const node = makeNode('a', { services: denied, kubernetes: denied, machineStatus: denied });
     expect(assessNode(node)).toEqual(healthy);
   });
 
-  it('9: a node that is not in Kubernetes, or no etcd member, misses nothing', () => {
+  it('9: is healthy even if the node is not in Kubernetes or etcd', () => {
     expect(assessNode(makeNode('a', { kubernetes: null, etcdMemberId: null, etcdStatus: loadingState }))).toEqual(
       healthy,
     );
   });
 });
 
-describe('services up', () => {
+describe('counting the services that are up', () => {
   it.each([
     ['Running', 'OK', 1, 1],
     ['Running', '?', 1, 1],
@@ -166,7 +166,7 @@ describe('services up', () => {
     ['Preparing', '?', 0, 1],
     ['Finished', '?', 0, 0],
     ['Skipped', '?', 0, 0],
-  ] as const)('%s with health %s is %i of %i', (state, health, up, total) => {
+  ] as const)('%s with health %s counts as %i of %i', (state, health, up, total) => {
     expect(countServices([{ id: 'x', state, health, message: '', changedAt: null }])).toEqual({ up, total });
   });
 });
@@ -175,7 +175,7 @@ const three = [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac')]
 const etcdOf = (nodes: typeof three) => summarizeEtcd(nodes, ok(homelabMembers));
 
 describe('the health of the cluster', () => {
-  it('10: everything well is healthy', () => {
+  it('10: is healthy when all nodes and etcd are healthy', () => {
     const nodes = three.map((node) => ({ name: node.address, verdict: assessNode(node) }));
     expect(assessCluster(nodes, etcdOf(three))).toEqual(healthy);
   });
@@ -237,7 +237,7 @@ describe('the health of the cluster', () => {
     });
   });
 
-  it('15a: it has one if a member sees a leader, though the others cannot be reached', () => {
+  it('15a: assumes quorum if a member sees a leader, even if the others are unreachable', () => {
     const lost = { contact: failingContact(2) };
     const unheard = { machineStatus: loadingState };
     const others = [homelabNode('intel', unheard, lost), homelabNode('m1mac', unheard, lost)];
@@ -250,7 +250,7 @@ describe('the health of the cluster', () => {
     expect(etcdOf([three[0], ...known] as typeof three).quorum?.held).toBe(false);
   });
 
-  it('16: etcd that may not be asked does not count', () => {
+  it('16: ignores etcd if the role may not read it', () => {
     const etcd = summarizeEtcd(
       three.map((node) => makeNode(node.address, { etcdStatus: denied })),
       denied,
@@ -259,7 +259,7 @@ describe('the health of the cluster', () => {
     expect(assessEtcd(etcd)).toEqual(healthy);
   });
 
-  it('18: unknown where not one etcd member tells anything: the quorum may well be there', () => {
+  it('18: is unknown when no etcd member responds, since quorum may still hold', () => {
     const names = ['ryzen', 'intel', 'm1mac'] as const;
     const lost = names.map((name) => homelabNode(name, {}, { contact: failingContact(2) }));
     const verdict = assessEtcd(summarizeEtcd(lost, ok(homelabMembers)));
@@ -267,7 +267,7 @@ describe('the health of the cluster', () => {
     expect(verdict.reasons).toEqual([expect.stringMatching(/^etcd cannot be read: .*no route to host$/)]);
   });
 
-  it('17: unknown while a control plane may still tell of etcd', () => {
+  it("17: is unknown while a control plane's etcd status is loading", () => {
     const early = [homelabNode('ryzen'), homelabNode('intel', { etcdStatus: loadingState })];
     const nodes = early.map((node) => ({ name: node.address, verdict: assessNode(node) }));
     expect(assessCluster(nodes, summarizeEtcd(early, loadingState)).health).toBe('unknown');
@@ -275,13 +275,13 @@ describe('the health of the cluster', () => {
     expect(assessEtcd(summarizeEtcd(workers, loadingState))).toEqual(healthy);
   });
 
-  it('17: unknown while no node has said anything', () => {
+  it('17: is unknown until a node responds', () => {
     const nodes = [{ name: 'a', verdict: { health: 'unknown', reasons: ['no response yet'] } }] as const;
     expect(assessCluster(nodes, summarizeEtcd([], loadingState)).health).toBe('unknown');
   });
 });
 
-describe('the worst', () => {
+describe('the worst health', () => {
   it.each([
     [[], 'unknown'],
     [['healthy'], 'healthy'],
@@ -293,7 +293,7 @@ describe('the worst', () => {
   });
 });
 
-it('keeps a short last log in the event of an exit, but not a usage text', () => {
+it('an exit event keeps a short last log line, but drops usage text', () => {
   const exit = (log: string) => formatLastEvent({ message: `task "etcd" failed: exit code 2 (last log "${log}")` });
   expect(exit('exec format error')).toBe('exit code 2 (last log "exec format error")');
   expect(exit('Usage:\\n\\n etcd [flags]')).toBe('exit code 2');

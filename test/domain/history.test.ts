@@ -42,7 +42,7 @@ it.each([
     'POST /api/v1/namespaces/media/pods/web-1/eviction',
     { kind: 'evict', name: 'media/web-1', what: 'pod media/web-1 evicted' },
   ],
-])('reads %s', (command, meaning) => {
+])('parses the logged command %s', (command, meaning) => {
   expect(pastChange(1, '10.0.0.1', command)).toMatchObject(meaning);
 });
 
@@ -56,7 +56,7 @@ it.each([
   expect(pastChange(1, null, 'reboot', { outcome })).toMatchObject({ end, endedAt: 1 });
 });
 
-describe('the cluster of a line', () => {
+describe('the cluster of a history entry', () => {
   const line = (at: number, cluster: string, clusterKey?: string): AuditLine => ({
     at,
     cluster,
@@ -68,11 +68,11 @@ describe('the cluster of a line', () => {
   const timesOf = (lines: readonly AuditLine[], clusterKey: string | null = 'own') =>
     listPastChanges(lines, { clusterKey, names: ['admin@homelab', 'homelab'] }).map(({ at }) => at);
 
-  it('is known by its key, whatever the context is called', () => {
+  it('is identified by its key, regardless of the context name', () => {
     expect(timesOf([line(1, 'homelab', 'other'), line(2, 'renamed', 'own')])).toEqual([2]);
   });
 
-  it('is known by its name in old lines, unless another cluster has used that name next', () => {
+  it('is identified by name in old entries, unless another cluster used that name next', () => {
     const old = [line(1, 'homelab'), line(2, 'admin@homelab'), line(3, 'office')];
     expect(timesOf(old)).toEqual([1, 2]);
     expect(timesOf(old, null)).toEqual([1, 2]);
@@ -93,11 +93,11 @@ describe('the machine of a change', () => {
     expect(change?.node).toBe(ryzen.address);
   });
 
-  it('is not the one that has its address now', () => {
+  it('is not confused with another machine that now has its address', () => {
     expect(placed(intel.address, { machine: 'wiped' })).toEqual([]);
   });
 
-  it('must be listed if the line does not prove its cluster', () => {
+  it('must be a known node if the entry has no cluster key', () => {
     expect(placed('10.9.9.9', { clusterKey: undefined })).toEqual([]);
     expect(placed('10.9.9.9', {})).toHaveLength(1);
   });

@@ -27,7 +27,7 @@ describe('parseImage', () => {
     ['installer', null, 'installer', null, null],
     [`ghcr.io/a/installer@${digest}`, 'ghcr.io', 'a/installer', null, digest],
     [`ghcr.io/a/installer:v1.9.5@${digest}`, 'ghcr.io', 'a/installer', 'v1.9.5', digest],
-  ])('takes %s apart', (text, registry, repository, tag, ofDigest) => {
+  ])('parses %s', (text, registry, repository, tag, ofDigest) => {
     expect(parseImage(text)).toEqual({ registry, repository, tag, digest: ofDigest });
     expect(formatImage(parsed(text))).toBe(text);
   });
@@ -46,11 +46,11 @@ describe('parseImage', () => {
     'ghcr.io:port/a',
     'a\nb',
     `ghcr.io/${'a'.repeat(600)}`,
-  ])('%j is no reference', (text) => {
+  ])('rejects %j', (text) => {
     expect(parseImage(text)).toBeNull();
   });
 
-  it('gives back every reference as it was', () => {
+  it('round-trips every reference with formatImage', () => {
     const part = fc.stringMatching(/^[a-z0-9]{1,6}([._-][a-z0-9]{1,4})?$/);
     const some = fc.record({
       registry: fc.constantFrom(null, 'ghcr.io', 'harbor.lan:8443', 'localhost'),
@@ -69,14 +69,14 @@ describe('parseImage', () => {
   });
 });
 
-describe('installerOf', () => {
+describe('parseInstallerName', () => {
   it.each([
     ['factory.talos.dev/installer/ID:v1.9.5', 'installer', null, false],
     ['factory.talos.dev/installer-secureboot/ID:v1.9.5', 'installer-secureboot', null, true],
     ['factory.talos.dev/metal-installer/ID:v1.13.9', 'metal-installer', 'metal', false],
     ['factory.talos.dev/digital-ocean-installer/ID:v1.13.9', 'digital-ocean-installer', 'digital-ocean', false],
     ['harbor.lan:8443/talos/aws-installer-secureboot/ID:v1', 'aws-installer-secureboot', 'aws', true],
-  ])('%s is of a factory', (text, name, platform, secureBoot) => {
+  ])('recognizes %s as an Image Factory installer', (text, name, platform, secureBoot) => {
     const reference = parsed(text.replace('ID', vanillaSchematicId));
     expect(parseInstallerName(reference)).toEqual({
       schematic: vanillaSchematicId,
@@ -88,7 +88,7 @@ describe('installerOf', () => {
   });
 
   it.each(['ghcr.io/siderolabs/installer:v1.9.5', 'registry.lan:5000/ghcr/siderolabs/installer'])(
-    '%s is stock',
+    'recognizes %s as the stock installer',
     (text) => {
       expect(parseInstallerName(parsed(text))).toMatchObject({ schematic: null, isStock: true, secureBoot: false });
     },
@@ -99,11 +99,11 @@ describe('installerOf', () => {
     'ghcr.io/siderolabs/imager:v1.9.5',
     `factory.talos.dev/metal/${vanillaSchematicId}:v1.9.5`,
     'factory.talos.dev/metal-installer/1234:v1.9.5',
-  ])('%s tells nothing', (text) => {
+  ])('returns null for %s', (text) => {
     expect(parseInstallerName(parsed(text))).toBeNull();
   });
 
-  it('knows where the images of a factory lie', () => {
+  it('getFactoryLocation returns the registry and path prefix of a factory image', () => {
     const place = (text: string) => getFactoryLocation(parsed(text));
     expect(place(`factory.talos.dev/metal-installer/${vanillaSchematicId}:v1`)).toBe('factory.talos.dev');
     expect(place(`harbor.lan:8443/a/b/installer/${vanillaSchematicId}`)).toBe('harbor.lan:8443/a/b');

@@ -12,7 +12,7 @@ const listed = {
   addresses: ['192.168.1.101'],
 } as const;
 
-it('interrupts no screen if discovery is off, but does if it lacks a node that responds', () => {
+it('the node list is uncertain if discovery is off, and incomplete if it omits a live node', () => {
   expect(explainIncompleteList([ryzen], ok([]), loadingState)).toBeNull();
   expect(explainUncertainList([ryzen], ok([]), loadingState)).toBe('Talos discovery lists no members');
   expect(explainIncompleteList([ryzen, worker], ok([listed]), loadingState)).toBe(
@@ -20,13 +20,13 @@ it('interrupts no screen if discovery is off, but does if it lacks a node that r
   );
 });
 
-it('is silent where all are listed, before the list was read, and for nodes that the user chose', () => {
+it('does not warn if all nodes are listed, the list is loading, or the user chose the nodes', () => {
   expect(explainIncompleteList([ryzen], ok([listed]), loadingState)).toBeNull();
   expect(explainIncompleteList([homelabNode('ryzen')], loadingState, loadingState)).toBeNull();
   expect(explainIncompleteList([{ ...ryzen, sources: ['configuration'] }], ok([]), loadingState)).toBeNull();
 });
 
-it('goes by the Kubernetes nodes where they were read', () => {
+it('checks against the Kubernetes nodes when they are available', () => {
   const machine = { name: 'worker-1', role: 'worker', ready: true, addresses: ['192.168.1.110'] } as const;
   expect(explainIncompleteList([ryzen, worker], ok([]), ok([machine]))).toBeNull();
   expect(explainIncompleteList([ryzen], ok([listed]), ok([{ ...machine, ready: false }]))).toBe(
@@ -34,7 +34,7 @@ it('goes by the Kubernetes nodes where they were read', () => {
   );
 });
 
-it('cannot exclude workers where none is listed and Kubernetes cannot be asked', () => {
+it('warns that workers may be missing if none is listed and Kubernetes cannot be read', () => {
   const error = { kind: 'permission', message: 'not allowed', hint: null } as const;
   const failed = { status: 'failed', at: 0, error } as const;
   const reason = 'Talos discovery lists no workers, and the Kubernetes nodes cannot be read';

@@ -27,14 +27,14 @@ const boot = (minutes: number, version: string) => ({ at: at(minutes), version }
 const known = (changes: readonly PastChange[], ...boots: readonly ReturnType<typeof boot>[]) =>
   inferInstallations(changes, boots, boot(0, running));
 
-describe('the other installation', () => {
-  it('is the one before an upgrade, and the one that a rollback has left', () => {
+describe('the inactive installation', () => {
+  it('is the version that ran before the last upgrade or rollback', () => {
     expect(known([upgrade(-5, running)], boot(-60, older)).other).toBe(older);
     expect(known([upgrade(-30, newer), rollback(-2)]).other).toBe(newer);
     expect(known([], boot(-60, running), boot(-30, newer)).other).toBe(newer);
   });
 
-  it('is unknown without records, after a wipe, and after upgrades that nobody watched', () => {
+  it('is unknown without records, after a wipe, and after unobserved upgrades', () => {
     const install = pastChange(at(-5), address, 'apply-config --insecure', succeeded);
     expect(known([]).other).toBeNull();
     expect(known([install], boot(-60, older)).other).toBeNull();
@@ -43,7 +43,7 @@ describe('the other installation', () => {
   });
 });
 
-it('an unknown default only matters in the first boot after an upgrade that did not boot', () => {
+it('an unknown default boot entry matters only on the first boot after a failed upgrade', () => {
   const stateOf = (...what: Parameters<typeof known>) => predictNextBoot(running, null, known(...what))?.state;
   expect(stateOf([upgrade(-5, newer)])).toBe('default unknown');
   expect(stateOf([upgrade(-30, newer)], boot(-20, running))).toBeUndefined();
@@ -66,11 +66,14 @@ describe('a plan', () => {
   const broken = inputWith(newer, upgrade(-5, newer));
   const blocked = 'blocked: v1.13.3 did not boot on intel, but is still the default';
 
-  it.each<PowerTask>([reboot, { kind: 'shutdown', force: false }])('blocks a $kind into it', (task) => {
-    expect(said(planOf(task, broken))).toContain(`${blocked}: its next boot starts v1.13.3, not v1.13.1`);
-  });
+  it.each<PowerTask>([reboot, { kind: 'shutdown', force: false }])(
+    'blocks a $kind if the default boot entry failed to boot',
+    (task) => {
+      expect(said(planOf(task, broken))).toContain(`${blocked}: its next boot starts v1.13.3, not v1.13.1`);
+    },
+  );
 
-  it('blocks an upgrade, which would delete the installation that works', () => {
+  it('blocks an upgrade that would delete the working installation', () => {
     expect(said(buildUpgradePlan(broken))).toContain(
       `${blocked}: an upgrade deletes v1.13.1, which runs, and keeps v1.13.3`,
     );
@@ -83,30 +86,30 @@ describe('a plan', () => {
     );
   });
 
-  it('needs no rollback before an installer that keeps the chosen entry', () => {
+  it("only warns if the target's installer keeps the booted entry", () => {
     const statusFor = (to: string) => checkNextBoot(broken, homelabNode('intel'), 'intel', to)[0]?.status;
     expect(['v1.14.0-rc.1', 'v1.14.0'].map(statusFor)).toEqual(['blocked', 'warning']);
   });
 
-  it('allows the rollback that repairs it', () => {
+  it('allows the rollback that repairs the default boot entry', () => {
     const plan = planOf({ kind: 'rollback' }, broken);
     expect(said(plan).join()).not.toMatch(/blocked|unknown which|forward/);
     expect(plan.nodes[0]?.does).toContain('It boots v1.13.1 again, which replaces v1.13.3 as the default.');
   });
 
-  it('only warns of a version that has not had its first boot, or whose past is unknown', () => {
+  it('only warns about a default version that has not booted yet or has no history', () => {
     expect(said(planOf(reboot, inputWith(newer, upgrade(5, newer))))).toContain(
       'warning: intel has v1.13.3 installed: its next boot starts v1.13.3, not v1.13.1',
     );
     expect(said(planOf(reboot, inputWith(newer))).join()).toContain('warning: v1.13.3 is the default on intel');
   });
 
-  it('says nothing of a healthy node, whether its default is known or not', () => {
+  it('does not mention the default boot entry of a healthy node, known or not', () => {
     for (const version of [running, null])
       expect(said(planOf(reboot, inputWith(version))).join()).not.toContain('default');
   });
 
-  it('says that a second rollback goes forward', () => {
+  it('warns that a second rollback returns to the newer version', () => {
     expect(said(planOf({ kind: 'rollback' }, inputWith(running, upgrade(-30, newer), rollback(-2))))).toContain(
       'warning: this rollback goes forward: intel runs v1.13.1, and its other installation is v1.13.3',
     );
@@ -120,24 +123,24 @@ describe('the doctor', () => {
     return selectDiagnosis(cluster, viewState).groups.map(({ cause }) => `${cause.severity} ${cause.name}`);
   }
 
-  it('names a default that did not boot, and does not advise another upgrade', () => {
+  it('reports a default entry that failed to boot, without advising another upgrade', () => {
     expect(found(newer, upgrade(-5, newer))).toEqual(['bad boot-default']);
     expect(found(newer)).toEqual(['warning boot-default']);
   });
 
-  it('tells two images of one version apart', () => {
+  it('distinguishes two images of the same version', () => {
     expect(found(`${running}~1`, editImage(-5))).toEqual(['bad boot-default']);
     expect(found(`${running}~1`, editImage(-5, schematic))).toEqual(['warning boot-default']);
     expect(found(`${running}~1`, editImage(5))).toEqual([]);
     expect(found(running, editImage(-5))).toEqual([]);
   });
 
-  it('takes an older default for a leftover of flashing, unless our downgrade explains it', () => {
+  it('ignores an older default entry as left over from flashing, unless talos-tui downgraded', () => {
     expect(found(older)).toEqual([]);
     expect(found(older, upgrade(-5, older))).toEqual(['bad boot-default']);
   });
 
-  it('finds nothing if the default runs, or waits for its first boot', () => {
+  it('finds nothing if the default entry is running or awaiting its first boot', () => {
     expect(found(running)).toEqual([]);
     expect(found(newer, upgrade(5, newer))).toEqual([]);
   });

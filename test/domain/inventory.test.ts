@@ -39,7 +39,7 @@ describe('the inventory', () => {
     });
   });
 
-  it('adds none when the user has named the nodes', () => {
+  it('adds no members when the user has named the nodes', () => {
     const merged = mergeInventory(nodesOf(homelabNode('intel')), { members, etcdMembers: homelabMembers }, true);
     expect(summary(merged)).toEqual(['192.168.1.102 talosconfig+members+etcd']);
   });
@@ -60,13 +60,13 @@ describe('the inventory', () => {
     expect(summary(merged)).toEqual(['192.168.1.101 talosconfig']);
   });
 
-  it('knows a host name in the talosconfig for the member it is', () => {
+  it('matches a host name in the talosconfig to its member', () => {
     const named = makeNode('ryzen.lan', { identity: 'identity-ryzen', hostname: 'ryzen' });
     const merged = mergeInventory(nodesOf(named), { members, etcdMembers: null }, false);
     expect(merged.ids).toEqual(['ryzen.lan', '192.168.1.102', '192.168.1.103']);
   });
 
-  it('takes a second name for the node it is, and keeps what the user named', () => {
+  it('merges two addresses of one node, but keeps every address the user named', () => {
     const named = makeNode('ryzen.lan', { identity: 'identity-ryzen' });
     const listed = makeNode('192.168.1.101', { identity: 'identity-ryzen' }, { sources: ['members'] });
     expect(mergeInventory(nodesOf(named, listed), { members, etcdMembers: null }, false).ids).toEqual([
@@ -83,7 +83,7 @@ describe('the inventory', () => {
     expect(both.ids).toEqual(['192.168.1.100', '192.168.1.101']);
   });
 
-  it('does not take two machines for one because an address was given on', () => {
+  it('lists a reassigned address once, for its new machine', () => {
     const renewed = makeNode('192.168.1.101', { identity: 'identity-new' });
     const merged = mergeInventory(
       nodesOf(renewed),
@@ -93,14 +93,14 @@ describe('the inventory', () => {
     expect(merged.ids).toEqual(['192.168.1.101']);
   });
 
-  it('gives an address one row, also when a machine that was installed again has it', () => {
+  it('keeps one row per address after a machine is reinstalled', () => {
     const again = { ...member('m1mac', '192.168.1.103'), nodeId: 'identity-of-the-new-m1mac' };
     const nodes = nodesOf(homelabNode('ryzen'), homelabNode('m1mac'));
     const merged = mergeInventory(nodes, { members: [again], etcdMembers: null }, false);
     expect(summary(merged)).toEqual(['192.168.1.101 talosconfig', '192.168.1.103 talosconfig+members']);
   });
 
-  it('lets an endpoint that only stood in go when its member is known', () => {
+  it('drops a stand-in endpoint once the member behind it is known', () => {
     const virtual = makeNode('192.168.1.100', { identity: 'identity-ryzen' }, { sources: ['endpoint'] });
     expect(mergeInventory(nodesOf(virtual), { members, etcdMembers: null }, false).ids).toEqual([
       '192.168.1.102',
@@ -116,7 +116,7 @@ describe('the inventory', () => {
     expect(summary(merged)[0]).toBe('192.168.1.101 endpoint+members');
   });
 
-  it('drops a machine that has left: only listed once, listed no more, and silent', () => {
+  it('drops a discovered machine that is no longer listed and does not respond', () => {
     const gone = makeNode(
       '10.0.0.9',
       { identity: 'identity-gone' },
@@ -141,7 +141,7 @@ describe('the inventory', () => {
     ]);
   });
 
-  it('has the one node of a cluster of one once, whoever names it', () => {
+  it("lists a single-node cluster's node once, however many sources name it", () => {
     const lists = { members: members.slice(0, 1), etcdMembers: homelabMembers.slice(0, 1) };
     const merged = mergeInventory(nodesOf(createNodeRecord('192.168.1.101', ['endpoint'])), lists, false);
     expect(summary(merged)).toEqual(['192.168.1.101 endpoint+members+etcd']);
@@ -153,7 +153,7 @@ describe('the inventory', () => {
     expect(summary(merged)).toEqual(['192.168.1.101 talosconfig+etcd', '192.168.1.102 etcd', '192.168.1.103 etcd']);
   });
 
-  it('gives one machine one row while it has not said who it is, once another of its names is known', () => {
+  it('merges the rows of an unidentified machine once another of its names is known', () => {
     const listed = mergeInventory(
       nodesOf(makeNode('ryzen.lan', { identity: loadingState, hostname: loadingState, etcdMemberId: loadingState })),
       { members, etcdMembers: null },
@@ -170,13 +170,13 @@ describe('the inventory', () => {
     ]);
   });
 
-  it('knows a host name however it is written', () => {
+  it('matches host names case-insensitively', () => {
     const named = makeNode('Ryzen', { identity: loadingState, hostname: loadingState, etcdMemberId: loadingState });
     const merged = mergeInventory(nodesOf(named), { members, etcdMembers: null }, false);
     expect(merged.ids).toEqual(['Ryzen', '192.168.1.102', '192.168.1.103']);
   });
 
-  it('keeps a machine that was given the address another had', () => {
+  it("keeps a machine that took over another machine's former address", () => {
     const moved = makeNode(
       'a.lan',
       { identity: 'identity-a' },
@@ -198,13 +198,13 @@ describe('the inventory', () => {
       etcdStatus: loadingState,
     } as const;
 
-    it.each(['fd00::1', '[fd00::1]', 'FD00:0:0::1', 'fd00:0000::0001'])('knows %s for the member', (name) => {
+    it.each(['fd00::1', '[fd00::1]', 'FD00:0:0::1', 'fd00:0000::0001'])('matches %s to its member', (name) => {
       const etcdMembers = [{ ...homelabMembers[0], hosts: ['fd00:0::1'] }] as typeof homelabMembers;
       const merged = mergeInventory(nodesOf(makeNode(name, unread)), { members: v6, etcdMembers }, false);
       expect(summary(merged)).toEqual([`${name} talosconfig+members+etcd`, 'fd00::2 members']);
     });
 
-    it('has one row for one address, however often it is spelled', () => {
+    it('has one row for different spellings of the same address', () => {
       const nodes = ['fd00::1', '[FD00:0::1]', 'fd00::2'].map((address) => makeNode(address, unread));
       expect(mergeInventory(nodesOf(...nodes), { members: null, etcdMembers: null }, true).ids).toEqual([
         'fd00::1',
@@ -219,7 +219,7 @@ describe('the inventory', () => {
     });
   });
 
-  it('keeps node objects that nothing has changed', () => {
+  it('reuses the objects of unchanged nodes', () => {
     const lists = { members, etcdMembers: homelabMembers };
     const once = mergeInventory(nodesOf(homelabNode('ryzen'), createNodeRecord('192.168.1.102', [])), lists, false);
     const twice = mergeInventory(once, lists, false);
@@ -235,7 +235,7 @@ describe('the nodes that only Kubernetes lists', () => {
   const added = (lists: Parameters<typeof mergeInventory>[1], nodes = known) =>
     summary(mergeInventory(nodes, lists, false)).slice(3);
 
-  it('are added with discovery off, and where it lists control planes only', () => {
+  it('are added when discovery is off or lists only control planes', () => {
     const kubernetes = [machine('ryzen', '192.168.1.101'), worker];
     expect(added({ members: [], etcdMembers: homelabMembers, kubernetes })).toEqual(['10.0.0.9 kubernetes']);
     expect(added({ members, etcdMembers: homelabMembers, kubernetes })).toEqual(['10.0.0.9 kubernetes']);
@@ -243,12 +243,12 @@ describe('the nodes that only Kubernetes lists', () => {
     expect(fixed.ids).toEqual(known.ids);
   });
 
-  it('are the same machine under another address, by their name', () => {
+  it('are matched by name to a known machine with another address', () => {
     const kubernetes = [machine('ryzen', '172.16.0.1')];
     expect(added({ members: [], etcdMembers: null, kubernetes })).toEqual([]);
   });
 
-  it('are no machine that has left, whose Node object is still there', () => {
+  it('are not added for the leftover Node object of a removed machine', () => {
     const kubernetes = [machine('worker-1', '10.0.0.9', false)];
     const lists = { members, etcdMembers: homelabMembers, kubernetes };
     expect(added(lists)).toEqual([]);

@@ -45,7 +45,7 @@ describe('a label selector', () => {
   const someLabels = fc.dictionary(key, value);
   const values = fc.array(value, { minLength: 1 });
 
-  it('says the opposite with the opposite operator', () => {
+  it('treats NotIn and DoesNotExist as the negations of In and Exists', () => {
     fc.assert(
       fc.property(someLabels, key, values, (some, name, list) => {
         const holds = (...words: [string, ...string[]]) =>
@@ -56,7 +56,7 @@ describe('a label selector', () => {
     );
   });
 
-  it('selects by a label as by In with that value, and never more with another requirement', () => {
+  it('treats a label like In with that value, and combines requirements with AND', () => {
     fc.assert(
       fc.property(someLabels, key, value, someLabels, (some, name, wanted, others) => {
         const byLabel = matchesLabelSelector(selector(Object.fromEntries([[name, wanted]])), some);

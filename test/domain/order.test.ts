@@ -4,7 +4,7 @@ import { compareVersions } from '../../source/domain/versions.ts';
 
 const byNumber = (a: number, b: number) => a - b;
 
-describe('an order', () => {
+describe('sorting', () => {
   const items = [
     { name: 'a', load: 2 },
     { name: 'b', load: null },
@@ -15,16 +15,16 @@ describe('an order', () => {
   const names = (descending: boolean) =>
     sortByKey(items, ({ load }) => load, byNumber, descending).map(({ name }) => name);
 
-  it('leaves equal ones as they came and has the unknown last, both ways round', () => {
+  it('is stable and puts unknown values last in both directions', () => {
     expect(names(false)).toEqual(['c', 'a', 'd', 'b', 'e']);
     expect(names(true)).toEqual(['a', 'd', 'c', 'b', 'e']);
   });
 
-  it('of names is that of people', () => {
+  it('orders names naturally, so worker-9 comes before worker-10', () => {
     expect(['worker-10', 'worker-9', 'control-1'].sort(compareNames)).toEqual(['control-1', 'worker-9', 'worker-10']);
   });
 
-  it('of versions is theirs, with what is none behind them', () => {
+  it('orders versions by semver, with non-versions last', () => {
     const versions = ['latest', 'v1.13.10', 'v1.13.9', 'v1.14.0-rc.1', 'v1.14.0', 'abc', 'v1.9.6'];
     expect(versions.sort(compareVersions)).toEqual([
       'v1.9.6',

@@ -38,7 +38,7 @@ function at(address: string) {
   return { ...row, address };
 }
 
-describe('by the cluster’s lists, a command that changes a machine goes', () => {
+describe('based on the member lists, a command that changes a machine is sent', () => {
   it.each([
     ['where the user says, if only this machine has the address', intel, intel],
     ['to its own address instead of a virtual IP', virtual, intel],
@@ -48,7 +48,7 @@ describe('by the cluster’s lists, a command that changes a machine goes', () =
     expect(createAddressLookup([at(named)], listsWith(1))(at(named)).own).toBe(expected);
   });
 
-  it('to its own address although it has another row there', () => {
+  it("to the machine's own address, even if that is listed as a separate node", () => {
     expect(createAddressLookup([at(virtual), ...rows], listsWith(1))(at(virtual)).own).toBe(intel);
   });
 
@@ -70,14 +70,14 @@ describe('by the cluster’s lists, a command that changes a machine goes', () =
     expect(createAddressLookup([at(virtual)], { ...lists, members })(at(virtual)).own).toBeNull();
   });
 
-  it('where the user says if there are none: the machine there is asked', () => {
+  it('to the given address if no lists are available', () => {
     const nothing = { members: null, etcdMembers: null };
     for (const named of [intel, 'intel.lan'])
       expect(createAddressLookup([at(named)], nothing)(at(named)).own).toBe(named);
   });
 });
 
-describe('a machine keeps', () => {
+describe('the stable addresses of a machine', () => {
   const own = ['192.168.1.102/24', `${virtual}/32`, 'fd00::2/64', 'fd00::100/128'];
   const listed = [
     ...own.map((address) => ({ address, link: 'eno1' })),
@@ -101,12 +101,12 @@ describe('a machine keeps', () => {
     expect(findStableAddresses(host, listed, ofKubelet)).toEqual(expected);
   });
 
-  it('that of its kubelet instead of one of its cloud, if that may be a load balancer', () => {
+  it("use the kubelet's address instead of a cloud address that may be a load balancer", () => {
     expect(findStableAddresses('203.0.113.2', listed, [intel], 'azure')).toEqual([intel]);
   });
 });
 
-describe('the endpoint of such a command', () => {
+describe('the endpoint for a command that changes a machine', () => {
   const lists = listsWith(1);
   const cluster = { nodes: rows, lists, addressesOf: createAddressLookup(rows, lists) };
 

@@ -49,7 +49,7 @@ function allPlans(input: PlanInput): readonly unknown[] {
 }
 
 describe.each(shapes)('the plans of %i control planes and %i workers', (cps, ws) => {
-  it('count as people do', () => {
+  it('use correct singular and plural forms', () => {
     const sentences = new Set(
       allPlans(makeInput({ nodes: [...controlPlanes(cps), ...workers(ws)] })).flatMap(sentencesOf),
     );

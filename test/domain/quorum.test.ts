@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { computeQuorum } from '../../source/domain/quorum.ts';
 
-describe('the quorum rule', () => {
+describe('etcd quorum', () => {
   it.each([
     // voters, healthy, needed, held, tolerates
     [0, 0, 1, false, 0],
@@ -17,11 +17,11 @@ describe('the quorum rule', () => {
     [5, 5, 3, true, 2],
     [5, 3, 3, true, 0],
     [5, 2, 3, false, 0],
-  ])('%i voters, %i healthy', (voters, healthy, needed, held, tolerates) => {
+  ])('is computed for %i voters, of which %i are healthy', (voters, healthy, needed, held, tolerates) => {
     expect(computeQuorum(voters, healthy)).toEqual({ needed, held, tolerates });
   });
 
-  it('is kept by losing as many as it tolerates, and broken by one more', () => {
+  it('survives the tolerated number of failures, but not one more', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 99 }), fc.nat(99), (voters, lost) => {
         const healthy = Math.max(0, voters - lost);

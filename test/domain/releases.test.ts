@@ -24,7 +24,7 @@ describe('the release table', () => {
     expect(new Set(distances)).toEqual(new Set([1]));
   });
 
-  it.each(builtInReleases.releases)('has what belongs together of $minor', (release) => {
+  it.each(builtInReleases.releases)('has consistent versions and dates for $minor', (release) => {
     const { minor, latest, tagged, kubernetes, kubernetesRange, oldestSource } = release;
     expect(getMinorVersion(latest)).toBe(minor);
     expect(tagged).toMatch(/^\d{4}-\d{2}-\d{2}$/);
@@ -40,7 +40,7 @@ describe('the release table', () => {
     expect(builtInReleases.releases.slice(0, -1).filter(({ latest }) => !isStableVersion(latest))).toEqual([]);
   });
 
-  it('may know only a pre-release of the newest minor', () => {
+  it('returns no stable patch for a minor that has only a pre-release', () => {
     expect(releases.releases.filter(({ latest }) => !isStableVersion(latest)).map(({ minor }) => minor)).toEqual([
       '1.14',
     ]);
@@ -49,7 +49,7 @@ describe('the release table', () => {
     expect(findLatestStablePatch(releases, '1.15')).toBeNull();
   });
 
-  it('has the other etcd with 1.11 and with 1.14', () => {
+  it('records a new etcd minor in Talos 1.11 and 1.14', () => {
     const etcd = releases.releases.map((release) => `${release.minor}: ${release.etcd ?? '?'}`);
     expect(etcd.slice(5)).toEqual(['1.10: 3.5', '1.11: 3.6', '1.12: 3.6', '1.13: 3.6', '1.14: 3.7']);
   });
@@ -60,7 +60,7 @@ describe('the release table', () => {
     ['v1.14.0-rc.0', '1.14'],
     ['v1.15.0', undefined],
     ['latest', undefined],
-  ])('has for %s the release %s', (asked, minor) => {
+  ])('maps version %s to release %s', (asked, minor) => {
     expect(findRelease(releases, asked)?.minor).toBe(minor);
   });
 
@@ -70,13 +70,13 @@ describe('the release table', () => {
     ['1.36', 'v1.36.3'],
     ['1.37', null],
     ['1.23', null],
-  ])('takes for Kubernetes %s the patch %s', (minor, patch) => {
+  ])('resolves Kubernetes %s to the latest patch %s', (minor, patch) => {
     expect(findLatestKubernetesPatch(releases, minor)).toBe(patch);
   });
 });
 
-describe('the release table of config.json', () => {
-  it('brings a newer patch, and keeps what is known of the minor but the day', () => {
+describe('a release entry in config.json', () => {
+  it("adds a newer patch, and keeps the minor's other fields except the tag date", () => {
     const extended = extendReleases(releases, [{ minor: '1.13', latest: 'v1.13.11' }]);
     expect(findRelease(extended, '1.13')).toEqual({
       ...findRelease(releases, '1.13'),
@@ -87,7 +87,7 @@ describe('the release table of config.json', () => {
     expect(extended.date).toBe(releases.date);
   });
 
-  it('brings a new minor, in its place', () => {
+  it('adds a new minor in sorted order', () => {
     const kubernetesRange = { oldest: '1.33', newest: '1.38' };
     const extended = extendReleases(releases, [
       { minor: '1.16', latest: 'v1.16.0', etcd: '3.7' },
@@ -115,19 +115,19 @@ describe('the release table of config.json', () => {
     ]);
   });
 
-  it('makes a release of a pre-release, and its Kubernetes the one of that minor', () => {
+  it('replaces a pre-release with a stable release, and updates the latest Kubernetes patch', () => {
     const extended = extendReleases(releases, [{ minor: '1.14', latest: 'v1.14.2', kubernetes: 'v1.37.1' }]);
     expect(findLatestStablePatch(extended, '1.14')).toBe('v1.14.2');
     expect(findLatestKubernetesPatch(extended, '1.37')).toBe('v1.37.1');
   });
 
-  it('corrects the patch that is known', () => {
+  it('overrides fields of a patch that is already in the table', () => {
     const kubernetesRange = { oldest: '1.33', newest: '1.37' };
     const extended = extendReleases(releases, [{ minor: '1.14', latest: 'v1.14.0-rc.1', kubernetesRange }]);
     expect(findRelease(extended, '1.14')).toEqual({ ...findRelease(releases, '1.14'), kubernetesRange });
   });
 
-  it('is overtaken by a newer table', () => {
+  it('is ignored if the built-in table has a newer patch', () => {
     expect(extendReleases(releases, [{ minor: '1.13', latest: 'v1.13.4', kubernetes: null }])).toEqual(releases);
   });
 });
@@ -136,6 +136,6 @@ it.each([
   ['2026-09-01', 'releases as of 2026-08-31'],
   ['2026-09-30', 'releases as of 2026-08-31'],
   ['2026-11-23', 'releases as of 2026-08-31, 84 days ago: newer patches may be out'],
-])('tells on %s how old it is', (today, text) => {
+])('describes the age of the release table on %s', (today, text) => {
   expect(describeReleaseTableAge(releases, Date.parse(today))).toBe(text);
 });

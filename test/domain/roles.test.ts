@@ -23,13 +23,13 @@ const all: readonly GuardedCommand[] = [
 const allowed = (roles: readonly string[] | null, readOnly = false) =>
   all.filter((what) => findPermissionBlocker({ readOnly, roles }, what) === null);
 
-describe('what a role may', () => {
-  it('an administrator, and whoever cannot be told, may all', () => {
+describe('role permissions', () => {
+  it('allow everything for os:admin, or when the roles are unknown', () => {
     expect(allowed(['os:admin'])).toEqual(all);
     expect(allowed(null)).toEqual(all);
   });
 
-  it('an operator', () => {
+  it('limit os:operator to services, etcd maintenance, reboot, shutdown and support bundles', () => {
     expect(allowed(['os:operator'])).toEqual([
       'service',
       'etcd defragment',
@@ -41,7 +41,7 @@ describe('what a role may', () => {
     ]);
   });
 
-  it('a reader, one for backups, and nobody', () => {
+  it('limit os:reader to support bundles, os:etcd:backup to snapshots, and no role to nothing', () => {
     expect(allowed(['os:reader'])).toEqual(['support']);
     expect(allowed(['os:etcd:backup'])).toEqual(['etcd snapshot']);
     expect(allowed([])).toEqual([]);
@@ -49,11 +49,11 @@ describe('what a role may', () => {
   });
 });
 
-it('read-only leaves what changes nothing', () => {
+it('read-only mode allows only actions that change nothing', () => {
   expect(allowed(['os:admin'], true)).toEqual(['etcd snapshot', 'kubeconfig', 'support']);
 });
 
-it('says what is missing', () => {
+it('explains a denial with the missing role or the read-only context', () => {
   const reader = { readOnly: false, roles: ['os:reader'] };
   expect(findPermissionBlocker(reader, 'reboot')).toBe(
     'the talosconfig has os:reader, a reboot needs os:operator or os:admin',

@@ -11,11 +11,11 @@ it.each([
   [['~/bin', '$HOME', '`id`', '*', '!1', '%1', '#'], "'~/bin' '$HOME' '`id`' '*' '!1' '%1' '#'"],
   [['A=b', 'A=b'], "'A=b' A=b"],
   [['if', 'if'], "'if' if"],
-])('shows %j', (words, shown) => {
+])('quotes %j for the shell', (words, shown) => {
   expect(quoteForShell(words)).toBe(shown);
 });
 
-it('is read back by a shell word for word', () => {
+it('quoted arguments survive a round trip through sh', () => {
   const hostile = fc.string({
     unit: fc.constantFrom(...'ab\'"\\ $`!*?[]{}()<>|&;#~=%\n\té節'),
     maxLength: 8,
@@ -26,7 +26,7 @@ it('is read back by a shell word for word', () => {
   expect(read.split('\0').slice(0, -1)).toEqual(['', ...words]);
 });
 
-it('starts what stands first, whatever its name means to a shell', () => {
+it('quotes the first word so that a shell keyword or assignment runs as a command name', () => {
   const names = ['if', 'while', 'done', 'A=b', 'in', '{', '!'];
   for (const name of names) {
     const found = execFileSync('/bin/sh', ['-c', `${quoteForShell([name])} 2>/dev/null; printf %s $?`]);

@@ -44,18 +44,18 @@ it.each([
   [`etcd-my-homelab-${time}.123Z.db`, 'unknown'],
   [`etcd-homelab-${time}Z-r5-3fa91c07.db.bak`, null],
   ['etcd-homelab-2026-99-01T02-30-05Z-r5.db', null],
-])('%s: %s', (file, ownership) => {
+])('classifies the ownership of %s as %s', (file, ownership) => {
   const name = parseSnapshotName(file);
   expect(name && getSnapshotOwnership(name, owner)).toBe(ownership);
 });
 
-it('without a CA nothing is proven', () => {
+it('ownership is only "likely" without a CA fingerprint', () => {
   const keyless = { ...owner, key: null };
   const name = parseSnapshotName(buildBackupFileName(keyless, { at, revision: 5 }, false));
   expect(name && getSnapshotOwnership(name, keyless)).toBe('likely');
 });
 
-it('the role that Talos puts before a context is no part of the name', () => {
+it('strips a Talos role prefix such as admin@ from the context name', () => {
   const contexts = ['etcd:backup@homelab', 'admin@homelab', 'kim@homelab'];
   expect(contexts.map(withoutRolePrefix)).toEqual(['homelab', 'homelab', 'kim@homelab']);
 });

@@ -23,14 +23,14 @@ it.each<[string, Days, number, number, number[], number[]]>([
   ['it was ahead before a restore', { 400: 5000, 3: 3, 4: 4 }, 5, 2, [3], [400]],
   ['it is behind now', { 15: 7, 16: 8 }, 9, 2, [15], []],
   ['it is behind, and there was a restore', { 15: 100, 16: 3 }, 200, 1, [16], [15]],
-])('%s', (_, days, revision, keep, expired, earlier) => {
+])('finds outdated snapshots: %s', (_, days, revision, keep, expired, earlier) => {
   expect(findOutdatedSnapshots(of(days), { file: 'new', at: today * day, revision }, keep)).toEqual({
     expired: expired.map(String),
     earlier: earlier.map(String),
   });
 });
 
-it('a snapshot from the future is as old as its revision says', () => {
+it('orders a snapshot dated in the future by its revision', () => {
   const order = (days: Days) => sortSnapshotsByAge(of(days), today * day).map(({ file }) => Number(file));
   expect(order({ 1: 100, 400: 200, 3: 300 })).toEqual([1, 400, 3]);
   expect(order({ 1: 100, 400: 200 })).toEqual([1, 400]);

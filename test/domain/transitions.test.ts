@@ -32,7 +32,7 @@ const services = [
 const stuck = (machineStatus: MachineStatus, own: readonly TalosService[] = services) =>
   explainStuckBoot(homelabNode('m1mac', { machineStatus, services: own }), readAt);
 
-it('names the service that keeps a machine from running, and why', () => {
+it('names the service that a stuck boot is waiting for, and why', () => {
   const reason = 'ext-qemu-guest-agent waiting for file /dev/virtio-ports/agent to exist';
   expect(stuck(booting())).toBe(`booting for 1 h: ${reason}`);
   // Without a boot time, the oldest service tells it.
@@ -40,19 +40,19 @@ it('names the service that keeps a machine from running, and why', () => {
   expect(stuck(booting(), [])).toBe('booting for 1 h: ext-qemu-guest-agent not running');
 });
 
-it('takes a boot of a few minutes, and any other stage, for one that passes', () => {
+it('does not report a boot of a few minutes, or any other stage, as stuck', () => {
   expect(stuck(booting({ bootMarker: booted(4) }))).toBeNull();
   expect(stuck(booting({ bootMarker: null }), [])).toBeNull();
   for (const stage of ['running', 'upgrading', 'rebooting']) expect(stuck(booting({ stage }))).toBeNull();
 });
 
-it('reads the boot time by the clock of the node', () => {
+it("corrects the boot time for the node's clock offset", () => {
   const facts = { machineStatus: booting({ bootMarker: booted(120) }), services };
   const node = { ...homelabNode('m1mac', facts), clockDifferenceMs: -118 * minute };
   expect(explainStuckBoot(node, readAt)).toBeNull();
 });
 
-it('does not take the health check of a service for a boot while the status of the machine is unread', () => {
+it('does not infer the boot time from a health check while the machine status is loading', () => {
   const node = homelabNode('m1mac', {
     services: [service('apid', 'Running', 'Health check successful', 0.5)],
   });

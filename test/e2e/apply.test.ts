@@ -30,7 +30,7 @@ const applied = ({ talosctl }: RunPractice): readonly string[] =>
     .filter((call) => call.includes('apply-config') && !call.includes('--dry-run'))
     .map((call) => / --mode (\S+)/.exec(call)?.[1] ?? '');
 
-it.concurrent('what differs is applied from its page: one node with a reboot, one on trial', async () => {
+it.concurrent('applies configuration drift from the TUI: one node with a reboot, one on trial', async () => {
   const withLimit: Edit = (text) => text.replace(/^( +)sysctls:\n/m, '$&$1    fs.file-max: "900000"\n');
   const lab = await openFolder({
     'intel.yaml': (text) => withLimit(text).replace('v1.33.5', 'v1.34.1'),
@@ -73,7 +73,7 @@ it.concurrent('what differs is applied from its page: one node with a reboot, on
 
 const twice = '---\napiVersion: v1alpha1\nkind: HostnameConfig\nhostname: ryzen\n';
 
-it.concurrent('in lines: a configuration that is not valid is named, and a trial reverts if the user says so', async () => {
+it.concurrent('the CLI reports an invalid configuration, and lets the user revert a trial', async () => {
   const lab = await openFolder({
     'intel.yaml': (text) => text.replace('    kubelet:', '\tkubelet:'),
     'ryzen.yaml': (text) => `${text}${twice}`,
@@ -106,7 +106,7 @@ it.concurrent('in lines: a configuration that is not valid is named, and a trial
   expect(applied(lab)).toEqual(['try']);
 });
 
-it.concurrent('in JSON: what only a node has stays, and nothing comes from a folder that was read in part', async () => {
+it.concurrent('the JSON plan keeps node-only settings, and is blocked by a partially read folder', async () => {
   const lab = await openFolder({ 'm1mac.yaml': (text) => text.replace(/^ +vm\.max_map_count:.*\n/m, '') });
   const plan = async (...words: readonly string[]) => {
     const { stdout, exitCode } = await lab.run('apply', 'm1mac', '--dry-run', '--json', ...words);
@@ -134,7 +134,7 @@ it.concurrent('in JSON: what only a node has stays, and nothing comes from a fol
   });
 });
 
-it.concurrent('in lines: an interrupted run comes first, then the node that was named', async () => {
+it.concurrent('the CLI resumes an interrupted run before it handles the requested node', async () => {
   const lab = await openFolder({});
   const [apply, keep] = [/Type m1mac to apply its new configuration/, /Type m1mac to keep/];
   const first = lab.open(['apply', 'm1mac']);

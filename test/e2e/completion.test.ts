@@ -19,8 +19,8 @@ const shells = [
 const pathOf = (shell: string) =>
   ['/bin', '/usr/bin', '/usr/local/bin'].map((folder) => `${folder}/${shell}`).find(existsSync);
 
-describe.concurrent('completion', () => {
-  it.each(shells.filter(({ shell }) => pathOf(shell)))('in $shell', async ({ shell, options, start }) => {
+describe.concurrent('shell completion', () => {
+  it.each(shells.filter(({ shell }) => pathOf(shell)))('works in $shell', async ({ shell, options, start }) => {
     const sandbox = openSandbox();
     putTalosconfig(sandbox);
     sandbox.put('bin/talos-tui', `#!/bin/sh\nexec '${process.execPath}' '${programPath}' "$@"\n`, 0o755);

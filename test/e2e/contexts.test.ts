@@ -18,7 +18,7 @@ const serving = ({ pid }: Terminal): readonly number[] =>
     }
   });
 
-it('another cluster replaces the first one, of which nothing is left, and back', async () => {
+it('switching contexts fully replaces the first cluster, and switching back works', async () => {
   const terminal = openProgram(openSandbox(), ['--demo'], { columns: 120, rows: 30 });
   await terminal.waitFor(/m1mac .*● healthy/);
   const [first = 0, ...others] = serving(terminal);
@@ -48,7 +48,7 @@ it('another cluster replaces the first one, of which nothing is left, and back',
   await quit(terminal);
 });
 
-it('a context that is gone leaves the cluster as it was, with the reason', async () => {
+it('switching to a deleted context shows an error and keeps the current cluster', async () => {
   const lab = openLab();
   const { talosconfigPath } = lab.practice;
   const before = readFileSync(talosconfigPath, 'utf8');

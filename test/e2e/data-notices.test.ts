@@ -5,7 +5,7 @@ import { openSandbox } from '../helpers/sandbox.ts';
 const run = (...words: readonly string[]) => runProgram(openSandbox(), [...words, '--demo=storage']);
 const faults = ['--fault', 'volume-faulted', '--fault', 'ceph-unavailable'];
 
-it('the doctor reads healthy storage, and finds nothing', async () => {
+it('the doctor checks healthy storage and reports no problems', async () => {
   const { stdout, exitCode } = await run('doctor', '--checks');
   expect(stdout).toMatch(/^checked: .*Longhorn, Ceph, CloudNativePG$/m);
   expect(exitCode).toBe(0);
@@ -18,7 +18,7 @@ it('the doctor names a faulted volume and unavailable Ceph data', async () => {
   expect(exitCode).toBe(1);
 });
 
-it('a snapshot waits for the storage', async () => {
+it('--once waits for the storage status and reports a faulted volume', async () => {
   expect((await run('--once', ...faults)).stdout).toMatch(/^✖ the Longhorn volume \S+ is faulted$/m);
 });
 

@@ -83,7 +83,7 @@ describe.concurrent('talos-tui deploy', () => {
     await terminal.waitFor('has the context admin@homelab');
   });
 
-  it.concurrent('goes on after a kill -9 at each step, and leaves no secret anywhere', async () => {
+  it.concurrent('resumes after kill -9 at each step, and leaks no secrets', async () => {
     factory.listen(0, '127.0.0.1');
     await once(factory, 'listening');
     const { port } = factory.address() as AddressInfo;
@@ -143,7 +143,7 @@ describe.concurrent('talos-tui deploy', () => {
     expect(readdirSync(sandbox.temporary).filter((name) => name.startsWith('talos-tui-'))).toEqual([]);
   });
 
-  it.concurrent('goes on if somebody else started the cluster meanwhile', async () => {
+  it.concurrent('continues if someone else has already bootstrapped the cluster', async () => {
     const args = ['deploy', '--demo=bare', '--fault', 'bootstrapped-before', '192.168.1.101'];
     const terminal = openProgram(openSandbox(), args, size);
     await toFolder(terminal);

@@ -4,7 +4,7 @@ import { quit, whenHealthy } from '../helpers/live-view.ts';
 
 afterAll(closeLabs);
 
-it('a disk that fills up is named, and leads to what fills it; the images are beside', async () => {
+it('the disks tab reports a full disk, and leads to its usage and the image list', async () => {
   const lab = openLab({ faults: ['disk-full:ryzen'] });
   const terminal = lab.view({ columns: 150, rows: 40 });
   await whenHealthy(terminal);

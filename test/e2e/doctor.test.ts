@@ -52,7 +52,7 @@ const nodes = names.map(
     }) as const,
 );
 
-it('the page does not restart a service that crashes, and leads to its log', async () => {
+it('the doctor page opens the log of a crashing service instead of restarting it', async () => {
   const lab = openLab({ faults: ['service-failed:intel'] });
   const terminal = lab.view({ columns: 100, rows: 30 });
   await terminal.waitFor(/1 degraded/);
@@ -69,7 +69,7 @@ it('the page does not restart a service that crashes, and leads to its log', asy
   await quit(terminal);
 });
 
-it('the command asks talosctl for nothing twice', async () => {
+it('the doctor command never repeats a talosctl call', async () => {
   const lab = await openRunPractice({});
   expect((await lab.run('doctor')).exitCode).toBe(0);
   const calls = lab.talosctl.calls();
@@ -84,7 +84,7 @@ interface Told {
 
 // Concurrent: the upgrade waits for its machine most of the time.
 describe.concurrent('talos-tui doctor', { timeout: 300_000 }, () => {
-  it('names the cause of each trouble that people report most, all at once', async () => {
+  it('diagnoses the most commonly reported problems when they all occur at once', async () => {
     const scenario = createMirroredScenario({ name: 'ward', nodes }, Date.now());
     const faults = [
       ...Object.entries(ofMachines).map(([node, [fault]]) => `${fault}:${node}`),
@@ -107,7 +107,7 @@ describe.concurrent('talos-tui doctor', { timeout: 300_000 }, () => {
     expect(checks.filter(({ name, notRead }) => name === 'Node objects' && notRead > 0)).toEqual([]);
   });
 
-  it('knows an upgrade after which the old system has started', async () => {
+  it('detects a node that booted the old version after an upgrade', async () => {
     const args = ['upgrade', '--to', 'v1.13.3', '--nodes', 'intel'];
     const driven = await driveRun({ pace: 0.05, args, faults: ['upgrade-rolls-back:intel'] });
     await driven.begin();
@@ -128,7 +128,7 @@ describe.concurrent('talos-tui doctor', { timeout: 300_000 }, () => {
     expect(JSON.parse(stdout).troubles.map((one: Told) => one.name)).toEqual(['talosconfig']);
   });
 
-  it('finds nothing in a healthy cluster, and has read everything', async () => {
+  it('completes every check and finds no problems in a healthy cluster', async () => {
     const { stdout, exitCode } = await runProgram(openSandbox(), ['doctor', '--demo']);
     expect(stdout).toMatch(/^doctor: nothing is wrong$/m);
     expect(stdout).not.toContain('not read');

@@ -10,7 +10,7 @@ import { openSandbox } from '../helpers/sandbox.ts';
 afterAll(closeLabs);
 
 describe.concurrent('talos-tui drift', () => {
-  it.concurrent('finds in a terminal where the practice cluster differs from its folder', async () => {
+  it.concurrent('prints the differences between the practice cluster and its configuration folder', async () => {
     const terminal = openProgram(openSandbox(), ['drift', '--demo'], { columns: 80, rows: 40 });
     expect((await terminal.waitForExit()).exitCode).toBe(1);
     const text = terminal.text();
@@ -20,7 +20,7 @@ describe.concurrent('talos-tui drift', () => {
     expect(text).not.toMatch(canary);
   });
 
-  it.concurrent('finds the folder below the working directory, and shows no secret that differs', async () => {
+  it.concurrent('finds the folder under the working directory, and never prints differing secrets', async () => {
     const { practice, sandbox, run } = openLab();
     const missing = await run('drift');
     expect(missing).toMatchObject({ exitCode: 2, stdout: '' });

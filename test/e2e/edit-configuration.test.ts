@@ -17,7 +17,7 @@ writeFileSync(file, text.includes('Not valid yet')
   : text.replace(/^( +)type: controlplane/m, '$1type: contrlplane'));
 `;
 
-it('a configuration is edited until it is valid, without its secrets', async () => {
+it('reopens the editor until the configuration is valid, with secrets masked', async () => {
   const lab = openLab();
   const script = lab.sandbox.put('editor.cjs', editor);
   const environment = { EDITOR: `"${process.execPath}" "${script}"` };

@@ -40,8 +40,8 @@ async function leave(terminal: Terminal): Promise<void> {
 const callsOf = ({ talosctl }: Lab, words: string): readonly string[] =>
   talosctl.calls().filter((call) => call.includes(`etcd ${words}`));
 
-describe.concurrent('etcd', () => {
-  it.concurrent('a member is defragmented once its name is typed, and its database is smaller then', async () => {
+describe.concurrent('the etcd page', () => {
+  it.concurrent('defragments a member after its name is typed, and shows the smaller database', async () => {
     const { lab, terminal } = await open();
     await selectNode(terminal, 'intel');
     await terminal.waitFor(/▸ intel .* 59 MB .* 64 %/);
@@ -54,7 +54,7 @@ describe.concurrent('etcd', () => {
     await leave(terminal);
   });
 
-  it.concurrent('a snapshot is taken and looked at; another does not take its place', async () => {
+  it.concurrent('saves and verifies a snapshot, and refuses to overwrite it', async () => {
     const { lab, terminal } = await open();
     const file = path.join(lab.sandbox.workingDirectory, 'backup', 'etcd.db');
     const askFor = async (typed: string): Promise<void> => {
@@ -83,7 +83,7 @@ describe.concurrent('etcd', () => {
     await leave(terminal);
   });
 
-  it.concurrent('a member is not removed while it lives; a dead one is, by its name', async () => {
+  it.concurrent('refuses to remove a healthy member, and removes a dead one after its name is typed', async () => {
     const { lab, terminal } = await open();
     await selectNode(terminal, 'm1mac');
     terminal.write('x');
@@ -108,7 +108,7 @@ describe.concurrent('etcd', () => {
 });
 
 describe.concurrent('talos-tui etcd', () => {
-  it.concurrent('prints what there is, and its exit code says whether it is well', async () => {
+  it.concurrent('prints members and alarms, and reflects etcd health in the exit code', async () => {
     const lab = openLab();
     const { exitCode, stdout, stderr } = await lab.run('etcd');
     expect([exitCode, stderr]).toEqual([0, '']);
@@ -122,7 +122,7 @@ describe.concurrent('talos-tui etcd', () => {
     expect(JSON.parse(json.stdout).etcd).toMatchObject({ healthy: 3, alarms: [{ alarm: 'NOSPACE' }] });
   });
 
-  it.concurrent('takes a snapshot that is whole, and overwrites none', async () => {
+  it.concurrent('saves a complete snapshot, and never overwrites an existing file', async () => {
     const lab = openLab();
     const file = path.join(lab.sandbox.workingDirectory, 'etcd.db');
     const taken = await lab.run('etcd', 'snapshot', 'etcd.db', '--json');
@@ -137,7 +137,7 @@ describe.concurrent('talos-tui etcd', () => {
     expect(readFileSync(file, 'utf8')).toBe('mine');
   });
 
-  it.concurrent('in a directory, snapshots have names of their own, and only so many stay', async () => {
+  it.concurrent('generates snapshot names in a directory, and prunes old ones with --keep', async () => {
     const lab = openLab({ faults: ['snapshot-fails:ryzen'] });
     const folder = path.join(lab.sandbox.workingDirectory, 'backups');
     const save = () => lab.run('etcd', 'snapshot', 'backups', '--keep', '1', '--json');
@@ -155,7 +155,7 @@ describe.concurrent('talos-tui etcd', () => {
     expect(readdirSync(folder)).toHaveLength(2);
   });
 
-  it.concurrent('a job is warned before its certificate ends', async () => {
+  it.concurrent('warns during a snapshot if the client certificate expires soon', async () => {
     const args = ['etcd', 'snapshot', 'backups/', '--demo', '--fault', 'certificate-ends-soon', '--json'];
     const { exitCode, stderr } = await runProgram(openSandbox(), args);
     expect([exitCode, stderr]).toEqual([0, expect.stringContaining('the client certificate expires in 12 days')]);
@@ -163,7 +163,7 @@ describe.concurrent('talos-tui etcd', () => {
     expect(stderr).not.toContain(inSource('another cluster'));
   });
 
-  it.concurrent('a snapshot that breaks off everywhere leaves nothing', async () => {
+  it.concurrent('leaves no file if the snapshot fails on every member', async () => {
     const lab = openLab({ faults: ['snapshot-fails:ryzen', 'snapshot-fails:intel', 'snapshot-fails:m1mac'] });
     const { exitCode, stdout, stderr } = await lab.run('etcd', 'snapshot', 'new/etcd.db');
     expect([exitCode, stdout]).toEqual([1, '']);
@@ -171,7 +171,7 @@ describe.concurrent('talos-tui etcd', () => {
     expect(readdirSync(path.join(lab.sandbox.workingDirectory, 'new'))).toEqual([]);
   });
 
-  it.concurrent('is used in the wrong way, or has nobody to ask', async () => {
+  it.concurrent('exits with 64 on wrong usage, and with 2 if no node responds', async () => {
     const lab = openLab({ faults: ['node-refused:ryzen', 'node-refused:intel', 'node-refused:m1mac'] });
     expect((await lab.run('etcd', 'defrag')).exitCode).toBe(64);
     expect((await lab.run('etcd')).exitCode).toBe(2);

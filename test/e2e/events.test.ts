@@ -32,7 +32,7 @@ const eventsOnly = { poll: { services: 3600, machineStatus: 3600 } } as const;
 const via = (terminal: Terminal) => /via (\S+)/.exec(terminal.screen()[0] ?? '')?.[1] ?? null;
 
 describe.concurrent('a service that crashes', () => {
-  it.concurrent('is told by row, services and header, and so is its return', async () => {
+  it.concurrent('shows in the node row, service list and header, as does its recovery', async () => {
     const lab = openLab(eventsOnly);
     const terminal = lab.view(size);
     await whenHealthy(terminal);
@@ -49,7 +49,7 @@ describe.concurrent('a service that crashes', () => {
     await quit(terminal);
   });
 
-  it.concurrent('is heard of also on the node that was away meanwhile', async () => {
+  it.concurrent('is still detected through events after its node was temporarily down', async () => {
     const lab = openLab(eventsOnly);
     const terminal = lab.view(size);
     await whenHealthy(terminal);
@@ -65,7 +65,7 @@ describe.concurrent('a service that crashes', () => {
 });
 
 describe.concurrent('an endpoint that fails', () => {
-  it.concurrent('is replaced in the header, and events are heard through the other', async () => {
+  it.concurrent('is replaced in the header, and events arrive through the new endpoint', async () => {
     const lab = openLab(eventsOnly);
     const terminal = lab.view(wide);
     await whenHealthy(terminal);
@@ -109,8 +109,8 @@ function withEndpoints(text: string, endpoints: readonly string[]): string {
   return stringify({ context, contexts: { [context]: { ...contexts[context], endpoints } } });
 }
 
-describe.concurrent('a talosconfig that is replaced', () => {
-  it.concurrent('changes the endpoint; a broken one says so, and the next good one heals it', async () => {
+describe.concurrent('replacing the talosconfig at runtime', () => {
+  it.concurrent('switches the endpoint, and shows an error for an invalid file until it is fixed', async () => {
     const lab = openLab({ ...eventsOnly, scenario: { hasVaryingLoad: true } });
     const file = lab.practice.talosconfigPath;
     const replace = (text: string) => {
@@ -190,8 +190,8 @@ function countedSoon(): Scenario['nodes'] {
   });
 }
 
-describe.concurrent('where nothing changes', () => {
-  it.concurrent('nothing is written, however often it is read', async () => {
+describe.concurrent('when the cluster does not change', () => {
+  it.concurrent('polling writes nothing to the terminal', async () => {
     const seconds = { machineStatus: 1, services: 1, kubernetes: 1, etcd: 1, resources: 1, inventory: 1 };
     // Without life no service writes a line.
     const lab = openLab({ poll: seconds, scenario: { nodes: countedSoon() } });

@@ -8,7 +8,7 @@ import { closeRunPractices, openRunPractice } from '../helpers/run-practice.ts';
 
 afterAll(closeRunPractices);
 
-it('adds an extension on the screen, also after the factory has lost its answer', async () => {
+it('adds an extension in the TUI, even after an Image Factory response is lost', async () => {
   const files: Record<string, Reply> = {};
   const factory = await serveReleases(files);
   const { nodes } = withHashedSchematics(createHomelabScenario(Date.now()));

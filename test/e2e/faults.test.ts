@@ -30,7 +30,7 @@ const poll = { machineStatus: 1, services: 1, kubernetes: 2, etcd: 2, probeTimeo
 
 describe.concurrent('a node that reboots', () => {
   // With the standard intervals, as users have them.
-  it.concurrent('is seen going and away, comes back by itself, begins again, and is heard again', async () => {
+  it.concurrent('is shown going down and coming back, and its logs and events resume', async () => {
     const lab = openLab({ poll: {}, scenario: { hasVaryingLoad: true } });
     const terminal = lab.view(size);
     await whenHealthy(terminal);
@@ -62,14 +62,14 @@ describe.concurrent('a node that reboots', () => {
   });
 });
 
-describe.concurrent('a node that is away from the start', () => {
+describe.concurrent('a node that is unreachable at startup', () => {
   it.concurrent.each([
     ['node-down', '192.168.1.103', 'no route to host'],
     ['node-refused', '192.168.1.101', 'connection refused'],
     ['node-refused', '192.168.1.103', 'connection refused'],
     ['node-blackholed', '192.168.1.101', 'no response within'],
     ['node-blackholed', '192.168.1.103', 'no response within'],
-  ])('%s %s: the others are there, it has its row and its error, and comes back', async (name, node, error) => {
+  ])('%s %s: shows its error while the others are healthy, then recovers', async (name, node, error) => {
     const lab = openLab({ faults: [`${name}:${node}`], poll });
     const terminal = lab.view(size);
     const others = addresses.filter((address) => address !== node);
@@ -89,7 +89,7 @@ describe.concurrent('a node that is away from the start', () => {
 });
 
 describe.concurrent('a node that goes down while it is watched', () => {
-  it.concurrent('keeps what was read of it, shows its error, and comes back', async () => {
+  it.concurrent('keeps its last known data, shows its error, and recovers', async () => {
     const lab = openLab({ poll });
     const terminal = lab.view(size);
     await whenHealthy(terminal);
@@ -104,7 +104,7 @@ describe.concurrent('a node that goes down while it is watched', () => {
     await quit(terminal);
   });
 
-  it.concurrent('is the one the calls go through: another takes its place', async () => {
+  it.concurrent('is replaced by another endpoint if it was the active one', async () => {
     const lab = openLab({ poll });
     const terminal = lab.view(wide);
     await terminal.waitFor(/via 192\.168\.1\.10\d/);
@@ -123,7 +123,7 @@ describe.concurrent('a node that goes down while it is watched', () => {
     ['cordoned', /m1mac .*● healthy cordoned/],
     ['etcd-alarm', /m1mac .*NOSPACE[\s\S]*▲ etcd alarm NOSPACE on m1mac/],
     ['etcd-learner', /m1mac .*learner[\s\S]*▲ etcd member m1mac is a learner/],
-  ])('%s is seen, and seen to end', async (name, shown) => {
+  ])('shows the fault %s until it is cleared', async (name, shown) => {
     const lab = openLab({ poll });
     const terminal = lab.view(size);
     await whenHealthy(terminal);
@@ -136,15 +136,15 @@ describe.concurrent('a node that goes down while it is watched', () => {
   });
 });
 
-describe.concurrent('an endpoint that is dead', () => {
-  it.concurrent('is passed over', async () => {
+describe.concurrent('dead endpoints', () => {
+  it.concurrent('are skipped in favor of a working one', async () => {
     const terminal = openLab({ faults: ['endpoint-dead:ryzen'], poll }).view(wide);
     await whenHealthy(terminal);
     await terminal.waitFor(/via 192\.168\.1\.10[23]/);
     await quit(terminal);
   });
 
-  it.concurrent('and the others too: it says so, and goes on asking', async () => {
+  it.concurrent('are reported and retried if none works', async () => {
     const lab = openLab({ faults: ['endpoint-dead'], poll });
     const terminal = lab.view(size);
     await terminal.waitFor(
@@ -159,7 +159,7 @@ describe.concurrent('an endpoint that is dead', () => {
 });
 
 describe.concurrent('an expired certificate', () => {
-  it.concurrent('is told with the command that renews it, whole also at 80 columns', async () => {
+  it.concurrent('is reported with the full renewal command, even at 80 columns', async () => {
     const terminal = openLab({ faults: ['certificate-expired'], poll }).view();
     await waitForScreen(terminal, /^ ✖ remote error: tls: expired certificate/m);
     await terminal.waitFor(/192\.168\.1\.101 .*○ certificate exp/);
@@ -179,7 +179,7 @@ describe.concurrent('an expired certificate', () => {
 });
 
 describe.concurrent('a talosctl that hangs and ignores SIGTERM', () => {
-  it.concurrent('keeps nobody from quitting, and does not outlive us', async () => {
+  it.concurrent('does not block quitting, and is killed on exit', async () => {
     const lab = openLab({ faults: ['hang'], poll: {} });
     const terminal = lab.view(size);
     await waitForScreen(terminal, 'connecting');
@@ -188,7 +188,7 @@ describe.concurrent('a talosctl that hangs and ignores SIGTERM', () => {
     expect(lab.talosctl.pids().filter(isRunning)).toEqual([]);
   });
 
-  it.concurrent('at one node alone leaves the others healthy', async () => {
+  it.concurrent('affects only the node that it hangs on', async () => {
     const lab = openLab({ faults: ['hang:ryzen'], poll });
     const terminal = lab.view(size);
     await terminal.waitFor(healthyRow('192.168.1.102'));
@@ -200,7 +200,7 @@ describe.concurrent('a talosctl that hangs and ignores SIGTERM', () => {
 });
 
 describe.concurrent('--demo', () => {
-  it.concurrent('practises a fault from the command line, and from beside', async () => {
+  it.concurrent('injects a fault with --fault, and lets another process clear it', async () => {
     const sandbox = openSandbox();
     const terminal = openProgram(sandbox, ['--demo', '--fault', 'node-down:m1mac'], size);
     await waitForScreen(terminal, /192\.168\.1\.103 .*✖ not responding/);
@@ -236,7 +236,7 @@ describe.concurrent('--demo', () => {
 });
 
 describe.concurrent('with a real cluster', () => {
-  it.concurrent('F is no key, and in no help', async () => {
+  it.concurrent('the F key for practice faults does nothing and is not in the help', async () => {
     // So high that all of the help is in view.
     const terminal = openLab().view({ columns: 150, rows: 400 });
     await waitForScreen(terminal, /m1mac .*● healthy/);

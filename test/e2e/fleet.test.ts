@@ -17,7 +17,7 @@ function names(terminal: Terminal): readonly string[] {
 const faults = ['service-failed:worker-117', 'not-ready:worker-233', 'cordoned:worker-042', 'node-down:worker-404'];
 
 describe('a fleet of 500 nodes', () => {
-  it('is sorted and filtered, and the selection stays', async () => {
+  it('keeps the selection when sorted and filtered', async () => {
     const lab = openLab({ scenario: createFleetScenario(500, Date.now()), faults, poll: {} });
     const terminal = lab.view({ columns: 150, rows: 40 });
     await terminal.waitFor(/^ fleet · 500 nodes · .* ✖ 1 unhealthy {3}▲ 2 degraded$/m);

@@ -236,7 +236,7 @@ describe.each(Object.entries(runKinds))('%s', (_, kind) => {
     ]);
   });
 
-  it('neither takes the last of something down nor verifies what is broken, whenever it breaks', async () => {
+  it('never takes down the last healthy instance or verifies a broken node, whenever a fault occurs', async () => {
     await fc.assert(
       fc.asyncProperty(anyTrouble, async (trouble) => expectSafe(kind, trouble, (await play(kind, trouble)).moments)),
       { numRuns: Number(process.env.TALOS_TUI_PROPERTY_RUNS ?? 8), endOnFailure: true },

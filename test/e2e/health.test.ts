@@ -17,7 +17,7 @@ function replayed(place: string, ...args: readonly string[]) {
 
 describe.concurrent('talos-tui health', () => {
   it.concurrent.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])(
-    'prints the checks of %s, and fails at its step',
+    'prints the checks of a degraded %s cluster, and marks the failed step',
     async (version) => {
       const { exitCode, stdout } = await replayed(`${version}/degraded`, 'health');
       expect(exitCode).toBe(1);
@@ -28,7 +28,7 @@ describe.concurrent('talos-tui health', () => {
     },
   );
 
-  it.concurrent('without Kubernetes starts no talosctl health', async () => {
+  it.concurrent('does not run talosctl health with --talos', async () => {
     const lab = openLab();
     const { exitCode, stdout } = await lab.run('health', '--talos', '--json');
     expect(exitCode).toBe(0);
@@ -37,7 +37,7 @@ describe.concurrent('talos-tui health', () => {
     expect(lab.talosctl.calls().filter((call) => call.includes('health'))).toEqual([]);
   });
 
-  it.concurrent('as JSON is one object', async () => {
+  it.concurrent('prints a single object with --json', async () => {
     const { exitCode, stdout } = await openLab().run('health', '--json');
     expect(exitCode).toBe(0);
     const { talos, talosctl } = JSON.parse(stdout);
@@ -46,7 +46,7 @@ describe.concurrent('talos-tui health', () => {
     expect(talos.at(-1)).toMatchObject({ id: 'storage', state: 'warning' });
   });
 
-  it.concurrent('with an expired certificate reads nothing', async () => {
+  it.concurrent('exits with 2 and reports checks as not run if the certificate has expired', async () => {
     const { exitCode, stdout } = await openLab({ faults: ['certificate-expired'] }).run('health');
     expect(exitCode).toBe(2);
     expect(stdout).toContain('✖ did not run: ');
@@ -54,7 +54,7 @@ describe.concurrent('talos-tui health', () => {
 });
 
 describe.concurrent('talos-tui nodes, services and disks', () => {
-  it.concurrent('print what there is', async () => {
+  it.concurrent('print their data as a table or as JSON', async () => {
     const lab = openLab();
     const [nodes, services, disks] = await Promise.all([
       lab.run('nodes'),
@@ -72,7 +72,7 @@ describe.concurrent('talos-tui nodes, services and disks', () => {
     expect(disks.stdout).toMatch(/^ryzen +\/var +50 % +998 GB +500 GB +\/dev\/nvme0n1p4$/m);
   });
 
-  it.concurrent('are refused a node that is not there', async () => {
+  it.concurrent('reject an unknown node', async () => {
     const { exitCode, stderr } = await openLab().run('disks', 'nope');
     expect(exitCode).toBe(64);
     expect(stderr).toContain('no node "nope"; nodes: ryzen');

@@ -68,8 +68,8 @@ async function openLines(columns: number, rows: number): Promise<Terminal> {
 /** Where the text of a line begins: behind sign, time and level. */
 const textColumn = 1 + 12 + 1 + 2;
 
-describe.concurrent('hostile lines of a log', () => {
-  it.concurrent('are there to read, each in one row that begins in its column', async () => {
+describe.concurrent('hostile log lines', () => {
+  it.concurrent('stay readable, each on one correctly aligned row', async () => {
     const terminal = await openLines(160, 40);
     const rows = terminal.screen();
     const first = rows.findIndex((row) => row.startsWith('─ ▸ ')) + 1;
@@ -86,7 +86,7 @@ describe.concurrent('hostile lines of a log', () => {
     await terminal.waitForExit();
   });
 
-  it.concurrent('send the terminal nothing but what we write ourselves', async () => {
+  it.concurrent('cannot send control sequences to the terminal', async () => {
     const terminal = await openLines(160, 40);
     terminal.write('w');
     await terminal.waitFor('xxxxx…');

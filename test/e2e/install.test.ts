@@ -8,7 +8,7 @@ import { openSandbox } from '../helpers/sandbox.ts';
 
 afterAll(cleanUp);
 
-it('the package runs where nothing else is installed', () => {
+it('the npm package runs with no other packages installed', () => {
   const { workingDirectory, temporary, environment } = openSandbox();
   const env = { ...environment, PATH: process.env.PATH };
   // The bundle is there already, and other tests are using it.
@@ -26,7 +26,7 @@ it('the package runs where nothing else is installed', () => {
   expect(run('--demo', '--once')).toMatch(/ryzen .*● healthy/);
 });
 
-it('from git it is built with the Node.js that came with its build tools, not with that of the user', () => {
+it("an install from git builds with the Node.js of its build tools, not the user's", () => {
   const { workingDirectory, environment, put } = openSandbox();
   put('work/package.json', { scripts: packageJson.scripts });
   /** It runs npm, and does this with any other file. */
@@ -47,7 +47,7 @@ it('from git it is built with the Node.js that came with its build tools, not wi
   expect(printed).toContain('own Node.js: scripts/build.ts');
 });
 
-it('the executable runs alone in a folder, and starts its helpers from within', () => {
+it('the standalone executable runs and starts its helpers without any other files', () => {
   const { workingDirectory, environment } = openSandbox();
   mkdirSync(join(workingDirectory, 'alone'));
   const program = join(workingDirectory, 'alone/talos-tui');

@@ -5,7 +5,7 @@ import { closeRunPractices, killAll, openRunPractice } from '../helpers/run-prac
 
 afterAll(closeRunPractices);
 
-it('killed during a trial and started again: the question is asked again, and the trial reverts', async () => {
+it('after a kill during a trial, the next start prompts again and the trial reverts', async () => {
   const lab = await openRunPractice({ pace: 0.05 });
   const args = ['--folder', join(lab.practice.directory, 'configuration')];
   const first = drive(lab, lab.open(args, { columns: 200 }));

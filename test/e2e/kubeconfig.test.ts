@@ -38,8 +38,8 @@ function recorded(place: string): Sandbox {
   return sandbox;
 }
 
-describe.concurrent('on the screen', () => {
-  it('is merged into the user’s own, without a word of its secrets', async () => {
+describe.concurrent('the kubeconfig page', () => {
+  it('merges into ~/.kube/config without leaking secrets', async () => {
     const sandbox = recorded('v1.13.3/healthy');
     const config = join(homeOf(sandbox), '.kube', 'config');
     sandbox.put('home/.kube/config', '# mine\nclusters:\n- name: work\n  cluster: {server: s}\ncurrent-context: w\n');
@@ -66,7 +66,7 @@ describe.concurrent('on the screen', () => {
     expect(readdirSync(join(homeOf(sandbox), '.kube'))).toEqual(['config']);
   });
 
-  it('of the practice cluster goes to a file that is named, and is renewed after y', async () => {
+  it("writes the practice cluster's kubeconfig to a chosen file, and replaces it after y", async () => {
     const sandbox = openSandbox();
     const file = join(homeOf(sandbox), 'kubeconfig');
     const terminal = openProgram(sandbox, ['--demo'], { columns: 120, rows: 40 });
@@ -99,8 +99,8 @@ describe.concurrent('on the screen', () => {
   });
 });
 
-describe.concurrent('without the screen', () => {
-  it('is merged where kubectl looks, and never over what is there unless that is said', async () => {
+describe.concurrent('talos-tui kubeconfig', () => {
+  it('merges into ~/.kube/config, and overwrites entries only with --force', async () => {
     const sandbox = recorded('v1.13.3/healthy');
     const config = join(homeOf(sandbox), '.kube', 'config');
     const first = await runProgram(sandbox, ['kubeconfig']);
@@ -121,13 +121,13 @@ describe.concurrent('without the screen', () => {
     expect(parse(readFileSync(config, 'utf8')).contexts).toHaveLength(2);
   });
 
-  it('is printed whole, and can be used by what reads it', async () => {
+  it('prints a valid kubeconfig with --print', async () => {
     const { exitCode, stdout } = await runProgram(recorded('v1.13.3/healthy'), ['kubeconfig', '--print']);
     expect(exitCode).toBe(0);
     expect(parse(stdout)['current-context']).toBe('admin@homelab');
   });
 
-  it('comes through a talosctl that can only write files, which leaves none behind', async () => {
+  it('works with an old talosctl that can only write files, and leaves no temporary files', async () => {
     const sandbox = openSandbox();
     const { exitCode } = await runProgram(sandbox, ['kubeconfig', '--demo=aged', 'k']);
     expect([exitCode, readdirSync(sandbox.workingDirectory)]).toEqual([0, ['k']]);
@@ -135,7 +135,7 @@ describe.concurrent('without the screen', () => {
     expect(readdirSync(sandbox.temporary)).toEqual([]);
   });
 
-  it('is not for a reader, which is said in the words of Talos where the certificate does not tell', async () => {
+  it('fails with a permission error for os:reader, and writes no file', async () => {
     const sandbox = recorded('v1.13.3/role-reader');
     const { exitCode, stdout, stderr } = await runProgram(sandbox, ['kubeconfig', 'k']);
     expect([exitCode, stdout]).toEqual([2, '']);

@@ -33,7 +33,7 @@ async function nextStage({ state, feed }: WholeLab): Promise<UpgradeStage | unde
   return planUpgradeStages(goal, running, builtInReleases)[0];
 }
 
-it('Kubernetes goes up three minors with the Talos upgrades in between, and one API server at most is down', async (context) => {
+it('upgrades Kubernetes by three minors, with Talos in between and at most one API server down', async (context) => {
   const versions = { talosVersion: 'v1.12.12', kubernetesVersion: 'v1.34.1' };
   const worker = createFleetScenario(4, 0).nodes.slice(-1);
   const nodes = [...createHomelabScenario(0).nodes, ...worker].map((node) => ({ ...node, ...versions }));
@@ -95,7 +95,7 @@ async function tryElsewhere({ runner }: WholeLab, address: string): Promise<void
   await passUntil(runner.supervise([...words, '-e', '192.168.1.101', '-n', address], tried, () => {}));
 }
 
-it('each known failure of a step has its verdict and a way out', async () => {
+it('each known step failure is diagnosed and can be recovered from', async () => {
   const lab = await openLastStep();
   const program = lab.open();
   const plan = await kubernetesRun(lab, program, 'v1.35.8');
@@ -147,7 +147,7 @@ it('each known failure of a step has its verdict and a way out', async () => {
   expect(await runToEnd(lab, program)).toMatchObject({ phase: 'ended', outcome: 'complete' });
 });
 
-it('workers get their kubelets in a row after one confirmation, until one of them fails', async () => {
+it('one confirmation upgrades worker kubelets in sequence, until one fails', async () => {
   const lab = await openLastStep(4);
   const program = lab.open();
   const { runner } = program;
@@ -179,7 +179,7 @@ const momentOf = ({ at, phase, action, step }: RunState): string =>
 /** The controller manager and the scheduler go the same way as the API server: they are killed only at work. */
 const isTried = ({ at, phase }: RunState): boolean => ![1, 2].includes(at) || phase === 'working';
 
-it('an upgrade of Kubernetes that is killed at every step, and at its report, gives each node each image once', async () => {
+it('a Kubernetes upgrade killed at every step still applies each image to each node only once', async () => {
   const [server] = createHomelabScenario(0).nodes;
   const worker = createFleetScenario(4, 0).nodes.at(-1);
   const lab = await openWholeLab({ nodes: [server, worker].filter((node) => node !== undefined) });
@@ -231,7 +231,7 @@ it('an upgrade of Kubernetes that is killed at every step, and at its report, gi
   expect(modes).toEqual(upgrade.nodes.flatMap(({ address }) => [`try ${address}`, `no-reboot ${address}`]));
 });
 
-it('a run that is aborted while it drains a node starts nothing, and lets the node take pods again', async () => {
+it('aborting a run during a drain starts no command and uncordons the node', async () => {
   const lab = await openLastStep();
   const program = lab.open();
   lab.stuck.push('default/db-0');

@@ -7,7 +7,7 @@ import { closeLabs, openLab } from '../helpers/lab.ts';
 afterAll(closeLabs);
 
 // The practice cluster's own API has no TLS, and its talosconfig no certificate: real ones have both.
-it('reads the nodes of an API server that wants a client certificate', async () => {
+it('lists nodes from an API server that requires a client certificate', async () => {
   const lab = openLab();
   const node = { metadata: { name: 'm1mac' }, spec: {}, status: {} };
   const { port, requests } = await openApiServer((_, response) => {

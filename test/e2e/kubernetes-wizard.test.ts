@@ -7,7 +7,7 @@ import { closeRunPractices, openRunPractice } from '../helpers/run-practice.ts';
 
 afterAll(closeRunPractices);
 
-it('Kubernetes is upgraded on the screen, resumes after a kill, and ends with its manifests', async () => {
+it('the TUI upgrades Kubernetes, resumes after a kill, and finally updates the manifests', async () => {
   // Only a worker is left, because each new image must run for half a minute or more.
   const version = findLatestKubernetesPatch(builtInReleases, '1.34') ?? '';
   const image = (part: string) => ({ image: `registry.k8s.io/${part}:${version}`, extraArgs: {} });

@@ -55,7 +55,7 @@ async function expectNothingLeft({ talosctl }: Lab): Promise<void> {
   await vi.waitFor(() => expect(talosctl.pids().filter(isRunning)).toEqual([]), { timeout: 60_000 });
 }
 
-describe.concurrent('every way out restores the terminal and leaves no process and no file', () => {
+describe.concurrent('exiting restores the terminal and leaves no processes or files', () => {
   it.concurrent.each(ways)('%s', async (_name, leave, exitCode) => {
     const { lab, terminal } = await openHanging();
     leave(terminal);
@@ -66,7 +66,7 @@ describe.concurrent('every way out restores the terminal and leaves no process a
     await expectNothingLeft(lab);
   });
 
-  it.concurrent('a terminal that is closed', async () => {
+  it.concurrent('when the terminal is closed', async () => {
     const { lab, terminal } = await openHanging();
     terminal.hangUp();
     expect(await terminal.waitForExit()).toEqual({ exitCode: 129, signal: 0 });
@@ -97,7 +97,7 @@ describe.concurrent('the practice cluster', () => {
     ['q', (terminal: Terminal) => terminal.write('q'), 0],
     ['SIGTERM', (terminal: Terminal) => terminal.kill('SIGTERM'), 143],
     ['a closed terminal', (terminal: Terminal) => terminal.hangUp(), 129],
-  ] as const)('is gone after %s', async (_name, leave, exitCode) => {
+  ] as const)('is cleaned up after %s', async (_name, leave, exitCode) => {
     const sandbox = openSandbox();
     const terminal = openProgram(sandbox, ['--demo', '--fault', 'hang:m1mac'], size);
     await waitForScreen(terminal, /ryzen .*● healthy[\s\S]*intel .*● healthy/);
@@ -111,7 +111,7 @@ describe.concurrent('the practice cluster', () => {
     await expectEmpty(sandbox.temporary);
   });
 
-  it.concurrent('is gone after a snapshot of it, and after one that is interrupted', async () => {
+  it.concurrent('is cleaned up after --once, even if interrupted', async () => {
     const sandbox = openSandbox();
     const whole = openProgram(sandbox, ['--demo', '--once']);
     expect((await whole.waitForExit()).exitCode).toBe(0);
@@ -138,8 +138,8 @@ function openInShell({ sandbox }: Lab): Terminal {
   });
 }
 
-describe.concurrent('stopped and continued', () => {
-  it.concurrent('a terminal of another size is filled again after fg', async () => {
+describe.concurrent('suspend and resume', () => {
+  it.concurrent('fg redraws at the new size if the terminal was resized', async () => {
     const lab = openLab();
     const terminal = openInShell(lab);
     await waitForScreen(terminal, /m1mac .*● healthy/);
@@ -159,7 +159,7 @@ describe.concurrent('stopped and continued', () => {
     lab.practice.remove();
   });
 
-  it.concurrent('Ctrl+Z gives the terminal to the shell, and fg paints what is true now', async () => {
+  it.concurrent('Ctrl+Z returns to the shell, and fg redraws with current data', async () => {
     const lab = openLab();
     const { practice, fault } = lab;
     const terminal = openInShell(lab);
@@ -179,7 +179,7 @@ describe.concurrent('stopped and continued', () => {
     practice.remove();
   });
 
-  it.concurrent('SIGSTOP and SIGCONT paint everything again', async () => {
+  it.concurrent('SIGCONT after SIGSTOP redraws the whole screen', async () => {
     const terminal = openLab().view();
     await waitForScreen(terminal, /m1mac .*● healthy/);
     terminal.kill('SIGSTOP');
@@ -194,7 +194,7 @@ describe.concurrent('stopped and continued', () => {
 });
 
 describe('after kill -9', () => {
-  it.concurrent('the talosctl that was left behind ends at once', async () => {
+  it.concurrent('orphaned talosctl processes exit immediately', async () => {
     // Under a shell: a terminal whose first process is killed hangs up on the others.
     const lab = openLab({ faults: ['hang:m1mac'], poll: { probeTimeout: 60 } });
     const terminal = openTerminal({

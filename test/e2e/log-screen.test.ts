@@ -36,7 +36,7 @@ async function openKubelet(lab: Lab, view: Parameters<Lab['view']>[0] = size): P
 }
 
 describe.concurrent('the log page', () => {
-  it.concurrent('shows the last lines before the reboot, and this boot again', async () => {
+  it.concurrent('toggles between the logs of the previous and the current boot with P', async () => {
     const terminal = await openKubelet(openLab({ scenario: { hasVaryingLoad: true } }));
     terminal.write('P');
     await terminal.waitFor(
@@ -48,7 +48,7 @@ describe.concurrent('the log page', () => {
     await quit(terminal);
   });
 
-  it.concurrent('is paused, searched and filtered, and goes back step by step', async () => {
+  it.concurrent('pauses, searches and filters, and undoes each in turn', async () => {
     const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const terminal = await openKubelet(lab);
     terminal.write('/cleaned up');
@@ -83,7 +83,7 @@ describe.concurrent('the log page', () => {
     await quit(terminal);
   });
 
-  it.concurrent('copies lines to the clipboard and to a file, and saves all', async () => {
+  it.concurrent('copies selected lines to the clipboard and a file, and saves the whole log', async () => {
     const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const terminal = await openKubelet(lab);
     terminal.write('kkkvkky');
@@ -135,7 +135,7 @@ describe.concurrent('the log page', () => {
     await terminal.waitForExit();
   });
 
-  it.concurrent('merges what was chosen, and names each line', async () => {
+  it.concurrent('merges the selected logs, and labels each line with its source', async () => {
     const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const terminal = lab.view(size);
     await whenHealthy(terminal);
@@ -160,7 +160,7 @@ describe.concurrent('the log page', () => {
     expect(pids().filter(isRunning)).toEqual([]);
   });
 
-  it.concurrent('sees that talosctl has stalled at a line of 64 KiB, says so and goes on behind it', async () => {
+  it.concurrent('reports that a 64 KiB line stalled talosctl, and resumes after it', async () => {
     const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const terminal = await openKubelet(lab);
     lab.fault('log-stall:ryzen');
@@ -177,7 +177,7 @@ describe.concurrent('the log page', () => {
     expect(pids().filter(isRunning)).toEqual([]);
   });
 
-  it.concurrent('goes on through streams that break off, with every line once', async () => {
+  it.concurrent('resumes interrupted streams without lost or duplicate lines', async () => {
     const lab = openLab({ scenario: { hasVaryingLoad: true }, faults: ['log-cut:ryzen'] });
     const terminal = await openKubelet(lab);
     await terminal.waitFor(/── interrupted; no lines missing \(/);

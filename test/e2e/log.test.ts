@@ -17,7 +17,7 @@ const whenEachLine = (terminal: Terminal, pattern: RegExp): Promise<void> =>
   terminal.waitFor(() => linesOf(terminal).every((line) => pattern.test(line)));
 
 describe.concurrent('the log pane', () => {
-  it.concurrent('follows the service under the cursor, of the node under the cursor', async () => {
+  it.concurrent('follows the selected service on the selected node', async () => {
     const terminal = openLab({ scenario: { hasVaryingLoad: true } }).view(size);
     await whenHealthy(terminal);
     await whenLogShown(terminal, 'ryzen · kubelet log · following');
@@ -38,7 +38,7 @@ describe.concurrent('the log pane', () => {
     await quit(terminal);
   });
 
-  it.concurrent('scrolled up stays where it is and counts what comes, until it follows again', async () => {
+  it.concurrent('holds its position and counts new lines while scrolled up, until G resumes following', async () => {
     const terminal = openLab({ scenario: { hasVaryingLoad: true } }).view(size);
     await whenHealthy(terminal);
     await whenLogShown(terminal, 'ryzen · kubelet log · following');
@@ -62,7 +62,7 @@ describe.concurrent('the log pane', () => {
     await quit(terminal);
   });
 
-  it.concurrent('joins up where it was when its node was away', async () => {
+  it.concurrent('resumes without a gap after its node was down', async () => {
     const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const terminal = lab.view(size);
     await whenHealthy(terminal);
@@ -92,7 +92,7 @@ describe.concurrent('the log pane', () => {
     await quit(terminal);
   });
 
-  it.concurrent('in a flood leaves every key its answer, pauses, and follows again', async () => {
+  it.concurrent('stays responsive during a log flood, and can pause and resume', async () => {
     const lab = openLab({ faults: ['log-flood:ryzen'] });
     const terminal = lab.view(size);
     await whenHealthy(terminal);
@@ -116,7 +116,7 @@ describe.concurrent('the log pane', () => {
     expect(lab.talosctl.pids().filter(isRunning)).toEqual([]);
   });
 
-  it.concurrent('with a talosctl that has stalled keeps nobody from quitting', async () => {
+  it.concurrent('does not block quitting when talosctl has stalled', async () => {
     const lab = openLab({ faults: ['log-stall:ryzen'] });
     const terminal = lab.view(size);
     await whenHealthy(terminal);

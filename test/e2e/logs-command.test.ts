@@ -65,8 +65,8 @@ function start(lab: Lab, ...args: readonly string[]): Running {
 
 const left = (lab: Lab): readonly number[] => lab.talosctl.pids().filter(isRunning);
 
-describe.concurrent('lines of logs, once', () => {
-  it.concurrent('are merged by time, each with its node and service', async () => {
+describe.concurrent('talos-tui logs', () => {
+  it.concurrent('merges lines by time, each prefixed with its node and service', async () => {
     const lab = openLab();
     const { exitCode, stdout, stderr } = await lab.run('logs', '-s', 'etcd', '--tail', '40');
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
@@ -81,7 +81,7 @@ describe.concurrent('lines of logs, once', () => {
     expect(lab.talosctl.calls().filter((call) => call.startsWith('logs etcd --tail 40 '))).toHaveLength(3);
   });
 
-  it.concurrent('of one log are the lines alone; of an address nothing else is read first', async () => {
+  it.concurrent('prints a single log without prefixes, and skips discovery for a node given by address', async () => {
     const lab = openLab();
     const { exitCode, stdout } = await lab.run('logs', '192.168.1.102', '-s', 'kubelet', '--tail', '3');
     expect(exitCode).toBe(0);
@@ -89,7 +89,7 @@ describe.concurrent('lines of logs, once', () => {
     expect(lab.talosctl.calls()).toEqual([expect.stringMatching(/^logs kubelet --tail 3 .*-n 192\.168\.1\.102 /)]);
   });
 
-  it.concurrent('are those that match, that are severe enough, that were written since then', async () => {
+  it.concurrent('filters lines by pattern, severity and start time', async () => {
     const lab = openLab();
     const small = await lab.run('logs', 'ryzen', '-s', 'kubelet', '--grep', 'syncloop \\(probe');
     expect(linesOf(small.stdout).length).toBeGreaterThan(10);
@@ -106,7 +106,7 @@ describe.concurrent('lines of logs, once', () => {
     expect(nothing).toMatchObject({ exitCode: 0, stdout: '', stderr: '' });
   });
 
-  it.concurrent('are objects with --json, of the kernel, events and containers too', async () => {
+  it.concurrent('prints objects with --json, including for dmesg, events and containers', async () => {
     const lab = openLab();
     const container = 'kube-system/kube-apiserver';
     const args = ['--dmesg', '--events', '-k', container, '--tail', '2', '--json'];
@@ -138,7 +138,7 @@ describe.concurrent('lines of logs, once', () => {
     expect(left(lab)).toEqual([]);
   });
 
-  it.concurrent('are printed though a node is dead; standard error says so', async () => {
+  it.concurrent("prints the other nodes' logs if one is down, and reports it on stderr", async () => {
     const lab = openLab({ faults: ['node-down:m1mac'] });
     const { exitCode, stdout, stderr } = await lab.run('logs', '-s', 'kubelet', '--tail', '5');
     expect(exitCode).toBe(1);
@@ -146,14 +146,14 @@ describe.concurrent('lines of logs, once', () => {
     expect(stderr).toBe('talos-tui: m1mac kubelet: dial tcp 192.168.1.103:50000: connect: no route to host\n');
   });
 
-  it.concurrent('come through the next endpoint where one is dead', async () => {
+  it.concurrent('uses the next endpoint if one is dead', async () => {
     const lab = openLab({ faults: ['endpoint-dead:ryzen'] });
     const { exitCode, stdout, stderr } = await lab.run('logs', '-s', 'kubelet', '--tail', '5');
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
     expect(linesOf(stdout)).toHaveLength(15);
   });
 
-  it.concurrent('are none where nothing can be read', async () => {
+  it.concurrent('prints only an error and exits with 2 if the certificate has expired', async () => {
     const lab = openLab({ faults: ['certificate-expired'] });
     const { exitCode, stdout, stderr } = await lab.run('logs', '-s', 'kubelet');
     expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
@@ -161,7 +161,7 @@ describe.concurrent('lines of logs, once', () => {
     expect(stderr).toContain('→ create a new talosconfig');
   });
 
-  it.concurrent('go on behind a line that stalls talosctl', async () => {
+  it.concurrent('continues after a line that stalls talosctl', async () => {
     const lab = openLab({ faults: ['log-stall:ryzen'], scenario: { hasVaryingLoad: true } });
     const { exitCode, stdout, stderr } = await lab.run('logs', 'ryzen', 'intel', '-s', 'kubelet');
     expect(exitCode).toBe(1);
@@ -171,7 +171,7 @@ describe.concurrent('lines of logs, once', () => {
     expect(left(lab)).toEqual([]);
   });
 
-  it.concurrent('are those up to a time, of nodes that are named in one word', async () => {
+  it.concurrent('supports --until and a comma-separated node list', async () => {
     const lab = openLab();
     const args = ['--since', '-2h', '--until', '30min', '-s', 'etcd', '--json'];
     const { exitCode, stdout, stderr } = await lab.run('logs', 'ryzen,intel', ...args);
@@ -181,7 +181,7 @@ describe.concurrent('lines of logs, once', () => {
     expect(Math.max(...times)).toBeLessThan(Date.now() - 1_750_000);
   });
 
-  it.concurrent('carry no control byte, whatever stands in the log', async () => {
+  it.concurrent('never prints control characters from a log', async () => {
     const lab = openLab({ faults: ['garbage'], scenario: { hasVaryingLoad: true } });
     const running = start(lab, 'logs', '--json', '-f', '-s', 'apid,etcd', '--dmesg', '--tail', '100');
     await running.waitFor(() =>
@@ -204,7 +204,7 @@ it.concurrent('logs --previous prints the last lines before the reboot', async (
   expect(linesOf(stdout)[0]).toContain('reboot via API received');
 });
 
-describe.concurrent('wrong usage of logs', () => {
+describe.concurrent('talos-tui logs fails with an explanation', () => {
   const lab = () => openLab();
 
   it.concurrent.each([
@@ -213,7 +213,7 @@ describe.concurrent('wrong usage of logs', () => {
     [['logs', '-k', 'nonsense'], 'no container matches "nonsense"; the closest matches are '],
     [['logs', 'kubelet', '--dmesg'], 'no node "kubelet"; kubelet is a service: -s kubelet\n'],
     [['logs', '-s', 'etcd', '--grep', '('], '--grep: invalid regular expression: missing closing )'],
-  ])('%j', async (args, message) => {
+  ])('for the arguments %j', async (args, message) => {
     const one = lab();
     const { exitCode, stdout, stderr } = await one.run(...args);
     expect({ exitCode, stdout }).toEqual({ exitCode: 64, stdout: '' });
@@ -221,7 +221,7 @@ describe.concurrent('wrong usage of logs', () => {
     expect(left(one)).toEqual([]);
   });
 
-  it.concurrent('and a service that no node has', async () => {
+  it.concurrent('for a service that no node has', async () => {
     const { exitCode, stdout, stderr } = await lab().run('logs', '-s', 'nonsense');
     expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
     expect(stderr).toBe('talos-tui: no node has a log "nonsense"; for Kubernetes containers: -k nonsense\n');
@@ -232,7 +232,7 @@ describe.concurrent('wrong usage of logs', () => {
     });
   });
 
-  it.concurrent('without a talosconfig, and without talosctl', async () => {
+  it.concurrent('without a talosconfig or without talosctl', async () => {
     const none = await runProgram(openSandbox(), ['logs', '-s', 'etcd']);
     expect(none).toMatchObject({ exitCode: 64, stdout: '' });
     expect(none.stderr).toContain('No talosconfig was found.');
@@ -242,8 +242,8 @@ describe.concurrent('wrong usage of logs', () => {
   });
 });
 
-describe.concurrent('lines of logs, followed', () => {
-  it.concurrent('are the past by time, then what comes, until Ctrl+C', async () => {
+describe.concurrent('talos-tui logs -f', () => {
+  it.concurrent('prints past lines in time order, then new ones until Ctrl+C', async () => {
     const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const running = start(lab, 'logs', '-s', 'kubelet', '-f', '--tail', '20');
     const count = (): number => linesOf(running.stdout()).length;
@@ -263,7 +263,7 @@ describe.concurrent('lines of logs, followed', () => {
     expect(left(lab)).toEqual([]);
   });
 
-  it.concurrent('go on without a gap when a node was away, and say so', async () => {
+  it.concurrent('resumes without a gap after a node was down, and reports the interruption', async () => {
     const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const running = start(lab, 'logs', 'm1mac', '-s', 'kubelet', '-f', '--tail', '5');
     await running.waitFor(() => linesOf(running.stdout()).length >= 5);
@@ -281,7 +281,7 @@ describe.concurrent('lines of logs, followed', () => {
     expect(left(lab)).toEqual([]);
   });
 
-  it.concurrent('go on over a reboot, which is told', async () => {
+  it.concurrent('continues across a reboot, and reports it on stderr', async () => {
     const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const running = start(lab, 'logs', 'm1mac', 'intel', '-s', 'machined', '--dmesg', '-f', '--tail', '5');
     await running.waitFor(() => linesOf(running.stdout()).length >= 20);
@@ -295,7 +295,7 @@ describe.concurrent('lines of logs, followed', () => {
     expect(running.stdout()).not.toContain('m1mac rebooted');
   });
 
-  it.concurrent('end quietly when nobody reads any more', async () => {
+  it.concurrent('exits quietly when the output pipe is closed', async () => {
     const lab = openLab({ faults: ['log-flood:ryzen'] });
     const running = start(lab, 'logs', 'ryzen', '-s', 'kubelet', '-f');
     await running.waitFor(() => running.stdout() !== '');
@@ -322,7 +322,7 @@ describe.concurrent('the output of logs', () => {
     });
   }
 
-  it.concurrent('is one line for head', async () => {
+  it.concurrent('can be piped to head without an error', async () => {
     const lab = openLab();
     const terminal = shell(lab, '"$@" logs -s kubelet | head -n 1; echo done');
     await terminal.waitForExit();
@@ -330,7 +330,7 @@ describe.concurrent('the output of logs', () => {
     expect(left(lab)).toEqual([]);
   });
 
-  it.concurrent('that a full disk does not take is an error', async () => {
+  it.concurrent('fails with exit code 74 if the disk is full', async () => {
     const terminal = shell(openLab(), '"$@" logs -s kubelet >/dev/full; echo "exit $?"');
     await terminal.waitForExit();
     expect(terminal.text()).toMatch(/talos-tui: the output could not be written: the disk is full\nexit 74$/);
@@ -373,7 +373,7 @@ describe.concurrent('the output of logs', () => {
     expect(left(lab)).toEqual([]);
   });
 
-  it.concurrent('comes from the practice cluster, too', async () => {
+  it.concurrent('works with --demo', async () => {
     const { exitCode, stdout } = await runProgram(openSandbox(), [
       'logs',
       '--demo',

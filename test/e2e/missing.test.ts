@@ -12,7 +12,7 @@ afterAll(cleanUp);
 const practiceKey = 'p practice cluster';
 
 describe.concurrent('without a talosconfig', () => {
-  it('a snapshot says once where it was looked for, and what else there is', async () => {
+  it('--json lists the searched paths and the alternatives once on stderr', async () => {
     const sandbox = openSandbox();
     installReplay(sandbox, 'v1.13.3/healthy');
     const { exitCode, stdout, stderr } = await runProgram(sandbox, ['--json']);
@@ -33,7 +33,7 @@ describe.concurrent('without a talosconfig', () => {
     );
   });
 
-  it('the screen says the same, and q leaves it', async () => {
+  it('the TUI explains that none was found, and q exits', async () => {
     const sandbox = openSandbox();
     const terminal = openProgram(sandbox, []);
     await waitForScreen(terminal, practiceKey);
@@ -66,7 +66,7 @@ describe.concurrent('without a talosconfig', () => {
     expect(readdirSync(sandbox.temporary)).toEqual([]);
   });
 
-  it('Ctrl+C leaves the screen as q does', async () => {
+  it('Ctrl+C exits like q', async () => {
     const terminal = openProgram(openSandbox(), []);
     await waitForScreen(terminal, practiceKey);
     terminal.write('\x03');
@@ -84,7 +84,7 @@ describe.concurrent('without a talosconfig', () => {
 });
 
 describe.concurrent('without talosctl', () => {
-  it('--json stays JSON: nothing is known, and why', async () => {
+  it('--json still prints valid JSON, with unknown health and the error', async () => {
     const sandbox = openSandbox();
     putTalosconfig(sandbox);
     const { exitCode, stdout, stderr } = await runProgram(sandbox, ['--json']);
@@ -105,7 +105,7 @@ describe.concurrent('without talosctl', () => {
     expect(stderr).toContain('talos-tui --demo');
   });
 
-  it('the screen says where it was looked for', async () => {
+  it('the TUI shows the path that was searched', async () => {
     const sandbox = openSandbox();
     putTalosconfig(sandbox);
     const terminal = openProgram(sandbox, ['--talosctl', './nowhere/talosctl'], { columns: 120 });
@@ -117,7 +117,7 @@ describe.concurrent('without talosctl', () => {
     expectRestored(terminal);
   });
 
-  it('a file that is no program is the same', async () => {
+  it('a non-executable file is reported as a missing talosctl', async () => {
     const sandbox = openSandbox();
     putTalosconfig(sandbox);
     const file = sandbox.put('work/talosctl', 'not a program', 0o644);
@@ -126,7 +126,7 @@ describe.concurrent('without talosctl', () => {
     expect(readSnapshot(stdout).errors[0]?.kind).toBe('talosctl-missing');
   });
 
-  it('a program that breaks is an error of each node, with its own words', async () => {
+  it('the error output of a broken binary is reported as a node error', async () => {
     const sandbox = openSandbox();
     putTalosconfig(sandbox);
     const file = sandbox.put('work/talosctl', '#!/bin/sh\necho "cannot frobnicate" >&2\nexit 3\n', 0o755);

@@ -24,7 +24,7 @@ function click(terminal: Terminal, text: string): void {
   terminal.write(`\x1b[<0;${place}M\x1b[<0;${place}m`);
 }
 
-it('uses the mouse if config.json says so, and leaves it to other programs', async () => {
+it('enables the mouse if set in config.json, and releases it for the pager and on exit', async () => {
   const lab = openLab();
   configure(lab, { mouse: true });
   lab.sandbox.put(
@@ -54,7 +54,7 @@ it('uses the mouse if config.json says so, and leaves it to other programs', asy
   expectRestored(terminal);
 });
 
-it('leaves the mouse alone until the palette turns it on', async () => {
+it('does not capture the mouse until it is enabled in the command palette', async () => {
   const terminal = openLab().view(size);
   await whenHealthy(terminal);
   expect(terminal.raw()).not.toContain('\x1b[?1000');

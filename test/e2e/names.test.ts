@@ -4,8 +4,8 @@ import { readSnapshot } from '../helpers/snapshot.ts';
 
 afterEach(closeLabs);
 
-describe('a node that is given by name', () => {
-  it('is asked by its address, which the cluster knows', async () => {
+describe('a node name passed with -n', () => {
+  it("is resolved to an address using the cluster's members", async () => {
     const lab = openLab();
     const { exitCode, stdout } = await lab.run('--json', '-n', 'INTEL,m1mac.home.lan');
     expect(readSnapshot(stdout).nodes.map(({ address, hostname }) => [address, hostname])).toEqual([
@@ -15,7 +15,7 @@ describe('a node that is given by name', () => {
     expect(exitCode).toBe(0);
   });
 
-  it('is never given to talosctl, which would need a DNS server for it', async () => {
+  it('is never passed to talosctl, which would need DNS to resolve it', async () => {
     const lab = openLab();
     const commands = [
       ['--once'],
@@ -32,7 +32,7 @@ describe('a node that is given by name', () => {
     expect(lab.talosctl.calls().filter((call) => /intel/i.test(call))).toEqual([]);
   });
 
-  it('is suggested if no node has the name', async () => {
+  it('gets a "did you mean" suggestion if it is misspelled', async () => {
     const { stderr } = await openLab().run('get', 'hostname', '-n', 'intle');
     expect(stderr).toContain('the cluster has no node "intle"; did you mean intel?');
   });

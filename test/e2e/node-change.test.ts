@@ -14,7 +14,7 @@ const audited = ({ stateFolder }: RunPractice): string =>
     .filter((line) => line.includes('"begun"'))
     .join('\n');
 
-it.concurrent('a script cordons, drains and uncordons a node, and its name must be exact', async () => {
+it.concurrent('a script can cordon, drain and uncordon a node with --yes and the exact node name', async () => {
   const lab = await openRunPractice();
   const unconfirmed = await lab.run('cordon', 'intel');
   expect([unconfirmed.exitCode, unconfirmed.stderr]).toEqual([64, expect.stringContaining('--yes')]);
@@ -42,7 +42,7 @@ it.concurrent('a script cordons, drains and uncordons a node, and its name must 
   expect(audited(lab).match(/PATCH|eviction/g)).toEqual(['PATCH', 'PATCH', 'eviction', 'PATCH']);
 });
 
-it.concurrent('a reboot goes on after Ctrl+C, and the same command watches it until the node is Ready', async () => {
+it.concurrent('a reboot continues after Ctrl+C, and rerunning the command watches it to completion', async () => {
   // The drain is held until the reboot was seen by everybody.
   const faults = ['upgrade-drain-blocked:m1mac'];
   const lab = await openRunPractice({ faults, config: { upgrade: { drainTimeout: 3600 } } });
@@ -62,7 +62,7 @@ it.concurrent('a reboot goes on after Ctrl+C, and the same command watches it un
   expect(audited(lab).match(/"reboot"/g)).toHaveLength(1);
 });
 
-it.concurrent('a reboot that is blocked begins nothing; one that fails says what is left, and ends', async () => {
+it.concurrent('a blocked reboot starts nothing, and a failed one reports the leftover cordon and exits', async () => {
   const config = { upgrade: { drainTimeout: 10 } };
   const lab = await openRunPractice({ pace: 0.02, faults: ['budget:m1mac', 'etcd-behind:ryzen'], config });
   const blocked = await lab.run('reboot', 'm1mac', '--yes', 'm1mac');

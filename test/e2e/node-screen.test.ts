@@ -32,7 +32,7 @@ async function leave(terminal: Terminal): Promise<void> {
 }
 
 describe.concurrent('the node screen', () => {
-  it.concurrent('has a tab for everything, read only while it is seen', async () => {
+  it.concurrent('shows every tab, and loads its data only while it is visible', async () => {
     const lab = openLab();
     const terminal = lab.view({ columns: 200, rows: 50 });
     await whenHealthy(terminal);
@@ -54,7 +54,7 @@ describe.concurrent('the node screen', () => {
     await leave(terminal);
   });
 
-  it.concurrent('says what cannot be read, and of whom', async () => {
+  it.concurrent('shows why a node cannot be read, and recovers when it is back', async () => {
     const lab = openLab({ faults: ['node-down:ryzen'] });
     const terminal = lab.view({ columns: 150, rows: 40 });
     await terminal.waitFor(/ryzen .*not responding/);
@@ -66,7 +66,7 @@ describe.concurrent('the node screen', () => {
     await leave(terminal);
   });
 
-  it.concurrent('is a command a tab, too', async () => {
+  it.concurrent('has CLI commands that match its tabs', async () => {
     const lab = openLab();
     const links = await lab.run('links', 'ryzen', '--json');
     expect(links.exitCode).toBe(0);

@@ -36,7 +36,9 @@ async function loseNode(lab: Lab, notify: unknown): Promise<Terminal> {
   return terminal;
 }
 
-it.concurrent('a node that goes down is told once, by the terminal and by the command', async ({ expect }) => {
+it.concurrent('a node going down triggers one terminal notification and one notify.command call', async ({
+  expect,
+}) => {
   const lab = openLab();
   const file = join(lab.sandbox.temporary, 'told');
   const terminal = await loseNode(lab, { bell: true, desktop: 'osc9', command: appendTo(file) });
@@ -55,7 +57,7 @@ it.concurrent('a node that goes down is told once, by the terminal and by the co
   await quit(terminal);
 });
 
-it.concurrent('a command that fails is told to the user who comes back', async () => {
+it.concurrent('a notify.command failure is shown when the user returns', async () => {
   const terminal = await loseNode(openLab(), { bell: true, command: ['no-such-program'] });
   await terminal.waitFor((one) => one.raw().includes('\x07'), patience);
   terminal.write('j');
@@ -63,7 +65,7 @@ it.concurrent('a command that fails is told to the user who comes back', async (
   await quit(terminal);
 });
 
-it.concurrent('a question of apply that nobody answers is told', async () => {
+it.concurrent('an unanswered apply prompt triggers a notification', async () => {
   const lab = await openRunPractice({ pace: 0.02, config: { notify: { desktop: 'osc9' } } });
   const folder = join(lab.sandbox.workingDirectory, 'talos');
   cpSync(join(lab.practice.directory, 'configuration'), folder, { recursive: true });

@@ -3,7 +3,7 @@ import { closeLabs, openLab } from '../helpers/lab.ts';
 
 afterEach(closeLabs);
 
-it('a paste that was cut off on its way does not swallow the keys for ever', async () => {
+it('an unterminated bracketed paste does not swallow keys forever', async () => {
   const terminal = openLab().view();
   await terminal.waitFor('● healthy');
   terminal.write('\x1b[200~oops');

@@ -49,7 +49,7 @@ describe.concurrent('--once', () => {
     `);
   });
 
-  it('prints every reason whole, below the table', async ({ expect }) => {
+  it('prints every problem in full below the table', async ({ expect }) => {
     const { exitCode, stdout, stderr } = await runProgram(replaying('v1.13.3/degraded'), ['--once']);
     expect({ exitCode, stderr }).toEqual({ exitCode: 1, stderr: '' });
     expect(withoutUptime(stdout)).toMatchInlineSnapshot(`
@@ -75,7 +75,7 @@ describe.concurrent('--once', () => {
     `);
   });
 
-  it('prints no control byte, in a terminal too', async () => {
+  it('prints no control characters, even in a terminal', async () => {
     const sandbox = replaying('v1.13.3/node-down');
     const terminal = openTerminal({
       args: [programPath, '--once'],
@@ -89,30 +89,33 @@ describe.concurrent('--once', () => {
   });
 });
 
-describe.concurrent('where there is no terminal', () => {
-  it('prints the table once, and ends', async () => {
+describe.concurrent('without a terminal', () => {
+  it('prints the table once and exits', async () => {
     const { exitCode, stdout } = await runProgram(replaying('v1.13.3/healthy'), []);
     expect(exitCode).toBe(0);
     expect(stdout).toMatch(/^homelab · 3 nodes · .*● healthy\n\nNODE /);
   });
 
-  it.each(['</dev/null', '| cat'])('also where only one end of it is missing: %s', async (redirection) => {
-    const sandbox = replaying('v1.13.3/healthy');
-    const terminal = openTerminal({
-      command: '/bin/sh',
-      args: ['-c', `"$@" ${redirection}`, 'sh', process.execPath, programPath],
-      cwd: sandbox.workingDirectory,
-      environment: withSystem(sandbox),
-      columns: 200,
-    });
-    await terminal.waitForExit();
-    expect(terminal.text()).toMatch(/^homelab · 3 nodes · .*● healthy\n\nNODE /);
-    expect(terminal.raw()).not.toContain('\x1b');
-  });
+  it.each(['</dev/null', '| cat'])(
+    'also prints the table if only stdin or stdout is redirected: %s',
+    async (redirection) => {
+      const sandbox = replaying('v1.13.3/healthy');
+      const terminal = openTerminal({
+        command: '/bin/sh',
+        args: ['-c', `"$@" ${redirection}`, 'sh', process.execPath, programPath],
+        cwd: sandbox.workingDirectory,
+        environment: withSystem(sandbox),
+        columns: 200,
+      });
+      await terminal.waitForExit();
+      expect(terminal.text()).toMatch(/^homelab · 3 nodes · .*● healthy\n\nNODE /);
+      expect(terminal.raw()).not.toContain('\x1b');
+    },
+  );
 });
 
-describe.concurrent('a reader that has seen enough', () => {
-  it.each([['--json'], ['--once']])('is no error of %s', async (flag) => {
+describe.concurrent('a closed output pipe', () => {
+  it.each([['--json'], ['--once']])('causes no error with %s', async (flag) => {
     const child = spawnProgram(replaying('v1.13.3/healthy'), [flag]);
     const closed = once(child.stdout as Readable, 'close');
     child.stdout?.destroy();
@@ -120,7 +123,7 @@ describe.concurrent('a reader that has seen enough', () => {
     expect(await whenEnded(child)).toEqual({ exitCode: 0, signal: null, stdout: '', stderr: '' });
   });
 
-  it('as head gets its first line', async () => {
+  it('causes no error when piping to head -n 1', async () => {
     const sandbox = replaying('v1.13.3/healthy');
     const terminal = openTerminal({
       command: '/bin/sh',
@@ -134,8 +137,8 @@ describe.concurrent('a reader that has seen enough', () => {
   });
 });
 
-describe.concurrent('warnings', () => {
-  it('go to standard error, and the JSON stays JSON', async () => {
+describe.concurrent('warnings about an untrusted config.json', () => {
+  it('go to stderr, so stdout stays valid JSON', async () => {
     const sandbox = replaying('v1.13.3/healthy');
     const schema = 'https://unpkg.com/talos-tui/config.schema.json';
     sandbox.put('work/config.json', {
@@ -151,7 +154,7 @@ describe.concurrent('warnings', () => {
     );
   });
 
-  it('are gone when the folder is trusted, and its keys are obeyed', async () => {
+  it('disappear once the folder is trusted, and the settings take effect', async () => {
     const sandbox = replaying('v1.13.3/healthy');
     const schema = 'https://unpkg.com/talos-tui/config.schema.json';
     sandbox.put('work/config.json', { $schema: schema, nodes: ['192.168.1.102'] });

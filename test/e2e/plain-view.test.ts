@@ -3,7 +3,7 @@ import { closeLabs, openLab } from '../helpers/lab.ts';
 
 afterAll(closeLabs);
 
-it('--plain prints a summary, then each change once, and nothing that moves the cursor', async () => {
+it('--plain prints a summary, then each change once, with no escape sequences', async () => {
   const lab = openLab();
   const terminal = lab.view({ args: ['--plain'], columns: 200 });
   await terminal.waitFor(

@@ -111,7 +111,7 @@ async function markTwo(run: Awaited<ReturnType<typeof openTable>>): Promise<void
   await sees('2 marked');
 }
 
-it.concurrent('two marked nodes are rebooted one after the other, each by its own word, and survive kill -9', async () => {
+it.concurrent('reboots two marked nodes in turn, confirms each separately, and resumes after kill -9', async () => {
   const run = await openTable();
   const { lab, sees, key } = run;
   await markTwo(run);
@@ -146,7 +146,7 @@ it.concurrent('two marked nodes are rebooted one after the other, each by its ow
   await expectNothingRuns(lab);
 });
 
-it.concurrent('a shutdown that hangs is ended and tried again; the machine is switched on again', async () => {
+it.concurrent('stops and retries a hanging shutdown, and shows the node healthy once it is powered on', async () => {
   const run = await openTable({ faults: ['shutdown-hangs:intel'] });
   const { lab, sees } = run;
   await openPage(run, 'intel', 'X', 'Shut down', readyVerdict);
@@ -173,7 +173,7 @@ it.concurrent('a shutdown that hangs is ended and tried again; the machine is sw
   expect(await run.quit()).toEqual(left);
 });
 
-it.concurrent('resets of two marked nodes leave etcd, survive kill -9, and wipe each once', async () => {
+it.concurrent('resets two marked nodes once each, removes them from etcd, and resumes after kill -9', async () => {
   const run = await openTable();
   const { lab, sees, key } = run;
   await markTwo(run);
@@ -215,7 +215,7 @@ it.concurrent('resets of two marked nodes leave etcd, survive kill -9, and wipe 
   await expectNothingRuns(lab);
 });
 
-it.concurrent('a reset that leaves nothing is told so: the dead member is removed on the page of etcd', async () => {
+it.concurrent('reports the dead member left by a non-graceful reset, and removes it on the etcd page', async () => {
   const run = await openTable();
   const { lab, sees, key } = run;
   await openPage(run, 'intel', 'W', 'Reset', readyVerdict);
@@ -240,7 +240,7 @@ it.concurrent('a reset that leaves nothing is told so: the dead member is remove
   expect(await run.quit()).toEqual(left);
 });
 
-it.concurrent('only EPHEMERAL is wiped: the node comes back as a member of etcd', async () => {
+it.concurrent('a node rejoins etcd after a reset that wipes only EPHEMERAL', async () => {
   const run = await openTable();
   const { lab, sees } = run;
   await openPage(run, 'intel', 'W', 'Reset', readyVerdict);
@@ -254,7 +254,7 @@ it.concurrent('only EPHEMERAL is wiped: the node comes back as a member of etcd'
   expect(await run.quit()).toEqual(left);
 });
 
-it.concurrent('a reset that fails is tried again, and is done then', async () => {
+it.concurrent('a failed reset succeeds on retry', async () => {
   const run = await openTable({ faults: ['reset-fails:intel'] });
   const { lab, sees, key } = run;
   await openPage(run, 'intel', 'W', 'Reset', readyVerdict);
@@ -278,7 +278,7 @@ it.concurrent('a reset that fails is tried again, and is done then', async () =>
   expect(await run.quit()).toEqual(left);
 });
 
-it.concurrent('a member that stays after a graceful reset is told, while it is waited for and afterwards', async () => {
+it.concurrent('reports an etcd member that remains after a graceful reset, during and after the wait', async () => {
   const run = await openTable({ faults: ['etcd-stays:intel'] });
   const { sees, key } = run;
   await openPage(run, 'intel', 'W', 'Reset', readyVerdict);
@@ -295,7 +295,7 @@ it.concurrent('a member that stays after a graceful reset is told, while it is w
   expect(await run.quit()).toEqual(left);
 });
 
-it.concurrent('a quorum is broken only by who types so; a reboot that never goes down is ended', async () => {
+it.concurrent('breaking quorum needs a typed override; a reboot that never starts can be aborted', async () => {
   const run = await openTable({ faults: ['node-down:m1mac', 'reboot-fails:intel'] });
   const { lab, sees, key } = run;
   await sees(/▲ etcd member m1mac is not responding/);
@@ -358,7 +358,7 @@ async function openDemo(
   };
 }
 
-it.concurrent('who may not is told why, at each key and in the list of commands', async () => {
+it.concurrent('explains a missing role or read-only context for each key and in the command list', async () => {
   const reader = await openDemo('--fault', 'role-reader');
   for (const [key, words] of [
     ['R', 'a reboot needs os:operator or os:admin'],
@@ -383,7 +383,7 @@ it.concurrent('who may not is told why, at each key and in the list of commands'
   expect(await readOnly.quit()).toEqual(left);
 });
 
-it.concurrent('what Talos itself does not allow has left the node untouched', async () => {
+it.concurrent('reports the node as untouched when Talos rejects a reset as unauthorized', async () => {
   const run = await openTable({ faults: ['role-operator'] });
   const { lab, sees } = run;
   await openPage(run, 'intel', 'W', 'Reset', readyVerdict);

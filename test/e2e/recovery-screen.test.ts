@@ -21,7 +21,7 @@ async function confirm(terminal: Terminal, word: string, question: string): Prom
   terminal.write('\r');
 }
 
-it('a backup from the screen is restored on the screen, once, also if talos-tui is killed after the wipe', async () => {
+it('backs up and restores etcd in the UI, only once even if talos-tui is killed after the wipe', async () => {
   const lab = openLab({});
   // A view of intel alone must not hide ryzen from the restore.
   const first = lab.view({ ...size, args: ['--nodes', '192.168.1.102'] });

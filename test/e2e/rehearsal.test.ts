@@ -22,8 +22,8 @@ const taken = ({ cluster, nodes }: JsonSnapshot) => ({
   })),
 });
 
-describe('a rehearsal with one’s own nodes', () => {
-  it.each(['homelab', 'aged'])('has those of a snapshot of %s', async (name) => {
+describe('--demo with a --json snapshot file', () => {
+  it.each(['homelab', 'aged'])('recreates the nodes from a snapshot of %s', async (name) => {
     const sandbox = openSandbox();
     const first = await runProgram(sandbox, ['--json', `--demo=${name}`]);
     sandbox.put('work/mine.json', first.stdout);
@@ -44,7 +44,7 @@ describe('a rehearsal with one’s own nodes', () => {
   });
 });
 
-it('`--demo upgrade` asks what is to go wrong, and has it happen on that node', async () => {
+it('`--demo upgrade` asks which fault to simulate, and injects it on the chosen node', async () => {
   const args = ['--demo', 'upgrade', '--to', 'v1.13.3'];
   const terminal = openProgram(openSandbox(), args, { columns: 120, rows: 50 });
   await terminal.waitFor('what should go wrong in this upgrade?');

@@ -6,7 +6,7 @@ import { quit } from '../helpers/live-view.ts';
 
 afterAll(closeLabs);
 
-it('the next start has the order, the filter and the page of the last one', async () => {
+it('restores the sort order, filter and page of the previous session', async () => {
   const lab = openLab();
   const size = { columns: 120, rows: 40 };
   const first = lab.view(size);

@@ -9,7 +9,7 @@ afterAll(closeLabs);
 
 const ofDeadNode = { faults: ['node-down:m1mac'] };
 
-it('a member is removed once, also if talos-tui was killed after that', async () => {
+it('removes the etcd member only once, even if talos-tui is killed and restarted', async () => {
   const lab = openLab(ofDeadNode);
   const removals = (): number => lab.talosctl.calls().filter((call) => call.includes('etcd remove-member')).length;
   const first = lab.view({ args: ['replace', 'm1mac'] });
@@ -27,7 +27,7 @@ it('a member is removed once, also if talos-tui was killed after that', async ()
   expect(removals()).toBe(1);
 });
 
-it('then the Node object is deleted, and the new machine can join', async () => {
+it('deletes the Node object after the etcd member, so the new machine can join', async () => {
   const { sandbox } = openLab();
   const fault = ['--demo', '--fault', 'node-down:m1mac'];
   const terminal = openProgram(sandbox, ['replace', 'm1mac', ...fault]);
@@ -59,7 +59,7 @@ it('a dry run prints the steps without a terminal, and changes nothing', async (
   expect(lab.talosctl.calls().filter((call) => /remove-member|etcd snapshot/.test(call))).toEqual([]);
 });
 
-it('a machine that responds is left alone', async () => {
+it('refuses to replace a machine that still responds', async () => {
   const terminal = openLab().view({ args: ['replace', 'intel'] });
   await terminal.waitFor('intel responds, and is a healthy member of etcd');
   expect((await terminal.waitForExit()).exitCode).toBe(1);

@@ -16,7 +16,7 @@ const cordonOf = ({ hostname, kubernetes }: { hostname: string; kubernetes: { co
   kubernetes.cordoned,
 ];
 
-it('an encrypted snapshot brings its data back, once, also if talos-tui is killed on the way', async () => {
+it('restores an encrypted snapshot exactly once, even if talos-tui is killed midway', async () => {
   const lab = openLab({ faults: ['cordoned:intel'] });
   const key = await generateX25519Identity();
   writeFileSync(path.join(lab.sandbox.workingDirectory, 'key.txt'), `# created: today\n${key}\n`);
@@ -64,7 +64,7 @@ it('an encrypted snapshot brings its data back, once, also if talos-tui is kille
   ]);
 });
 
-it('a silent control plane is given up by name before anything is wiped, and what cannot be saved is said', async () => {
+it('before wiping, confirms abandoning an unreachable control plane and reports unsaved data', async () => {
   const lab = openLab({ faults: ['quorum-lost', 'node-down:m1mac', 'snapshot-fails:ryzen'] });
   const backup = buildSnapshotFile({ ...{ at: 0, revision: 1, cordoned: [], deleted: [] }, hostnames: [] });
   writeFileSync(path.join(lab.sandbox.workingDirectory, 'backup.db'), backup);

@@ -6,7 +6,7 @@ import { closeRunPractices, killAll, openRunPractice } from '../helpers/run-prac
 
 afterEach(closeRunPractices);
 
-it('a practice cluster of the test’s own is ready to be upgraded', async () => {
+it("the test's practice cluster passes the upgrade preflight checks", async () => {
   const lab = await openRunPractice();
   const terminal = lab.open(['upgrade', '--to', 'v1.13.3']);
   await terminal.waitFor(/1 +intel .*v1\.13\.1 +→ +v1\.13\.3/);
@@ -20,7 +20,7 @@ it('a practice cluster of the test’s own is ready to be upgraded', async () =>
   expect(await terminal.waitForExit()).toEqual({ exitCode: 0, signal: 0 });
 });
 
-it('what is upgraded there is counted, and what runs is found and can be killed', async () => {
+it('the test harness counts upgrades, and finds and kills running processes', async () => {
   const lab = await openRunPractice({ faults: ['budget:m1mac'] });
   const image = 'ghcr.io/siderolabs/installer:v1.13.3';
   const address = '192.168.1.103';

@@ -25,8 +25,8 @@ async function confirm(terminal: Terminal, name: string): Promise<void> {
 const restarts = ({ talosctl }: Lab): readonly string[] =>
   talosctl.calls().filter((call) => / service kubelet restart$|service kubelet restart /.test(call));
 
-describe.concurrent('services', () => {
-  it.concurrent('are restarted on marked nodes, one after the other, each by its name', async () => {
+describe.concurrent('restarting a service', () => {
+  it.concurrent('goes through the marked nodes in turn, each confirmed by typing its name', async () => {
     const { lab, terminal } = await open();
     await selectNode(terminal, 'intel');
     terminal.write('  ');
@@ -58,7 +58,7 @@ describe.concurrent('services', () => {
     await quit(terminal);
   });
 
-  it.concurrent('that Talos does not restart are refused with the reason, and nothing is run', async () => {
+  it.concurrent('is refused with a reason, and runs nothing, if Talos does not allow it', async () => {
     const { lab, terminal } = await open();
     terminal.write('\tg');
     await terminal.waitFor(/^ ▸ apid /m);
@@ -72,7 +72,7 @@ describe.concurrent('services', () => {
     await quit(terminal);
   });
 
-  it.concurrent('one that fails is told with its last event, its log is a key away, and it is tried again', async () => {
+  it.concurrent('shows the last event on failure, and offers the log and a retry', async () => {
     const { lab, terminal } = await open();
     lab.fault('service-fails:intel');
     await selectNode(terminal, 'intel');

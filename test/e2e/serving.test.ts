@@ -29,7 +29,7 @@ it.each([
   ['is asked', []],
   ['cannot be asked', ['api-down']],
 ] as const)(
-  'an API server that is "ready" and never serves is taken back on the first node, if it %s',
+  'reverts the first node if its API server is "ready" but never serves, when the API %s',
   async (_, faults) => {
     const lab = await openWholeLab();
     lab.runner.fault(neverServes);
@@ -47,7 +47,7 @@ it.each([
   },
 );
 
-it('a version that fails on the second node is not offered for the folder', async () => {
+it('does not offer to write a version to the config folder if it fails on the second node', async () => {
   const lab = await openWholeLab();
   const program = lab.open();
   await upgrade(lab, program);
@@ -91,7 +91,7 @@ async function applyFlag(lab: WholeLab) {
   return runToEnd(lab, program);
 }
 
-it('a flag of the API server can be kept once that serves, in a trial that is long enough', async () => {
+it('keeps an API server flag once the server is serving, using a 300s try timeout', async () => {
   const lab = await openWholeLab();
   expect((await applyFlag(lab)).outcome).toBe('complete');
   expect(lab.steps.started[0]?.command.arguments).toContain('300s');

@@ -11,7 +11,7 @@ const [first] = nodes;
 if (!first) throw new Error('no nodes');
 
 describe('--json, where the role may not read everything', () => {
-  it('leaves etcd unknown, names the refusal and does not call the cluster ill', async () => {
+  it('reports etcd as unknown and lists the permission errors, without calling the cluster unhealthy', async () => {
     const older = { talosVersion: 'v1.6.1', kubernetesVersion: 'v1.29.1' };
     const lab = openLab({
       scenario: {
@@ -38,7 +38,7 @@ describe('--json, where the role may not read everything', () => {
 });
 
 describe('--json, with workers', () => {
-  it('gives a worker no etcd, and its own services', async () => {
+  it("reports a worker's services, and null for its etcd", async () => {
     const worker = {
       ...first,
       address: '192.168.1.104',
@@ -63,7 +63,7 @@ describe('--json, with workers', () => {
     });
   });
 
-  it('has each machine once, also when discovery gives an old address a new identity', async () => {
+  it('lists each machine once, even when discovery gives an old address a new identity', async () => {
     const { snapshot } = await replaySnapshot('v1.13.3/workers');
     const names = snapshot.nodes.map(({ address, hostname, role }) => `${address} ${hostname} ${role}`);
     expect(names).toEqual([
@@ -79,7 +79,7 @@ describe('--json, with workers', () => {
 });
 
 describe('--json, while the machines boot', () => {
-  it('says the stage and what it waits for', async () => {
+  it("reports each node's stage and unmet conditions", async () => {
     const { exitCode, snapshot } = await replaySnapshot('v1.13.3/bootstrap');
     expect(exitCode).toBe(1);
     for (const node of snapshot.nodes) {
@@ -104,7 +104,7 @@ describe('--json, while the machines boot', () => {
   });
 });
 
-describe('--json, when talosctl cannot be trusted', () => {
+describe('--json, when talosctl output is corrupt', () => {
   it('keeps hostile bytes out, and says which values could not be read', async () => {
     const lab = openLab({ faults: ['garbage'] });
     const { stdout, stderr } = await lab.run('--json');
@@ -118,7 +118,7 @@ describe('--json, when talosctl cannot be trusted', () => {
     expect(snapshot.errors.map(({ kind }) => kind)).toContain('parse');
   });
 
-  it('does not take half of an answer for the whole', async () => {
+  it('does not treat truncated output as complete', async () => {
     const lab = openLab({ faults: ['half'] });
     const { exitCode, stdout } = await lab.run('--json');
     const { cluster, nodes: seen, errors } = readSnapshot(stdout);

@@ -89,7 +89,7 @@ const wellScenarios = (talosctl: string) => (talosctl === 'v1.13.3' ? ['healthy'
 describe.concurrent.each(versions)('--json on the recordings of $talosctl', (version) => {
   const { talosctl, talosVersion, kubernetesVersion, memberIds } = version;
 
-  it.concurrent.each(wellScenarios(talosctl))('%s: everything is known and well', async (scenario) => {
+  it.concurrent.each(wellScenarios(talosctl))('%s: reports a healthy cluster with all details', async (scenario) => {
     const { exitCode, stderr, snapshot } = await replaySnapshot(`${talosctl}/${scenario}`);
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
     expect(snapshot.cluster).toEqual({
@@ -142,7 +142,7 @@ describe.concurrent.each(versions)('--json on the recordings of $talosctl', (ver
     );
   });
 
-  it.concurrent('degraded: says what is not well, and of which node', async () => {
+  it.concurrent('degraded: reports each problem and the affected node', async () => {
     const { exitCode, stderr, snapshot } = await replaySnapshot(`${talosctl}/degraded`);
     expect({ exitCode, stderr }).toEqual({ exitCode: 1, stderr: '' });
     const pods = ['apiserver', 'controller-manager', 'scheduler'];
@@ -188,7 +188,7 @@ describe.concurrent.each(versions)('--json on the recordings of $talosctl', (ver
     expect(snapshot.errors).toEqual([]);
   });
 
-  it.concurrent.each(away)('$scenario: two nodes are whole, the third is named with its error', async (one) => {
+  it.concurrent.each(away)('$scenario: reports two nodes in full, and the third with its error', async (one) => {
     const { exitCode, snapshot } = await replaySnapshot(`${talosctl}/${one.scenario}`, ...one.order);
     expect(exitCode).toBe(1);
     const error = { kind: one.kind, message: one.message, hint: null };
@@ -247,7 +247,7 @@ describe.concurrent.each(versions)('--json on the recordings of $talosctl', (ver
       'refused',
       'endpoint 127.0.0.9 not reachable: dial tcp 127.0.0.9:50000: connect: connection refused',
     ],
-  ])('%s: nothing could be read, and nothing is made up', async (scenario, endpoint, kind, message) => {
+  ])('%s: reports unknown health and the error when nothing can be read', async (scenario, endpoint, kind, message) => {
     const { exitCode, snapshot } = await replaySnapshot(`${talosctl}/${scenario}`, '-e', endpoint);
     expect(exitCode).toBe(2);
     // A fault of the view: the nodes may be as well as ever.

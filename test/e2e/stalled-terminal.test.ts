@@ -9,7 +9,7 @@ afterEach(closeLabs);
 const buffered = 20_000;
 
 describe('a terminal that stops reading', () => {
-  it('neither stops the polls nor shows anything but the newest state afterwards', async () => {
+  it('does not block polling, and gets only the latest state when it resumes', async () => {
     const lab = openLab({ poll: { machineStatus: 1, services: 1, kubernetes: 1, etcd: 1 } });
     const terminal = lab.view({ columns: 180, rows: 45 });
     await waitForScreen(terminal, /m1mac .*● healthy/);

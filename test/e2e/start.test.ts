@@ -24,7 +24,7 @@ async function startAgain(lab: Lab): Promise<Terminal> {
 }
 
 describe.concurrent('the second start', () => {
-  it.concurrent('shows the nodes first, then how they are, and goes over into the live view', async () => {
+  it.concurrent('shows the nodes first, then their status, then switches to the live view', async () => {
     const lab = openLab();
     await startOnce(lab);
     const callsBefore = lab.talosctl.calls().length;
@@ -43,7 +43,7 @@ describe.concurrent('the second start', () => {
   it.concurrent.each([
     ['SIGTERM', 143],
     ['SIGINT', 130],
-  ] as const)('restores the terminal if %s comes before the screen', async (signal, exitCode) => {
+  ] as const)('restores the terminal if %s arrives before the UI has loaded', async (signal, exitCode) => {
     const lab = openLab();
     await startOnce(lab);
     const terminal = await startAgain(lab);

@@ -8,7 +8,7 @@ import { openSandbox } from '../helpers/sandbox.ts';
 // Concurrent: each waits for a program most of the time.
 afterAll(closeLabs);
 
-it.concurrent('collects a bundle of each node that is marked, and says what one lacks', async () => {
+it.concurrent('collects a bundle for each marked node, and reports what is missing from one', async () => {
   const sandbox = openSandbox();
   const terminal = openProgram(sandbox, ['--demo', '--fault', 'support-fails:intel'], {
     columns: 120,
@@ -36,7 +36,7 @@ it.concurrent('collects a bundle of each node that is marked, and says what one 
   expect((await terminal.waitForExit()).exitCode).toBe(0);
 });
 
-it.concurrent('leaves no half file when the page is left, and none of the program either', async () => {
+it.concurrent('leaves no partial bundle or temporary files after leaving the page and quitting', async () => {
   const { sandbox, talosctl, view } = openLab();
   const terminal = view({ columns: 120, rows: 40 });
   await terminal.waitFor('m1mac');
@@ -52,7 +52,7 @@ it.concurrent('leaves no half file when the page is left, and none of the progra
   expect([sandbox.temporary, sandbox.workingDirectory].map((folder) => readdirSync(folder))).toEqual([[], []]);
 });
 
-it.concurrent('writes them without the screen', async () => {
+it.concurrent('the support command writes bundles without the UI, and does not overwrite a file', async () => {
   const sandbox = openSandbox();
   const args = ['support', '--demo', 'ryzen', 'm1mac', '-O', 'b.zip'];
   const { exitCode, stdout } = await runProgram(sandbox, [...args, '--fault', 'support-fails:m1mac', '--json']);
@@ -67,7 +67,7 @@ it.concurrent('writes them without the screen', async () => {
   expect([again.exitCode, again.stderr]).toEqual([2, expect.stringContaining('the file already exists')]);
 });
 
-it.concurrent('counts an archive without a file as nothing', async () => {
+it.concurrent('treats an empty archive as a failure, and keeps no file', async () => {
   const args = ['support', '--demo', '192.168.1.103', '-O', 'b.zip', '--fault', 'certificate-expired'];
   const sandbox = openSandbox();
   const { exitCode, stdout, stderr } = await runProgram(sandbox, args);

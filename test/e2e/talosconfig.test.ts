@@ -41,7 +41,7 @@ it('a new talosconfig is made from the secrets in the folder, and the old contex
   expect(files).toHaveLength(2);
 });
 
-it('of the configuration of a control plane, only the Talos CA counts', async () => {
+it('uses only the Talos CA from a control plane config to renew the certificate', async () => {
   const lab = openLab();
   const from = path.join(lab.sandbox.workingDirectory, 'controlplane.yaml');
   const { talosconfigPath } = lab.practice;

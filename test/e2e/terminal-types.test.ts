@@ -69,8 +69,8 @@ function isAsBefore(terminal: Terminal): boolean {
   );
 }
 
-describe('in another terminal', () => {
-  it.runIf(tmux)('tmux draws what the program does', async () => {
+describe('inside a terminal multiplexer', () => {
+  it.runIf(tmux)('renders correctly in tmux', async () => {
     const lab = openLab();
     // Its server goes with the terminal, however the test ends.
     const settings = lab.sandbox.put('tmux.conf', 'set -g status off\nset -g destroy-unattached on\n');
@@ -80,7 +80,7 @@ describe('in another terminal', () => {
     expect(await terminal.waitForExit()).toMatchObject({ exitCode: 0 });
   });
 
-  it.runIf(tmux)('tmux gets a copy meant for it, although SSH has left only TERM=screen', async () => {
+  it.runIf(tmux)('copies through tmux even when TERM=screen is the only hint, as over SSH', async () => {
     const lab = openLab();
     const settings = lab.sandbox.put(
       'tmux.conf',
@@ -101,7 +101,7 @@ describe('in another terminal', () => {
     await terminal.waitFor(() => terminal.raw().includes('\x1b]52;'));
   });
 
-  it.runIf(gnuScreen)('GNU screen does too', async () => {
+  it.runIf(gnuScreen)('renders correctly in GNU screen', async () => {
     const lab = openLab();
     const settings = lab.sandbox.put('screenrc', 'startup_message off\nautodetach off\n');
     chmodSync(lab.sandbox.temporary, 0o700);
@@ -115,22 +115,25 @@ describe('in another terminal', () => {
 /** Sequences that a VT100 knows, and modes with a question mark, which it passes over. */
 const ofVt100 = /\x1b(?:\[(?:\d*;?\d*H|\d*C|J|K|\d*;?\d*r|5n|[\d;]*m|\?\d+[hl])|[DEM78])/g;
 
-describe.concurrent('a terminal of the type', () => {
-  it.concurrent.each(['vt100', 'linux', 'screen-256color'])('%s gets only what it knows', async (name) => {
-    const terminal = openLab().view({ environment: { TERM: name }, ...size });
-    await lookAround(terminal);
-    // GNU screen passes the first query on, and responds to the second.
-    const isAsked = name === 'screen-256color';
-    const unknown = terminal.raw().replace(ofVt100, '');
-    expect(
-      unknown.replace(isAsked ? backgroundColourQuery + getTerminalTypeQuery({ TERM: name }) : '', ''),
-    ).not.toContain('\x1b');
-    expect(/\x1b\[[\d;]+m/.test(terminal.raw())).toBe(name !== 'vt100');
-    terminal.write('q');
-    expect(await terminal.waitForExit()).toEqual({ exitCode: 0, signal: 0 });
-  });
+describe.concurrent('terminal type', () => {
+  it.concurrent.each(['vt100', 'linux', 'screen-256color'])(
+    '%s receives only escape sequences that it supports',
+    async (name) => {
+      const terminal = openLab().view({ environment: { TERM: name }, ...size });
+      await lookAround(terminal);
+      // GNU screen passes the first query on, and responds to the second.
+      const isAsked = name === 'screen-256color';
+      const unknown = terminal.raw().replace(ofVt100, '');
+      expect(
+        unknown.replace(isAsked ? backgroundColourQuery + getTerminalTypeQuery({ TERM: name }) : '', ''),
+      ).not.toContain('\x1b');
+      expect(/\x1b\[[\d;]+m/.test(terminal.raw())).toBe(name !== 'vt100');
+      terminal.write('q');
+      expect(await terminal.waitForExit()).toEqual({ exitCode: 0, signal: 0 });
+    },
+  );
 
-  it.concurrent.each(['xterm-kitty', 'xterm-ghostty'])('%s is asked what it can', async (name) => {
+  it.concurrent.each(['xterm-kitty', 'xterm-ghostty'])('%s is queried for its capabilities', async (name) => {
     const terminal = openLab().view({ environment: { TERM: name }, ...size });
     await lookAround(terminal);
     // Not while the program starts, but with one of the next pictures.

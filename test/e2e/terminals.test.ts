@@ -16,14 +16,14 @@ const colour = /\x1b\[(?:\d+;)*(?:3[0-9]|4[0-9]|9[0-7]|10[0-7])(?:;\d+)*m/;
 const allHealthy = /ryzen .*● healthy[\s\S]*intel .*● healthy[\s\S]*m1mac .*● healthy/;
 
 describe.concurrent('the environment', () => {
-  it.concurrent('has colours by default', async () => {
+  it.concurrent('colours are on by default', async () => {
     const terminal = openLab().view();
     await waitForScreen(terminal, allHealthy);
     expect(terminal.raw()).toMatch(colour);
     await quit(terminal);
   });
 
-  it.concurrent('NO_COLOR=1 writes no colour, and the selection is still to be seen', async () => {
+  it.concurrent('NO_COLOR=1 disables colour and keeps the selection visible', async () => {
     const terminal = openLab({ faults: ['node-down'] }).view({ environment: { NO_COLOR: '1' } });
     await waitForScreen(terminal, /▸ m1mac .*✖ not responding/);
     terminal.write('k');
@@ -39,20 +39,20 @@ describe.concurrent('the environment', () => {
     await quit(terminal);
   });
 
-  it.concurrent('CI=true draws all the same', async () => {
+  it.concurrent('CI=true still shows the full-screen UI', async () => {
     const terminal = openLab().view({ environment: { CI: 'true' } });
     await waitForScreen(terminal, allHealthy);
     expect(terminal.isAlternateScreen()).toBe(true);
     await quit(terminal);
   });
 
-  it.concurrent('no TERM is no reason to crash', async () => {
+  it.concurrent('an empty TERM does not cause a crash', async () => {
     const terminal = openLab().view({ environment: { TERM: '' } });
     await waitForScreen(terminal, allHealthy);
     await quit(terminal);
   });
 
-  it.concurrent('a cursor that is not in the first column spoils no line', async () => {
+  it.concurrent('starting with the cursor mid-line does not corrupt the screen', async () => {
     const { sandbox } = openLab();
     const terminal = openTerminal({
       // As where keys were typed ahead, and echoed.
@@ -68,7 +68,7 @@ describe.concurrent('the environment', () => {
     await quit(terminal);
   });
 
-  it.concurrent('a dumb terminal gets what a pipe gets', async () => {
+  it.concurrent('TERM=dumb gets the same plain output as a pipe', async () => {
     const terminal = openLab().view({ environment: { TERM: 'dumb' }, columns: 200 });
     expect(await terminal.waitForExit()).toEqual({ exitCode: 0, signal: 0 });
     expect(terminal.text()).toMatch(/^homelab · 3 nodes .*● healthy\n\nNODE /);
@@ -91,8 +91,8 @@ function lasting(terminal: Terminal): readonly string[] {
   });
 }
 
-describe.concurrent('a resize', () => {
-  it.concurrent('storm while the log is flooded ends with the screen of a fresh start', async () => {
+describe.concurrent('resizing', () => {
+  it.concurrent('rapidly during a log flood ends with the same screen as a fresh start', async () => {
     const lab = openLab({ faults: ['log-flood:ryzen'] });
     const terminal = lab.view({ columns: 120, rows: 30 });
     await waitForScreen(terminal, allHealthy);
@@ -115,7 +115,7 @@ describe.concurrent('a resize', () => {
   it.concurrent.each([
     [1, 1],
     [20, 3],
-  ])('to %i×%i is survived', async (columns, rows) => {
+  ])('to %i×%i does not crash', async (columns, rows) => {
     const terminal = openLab().view({ columns: 100, rows: 30 });
     await waitForScreen(terminal, allHealthy);
     terminal.resize(columns, rows);
@@ -128,7 +128,7 @@ describe.concurrent('a resize', () => {
 });
 
 describe.concurrent('hostile host names', () => {
-  it.concurrent('cannot write to the terminal, and stay in their column', async () => {
+  it.concurrent('cannot inject escape sequences or overflow their column', async () => {
     const terminal = openLab({ faults: ['garbage'] }).view({ columns: 100, rows: 30 });
     const names = ['ryzen ryzen', 'intel intel', 'm1mac m1mac'];
     const healthy = new RegExp(names.map((name) => `${name} .*● healthy.*\n`).join('.{3}'));

@@ -17,7 +17,7 @@ function healthColour(terminal: Terminal): number | null {
   return terminal.cell(column, row)?.foreground ?? null;
 }
 
-it('follows the background of the terminal, however late and torn its answer comes', async () => {
+it("adapts to the terminal's background colour, even if the reply is late or split", async () => {
   const terminal = openLab().view(size);
   await whenHealthy(terminal);
   // The terminal of the tests does not answer this question: until then, its own colours are used.
@@ -33,7 +33,7 @@ it('follows the background of the terminal, however late and torn its answer com
   await quit(terminal);
 });
 
-it('takes the theme of config.json', async () => {
+it('uses the theme from config.json', async () => {
   const { sandbox, practice, talosctl, view } = openLab();
   const settings = { talosconfig: practice.talosconfigPath, talosctl: { path: talosctl.path } };
   sandbox.configure({ ...settings, theme: 'dark' });

@@ -4,7 +4,7 @@ import { openSandbox } from '../helpers/sandbox.ts';
 
 afterAll(cleanUp);
 
-it.concurrent('tells the night on the first screen, and leads to the last lines before the reboot', async () => {
+it.concurrent('shows overnight events on the first screen, and opens the log from before a reboot', async () => {
   const terminal = openProgram(openSandbox(), ['--demo'], { columns: 120, rows: 40 });
   const otherEvent = 'out of memory';
   await terminal.waitFor(new RegExp(`▲ m1mac +${otherEvent}:[\\s\\S]*default/web`));

@@ -6,7 +6,7 @@ import { applyRun, openWholeLab, stateIn } from '../helpers/whole-lab.ts';
 
 const node = '192.168.1.103';
 
-it('somebody’s patch during a trial withdraws the question, and says that the change stays', async () => {
+it('an external patch during a trial cancels the prompt, and the change is reported as permanent', async () => {
   const lab = await openWholeLab();
   let active = '';
   const program = lab.open({

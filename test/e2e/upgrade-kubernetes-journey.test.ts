@@ -43,7 +43,7 @@ it('Kubernetes is upgraded from the first API server to the last kubelet', async
   );
 });
 
-it('a worker is drained for its kubelet after the only control plane', async () => {
+it('upgrades the only control plane first, then drains the worker for its kubelet upgrade', async () => {
   const fleet = createFleetScenario(4, Date.now());
   const nodes = fleet.nodes.filter(({ hostname }) => ['control-1', 'worker-001'].includes(hostname));
   const endpoints = fleet.endpoints.slice(0, 1);

@@ -61,7 +61,7 @@ it.concurrent('every API server is upgraded after one confirmation, and a killed
   expect(applied(lab)).toHaveLength(6);
 });
 
-it.concurrent('the manifests are updated once it was seen what goes, and the name was typed; the folder follows', async () => {
+it.concurrent('updates the manifests after a review of removals and a typed name, then the config folder', async () => {
   const lab = await openRunPractice({ pace: 0.1 });
   const own = readFileSync(join(lab.practice.directory, 'configuration/m1mac.yaml'), 'utf8');
   const proxy = 'proxy: { image: "registry.k8s.io/kube-proxy:v1.33.5" }';

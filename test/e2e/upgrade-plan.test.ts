@@ -60,7 +60,7 @@ describe.concurrent('a dry run on recordings', () => {
     return ended;
   }
 
-  it('of 1.13.3', async ({ expect }) => {
+  it('prints the commands for talosctl 1.13.3', async ({ expect }) => {
     const ended = await replayed('v1.13.3/healthy', '--to', '1.13');
     expect(ended.stderr).toBe('');
     expect(commandsOf(ended)).toMatchInlineSnapshot(`
@@ -93,7 +93,7 @@ describe.concurrent('a dry run on recordings', () => {
     `);
   });
 
-  it('of 1.9.5', async ({ expect }) => {
+  it('prints the upgrade path and commands for talosctl 1.9.5', async ({ expect }) => {
     const ended = await replayed('v1.9.5/healthy', '--to', 'v1.13.14');
     expect(short(ended.stdout).split('\n\n')[1]).toMatchInlineSnapshot(`
       "Path: v1.9.3 → [v1.9.6] → v1.10.9 → v1.11.6 → v1.12.12 → v1.13.14
@@ -133,7 +133,7 @@ describe.concurrent('a dry run on recordings', () => {
     `);
   });
 
-  it('of 1.6.4', async ({ expect }) => {
+  it('prints the upgrade path and commands for talosctl 1.6.4', async ({ expect }) => {
     const ended = await replayed('v1.6.4/healthy', '--to', '1.13');
     expect(short(ended.stdout).split('\n\n')[1]).toMatchInlineSnapshot(`
       "Path: v1.6.1 → [v1.6.8] → v1.7.7 → v1.8.4 → v1.9.6 → v1.10.9 → v1.11.6 → Kubernetes v1.30.14 → v1.12.12 → Kubernetes v1.31.14 → v1.13.14
@@ -178,7 +178,7 @@ describe.concurrent('a dry run on recordings', () => {
     `);
   });
 
-  it('with a lost member', async ({ expect }) => {
+  it('is blocked when etcd has no quorum', async ({ expect }) => {
     const ended = await replayed('v1.13.3/no-quorum', '--to', '1.13');
     expect(ended.exitCode).toBe(1);
     expect(lastLine(ended)).toMatchInlineSnapshot(`"✖ blocked by: Nodes, Endpoints, etcd, Quorum"`);
@@ -186,7 +186,7 @@ describe.concurrent('a dry run on recordings', () => {
 });
 
 describe.concurrent('a dry run on the practice clusters', () => {
-  it('of a homelab that is well says so, and has a command for every node', async ({ expect }) => {
+  it('reports a healthy homelab as ready, and prints a command for every node', async ({ expect }) => {
     const lab = openLab();
     const ended = await lab.run('upgrade', '--to', '1.13', '--dry-run');
     expect({ exitCode: ended.exitCode, stderr: ended.stderr }).toEqual({ exitCode: 0, stderr: '' });
@@ -225,7 +225,7 @@ describe.concurrent('a dry run on the practice clusters', () => {
     expect(lastLine(ended)).toMatch(/^✔ ready: \d+ passed/);
   });
 
-  it('drains where the Kubernetes API can be asked, and says whose commands these are', async () => {
+  it('drains when the Kubernetes API is reachable, and marks the commands as practice-only', async () => {
     const ended = await runProgram(openSandbox(), ['upgrade', '--to', '1.13', '--dry-run', '--demo']);
     expect(ended).toMatchObject({ exitCode: 0, stderr: '' });
     expect(ended.stdout).toContain('\n# these work only on this practice cluster\n');
@@ -233,7 +233,7 @@ describe.concurrent('a dry run on the practice clusters', () => {
     expect(upgrades).toEqual(Array(3).fill(expect.stringMatching(/ --progress plain --drain-timeout 300s -e /)));
   });
 
-  it('goes to the newest release that the cluster can reach where no target is named, and says so', async () => {
+  it('defaults to the newest reachable release, and reports that choice', async () => {
     const ended = await runProgram(openSandbox(), ['upgrade', '--dry-run', '--json', '--demo']);
     const newest = builtInReleases.releases.findLast(({ latest }) => !latest.includes('-'))?.latest;
     expect(ended.exitCode).toBe(0);
@@ -241,7 +241,7 @@ describe.concurrent('a dry run on the practice clusters', () => {
     expect(JSON.parse(ended.stdout).target).toEqual({ version: newest, image: null });
   });
 
-  it('of an aged cluster keeps its data, and takes the schematic or the stock image as it runs', async ({ expect }) => {
+  it("uses --preserve on an old cluster, and keeps each node's schematic or stock image", async ({ expect }) => {
     const ended = await runProgram(openSandbox(), ['upgrade', '--to', '1.13', '--dry-run', '--demo=aged']);
     expect(ended).toMatchObject({ exitCode: 0, stderr: '' });
     expect(commandsOf(ended).match(/^talosctl upgrade .*$/gm)).toMatchInlineSnapshot(`
@@ -253,7 +253,7 @@ describe.concurrent('a dry run on the practice clusters', () => {
     `);
   });
 
-  it('is the same as JSON, and leaves out who is left out', async () => {
+  it('prints the plan as JSON, honouring --leave-out and --canary', async () => {
     const lab = openLab();
     const args = ['--to', '1.13', '--leave-out', 'intel', '--canary', 'm1mac', '--order', 'workers-first'];
     const { exitCode, stdout } = await lab.run('upgrade', ...args, '--dry-run', '--json');
@@ -273,7 +273,7 @@ describe.concurrent('a dry run on the practice clusters', () => {
     expectOnlyReads(lab.talosctl);
   });
 
-  it('at the target has nothing to do', async () => {
+  it('has nothing to do when all nodes run the target version', async () => {
     const lab = openLab();
     const ended = await lab.run('upgrade', '--to', 'v1.13.1', '--dry-run');
     expect(ended.exitCode).toBe(0);
@@ -286,7 +286,7 @@ describe.concurrent('a dry run on the practice clusters', () => {
     ['cordoned:intel', null],
     ['etcd-alarm:ryzen', 'etcd'],
     ['disk-full:m1mac', 'Space'],
-  ])('with %s exits as it should', async (fault, blockedBy) => {
+  ])('exits with the expected code for the fault %s', async (fault, blockedBy) => {
     const lab = openLab({ faults: [fault] });
     const ended = await lab.run('upgrade', '--to', '1.13', '--dry-run');
     expectOnlyReads(lab.talosctl);
@@ -295,14 +295,14 @@ describe.concurrent('a dry run on the practice clusters', () => {
     expect(ended.stdout).not.toContain('reading');
   });
 
-  it('of a cordoned node does not drain it', async () => {
+  it('does not drain a node that is already cordoned', async () => {
     const lab = openLab({ faults: ['cordoned:intel'] });
     const { stdout } = await lab.run('upgrade', '--to', '1.13', '--nodes', 'intel', '--dry-run');
     expect(short(stdout)).toMatch(/^\S+talosctl upgrade .*--drain=false -e 192\.168\.1\.101 -n 192\.168\.1\.102 /m);
     expect(stdout.match(/^\S+talosctl upgrade /gm)).toHaveLength(1);
   });
 
-  it('of a cluster that does not answer exits with 2', async () => {
+  it('exits with 2 when no node responds', async () => {
     const lab = openLab({ faults: ['endpoint-dead'] });
     const byAddress = await lab.run('upgrade', '--to', '1.13', '-n', '192.168.1.101', '--dry-run');
     expect(byAddress.exitCode).toBe(2);
@@ -319,7 +319,7 @@ describe.concurrent('wrong usage of upgrade', () => {
     [['--to', '1.13', '-n', 'intle', '--dry-run'], 'no node "intle"; nodes: ryzen (192.168.1.101), intel'],
     [['--to', '1.13'], 'upgrade needs a terminal; --dry-run prints the plan'],
     [['--to', '1.13', '--json'], '--json works only with --dry-run'],
-  ])('%j is told', async (args, message) => {
+  ])('%j exits with 64, an error and a hint', async (args, message) => {
     const lab = openLab();
     const { exitCode, stdout, stderr } = await lab.run('upgrade', ...args);
     expect({ exitCode, stdout }).toEqual({ exitCode: 64, stdout: '' });
@@ -347,7 +347,7 @@ it.concurrent('asks the configured Image Factory for newer releases if the targe
 });
 
 describe.concurrent('upgrade in a terminal', () => {
-  it('opens the wizard with what was typed', async () => {
+  it('opens the wizard with the target from the command line', async () => {
     const lab = openLab();
     const terminal = lab.view({ args: ['upgrade', '--to', '1.13'], columns: 120, rows: 40 });
     await terminal.waitFor(/▸2 nodes[\s\S]* upgrade +Talos v1\.13\.1 → v1\.13\.14/);
@@ -357,7 +357,7 @@ describe.concurrent('upgrade in a terminal', () => {
   });
 });
 
-it.concurrent('knows the cordons that an interrupted run has left, as the wizard does', async () => {
+it.concurrent('a dry run recognises cordons left by an interrupted run, as the wizard does', async () => {
   const lab = await openRunPractice({ faults: ['cordoned:intel'] });
   const intel = '192.168.1.102';
   saveOwnCordons(lab.stateFolder, createHomelabScenario(0).clusterId, { [intel]: true });
@@ -368,7 +368,7 @@ it.concurrent('knows the cordons that an interrupted run has left, as the wizard
   expect(command).toContain('--drain-timeout');
 });
 
-it('with one API server left, its node is blocked and the others are named', async () => {
+it('blocks upgrading or rebooting the node with the last API server, and reports the failing ones', async () => {
   const sandbox = openSandbox();
   const faults = ['ryzen', 'm1mac'].flatMap((name) => ['--fault', `api-server-crashes:${name}`]);
   const run = (...words: readonly string[]) => runProgram(sandbox, [...words, '--demo', ...faults]);

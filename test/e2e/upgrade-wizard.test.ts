@@ -78,8 +78,8 @@ function allFiles(folder: string): string {
     .join('\n');
 }
 
-describe('the wizard of an upgrade', () => {
-  it.concurrent('goes from the target to the commands, and reads while it is open only', async () => {
+describe('the upgrade wizard', () => {
+  it.concurrent('leads from the target to the commands, and runs its checks only while open', async () => {
     const { lab, terminal } = await openView();
     const surveyed = (): readonly string[] =>
       lab.talosctl.calls().filter((call) => /^(get securitystate|get machineconfig|health) /.test(call));
@@ -127,7 +127,7 @@ describe('the wizard of an upgrade', () => {
     await expectNothingLeft(lab, terminal);
   });
 
-  it.concurrent('pulls the images after a typed y, and after nothing else', async () => {
+  it.concurrent('pulls the images only after y is typed', async () => {
     const { lab, terminal } = await openPreflight();
     const open = async (): Promise<void> => {
       terminal.write('P');
@@ -161,7 +161,7 @@ describe('the wizard of an upgrade', () => {
     await expectNothingLeft(lab, terminal);
   });
 
-  it.concurrent('lets a refusal pass when the name of the node is typed', async () => {
+  it.concurrent('overrides a blocked check when the node name is typed', async () => {
     const { lab, terminal } = await openView(
       {},
       { ...size, args: ['upgrade', '--image', 'ghcr.io/acme/installer:v1.13.9'] },
@@ -195,8 +195,8 @@ describe('the wizard of an upgrade', () => {
   });
 });
 
-describe('the wizard of an upgrade, as things happen', () => {
-  it.concurrent('is blocked and freed by what happens while it is open', async () => {
+describe('the upgrade wizard under different conditions', () => {
+  it.concurrent('blocks and unblocks as the cluster state changes', async () => {
     const { lab, terminal } = await openPreflight({ poll: fastPoll });
     for (const [fault, check] of [
       ['not-ready:intel', /✖ blocked {2}Kubernetes nodes {2}intel is not Ready/],
@@ -233,7 +233,7 @@ describe('the wizard of an upgrade, as things happen', () => {
     await terminal.waitForExit();
   });
 
-  it.concurrent('is what the practice cluster opens with, where the command line asks for it', async () => {
+  it.concurrent('opens directly on the practice cluster with `upgrade --demo`', async () => {
     const lab = openLab({ poll: {} });
     const terminal = lab.view({
       ...size,
@@ -252,7 +252,7 @@ describe('the wizard of an upgrade, as things happen', () => {
     expect(readdirSync(lab.sandbox.temporary)).toEqual([]);
   });
 
-  it.concurrent('has all its pages in a small terminal, and follows its size', async () => {
+  it.concurrent('fits every page in a small terminal, and adapts to resizes', async () => {
     const { terminal } = await openView();
     terminal.write('u');
     await terminal.waitFor('▸1 target');
@@ -281,7 +281,7 @@ describe('the wizard of an upgrade, as things happen', () => {
 });
 
 describe('leaving the wizard', () => {
-  it.concurrent('in the middle of reading, of a talosctl that hangs and is deaf to TERM', async () => {
+  it.concurrent('during a read kills a hung talosctl that ignores SIGTERM', async () => {
     const { lab, terminal } = await openView();
     lab.fault('hang');
     terminal.write('u\r3');
@@ -294,7 +294,7 @@ describe('leaving the wizard', () => {
     await expectNothingLeft(lab, terminal);
   });
 
-  it.concurrent('in the middle of pulling stops that', async () => {
+  it.concurrent('during an image pull cancels the pull', async () => {
     const { lab, terminal } = await openPreflight();
     const goOn = lab.talosctl.hold('image');
     terminal.write('P');
@@ -322,7 +322,7 @@ describe('leaving the wizard', () => {
     await expectNothingLeft(lab, terminal);
   });
 
-  it.concurrent('twenty times leaves no child but the streams', async () => {
+  it.concurrent('twenty times leaves no child processes except the streams', async () => {
     const { lab, terminal } = await openView();
     terminal.write('u\r');
     await terminal.waitFor('▸2 nodes');
@@ -351,7 +351,7 @@ describe('leaving the wizard', () => {
   });
 });
 
-it('the secrets of the cluster are nowhere to be seen, whatever breaks', async () => {
+it('never leaks cluster secrets to the screen, output or files, even on failures', async () => {
   const lab = openLab({ poll: {} });
   const api = await startKubernetesApi(lab.practice.directory);
   onTestFinished(api.stop);

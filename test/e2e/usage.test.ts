@@ -23,7 +23,7 @@ describe.concurrent('wrong usage', () => {
     [['trust', 'everybody'], 'trust does not take "everybody"'],
     [['\x1b]0;owned\x07frob'], 'unknown command "frob"'],
     [['--fault', 'node-down'], '--fault works only with --demo'],
-  ])('%j is told in one sentence, with a remedy', async (args, message) => {
+  ])('%j prints a one-line error and a hint', async (args, message) => {
     const { stderr, ...rest } = await runProgram(openSandbox(), args);
     expect(rest).toEqual(nothingPrinted);
     expect(stderr).toMatch(/^talos-tui: [^\x00-\x09\x0b-\x1f]+\n→ see talos-tui (trust )?--help\n$/);
@@ -34,7 +34,7 @@ describe.concurrent('wrong usage', () => {
     [['--fault', 'frob'], 'unknown fault "frob"', 'known faults: node-down, '],
     [['--fault', 'node-down:nobody'], 'the practice cluster has no node "nobody"', 'it has ryzen, intel, m1mac'],
     [['--fault', 'certificate-expired:ryzen'], 'certificate-expired breaks the whole cluster', 'it takes no node'],
-  ])('--demo %j names what there is', async (args, message, remedy) => {
+  ])('--demo %j prints an error with the valid choices', async (args, message, remedy) => {
     const { stderr, ...rest } = await runProgram(openSandbox(), ['--demo', ...args]);
     expect(rest).toEqual(nothingPrinted);
     expect(stderr).toContain(`talos-tui: ${message}`);
@@ -63,13 +63,13 @@ describe.concurrent('help and version', () => {
   });
 });
 
-it('docs prints a page of the manual, which an installation has as no file', async () => {
+it('docs prints a manual page that is bundled into the program', async () => {
   const { stdout, exitCode } = await runProgram(openSandbox(), ['docs', 'keys']);
   expect({ stdout, exitCode }).toEqual({ stdout: readFileSync('docs/keys.md', 'utf8'), exitCode: 0 });
 });
 
-describe.concurrent('a wrong config.json', () => {
-  it('is told with file, path, value and remedy of every mistake', async () => {
+describe.concurrent('invalid configuration', () => {
+  it('reports the file, key path, value and fix for every mistake in config.json', async () => {
     const sandbox = openSandbox();
     const file = sandbox.put('work/mine.json', {
       poll: { etcd: 0 },
@@ -85,7 +85,7 @@ describe.concurrent('a wrong config.json', () => {
     expect(stderr).toContain('→ Fix it. `talos-tui docs configuration` lists every key');
   });
 
-  it('is told with line and column where it is no JSON', async () => {
+  it('reports the line and column of a JSON syntax error', async () => {
     const sandbox = openSandbox();
     sandbox.put('config/talos-tui/config.json', '{\n  "readOnly": yes\n}\n');
     const { stderr, ...rest } = await runProgram(sandbox, []);
@@ -98,14 +98,14 @@ describe.concurrent('a wrong config.json', () => {
     [[], { TALOS_TUI_CONFIG: 'nowhere.json' }, 'nowhere.json, named by TALOS_TUI_CONFIG, does not exist.'],
     [['--talosconfig', 'nowhere'], {}, 'nowhere, named by --talosconfig, does not exist.'],
     [[], { TALOSCONFIG: 'nowhere' }, 'nowhere, named by TALOSCONFIG, does not exist.'],
-  ])('or a named file that is not there: %j %j', async (args, environment, message) => {
+  ])('reports a specified file that does not exist: %j %j', async (args, environment, message) => {
     const { stderr, ...rest } = await runProgram(openSandbox(), args, environment);
     expect(rest).toEqual(nothingPrinted);
     expect(stderr).toContain(message);
     expect(stderr).toMatch(/\n→ Fix /);
   });
 
-  it('or a context that the talosconfig does not have', async () => {
+  it('reports a context that is not in the talosconfig', async () => {
     const sandbox = openSandbox();
     installReplay(sandbox, 'v1.13.3/healthy');
     putTalosconfig(sandbox);
@@ -116,11 +116,11 @@ describe.concurrent('a wrong config.json', () => {
   });
 });
 
-describe.concurrent('a Node that is too old', () => {
+describe.concurrent('the Node.js version check', () => {
   const checkPath = resolve('bin/check-node.cjs');
   const words = /^talos-tui needs Node\.js 22 or newer; this is v20\.20\.0 \(.+\)\.\nInstall a newer Node\.js/;
 
-  it('is told what is needed, before anything newer is read', () => {
+  it('prints the required version on an old Node.js, before loading any newer code', () => {
     const script = `
       Object.defineProperty(process, 'version', { value: 'v20.20.0' });
       Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '20.20.0' } });
@@ -131,13 +131,13 @@ describe.concurrent('a Node that is too old', () => {
   });
 
   const old = oldNode();
-  it.runIf(old)("can read the check: the machine's own", () => {
+  it.runIf(old)('runs on the old Node.js installed on this machine', () => {
     const { status, stderr } = spawnSync(old ?? '', [checkPath], { encoding: 'utf8' });
     expect(status).toBe(64);
     expect(stderr).toMatch(/^talos-tui needs Node\.js 22 or newer; this is v\d+\./);
   });
 
-  it('passes this one in silence', () => {
+  it('passes silently on the current Node.js', () => {
     const { status, stdout, stderr } = spawnSync(process.execPath, [checkPath], { encoding: 'utf8' });
     expect({ status, stdout, stderr }).toEqual({ status: 0, stdout: '', stderr: '' });
   });

@@ -72,7 +72,7 @@ describe.concurrent('keys', () => {
     await quit(terminal);
   });
 
-  it.concurrent('that come in one chunk are each a key', async () => {
+  it.concurrent('that arrive in one chunk are handled individually', async () => {
     const terminal = await openView();
     terminal.write('jj');
     await waitForSelected(terminal, 'm1mac');
@@ -104,7 +104,7 @@ describe.concurrent('keys', () => {
     await quit(terminal);
   });
 
-  it.concurrent('Enter shows everything of the selected node', async () => {
+  it.concurrent('Enter opens the details of the selected node', async () => {
     const terminal = await openView({ columns: 120, rows: 40 });
     await terminal.waitFor('etcd 3/3');
     terminal.write('j\r');
@@ -132,7 +132,7 @@ describe.concurrent('keys', () => {
     await quit(terminal);
   });
 
-  it.concurrent('in the filter are text, q and ? too', async () => {
+  it.concurrent('typed in the filter are treated as text, including q and ?', async () => {
     const terminal = await openView();
     terminal.write('/q?j');
     await terminal.waitFor(/^ \/ q\?j/m);
@@ -150,7 +150,7 @@ function followers({ talosctl }: Lab): readonly number[] {
 }
 
 describe.concurrent('on a narrow terminal', () => {
-  it.concurrent('of 60×15 there is one pane at a time', async () => {
+  it.concurrent('shows one pane at a time at 60×15', async () => {
     const lab = openLab();
     const terminal = lab.view({ columns: 60, rows: 15 });
     await waitForScreen(terminal, /m1mac .*● healthy/);
@@ -182,7 +182,7 @@ describe.concurrent('on a narrow terminal', () => {
     await quit(terminal);
   });
 
-  it.concurrent('of 80×24 table and log stay, and the services unfold between them', async () => {
+  it.concurrent('keeps the table and log at 80×24, and expands the services between them', async () => {
     const terminal = openLab().view({ columns: 80, rows: 24 });
     await waitForScreen(terminal, /m1mac .*● healthy/);
     await terminal.waitFor(/^ services +● 11 healthy: apid, /m);

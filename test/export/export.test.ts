@@ -70,7 +70,7 @@ describe('copy', () => {
     expect(await readFile(path, 'utf8')).toBe('two\n');
   });
 
-  it('says so when there is no clipboard, or too much for it', async () => {
+  it('reports a missing clipboard, or text that is too long for it', async () => {
     const { exporter, environment, written } = await setUp();
     environment.TERM = 'linux';
     expect(await exporter.copy('one')).toBe(
@@ -83,7 +83,7 @@ describe('copy', () => {
     expect(written).toEqual([]);
   });
 
-  it('says so when the file cannot be written, and when neither can be done', async () => {
+  it('reports a failed file write, with and without a working clipboard', async () => {
     const { exporter, environment, root, written } = await setUp();
     environment.XDG_STATE_HOME = await put(join(root, 'state'), 'a file');
     const text = await exporter.copy('one\ntwo');
@@ -97,7 +97,7 @@ describe('copy', () => {
     );
   });
 
-  it('leaves clipboard and file alone when there is nothing', async () => {
+  it('leaves the clipboard and file unchanged when the text is empty', async () => {
     const { exporter, written, homeDirectory } = await setUp();
     expect(await exporter.copy('')).toBe('nothing to copy');
     expect(written).toEqual([]);
@@ -112,7 +112,7 @@ describe('save', () => {
     ['a relative path', 'etcd.log', 'work/etcd.log'],
     ['the home folder', '~/etcd.log', 'home/etcd.log'],
     ['blanks around it', '  ./etcd.log ', 'work/etcd.log'],
-  ])('%s', async (_name, typed, path) => {
+  ])('writes a private file, given a name with %s', async (_name, typed, path) => {
     const { exporter, root } = await setUp();
     const result = await exporter.save(typed, ['one', 'zwölf', '']);
     const shown = typed.startsWith('~') ? '~/etcd.log' : join(root, path);
@@ -121,7 +121,7 @@ describe('save', () => {
     expect((await stat(join(root, path))).mode & 0o777).toBe(0o600);
   });
 
-  it('asks for lines only as the disk takes them', async () => {
+  it('reads lines in batches, without blocking the event loop', async () => {
     const { exporter, inWork } = await setUp();
     const turn = new Map<number, number>();
     let turns = 0;
@@ -146,7 +146,7 @@ describe('save', () => {
     expect(Math.max(...turn.values())).toBeLessThan(1000);
   });
 
-  it('takes lines that come later, and leaves a file alone that is there', async () => {
+  it('accepts async lines, and does not overwrite an existing file', async () => {
     const { exporter, inWork } = await setUp();
     async function* lines() {
       yield 'new';
@@ -159,7 +159,7 @@ describe('save', () => {
     expect(await readFile(inWork('new'), 'utf8')).toBe('new\n');
   });
 
-  it('says that a file is there that was made meanwhile', async () => {
+  it('does not overwrite a file that was created during the save', async () => {
     const { exporter, inWork } = await setUp();
     async function* lines() {
       await writeFile(inWork('log'), 'theirs');
@@ -169,7 +169,7 @@ describe('save', () => {
     expect(await readFile(inWork('log'), 'utf8')).toBe('theirs');
   });
 
-  it('takes a link for a file that is there, and never writes through it', async () => {
+  it('treats a symlink as an existing file, and never writes through it', async () => {
     const { exporter, inWork } = await setUp();
     await writeFile(inWork('target'), 'old');
     await symlink('target', inWork('link'));
@@ -193,7 +193,7 @@ describe('save', () => {
     ['pipe', 'not saved, the file already exists: choose a name other than /work/pipe'],
     ['n'.repeat(256), `not saved, its name is too long. Choose a shorter one. (/work/${'n'.repeat(256)})`],
     ['a\x1b[31m/b', 'not saved, its directory does not exist. Create it first, or choose another. (/work/a/b)'],
-  ])('%j is told', async (typed, sentence) => {
+  ])('rejects the path %j with a reason', async (typed, sentence) => {
     const { exporter, inWork, root, homeDirectory } = await setUp();
     await writeFile(inWork('file'), '');
     await symlink(homeDirectory, inWork('link'));
@@ -209,7 +209,7 @@ describe('save', () => {
     ['EROFS', 'it is on a read-only disk. Choose another disk.'],
     ['EIO', 'its disk has an error. Choose another disk.'],
     ['ENODEV', 'ENODEV. Choose another path.'],
-  ])('%s in the middle of it leaves nothing behind', async (code, words) => {
+  ])('leaves no partial file when the write fails with %s', async (code, words) => {
     const { exporter, inWork } = await setUp();
     function* lines() {
       yield 'x'.repeat(100_000);
@@ -221,7 +221,7 @@ describe('save', () => {
     expect(await readdir(inWork('.'))).toEqual([]);
   });
 
-  it('does not take a mistake of ours for one of the disk', async () => {
+  it('rethrows a programming error instead of reporting it as a disk error', async () => {
     const { exporter, inWork } = await setUp();
     const lines = {
       [Symbol.iterator]: () => ({
@@ -274,7 +274,7 @@ describe('open', () => {
     ['code --wait', ['--wait', '--goto', 'FILE:7']],
     ['hx', ['FILE:7']],
     ['ed', ['FILE']],
-  ])('edits a file of the user at its line with %s', async (editor, words) => {
+  ])("opens the user's file at the given line in %s", async (editor, words) => {
     const started: (readonly string[])[] = [];
     const start: StartProgram = (command) => {
       started.push(command);
@@ -291,7 +291,7 @@ describe('open', () => {
     expect(await readdir(temporaryFolder)).toEqual([]);
   });
 
-  it('is content with the second one when there is no first', async () => {
+  it('falls back to more when less is not installed', async () => {
     const { exporter, ends, started } = await setUp();
     ends.set('less', missing);
     expect(await exporter.open('pager', ['one'], 'log', () => 1)).toBeNull();
@@ -305,7 +305,7 @@ describe('open', () => {
     ['less', missing, 'found neither less nor more: set $PAGER to your pager'],
     ['foo\x1b[2J -x', missing, 'program not found: foo ($PAGER)'],
     ["less '", exited(0), "$PAGER has an unclosed quote: less '"],
-  ])('%j that ends so: %j', async (pager, end, sentence) => {
+  ])('reports the failure when the pager %j ends with %j', async (pager, end, sentence) => {
     const { exporter, environment, ends } = await setUp();
     if (pager !== 'less') environment.PAGER = pager;
     for (const name of ['less', 'foo\x1b[2J']) ends.set(name, end);
@@ -313,7 +313,7 @@ describe('open', () => {
     expect(await exporter.open('pager', ['one'], 'log', () => 1)).toBe(sentence);
   });
 
-  it('says so when there is no room for the lines', async () => {
+  it('reports a full disk, and starts no program', async () => {
     const { exporter, started, temporaryFolder } = await setUp();
     function* lines() {
       yield 'one';
@@ -326,7 +326,7 @@ describe('open', () => {
     expect(await readdir(temporaryFolder)).toEqual([]);
   });
 
-  it('opens one at a time, and none when the terminal is not to be had', async () => {
+  it('opens one program at a time, and none when the terminal is unavailable', async () => {
     const { exporter, started } = await setUp();
     const first = exporter.open('pager', ['one'], 'log', () => 1);
     expect(await exporter.open('pager', ['two'], 'log', () => 1)).toBe('another program is already opening');
@@ -337,7 +337,7 @@ describe('open', () => {
     expect(await readdir(suspended.temporaryFolder)).toEqual([]);
   });
 
-  it('takes the file away when the terminal cannot be handed over', async () => {
+  it('deletes the temporary file when the terminal cannot be handed over', async () => {
     const lab = await setUp({ handOver: () => Promise.reject(new Error('broken')) });
     await expect(lab.exporter.open('pager', ['one'], 'log', () => 1)).rejects.toThrow('broken');
     expect(await readdir(lab.temporaryFolder)).toEqual([]);
@@ -349,8 +349,8 @@ async function script(root: string, source: string): Promise<string> {
   return `'${process.execPath}' '${await put(join(root, 'my pager.cjs'), source)}'`;
 }
 
-describe('a real program', () => {
-  it('gets the file as its last argument, and its exit code is told', async () => {
+describe('a real pager or editor process', () => {
+  it('gets the file as its last argument, and has its exit code reported', async () => {
     const { exporter, environment, root } = await setUp({ start: startForegroundProgram });
     const copy = join(root, 'copy');
     environment.PAGER = `${await script(
@@ -361,7 +361,7 @@ describe('a real program', () => {
     expect(await readFile(copy, 'utf8')).toBe('one\ntwo\n');
   });
 
-  it('is looked up in PATH, and told when it is not there or is no program', async () => {
+  it('is looked up in PATH, and reported if missing or not executable', async () => {
     const { exporter, environment, root } = await setUp({ start: startForegroundProgram });
     environment.PATH = root;
     expect(await exporter.open('pager', ['one'], 'log', () => 1)).toBe(
@@ -379,7 +379,7 @@ describe('a real program', () => {
   it.each([
     ['when it is asked to', ''],
     ['though it is deaf', 'process.on("SIGTERM", () => {});'],
-  ])('ends with us, %s', async (_name, begin) => {
+  ])('exits when the exporter closes, %s', async (_name, begin) => {
     const { exporter, environment, root, temporaryFolder } = await setUp({ start: startForegroundProgram });
     const ready = join(root, 'ready');
     const source = `${begin} require("fs").writeFileSync(${JSON.stringify(ready)}, ""); setInterval(() => {}, 1000);`;

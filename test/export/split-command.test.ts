@@ -22,11 +22,11 @@ describe('splitCommand', () => {
     expect(splitCommand(text)).toEqual(words);
   });
 
-  it.each(["less '", 'less "-R', `'"`, `a"b'c`, `"a" "`])('%j is never closed', (text) => {
+  it.each(["less '", 'less "-R', `'"`, `a"b'c`, `"a" "`])('returns null for the unclosed quote in %j', (text) => {
     expect(splitCommand(text)).toBeNull();
   });
 
-  it('gives back any words that were quoted', () => {
+  it('round-trips arbitrary quoted words', () => {
     const random = createRandom();
     const characters = `ab -\t"$\\;|é`;
     for (let round = 0; round < 500; round++) {

@@ -4,7 +4,7 @@ import { findLineInPatch } from '../../source/folder/complete-configs.ts';
 import { createLineFinder } from '../../source/talosctl/parse/configuration-documents.ts';
 import { documentsOf } from '../helpers/configurations.ts';
 
-it('a field is found in the second document of its kind, too', () => {
+it('finds the line of a field in a second document of the same kind', () => {
   const patch = `kind: KubeNodeConfig
 labels:
   rack: a
@@ -20,7 +20,7 @@ labels:
   expect(differences.map((one) => findLineInPatch(file, one))).toEqual([3, 7]);
 });
 
-it('labels without quotes are texts, as Talos reads them', () => {
+it('treats unquoted label values as strings, as Talos does', () => {
   const folder = documentsOf('machine: {nodeLabels: {rack: 010, release: 1.10}}');
   const node = documentsOf('machine: {nodeLabels: {rack: "010", release: "1.10"}}');
   expect(compareConfigurations(folder, node, () => null)).toEqual([]);

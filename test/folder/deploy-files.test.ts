@@ -14,7 +14,7 @@ it.each([
   ['clusterName: lab\ntalosVersion: v1.11\n', 'v1.11'],
   ["talosVersion: '1.9.5' # stays\n", '1.9.5'],
   ['clusterName: lab\n', null],
-])('finds the version that the cluster was made with: %j', async (text, expected) => {
+])('reads talosVersion from cluster.yaml: %j', async (text, expected) => {
   const folder = openSandbox().workingDirectory;
   expect(await readFolderTalosVersion(folder)).toBeNull();
   writeFileSync(path.join(folder, 'cluster.yaml'), text);
@@ -39,7 +39,7 @@ it('installs the signed image of its platform on a machine with Secure Boot', as
   expect(textOf('.gitignore')).not.toContain('schematics/worker-1.yaml');
 });
 
-it('takes the network and the virtual IP of a running cluster into a new folder, but changes no patch', async () => {
+it("copies a running cluster's network and virtual IP to a new folder, keeping existing patches", async () => {
   const shared = {
     all: [{ cluster: { network: { cni: { name: 'none' } } } }],
     controlPlanes: [{ cluster: { proxy: { disabled: true } } }],
@@ -96,7 +96,7 @@ const run: ProgramRunner = async ({ arguments: argv }) => {
   };
 };
 
-it.each(['v1.11', 'v1.13.3'])('writes what Talos accepts in a cluster that was made with %s', async (contract) => {
+it.each(['v1.11', 'v1.13.3'])('generates the right hostname format for a cluster created with %s', async (contract) => {
   const running = {
     ...{ name: 'lab', endpoint: 'https://10.0.0.9:6443', contract, talos: 'v1.13.3' },
     ...{ kubernetes: 'v1.36.1', controlPlanes: 3, nodes: [], isInFolder: false },

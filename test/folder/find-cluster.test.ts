@@ -42,13 +42,13 @@ function clusterWith(etcd: readonly string[], up: readonly string[], folder = tm
   );
 }
 
-it('a new machine may have the name of a control plane that was removed, not of one that lives', async () => {
+it('a new machine may reuse the name of a removed control plane, but not of an existing one', async () => {
   expect(await clusterWith(['a', 'b', 'c'], ['a', 'b'])).toMatchObject({ nodes: ['a', 'b', 'c', 'w'] });
   expect(await clusterWith(['a', 'b'], ['a', 'b'])).toMatchObject({ nodes: ['a', 'b', 'w'] });
   expect(await clusterWith(['a', 'b'], ['a', 'b', 'c'])).toMatchObject({ nodes: ['a', 'b', 'c', 'w'] });
 });
 
-it('takes the form of the version in cluster.yaml, whatever form the control plane has', async () => {
+it('uses the config format of the version in cluster.yaml, not that of the control plane', async () => {
   const folder = openSandbox().workingDirectory;
   const found = () => clusterWith(['a'], ['a'], folder);
   const { contract, shared } = (await found()) ?? {};

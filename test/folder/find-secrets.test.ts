@@ -12,7 +12,7 @@ afterEach(() => {
 const configuration = (type: string, key: string): string =>
   `version: v1alpha1\nmachine:\n  type: ${type}\n  ca:\n    crt: Q0E=\n    key: ${key}\n`;
 
-it('the secrets of a folder know their cluster', async () => {
+it('reads the cluster CA from secrets.yaml, unless it is encrypted', async () => {
   copy = copyOf('plain-patches');
   copy.put('secrets.yaml', 'certs:\n  os:\n    crt: Q0E=\n    key: S0VZ\ntrustdinfo:\n  token: t\n');
   expect(await findSecrets(copy.top)).toMatchObject({ isConfiguration: false, authority: 'Q0E=' });
@@ -20,7 +20,7 @@ it('the secrets of a folder know their cluster', async () => {
   expect(await findSecrets(copy.top)).toMatchObject({ isEncrypted: true, authority: null });
 });
 
-it('the configuration of a control plane has them, too; that of a worker has not', async () => {
+it('finds secrets in a control plane config with keys, but not in a worker config', async () => {
   copy = copyOf('just-jinja');
   copy.put('made/worker.yaml', configuration('worker', '""'));
   copy.put('made/without-keys.yaml', configuration('controlplane', '""'));
@@ -44,7 +44,7 @@ it('the Kubernetes endpoint is not taken for the address of a control plane', as
   expect((await readSecretsFile(file))?.addresses).toEqual(['10.0.0.1']);
 });
 
-it('they are looked for at the usual places, and not in all of a repository', async () => {
+it('searches for secrets in the usual places only, not in the whole repository', async () => {
   copy = copyOf('just-jinja');
   copy.put('.git/HEAD', '');
   copy.put('apps/controlplane.yaml', configuration('controlplane', 'S0VZ'));
@@ -53,7 +53,7 @@ it('they are looked for at the usual places, and not in all of a repository', as
   expect(await findSecretsUpwards(copy.top)).toMatchObject({ path: expect.stringContaining('cp-1.yaml') });
 });
 
-it('a talosconfig names its cluster by the same certificate', () => {
+it('getContextCa returns the CA of a talosconfig context, or null', () => {
   const talosconfig = 'context: a\ncontexts:\n  a:\n    ca: Q0E=\n    key: S0VZ\n  b: {}\n';
   expect(getContextCa(talosconfig, 'a')).toBe('Q0E=');
   expect([getContextCa(talosconfig, 'b'), getContextCa(': :\n-', 'a')]).toEqual([null, null]);

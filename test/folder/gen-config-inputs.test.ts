@@ -17,6 +17,6 @@ it.each([
   ['v1.4', null, made('rbac: true, stableHostname: true, apidCheckExtKeyUsage: true')],
   ['v1.14.2', 'v1.14.2', documentsOf(recorded('v1.14.0-rc.1', 'controlplane.yaml'))],
   ['v1.13', 'v1.14.2', documentsOf(recorded('v1.13.3', 'controlplane.yaml'))],
-])('a configuration made for %s, on a node that runs %s', (contract, running, documents) => {
+])('detects the contract version %s on a node that runs %s', (contract, running, documents) => {
   expect(detectContractVersion(documents, running)).toBe(contract);
 });

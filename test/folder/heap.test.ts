@@ -63,7 +63,7 @@ async function read(files: Record<string, string>, options: Partial<FolderOption
   return { reading, lines, started };
 }
 
-describe('patches with any names', () => {
+describe('patches with arbitrary file names', () => {
   it('are recognised by their content', async () => {
     const { lines } = await read({
       'talos/a/cni.yml': 'cluster:\n  proxy:\n    disabled: true\n',
@@ -108,7 +108,7 @@ describe('patches with any names', () => {
     expect(reading.entries.map(({ missing }) => missing)).toEqual([undefined, undefined, undefined]);
   });
 
-  it('are for one machine if the command has the patch of that machine', async () => {
+  it("are assigned to one machine if a command passes them together with that machine's patch", async () => {
     const { lines } = await read({
       'talos/big.yaml': sysctl('big'),
       'talos/second.yaml': 'machine:\n  network:\n    hostname: elm\n',
@@ -117,7 +117,7 @@ describe('patches with any names', () => {
     expect(lines).toEqual(['second.yaml elm (its host name)', 'big.yaml elm (justfile:1)']);
   });
 
-  it('are assigned by content, by path, by what the nodes have, or by a guess', async () => {
+  it("are assigned by content, by path, by the nodes' current settings, or by a guess", async () => {
     const { lines, reading } = await read({
       'talos/cp7.yaml': sysctl('seventh'),
       'talos/gpu.yaml': sysctl('gpu'),
@@ -139,7 +139,7 @@ describe('patches with any names', () => {
     expect(reading.entries.every(({ missing }) => missing)).toBe(true);
   });
 
-  it('beside a shared configuration count only for their own node', async () => {
+  it('apply only to their own node when layered on a shared configuration', async () => {
     const { reading } = await read({
       'talos/worker.yaml': 'machine: {type: worker, token: a.b}',
       'talos/nodes/second.yaml': 'machine: {type: worker, network: {hostname: elm}}',
@@ -166,7 +166,7 @@ describe('patches with any names', () => {
   });
 });
 
-describe('the answer', () => {
+describe("the user's patch assignment", () => {
   const patches: PatchAssignment[] = [{ file: 'p/gpu.yaml', nodes: 'all', by: { kind: 'nothing' } }];
 
   it.each([
@@ -175,18 +175,18 @@ describe('the answer', () => {
     ['gpu.yaml none', [{ nodes: [] }]],
     ['gpu.yaml fir', { problem: 'unknown node: the cluster has oak, ash' }],
     ['gpu.yaml', { problem: 'type yes, or e.g.: p/gpu.yaml worker' }],
-  ])('%s', (typed, result) => {
+  ])('handles the input %s', (typed, result) => {
     expect(reassignPatch(patches, typed, ['oak', 'ash'])).toMatchObject(result);
   });
 
-  it('counts in ./config.json only if that is trusted', async () => {
+  it('is read from and saved to ./config.json only if that file is trusted', async () => {
     const configPatches = { '.': { 'a.yaml': 'all' } };
     writeFileSync(join(top, 'config.json'), JSON.stringify({ $schema: './config.schema.json', configPatches }));
     expect(await store().read(top)).toEqual({});
     await expect(store().keep(top, {})).rejects.toThrow('not trusted');
   });
 
-  it('is saved beside the other settings, as the lines that a script is given', async () => {
+  it('is saved alongside the other settings, and matches the printed config snippet', async () => {
     const file = await store().keep(top, {});
     writeFileSync(file, '{"mouse": true}');
     await store().keep(top, { 'p/gpu.yaml': 'all' });

@@ -15,7 +15,7 @@ afterEach(() => {
   rmSync(top, { recursive: true });
 });
 
-it('tells once of many changes, also when the folder is replaced', async () => {
+it('watchFolder reports a burst of changes once, even when the folder is replaced', async () => {
   const folder = join(top, 'infrastructure/talos');
   /** Whether the folder was there, at each call. */
   const reported: boolean[] = [];

@@ -19,8 +19,8 @@ async function missingOf(name: string, options: Partial<FolderOptions>, files: R
   return one?.kind === 'compared' ? one.missing : one;
 }
 
-describe('what is missing of a configuration that was not read whole', () => {
-  it('a program that is not installed, not allowed, or fails', async () => {
+describe('the reason for a partially read configuration', () => {
+  it('names a generator that is not installed, is untrusted, or fails', async () => {
     expect(await missingOf('talstomize', { isInstalled: () => false })).toEqual({
       reason: 'talstomize is not installed here',
       next: expect.stringMatching(/^Install it/),
@@ -36,7 +36,7 @@ describe('what is missing of a configuration that was not read whole', () => {
     });
   });
 
-  it('secrets that are encrypted, and a patch that is refused', async () => {
+  it('names encrypted secrets, or a patch that talosctl rejects', async () => {
     const secrets = `certs: {}\ntrustdinfo: {}\nsops: {}\n`;
     expect(await missingOf('plain-patches', { trust: untrusted }, { 'secrets.yaml': secrets })).toEqual({
       reason: 'secrets.yaml is encrypted',
@@ -51,7 +51,7 @@ describe('what is missing of a configuration that was not read whole', () => {
     });
   });
 
-  it('secrets alone: all else is compared, also what only the node has', async () => {
+  it('names only the secrets when all else is compared, including node-only settings', async () => {
     copy = copyOf('plain-patches');
     copy.put('secrets.yaml', 'certs: {}\ntrustdinfo: {}\nsops: {}\n');
     const made = expectedOf('plain-patches', 'ryzen');
@@ -69,19 +69,22 @@ describe('what is missing of a configuration that was not read whole', () => {
     });
   });
 
-  describe('patches that are there, and cannot be used', () => {
+  describe('patches that exist but cannot be used', () => {
     const sysctl = 'machine:\n  sysctls:\n    vm.swappiness: "10"\n';
     const run = async () => answer({ stdout: expectedOf('plain-patches', 'ryzen') });
 
-    it.each(['patches/cni.yaml', 'patches/old/cni.yaml'])('as nobody knows whom %s is for', async (file) => {
-      const missing = await missingOf('plain-patches', { run }, { [file]: sysctl });
-      expect(missing).toEqual({
-        reason: `the folder does not say which nodes get ${file}`,
-        next: 'Assign the patches: press c, then P, or run talos-tui apply.',
-      });
-    });
+    it.each(['patches/cni.yaml', 'patches/old/cni.yaml'])(
+      'because it is unknown which nodes %s is for',
+      async (file) => {
+        const missing = await missingOf('plain-patches', { run }, { [file]: sysctl });
+        expect(missing).toEqual({
+          reason: `the folder does not say which nodes get ${file}`,
+          next: 'Assign the patches: press c, then P, or run talos-tui apply.',
+        });
+      },
+    );
 
-    it('as a link leads nowhere, e.g. to a submodule that is not there', async () => {
+    it('because a symlink is broken, e.g. by a missing submodule', async () => {
       copy = copyOf('plain-patches');
       symlinkSync('../../private/nodes', join(copy.top, 'patches/worker'));
       symlinkSync('../../private/ntp.yaml', join(copy.top, 'patches/nodes/ntp.yaml'));
@@ -97,7 +100,7 @@ describe('what is missing of a configuration that was not read whole', () => {
       });
     });
 
-    it('as the secrets are locked, though old output is beside them', async () => {
+    it('because the secrets are locked by git-crypt, even if old output exists', async () => {
       copy = copyOf('plain-patches');
       writeFileSync(join(copy.top, 'secrets.yaml'), Buffer.from('\0GITCRYPT\0\x8f\xff', 'latin1'));
       copy.put('controlplane.yaml', expectedOf('plain-patches', 'ryzen').replace('8192', '1'));
@@ -107,7 +110,7 @@ describe('what is missing of a configuration that was not read whole', () => {
       expect(compared.states.ryzen).toBe('in part');
     });
 
-    it('as they are beside complete configurations that do not have what they say', async () => {
+    it('because the complete configurations beside them lack their settings', async () => {
       expect(await missingOf('whole-configurations', {}, { 'patches/all.yaml': sysctl })).toMatchObject({
         reason: 'ryzen.yaml does not have what patches/all.yaml says',
       });
@@ -119,7 +122,7 @@ describe('what is missing of a configuration that was not read whole', () => {
     });
   });
 
-  it('nothing, if the configuration is complete', async () => {
+  it('is undefined if the configuration is complete', async () => {
     expect(await missingOf('whole-configurations', {})).toBeUndefined();
   });
 });

@@ -80,7 +80,7 @@ async function readWith(folder: ReturnType<typeof open>, cluster = clusterOf(nod
 }
 
 describe('a folder of complete configurations', () => {
-  it('is read with all below it; patches and other files are none', async () => {
+  it('is read recursively, without counting patches or other files as configurations', async () => {
     cpSync(`${folders}/whole-configurations`, join(top, 'machines'), { recursive: true });
     cpSync(`${plain}/patches`, join(top, 'patches'), { recursive: true });
     put('worker.yml', '\ufeffmachine:\r\n  type: worker\r\n  token: a.b\r\n');
@@ -139,7 +139,7 @@ describe('a folder of complete configurations', () => {
     expect(reading).toMatchObject({ entries: expect.arrayContaining(['utf16.yaml: worker ']) });
   });
 
-  it('is read once, whatever links are in it', async () => {
+  it('reads each file once despite symlinks, and does not follow links to outside folders', async () => {
     put('a/ryzen.yaml', 'machine: {type: controlplane, token: a.b}\n');
     symlinkSync('..', join(top, 'a/up'));
     symlinkSync('a/ryzen.yaml', join(top, 'current.yaml'));
@@ -171,7 +171,7 @@ it.each([
   });
 });
 
-it('a type of machine that does not exist is a mistake, with its line', async () => {
+it('reports an invalid machine.type with its line', async () => {
   put('ryzen.yaml', 'version: v1alpha1\nmachine:\n  type: master\n');
   put('values.yaml', 'machine: {type: n2-standard}\n');
   expect(await readWith(open())).toMatchObject({
@@ -179,7 +179,7 @@ it('a type of machine that does not exist is a mistake, with its line', async ()
   });
 });
 
-it('templates that nobody here knows need a command', async () => {
+it('suggests configCommand for an unrecognised template format', async () => {
   mkdirSync(join(top, '.git'));
   put('talos/node.yaml.gotmpl', '{{ range .nodes }}\nmachine: {}\n{{ end }}');
   expect(await readWith(open({ named: null }))).toMatchObject({
@@ -189,11 +189,11 @@ it('templates that nobody here knows need a command', async () => {
   });
 });
 
-describe('secrets with patches', () => {
+describe('a folder of secrets and patches', () => {
   const worker = nodeOf('pi', 31, 'worker');
   const workers = [worker, nodeOf('nuc', 32, 'worker')];
 
-  it('are rendered by talosctl, once for all nodes with the same patches and each state of the files', async () => {
+  it('is rendered by talosctl once per set of patches, and again only when they change', async () => {
     cpSync(plain, top, { recursive: true });
     rmSync(join(top, 'expected'), { recursive: true });
     const { run, started } = programs((line) => ({
@@ -238,7 +238,7 @@ describe('secrets with patches', () => {
     expect(started.slice(4).map((line) => /nodes\/\w+/.exec(line)?.[0])).toEqual(['nodes/intel']);
   });
 
-  it('have what they cannot say in a file of its own, which comes before what the nodes run', async () => {
+  it('prefers the values in cluster.yaml to those of the running nodes', async () => {
     cpSync(`${plain}/secrets.yaml`, join(top, 'secrets.yaml'));
     const { run, started } = programs(() => ({ stdout: rendered('ryzen') }));
     const folder = open({ run });
@@ -257,7 +257,7 @@ describe('secrets with patches', () => {
     expect(started.at(-1)).toContain(' --kubernetes-version 1.35.0 ');
   });
 
-  it('name what is for nobody, and tell why a node has no configuration', async () => {
+  it('lists patches that match no node, and explains why a node has no configuration', async () => {
     cpSync(`${plain}/secrets.yaml`, join(top, 'secrets.yaml'));
     put('patches/nodes/raspi.yaml', 'machine: {}');
     put('patches/nodes/intel.yaml', 'machine:\n  sysctls: {\n');
@@ -280,7 +280,7 @@ describe('secrets with patches', () => {
     });
   });
 
-  it('have each difference in the last patch with its field', async () => {
+  it('locates each difference in the last patch that sets the field', async () => {
     cpSync(plain, top, { recursive: true });
     const folder = open({ run: programs(() => ({ stdout: rendered('ryzen') })).run });
     await readWith(folder);
@@ -299,10 +299,10 @@ describe('secrets with patches', () => {
   });
 });
 
-describe('a command of the user', () => {
+describe('a user-defined render command', () => {
   const command = ['just', 'render', '{node}'];
 
-  it('is run only when it is allowed, once for each node and state of the folder', async () => {
+  it('runs only when trusted, once per node, and again after a file changes', async () => {
     put('cluster.yaml.j2', 'x');
     const allowed: unknown[] = [];
     const { run, started } = programs((line) => ({ stdout: rendered(line.split(' ')[2] ?? '') }));
@@ -340,7 +340,7 @@ describe('a command of the user', () => {
     });
   });
 
-  it('that needs a passphrase is told apart: it gets no terminal', async () => {
+  it('gets a specific error when it needs a passphrase, since it has no terminal', async () => {
     const stderr =
       'age: error: could not read passphrase for "key.age": standard input is not a terminal, and /dev/tty is not available\n';
     const { run } = programs(() => ({ exitCode: 1, stderr }));
@@ -353,7 +353,7 @@ describe('a command of the user', () => {
     ['render-config-broken-node', 'unexpected `:`, expected end of variable block (in nodes/ryzen.yaml.j2:6)'],
     ['render-config-broken-node-one-document', 'unexpected `:`, expected end of variable block'],
     ['render-config-not-signed-in', 'not signed in'],
-  ])('%s: its own words say why', async (recording, reason) => {
+  ])('%s: has its own error message reported', async (recording, reason) => {
     const { run } = programs(
       () =>
         JSON.parse(readFileSync(`${folders}/just-jinja/expected/${recording}.json`, 'utf8')) as {

@@ -8,7 +8,7 @@ import { buildPatchForFolder } from '../../source/folder/patches.ts';
 
 afterEach(() => setCustomKeys({}));
 
-it('names the keys of the user in texts', () => {
+it("hints show the user's custom key bindings", () => {
   setCustomKeys({ compare: 'm', allow: 'ctrl+t', 'open-file': 'f', 'service-log': 'g' });
   expect(formatTrustRemedy('topf')).toContain('press m, then Ctrl+T,');
   const onlyInFolder = { kind: 'v1alpha1', name: null, path: ['debug'], folder: true, isSecret: false };
@@ -18,12 +18,12 @@ it('names the keys of the user in texts', () => {
   expect(serviceLogKeyHint()).toBe('press g for its log');
 });
 
-it('tells a user of a command what to do without a key', () => {
+it('hints offer CLI users a next step that needs no key press', () => {
   expect(toPartialReadReason({ file: 'a.yaml', line: 2, reason: 'no' }).next).toBe('Correct it there.');
   expect(formatRefreshHint()).toBe('press r, or run the command again.');
 });
 
-it('names no fixed key anywhere', () => {
+it('no message in the source hard-codes a key binding', () => {
   // Mistakes of the command line are said before config.json is read. Descriptions of keys are also in the manual.
   const isLeft = (file: string, line: string): boolean =>
     file === join('commands', 'arguments.ts') || /^\s*(?:\*|\/[/*]|description:)/.test(line);

@@ -43,7 +43,7 @@ const talosctl =
     return answer({ stdout: made(/nodes\/(\w+)/.exec(line)?.[1] ?? 'ryzen') });
   };
 
-describe('the place of a difference', () => {
+describe('the location of a difference', () => {
   it('is the line of the last patch with the field, or of cluster.yaml', async () => {
     const { top } = open();
     const { of } = await openCompared(top, changed, { run: talosctl() }).compare();
@@ -98,7 +98,7 @@ describe('a patch that talosctl refuses', () => {
     expect(of('ryzen')).toContainEqual(expect.stringContaining('max_user_instances'));
   });
 
-  it('may be a JSON patch, which talosctl takes only for configurations with one document', async () => {
+  it('gets a hint to use a strategic merge patch if it is a JSON patch', async () => {
     const { top, put } = open();
     put('patches/all.yaml', '- op: add\n  path: /machine/sysctls/fs.inotify.max_user_instances\n  value: "8192"\n');
     const { of, folder } = await openCompared(top, changed, { run: talosctl() }).compare();
@@ -165,7 +165,7 @@ describe('secrets that SOPS has encrypted', () => {
     return { ...folder, clear };
   }
 
-  it('leave the patches to compare, and ask before SOPS is run', async () => {
+  it('need trust before SOPS is run, while the patches are still compared', async () => {
     const { top } = openEncrypted();
     const trust = { isTrusted: async () => false, add: async () => {} };
     expect(await getFolderDecryptCommand(top)).toEqual(['sops', '--decrypt', 'secrets.yaml']);
@@ -195,7 +195,7 @@ describe('secrets that SOPS has encrypted', () => {
     expect(started[1]).toMatch(/--with-secrets \/\S*talos-tui-\S+\/secrets\.yaml /);
   });
 
-  it('are decrypted with the patches that are encrypted, too, after one question for all', async () => {
+  it('are decrypted along with encrypted patches, after a single trust prompt', async () => {
     const { top, put, text, clear } = openEncrypted();
     const patch = text('patches/all.yaml');
     put('patches/all.yaml', `${patch.replace('"8192"', 'ENC[AES256_GCM,data:x,type:str]')}sops:\n  version: 3.13.3\n`);
@@ -224,7 +224,7 @@ describe('secrets that SOPS has encrypted', () => {
     });
   });
 
-  it('stay open when one more patch is encrypted, which closes only its own node', async () => {
+  it("stay readable when another patch is encrypted, which affects only that patch's node", async () => {
     const { top, put, text, clear } = openEncrypted();
     put('patches/nodes/ryzen.yaml', `${text('patches/nodes/ryzen.yaml')}sops:\n  version: 3.13.3\n`);
     const isTrusted = async (_folder: string, words: readonly string[]) =>
@@ -269,7 +269,7 @@ describe('secrets that SOPS has encrypted', () => {
   });
 });
 
-it('what has aged gets a note: old output, and a version that is not that of the cluster', async () => {
+it('adds notes for stale output and for a version that does not match the cluster', async () => {
   const { top, put } = open();
   put('cluster.yaml', values.replace('v1.13', 'v1.14'));
   cpSync('test/fixtures/folders/whole-configurations/ryzen.yaml', `${top}/controlplane.yaml`);

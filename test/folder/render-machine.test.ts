@@ -34,8 +34,8 @@ const cluster =
 const secrets = 'certs: {}\ntrustdinfo: {}\n';
 const patch = 'machine:\n  sysctls:\n    a: "1"\n';
 
-describe('the configuration of a machine', () => {
-  it('is made of its patches, checked, and gone after its use', async () => {
+describe('a rendered machine config', () => {
+  it("is built from the machine's patches, validated, and deleted after use", async () => {
     const folder = makeFolder({
       'secrets.yaml': secrets,
       'cluster.yaml': cluster,
@@ -91,19 +91,19 @@ describe('the configuration of a machine', () => {
     expect(made.cluster).toEqual({ clusterName: 'homelab', ...own });
   });
 
-  it('has discovery off like a cluster without an ID, because Talos refuses it otherwise', () => {
+  it('disables discovery for a cluster without an ID, as Talos requires', () => {
     const made = stringify({ cluster: { ...identity, discovery: { enabled: true } } });
     const cluster = { discovery: { enabled: false } };
     expect(parse(withClusterSecrets(made, stringify({ cluster }), true)).cluster).toEqual(cluster);
   });
 
-  it('of a worker gets no encryption key', () => {
+  it('has no encryption key on a worker', () => {
     const made = stringify({ machine: { type: 'worker' }, cluster: identity });
     const running = stringify({ cluster: { ...identity, ...both } });
     expect(parse(withClusterSecrets(made, running, true)).cluster).toEqual(identity);
   });
 
-  it('is not made without a patch that may be for it', async () => {
+  it('is rejected while a patch is not assigned to nodes', async () => {
     const folder = makeFolder({
       'secrets.yaml': secrets,
       'cluster.yaml': cluster,
@@ -114,14 +114,14 @@ describe('the configuration of a machine', () => {
     await expect(made).rejects.toThrow('patches/cni.yaml: unknown which nodes it is for');
   });
 
-  it('is given to nobody with a placeholder for a value', async () => {
+  it('is rejected if a value is still a placeholder', async () => {
     const folder = makeFolder({ 'secrets.yaml': secrets, 'cluster.yaml': cluster });
     const run: ProgramRunner = async () => ({ ...ended, stdout: 'machine: {token: "***"}\n' });
     const made = withRenderedConfig(folder, ryzen, { talosctl, run, signal }, async () => 'sent');
     await expect(made).rejects.toThrow('the configuration of ryzen has no value for machine.token');
   });
 
-  it('is made of secrets and patches that SOPS decrypts for as long as talosctl reads them', async () => {
+  it('uses SOPS secrets and patches that stay decrypted only while talosctl reads them', async () => {
     const folder = makeFolder({
       'secrets.yaml': `${secrets}sops: {}\n`,
       'cluster.yaml': cluster,
@@ -160,7 +160,7 @@ describe('the configuration of a machine', () => {
   });
 });
 
-it('encrypts only where SOPS is set up, up to the top of the repository', async () => {
+it('encrypts only if .sops.yaml exists in the folder or a parent within the repository', async () => {
   const calls: string[] = [];
   const run: ProgramRunner = async ({ file, arguments: words }) => {
     calls.push([file, ...words].join(' '));

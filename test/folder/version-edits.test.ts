@@ -47,7 +47,7 @@ it('after an upgrade, only the lines with the old versions are written', async (
   expect(statSync(`${top}/talenv.yaml`).mode & 0o777).toBe(0o640);
 });
 
-it('a file that has changed since is not written', async () => {
+it('does not write a file that has changed since it was read', async () => {
   const { top, put, text } = open('topf');
   const found = await find(top, (node) => upgraded(expectedOf('plain-patches', node)));
   expect(shown(found)).toEqual([
@@ -86,7 +86,7 @@ it.each([
       expect.stringMatching(/^talstomize.yaml:45 /),
     ],
   ],
-])('%s has them where its form keeps them', async (name, lines) => {
+])('finds the version lines in a %s folder', async (name, lines) => {
   const { top } = open(name);
   const made = (node: string): string =>
     name === 'talm'
@@ -95,7 +95,7 @@ it.each([
   expect(shown(await find(top, (node) => upgraded(made(node))))).toEqual(lines);
 });
 
-it('a line for all nodes waits until all are upgraded; a file of one does not', async () => {
+it('updates a shared line only once all nodes are upgraded, but a per-node file right away', async () => {
   const { top, remove } = open('talhelper');
   const first = (node: string, text: string): string => (node === 'ryzen' ? upgraded(text) : text);
   expect(shown(await find(top, (node) => first(node, expectedOf('talhelper', node))))).toMatch(
@@ -121,7 +121,7 @@ it('changes no line of a file that is not UTF-8: its other bytes would be lost',
   rmSync(folder, { recursive: true });
 });
 
-it('keeps the line ends of a file', async () => {
+it('preserves line endings', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'edits-'));
   const file = path.join(folder, 'a.yaml');
   for (const end of ['\n', '\r\n', '\r']) {

@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { columnsOutOfLine, lostWithMoreRoom } from './frame-properties.ts';
 
-describe('columns', () => {
+describe('columnsOutOfLine', () => {
   const table = (...rows: readonly string[]) => ['   NODE      SERVICES  K8S', ...rows].join('\n');
 
-  it('are in line with their titles on the left or on the right, also beside wide characters', () => {
+  it('accepts left- and right-aligned columns, even with wide characters', () => {
     const rows = [' ▸ 节点一号       4/4  Ready', '     more of it', '   e\u0301toile       14/14  –', '   Links · 1'];
     expect(columnsOutOfLine(table(...rows))).toEqual([]);
   });
 
-  it('are out of line where one cell is moved', () => {
+  it('reports the columns misaligned by a shifted cell', () => {
     expect(columnsOutOfLine(table('   ryzen          4/4  Ready', '   intel           4/4  Ready'))).toEqual([
       'SERVICES',
       'K8S',
@@ -17,15 +17,15 @@ describe('columns', () => {
   });
 });
 
-describe('what is whole on a small terminal', () => {
+describe('lostWithMoreRoom', () => {
   const small = ' ryzen  kubelet failed\n a long path: /var/lib/\n   kubelet\n─ services ─────\n   apid  running  1 d';
 
-  it('may be wrapped elsewhere, and be cut beside another pane', () => {
+  it('accepts text that wraps differently, or is truncated beside another pane', () => {
     const large = ' ryzen  kubelet failed\n a long path: /var/lib/kubelet\n─ services ──┬─ log ──\n   apid  ru… │';
     expect(lostWithMoreRoom(small, large)).toEqual([]);
   });
 
-  it('is lost where it is cut without need', () => {
+  it('reports a word that is truncated only on the larger terminal', () => {
     expect(lostWithMoreRoom(small, small.replace('failed', 'fai…'))).toEqual(['failed']);
   });
 });

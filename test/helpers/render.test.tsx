@@ -62,13 +62,13 @@ describe('renderFrame', () => {
     expect(frame.lastFrame()).toHaveLength(60);
   });
 
-  it('tells the components of a resize', async () => {
+  it('notifies components of a resize', async () => {
     const frame = await renderFrame(<Size />, { columns: 80, rows: 24 });
     await frame.resize({ columns: 60, rows: 15 });
     expect(frame.lastFrame()).toBe('60×15, 60×15');
   });
 
-  it('has settled when effects have set off effects', async () => {
+  it('waits for chained effects to settle', async () => {
     const frame = await renderFrame(<Effects last={20} />, { columns: 20, rows: 2 });
     expect(frame.lastFrame()).toBe('effect 20');
     await frame.rerender(<Effects last={40} />);
@@ -83,14 +83,14 @@ describe('renderFrame', () => {
     expect(frame.lastFrame()).toBe('seen ab<escape>"c\\rd"');
   });
 
-  it('waits for what comes later', async () => {
+  it('waits for text that appears asynchronously', async () => {
     const frame = await renderFrame(<Later />, { columns: 20, rows: 2 });
     expect(frame.lastFrame()).toBe('loading');
     await frame.waitFor('loaded');
     expect(frame.lastFrame()).toBe('loaded');
   });
 
-  it('tells the last frame when what it waits for does not come', async () => {
+  it('includes the last frame in the waitFor timeout error', async () => {
     const frame = await renderFrame(<Text>nothing new</Text>, { columns: 20, rows: 2 });
     await expect(frame.waitFor(/new\w/, { timeoutMs: 10 })).rejects.toThrow(/new.*\nnothing new/);
   });

@@ -21,7 +21,7 @@ describe('replay', () => {
     expect(ask('service -n 192.168.1.101,192.168.1.102,192.168.1.103', 'v1.9.5/healthy')?.exitCode).toBe(0);
   });
 
-  it('takes the scenario first, then healthy', () => {
+  it("prefers the scenario's recording, and falls back to the healthy one", () => {
     const degraded = ask('get nodestatus -o json -n 192.168.1.101,192.168.1.102,192.168.1.103', 'v1.6.4/degraded');
     expect(degraded?.stdout).toContain('"unschedulable": true');
     expect(ask('get identity -o json -n 192.168.1.101', 'v1.6.4/degraded')?.exitCode).toBe(0);
@@ -40,13 +40,13 @@ describe('replay', () => {
     expect(blocks?.stdout.match(/NODE:/g)).toHaveLength(1);
   });
 
-  it('lets one node speak for another where all say the same', () => {
+  it("reuses another node's recording when all nodes give the same output", () => {
     const members = ask('etcd members -n 192.168.1.103', 'v1.13.3/degraded');
     expect(members?.stdout.match(/^192\.168\.1\.103 /gm)).toHaveLength(3);
     expect(members?.stdout).toMatch(/m1mac .* true\n/);
   });
 
-  it('fails as recorded where a node is away', () => {
+  it('fails as recorded when a node is down', () => {
     const all = '192.168.1.101,192.168.1.102,192.168.1.103';
     const first = ask('get kubeletspec -o json -n 192.168.1.103,192.168.1.101', 'v1.13.3/node-down');
     expect(first).toMatchObject({ exitCode: 1, stdout: '' });
@@ -65,13 +65,13 @@ describe('replay', () => {
     expect(services?.stderr).toMatch(/^WARNING: 2 errors occurred:\n/);
   });
 
-  it('closes the whole cluster where nothing can be asked', () => {
+  it('fails every request in a scenario with a cluster-wide error', () => {
     const services = ask('service -n 192.168.1.101', 'v1.13.3/cert-expired');
     expect(services).toMatchObject({ exitCode: 1, stdout: '' });
     expect(services?.stderr).toMatch(/^error listing services: rpc error: .*expired certificate"\n$/);
   });
 
-  it('knows nothing of what was not recorded', () => {
+  it('reports a command that has no recording', () => {
     expect(ask('get frobnicate -n 192.168.1.101', 'v1.13.3/healthy')).toBeNull();
     const program = join(import.meta.dirname, 'replay-talosctl.ts');
     const { status, stderr } = spawnSync(process.execPath, [program, 'frobnicate', '-n', 'x'], {

@@ -28,7 +28,7 @@ const said: readonly (readonly [string, string, boolean])[] = [
   ['Timeout, server h not responding.', 'is not responding', true],
 ];
 
-describe('why a jump host cannot be reached', () => {
+describe('classifySshFailure', () => {
   it.each(said)('%s', (words, message, isRetryable) => {
     const failure = classifySshFailure('kim@h', words);
     expect(failure.message).toContain('the jump host kim@h');
@@ -43,19 +43,22 @@ describe('why a jump host cannot be reached', () => {
     ['no-commands', 'This account is currently not available.', 'runs no commands: This account', false],
     ['not-started', '', 'ssh cannot be started on this machine', false],
     ['silent', '', 'is not responding', true],
-  ] as const)('is known without the words of ssh: %s', (cause, output, message, isWorthAnotherTry) => {
-    const failure = classifySshFailure('kim@h', output, false, cause);
-    expect(failure.message).toContain(message);
-    expect(failure.isRetryable).toBe(isWorthAnotherTry);
-  });
+  ] as const)(
+    'classifies a known cause without an ssh error message: %s',
+    (cause, output, message, isWorthAnotherTry) => {
+      const failure = classifySshFailure('kim@h', output, false, cause);
+      expect(failure.message).toContain(message);
+      expect(failure.isRetryable).toBe(isWorthAnotherTry);
+    },
+  );
 
-  it('is the password that nobody can type any more, where the login was taken before', () => {
+  it('suggests restarting talos-tui when a password login that worked before is denied', () => {
     const refused = 'kim@h: Permission denied (publickey,password).';
     expect(classifySshFailure('kim@h', refused, true).hint).toContain('restart talos-tui');
     expect(classifySshFailure('kim@h', refused).hint).toContain('run `ssh -S none kim@h` for details');
   });
 
-  it('has the last words of ssh where nobody knows them, without what they could do to a terminal', () => {
+  it('falls back to the last line of ssh output, with escape sequences removed', () => {
     const { message } = classifySshFailure(
       'h\u001b[31m',
       'one\n\u001b]0;x\u0007client_loop: send disconnect: Broken pipe\n',

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { findLiveControlSocket, getControlSocketPath, makeControlFolder } from '../../source/jump/jump-host.ts';
 
-it('is the connection of the next talos-tui to the same jump host, and of no other', () => {
+it('finds the control socket of a later talos-tui, only for the same jump host', () => {
   const parent = mkdtempSync(path.join(tmpdir(), 'talos-tui-test-'));
   const host = { destination: 'kim@bastion', port: null };
   const connect = (to: typeof host): string => {

@@ -26,22 +26,25 @@ function readBack(shell: string, words: readonly string[]): unknown {
   return JSON.parse(execFileSync(shell, ['-c', line], { encoding: 'utf8' }));
 }
 
-describe.each(shells)('%s reads back', (shell) => {
-  it.skipIf(!isThere(shell))(`every hostile word${isThere(shell) ? '' : ': it is not installed'}`, () => {
-    fc.assert(
-      fc.property(fc.array(wordFor(shell), { minLength: 100, maxLength: 500 }), (words) => {
-        expect(readBack(shell, words)).toEqual(words);
-      }),
-      { numRuns: 3 },
-    );
-  });
+describe.each(shells)('quoting for %s', (shell) => {
+  it.skipIf(!isThere(shell))(
+    `round-trips every hostile argument${isThere(shell) ? '' : ': it is not installed'}`,
+    () => {
+      fc.assert(
+        fc.property(fc.array(wordFor(shell), { minLength: 100, maxLength: 500 }), (words) => {
+          expect(readBack(shell, words)).toEqual(words);
+        }),
+        { numRuns: 3 },
+      );
+    },
+  );
 });
 
-it.skipIf(!isThere('zsh'))('zsh does not take a word for the path of a program', () => {
+it.skipIf(!isThere('zsh'))('zsh does not expand an argument like =ls to a program path', () => {
   expect(readBack('zsh', ['=ls', '%1', '=', 'a=b'])).toEqual(['=ls', '%1', '=', 'a=b']);
 });
 
-it('leaves alone what needs nothing, and refuses what no argument can have', () => {
+it('leaves safe arguments unquoted, and rejects NUL bytes', () => {
   expect(quoteRemoteCommand(['talosctl', '-n', '192.168.1.101,fd00::1', 'get', 'members'])).toBe(
     'talosctl -n 192.168.1.101,fd00::1 get members',
   );

@@ -33,7 +33,7 @@ function openThere(shell = 'sh') {
 const isAlive = (pid: number): boolean =>
   /^[^Z]/.test(spawnSync('ps', ['-o', 'stat=', '-p', String(pid)], { encoding: 'utf8' }).stdout);
 
-describe.each(['sh', 'bash', 'zsh', 'fish', 'csh'])('programs behind a login shell: %s', (shell) => {
+describe.each(['sh', 'bash', 'zsh', 'fish', 'csh'])('remote commands with the login shell %s', (shell) => {
   it.skipIf(spawnSync(shell, ['-c', 'exit 0']).status !== 0)('share one login', async () => {
     const { runner, logins } = openThere(shell);
     const words = ["it's", '$HOME\n\n`id`', '\\n', '!', '', 'é漢', '\u001e'];
@@ -51,13 +51,13 @@ describe.each(['sh', 'bash', 'zsh', 'fish', 'csh'])('programs behind a login she
   });
 });
 
-it('what is printed arrives whole, however long it is, also without a line end', async () => {
+it('returns large output in full, even without a trailing newline', async () => {
   const { runner } = openThere();
   const command = ['sh', '-c', 'head -c 3000000 /dev/zero | tr "\\0" "\\036"; printf end'];
   expect((await runner.run({ ...target, command })).stdout).toBe(`${'\u001e'.repeat(3_000_000)}end`);
 });
 
-it('one that takes too long or is not wanted ends with all it has started, and the next runs', async () => {
+it('kills a timed-out or cancelled command with its children, and reuses the session', async () => {
   const { runner, logins } = openThere();
   const command = ['sh', '-c', 'trap "" TERM; sleep 1000 & echo $!; wait; wait'];
   const late = await runner.run({ ...target, command, timeoutMs: 300 });
@@ -80,7 +80,7 @@ it('one that takes too long or is not wanted ends with all it has started, and t
   expect(logins()).toBe(1);
 });
 
-it('one that is not there says so, and one that floods is cut', async () => {
+it('reports a missing program, and stops one that exceeds the output limit', async () => {
   const { runner } = openThere();
   const missing = await runner.run({ ...target, command: ['/no/such/talosctl'] });
   expect(missing).toMatchObject({ exitCode: 127, failure: null });
@@ -89,7 +89,7 @@ it('one that is not there says so, and one that floods is cut', async () => {
   expect(flood.failure?.kind).toBe('output-limit');
 });
 
-it('a program ends with the connection', async () => {
+it('a remote program exits when the connection closes', async () => {
   const session = spawn('sh', ['-c', workerCommand]);
   const mark = '0'.repeat(32);
   session.stdin.write(`${mark} sh -c 'echo $$; exec sleep 1000'\n`);
@@ -105,14 +105,14 @@ it('a program ends with the connection', async () => {
   expect(isAlive(pid)).toBe(false);
 });
 
-it('a login that is refused is told by what ssh says', async () => {
+it('returns the exit code and stderr of ssh when the login is refused', async () => {
   const workers = new SessionPool(() => spawn('sh', ['-c', 'echo "Permission denied" >&2; exit 255']), loginGate);
   const runner = createRemoteRunner(workers, ({ command }) => command);
   const answer = await runner.run({ ...target, command: ['true'] });
   expect(answer).toMatchObject({ exitCode: 255, stderr: 'Permission denied\n', failure: null });
 });
 
-it('as many run at once as are asked for, and only some sessions are kept', async () => {
+it('opens a session for each concurrent command, and reuses idle sessions', async () => {
   const { runner, logins } = openThere();
   const gate = path.join(folder, 'gate');
   const command = ['sh', '-c', `while [ ! -e ${gate} ]; do sleep 0.05; done`];
@@ -124,7 +124,7 @@ it('as many run at once as are asked for, and only some sessions are kept', asyn
   expect(logins()).toBe(6);
 });
 
-it('what is no longer wanted when a session becomes free does not start', async () => {
+it('does not start a command that was cancelled while waiting for a session', async () => {
   const abort = new AbortController();
   const worker = { run: () => Promise.reject(new Error('started')), interrupt() {}, close() {}, kill() {} };
   const free: unknown[] = [];

@@ -9,21 +9,21 @@ import {
   noSpaceExitCode,
 } from '../../source/jump/scripts.ts';
 
-describe('words of a shell on the jump host', () => {
-  it('name a script of ours by a word, not by all of it', () => {
+describe('shell error messages from the jump host', () => {
+  it('do not quote the whole script', () => {
     const line = buildScriptCommand('"$1"; exit 3', ['/no/such/talosctl']);
     const { status, stderr } = spawnSync('sh', ['-c', line], { encoding: 'utf8' });
     expect(status).toBe(3);
     expect(getOutputAfterMarker(stderr)).toMatch(/^sh: .{0,30}\/no\/such\/talosctl: .*\n$/);
   });
 
-  it('are all there is to say where nothing of ours has run', () => {
+  it('are returned unchanged when the script never started', () => {
     expect(getOutputAfterMarker('Permission denied (publickey).')).toBe('Permission denied (publickey).');
     expect(createMarkerFilter()(Buffer.from('This account is not available.\n'))).toHaveLength(0);
   });
 });
 
-it('the keeper tells by its exit code that it cannot write the talosconfig', () => {
+it('the folder keeper exits with the no-space code if it cannot write the talosconfig', () => {
   const input = `talosconfig\n${encodeFileLines('context: a\n')}`;
   expect(spawnSync('sh', ['-c', buildFolderKeeperCommand('/dev/null/folder')], { input }).status).toBe(noSpaceExitCode);
 });

@@ -14,10 +14,10 @@ function read(pieces: readonly Buffer[]) {
   return { ...text, ends };
 }
 
-describe('what a step on the jump host tells', () => {
+describe('the output of a step on the jump host', () => {
   const whole = Buffer.from('out 5\nab\ncderr 3\nexit.\nout 1\n\nexit 7\n', 'latin1');
 
-  it('is the same wherever it is cut', () => {
+  it('parses the same however it is split into chunks', () => {
     const expected = { out: 'ab\ncd\n', err: 'exi', ends: [] };
     // The bytes of a frame may look like a frame.
     expect(read([Buffer.from('out 5\nab\ncderr 3\nexiout 1\n\n')])).toEqual(expected);
@@ -31,7 +31,7 @@ describe('what a step on the jump host tells', () => {
     );
   });
 
-  it('is refused when it is something else', () => {
+  it('is rejected when malformed', () => {
     expect(() => read([whole])).toThrow('unexpected response');
     expect(read([Buffer.from('.\ngone\n')]).ends).toEqual([{ kind: 'gone' }]);
   });

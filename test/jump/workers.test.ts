@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createMarkedOutputReader } from '../../source/jump/workers.ts';
 
-it('what a program prints between its marks is the same wherever it is cut, and never kept back', () => {
+it('emits the output between markers immediately, however it is split into chunks', () => {
   const output = Buffer.from('a\x1e\x1eab\x1eabd é\n\x1e');
   const source = Buffer.concat([Buffer.from('Welcome\n\x1eabc '), output, Buffer.from('\x1eabc 12\nlate')]);
   fc.assert(

@@ -53,7 +53,7 @@ describe('storage drivers', () => {
   const driver = (name: string) => apiObject('storage.k8s.io/v1', 'CSIDriver', name);
   const volume = (name: string) => apiObject('v1', 'PersistentVolume', name, { spec: { csi: { driver: name } } });
 
-  it('of replicated storage are named once, with the way to add a gate', async () => {
+  it('for replicated storage get one warning each, which suggests a gate command', async () => {
     const linstor = 'linstor.csi.linbit.com';
     const { upgrade, power } = await plansWith([driver(linstor), volume(linstor), volume('io.openebs.csi-mayastor')]);
     const expected = [/^warning: .* LINSTOR → .*upgrade\.gateCommand/, /Mayastor/].map((line) =>
@@ -64,7 +64,7 @@ describe('storage drivers', () => {
     expect(linesOf(power(resetVar), 'wipe')[0]).toContain('last replica of a volume: talos-tui does not check LINSTOR');
   });
 
-  it('of local, external or checked storage are not named', async () => {
+  it('for local, external or already checked storage get no warning', async () => {
     const names = [
       'nfs.csi.k8s.io',
       'ebs.csi.aws.com',
@@ -91,7 +91,7 @@ describe('storage drivers', () => {
   });
 });
 
-describe('another upgrader', () => {
+describe('an in-cluster upgrade controller', () => {
   const tuppr = (product: string, annotations = {}) =>
     apiObject(
       'tuppr.home-operations.com/v1alpha1',
@@ -103,7 +103,7 @@ describe('another upgrader', () => {
   const plan = (name: string, image: string) =>
     apiObject('upgrade.cattle.io/v1', 'Plan', `system/${name}`, { spec: { upgrade: { image } } });
 
-  it('is named before an upgrade or rollback of its product, but not before a reboot', async () => {
+  it('gets a warning before an upgrade or rollback of what it manages, but not before a reboot', async () => {
     const { upgrade, power } = await plansWith([tuppr('Talos'), tuppr('Kubernetes')]);
     const expected = [
       expect.stringMatching(/^warning: tuppr \(TalosUpgrade main\) keeps Talos at v1.0.0.*gateCommand/),
@@ -115,7 +115,7 @@ describe('another upgrader', () => {
     expect(linesOf(power(drained), 'kubernetes')).toEqual([]);
   });
 
-  it('that is suspended only needs a new version', async () => {
+  it('is reported as suspended when it has the suspend annotation', async () => {
     const { upgrade } = await plansWith([tuppr('Talos', { 'tuppr.home-operations.com/suspend': '' })]);
     expect(linesOf(upgrade, 'other-upgrade')).toEqual([expect.stringContaining('is suspended')]);
   });
@@ -139,7 +139,7 @@ describe('a virtual machine', () => {
   };
 
   it.each(['LiveMigrate', 'LiveMigrateIfPossible', 'External'])(
-    'that moves with %s blocks nothing, despite its budget',
+    'that migrates with %s does not block a drain, despite its disruption budget',
     async (strategy) => {
       const { upgrade, power, report } = await plansWith([...machine(strategy, true), budget]);
       expect([...linesOf(upgrade, 'drain'), ...linesOf(power(drained), 'kubernetes')]).toEqual([]);
@@ -157,7 +157,7 @@ describe('a virtual machine', () => {
     expect(planDrain(input, address).warnings).toEqual([expect.stringContaining('vms/desk cannot migrate')]);
   });
 
-  it('needs an open node to migrate to', async () => {
+  it('needs an uncordoned node to migrate to', async () => {
     const others = ['cp-2', 'cp-3', 'ryzen', 'intel', 'm1mac'].map((name) => kubeNode(name, { cordoned: true }));
     const { upgrade } = await plansWith([...machine('LiveMigrate', true), ...others]);
     expect(linesOf(upgrade, 'drain')[0]).toContain('vms/desk has no node to migrate to');

@@ -36,7 +36,7 @@ it.each([
   },
 );
 
-it('a name is no path', async () => {
+it('URL-encodes the node name to prevent path traversal', async () => {
   const { asked, done } = await cordon(taken, true, '../pods/x?y');
   await done;
   expect(asked).toEqual([['PATCH', '/api/v1/nodes/..%2Fpods%2Fx%3Fy', patchType, expect.anything()]]);
@@ -48,14 +48,14 @@ it.each([
   [401, 'permission', 'rejects these credentials: its words'],
   [409, 'other', 'returned 409 for the node intel: its words'],
   [503, 'unavailable', 'returned 503 for the node intel: its words'],
-])('a refusal: %i', async (code, kind, words) => {
+])("reports HTTP %i with the server's sanitised message", async (code, kind, words) => {
   const { done } = await cordon((_, response) => status(response, code, 'its\u001b[31m words'));
   const failure = await failureOf(done);
   expect(failure.kind).toBe(kind);
   expect(failure.message).toContain(words);
 });
 
-it('no answer in time', async () => {
+it('times out when the API does not respond', async () => {
   const { done } = await cordon(() => {}, true, 'intel', 50);
   expect((await failureOf(done)).message).toMatch(/did not respond within 0.05 s$/);
 });

@@ -28,26 +28,29 @@ it.each([
 });
 
 // A DELETE of /api/v1/nodes/ deletes every Node there is.
-it.each(['', '.', '..', './', '../pods/x?y', 'a/../..'])('%j is no name: nothing is asked', async (name) => {
-  const { asked, done } = await remove((_, response) => json(response, {}), name);
-  expect((await failureOf(done)).message).toMatch(/is not a valid Node name/);
-  expect(asked).toEqual([]);
-});
+it.each(['', '.', '..', './', '../pods/x?y', 'a/../..'])(
+  'rejects the invalid name %j without sending a request',
+  async (name) => {
+    const { asked, done } = await remove((_, response) => json(response, {}), name);
+    expect((await failureOf(done)).message).toMatch(/is not a valid Node name/);
+    expect(asked).toEqual([]);
+  },
+);
 
-describe('refused', () => {
+describe('a failed deletion', () => {
   it.each([
     [403, 'permission', 'does not allow changes to the node intel: its words'],
     [401, 'permission', 'rejects these credentials: its words'],
     [409, 'other', 'returned 409 for the node intel: its words'],
     [503, 'unavailable', 'returned 503 for the node intel: its words'],
-  ])('%i', async (code, kind, words) => {
+  ])("reports HTTP %i with the server's sanitised message", async (code, kind, words) => {
     const { done } = await remove((_, response) => status(response, code, 'its\u001b[31m words'));
     const failure = await failureOf(done);
     expect(failure.kind).toBe(kind);
     expect(failure.message).toContain(words);
   });
 
-  it('no answer in time: it may have been done', async () => {
+  it('is reported as a timeout when the API does not respond', async () => {
     const { done } = await remove(() => {}, 'intel', 50);
     expect((await failureOf(done)).kind).toBe('timeout');
   });

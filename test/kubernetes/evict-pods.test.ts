@@ -19,7 +19,7 @@ async function evict(pods: readonly object[], code: number, words = 'its\u001b[3
   return { ...server, told: reported, done };
 }
 
-it('evicts what a drain evicts, of this node only, and nothing that is being stopped', async () => {
+it("evicts only this node's drainable pods, and skips terminating ones", async () => {
   const leaving = podObject({ name: 'leaving' }) as { readonly metadata: object };
   const {
     requests,
@@ -48,18 +48,18 @@ it.each([
   [404, null],
   [429, 'its words'],
   [500, 'its words'],
-])('%i: the pod may go later, or is gone', async (code, refusal) => {
+])('treats HTTP %i as retryable or as a pod that is already gone', async (code, refusal) => {
   const { done } = await evict([podObject({ name: 'web' })], code);
   expect(await done).toEqual([{ pod: 'default/web', refusal }]);
 });
 
-it.each([400, 403])('%i from an admission webhook: the pod may go later', async (code) => {
+it.each([400, 403])('treats HTTP %i from an admission webhook as retryable', async (code) => {
   const refusal = 'admission webhook "mover.example.com" denied the request: the operator moves it';
   const { done } = await evict([podObject({ name: 'web' })], code, refusal);
   expect(await done).toEqual([{ pod: 'default/web', refusal }]);
 });
 
-it('says if it is not allowed', async () => {
+it('fails with a permission error when eviction is forbidden', async () => {
   const { done } = await evict([podObject({ name: 'web' })], 403);
   const { kind, message } = await failureOf(done);
   expect([kind, message]).toEqual([

@@ -18,7 +18,7 @@ async function toldOf(answer: Answer): Promise<string> {
   return reported(read(kubeconfigOf({ server: `https://127.0.0.1:${port}` })));
 }
 
-describe('an answer that is no list', () => {
+describe('a bad response to a list request', () => {
   it.each([
     [401, 'permission: the Kubernetes API at API rejects these credentials: its words'],
     [403, 'permission: the Kubernetes API at API does not allow reading nodes: its words'],
@@ -27,12 +27,12 @@ describe('an answer that is no list', () => {
     [503, 'unavailable: the Kubernetes API at API returned 503 for nodes: its words'],
     [418, 'other: the Kubernetes API at API returned 418 for nodes: its words'],
     [410, 'parse: the Kubernetes API at API sent an unreadable response for nodes'],
-  ])('%i', async (code, expected) => {
+  ])('reports HTTP %i', async (code, expected) => {
     const answer = nodesAre((_, response) => status(response, code, '\u001b[31mits\nwords'));
     expect(await toldOf(answer)).toBe(expected);
   });
 
-  it('a redirection is not followed', async () => {
+  it('does not follow a redirect', async () => {
     const elsewhere = await openApiServer((_, response) => json(response, { items: [] }));
     const answer = nodesAre((_, response) => {
       response.writeHead(302, { location: `https://127.0.0.1:${elsewhere.port}/` });
@@ -54,11 +54,11 @@ describe('an answer that is no list', () => {
       '<!doctype html><title>Sign in</title>',
       'parse: the Kubernetes API at API returned a web page: something else responds at this address, such as a login or a proxy',
     ],
-  ])('%s', async (_, text, expected) => {
+  ])('reports an unreadable body: %s', async (_, text, expected) => {
     expect(await toldOf(nodesAre((_request, response) => response.end(text)))).toBe(expected);
   });
 
-  it('half of it, and then the connection ends', async () => {
+  it('reports a connection that closes mid-response', async () => {
     const answer = nodesAre((_, response) => {
       response.writeHead(200, { 'content-length': 1000 });
       response.write('{"items":[', () => response.destroy());
@@ -68,7 +68,7 @@ describe('an answer that is no list', () => {
     );
   });
 
-  it('too large', async () => {
+  it('rejects an oversized body', async () => {
     const piece = Buffer.alloc(1024 * 1024, ' ');
     const answer = nodesAre((_, response) => {
       const more = (): void => void (response.destroyed || response.write(piece, more));
@@ -77,7 +77,7 @@ describe('an answer that is no list', () => {
     expect(await toldOf(answer)).toBe('output-limit: the Kubernetes API at API sent a response that is too large');
   });
 
-  it('a list without an end', async () => {
+  it('stops endless pagination', async () => {
     const { port } = await openApiServer(
       nodesAre((_, response) => json(response, { metadata: { continue: 'more' }, items: [] })),
       { certificate: null },
@@ -86,7 +86,7 @@ describe('an answer that is no list', () => {
     expect(await reported(reading)).toMatch(/^output-limit: /);
   });
 
-  it('never repeats the token, also where the server hides it in what it says', async () => {
+  it("redacts the token from the server's message, even when it is obfuscated", async () => {
     const token = 'secret-token-0123456789';
     const { port } = await openApiServer(
       nodesAre((_, response) => status(response, 403, `User ${token} or secret\u200b-token-0123456789 may not`)),
@@ -134,7 +134,7 @@ describe('a certificate', () => {
     ],
   ])('%s', async (_, parts, expected) => expect(await readWith(parts)).toBe(expected));
 
-  it('of a server is checked, whatever the environment says', async () => {
+  it('of a server is verified even with NODE_TLS_REJECT_UNAUTHORIZED=0', async () => {
     vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0');
     try {
       expect(await readWith({ authority: 'other-authority' })).toMatch(/^certificate: /);
@@ -143,7 +143,7 @@ describe('a certificate', () => {
     }
   });
 
-  it('of the client, expired, and the server says 401 only', async () => {
+  it('of the client is reported as expired even if the server only returns 401', async () => {
     const unauthorized: Answer = (_, response) => status(response, 401, 'Unauthorized');
     const { port } = await openApiServer(unauthorized, { isStrict: false });
     const server = `https://127.0.0.1:${port}`;
@@ -152,7 +152,7 @@ describe('a certificate', () => {
   });
 });
 
-describe('the code of an error', () => {
+describe('toConnectionError', () => {
   const connection = parseApiConnection(kubeconfigOf({ server: 'https://127.0.0.1:6443' }));
   const late = parseApiConnection(kubeconfigOf({ server: 'https://127.0.0.1:6443', client: 'expired-client' }));
 
@@ -172,15 +172,15 @@ describe('the code of an error', () => {
     ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', 'certificate', 'certificate'],
     ['HPE_INVALID_CONSTANT', 'parse', 'parse'],
     ['', 'unavailable', 'unavailable'],
-  ])('%s is %s, and with an expired client certificate %s', (code, kind, kindWhenLate) => {
+  ])('maps %s to %s, or to %s if the client certificate has expired', (code, kind, kindWhenLate) => {
     const error = Object.assign(new Error('connect'), { code });
     expect(toConnectionError(connection, error).kind).toBe(kind);
     expect(toConnectionError(late, error).kind).toBe(kindWhenLate);
   });
 });
 
-describe('a server that does not answer', () => {
-  it('refuses the connection', async () => {
+describe('connection failures', () => {
+  it('reports a refused connection', async () => {
     const closed = createServer();
     const port = await listen(closed);
     await new Promise((resolve) => closed.close(resolve));
@@ -189,19 +189,19 @@ describe('a server that does not answer', () => {
     );
   });
 
-  it('is given up after the time limit', async () => {
+  it('times out when the server never responds', async () => {
     const { port } = await openApiServer(() => {});
     const reading = read(kubeconfigOf({ server: `https://127.0.0.1:${port}` }), undefined, 50);
     expect(await reported(reading)).toBe('timeout: the Kubernetes API at API did not respond within 0.05 s');
   });
 
-  it('is given up in the middle of an answer as well', async () => {
+  it('times out when the response stalls midway', async () => {
     const { port } = await openApiServer((_, response) => void response.write('{"items":['));
     const reading = read(kubeconfigOf({ server: `https://127.0.0.1:${port}` }), undefined, 200);
     expect(await reported(reading)).toMatch(/^timeout: /);
   });
 
-  it('is no longer waited for when the caller ends it', async () => {
+  it('stops waiting when the caller aborts', async () => {
     const controller = new AbortController();
     const { port } = await openApiServer(() => controller.abort());
     const reading = read(kubeconfigOf({ server: `https://127.0.0.1:${port}` }), controller.signal);
@@ -213,7 +213,7 @@ describe('a server that does not answer', () => {
   it.each([
     ['speaks no TLS', 'HTTP/1.1 400 Bad Request\r\n\r\n', 'https', /^certificate: .* does not speak TLS as expected$/],
     ['speaks no HTTP', 'SSH-2.0-OpenSSH_9.6\r\n', 'http', /^parse: .* sent a response that is not HTTP$/],
-  ])('%s', async (_, words, scheme, expected) => {
+  ])('reports a server that %s', async (_, words, scheme, expected) => {
     const port = await listen(createServer((socket) => void socket.once('data', () => socket.end(words))));
     expect(await reported(read(kubeconfigOf({ server: `${scheme}://127.0.0.1:${port}` })))).toMatch(expected);
   });

@@ -55,18 +55,18 @@ users:
 `;
 
 describe('a new file', () => {
-  it('is what Talos writes, and can be read again', () => {
+  it('matches the kubeconfig from Talos, and can be parsed again', () => {
     expect(parse(merged(null))).toEqual(parse(kubeconfigOf({ server, client: null, authority: null, token: secret })));
     expect(parseClusterKubeconfig(merged(null)).offered).toEqual(offer.offered);
   });
 
-  it('may have another context', () => {
+  it('can use a custom context name', () => {
     expect(parseClusterKubeconfig(merged(null, { contextName: 'lab' })).offered.context).toBe('lab');
   });
 });
 
-describe('a file that is there', () => {
-  it('keeps all that it has, with its comments, to the letter', () => {
+describe('merging into an existing file', () => {
+  it('preserves all existing entries and comments exactly', () => {
     const result = merged(own);
     const added = result.split('\n').filter((line) => !own.split('\n').includes(line));
     expect(added.map((line) => line.trim()).join('|')).not.toContain('old.example');
@@ -83,12 +83,12 @@ describe('a file that is there', () => {
     });
   });
 
-  it('of another cluster loses its settings with it', () => {
+  it('drops the old settings when overwriting a different cluster', () => {
     const [homelab] = parse(merged(own, { overwrites: true })).clusters;
     expect(homelab).toEqual({ name: 'homelab', cluster: { server } });
   });
 
-  it('of the same cluster keeps what is the user’s own in it, and nothing that contradicts', () => {
+  it('keeps non-conflicting user settings when overwriting the same cluster', () => {
     const same = own.replace('https://old.example:6443', server);
     const result = merged(same, { overwrites: true });
     const [homelab] = parse(result).clusters;
@@ -107,7 +107,7 @@ describe('a file that is there', () => {
     expect(again.users[0].user).toEqual({ token: secret });
   });
 
-  it('gets the current context when that is asked for, with the comment that stood there', () => {
+  it('sets current-context on request, and keeps the comment on that line', () => {
     expect(merged(own, { makesCurrent: true })).toContain('current-context: admin@homelab # for now');
   });
 
@@ -118,7 +118,7 @@ describe('a file that is there', () => {
     ['no line feed at its end', own.trimEnd()],
     ['lists that are set in', own.replaceAll(/^([- ] )/gm, '    $1')],
     ['a mark of its beginning', `---\n${own}`],
-  ])('may have %s', (_, text) => {
+  ])('works when the file has %s', (_, text) => {
     const result = merged(text);
     expect(parseDocument(result).errors).toEqual([]);
     expect(parse(result).contexts.at(-1).name).toBe('admin@homelab');
@@ -126,30 +126,30 @@ describe('a file that is there', () => {
     expect(result.endsWith('\n')).toBe(true);
   });
 
-  it('keeps its line ends', () => {
+  it('preserves line endings', () => {
     const result = merged(own.replaceAll('\n', '\r\n'));
     expect(result.split('\r\n')).toHaveLength(result.split('\n').length);
     expect(parse(result)).toEqual(parse(merged(own)));
   });
 
-  it('stays JSON where it is JSON', () => {
+  it('keeps a JSON file as JSON', () => {
     const result = merged(JSON.stringify(parse(own)));
     expect(JSON.parse(result)).toEqual(parse(merged(own)));
   });
 
-  it('is not folded: keys and certificates stay on their line', () => {
+  it('does not wrap long keys and certificates', () => {
     const long = `clusters:\n- name: a\n  cluster:\n    certificate-authority-data: ${'QUJD'.repeat(2000)}\n`;
     expect(merged(long)).toContain(`certificate-authority-data: ${'QUJD'.repeat(2000)}\n`);
   });
 
-  it('keeps anchors that are none of it', () => {
+  it('keeps unrelated YAML anchors', () => {
     const text = `clusters:\n- &w {name: work, cluster: {server: s}}\nspare: [*w]\n`;
     expect(merged(text)).toContain('*w');
     expect(parse(merged(text)).spare).toEqual([{ name: 'work', cluster: { server: 's' } }]);
   });
 });
 
-describe('a file that is left alone', () => {
+describe('refuses to merge into a file that', () => {
   const bomb = `a: &a [x,x,x,x,x,x,x,x,x]\n${['b', 'c', 'd', 'e', 'f', 'g']
     .map((name, index) => `${name}: &${name} [${Array(9).fill(`*${'abcdef'[index]}`).join(',')}]`)
     .join('\n')}\n`;
@@ -175,7 +175,7 @@ describe('a file that is left alone', () => {
     expect(`${message} ${hint}`).not.toContain(secret);
   });
 
-  it('because other entries share what would be replaced', async () => {
+  it('shares the entry to be replaced through YAML aliases', async () => {
     const shared = `clusters:\n- name: homelab\n  cluster: &c {server: s}\n- name: other\n  cluster: *c\n`;
     const { message } = await refusal(shared, { overwrites: true });
     expect(message).toMatch(/aliases|share/);

@@ -21,8 +21,8 @@ function changed(change: (file: Record<string, unknown>) => object): string {
   );
 }
 
-describe('a kubeconfig', () => {
-  it('of Talos leads to the server, with the end of the client certificate', () => {
+describe('parseApiConnection', () => {
+  it("reads the server and the client certificate's expiry from a Talos kubeconfig", () => {
     const { url, tls, token, certificateNotAfter } = parseApiConnection(kubeconfigOf({ server }));
     expect({ host: url.host, serverName: tls?.serverName, token }).toEqual({
       host: '127.0.0.1:6443',
@@ -32,7 +32,7 @@ describe('a kubeconfig', () => {
     expect(new Date(certificateNotAfter ?? 0).getUTCFullYear()).toBeGreaterThan(2100);
   });
 
-  it('as talosctl 1.13.3 printed it', () => {
+  it('parses the recorded output of talosctl 1.13.3', () => {
     const path = '../fixtures/talosctl/v1.13.3/healthy/kubeconfig-merge-false-n-192.168.1.101.json';
     const text = readFileSync(new URL(path, import.meta.url), 'utf8');
     const { stdout } = JSON.parse(text) as { readonly stdout: string };
@@ -41,7 +41,7 @@ describe('a kubeconfig', () => {
     expect(certificateNotAfter).toBe(Date.parse('2027-11-23T04:58:21Z'));
   });
 
-  it('may name the name in the certificate, and go without TLS on this machine', () => {
+  it('supports a TLS server name, and plain HTTP on loopback addresses', () => {
     const text = kubeconfigOf({ server, serverName: 'kubernetes.default' });
     expect(parseApiConnection(text).tls?.serverName).toBe('kubernetes.default');
     for (const local of ['http://127.0.0.1:8080', 'http://127.3.2.1:1', 'http://[::1]:8080']) {
@@ -93,7 +93,7 @@ describe('a kubeconfig', () => {
     ['has a password in its server URL', kubeconfigOf({ server: `https://u:${secret}@127.0.0.1` })],
     ['has a server without TLS, to which no credentials are sent', kubeconfigOf({ server: 'http://192.0.2.1:8080' })],
     ['has a server without TLS, to which no credentials are sent', kubeconfigOf({ server: 'http://localhost:8080' })],
-  ])('%s: says so, and quotes nothing of it', async (expected, text) => {
+  ])('reports that the kubeconfig %s, without quoting its content', async (expected, text) => {
     const { kind, message, hint, cause } = await failure(text);
     expect({ kind, message, cause }).toEqual({
       kind: 'configuration',

@@ -32,7 +32,7 @@ const items: Readonly<Record<string, readonly object[]>> = {
   ],
 };
 
-it('knows pods that have waited for their image for longer than Kubernetes keeps events', async () => {
+it('reports pods still waiting for an image after their events have expired', async () => {
   const { port, requests } = await openApiServer((request, response) => {
     const { pathname } = new URL(request.url ?? '', 'https://localhost');
     response.end(JSON.stringify({ items: items[pathname] ?? [] }));

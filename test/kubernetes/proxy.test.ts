@@ -13,7 +13,7 @@ afterEach(() => vi.unstubAllEnvs());
 
 const limits = { signal: new AbortController().signal, timeoutMs: 60_000 };
 
-describe('which proxy the environment names', () => {
+describe('getProxyFromEnvironment', () => {
   it.each([
     ['https://api.example.com:6443', '', true],
     ['https://api.example.com:6443', '*', false],
@@ -53,7 +53,7 @@ describe('which proxy the environment names', () => {
     expect(getProxyFromEnvironment(server, environment)?.href).toBe(expected);
   });
 
-  it('one that is not valid is an error that does not quote it', () => {
+  it('rejects an invalid proxy URL without quoting it', () => {
     expect(() => getProxyFromEnvironment(server, { HTTPS_PROXY: 'ftp://me:secret@proxy' })).toThrow(
       /^HTTPS_PROXY is not a valid proxy URL$/,
     );
@@ -72,7 +72,7 @@ describe.each([
     expect(new Set(proxy.targets)).toEqual(new Set([`elsewhere.test:${port}`]));
   });
 
-  it('proxy-url comes before NO_PROXY, and a drain shares three connections', async () => {
+  it('proxy-url overrides NO_PROXY, and a drain reuses three connections', async () => {
     const items = Array.from({ length: 20 }, (_, index) => podObject({ name: `web-${index}` }));
     const { port } = await openApiServer((_, response) => json(response, { items }));
     const proxy = await openProxy();
@@ -123,7 +123,7 @@ it('a proxy that is down is not taken for an API server that is down', async () 
   expect(await checkReadyz(kubeconfig, { host: '127.0.0.1', port }, limits)).toMatchObject({ problem });
 });
 
-it('a proxy that says nothing is left when the time is up', async () => {
+it('times out and closes the connection when the proxy does not respond', async () => {
   const { port } = await openApiServer(healthy);
   let open = 0;
   const silent = createServer((client) => {

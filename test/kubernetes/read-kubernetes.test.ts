@@ -4,8 +4,8 @@ import { kubeconfigOf, openApiServer } from '../helpers/api-server.ts';
 import { healthy, json, nodesAre, read, status } from './lab.ts';
 import { podObject, report } from './objects.ts';
 
-describe('what is read of Kubernetes', () => {
-  it('is nodes, evictions and what blocks them, over mutual TLS', async () => {
+describe('reading the Kubernetes report', () => {
+  it('fetches nodes, evictable pods and eviction blockers over mutual TLS', async () => {
     const subjects: string[] = [];
     const { port, requests } = await openApiServer((request, response) => {
       subjects.push(String((request.socket as TLSSocket).getPeerCertificate().subject.CN));
@@ -24,7 +24,7 @@ describe('what is read of Kubernetes', () => {
     ]);
   });
 
-  it('is read with a token where there is one, and below the path of the server', async () => {
+  it('uses the bearer token and the path prefix of the server URL', async () => {
     const { port, requests } = await openApiServer(
       (request, response) => {
         expect(request.headers.authorization).toBe('Bearer practice-token');
@@ -38,13 +38,13 @@ describe('what is read of Kubernetes', () => {
     expect(requests).toContain('/clusters/one/api/v1/nodes?limit=250');
   });
 
-  it('is read from a server whose certificate has the name that the kubeconfig wants', async () => {
+  it("verifies the certificate against the kubeconfig's TLS server name", async () => {
     const { port } = await openApiServer(healthy, { certificate: 'elsewhere' });
     const server = `https://127.0.0.1:${port}`;
     expect(await read(kubeconfigOf({ server, serverName: 'elsewhere.test' }))).toEqual(report);
   });
 
-  it('is read in pages', async () => {
+  it('follows pagination', async () => {
     const { port, requests } = await openApiServer((request, response) => {
       const url = new URL(request.url ?? '', 'http://api');
       if (url.pathname !== '/api/v1/pods') return healthy(request, response);
@@ -58,7 +58,7 @@ describe('what is read of Kubernetes', () => {
     expect(pages).toEqual([undefined, '1', '2']);
   });
 
-  it('is read again from the start when a page is too old to go on with, but once', async () => {
+  it('restarts a list once when its continue token has expired', async () => {
     let starts = 0;
     const { port } = await openApiServer(
       nodesAre((request, response) => {
@@ -72,13 +72,13 @@ describe('what is read of Kubernetes', () => {
     expect({ nodes, starts }).toEqual({ nodes: [], starts: 2 });
   });
 
-  it('may be empty, written as null', async () => {
+  it('treats null items as an empty list', async () => {
     const { port } = await openApiServer((_, response) => json(response, { items: null, groups: null }));
     const empty = { nodes: [], evictable: {}, blocked: [] };
     expect(await read(kubeconfigOf({ server: `https://127.0.0.1:${port}` }))).toEqual(empty);
   });
 
-  it('has no control characters', async () => {
+  it('strips control characters', async () => {
     const hostile = '\u001b]0;owned\u0007\u001b[2Jry\u202ezen\n';
     const { port } = await openApiServer((request, response) => {
       if (request.url === '/apis') return healthy(request, response);

@@ -43,13 +43,13 @@ const unknown = (words: string, id = 'longhorn') =>
   expect.objectContaining({ id, problem: expect.stringContaining(words) });
 
 describe('reading the storage', () => {
-  it('costs one request in a cluster without any', async () => {
+  it('needs only one request in a cluster without storage systems', async () => {
     const { storage, requests } = await open(serveObjects([]));
     expect(await storage()).toEqual([]);
     expect(requests).toEqual(['/apis']);
   });
 
-  it('gives the same alone and as part of the report', async () => {
+  it('returns the same result on its own and as part of the full report', async () => {
     const { storage, kubeconfig, requests } = await open(serveObjects(all));
     expect(await storage()).toEqual([longhorn, ceph, postgres]);
     expect(requests.filter((path) => path.includes('/pods?') && !path.includes('labelSelector'))).toEqual([]);
@@ -72,7 +72,7 @@ describe('reading the storage', () => {
     ['unreadable response', (_, response) => json(response, {})],
     ['replicas.longhorn.io: .spec.volumeName is missing', (_, response) => json(response, { items: [{}] })],
     ['.spec is not an object', (_, response) => json(response, { items: [{ spec: 1 }] })],
-  ])('makes only that system unknown: %s', async (words, answer) => {
+  ])('marks only the affected system as unknown: %s', async (words, answer) => {
     const { storage } = await open(except('/replicas', answer));
     expect(await storage()).toEqual([unknown(words), ceph, postgres]);
   });
@@ -104,12 +104,12 @@ describe('reading the storage', () => {
     expect(await problemAt('11:00:00')).toEqual([expect.stringContaining('too old')]);
   });
 
-  it('does without the list of backups', async () => {
+  it('still works when listing backups is forbidden', async () => {
     const { storage } = await open(except('/backups', refuse(403)));
     expect(await storage()).toEqual([longhorn, ceph, postgres]);
   });
 
-  it('does not guess at another API version or drain policy', async () => {
+  it('reports unknown for an unsupported API version or drain policy', async () => {
     const newer = await open(serveObjects([apiObject('longhorn.io/v1', 'Volume', 'a/b')]));
     expect(await newer.storage()).toEqual([unknown('reads longhorn.io/v1beta2, but the cluster serves v1')]);
     const other = await open(serveObjects(longhornInstall({ policy: 'sometimes' })));

@@ -16,7 +16,7 @@ async function answered(answer: Answer) {
   return checkReadyz(kubeconfig, at(port), limits);
 }
 
-it('asks the machine itself, by the name kubernetes and with the client certificate', async () => {
+it('requests /readyz from the node directly, with the TLS name kubernetes and the client certificate', async () => {
   const { port, requests } = await openApiServer(ok, { certificate: 'kubernetes' });
   expect(await checkReadyz(kubeconfig, at(port), limits)).toEqual({ kind: 'serving' });
   expect(requests).toEqual(['/readyz']);
@@ -63,14 +63,14 @@ it('names the checks that fail', async () => {
   });
 });
 
-it('is silent if the port is open and nothing answers, as while the server waits for etcd', async () => {
+it('returns "silent" if the port is open but nothing responds, as when waiting for etcd', async () => {
   const port = await listen(createServer());
   expect(await checkReadyz(kubeconfig, at(port), { ...limits, timeoutMs: 50 })).toMatchObject({
     kind: 'silent',
   });
 });
 
-it('says nothing about a server that refuses the user, or is of another cluster', async () => {
+it('returns "unasked" if the server rejects the user or belongs to another cluster', async () => {
   expect(await answered((_, response) => response.writeHead(401).end())).toMatchObject({ kind: 'unasked' });
   const { port, requests } = await openApiServer(ok);
   expect(await checkReadyz(kubeconfig, at(port), limits)).toMatchObject({ kind: 'unasked' });

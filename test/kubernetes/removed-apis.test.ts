@@ -21,7 +21,7 @@ async function inUse(answer: Answer) {
   return readRemovedApiUsage(kubeconfig, ['1.36', '1.37'], [workloads, groups], limits);
 }
 
-it('removed APIs that are asked for are named, and objects that would be lost are counted', async () => {
+it('lists removed APIs that are still requested, and counts the objects that would be lost', async () => {
   const found = await inUse((request, response) => {
     if (request.url === '/metrics') response.end(metrics);
     else if (request.url === `/apis/${workloads}?limit=1`)
@@ -34,7 +34,7 @@ it('removed APIs that are asked for are named, and objects that would be lost ar
   });
 });
 
-it('what cannot be read is an error, and never none', async () => {
+it('fails on an unreadable response instead of reporting no usage', async () => {
   const denied = inUse((_, response) => status(response, 403, 'metrics is forbidden'));
   expect((await failureOf(denied)).kind).toBe('permission');
   const strange = inUse((_, response) => void response.end('<html>'));

@@ -15,7 +15,7 @@ async function busyServer(times: number, code: number, retryAfter: string) {
   return { requests, kubeconfig: kubeconfigOf({ server: `https://127.0.0.1:${port}` }) };
 }
 
-it.each([429, 503])('%i with Retry-After: a list and a change are sent again', async (code) => {
+it.each([429, 503])('retries both reads and writes after HTTP %i with Retry-After', async (code) => {
   expect(await listNodes((await busyServer(2, code, '0')).kubeconfig, limits)).toEqual([]);
   const { kubeconfig, requests } = await busyServer(2, code, '0');
   await cordonNode(kubeconfig, 'intel', true, limits);

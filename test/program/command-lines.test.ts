@@ -50,14 +50,14 @@ function open({ flags = {}, contextNames = ['lab'], talosctlPath = 'talosctl', .
   return identity;
 }
 
-describe('a command in advice', () => {
-  it('has no flags if there is only one cluster that it can mean', () => {
+describe('a suggested command', () => {
+  it('has no extra flags when the cluster is unambiguous', () => {
     open({});
     expect(talosctlLine('etcd', 'members')).toBe('talosctl etcd members');
     expect(talosTuiLine('logs', 'a b')).toBe("talos-tui logs 'a b'");
   });
 
-  it('names the talosconfig, the context and the endpoints that are not the usual ones', () => {
+  it('includes a non-default talosconfig, context and endpoints', () => {
     const flags = { endpoints: ['10.0.0.9'], config: 'tui.json' };
     open({ talosconfig: '/c/t', context: 'my lab', contextNames: ['my lab', 'work'], flags });
     const named = "--talosconfig /c/t --context 'my lab' --endpoints 10.0.0.9";
@@ -84,7 +84,7 @@ describe('a kubectl command', () => {
     [{ work: '10.9.0.1', 'my lab': '10.0.0.1' }, "'my lab'"],
     [{ reader: '10.0.0.1', 'admin@lab': '10.0.0.1' }, 'admin@lab'],
     [{ 'admin@lab': '10.9.0.1', 'admin@lab-1': '10.0.0.1' }, 'admin@lab-1'],
-  ])('with the contexts %j names %s', (servers, context) => {
+  ])('given the contexts %j, uses --context %s', (servers, context) => {
     write(servers);
     open({});
     expect(kubectlLine('cordon', 'a')).toBe(`kubectl cordon a --context ${context}`);
@@ -99,7 +99,7 @@ describe('a kubectl command', () => {
     expect(kubectlLine('cordon', 'a')).toBe('kubectl cordon a --context admin@lab');
   });
 
-  it('of a practice cluster does not reach a real one', () => {
+  it('uses --context practice for a practice cluster, so it cannot reach a real one', () => {
     configureCommandLines(null);
     expect(kubectlLine('cordon', 'a')).toBe('kubectl cordon a --context practice');
   });
@@ -131,22 +131,25 @@ describe('with a jump host', () => {
     return execFileSync('sh', ['-c', line], { env, encoding: 'utf8' }).split('\n');
   }
 
-  it.each(['talosctl', '~/bin/talosctl'])('%s gets the talosconfig again, and leaves no copy', (program) => {
-    const identity = open({
-      ...sent,
-      context: 'my lab',
-      contextNames: ['my lab', 'work'],
-      talosctlPath: program,
-    });
-    for (const line of [formatPlannedCommand({ ...defragment, program }, identity), talosctlLine('etcd', 'defrag')]) {
-      const printed = pasted(line);
-      expect(printed).toEqual(expect.arrayContaining(['defrag', 'my lab', 'the talosconfig']));
-      expect(existsSync(printed.at(-2) ?? home)).toBe(false);
-      expect(line).not.toContain(copy);
-    }
-  });
+  it.each(['talosctl', '~/bin/talosctl'])(
+    'a %s command sends the talosconfig again, and deletes the copy afterwards',
+    (program) => {
+      const identity = open({
+        ...sent,
+        context: 'my lab',
+        contextNames: ['my lab', 'work'],
+        talosctlPath: program,
+      });
+      for (const line of [formatPlannedCommand({ ...defragment, program }, identity), talosctlLine('etcd', 'defrag')]) {
+        const printed = pasted(line);
+        expect(printed).toEqual(expect.arrayContaining(['defrag', 'my lab', 'the talosconfig']));
+        expect(existsSync(printed.at(-2) ?? home)).toBe(false);
+        expect(line).not.toContain(copy);
+      }
+    },
+  );
 
-  it('a talos-tui command has the jump host and the talosconfig of this machine', () => {
+  it('a talos-tui command includes --jump and the local talosconfig', () => {
     const identity = open({
       ...sent,
       jump: { ...sent.jump, sentFrom: '/c/t' },
@@ -158,7 +161,7 @@ describe('with a jump host', () => {
     );
   });
 
-  it('the talosconfig is edited where it is kept', () => {
+  it('a talosctl config command runs on the machine that stores the talosconfig', () => {
     open({ ...sent, jump: { ...sent.jump, sentFrom: '/c/t' } });
     expect(talosctlLine('config', 'node', 'a')).toBe('talosctl config node a --talosconfig /c/t');
     open({ talosconfig: '/there/t', jump: { mode: 'remote', ssh: ['bastion'] } });
@@ -166,7 +169,7 @@ describe('with a jump host', () => {
     expect(talosTuiLine('etcd')).toBe('talos-tui etcd');
   });
 
-  it('a talosctl on this machine gets a tunnel', () => {
+  it('a local talosctl command includes an SSH tunnel', () => {
     open({ jump: { mode: 'forward', ssh: ['bastion'] } });
     expect(talosctlLine('health')).toBe(
       'ssh -fD 1080 bastion sleep 60; HTTPS_PROXY=socks5://127.0.0.1:1080 talosctl health',

@@ -13,7 +13,7 @@ import { selectNodes } from '../../source/state/selectors.ts';
 import { standardPoll } from '../helpers/feed-lab.ts';
 import { simulatedRunner } from '../helpers/simulated-runner.ts';
 
-it('looks for talosctl where it would be started from, and says where that was', () => {
+it('returns the searched paths when talosctl is missing, and null when it is found', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-test-'));
   const file = path.join(folder, 'talosctl');
   const searchPath = ['/nowhere', folder].join(path.delimiter);
@@ -67,7 +67,7 @@ async function readOnce(scenario: Scenario, showsHealth = false) {
   return { tookMs, read, calls: runner.calls };
 }
 
-it('has read the cluster for --once soon after poll.probeTimeout, though two of four machines have no power', async () => {
+it('--once finishes soon after poll.probeTimeout when two of four machines are unreachable', async () => {
   const scenario = createFleetScenario(4, now);
   const faults = [1, 3].map((at) => ({ name: 'node-blackholed', node: scenario.nodes[at]?.address ?? '' }) as const);
   const { tookMs, read } = await readOnce({ ...scenario, faults });
@@ -76,7 +76,7 @@ it('has read the cluster for --once soon after poll.probeTimeout, though two of 
   expect(silent.map(({ address }) => address)).toEqual(faults.map(({ node }) => node));
 });
 
-it('asks the workers of a large cluster less for a snapshot, and knows the same of them', async () => {
+it('a snapshot of a large cluster gets the same facts with fewer requests to workers', async () => {
   const [brief, whole] = [
     await readOnce(createFleetScenario(110, now), true),
     await readOnce(createFleetScenario(110, now)),

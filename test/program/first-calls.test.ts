@@ -13,21 +13,24 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-it.each([[addresses], [[addresses[1]]]])('are those that an engine makes first (%j)', async (nodes) => {
-  const made: string[] = [];
-  lab = startLab({
-    nodes,
-    intercept(call, answer) {
-      made.push(callText(call));
-      return answer();
-    },
-  });
-  const poll = { probeTimeout: 5000 };
-  const settings = { nodes, nodesFrom: 'talosconfig', endpoints: addresses, poll } as unknown as Settings;
-  await vi.advanceTimersByTimeAsync(0);
-  const first = listStartupCalls(settings).map((call) => callText(call));
-  expect(made.sort()).toEqual(first.sort());
-});
+it.each([[addresses], [[addresses[1]]]])(
+  'listStartupCalls matches the first calls that the engine makes (%j)',
+  async (nodes) => {
+    const made: string[] = [];
+    lab = startLab({
+      nodes,
+      intercept(call, answer) {
+        made.push(callText(call));
+        return answer();
+      },
+    });
+    const poll = { probeTimeout: 5000 };
+    const settings = { nodes, nodesFrom: 'talosconfig', endpoints: addresses, poll } as unknown as Settings;
+    await vi.advanceTimersByTimeAsync(0);
+    const first = listStartupCalls(settings).map((call) => callText(call));
+    expect(made.sort()).toEqual(first.sort());
+  },
+);
 
 const call: RunnerCall = { command: ['service'], nodes: ['a', 'b'], endpoint: 'a', timeoutMs: 1000 };
 const answer: CallResult = { stdout: 'text', stderr: '', exitCode: 0, durationMs: 1, failure: null };
@@ -37,7 +40,7 @@ function startOne() {
   return { run, ...prefetchCalls({ run, follow: vi.fn(), stop: vi.fn() }, [call]) };
 }
 
-it('answer the same call once, and no other', async () => {
+it('a prefetched result is used once, and only for an identical call', async () => {
   const { run, runner, firstAnswer } = startOne();
   expect(run).toHaveBeenCalledTimes(1);
   expect(await firstAnswer).toBe(answer);
@@ -49,7 +52,7 @@ it('answer the same call once, and no other', async () => {
   expect(run).toHaveBeenCalledTimes(3);
 });
 
-it('end when whoever has asked gives up', async () => {
+it('a prefetched call is aborted when its caller aborts', async () => {
   const { run, runner } = startOne();
   const abort = new AbortController();
   void runner.run({ ...call, signal: abort.signal });

@@ -36,8 +36,8 @@ async function start(flags = {}): Promise<void> {
   });
 }
 
-describe('the last start', () => {
-  it('says whom it has asked, how, and what they were called', async () => {
+describe('the record of the last start', () => {
+  it('contains the context, nodes, host names and first talosctl command', async () => {
     expect(readLastStart(at(), {})).toBeNull();
     await start();
     expect(readLastStart(at(), {})).toEqual({
@@ -52,7 +52,7 @@ describe('the last start', () => {
     });
   });
 
-  it('is that with the same flags, in the same place', async () => {
+  it('applies only with the same flags, working directory and environment', async () => {
     await start();
     expect(readLastStart(at(), { context: 'homelab' })).toBeNull();
     expect(readLastStart({ ...at(), workingDirectory: '/' }, {})).toBeNull();
@@ -64,13 +64,13 @@ describe('the last start', () => {
     ['the talosconfig is gone', () => rmSync(talosconfig())],
     ['there is a config.json', () => writeFileSync(config(), '{}')],
     ['the working directory has a config.json', () => writeFileSync(path.join(folder, 'config.json'), '{}')],
-  ])('does not count if %s', async (_, change) => {
+  ])('is ignored if %s', async (_, change) => {
     await start();
     change();
     expect(readLastStart(at(), {})).toBeNull();
   });
 
-  it('is kept in a private file, and one that is damaged does not count', async () => {
+  it('is stored in a private file, and ignored if corrupt', async () => {
     await start();
     const starts = path.join(folder, '.local/state/talos-tui/starts');
     const [name = ''] = readdirSync(starts);

@@ -76,13 +76,13 @@ function cluster(
 
 const listing = ({ command }: RunnerCall): string => (command.includes('members') ? members : '');
 
-it('asks nobody about addresses', async () => {
+it('makes no requests when all nodes are IP addresses', async () => {
   const { calls, addressed } = cluster(['192.0.2.1', '[fd00::1]:50000'], listing);
   expect((await addressed()).settings.nodes).toEqual(['192.0.2.1', '[fd00::1]:50000']);
   expect(calls).toEqual([]);
 });
 
-it('finds machines by the names that the cluster lists, however they are written', async () => {
+it('resolves names from the cluster members, ignoring case and domain', async () => {
   const { calls, addressed } = cluster(['LAB-4', 'lab-5', 'lab-1.home.lan', 'lab-4'], listing);
   const { settings, typedNames } = await addressed();
   expect(settings).toMatchObject({ nodes: ['192.0.2.4', '192.0.2.5', '192.0.2.1'], warnings: [] });
@@ -90,7 +90,7 @@ it('finds machines by the names that the cluster lists, however they are written
   expect(calls).toEqual(['get members -o json -n 192.0.2.1 -e 192.0.2.1']);
 });
 
-it('asks the next endpoint where one fails, and DNS for names that are no host name', async () => {
+it('tries the next endpoint on failure, and uses DNS for names that match no member', async () => {
   const { addressed } = cluster(['lab-4', 'door.example'], (call) =>
     call.endpoint === '192.0.2.1' ? null : listing(call),
   );
@@ -102,7 +102,7 @@ it('does not ask DNS about the names of a practice cluster', async () => {
   expect((await addressed()).settings.nodes).toEqual(['door.example']);
 });
 
-it('knows a machine that is off from the last time, unless its address is in use', async () => {
+it('uses the remembered address of an offline machine, unless another machine now has it', async () => {
   const was = (hostname: string) => ({ hostname, role: 'worker', at: 1 }) as const;
   const remembered = { '192.0.2.8': was('lab-8'), '192.0.2.4': was('lab-9') };
   const { addressed } = cluster(['lab-8', 'lab-9'], listing, { remembered });
@@ -113,13 +113,13 @@ it('knows a machine that is off from the last time, unless its address is in use
   ]);
 });
 
-it('leaves names as they are if nothing can be read, and refuses one that two machines have', async () => {
+it('keeps names unresolved if the cluster is unreadable, and rejects an ambiguous name', async () => {
   const { settings } = await cluster(['lab-4'], () => null).addressed();
   expect(settings).toMatchObject({ nodes: ['lab-4'], warnings: [] });
   await expect(cluster(['twin'], listing).addressed()).rejects.toThrow('several nodes are called "twin"');
 });
 
-it('asks a known node where the endpoint is a tunnel', async () => {
+it('queries a remembered node when the endpoint is a tunnel', async () => {
   const sources = { '192.0.2.1': { hostname: 'lab-1', role: 'controlplane', at: 1 } } as const;
   const { calls, addressed } = cluster(['lab-4'], listing, { remembered: sources }, ['127.0.0.1:5500']);
   expect((await addressed()).settings.nodes).toEqual(['192.0.2.4']);

@@ -36,8 +36,8 @@ const write = (names: ReturnType<typeof namesOf>) =>
 
 const fileIn = (): string => path.join(folder, 'names', readdirSync(path.join(folder, 'names'))[0] ?? '');
 
-describe('names from the last time', () => {
-  it('are those of the same cluster, in a private file', async () => {
+describe('remembered node names', () => {
+  it('are stored per cluster in a private file', async () => {
     await write(namesOf(named('10.0.0.1', 'ryzen'), named('10.0.0.2', null)));
     const at = expect.any(Number);
     expect(readRememberedCluster(folder, settings)).toEqual({
@@ -49,7 +49,7 @@ describe('names from the last time', () => {
     expect(statSync(fileIn()).mode & 0o777).toBe(0o600);
   });
 
-  it('say nothing of health', async () => {
+  it('are stored without health data', async () => {
     await write(namesOf(named('10.0.0.1', 'ryzen')));
     expect(Object.keys(JSON.parse(readFileSync(fileIn(), 'utf8')))).toEqual(['at', 'nodes', 'view']);
     expect(JSON.parse(readFileSync(fileIn(), 'utf8')).nodes).toEqual([['10.0.0.1', 'ryzen', 'worker']]);
@@ -63,26 +63,26 @@ describe('names from the last time', () => {
     ['a time to come', '{"at":99999999999999,"nodes":[["10.0.0.1","ryzen","worker"]]}'],
     ['odd entries', '{"at":1,"nodes":[null,[],["a"],["a","b","king"],["a",1,"worker"],["a","\\u0007","worker"]]}'],
     ['much too much', `{"at":1,"nodes":[["a","${'b'.repeat(300_000)}","worker"]]}`],
-  ])('are none in a file with %s', async (_, text) => {
+  ])('are ignored if the file contains %s', async (_, text) => {
     await write(namesOf(named('10.0.0.1', 'ryzen')));
     writeFileSync(fileIn(), text);
     expect(readRememberedCluster(folder, settings)).toEqual(nothing);
   });
 
-  it('stay while no node tells its name, and the view is new', async () => {
+  it('are kept when no node reports a name, while the view is still updated', async () => {
     await write(namesOf(named('10.0.0.1', 'ryzen')));
     const { nodes } = readRememberedCluster(folder, settings);
     await saveRememberedCluster(folder, settings, { names: namesOf(), before: nodes, view: { filter: 'intel' } });
     expect(readRememberedCluster(folder, settings)).toEqual({ nodes, view: { filter: 'intel' } });
   });
 
-  it('cannot talk to the terminal', async () => {
+  it('are stripped of escape sequences and control characters', async () => {
     await write(namesOf(named('10.0.0.1', 'ryzen')));
     writeFileSync(fileIn(), '{"at":1,"nodes":[["10.0.0.1","\\u001b[31mry\\nzen\\u202e","worker"]]}');
     expect(readRememberedCluster(folder, settings).nodes['10.0.0.1']?.hostname).toBe('ry zen');
   });
 
-  it('are not kept where nothing can be written, and that is no error', async () => {
+  it('are silently not saved when the folder is unwritable', async () => {
     writeFileSync(path.join(folder, 'names'), '');
     chmodSync(path.join(folder, 'names'), 0o400);
     await write(namesOf(named('10.0.0.1', 'ryzen')));

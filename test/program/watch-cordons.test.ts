@@ -9,7 +9,7 @@ import { createClusterStore } from '../../source/state/store.ts';
 import { clusterOf } from '../helpers/cluster.ts';
 import { homelabNode, ok } from '../helpers/nodes.ts';
 
-it('a cordon of an earlier run is known to the plan until the node is seen uncordoned', () => {
+it('remembers a cordon from an earlier run until the node is seen uncordoned', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'cordons-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const nodeWith = (cordoned: boolean) =>

@@ -49,7 +49,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
       }
     });
 
-    it('is deleted, also twice; then it cannot be cordoned', async () => {
+    it('is deleted idempotently, and cannot be cordoned afterwards', async () => {
       for (const name of ['old.example.com', 'kept']) await addNode(cluster, name);
       await deleteNode(cluster.kubeconfig, 'old.example.com', unhurried);
       await deleteNode(cluster.kubeconfig, 'old.example.com', unhurried);
@@ -84,7 +84,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
       });
     }
 
-    it('is read whole', async () => {
+    it('is read completely', async () => {
       expect(await readPods(async () => {})).toEqual({ pages: [true, true], names });
     });
 
@@ -98,7 +98,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
     });
   });
 
-  it('a request that it throttles is sent again after Retry-After', async () => {
+  it('a throttled request is retried after Retry-After', async () => {
     const access = await userWithOneSeat();
     const release = await occupySeat(access);
     await addNode(cluster, 'patient');
@@ -138,7 +138,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
     ]);
   });
 
-  it('objects are counted beyond the first, and an API that it lacks has none', async () => {
+  it('counts all objects of an API, and none for an API that is not served', async () => {
     const schemas = 'flowcontrol.apiserver.k8s.io/v1/flowschemas';
     const { items } = await cluster.must<{ items: unknown[] }>('GET', `/apis/${schemas}`);
     const { lost } = await readRemovedApiUsage(
@@ -164,7 +164,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
     it.each([
       ['http', openHttpProxy],
       ['socks5', openSocksProxy],
-    ])('%s: it is reached by a name that only the proxy knows', async (scheme, openProxy) => {
+    ])('%s: connects using a host name that only the proxy can resolve', async (scheme, openProxy) => {
       const proxy = await openProxy();
       vi.stubEnv('HTTPS_PROXY', `${scheme}://${proxy.host}`);
       const target = `api.cluster.test:${new URL(cluster.access.url).port}`;

@@ -7,7 +7,7 @@ import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
 import { addBudget, addNamespace, unhurried } from './helpers/objects.ts';
 import { lacksKubernetes } from './helpers/programs.ts';
 
-describe.skipIf(lacksKubernetes)('the comparison, with real controllers', () => {
+describe.skipIf(lacksKubernetes)('the before/after workload comparison, with real controllers', () => {
   let cluster: RealKubernetes;
   beforeAll(async () => {
     cluster = await startKubernetes({

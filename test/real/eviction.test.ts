@@ -205,7 +205,7 @@ describe.skipIf(lacksKubernetes)('with a real API server and real disruption bud
     expect(await namesOn(place)).toEqual([]);
   });
 
-  it('a drain leaves static pods, those of daemon sets and finished ones', async () => {
+  it('a drain skips static, DaemonSet and completed pods', async () => {
     const place = await newPlace();
     const daemonSet = { apiVersion: 'apps/v1', kind: 'DaemonSet', name: 'cni', uid: '1', controller: true };
     await addWeb(place, 'cni', { metadata: { ownerReferences: [daemonSet] } });
@@ -253,7 +253,7 @@ describe.skipIf(lacksKubernetes)('with a real API server and real disruption bud
     expect(await ended).toEqual({ kind: 'taken' });
   });
 
-  it('a role that may not evict ends a drain at once', async () => {
+  it('a drain fails immediately without permission to evict', async () => {
     const place = await newPlace();
     await addWeb(place, 'web');
     const rbac = '/apis/rbac.authorization.k8s.io/v1';

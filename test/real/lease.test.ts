@@ -40,7 +40,7 @@ describe.skipIf(lacksKubernetes)('the lease, on a real API server', () => {
     expect((await cluster.request('GET', path)).status).toBe(404);
   });
 
-  it('keeps its start when it is renewed, and is free once it has expired', async () => {
+  it('keeps its acquireTime on renewal, and is free once it has expired', async () => {
     const past = '2020-01-01T00:00:00.000000Z';
     await send('a', 'hold');
     await cluster.must('PATCH', path, { spec: { acquireTime: past } });

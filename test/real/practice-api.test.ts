@@ -81,7 +81,7 @@ async function pages(kubeconfig: string): Promise<readonly unknown[]> {
 }
 
 describe.skipIf(lacksKubernetes)('the Kubernetes API of the practice cluster', () => {
-  it('answers as a real one with the same objects', async () => {
+  it('responds like a real API server that holds the same objects', async () => {
     const cluster = createPracticeCluster({ faults: [parseFault('budget:intel')] });
     onTestFinished(cluster.remove);
     onTestFinished((await startKubernetesApi(cluster.directory)).stop);

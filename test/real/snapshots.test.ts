@@ -8,7 +8,7 @@ import { lacksEtcd } from './helpers/programs.ts';
 
 const { signal } = new AbortController();
 
-describe.skipIf(lacksEtcd)('the reader of snapshots, with a live etcd', () => {
+describe.skipIf(lacksEtcd)('the snapshot reader, with a live etcd', () => {
   let etcd: RealEtcd;
   let count = 0;
   const newFile = (): string => join(etcd.directory, `${++count}.db`);
@@ -58,7 +58,7 @@ describe.skipIf(lacksEtcd)('the reader of snapshots, with a live etcd', () => {
     expect(accepted).toEqual([]);
   });
 
-  it('accepts the database from the disk, but not with a page in use cut off', async () => {
+  it('accepts a copy of the on-disk database, unless a used page is truncated', async () => {
     const revision = await put('/registry/leases/one', 'later');
     // A snapshot makes etcd write what it has only in memory. It has exactly the pages in use.
     const inUse = statSync(await save()).size - 32;

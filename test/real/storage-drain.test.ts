@@ -224,7 +224,7 @@ describe.skipIf(lacksKubernetes)('the drain of a node with storage', () => {
     });
   });
 
-  it('fails if a budget holds, as the drain of talosctl would', async () => {
+  it("fails if a disruption budget blocks eviction, as talosctl's drain would", async () => {
     await addGuardedPod('shop', 'web', { app: 'web' });
     const { wording, skipMinutes, ended } = await startDrain();
     await wording('shop/web cannot be evicted');
@@ -233,7 +233,7 @@ describe.skipIf(lacksKubernetes)('the drain of a node with storage', () => {
     expect(await podNames()).toEqual(['web']);
   });
 
-  it('fails at a budget too, but keeps pods without a controller, if Talos drains the node', async () => {
+  it('when Talos does the drain, also fails on a budget but keeps pods without a controller', async () => {
     await addGuardedPod('shop', 'cart', { app: 'cart' });
     await addPod(cluster, { namespace: 'shop', name: 'debug', node: name });
     const { wording, skipMinutes, ended } = await startDrain(byTalos);

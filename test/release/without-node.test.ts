@@ -32,6 +32,6 @@ describe('the executable, without Node', () => {
     expect(await terminal.waitForExit()).toEqual({ exitCode: 0, signal: 0 });
   });
 
-  it('upgrades three nodes, killed with kill -9 on the way', () =>
+  it('upgrades three nodes despite kill -9 midway', () =>
     endsWell([working('install', 'intel', 'talos-tui'), working('reboot', 'm1mac', 'talos-tui', 'supervisor')]));
 });

@@ -22,18 +22,18 @@ async function killSupervisorAndTalosctl(): Promise<void> {
 
 const unknown = { kind: 'ended', end: { kind: 'unknown' } };
 
-describe('ending a step', () => {
-  it('ends talosctl, and the supervisor says how', async () => {
+describe('terminateStep', () => {
+  it('terminates talosctl, and returns the exit code recorded by the supervisor', async () => {
     await begin();
     expect(await terminateStep(lab.folder)).toEqual({ kind: 'ended', end: { kind: 'code', code: 143 } });
   });
 
-  it('kills a talosctl that does not obey', async () => {
+  it('kills a talosctl that ignores SIGTERM', async () => {
     await begin({ STUBBORN: 'yes' });
     expect(await terminateStep(lab.folder)).toEqual({ kind: 'ended', end: { kind: 'code', code: 137 } });
   });
 
-  it('never kills what stands in for a talosctl on a jump host: that one would go on unseen', async () => {
+  it('never kills the local proxy of a jump host talosctl, which would keep running unobserved', async () => {
     lab = openStepLab({ STUBBORN: 'yes' });
     await startStep(lab.folder, { ...lab.command, isElsewhere: true });
     await lab.untilWaiting();
@@ -44,13 +44,13 @@ describe('ending a step', () => {
     expect(await ended).toMatchObject({ kind: 'running' });
   });
 
-  it('reaches a talosctl whose supervisor is gone', async () => {
+  it('terminates a talosctl whose supervisor has died', async () => {
     await begin();
     process.kill(lab.identity('supervisor').pid, 'SIGKILL');
     expect(await terminateStep(lab.folder)).toEqual(unknown);
   });
 
-  it('is nothing once it has ended', async () => {
+  it('does nothing if the step has already ended', async () => {
     await begin();
     lab.letGo();
     const state = await lab.untilState('ended');
@@ -58,8 +58,8 @@ describe('ending a step', () => {
   });
 });
 
-describe('a pid that somebody else has now', () => {
-  it('is not taken for talosctl, and gets no signal', async () => {
+describe('a recorded pid', () => {
+  it('that another process has reused is not treated as talosctl or signalled', async () => {
     await begin();
     await killSupervisorAndTalosctl();
     // This very process: a signal to it would end the test.
@@ -71,7 +71,7 @@ describe('a pid that somebody else has now', () => {
     expect(await terminateStep(lab.folder)).toEqual(unknown);
   });
 
-  it('on another machine cannot be looked at, and gets no signal either', async () => {
+  it('from another machine is assumed to be running, and is not signalled', async () => {
     await begin();
     await killSupervisorAndTalosctl();
     const own = getProcessIdentity(process.pid);

@@ -12,7 +12,7 @@ import {
 } from '../../source/run-step/process-identity.ts';
 
 describe('a process', () => {
-  it('is told from another one by when it started, and where it runs', () => {
+  it('is identified by its start time and host', () => {
     const own = getProcessIdentity(process.pid);
     if (own === null) throw new Error('this very process is not seen');
     expect(getProcessStatus(own)).toBe('alive');
@@ -27,7 +27,7 @@ describe('a process', () => {
     expect(getProcessStatus({ ...renamed, startedAt: 'earlier' })).toBe('gone');
   });
 
-  it.runIf(existsSync('/etc/machine-id'))('is not taken for one of another machine of the same name', () => {
+  it.runIf(existsSync('/etc/machine-id'))('is not confused with one on another machine with the same host name', () => {
     const own = getProcessIdentity(process.pid);
     if (own === null) throw new Error('this very process is not seen');
     const [name = '', id = ''] = own.host.split('/');
@@ -48,17 +48,17 @@ describe('a process', () => {
     expect(readStartTimeFromPs(identity.pid)).toBe('gone');
   });
 
-  it('is read from ps where there is no /proc, in words that no language or time zone changes', () => {
+  it('has its start time read from ps without /proc, independent of locale and time zone', () => {
     expect(readStartTimeFromPs(process.pid)).toMatch(/^\w{3} \w{3} \d+ \d\d:\d\d:\d\d \d{4}$/);
     expect(parsePsStartTime('Ss   Mon Nov 23 23:20:01 2026\n')).toBe('Mon Nov 23 23:20:01 2026');
   });
 
-  it('that has ended and was not asked for yet, is gone', () => {
+  it('counts as gone when it is a zombie', () => {
     expect(parsePsStartTime('Z+   Mon Nov 23 23:20:01 2026\n')).toBe('gone');
     expect(parsePsStartTime('')).toBe('gone');
   });
 
-  it('is only believed from a file that has all of it', () => {
+  it('identity is parsed only if it is complete and has a valid pid', () => {
     const whole = { pid: 4711, startedAt: 'x', host: 'y' };
     expect(parseProcessIdentity({ ...whole, more: 1 })).toEqual(whole);
     // 0, 1 and -1 would be signals to everybody.

@@ -30,7 +30,7 @@ function isAlive(pid: number): boolean {
   }
 }
 
-it('tells how it ended, and what it printed last', async () => {
+it("returns the gate command's exit code, signal and last output", async () => {
   expect(await gate('echo first; echo >&2 last words; exit 3')).toEqual({
     kind: 'code',
     code: 3,
@@ -41,31 +41,31 @@ it('tells how it ended, and what it printed last', async () => {
   expect(await gate('kill -KILL $$')).toMatchObject({ kind: 'code', code: null, signal: 'SIGKILL' });
 });
 
-it('gets its environment, and nothing to read', async () => {
+it('runs the command with the given environment and empty stdin', async () => {
   const end = await gate('cat; echo "$TALOS_TUI_NEXT_NAME"');
   expect(end).toMatchObject({ code: 0, lastOutput: 'intel\n' });
 });
 
-it('takes its arguments as they are', async () => {
+it('passes arguments without shell expansion', async () => {
   const command = [process.execPath, '-e', 'console.log(process.argv[1])', '$(id); `id` "x"'];
   const end = await runGateCommand(command, { environment: {}, signal: never, timeoutMs: 60_000 });
   expect(end).toMatchObject({ code: 0, lastOutput: '$(id); `id` "x"\n' });
 });
 
-it('keeps the end of much output only', async () => {
+it('keeps only the last 4096 characters of output', async () => {
   const end = await gate('yes 0123456789 | head -c 300000; echo end');
   expect(end).toMatchObject({ code: 0, lastOutput: expect.stringMatching(/end\n$/) });
   expect('lastOutput' in end && end.lastOutput.length).toBe(4096);
 });
 
-it('is not waited for when what it has left behind holds its output open', async () => {
+it('does not wait for a background child that holds the output open', async () => {
   const end = await gate('sleep 60 & echo $! > "$FOLDER/left"; exit 4');
   expect(end).toMatchObject({ kind: 'code', code: 4 });
   const left = Number(readFileSync(fileOf('left'), 'utf8'));
   process.kill(left, 'SIGKILL');
 });
 
-it('cannot be started', async () => {
+it('reports a command that cannot be started', async () => {
   const missing = fileOf('missing');
   const end = await runGateCommand([missing], { environment: {}, signal: never, timeoutMs: 60_000 });
   expect(end).toEqual({ kind: 'not started', reason: `spawn ${missing} ENOENT` });
@@ -73,7 +73,7 @@ it('cannot be started', async () => {
   expect(bad).toMatchObject({ kind: 'not started' });
 });
 
-it('is ended with all that it has started, when it is not wanted any more', async () => {
+it('terminates the command and its children on abort', async () => {
   const abort = new AbortController();
   const script = 'sleep 60 & echo $! > "$FOLDER/child.new"; mv "$FOLDER/child.new" "$FOLDER/child"; wait';
   const end = gate(script, abort.signal);
@@ -84,12 +84,12 @@ it('is ended with all that it has started, when it is not wanted any more', asyn
   await vi.waitUntil(() => !isAlive(child), { timeout: 60_000 });
 });
 
-it('is killed when it does not listen, after its time', async () => {
+it('kills a command that ignores SIGTERM after the timeout', async () => {
   const end = await gate('trap "" TERM; echo busy; while :; do sleep 1; done', never, 300);
   expect(end).toMatchObject({ kind: 'too long', lastOutput: 'busy\n' });
 });
 
-it('is not started when nobody wants it', async () => {
+it('does not start the command if already aborted', async () => {
   expect(await gate('touch "$FOLDER/done"', AbortSignal.abort())).toEqual({ kind: 'aborted' });
   expect(existsSync(fileOf('done'))).toBe(false);
 });

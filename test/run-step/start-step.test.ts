@@ -14,7 +14,7 @@ afterEach(() => lab.remove());
 const modeOf = (file: string): number => statSync(file).mode & 0o777;
 
 describe('a step', () => {
-  it('runs with its arguments as they are, no shell between, and nothing to read', async () => {
+  it('runs with its exact arguments, without a shell, and with empty stdin', async () => {
     expect((await startStep(lab.folder, lab.command)).kind).toBe('running');
     lab.letGo();
     const { state, text } = await lab.toTheEnd();
@@ -28,7 +28,7 @@ describe('a step', () => {
     expect(lab.starts()).toBe(1);
   });
 
-  it('is for its user only', async () => {
+  it('has a folder and files that only the owner can access', async () => {
     await startStep(lab.folder, lab.command);
     const { begun, stdout, stderr, child, supervisor, supervisorErrors } = getStepFiles(lab.folder);
     expect(modeOf(lab.folder)).toBe(0o700);
@@ -38,7 +38,7 @@ describe('a step', () => {
     expect(modeOf(getStepFiles(lab.folder).exit)).toBe(0o600);
   });
 
-  it('leads a session of its own, and the supervisor another one', async () => {
+  it("runs in its own session, separate from the supervisor's", async () => {
     await startStep(lab.folder, lab.command);
     const { pid: supervisor } = lab.identity('supervisor');
     const { pid: child } = lab.identity('child');
@@ -46,7 +46,7 @@ describe('a step', () => {
     expect(child).not.toBe(supervisor);
   });
 
-  it('does not start a second time, whoever asks', async () => {
+  it('cannot be started twice', async () => {
     await startStep(lab.folder, lab.command);
     await lab.untilWaiting();
     await expect(startStep(lab.folder, lab.command)).rejects.toThrow('EEXIST');
@@ -80,20 +80,20 @@ describe('a step', () => {
     expect(state).toEqual({ kind: 'not started', reason: expect.stringMatching(reason) });
   });
 
-  it('is not begun where nothing can be written', async () => {
+  it('does not start if its folder cannot be created', async () => {
     const file = path.join(lab.root, 'file');
     writeFileSync(file, '');
     await expect(startStep(path.join(file, 'steps', '1'), lab.command)).rejects.toThrow('ENOTDIR');
     expect(lab.starts()).toBe(0);
   });
 
-  it('tells a signal that ended talosctl as a shell does', async () => {
+  it('reports exit code 128 + signal when talosctl is killed', async () => {
     await startStep(lab.folder, lab.command);
     process.kill(lab.identity('child').pid, 'SIGKILL');
     expect(await lab.untilState('ended')).toEqual({ kind: 'ended', end: { kind: 'code', code: 137 } });
   });
 
-  it('that was never laid down has never run', () => {
+  it('without a folder is reported as not started', () => {
     const reason = 'talos-tui exited before talosctl started';
     expect(withdrawPendingStep(lab.folder)).toEqual({ kind: 'not started', reason });
     expect(existsSync(lab.folder)).toBe(false);

@@ -45,8 +45,8 @@ async function outcomeOf(lab: StepLab): Promise<StepState> {
 
 const nameOf = (state: StepState): string => (state.kind === 'ended' ? state.end.kind : state.kind);
 
-describe('a step outlives', () => {
-  it('the talos-tui that began it, killed; a new one reads it from its beginning', async () => {
+describe('a step survives', () => {
+  it('talos-tui being killed, and a new talos-tui reads its output from the start', async () => {
     const lab = openLab();
     const launcher = launch(lab);
     await once(launcher.stdout as NodeJS.EventEmitter, 'data');
@@ -62,7 +62,7 @@ describe('a step outlives', () => {
     });
   });
 
-  it('its terminal: closed, with SIGHUP to the session', async () => {
+  it('its terminal closing with SIGHUP', async () => {
     const lab = openLab();
     const terminal = pty.spawn(process.execPath, launchArguments(lab), {});
     const ended = new Promise((resolve) => terminal.onExit(resolve));
@@ -87,7 +87,7 @@ describe('a step outlives', () => {
     expect(await outcomeOf(lab)).toEqual({ kind: 'ended', end: { kind: 'code', code: 7 } });
   });
 
-  it('its supervisor, killed: talosctl goes on, and its exit code is not known', async () => {
+  it('its supervisor being killed, though its exit code is then unknown', async () => {
     const lab = openLab();
     await startStep(lab.folder, lab.command);
     await lab.untilWaiting();
@@ -115,7 +115,7 @@ describe('killed with -9 before each of its calls', () => {
     }
   }
 
-  it('the supervisor never leaves a step that may start twice, or of which nothing is known', async () => {
+  it('the supervisor never leaves a step that could start twice or is untracked', async () => {
     const seen = await sweep(async (lab, call) => {
       for (const [name, value] of Object.entries(interference('supervise.ts', { KILL_AT: call }))) {
         vi.stubEnv(name, value);
@@ -126,7 +126,7 @@ describe('killed with -9 before each of its calls', () => {
     expect(seen).toEqual(new Set(['not started', 'unknown', 'code']));
   }, 180_000);
 
-  it('the launcher neither', async () => {
+  it('the launcher never leaves a step that could start twice or is untracked', async () => {
     const seen = await sweep(async (lab, call) => {
       const launcher = launch(lab, interference('launch-step.ts', { KILL_AT: call }));
       const said = once(launcher.stdout as NodeJS.EventEmitter, 'data').then(() => true);
@@ -146,7 +146,7 @@ describe('on a full disk', () => {
     }
   };
 
-  it('nothing is begun', async () => {
+  it('a step does not start', async () => {
     const lab = openLab();
     withFullDisk('the start');
     const state = await startStep(lab.folder, lab.command);
@@ -155,7 +155,7 @@ describe('on a full disk', () => {
     expect(nameOf(await outcomeOf(lab))).toBe('not started');
   });
 
-  it('what was begun keeps its pid and its exit code: their room was taken before', async () => {
+  it('a started step still records its pid and exit code in preallocated space', async () => {
     const lab = openLab();
     withFullDisk('spawn');
     await startStep(lab.folder, lab.command);

@@ -16,7 +16,7 @@ describe.skipIf(!hasNamespace)('the network namespace of the tests', () => {
     });
   });
 
-  it('fails a command that tries to leave, and names each destination', () => {
+  it('fails a command that contacts non-loopback hosts, and lists each destination', () => {
     const { status, stderr } = guarded(
       'exec 2>&1; for to in tcp/192.0.2.7 udp/192.0.2.8 tcp/nobody.invalid; do echo >/dev/$to/9; done; true',
     );

@@ -35,7 +35,7 @@ describe('terminalSvg', () => {
     ]);
   });
 
-  it('knows the 256 colours, bold and dim', () => {
+  it('supports 256 colours, bold and dim', () => {
     const styles = [{ foreground: 1 }, { foreground: 111, bold: true }, { foreground: 248 }, { dim: true }];
     expect(drawn(...styles.map((style) => cells('a', style)))).toEqual([
       '<text x="0" y="15" fill="#f07178">a</text>',
@@ -74,7 +74,7 @@ describe('animatedSvg', () => {
     expect(svg.match(/<use /g)).toHaveLength(6);
   });
 
-  it('shows each shot for its time', () => {
+  it('shows each frame for its duration', () => {
     expect(svg).toContain('<g transform="translate(0 108)">');
     expect(svg).toContain('{0%{transform:translateY(0px)}25%{transform:translateY(-108px)}to{');
     expect(svg).toContain('animation:play 4s step-end infinite');

@@ -22,10 +22,10 @@ const shapeOf = (stdout: string) => {
   return [Object.keys(first?.metadata ?? {}), Object.keys(first?.spec ?? {})];
 };
 
-describe.each(['v1.13.3', 'v1.14.0-rc.1'])('as talosctl %s and its Talos', (version) => {
+describe.each(['v1.13.3', 'v1.14.0-rc.1'])('the simulator compared with recordings of talosctl %s', (version) => {
   const recordings = readRecordings(version, 'apply');
 
-  it('apply-config says and does the same, one after another', async () => {
+  it('gives the same output and exit codes for a sequence of apply-config calls', async () => {
     const { run, pass } = recordedBench(version);
     expect(await run('apply-config -n 192.168.1.101 -f ryzen.yaml')).toMatchObject({ exitCode: 0 });
     // Its secrets are new: up to 1.13 it reboots.
@@ -44,7 +44,7 @@ describe.each(['v1.13.3', 'v1.14.0-rc.1'])('as talosctl %s and its Talos', (vers
   });
 
   it.each(recordings.filter(({ argv }) => argv[0] === 'get').map((one) => [one.argv.join(' '), one] as const))(
-    '%s has the same form',
+    'gives the same output structure for %s',
     async (command, recording) => {
       const { stdout, exitCode } = await recordedBench(version).run(command);
       expect(exitCode).toBe(0);

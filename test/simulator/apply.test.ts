@@ -44,8 +44,8 @@ function opened(scenario: Scenario = createHomelabScenario(start), node = ryzen)
   return { ...bench, applied, kept, values, specs, fault };
 }
 
-describe('a configuration on a node', () => {
-  it('is in use for a while when it is tried', async () => {
+describe('simulated apply-config', () => {
+  it('--mode try activates a config until the timeout', async () => {
     const { applied, values, kept, pass } = opened();
     expect(await applied('tuned.yaml', '--mode try --timeout 90s')).toBe('taken');
     expect(await values()).toEqual(['262144', '111']);
@@ -58,7 +58,7 @@ describe('a configuration on a node', () => {
     expect(await values()).toEqual(['262144', '262144']);
   });
 
-  it('is what a second trial goes back to, for good', async () => {
+  it('a second --mode try reverts to the first tried config, which then stays active', async () => {
     const { applied, values, pass } = opened();
     await applied('tuned.yaml', '--mode try');
     pass(10);
@@ -72,7 +72,7 @@ describe('a configuration on a node', () => {
   it.each([
     ['a dry run', 'tuned.yaml', '--dry-run'],
     ['a file that is refused', 'broken.yaml', ''],
-  ])('stays in use after %s', async (_, file, flags) => {
+  ])('a tried config no longer reverts after %s', async (_, file, flags) => {
     const { applied, values, pass, files } = opened();
     files.set('broken.yaml', 'nosuch: 1\n');
     await applied('tuned.yaml', '--mode try');
@@ -81,7 +81,7 @@ describe('a configuration on a node', () => {
     expect(await values()).toEqual(['262144', '111']);
   });
 
-  it('reverts in spite of a dry run in the mode of the trial', async () => {
+  it('a tried config still reverts after --mode try --dry-run', async () => {
     const { applied, values, pass } = opened();
     await applied('tuned.yaml', '--mode try');
     await applied('tuned.yaml', '--mode try --dry-run');
@@ -89,7 +89,7 @@ describe('a configuration on a node', () => {
     expect(await values()).toEqual(['262144', '262144']);
   });
 
-  it('is in use after the next reboot when it is staged', async () => {
+  it('a staged config becomes active after the next reboot', async () => {
     const { applied, values, pass, run } = opened();
     await applied('tuned.yaml', '--mode staged');
     expect(await values()).toEqual(['111', '262144']);
@@ -98,7 +98,7 @@ describe('a configuration on a node', () => {
     expect(await values()).toEqual(['111', '111']);
   });
 
-  it('ends a trial with a reboot', async () => {
+  it('a reboot discards a tried config', async () => {
     const { applied, values, pass, run } = opened();
     await applied('tuned.yaml', '--mode try --timeout 1h');
     await run(`reboot -n ${ryzen} --wait=false`);
@@ -106,7 +106,7 @@ describe('a configuration on a node', () => {
     expect(await values()).toEqual(['262144', '262144']);
   });
 
-  it('reboots the node where it must, and is refused where it may not', async () => {
+  it('reboots when the change requires it, and rejects it in try and no-reboot modes', async () => {
     const { applied, pass, files, specs } = opened();
     files.set('env.yaml', (files.get('own.yaml') ?? '').replace(/^cluster:/m, '    env:\n        A: b\ncluster:'));
     for (const mode of ['try', 'no-reboot']) {
@@ -123,7 +123,7 @@ describe('a configuration on a node', () => {
     expect(await specs('hostname')).toHaveLength(1);
   });
 
-  it('has one id on an old Talos', async () => {
+  it('keeps only the v1alpha1 resource on an old Talos', async () => {
     const { applied, kept } = opened(createAgedScenario(start), '192.168.7.11');
     expect(await applied('own.yaml', '--mode try')).toBe('taken');
     expect((await kept()).map(({ metadata }) => metadata.id)).toEqual(['v1alpha1']);
@@ -135,8 +135,8 @@ describe('a configuration on a node', () => {
   });
 });
 
-describe('what follows from a configuration', () => {
-  it('host name, settings, labels, images and arguments', async () => {
+describe('the effects of an applied config', () => {
+  it('updates the host name, settings, labels, images and arguments', async () => {
     const { applied, files, specs } = opened();
     const text = (files.get('tuned.yaml') ?? '')
       .replace('hostname: ryzen', 'hostname: renamed')
@@ -180,7 +180,7 @@ describe('what follows from a configuration', () => {
   it.each([
     ['an interface', (own: string) => own.replace(/( +hostname: .*\n)/, `$1${interfaces('192.168.1.77')}`)],
     ['a LinkConfig', (own: string) => `${own}${link}`],
-  ])('another address cuts the node off: %s', async (_, edited) => {
+  ])('a changed address makes the node unreachable: %s', async (_, edited) => {
     const { applied, files, pass, specs } = opened();
     files.set('moved.yaml', edited(files.get('own.yaml') ?? ''));
     expect(await applied('moved.yaml', '--mode try')).toBe('taken');
@@ -192,7 +192,7 @@ describe('what follows from a configuration', () => {
     expect(await specs('hostname')).toContain('no route to host');
   });
 
-  it('its own address does not', async () => {
+  it("setting the node's current address keeps it reachable", async () => {
     const { applied, files, specs } = opened();
     const own = files.get('own.yaml') ?? '';
     files.set('same.yaml', own.replace(/( +hostname: .*\n)/, `$1${interfaces(ryzen)}`));
@@ -201,9 +201,9 @@ describe('what follows from a configuration', () => {
   });
 });
 
-describe('what can go wrong', () => {
+describe('apply-config faults', () => {
   it.each(['1.13.3', '1.14.0-rc.1'] as const)(
-    'a black-holed node holds talosctl %s for the dial timeout',
+    'a black-holed node blocks talosctl %s until the dial timeout',
     async (talosctlVersion) => {
       const { run, fault } = opened({ ...createHomelabScenario(start), talosctlVersion, dialTimeout: 300 });
       fault('node-blackholed');
@@ -213,7 +213,7 @@ describe('what can go wrong', () => {
     },
   );
 
-  it('apply-refused: nothing changes, and a trial goes on', async () => {
+  it('apply-refused: changes nothing, and a running trial still reverts', async () => {
     const { applied, values, fault, pass } = opened();
     await applied('tuned.yaml', '--mode try');
     fault('apply-refused', start + 1000);
@@ -222,7 +222,7 @@ describe('what can go wrong', () => {
     expect(await values()).toEqual(['262144', '262144']);
   });
 
-  it('trial-elsewhere: once, somebody else’s trial is on top, and leaves ours without an end', async () => {
+  it("trial-elsewhere: another client's trial overrides ours once, so ours never reverts", async () => {
     const { applied, values, specs, fault, pass } = opened();
     fault('trial-elsewhere');
     await applied('tuned.yaml', '--mode try');
@@ -250,7 +250,7 @@ describe('what can go wrong', () => {
   });
 });
 
-it('the files of the practice folder bring their nodes in line', async () => {
+it("applying the practice folder's files brings the nodes in sync", async () => {
   const fleet = createFleetWithFaults(start);
   const few = { ...fleet, nodes: fleet.nodes.filter((_, at) => at < 4 || at === 87), faults: [] };
   for (const scenario of [createHomelabScenario(start), few]) {

@@ -12,7 +12,7 @@ describe('the command line of the simulated talosctl', () => {
     expect(await simulate(command)).toEqual(reference);
   });
 
-  it('goes to the nodes of the talosconfig when none is named', async () => {
+  it('defaults to the nodes of the talosconfig', async () => {
     expect((await simulate('version --json')).stdout.match(/"hostname"/g)).toHaveLength(3);
   });
 

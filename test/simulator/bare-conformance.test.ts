@@ -39,7 +39,7 @@ describe.each(['v1.13.3', 'v1.14.0-rc.1'])('machines without a configuration, as
   });
 
   it.each(ofJson.map((recording) => [recording.argv.join(' '), recording] as const))(
-    '%s: the same fields',
+    '%s: has the same fields as the recording',
     async (_, recording) => {
       const { exitCode, stdout, stderr } = await simulated(recording, version);
       expect([exitCode, stderr]).toEqual([0, recording.stderr]);

@@ -30,7 +30,7 @@ async function entriesAfter(commands: readonly string[], given: readonly Recorde
 
 const upgradeTo = (version: string) => `upgrade --image ghcr.io/siderolabs/installer:${version}`;
 
-it('a second rollback goes forward, as on the real machine', async () => {
+it('a second rollback returns to the newer version, as on a real machine', async () => {
   expect(await entriesAfter([upgradeTo('v1.13.4'), 'rollback', 'rollback'])).toEqual([
     'talos-v1.13.4.efi v1.13.4',
     'talos-v1.13.1.efi v1.13.1',
@@ -53,7 +53,7 @@ it('a version that panics stays the default until a rollback', async () => {
 
 const variableOf = (name: string): string => `\u0007\0\0\0${Buffer.from(`${name}\0`, 'utf16le').toString()}`;
 
-it('the default is read after the recorded entry, and is unknown to a role that may not read it', async () => {
+it('reads the default boot version, and leaves it unknown when permission is denied', async () => {
   const denied = answer({
     exitCode: 1,
     stderr: 'error reading: rpc error: code = PermissionDenied desc = not authorized\n',

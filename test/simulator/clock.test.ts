@@ -27,21 +27,21 @@ function busy(before: ProcessorSample | undefined, after: ProcessorSample | unde
   return (100 * (b.used - a.used)) / (b.total - a.total);
 }
 
-describe('the answers are a function of scenario, actions and clock', () => {
+describe('simulator output depends only on the scenario, actions and clock', () => {
   it.each([
     `get cpustat -o json -n ${all}`,
     `get memorystat -o json -n ${all}`,
     `service -n ${all}`,
     `etcd status -n ${all}`,
     `memory -n ${all}`,
-  ])('the same moment has the same answer, another moment another: %s', async (command) => {
+  ])('is identical at the same time, and differs later: %s', async (command) => {
     const at = (seconds: number) => simulate(command, { scenario: living, now: start + seconds * second });
     const answer = await at(90);
     expect(await at(90)).toEqual(answer);
     expect((await at(150)).stdout).not.toBe(answer.stdout);
   });
 
-  it('reads the processor every 30 s, and counts the readings', async () => {
+  it('samples the CPU every 30 s, and increments the resource version', async () => {
     const [first] = await samples(start);
     const [same] = await samples(start + 4 * second);
     const [next] = await samples(start + 30 * second);
@@ -49,7 +49,7 @@ describe('the answers are a function of scenario, actions and clock', () => {
     expect(next?.metadata.version).toBe((first?.metadata.version ?? 0) + 1);
   });
 
-  it('gives a processor load that moves, and stays between half of the node’s own and 100 %', async () => {
+  it("varies the CPU load between half the node's base load and 100 %", async () => {
     const loads: number[][] = [];
     for (let at = 0; at < 20; at += 1) {
       const before = await samples(start + at * 30 * second);
@@ -64,7 +64,7 @@ describe('the answers are a function of scenario, actions and clock', () => {
     }
   });
 
-  it('keeps load and memory as they are where there is no life', async () => {
+  it('keeps CPU load and memory constant in a scenario without varying load', async () => {
     const still = createHomelabScenario(start);
     const [before, between, after] = await Promise.all(
       [0, 90, 300].map((seconds) => samples(start + seconds * second, still)),
@@ -77,7 +77,7 @@ describe('the answers are a function of scenario, actions and clock', () => {
     expect(await memory(0)).toEqual(await memory(300));
   });
 
-  it('lets the raft index grow and the services age', async () => {
+  it('advances the raft index and service ages over time', async () => {
     const index = async (now: number) =>
       Number(/ (\d{7}) /.exec((await simulate('etcd status -n 192.168.1.101', { now })).stdout)?.[1]);
     expect(await index(start + 60 * second)).toBe((await index(start)) + 480);

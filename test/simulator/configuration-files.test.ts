@@ -63,7 +63,7 @@ it('a fleet has one file for all workers, and few nodes that differ', async () =
   });
 });
 
-it('an upgrade leaves the configuration as it is: the folder is behind then', async () => {
+it('an upgrade leaves the config unchanged, so the folder lags behind the running version', async () => {
   const node = '192.168.1.101';
   const install = 'ghcr.io/siderolabs/installer:v1.13.9';
   const reboot = { reboot: 'well', away: 1000, booting: 2000, running: 3000 } as const;

@@ -26,7 +26,7 @@ const scenario = { ...createUpgradedScenario(start), hasVaryingLoad: true };
 const talosctl = { file: 'talosctl', leadingArguments: [], environment: {} };
 const { signal } = new AbortController();
 
-it('a practice cluster of Talos 1.14 takes its converted configuration, and makes the same of it after a reboot', async () => {
+it('a Talos 1.14 node accepts its converted config, and derives the same state after a reboot', async () => {
   const bench = openWorkbench(scenario);
   const node = '192.168.1.101';
   for (const [name, text] of buildConfigurationFiles(scenario)) writeFileSync(join(folder, name), text);
@@ -88,7 +88,7 @@ it('a practice cluster of Talos 1.14 takes its converted configuration, and make
   expect(diffDerivedValues(before, after)).toEqual([]);
 });
 
-it('a node of Talos 1.13 does not know the new documents', async () => {
+it('a Talos 1.13 node rejects the new document kinds', async () => {
   const bench = openWorkbench(createHomelabScenario(start));
   bench.files.set('new.yaml', 'apiVersion: v1alpha1\nkind: SysctlConfig\nparams: {a: b}\n');
   const { stderr } = await bench.run('apply-config -n 192.168.1.101 -f new.yaml');

@@ -34,7 +34,7 @@ const machines = [
   { host: 'm1mac', address: '192.168.1.103', disk: '/dev/vda' },
 ] as const;
 
-it('goes by command line from machines that booted from the ISO to a healthy cluster and its kubeconfig', async () => {
+it('talosctl commands turn ISO-booted machines into a healthy cluster with a kubeconfig', async () => {
   const works = (command: string) => {
     const done = talosctl(command);
     expect(done).toMatchObject({ command, exitCode: 0 });

@@ -34,7 +34,7 @@ async function deployed(addresses: readonly string[] = [ryzen, intel, m1mac]) {
 }
 
 describe('a machine that gets its first configuration', () => {
-  it('installs, reboots, and answers only to the secrets of that configuration', async () => {
+  it("installs, reboots, and then accepts only that configuration's credentials", async () => {
     const { run, pass, stage } = await deployed([ryzen]);
     pass(2);
     const asked = `get machinestatus -n ${ryzen} -e ${ryzen}`;
@@ -52,7 +52,7 @@ describe('a machine that gets its first configuration', () => {
     expect(kept.stdout).toContain('hostname: ryzen');
   });
 
-  it('waits for another one where its disk does not exist', async () => {
+  it('returns to maintenance mode if the install disk does not exist', async () => {
     const { run, pass } = await deployed([intel]);
     pass(2);
     expect((await run(`get disks --insecure -n ${intel}`)).stderr).toMatch(certificateRequired);
@@ -61,7 +61,7 @@ describe('a machine that gets its first configuration', () => {
     expect(documents<MachineStatus>(stdout)[0]?.spec.stage).toBe('maintenance');
   });
 
-  it('is only sent to the certificate that is expected', async () => {
+  it('receives it only if --cert-fingerprint matches', async () => {
     const bench = openWorkbench();
     await generateAll(bench, [ryzen]);
     const apply = (fingerprint: string) =>
@@ -77,7 +77,7 @@ describe('a machine that gets its first configuration', () => {
 });
 
 describe('bootstrap', () => {
-  it('brings up etcd, the others and Kubernetes, once', async () => {
+  it('starts etcd on all control planes and then Kubernetes, and cannot be repeated', async () => {
     const { run, pass, stage } = await deployed();
     pass(16);
     expect((await run(`services -n ${ryzen} -e ${ryzen}`)).stdout).toMatch(/ etcd +Waiting /);
@@ -100,7 +100,7 @@ describe('bootstrap', () => {
     }
   });
 
-  it('makes two clusters where a second control plane is told before it has joined', async () => {
+  it('creates two clusters if run on a second control plane before it has joined', async () => {
     const { run, pass } = await deployed();
     pass(installed);
     for (const address of [ryzen, intel]) {
@@ -115,7 +115,7 @@ describe('bootstrap', () => {
 /** What the recorded machines had no time for, or said of themselves. */
 const ofOthers = /^(validate|kubeconfig|get|etcd|services)\b/;
 
-it('prints what talosctl printed on the way from bare machines to a cluster', async () => {
+it('matches the recorded talosctl output of a full deployment', async () => {
   const bench = openWorkbench(recordedMachines('v1.13.3'));
   const addresses = ['127.0.0.21', '127.0.0.22', '127.0.0.23'];
   await generateAll(bench, addresses);
@@ -143,7 +143,7 @@ it('prints what talosctl printed on the way from bare machines to a cluster', as
   }
 });
 
-describe('faults on the way', () => {
+describe('deployment faults', () => {
   /** With the fault from the start, at the machine of that name. */
   async function withFault(name: FaultName, node: string) {
     const bench = openWorkbench({ ...createBareScenario(start), faults: [{ name, node }] });
@@ -154,7 +154,7 @@ describe('faults on the way', () => {
   it.each([
     ['install-fails', 'sda'],
     ['install-disk-gone', null],
-  ] as const)('%s: the machine waits for a configuration again', async (fault, disk) => {
+  ] as const)('%s: the machine returns to maintenance mode', async (fault, disk) => {
     const { run, pass } = await withFault(fault, 'intel');
     await run(`apply-config --insecure -n ${intel} -f intel.yaml`);
     pass(3);
@@ -164,13 +164,13 @@ describe('faults on the way', () => {
     expect([exitCode, / (sda) /.exec(stdout)?.[1] ?? null]).toEqual([0, disk]);
   });
 
-  it('other-cluster: neither the talosconfig nor --insecure leads to the machine', async () => {
+  it('other-cluster: the machine rejects both the talosconfig and --insecure', async () => {
     const { run } = await withFault('other-cluster', 'intel');
     expect((await run(`get disks --insecure -n ${intel}`)).stderr).toMatch(certificateRequired);
     expect((await run(`version -n ${intel} -e ${intel}`)).stderr).toMatch(unknownAuthority);
   });
 
-  it('clock-off: it cannot be bootstrapped, but another one can', async () => {
+  it('clock-off: bootstrap fails on the affected node, but works on another', async () => {
     const { run, pass } = await withFault('clock-off', 'ryzen');
     for (const [address, host] of [
       [ryzen, 'ryzen'],
@@ -187,7 +187,7 @@ describe('faults on the way', () => {
     expect((await run(`etcd members -n ${intel} -e ${intel}`)).stdout).not.toContain(' ryzen ');
   });
 
-  it('bootstrapped-before: the order is refused, and the cluster of the other comes up', async () => {
+  it('bootstrapped-before: bootstrap fails with AlreadyExists, and the existing cluster comes up', async () => {
     const { run, pass } = await withFault('bootstrapped-before', 'intel');
     for (const [address, host] of [
       [ryzen, 'ryzen'],
@@ -203,7 +203,7 @@ describe('faults on the way', () => {
   });
 });
 
-it('a virtual address leads nowhere before etcd runs', async () => {
+it('a virtual IP is unreachable until etcd runs', async () => {
   const bench = openWorkbench();
   await generateAll(bench, [ryzen]);
   bench.files.set(

@@ -21,7 +21,7 @@ describe.each([
     return documents<Sized>(stdout);
   };
 
-  it('hold their partitions', async () => {
+  it('are large enough for their partitions', async () => {
     const disks = await read('disks');
     const volumes = await read('discoveredvolumes');
     for (const { address, installation } of scenario.nodes) {
@@ -33,7 +33,7 @@ describe.each([
     }
   });
 
-  it('have serial numbers of their own', async () => {
+  it('have unique serial numbers', async () => {
     const { stdout } = await practised(scenario).run(`get disks -n ${nodes} -o json`);
     const serials = [...stdout.matchAll(/"serial": "(\w+)"/g)].map(([, serial]) => serial);
     expect(new Set(serials).size).toBe(scenario.nodes.length);
@@ -41,7 +41,7 @@ describe.each([
 });
 
 describe('older versions', () => {
-  it('know no resource of disks before Talos 1.8', async () => {
+  it('have no volumestatus resource before Talos 1.8', async () => {
     const { exitCode, stderr } = await practised(createAgedScenario(start)).run('get volumestatus -n 192.168.7.11');
     expect([exitCode, stderr]).toEqual([
       1,
@@ -49,7 +49,7 @@ describe('older versions', () => {
     ]);
   });
 
-  it('tell of a node that is away in a warning', async () => {
+  it('print a warning for an unreachable node in `disks`', async () => {
     const cluster = practised(createAgedScenario(start));
     cluster.break({ fault: 'node-down', node: '192.168.7.13' });
     const { exitCode, stdout, stderr } = await cluster.run('disks');
@@ -65,7 +65,7 @@ describe('older versions', () => {
 });
 
 describe('a support bundle', () => {
-  it('is written without what fails, which is told', async () => {
+  it('omits the parts that fail, and reports them', async () => {
     const actions = [{ at: start, fault: 'support-fails', node: '192.168.1.102' }] as const;
     const files = new Map<string, string>();
     const { stderr } = await simulate('support -O /x.zip -n 192.168.1.102', {

@@ -22,7 +22,7 @@ async function sizesOf(cluster: Practised, node: string): Promise<string | undef
 }
 
 describe('etcd defrag', () => {
-  it('leaves nothing but what is in use, and prints nothing', async () => {
+  it('shrinks the database to its in-use size, and prints nothing', async () => {
     const cluster = practised();
     expect(await sizesOf(cluster, ryzen)).toBe('59 MB 21 MB (36.16%)');
     expect(await cluster.run(`etcd defrag -n ${ryzen}`)).toMatchObject({
@@ -34,12 +34,12 @@ describe('etcd defrag', () => {
     expect(await sizesOf(cluster, intel)).toMatch(/^59 MB/);
   });
 
-  it('is for one node', async () => {
+  it('rejects multiple nodes', async () => {
     const { exitCode, stderr } = await practised().run(`etcd defrag -n ${all}`);
     expect([exitCode, stderr]).toEqual([1, 'command "etcd defrag" is not supported with multiple nodes\n']);
   });
 
-  it('fails with the fault', async () => {
+  it('fails with the defrag-fails fault', async () => {
     const cluster = practised();
     cluster.break({ fault: 'defrag-fails', node: ryzen });
     const { exitCode, stderr } = await cluster.run(`etcd defrag -n ${ryzen}`);
@@ -58,7 +58,7 @@ describe('etcd defrag', () => {
 describe('etcd alarm disarm', () => {
   const table = `NODE            MEMBER             ALARM\n${ryzen}   ${id.intel}   NOSPACE\n`;
 
-  it('tells what it disarmed, whichever member is asked; the alarm comes back', async () => {
+  it('prints the disarmed alarm via any member, but the alarm returns without a defrag', async () => {
     const cluster = practised();
     cluster.break({ fault: 'etcd-alarm', node: intel });
     cluster.pass(1000);
@@ -70,7 +70,7 @@ describe('etcd alarm disarm', () => {
     expect((await cluster.run(`etcd alarm list -n ${ryzen}`)).stdout).toBe(table);
   });
 
-  it('is rid of it for good after a defrag', async () => {
+  it('clears the alarm permanently after a defrag', async () => {
     const cluster = practised();
     cluster.break({ fault: 'etcd-alarm', node: intel });
     await cluster.run(`etcd defrag -n ${intel}`);
@@ -81,7 +81,7 @@ describe('etcd alarm disarm', () => {
 });
 
 describe('etcd remove-member', () => {
-  it('takes a member out that is down, and the others go on', async () => {
+  it('removes a member that is down, and keeps the others running', async () => {
     const cluster = practised();
     cluster.break({ fault: 'node-down', node: m1mac });
     const answer = await cluster.run(`etcd remove-member ${id.m1mac} -n ${ryzen}`);
@@ -104,7 +104,7 @@ describe('etcd remove-member', () => {
     expect(await membersOf(cluster)).toHaveLength(3);
   });
 
-  it('refuses a member that runs where too few would be left', async () => {
+  it('refuses to remove a running member if that would break quorum', async () => {
     const cluster = practised();
     cluster.break({ fault: 'node-down', node: m1mac });
     const { stderr } = await cluster.run(`etcd remove-member ${id.intel} -n ${ryzen}`);
@@ -121,7 +121,7 @@ describe('etcd remove-member', () => {
 });
 
 describe('etcd leave', () => {
-  it('takes the node out and stops its etcd', async () => {
+  it("removes the node's member and stops its etcd", async () => {
     const cluster = practised();
     expect((await cluster.run(`etcd leave -n ${ryzen}`)).exitCode).toBe(0);
     expect(await membersOf(cluster, intel)).toEqual([id.intel, id.m1mac]);
@@ -141,7 +141,7 @@ describe('etcd leave', () => {
     expect((await cluster.run(`etcd leave -n ${ryzen}`)).stderr).toContain('failed to leave cluster');
   });
 
-  it('is refused to the last one', async () => {
+  it('is refused for the last member', async () => {
     const cluster = practised({
       ...createHomelabScenario(start),
       nodes: createHomelabScenario(start).nodes.slice(0, 1),
@@ -152,7 +152,7 @@ describe('etcd leave', () => {
 });
 
 describe('an etcd snapshot', () => {
-  it('leaves no file where it breaks off', async () => {
+  it('leaves no file when it fails midway', async () => {
     const cluster = practised();
     cluster.break({ fault: 'snapshot-fails', node: ryzen });
     const files = new Map<string, string>();
@@ -162,7 +162,7 @@ describe('an etcd snapshot', () => {
   });
 });
 
-describe('who may change etcd', () => {
+describe('access to commands that change etcd', () => {
   const commands = {
     'etcd defrag': ['os:admin', 'os:operator'],
     'etcd alarm disarm': ['os:admin', 'os:operator'],
@@ -174,7 +174,7 @@ describe('who may change etcd', () => {
   const roles = ['os:admin', 'os:operator', 'os:reader'] as const;
 
   it.each(Object.entries(commands).flatMap(([command, allowed]) => roles.map((role) => ({ command, role, allowed }))))(
-    '$command as $role',
+    'is checked for $command as $role',
     async ({ command, role, allowed }) => {
       const cluster = practised({ ...createHomelabScenario(start), role });
       const { exitCode, stderr } = await cluster.run(`${command} -n ${ryzen}`);
@@ -184,7 +184,7 @@ describe('who may change etcd', () => {
     },
   );
 
-  it('is no worker', async () => {
+  it('is refused on a worker', async () => {
     const { nodes, ...rest } = createHomelabScenario(start);
     const worker = { role: 'worker', etcdMemberId: null } as const;
     const cluster = practised({

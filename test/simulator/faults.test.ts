@@ -18,13 +18,13 @@ interface Status {
 
 const installer = 'factory.talos.dev/metal-installer/ce4c980550dd2ab1b17bbf2b08801c7eb59418eafe8f279833297925d67c7515';
 
-it('every fault has one sentence for the user', () => {
+it('every fault has a one-sentence description', () => {
   expect(Object.keys(faultDescriptions)).toEqual(faultNames);
   for (const sentence of Object.values(faultDescriptions)) expect(sentence).toMatch(/^[\w].{10,70}\.$/);
 });
 
-describe('a node in trouble', () => {
-  it('service-failed: the kubelet has failed, and the machine says what is missing', async () => {
+describe('node faults', () => {
+  it('service-failed: fails the kubelet, and lists unmet conditions in the machine status', async () => {
     const lab = during(on('service-failed', 'ryzen'));
     const services = await simulate('service -n 192.168.1.101', lab);
     expect(services.stdout).toMatch(/kubelet +Waiting +Fail +1m0s ago +Error running/);
@@ -34,7 +34,7 @@ describe('a node in trouble', () => {
     expect(machine?.metadata).toMatchObject({ version: 2, updated: '2026-11-23T05:00:00Z' });
   });
 
-  it('service-failed at run time: a change is counted, and the kubelet is younger after it', async () => {
+  it("service-failed at run time: bumps the status version, and resets the kubelet's age", async () => {
     const actions = [on('service-failed', 'ryzen', start + minute), off('service-failed', start + 2 * minute, 'ryzen')];
     const lab = { actions, now: start + 3 * minute };
     const status = await simulate('get machinestatus -o json -n 192.168.1.101', lab);
@@ -47,7 +47,7 @@ describe('a node in trouble', () => {
     expect(services.stdout).toMatch(/kubelet +Running +OK +1m0s ago +Health check successful/);
   });
 
-  it('booting: another boot marker, services on their way, no etcd member yet', async () => {
+  it('booting: shows a new boot marker, starting services and no etcd member yet', async () => {
     const lab = during(on('booting', 'intel', start + 50_000));
     const status = await simulate('get machinestatus -o json -n 192.168.1.102', lab);
     expect(documents<Status>(status.stdout)[0]).toMatchObject({
@@ -64,7 +64,7 @@ describe('a node in trouble', () => {
     expect(etcd.stderr).toContain('failed to create etcd client');
   });
 
-  it('etcd-alarm: in the ERRORS of its own member, and in the list of every node', async () => {
+  it("etcd-alarm: appears in the member's ERRORS column and in every node's alarm list", async () => {
     const lab = during(on('etcd-alarm', 'intel'));
     const status = await simulate(`etcd status -n ${all}`, lab);
     expect(status.stdout.match(/memberID:17686653208903515120 alarm:NOSPACE \n/g)).toHaveLength(1);
@@ -72,7 +72,7 @@ describe('a node in trouble', () => {
     expect(alarms.stdout.match(/f5739d62b6377bf0 +NOSPACE/g)).toHaveLength(2);
   });
 
-  it('etcd-learner: has no vote, so that one of the two voters lost is the quorum lost', async () => {
+  it('etcd-learner: has no vote, so losing one of the two voters loses quorum', async () => {
     const lab = during(on('etcd-learner', 'm1mac'), on('node-down', 'intel'));
     const members = await simulate('etcd members -n 192.168.1.101', lab);
     expect(members.stdout).toMatch(/m1mac .* true\n/);
@@ -80,7 +80,7 @@ describe('a node in trouble', () => {
     expect(status.stdout.match(/etcdserver: no leader/g)).toHaveLength(2);
   });
 
-  it('booting: what waited for the end of the boot starts then', async () => {
+  it('booting: etcd and the kubelet start when the boot finishes', async () => {
     const actions = [on('booting', 'intel', start), off('booting', start + minute)];
     const { stdout } = await simulate('service -n 192.168.1.102', { actions, now: start + 90_000 });
     expect(stdout).toMatch(/etcd +Running +OK +30s ago +Health check successful/);
@@ -98,7 +98,7 @@ describe('a node in trouble', () => {
     expect(stdout).toMatch(/kubelet +Waiting +Fail +30s ago +Error running/);
   });
 
-  it('rebooting: goes down, is away, boots, and is back by itself', async () => {
+  it('rebooting: the node shuts down, is unreachable, boots and recovers on its own', async () => {
     const actions = [on('rebooting', 'intel', start + 1000)];
     const stage = async (seconds: number) => {
       const lab = { actions, now: start + seconds * 1000 };
@@ -118,7 +118,7 @@ describe('a node in trouble', () => {
   it.each([
     ['cordoned', { nodeReady: true, unschedulable: true }],
     ['not-ready', { nodeReady: false, unschedulable: false }],
-  ] as const)('%s: Kubernetes says so', async (fault, expected) => {
+  ] as const)('%s: appears in the Kubernetes node status', async (fault, expected) => {
     const { stdout } = await simulate(`get nodestatus -o json -n ${all}`, during(on(fault, 'intel')));
     const specs = documents<KubernetesStatus>(stdout).map(({ spec }) => spec);
     expect(specs[1]).toMatchObject(expected);
@@ -139,14 +139,14 @@ describe('a talosctl that misbehaves', () => {
     expect(services.stderr).toContain('\u001b');
   });
 
-  it('garbage: only in calls that go to the node, when one is named', async () => {
+  it('garbage on one node: does not affect calls to other nodes', async () => {
     const lab = during(on('garbage', 'm1mac'));
     expect(await simulate('service -n 192.168.1.101', lab)).toEqual(
       await simulate('service -n 192.168.1.101', { now: start + minute }),
     );
   });
 
-  it('half: half of the answer, then failure', async () => {
+  it('half: prints half of the output, then fails', async () => {
     const whole = await simulate(`service -n ${all}`, { now: start + minute });
     const half = await simulate(`service -n ${all}`, during(on('half')));
     expect(half.exitCode).toBe(1);
@@ -163,7 +163,7 @@ describe('a talosctl that misbehaves', () => {
   });
 });
 
-describe('at run time', () => {
+describe('faults toggled at run time', () => {
   const commands = [
     ...['machinestatus', 'nodestatus', 'etcdmember', 'hostname', 'cpustat'].map((type) => `get ${type} -o json`),
     ...['etcd status', 'etcd members', 'etcd alarm list', 'service', 'memory', 'version', 'config info'],
@@ -205,20 +205,20 @@ describe('at run time', () => {
   ];
   const ofAnswers = faultNames.filter((name) => !unseen.includes(name) && !name.startsWith('upgrade-'));
 
-  it.each(ofAnswers)('%s changes the answers while it holds, not before', async (fault) => {
+  it.each(ofAnswers)('%s changes the output only once it is active', async (fault) => {
     const action = on(fault, null, start + minute);
     const before = start + minute - 1;
     expect(await answers([action], before)).toEqual(await answers([], before));
     expect(await answers([action], start + minute)).not.toEqual(await answers([], start + minute));
   });
 
-  it.each(faultNames)('%s leaves working answers when it is cleared', async (fault) => {
+  it.each(faultNames)('all commands succeed again after %s is cleared', async (fault) => {
     const actions = [on(fault, null, start), off(fault, start + minute)];
     const after = await answers(actions, start + 2 * minute);
     expect(after.map(({ exitCode }) => exitCode)).toEqual(commands.map(() => 0));
   });
 
-  it('one fault ends while another goes on', async () => {
+  it('clearing a fault on one node keeps it active on another', async () => {
     const actions = [on('cordoned', 'intel'), on('cordoned', 'm1mac'), off('cordoned', start + minute, 'intel')];
     const { stdout } = await simulate(`get nodestatus -o json -n ${all}`, { actions, now: start + minute });
     const cordoned = documents<KubernetesStatus>(stdout).map(({ spec }) => spec.unschedulable);

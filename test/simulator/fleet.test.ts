@@ -13,7 +13,7 @@ describe('the fleet', () => {
     }
   });
 
-  it('is lived-in: a few nodes are not well, and three are on an older patch', async () => {
+  it('has a few unhealthy nodes, and three on an older patch release', async () => {
     const scenario = createFleetWithFaults(start);
     const all = scenario.nodes.map(({ address }) => address).join();
     const kubernetes = await simulate(`get nodestatus -o json -n ${all}`, { scenario });
@@ -27,7 +27,7 @@ describe('the fleet', () => {
     expect(version.stdout.match(/"tag":"v1\.13\.0"/g)).toHaveLength(3);
   });
 
-  it('is healthy and still where it is measured', () => {
+  it('has no faults, constant load and one version in its benchmark variant', () => {
     const { nodes, faults, hasVaryingLoad } = createFleetScenario(20, start);
     expect({ faults, hasVaryingLoad, count: nodes.length }).toEqual({ faults: [], hasVaryingLoad: false, count: 20 });
     expect(new Set(nodes.map(({ talosVersion }) => talosVersion)).size).toBe(1);

@@ -40,7 +40,7 @@ describe('the simulated talosctl', () => {
   ];
 
   it.each(recordings.map((recording): [string, Recording] => [recording.argv.join(' '), recording]))(
-    'prints what talosctl printed: %s',
+    'matches the recorded output of %s',
     async (command, recording) => {
       // The files of a folder in which this was not run yet, but what comes before it.
       const isFirst = recording.argv[0] === 'gen' && !command.includes('--force') && !command.startsWith('gen secrets');
@@ -55,21 +55,24 @@ describe('the simulated talosctl', () => {
     },
   );
 
-  it.each(['controlplane.yaml', 'worker.yaml', 'secrets.yaml', 'talosconfig'])('writes the same %s', async (name) => {
-    const files = await folder(`${configuration} --install-disk /dev/nvme0n1 -o full`);
-    const text = files.get(`full/${name}`) ?? files.get(name) ?? '';
-    const documentsOf = (yaml: string) => [parseAllDocuments(yaml)].flat().map((one): unknown => one.toJS());
-    expect(documentsOf(masked(text))).toEqual(documentsOf(recordedFile(name)));
-  });
+  it.each(['controlplane.yaml', 'worker.yaml', 'secrets.yaml', 'talosconfig'])(
+    'generates the same %s as the real talosctl',
+    async (name) => {
+      const files = await folder(`${configuration} --install-disk /dev/nvme0n1 -o full`);
+      const text = files.get(`full/${name}`) ?? files.get(name) ?? '';
+      const documentsOf = (yaml: string) => [parseAllDocuments(yaml)].flat().map((one): unknown => one.toJS());
+      expect(documentsOf(masked(text))).toEqual(documentsOf(recordedFile(name)));
+    },
+  );
 
-  it('names a document that it does not know as talosctl does', async () => {
+  it('reports an unknown document kind with the real error message', async () => {
     const text = 'machine: {type: worker}\n---\napiVersion: v1alpha1\nkind: HostnameConfigg\n';
     const { stderr } = await simulate('validate -m metal -c a.yaml', { files: new Map([['a.yaml', text]]) });
     const [recorded] = readRecordings('v1.13.3', 'validate').filter((one) => one.stderr.includes('HostnameConfigg'));
     expect(stderr.replace(/line \d+/, '')).toBe(recorded?.stderr.replace(/line \d+/, ''));
   });
 
-  it('merges patches: fields by name, lists at their end, documents by kind', async () => {
+  it('merges patch fields by name and documents by kind, and appends lists', async () => {
     const files = await folder();
     files.set(
       'all.yaml',

@@ -24,14 +24,14 @@ function recorded(version: string, scenario: string): { exitCode: number; stdout
 }
 
 describe('the simulated `kubeconfig`', () => {
-  it('prints for - from 1.13 on', async () => {
+  it('writes to stdout for the path "-" since 1.13', async () => {
     const cluster = lab('1.13.3');
     const answer = await simulate(`${command} - -n 192.168.1.101`, cluster);
     expect(answer).toMatchObject({ exitCode: 0, stdout: text, stderr: '' });
     expect(cluster.files.size).toBe(0);
   });
 
-  it.each(['1.6.4', '1.9.5'] as const)('writes a file called - before, as recorded of %s', async (version) => {
+  it.each(['1.6.4', '1.9.5'] as const)('writes a file named "-" on %s, as recorded', async (version) => {
     const cluster = lab(version);
     const answer = await simulate(`${command} - -n 192.168.1.101`, cluster);
     const { exitCode, stdout, stderr } = recorded('v1.9.5', 'healthy');
@@ -81,7 +81,7 @@ describe('the simulated `kubeconfig`', () => {
     expect(answer.stderr).toContain(words);
   });
 
-  it('is not given out by a worker', async () => {
+  it('is not available on a worker', async () => {
     const { scenario, ...rest } = lab('1.13.3');
     const nodes = scenario.nodes.map((node, index) => (index === 2 ? { ...node, role: 'worker' as const } : node));
     const answer = await simulate(`${command} - -n 192.168.1.103`, {

@@ -42,14 +42,14 @@ describe('the Kubernetes API of the practice cluster', () => {
     });
   });
 
-  it('sets no time after which it ends an idle connection', async () => {
+  it('sets no keep-alive timeout', async () => {
     const { practice } = await open();
     const urls = JSON.parse(readFileSync(join(practice.directory, 'api-servers.json'), 'utf8'));
     const { headers } = await fetch(`${urls['192.168.1.101']}/readyz`);
     expect([headers.get('connection'), headers.get('keep-alive')]).toEqual(['keep-alive', null]);
   });
 
-  it('uses nothing that a newer Kubernetes lacks', async () => {
+  it('reports no usage of removed APIs', async () => {
     const { kubeconfig } = await open();
     const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
     const lost = ['scheduling.k8s.io/v1alpha2/workloads'];
@@ -61,7 +61,7 @@ describe('the Kubernetes API of the practice cluster', () => {
 
   const intel = { name: 'intel', addresses: ['192.168.1.102'] };
 
-  it('knows cordons and nodes that are not ready, and then no other web pod may go', async () => {
+  it('reflects cordoned and NotReady nodes, and then blocks evicting web pods', async () => {
     const { practice, read } = await open(faults('cordoned:intel'));
     expect((await read()).nodes[1]).toEqual({ ...intel, cordoned: true, ready: true });
     practice.applyFault(parseFault('not-ready:intel'));
@@ -71,7 +71,7 @@ describe('the Kubernetes API of the practice cluster', () => {
     expect(blocked.map(({ node }) => node)).toEqual(['ryzen', 'intel', 'm1mac']);
   });
 
-  it('has a machine that is away as not ready since it went', async () => {
+  it('reports a down node as NotReady from the time it went down', async () => {
     const begun = Date.now();
     const { kubeconfig } = await open(faults('node-down:m1mac'));
     const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
@@ -88,7 +88,7 @@ describe('the Kubernetes API of the practice cluster', () => {
     expect((await read()).blocked).toEqual([]);
   });
 
-  it('evicts the pods of a cordoned node, but for one that its budget holds', async () => {
+  it('evicts the pods of a cordoned node, except one protected by a disruption budget', async () => {
     const { practice, kubeconfig } = await open(faults('budget:intel'));
     const limits = { signal: new AbortController().signal, timeoutMs: 15_000 };
     await cordonNode(kubeconfig, 'intel', true, limits);
@@ -112,7 +112,7 @@ describe('the Kubernetes API of the practice cluster', () => {
     expect((await read()).nodes).toHaveLength(3);
   });
 
-  it('has 500 nodes in the fleet, a page after the other', async () => {
+  it("lists the fleet's 500 nodes with pagination", async () => {
     const { read } = await open({ scenario: createFleetWithFaults(Date.now()) });
     const { nodes, evictable, blocked } = await read();
     expect(nodes).toHaveLength(500);
@@ -122,7 +122,7 @@ describe('the Kubernetes API of the practice cluster', () => {
     expect(blocked).toEqual([]);
   });
 
-  it('wants its token, is read, and cordons and uncordons', async () => {
+  it('requires its token, supports cordon and uncordon, and rejects unsupported requests', async () => {
     const { practice, kubeconfig, read } = await open();
     const other = kubeconfig.replace(/token: .*/, 'token: other');
     expect((await failureOf(read(other))).kind).toBe('permission');
@@ -149,7 +149,7 @@ describe('the Kubernetes API of the practice cluster', () => {
     expect(await ask('/constructor', 'GET')).toBe(404);
   });
 
-  it('deletes a node with its pods and its cordon; its kubelet makes it again when it boots', async () => {
+  it('deletes a Node with its pods and cordon, and re-registers it on boot', async () => {
     const { practice, kubeconfig, read } = await open(faults('powered-off:intel', 'cordoned:intel'));
     const server = /server: (.*)/.exec(kubeconfig)?.[1] ?? '';
     const token = /token: (.*)/.exec(kubeconfig)?.[1] ?? '';
@@ -168,13 +168,13 @@ describe('the Kubernetes API of the practice cluster', () => {
     expect((await read()).nodes[1]).toMatchObject({ name: 'intel', cordoned: false });
   });
 
-  it('is there for this machine alone, and its kubeconfig for this user', async () => {
+  it('listens on loopback only, and writes an owner-only kubeconfig', async () => {
     const { path, kubeconfig } = await open();
     expect(kubeconfig).toMatch(/server: http:\/\/127\.0\.0\.1:\d+\n/);
     expect(statSync(path).mode & 0o777).toBe(0o600);
   });
 
-  it('is gone after stop(), also when the folder is', async () => {
+  it('shuts down on stop(), which is safe to call after the folder is removed', async () => {
     const { practice, api, path, read } = await open();
     api.stop();
     expect(existsSync(path)).toBe(false);
@@ -183,7 +183,7 @@ describe('the Kubernetes API of the practice cluster', () => {
     api.stop();
   });
 
-  it('is where the kubeconfig of the simulated talosctl leads', async () => {
+  it('is the server in the kubeconfig that the simulated talosctl returns', async () => {
     const { practice, kubeconfig } = await open();
     const command = ['kubeconfig', '--merge=false', '-', '-n', '192.168.1.101'];
     const run = () =>

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { practiceFolderPrefix, removeStalePracticeFolders } from '../../source/simulator/practice-folder.ts';
 
-it('removes the folders of programs that are gone, and no others', () => {
+it('removes only the practice folders of processes that have exited', () => {
   const parent = mkdtempSync(join(tmpdir(), 'talos-tui-test-'));
   const make = (name: string) => {
     const folder = join(parent, name);

@@ -24,16 +24,19 @@ function recorded(version: string, command: 'reset' | 'shutdown'): Recording {
 
 const labOf = (version: string, recording: Recording) => recordedLab(version, 'power', recording).scenario;
 
-describe('the simulated talosctl prints what talosctl printed', () => {
-  it.each(['v1.6.4', 'v1.9.5'])('%s: reset --graceful --reboot, ended while the node is away', async (version) => {
-    const recording = recorded(version, 'reset');
-    const run = await simulateOverTime(recording.argv.join(' '), {
-      scenario: labOf(version, recording),
-      endAfter: /retrying\.\.\.\n$/,
-    });
-    expect(masked(run.stderr)).toBe(masked(recording.stderr));
-    expect(run.stdout).toBe(recording.stdout);
-  });
+describe('the simulated talosctl matches the recorded output', () => {
+  it.each(['v1.6.4', 'v1.9.5'])(
+    '%s: reset --graceful --reboot, interrupted while the node is down',
+    async (version) => {
+      const recording = recorded(version, 'reset');
+      const run = await simulateOverTime(recording.argv.join(' '), {
+        scenario: labOf(version, recording),
+        endAfter: /retrying\.\.\.\n$/,
+      });
+      expect(masked(run.stderr)).toBe(masked(recording.stderr));
+      expect(run.stdout).toBe(recording.stdout);
+    },
+  );
 
   it('v1.13.3: shutdown', async () => {
     const recording = recorded('v1.13.3', 'shutdown');
@@ -42,7 +45,7 @@ describe('the simulated talosctl prints what talosctl printed', () => {
     expect([run.exitCode, run.stdout]).toEqual([recording.exitCode, recording.stdout]);
   });
 
-  it('v1.13.3: reset of a node that waits for a configuration', async () => {
+  it('v1.13.3: reset of a node in maintenance mode', async () => {
     const recording = recorded('v1.13.3', 'reset');
     const run = await simulateOverTime(recording.argv.join(' '), {
       scenario: labOf('v1.13.3', recording),

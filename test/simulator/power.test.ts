@@ -67,7 +67,7 @@ describe('shutdown', () => {
     expect(stateAfter(up, 13 * second)).toMatchObject(well);
   });
 
-  it('is in the stage "shutting down" on its way', async () => {
+  it('reports the stage "shutting down" while in progress', async () => {
     const asked = await run('shutdown --wait=false');
     expect([asked.exitCode, asked.stdout]).toEqual([0, '']);
     const { stdout } = await ask(`get machinestatus -o json -n ${address}`, asked, second);
@@ -87,7 +87,7 @@ describe('shutdown', () => {
     expect(stateAfter(switchedOn(off), 13 * second).cordoned).toBe(true);
   });
 
-  it('costs the quorum when too many are off', async () => {
+  it('loses etcd quorum when two of three nodes are off', async () => {
     const first = await run('shutdown');
     const both = await simulateOverTime('shutdown -n 192.168.1.102', {
       ...first,
@@ -98,7 +98,7 @@ describe('shutdown', () => {
     expect(getWorldAt(scenario, both.actions, both.now + second).etcd.leader).toBeNull();
   });
 
-  it('shutdown-hangs: the node stays up, and the command ends with its time alone', async () => {
+  it('shutdown-hangs: the node stays up, and the command times out', async () => {
     const hung = await run('shutdown --timeout 60s', { actions: [on('shutdown-hangs', address)] });
     expect(hung.exitCode).toBe(1);
     expect(hung.now - start).toBeGreaterThanOrEqual(60 * second);
@@ -117,13 +117,13 @@ describe('shutdown', () => {
   });
 });
 
-describe('switching on', () => {
-  it('"clear all" switches on everything that was off, whatever it was', async () => {
+describe('powering on', () => {
+  it('"clear all" boots a node that was shut down', async () => {
     const off = await run('shutdown');
     expect(stateAfter(switchedOn(off, 'all'), second).booting).toBe(true);
   });
 
-  it('a plug that was pulled, and a practice that began with it', () => {
+  it('clearing powered-off boots a node that was off from the start', () => {
     const began = { ...scenario, faults: [{ name: 'powered-off' as const, node: address }] };
     const at = start + 60 * second;
     const later = (now: number) =>
@@ -133,7 +133,7 @@ describe('switching on', () => {
     expect(later(at + 12 * second)?.booting).toBe(false);
   });
 
-  it('what clears nothing boots nothing', () => {
+  it('clearing an inactive fault boots no node', () => {
     const actions: readonly RecordedAction[] = [
       { at: start, clear: 'powered-off', node: address },
       { at: start, clear: 'all', node: null },
@@ -143,7 +143,7 @@ describe('switching on', () => {
 });
 
 describe('reset', () => {
-  it('without flags: leaves etcd, forgets its configuration and stays off', async () => {
+  it('without flags: leaves etcd, wipes the configuration and stays off', async () => {
     const gone = await run('reset');
     expect(gone.exitCode).toBe(0);
     expect(phases(gone)).toEqual([
@@ -156,7 +156,7 @@ describe('reset', () => {
     expect(stateAfter(switchedOn(gone), second).reachability).toBe('maintenance');
   });
 
-  it('--reboot: it waits for a configuration, with a certificate of its own', async () => {
+  it('--reboot: enters maintenance mode with a self-signed certificate', async () => {
     const gone = await run('reset --reboot');
     expect([gone.exitCode, gone.stderr.endsWith('post check passed\n')]).toEqual([0, true]);
     const version = await ask(`version -n ${all}`, gone);
@@ -166,7 +166,7 @@ describe('reset', () => {
     expect([own.exitCode, own.stderr.includes('Ed25519 verification failure')]).toEqual([1, true]);
   });
 
-  it('with its configuration again it joins etcd as another member, and uncordons itself', async () => {
+  it('once reconfigured, the node joins etcd as a new member and uncordons itself', async () => {
     const gone = await run('reset --reboot');
     const back = switchedOn(gone, 'maintenance');
     // It has taken itself out of discovery before.
@@ -183,7 +183,7 @@ describe('reset', () => {
     expect(state.node.etcdMemberId).not.toBe(member);
   });
 
-  it('EPHEMERAL alone: it is back as another member, with no pods, and uncordoned', async () => {
+  it('EPHEMERAL only: the node returns uncordoned, without pods, as a new etcd member', async () => {
     const back = await run('reset --reboot --system-labels-to-wipe EPHEMERAL');
     expect(back.exitCode).toBe(0);
     const state = stateAfter(back, 20 * second);
@@ -212,7 +212,7 @@ describe('reset', () => {
     expect(stdout).toContain(stateAfter(removed).node.etcdMemberId);
   });
 
-  it('a member that stays counts for the quorum', async () => {
+  it('a stale etcd member still counts towards the quorum size', async () => {
     const first = await run('reset --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL');
     const late = first.now + 60 * second;
     const down: readonly RecordedAction[] = [...first.actions, on('node-down', '192.168.1.102', late)];
@@ -220,13 +220,13 @@ describe('reset', () => {
     expect(getWorldAt(scenario, down, late + second).etcd.leader).toBeNull();
   });
 
-  it('etcd-stays: a graceful one that leaves its member behind', async () => {
+  it('etcd-stays: a graceful reset leaves the etcd member behind', async () => {
     const gone = await run('reset', { actions: [on('etcd-stays', address)] });
     expect(phases(gone)).toContain('leave');
     expect((await ask('etcd members -n 192.168.1.101', gone, second)).stdout).toContain(member);
   });
 
-  it('a worker leaves nothing', async () => {
+  it('a worker skips the etcd leave phase', async () => {
     const workers = {
       ...scenario,
       nodes: scenario.nodes.map((node) =>
@@ -236,7 +236,7 @@ describe('reset', () => {
     expect(phases(await run('reset', { scenario: workers }))).not.toContain('leave');
   });
 
-  it('--wipe-mode user-disks forgets nothing', async () => {
+  it('--wipe-mode user-disks keeps the configuration, and the node rejoins etcd', async () => {
     const disks = {
       ...scenario,
       nodes: scenario.nodes.map((node) => ({
@@ -268,7 +268,7 @@ describe('reset', () => {
     expect(services.stdout).toMatch(/ apid +Running/);
   });
 
-  it('the only control plane cannot leave', async () => {
+  it('the only control plane cannot leave etcd, so it needs --graceful=false', async () => {
     const alone = { ...scenario, nodes: scenario.nodes.slice(2), endpoints: [address] };
     const failed = await run('reset', { scenario: alone });
     expect(failed.exitCode).toBe(1);
@@ -281,7 +281,7 @@ describe('reset', () => {
     expect(forced.exitCode).toBe(0);
   });
 
-  it('one of two that run cannot leave', async () => {
+  it('a node cannot leave etcd while another member is down', async () => {
     const failed = await run('reset', { actions: [on('node-down', '192.168.1.102')] });
     expect([failed.exitCode, failed.stderr.includes('etcdserver: unhealthy cluster')]).toEqual([1, true]);
   });
@@ -307,7 +307,7 @@ describe('reset', () => {
     expect([several.exitCode, several.stderr]).toEqual([1, expect.stringContaining('not supported with multiple')]);
   });
 
-  it('--wait=false prints nothing and goes on by itself, also when talosctl is killed', async () => {
+  it('continues on the node with --wait=false, or when talosctl is killed', async () => {
     const asked = await run('reset --wait=false');
     expect([asked.exitCode, asked.stdout, asked.stderr.includes('actor ID')]).toEqual([0, '', false]);
     expect(stateAfter(asked, 10 * second).reachability).toBe('no-route');
@@ -321,7 +321,7 @@ describe('reset', () => {
 });
 
 describe('reboot', () => {
-  it('reboot-fails: it never goes down', async () => {
+  it('reboot-fails: the node never goes down', async () => {
     const hung = await run('reboot --timeout 60s', { actions: [on('reboot-fails', address)] });
     expect(hung.exitCode).toBe(1);
     expect(stateAfter(hung)).toMatchObject({ reachability: 'answers', rebooting: true });
@@ -332,7 +332,7 @@ describe('reboot', () => {
     ['1.9.5', 'force', 1],
     ['1.6.4', 'powercycle', 0],
     ['1.13.3', 'nonsense', 1],
-  ] as const)('talosctl %s: --mode %s ends with %d', async (talosctlVersion, mode, exitCode) => {
+  ] as const)('talosctl %s: --mode %s exits with %d', async (talosctlVersion, mode, exitCode) => {
     const rebooted = await run(`reboot --mode ${mode}`, { scenario: { ...scenario, talosctlVersion } });
     expect(rebooted.exitCode).toBe(exitCode);
     expect(rebooted.stderr).not.toContain('kexec');

@@ -55,7 +55,7 @@ function start({ environment }: Pick<PracticeCluster, 'environment'>, ...argv: s
   return { child, printed: () => text, listening, ended: once(child, 'close') };
 }
 
-it('a file that cannot be written is an error of talosctl, not of the program', () => {
+it('an unwritable file gives a talosctl error, not a crash', () => {
   const { exitCode, stderr } = run(practice(), 'etcd', 'snapshot', '/nowhere/etcd.db', '-n', '192.168.1.101');
   expect(stderr.split('\n').at(-2)).toBe('open /nowhere/etcd.db: no such file or directory');
   expect(exitCode).toBe(1);
@@ -105,7 +105,7 @@ describe('parseFault', () => {
     ['node-down:192.168.1.103', { name: 'node-down', node: '192.168.1.103' }],
   ])('reads %s', (text, fault) => expect(parseFault(text)).toEqual(fault));
 
-  it('names the known faults when it is none', () => {
+  it('lists the known faults when the name is unknown', () => {
     expect(() => parseFault('node-dwon:m1mac')).toThrow(
       expect.objectContaining({
         kind: 'configuration',
@@ -115,15 +115,15 @@ describe('parseFault', () => {
     );
   });
 
-  it('leaves the node to the practice cluster, which knows it', () => {
+  it('leaves node validation to the practice cluster', () => {
     expect(() => createPracticeCluster({ faults: [parseFault('node-down:pi')] })).toThrow(AppError);
     expect(() => practice().applyFault(parseFault('hang:pi'))).toThrow('it has ryzen, intel, m1mac');
     expect(() => practice().applyFault(parseFault('role-reader:intel'))).toThrow('takes no node');
   });
 });
 
-describe('faults while it runs', () => {
-  it('are switched on and off, with the node’s address', () => {
+describe('faults on a running practice cluster', () => {
+  it('can be toggled, and are listed by node address', () => {
     const cluster = practice({ faults: [parseFault('cordoned:intel')] });
     cluster.toggle({ name: 'node-down', node: null });
     cluster.toggle({ name: 'half', node: null });
@@ -139,8 +139,8 @@ describe('faults while it runs', () => {
   });
 });
 
-describe('the simulated talosctl as a program', () => {
-  it('answers from the folder, with the faults of the start and of run time', () => {
+describe('the simulated talosctl as a process', () => {
+  it('reads its state from the folder, including initial and run-time faults', () => {
     const cluster = practice({ faults: [parseFault('cordoned:intel')] });
     const status = () => run(cluster, 'get', 'nodestatus', '-n', '192.168.1.102').stdout;
     expect(status()).toMatch(/NodeStatus +intel +\d +true +true\n/);
@@ -165,7 +165,7 @@ describe('the simulated talosctl as a program', () => {
     expect(run({ environment: {} }, 'version').stderr).toContain('TALOS_TUI_PRACTICE is not set');
   });
 
-  it('streams what happens until it is asked to end', async () => {
+  it('streams events until SIGTERM', async () => {
     const cluster = practice();
     const { child, printed, ended } = start(cluster, 'events', '-n', '192.168.1.101,192.168.1.102', '--tail', '1');
     await vi.waitFor(() => expect(printed()).toContain('RUNNING '), waiting);
@@ -188,7 +188,7 @@ describe('the simulated talosctl as a program', () => {
     expect(await ended).toEqual([0, null]);
   });
 
-  it('garbage: writes bytes into logs that are no UTF-8', async () => {
+  it('garbage: writes invalid UTF-8 to logs', async () => {
     const cluster = practice({
       faults: [parseFault('garbage')],
       scenario: { startedAt: Date.now() - 60_000 },
@@ -199,7 +199,7 @@ describe('the simulated talosctl as a program', () => {
     expect(stdout.includes(Buffer.from([0xff, 0xfe, 0xc3, 0x28]))).toBe(true);
   });
 
-  it('hang: catches SIGTERM and goes on', async () => {
+  it('hang: ignores SIGTERM', async () => {
     const { child, listening, ended } = start(practice({ faults: [parseFault('hang')] }), 'version');
     await listening;
     child.kill('SIGTERM');
@@ -207,7 +207,7 @@ describe('the simulated talosctl as a program', () => {
     expect(await ended).toEqual([null, 'SIGKILL']);
   });
 
-  it('log-stall: a follower has printed what came before, and is deaf to SIGTERM', async () => {
+  it('log-stall: `logs -f` prints the earlier lines, then ignores SIGTERM', async () => {
     const cluster = practice({ faults: [parseFault('log-stall')] });
     const { child, printed, listening, ended } = start(
       cluster,

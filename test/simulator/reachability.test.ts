@@ -40,7 +40,7 @@ describe('a node that cannot be reached', () => {
     expect(stderr).toMatch(/\nrpc error: .*no route to host"\n$/);
   });
 
-  it('holds `get` for the dial timeout of the scenario, once for the versions and once for itself', async () => {
+  it('blocks `get` for two dial timeouts: the version check and the request', async () => {
     const scenario = { ...createHomelabScenario(start), dialTimeout: 300 };
     const { waited } = await simulate(`get machinestatus -n ${all}`, {
       scenario,
@@ -49,13 +49,13 @@ describe('a node that cannot be reached', () => {
     expect(waited).toBe(600);
   });
 
-  it('fails as an RPC to it alone does', async () => {
+  it('fails the command when it is the only target', async () => {
     const { exitCode, stdout, stderr } = await simulate('services -n 192.168.1.103', during(on('node-down')));
     expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: '' });
     expect(stderr).toMatch(/^error listing services: 1 error occurred:\n\t\* 192\.168\.1\.103: rpc error.*\n\n\n$/);
   });
 
-  it('fails every call through it as an endpoint, with its own words', async () => {
+  it('fails every call that uses it as the endpoint, with a dial error', async () => {
     const command = `get machinestatus -e 192.168.1.103 -n 192.168.1.101`;
     const { exitCode, stdout, stderr } = await simulate(command, during(on('node-down', 'm1mac')));
     expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: '' });
@@ -64,7 +64,7 @@ describe('a node that cannot be reached', () => {
     );
   });
 
-  it('leaves no quorum when it is the second of three', async () => {
+  it('causes quorum loss when it is the second of three to fail', async () => {
     const actions = [on('node-down', 'm1mac'), on('node-refused', 'intel', start + minute)];
     const two = await simulate(`etcd status -n ${all}`, { actions, now: start + 2 * minute });
     const later = await simulate(`etcd status -n ${all}`, { actions, now: start + 3 * minute });
@@ -73,15 +73,15 @@ describe('a node that cannot be reached', () => {
     expect(later.stdout).toBe(two.stdout);
   });
 
-  it('hands the leadership on when it led, and does not take it back', async () => {
+  it('loses etcd leadership, and does not regain it on return', async () => {
     const actions = [on('node-down', 'ryzen'), off('all', start + minute)];
     const { stdout } = await simulate('etcd status -n 192.168.1.101', { actions, now: start + 2 * minute });
     expect(stdout).toMatch(/^192\.168\.1\.101 +f629db32dffa6e3a .* f5739d62b6377bf0 +\d+ +8 /m);
   });
 });
 
-describe('the connection of the whole cluster', () => {
-  it('certificate-expired: every call fails, the configuration tells since when', async () => {
+describe('cluster-wide connection faults', () => {
+  it('certificate-expired: calls fail, and `config info` shows the expiry date', async () => {
     const lab = during(on('certificate-expired'));
     const version = await simulate(`version --json -n ${all}`, lab);
     expect(version.exitCode).toBe(1);
@@ -91,7 +91,7 @@ describe('the connection of the whole cluster', () => {
     expect((await simulate('config info', lab)).stdout).toContain('Certificate expires: 1 day ago (2026-11-22)');
   });
 
-  it('endpoint-dead: one endpoint refuses, and another one still leads to its node', async () => {
+  it('endpoint-dead: the endpoint refuses connections, but its node is reachable via another', async () => {
     const lab = during(on('endpoint-dead', 'ryzen'));
     const dead = await simulate('memory -e 192.168.1.101 -n 192.168.1.101', lab);
     expect(dead.stderr).toContain('dial tcp 192.168.1.101:50000: connect: connection refused');
@@ -104,7 +104,7 @@ describe('the connection of the whole cluster', () => {
     expect((await simulate('memory', during(on('endpoint-dead', 'ryzen')))).exitCode).toBe(0);
   });
 
-  it('role-reader: says so, and old Talos refuses it the etcd status', async () => {
+  it('role-reader: `config info` shows os:reader, and old Talos denies `etcd status`', async () => {
     const lab = during(on('role-reader'));
     expect((await simulate('config info -o json', lab)).stdout).toContain('"os:reader"');
     expect((await simulate('etcd status -n 192.168.1.101', lab)).exitCode).toBe(0);

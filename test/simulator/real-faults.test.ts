@@ -159,7 +159,7 @@ const comparisons: Readonly<Record<string, (name: string) => Promise<void>>> = {
   },
 };
 
-describe('the practice cluster with a fault is like real machines', () => {
+describe('the practice cluster with a fault matches recordings of real machines', () => {
   it.each(Object.entries(comparisons))('%s', (name, compare) => compare(name));
 
   it('leaves out only the recordings that other tests compare', () => {

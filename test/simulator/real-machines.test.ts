@@ -22,7 +22,7 @@ const recorded = (scenario: string, command: string) => {
   return { stdout: alike(found.stdout), stderr: alike(found.stderr), exitCode: found.exitCode };
 };
 
-describe('the practice cluster without quorum is like real machines', () => {
+describe('the practice cluster without quorum matches real machines', () => {
   const actions = ['192.168.1.102', '192.168.1.103'].map((node) => ({
     at: start,
     fault: 'node-down' as const,
@@ -43,7 +43,7 @@ describe('the practice cluster without quorum is like real machines', () => {
     );
   });
 
-  it('is not ready, and says why', async () => {
+  it('the machine status is not ready, with the same unmet conditions', async () => {
     const specOf = (stdout: string) => documents<{ readonly spec: unknown }>(stdout)[0]?.spec;
     const { stdout } = await ask('get machinestatus -o json');
     expect(specOf(stdout)).toEqual(specOf(recorded('real-no-quorum', 'get machinestatus').stdout));
@@ -53,13 +53,13 @@ describe('the practice cluster without quorum is like real machines', () => {
     });
   });
 
-  it('has no list of etcd’s members', async () => {
+  it('`etcd members` fails after a delay', async () => {
     const { stderr, stdout, exitCode, waited } = await ask('etcd members');
     expect({ stderr: alike(stderr), stdout, exitCode }).toEqual(recorded('real-no-quorum', 'etcd members'));
     expect(waited).toBeGreaterThan(2000);
   });
 
-  it('is well again with the others', async () => {
+  it('etcd recovers when the other nodes return', async () => {
     const back = [...actions, { at: start + minute, clear: 'node-down' as const, node: null }];
     const lab = { scenario: practice, actions: back, now: start + 2 * minute };
     expect((await simulate(`service -n ${ryzen}`, lab)).stdout).toMatch(/etcd +Running +OK/);
@@ -67,7 +67,7 @@ describe('the practice cluster without quorum is like real machines', () => {
   });
 });
 
-it('a machine without power is waited for at first, as real ones are', async () => {
+it('a powered-off machine first times out and later has no route, like a real one', async () => {
   const actions = [{ at: start, fault: 'powered-off' as const, node: '192.168.1.103' }];
   const ask = (now: number) => simulate(`service -n ${ryzen},192.168.1.103`, { scenario: practice, actions, now });
   const [soon, later] = [await ask(start + 5000), await ask(start + minute)];
@@ -78,7 +78,7 @@ it('a machine without power is waited for at first, as real ones are', async () 
   expect(later.stderr).toContain('no route to host');
 });
 
-describe('the practice cluster after a reboot is like real machines', () => {
+describe('the practice cluster after a reboot matches real machines', () => {
   const actions = [
     { at: start, fault: 'booting' as const, node: ryzen },
     { at: start + 20_000, clear: 'booting' as const, node: ryzen },
@@ -95,7 +95,7 @@ describe('the practice cluster after a reboot is like real machines', () => {
     expect(later).toMatchObject({ status: { ready: true } });
   });
 
-  it('says so in its events, in the same order', async () => {
+  it('readiness events come in the same order', async () => {
     const toldBy = (text: string) =>
       [...text.matchAll(/RUNNING +ready: (.*)$/gm)].map(([, words]) => words).slice(0, 2);
     const real = recorded('real-worker-without-power', 'events').stdout;
@@ -125,7 +125,7 @@ it.each(
   expect([...mine].filter((field) => !real.has(field))).toEqual([]);
 });
 
-it('lists the containers of Talos that real machines list', async () => {
+it('lists the same system containers as real machines', async () => {
   const idsIn = (stdout: string) => [...stdout.matchAll(/ system +(\w+) +\d+ +RUNNING/g)].map(([, id]) => id);
   const { stdout } = await simulate(`containers -n ${ryzen}`, { scenario: practice });
   expect(idsIn(stdout)).toEqual(idsIn(recorded('real-healthy', 'containers -n').stdout));

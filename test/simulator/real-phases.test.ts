@@ -42,7 +42,7 @@ function shutdownIn(stderr: string): readonly string[] {
   return lines.slice(first, lines.indexOf('unavailable, retrying...'));
 }
 
-it('follows a real machine through an upgrade, and never runs ahead of it', () => {
+it('detects each phase of a recorded real upgrade at the right line, never early', () => {
   expect(phasesIn('upgrade', recorded('upgrade').stderr)).toEqual([
     'install at pulled image',
     'drain at upgrade completed',
@@ -61,12 +61,12 @@ it("shows an installer's line that lacks the node's prefix", () => {
   expect(following.progress().steps[1]?.text).toBe('sd-boot: using Talos-v1.13.3.efi as default entry');
 });
 
-describe.each(['upgrade', 'reset'] as const)('the practice cluster in %s', (action) => {
+describe.each(['upgrade', 'reset'] as const)('a simulated %s', (action) => {
   it('has the phases of a real machine, at the same lines', async () => {
     expect(phasesIn(action, await simulated(action))).toEqual(phasesIn(action, recorded(action).stderr));
   });
 
-  it('goes down with the lines of a real machine', async () => {
+  it('prints the same shutdown lines as a real machine', async () => {
     expect(shutdownIn(await simulated(action))).toEqual(shutdownIn(recorded(action).stderr));
   });
 });

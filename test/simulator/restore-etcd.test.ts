@@ -43,7 +43,7 @@ async function lost() {
   return lab;
 }
 
-it('the data of the snapshot are there again, on one control plane that the others join', async () => {
+it("restores the snapshot's data on one control plane, which the others then join", async () => {
   const lab = await lost();
   expect(lab.world().etcd.leader).toBeNull();
   expect(lab.world().nodes.map(({ etcdWaits }) => etcdWaits)).toEqual([false, true, true]);
@@ -120,7 +120,7 @@ it('a damaged snapshot fails on the node, which must be wiped before the next on
   expect(lab.world().etcd.leader).not.toBeNull();
 });
 
-it('an order that comes before a restart is forgotten', async () => {
+it('restore-forgotten: the first restore request is lost, and a second one succeeds', async () => {
   const lab = await lost();
   lab.add(on('restore-forgotten', null, lab.now()));
   await lab.run(wipe(ryzen));
@@ -147,7 +147,7 @@ it('a control plane that was off comes back with its old data, and finds no lead
   expect(lab.world().nodes[1]).toMatchObject({ etcdLost: false, etcdStranded: false });
 });
 
-it('when the fault ends, the old data are there again', () => {
+it('clearing the quorum-lost fault brings back the old etcd data', () => {
   const actions = [on('quorum-lost'), off('all', start + 1000)];
   const { nodes } = getWorldAt(scenario, actions, start + minute);
   expect(nodes.some(({ etcdWaits }) => etcdWaits)).toBe(false);

@@ -54,7 +54,7 @@ describe('a service that is restarted', () => {
     ]);
   });
 
-  it('tells so in the events', async () => {
+  it('emits an event for each state change', async () => {
     const cluster = practised();
     await cluster.run(`service kubelet restart -n ${ryzen}`);
     const { actions, now } = cluster.moment();
@@ -89,14 +89,14 @@ describe('a service that is restarted', () => {
     expect(await stateOf(cluster, 'kubelet', '192.168.1.103')).toMatch(/^Running OK/);
   });
 
-  it('takes as long as the pace of the practice says', async () => {
+  it('recovers faster with a faster scenario pace', async () => {
     const cluster = practised({ ...createHomelabScenario(start), pace: 0.1 });
     await cluster.run(`service kubelet restart -n ${ryzen}`);
     cluster.pass(300);
     expect(await stateOf(cluster, 'kubelet')).toMatch(/^Running OK/);
   });
 
-  it('cures a kubelet that had failed, and its node in Kubernetes', async () => {
+  it('recovers if it is a failed kubelet, and its node becomes Ready', async () => {
     const cluster = practised();
     cluster.break({ fault: 'service-failed', node: ryzen });
     cluster.break({ fault: 'not-ready', node: ryzen });
@@ -112,7 +112,7 @@ describe('a service that is restarted', () => {
     expect(stdout).toContain('"nodeReady": true');
   });
 
-  it('fails again with the fault, and is cured when that has ended', async () => {
+  it('fails again while service-fails is active, and recovers once that is cleared', async () => {
     const cluster = practised();
     cluster.break({ fault: 'service-fails', node: ryzen });
     await cluster.run(`service kubelet restart -n ${ryzen}`);
@@ -130,7 +130,7 @@ describe('a service that is restarted', () => {
     expect(await stateOf(cluster, 'kubelet')).toMatch(/^Running OK/);
   });
 
-  it('is no longer what it was after a boot', async () => {
+  it('or stopped returns to its default state after a boot', async () => {
     const cluster = practised(createAgedScenario(start));
     await cluster.run(`service ext-tgtd stop -n ${oak}`);
     cluster.break({ fault: 'booting', node: oak });
@@ -140,7 +140,7 @@ describe('a service that is restarted', () => {
     expect(await stateOf(cluster, 'ext-tgtd', oak)).toMatch(/^Running \? Started task/);
   });
 
-  it('is not healthy yet for `health`', async () => {
+  it('is at first reported as unhealthy by `health`', async () => {
     const cluster = practised();
     await cluster.run(`service kubelet restart -n ${ryzen}`);
     const { stderr } = await cluster.run(`health -n ${ryzen} --wait-timeout 1s`);
@@ -148,7 +148,7 @@ describe('a service that is restarted', () => {
   });
 });
 
-describe('a service of an extension', () => {
+describe('an extension service', () => {
   it('stops and starts again', async () => {
     const cluster = practised(createAgedScenario(start));
     const stopped = await cluster.run(`service ext-iscsid stop -n ${oak}`);
@@ -161,7 +161,7 @@ describe('a service of an extension', () => {
     expect((await cluster.run(`logs ext-iscsid -n ${oak}`)).exitCode).toBe(0);
   });
 
-  it('fails with the fault', async () => {
+  it('fails to restart with the service-fails fault', async () => {
     const cluster = practised(createAgedScenario(start));
     cluster.break({ fault: 'service-fails', node: oak });
     await cluster.run(`service ext-iscsid restart -n ${oak}`);
@@ -171,14 +171,14 @@ describe('a service of an extension', () => {
   });
 });
 
-describe('Talos', () => {
+describe('the simulated service API', () => {
   it.each([
     ['etcd', 'stop'],
     ['etcd', 'restart'],
     ['trustd', 'restart'],
     ['cri', 'stop'],
     ['kubelet', 'stop'],
-  ])('refuses for %s to %s', async (id, verb) => {
+  ])('rejects `service %s %s` as unsupported', async (id, verb) => {
     const cluster = practised();
     const { exitCode, stderr } = await cluster.run(`service ${id} ${verb} -n ${ryzen}`);
     expect(exitCode).toBe(1);
@@ -188,7 +188,7 @@ describe('Talos', () => {
     expect(cluster.moment().actions).toEqual([]);
   });
 
-  it('leaves a service alone that is as it is wanted, whichever it is', async () => {
+  it('does nothing when starting a service that already runs, even apid', async () => {
     const cluster = practised();
     expect((await cluster.run(`service apid start -n ${ryzen}`)).exitCode).toBe(0);
     expect(cluster.moment().actions).toEqual([]);
@@ -204,7 +204,7 @@ describe('Talos', () => {
     expect(answer.stderr).toContain(words);
   });
 
-  it('lets os:operator do it, and os:reader not', async () => {
+  it('allows a restart for os:operator, but not for os:reader', async () => {
     expect((await practised(operator).run(`service kubelet restart -n ${ryzen}`)).exitCode).toBe(0);
     const cluster = practised({ ...createHomelabScenario(start), role: 'os:reader' });
     const { stderr } = await cluster.run(`service kubelet restart -n ${ryzen}`);

@@ -15,7 +15,7 @@ const every200 = (from: number, to: number) =>
     now: from + (index + 1) * 200,
   }));
 
-describe('a living cluster', () => {
+describe('a cluster with background activity', () => {
   it('restarts a service somewhere every 6 to 9 minutes', () => {
     const times = listServiceRestarts(scenario, start + 24 * hour).map(({ at }) => at);
     const gaps = times.slice(1).map((at, index) => at - (times[index] ?? 0));
@@ -64,7 +64,7 @@ describe('a living cluster', () => {
     expect(log.stdout).toContain(`[talos] service[${service}](Waiting): Error running Containerd(${service})`);
   });
 
-  it('lets other troubles come first', async () => {
+  it('gives an active fault priority over a background restart', async () => {
     const restart = listServiceRestarts(scenario, start + hour).find(({ service }) => service === 'kubelet');
     if (!restart) throw new Error('no restart of a kubelet within an hour');
     const actions = [on('service-failed', restart.address, restart.at - 1000)];
@@ -73,7 +73,7 @@ describe('a living cluster', () => {
     expect(stdout).toMatch(/ kubelet +Waiting +Fail +3s ago /);
   });
 
-  it('ends with a restart that something worse overtakes', async () => {
+  it('abandons a background restart when a fault hits the same service', async () => {
     const restart = listServiceRestarts(scenario, start + hour).find(({ service }) => service === 'kubelet');
     if (!restart) throw new Error('no restart of a kubelet within an hour');
     const actions = [on('service-failed', restart.address, restart.at + 2000)];
@@ -104,7 +104,7 @@ describe('a living cluster', () => {
     expect(times.length).toBeGreaterThan(70);
   });
 
-  it('lives in a fleet as well', async () => {
+  it('also restarts services in a 500-node fleet', async () => {
     const fleet = { ...createFleetScenario(500, start), hasVaryingLoad: true };
     const [restart] = listServiceRestarts(fleet, start + hour);
     const names = new Set(fleet.nodes.map(({ address }) => address));

@@ -33,7 +33,7 @@ function follow(runner: SimulatedRunner, command: string, nodes: readonly string
 const nodes = ['192.168.1.101', '192.168.1.102', '192.168.1.103'];
 
 describe('the streams of the simulated runner', () => {
-  it('tell of faults as they come, on the test’s clock', async () => {
+  it("report faults as they occur, on the test's fake clock", async () => {
     const runner = simulatedRunner();
     const { lines, stream, cancel } = follow(runner, 'events', nodes);
     await vi.advanceTimersByTimeAsync(60_000);
@@ -51,7 +51,7 @@ describe('the streams of the simulated runner', () => {
     expect(lines).toHaveLength(count);
   });
 
-  it('are recorded as calls are', () => {
+  it('are recorded like other calls', () => {
     const runner = simulatedRunner();
     follow(runner, 'logs kubelet -f --tail 2', ['192.168.1.102']);
     expect(runner.calls.map(({ text }) => text)).toEqual([
@@ -59,7 +59,7 @@ describe('the streams of the simulated runner', () => {
     ]);
   });
 
-  it('end by themselves when the endpoint goes', async () => {
+  it('end when the endpoint goes down', async () => {
     const runner = simulatedRunner();
     const { stream } = follow(runner, 'events', nodes);
     await vi.advanceTimersByTimeAsync(1000);
@@ -69,7 +69,7 @@ describe('the streams of the simulated runner', () => {
     expect(stream.end?.stderr).toContain('error reading from server: EOF');
   });
 
-  it('end when the runner stops, also one that is stalled', async () => {
+  it('end when the runner stops, even if stalled', async () => {
     const runner = simulatedRunner();
     const running = follow(runner, 'logs kubelet -f --tail 0', nodes);
     await vi.advanceTimersByTimeAsync(1000);

@@ -63,7 +63,7 @@ it('has no storage in the plain homelab, until a fault needs it', () => {
 describe('a drain', () => {
   const drain = [on(10, 'cordoned'), evict(20, 'media/photos-0')];
 
-  it('is held by the budgets of a healthy cluster', () => {
+  it('is at first blocked by disruption budgets in a healthy cluster', () => {
     expect(at(5, drain).heldOnRyzen).toEqual([manager, 'data/shop-1']);
   });
 
@@ -102,7 +102,7 @@ describe('a node that goes down and returns', () => {
     expect(at(60, outage).longhorn('volumes')).toMatchObject(robustness('healthy', 'healthy', 'unknown'));
   });
 
-  it('is never rebuilt with rebuild-hangs', () => {
+  it('leaves the Longhorn rebuild stuck with rebuild-hangs', () => {
     expect(at(3600, [on(0, 'rebuild-hangs'), ...outage]).longhorn('engines')[0]).toMatchObject(rebuildAt(62));
   });
 

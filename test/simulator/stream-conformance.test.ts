@@ -60,7 +60,7 @@ function expectGarbage(lines: readonly string[], recorded: readonly string[]): v
   expect(recorded).toEqual(expect.arrayContaining([...lines]));
 }
 
-describe.each(recordedVersions())('the streams of talosctl %s', (version) => {
+describe.each(recordedVersions())('simulated streams match the recordings of talosctl %s', (version) => {
   it.each(recordingsOf(version, 'events'))('$scenario: $command', async ({ scenario, command, recording }) => {
     const simulated = await simulate(command, recordedLab(version, scenario, recording));
     const events = (stdout: string) => {

@@ -27,7 +27,7 @@ const noRoute =
   'rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp 192.168.1.103:50000: connect: no route to host"';
 
 describe('talosctl events', () => {
-  it('tells nothing when nothing happens, or what is no event to Talos', async () => {
+  it('prints nothing for changes that are not Talos events', async () => {
     const quiet = await stream(
       `events -n ${all}`,
       on('cordoned', 'intel', start + 500),
@@ -37,7 +37,7 @@ describe('talosctl events', () => {
     expect(quiet.exitCode).toBe(0);
   });
 
-  it('tells of a kubelet that fails and comes back', async () => {
+  it('reports a kubelet failing and recovering', async () => {
     const { stdout } = await stream(
       `events -n ${all}`,
       on('service-failed', 'intel', start + 1000),
@@ -54,7 +54,7 @@ describe('talosctl events', () => {
     ]);
   });
 
-  it('misses nothing that was recorded just before a look and seen only after it', async () => {
+  it('does not miss an action that becomes visible only after the poll that covered its time', async () => {
     const late = [on('service-failed', 'intel', start + 150)];
     const later = [
       { actions: [], now: start + 200 },
@@ -64,7 +64,7 @@ describe('talosctl events', () => {
     expect(reported(stdout)).toHaveLength(2);
   });
 
-  it('tells of a reboot until the machine goes, and is not subscribed again', async () => {
+  it('reports a reboot until the node goes down, and does not resubscribe', async () => {
     const { stdout, stderr, exitCode } = await stream(`events -n ${all}`, on('rebooting', 'm1mac', start + 1000));
     expect(reported(stdout).slice(0, 2)).toEqual([
       'm1mac reboot: START',
@@ -77,7 +77,7 @@ describe('talosctl events', () => {
     expect(exitCode).toBe(1);
   });
 
-  it('tells who subscribes during a boot of the rest of it', async () => {
+  it('reports the remaining boot events when started during a boot', async () => {
     const actions = [on('rebooting', 'm1mac')];
     const later = looks(actions).filter(({ now }) => now > start + 25_000);
     const { stdout } = await simulate('events -n 192.168.1.103', { actions, now: start + 25_000, later });
@@ -90,7 +90,7 @@ describe('talosctl events', () => {
     expect(subjects).toContain('boot: STOP');
   });
 
-  it('keeps the events of one boot only', async () => {
+  it('keeps only the events of the current boot', async () => {
     const lab = { actions: [on('booting', 'intel', start)], now: start + minute };
     const { stdout } = await simulate('events --tail -1 -n 192.168.1.102', lab);
     expect(reported(stdout).slice(0, 3)).toEqual([
@@ -103,7 +103,7 @@ describe('talosctl events', () => {
     expect(stdout).not.toContain('REBOOTING');
   });
 
-  it('gives the past duration that was asked for, and then goes on', async () => {
+  it('replays the past events within --duration', async () => {
     const actions = [on('service-failed', 'intel', start), off('service-failed', start + 50_000)];
     const lab = { actions, now: start + minute };
     const recent = await simulate(`events --duration 30s -n ${all}`, lab);
@@ -112,7 +112,7 @@ describe('talosctl events', () => {
     expect(reported((await simulate(`events --duration 1m10s -n ${all}`, lab)).stdout)).toHaveLength(7);
   });
 
-  it('gives an event the same id whenever it is told', async () => {
+  it('gives an event the same id live and in the history', async () => {
     const actions = [on('service-failed', 'intel', start + 1000)];
     const live = await stream('events -n 192.168.1.102', ...actions);
     const past = await simulate('events --tail 2 -n 192.168.1.102', { actions, now: start + minute });
@@ -120,7 +120,7 @@ describe('talosctl events', () => {
     expect(new Set(live.stdout.match(/\b[0-9a-v]{20}\b/g)).size).toBe(2);
   });
 
-  it('garbage: come with terminal sequences between them', async () => {
+  it('garbage: mixes terminal escape sequences into the output', async () => {
     const { stdout } = await stream(
       `events -n ${all}`,
       on('garbage', null, start),
@@ -132,7 +132,7 @@ describe('talosctl events', () => {
     expect(reported(spoilt.stdout)).toHaveLength(1);
   });
 
-  it('ends for all when the endpoint goes', async () => {
+  it('ends for all nodes when the endpoint goes down', async () => {
     const { exitCode, stderr } = await stream(
       `events -e 192.168.1.101 -n ${all}`,
       on('node-down', 'ryzen', start + 1000),
@@ -166,7 +166,7 @@ describe('talosctl events', () => {
 describe('talosctl logs', () => {
   const lines = (stdout: string) => stdout.split('\n').slice(0, -1);
 
-  it('has a history of a few hundred lines, and nothing new where there is no life', async () => {
+  it('has a few hundred lines of history, and no new ones without background activity', async () => {
     const history = await simulate('logs kubelet --tail 300 -n 192.168.1.101');
     expect(lines(history.stdout)).toHaveLength(300);
     const later = await stream('logs kubelet -f --tail 300 -n 192.168.1.101');
@@ -182,7 +182,7 @@ describe('talosctl logs', () => {
     expect(first?.stdout.replaceAll('1.101', '1.102')).not.toBe(second?.stdout);
   });
 
-  it('is not registered where the service is not', async () => {
+  it('fails with "not registered" on a node without that service', async () => {
     const { nodes, ...scenario } = createHomelabScenario(start);
     const worker = nodes.map((node, at) =>
       at === 2 ? { ...node, role: 'worker' as const, etcdMemberId: null } : node,
@@ -197,7 +197,7 @@ describe('talosctl logs', () => {
     });
   });
 
-  it('says why the kubelet failed, and machined tells of it', async () => {
+  it('shows a kubelet failure in both the kubelet and machined logs', async () => {
     const actions = [on('service-failed', 'intel', start + 1000), off('service-failed', start + 5000)];
     const kubelet = await stream('logs kubelet -f --tail 0 -n 192.168.1.102', ...actions);
     expect(lines(kubelet.stdout)).toEqual([
@@ -209,7 +209,7 @@ describe('talosctl logs', () => {
     expect(lines(machined.stdout).at(-1)).toMatch(/\(Running\): Health check successful$/);
   });
 
-  it('tells of a node that fails at once, and goes on for the others', async () => {
+  it('reports a failed node immediately, and continues for the others', async () => {
     const { stdout, stderr } = await stream(
       `logs kubelet -f --tail 0 -n ${all}`,
       on('node-down', 'm1mac', start + 1000),
@@ -221,7 +221,7 @@ describe('talosctl logs', () => {
     expect(lines(stdout).map((line) => line.slice(0, 13))).toEqual(['192.168.1.102']);
   });
 
-  it('shows the failure of a black-holed node after the time its connection is tried', async () => {
+  it('reports a black-holed node only after the dial timeout', async () => {
     const actions = [on('node-blackholed', 'm1mac', start)];
     const command = `logs kubelet -f --tail 0 -n ${all}`;
     const until = (seconds: number) => simulate(command, { actions, later: looks(actions, seconds) });
@@ -229,7 +229,7 @@ describe('talosctl logs', () => {
     expect((await until(21)).stderr).toContain('i/o timeout');
   });
 
-  it('log-flood: thousands of lines a second, and no more of them than Talos keeps', async () => {
+  it('log-flood: prints thousands of lines a second, and caps the history as Talos does', async () => {
     const actions = [on('log-flood', 'intel', start)];
     const follow = await simulate('logs kubelet -f --tail 0 -n 192.168.1.102', {
       actions,
@@ -243,7 +243,7 @@ describe('talosctl logs', () => {
     ).toBe('');
   });
 
-  it('log-cut: breaks off after 1 to 10 s, be it in the middle of a line, and works again', async () => {
+  it('log-cut: breaks off after 1 to 10 s, even mid-line, and the next call works', async () => {
     const actions = [on('log-cut', 'ryzen', start), on('log-flood', 'ryzen', start)];
     const cut = await simulate('logs kubelet -f --tail 0 -n 192.168.1.101', {
       actions,
@@ -259,7 +259,7 @@ describe('talosctl logs', () => {
     expect(other).toContain('192.168.1.101: ');
   });
 
-  it('containers: -k has sandboxes and containers, whose logs are in the format of the runtime', async () => {
+  it("containers -k lists sandboxes and containers, whose logs use the runtime's format", async () => {
     const { stdout } = await simulate('containers -k -n 192.168.1.101');
     const [, id = ''] = /└─ (kube-system\/kube-apiserver\S+)/.exec(stdout) ?? [];
     const log = await simulate(`logs -k ${id} --tail 3 -n 192.168.1.101`);
@@ -271,7 +271,7 @@ describe('talosctl logs', () => {
     expect((await simulate('logs controller-runtime --tail 1 -n 192.168.1.101')).stdout).toContain('controller');
   });
 
-  it('dmesg: all messages of each node, then what comes; the errors of nodes at the end', async () => {
+  it('dmesg: prints all messages of each node, with node errors at the end', async () => {
     const { stdout, stderr, exitCode } = await simulate('dmesg -n 192.168.1.101,192.168.1.103', {
       actions: [on('node-down', 'm1mac', start)],
     });
@@ -279,7 +279,7 @@ describe('talosctl logs', () => {
     expect([stderr, exitCode]).toEqual([`1 error occurred:\n ${noRoute}\n`, 1]);
   });
 
-  it('log-stall: nothing more after a line of 64 KiB, from any node, while newer lines are there', async () => {
+  it('log-stall: a 64 KiB line stalls the stream for all nodes, although newer lines exist', async () => {
     const actions = [on('log-stall', 'intel', start + 1000), on('service-failed', 'ryzen', start + 4000)];
     const stalled = await stream(`logs kubelet -f --tail 0 -n ${all}`, ...actions);
     expect(stalled).toMatchObject({ exitCode: 'never ends', stdout: '', stderr: '' });
@@ -289,7 +289,7 @@ describe('talosctl logs', () => {
     expect(old.exitCode).toBe('never ends');
   });
 
-  it('half: is cut off', async () => {
+  it('half: truncates the output and fails', async () => {
     const actions = [on('half', null, start)];
     const { exitCode, stdout } = await simulate('logs kubelet -f --tail 4 -n 192.168.1.101', {
       actions,

@@ -13,7 +13,7 @@ async function diagnosticsOf(node: string, broken: string): Promise<unknown> {
   return parse(stdout, [node], () => true, start).values.get(node);
 }
 
-it('Talos finds the request that nobody approves, on the node that has it', async () => {
+it('reports an unapproved kubelet CSR only on the affected node', async () => {
   expect(await diagnosticsOf('192.168.1.101', 'ryzen')).toEqual([
     {
       id: 'kubelet-csr',
@@ -25,7 +25,7 @@ it('Talos finds the request that nobody approves, on the node that has it', asyn
   expect(await diagnosticsOf('192.168.1.102', 'ryzen')).toEqual([]);
 });
 
-it('an old Talos does not know them', async () => {
+it('an old Talos has no diagnostics resource', async () => {
   const { stderr } = await simulate('get diagnostics -n 192.168.7.11 -o json', {
     scenario: createAgedScenario(start),
   });

@@ -24,8 +24,8 @@ async function usage(path: string, scenario: Scenario): Promise<DiskUsageTree | 
   return parseDiskUsage(stdout, [node], () => true, start).values.get(node);
 }
 
-describe.each(Object.entries(scenarios))('in the practice %s', (_, scenario) => {
-  it('folders have files, which are read', async () => {
+describe.each(Object.entries(scenarios))('in the practice cluster %s', (_, scenario) => {
+  it('directories can be listed and files read', async () => {
     const node = scenario.nodes[0]?.address ?? '';
     for (const path of ['/', '/var', '/var/log/pods', '/etc', '/system/state']) {
       expect((await list(path, scenario))?.entries.length, path).toBeGreaterThan(2);
@@ -34,7 +34,7 @@ describe.each(Object.entries(scenarios))('in the practice %s', (_, scenario) => 
     expect(stdout).toBe(`${scenario.nodes[0]?.hostname}\n`);
   });
 
-  it('/var is as full as its disk', async () => {
+  it('the usage of /var matches the used disk space', async () => {
     const reported = await usage('/var', scenario);
     const { totalBytes = 0, availableBytes = 0 } = scenario.nodes[0]?.installation.ephemeral ?? {};
     const all = reported?.folders.find(({ name }) => name === '.')?.bytes ?? 0;
@@ -45,14 +45,14 @@ describe.each(Object.entries(scenarios))('in the practice %s', (_, scenario) => 
     expect(largest?.map(({ name }) => name)).toEqual(['lib', 'log', 'mnt']);
   });
 
-  it('logs are written', async () => {
+  it('the modification times of logs advance', async () => {
     const path = '/var/log/pods';
     const [before, after] = [await list(path, scenario), await list(path, scenario, start + 60_000)];
     expect(after?.entries[0]?.modifiedAt).toBe((before?.entries[0]?.modifiedAt ?? 0) + 60_000);
   });
 });
 
-it('a path that is not there fails in the words of Talos, as what is no file does', async () => {
+it('a missing path or a non-regular file fails with the real Talos error', async () => {
   const said = async (command: string) => {
     const { stderr, exitCode } = await simulate(`${command} -n 192.168.1.101`);
     return [exitCode, stderr];
@@ -70,7 +70,7 @@ it('a path that is not there fails in the words of Talos, as what is no file doe
   ]);
 });
 
-it('os:reader may look, and read nothing', async () => {
+it('os:reader may run list and usage, but not read', async () => {
   const { run, break: fault } = practised();
   fault({ fault: 'role-reader', node: null });
   expect((await run('list -l /var -n 192.168.1.101')).exitCode).toBe(0);

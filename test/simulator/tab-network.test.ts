@@ -22,10 +22,10 @@ async function read<T>(name: PartName, node: string, scenario: Scenario, after =
   return parse(stdout, [node], () => true, start + after).values.get(node) as T;
 }
 
-describe.each(Object.entries(scenarios))('in the practice %s', (_, scenario) => {
+describe.each(Object.entries(scenarios))('in the practice cluster %s', (_, scenario) => {
   const nodes = scenario.nodes.filter((_one, at, { length }) => at < 3 || at === length - 1);
 
-  it.each(nodes)('$hostname tells its links, and what goes through them', async ({ address }) => {
+  it.each(nodes)('$hostname reports its links and growing traffic counters', async ({ address }) => {
     const links = await read<readonly NetworkLink[]>('links', address, scenario);
     const own = links.find(({ masterIndex, product }) => product !== null && masterIndex === null);
     const bond = links.find(({ kind }) => kind === 'bond');
@@ -40,7 +40,7 @@ describe.each(Object.entries(scenarios))('in the practice %s', (_, scenario) => 
     }
   });
 
-  it.each(nodes)('$hostname has its address and a way out on one of its links', async ({ address }) => {
+  it.each(nodes)('$hostname has its address and a default route on one of its links', async ({ address }) => {
     const names = (await read<readonly NetworkLink[]>('links', address, scenario)).map(({ name }) => name);
     const addresses = await read<readonly LinkAddress[]>('addresses', address, scenario);
     const own = addresses.find((one) => one.address === `${address}/24`);
@@ -53,17 +53,20 @@ describe.each(Object.entries(scenarios))('in the practice %s', (_, scenario) => 
     expect(await read('timeServers', address, scenario)).toEqual(['time.cloudflare.com']);
   });
 
-  it.each(nodes)('$hostname tells its connections, and whose they are', async ({ address, role }) => {
-    const all = await read<readonly Connection[]>('connections', address, scenario, 0, ['--programs']);
-    const apid = all.find((one) => isListening(one) && one.local.port === 50_000);
-    expect(apid?.program).toMatchObject({ name: 'apid' });
-    const isServer = all.some((one) => isListening(one) && one.local.port === 6443);
-    expect(isServer).toBe(role === 'controlplane');
-    expect(all.filter(({ program }) => program?.pid === 0)).toEqual([]);
-    const plain = await read<readonly Connection[]>('connections', address, scenario);
-    expect(plain).toHaveLength(all.length);
-    expect(plain.every(({ program }) => program === null)).toBe(true);
-  });
+  it.each(nodes)(
+    '$hostname reports its connections, and their processes with --programs',
+    async ({ address, role }) => {
+      const all = await read<readonly Connection[]>('connections', address, scenario, 0, ['--programs']);
+      const apid = all.find((one) => isListening(one) && one.local.port === 50_000);
+      expect(apid?.program).toMatchObject({ name: 'apid' });
+      const isServer = all.some((one) => isListening(one) && one.local.port === 6443);
+      expect(isServer).toBe(role === 'controlplane');
+      expect(all.filter(({ program }) => program?.pid === 0)).toEqual([]);
+      const plain = await read<readonly Connection[]>('connections', address, scenario);
+      expect(plain).toHaveLength(all.length);
+      expect(plain.every(({ program }) => program === null)).toBe(true);
+    },
+  );
 });
 
 it('the control planes of the fleet have thousands of connections', async () => {
@@ -72,7 +75,7 @@ it('the control planes of the fleet have thousands of connections', async () => 
   expect(all.length).toBeGreaterThan(2500);
 });
 
-it('a member of etcd that is away does not answer', async () => {
+it('connections to an etcd member that is down stay in SYN_SENT', async () => {
   const faults = [{ name: 'node-down', node: 'm1mac' }] as const;
   const all = await read<readonly Connection[]>('connections', '192.168.1.101', {
     ...createHomelabScenario(start),

@@ -20,10 +20,10 @@ async function read(name: PartName, node: string, scenario: Scenario, now: numbe
   return parse(stdout, [node], () => true, now).values.get(node);
 }
 
-describe.each(Object.entries(scenarios))('in the practice %s', (_, scenario) => {
+describe.each(Object.entries(scenarios))('in the practice cluster %s', (_, scenario) => {
   const nodes = [scenario.nodes[0], scenario.nodes.at(-1)].flatMap((node) => (node ? [node.address] : []));
 
-  it.each(nodes)('%s tells its hardware, its load and its time', async (node) => {
+  it.each(nodes)('%s reports its hardware, load and time status', async (node) => {
     const processors = await read('processors', node, scenario, start);
     expect(processors).toEqual([expect.objectContaining({ cores: expect.any(Number) })]);
     expect(await read('systemInformation', node, scenario, start)).toMatchObject({
@@ -35,7 +35,7 @@ describe.each(Object.entries(scenarios))('in the practice %s', (_, scenario) => 
     expect(loads[0]).not.toEqual(loads[1]);
   });
 
-  it('clocks are off by some milliseconds', async () => {
+  it('the clock offset stays under 10 ms', async () => {
     for (let minute = 0; minute < 60; minute += 1) {
       const now = start + minute * 60_000;
       const check = (await read('timeCheck', nodes[0] ?? '', scenario, now)) as ClockOffset;
@@ -44,7 +44,7 @@ describe.each(Object.entries(scenarios))('in the practice %s', (_, scenario) => 
   });
 });
 
-it('a type that two are called by is refused', async () => {
+it('rejects an ambiguous resource alias', async () => {
   const { exitCode, stderr } = await simulate('get cpus -n 192.168.1.101 -o json');
   expect(exitCode).toBe(1);
   expect(stderr).toContain('is ambiguous: [cpustats.perf.talos.dev processors.hardware.talos.dev]');

@@ -15,7 +15,7 @@ interface Watched {
 const untimed = (stdout: string) =>
   stdout.replaceAll(/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ/g, 'TIME').replaceAll(/("owner": )"[^"]*"/g, '$1null');
 
-describe.each(recordedVersions())('the watches of talosctl %s', (version) => {
+describe.each(recordedVersions())('simulated watches match the recordings of talosctl %s', (version) => {
   const recordings = ['healthy', 'node-down'].flatMap((scenario) =>
     readRecordings(version, scenario)
       .filter(({ argv }) => argv.includes('--watch'))
@@ -34,7 +34,7 @@ describe.each(recordedVersions())('the watches of talosctl %s', (version) => {
 describe('a watch', () => {
   const command = 'get machinestatus -n 192.168.1.101 -o json --watch';
 
-  it('tells what changes, once', async () => {
+  it('reports each change once', async () => {
     const fault = [{ at: start + 1000, fault: 'service-failed', node: '192.168.1.101' }] as const;
     const later = [1, 2, 3].map((seconds) => ({ actions: fault, now: start + seconds * 1000 }));
     const { stdout, exitCode } = await simulate(command, { later });
@@ -44,7 +44,7 @@ describe('a watch', () => {
     expect(exitCode).toBe(0);
   });
 
-  it('ends when the node goes', async () => {
+  it('ends when the node goes down', async () => {
     const fault = [{ at: start + 1000, fault: 'node-down', node: '192.168.1.102' }] as const;
     const later = [1, 2, 3, 4].map((seconds) => ({ actions: fault, now: start + seconds * 1000 }));
     const { stderr, exitCode } = await simulate('get machinestatus -n 192.168.1.102 -o json --watch', {
@@ -62,14 +62,14 @@ describe('a watch', () => {
   });
 });
 
-describe('every type that is listed', () => {
+describe('every listed resource type', () => {
   const scenarios: readonly (readonly [string, Scenario])[] = [
     ['the homelab', createHomelabScenario(start)],
     ['the fleet', createFleetWithFaults(start)],
     ['old machines', createAgedScenario(start)],
   ];
 
-  it.each(scenarios)('can be opened on %s, and each of its resources', async (name, scenario) => {
+  it.each(scenarios)('can be read on %s, as can each of its resources', async (name, scenario) => {
     const node = scenario.nodes[0]?.address ?? '';
     const rd = await simulate(`get rd -n ${node} -o json`, { scenario });
     const types = documents<{ metadata: { id: string } }>(rd.stdout).map(({ metadata }) => metadata.id);
@@ -92,7 +92,7 @@ describe('every type that is listed', () => {
     );
   });
 
-  it('is also known by its aliases, but for those of several', async () => {
+  it('can be read by alias, unless the alias is ambiguous', async () => {
     const known = await simulate('get api-resources -n 192.168.1.101');
     expect(known.exitCode).toBe(0);
     const ambiguous = await simulate('get ns -n 192.168.1.101');

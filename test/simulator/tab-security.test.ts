@@ -16,7 +16,7 @@ async function read(name: PartName, node: string, scenario: Scenario): Promise<u
   return parse(stdout, [node], () => true, start).values.get(node);
 }
 
-describe('the practice cluster tells of its security', () => {
+describe('the practice cluster reports its security state', () => {
   it('as Talos 1.13 does, with a node whose disk is encrypted', async () => {
     expect(await read('securityState', '192.168.1.102', lived)).toMatchObject({
       bootedWithUki: true,

@@ -129,7 +129,7 @@ describe.each(cases)('the simulated talosctl in $version/$scenario', (one) => {
 });
 
 describe.each(cases.filter(({ scenario, version }) => leavesRecorded(version, scenario)))(
-  'what $version/$scenario leaves',
+  'the state after $version/$scenario matches the recording',
   (one) => {
     const recordings = readRecordings(one.version, one.scenario);
     const change = recordings.find(({ argv }) => argv[0] === 'upgrade' && argv.includes(address));

@@ -35,7 +35,7 @@ function open(faults: readonly string[], pace: number) {
 }
 
 describe('the simulated talosctl as a process of its own', () => {
-  it('upgrades, and the folder keeps it for the next call', () => {
+  it('upgrades a node, and persists the new version for later calls', () => {
     const { run } = open([], 0.01);
     const { status, stderr } = run(...upgrade);
     expect(stderr).toContain('post check passed');
@@ -43,7 +43,7 @@ describe('the simulated talosctl as a process of its own', () => {
     expect(run('version', '--short', '-n', node).stdout).toMatch(/Tag: +v1\.13\.3/);
   });
 
-  it.each(['SIGTERM', 'SIGKILL', 'SIGHUP'] as const)('%s in the drain leaves it cordoned', async (signal) => {
+  it.each(['SIGTERM', 'SIGKILL', 'SIGHUP'] as const)('%s during the drain leaves the node cordoned', async (signal) => {
     const { practice, run, endAfter } = open(['budget'], 0.01);
     const limit = ['--drain-timeout', '60m'];
     const end = await endAfter('evicting pod', signal, [...upgrade, ...limit]);
@@ -67,7 +67,7 @@ describe('the simulated talosctl as a process of its own', () => {
     ['install', 'probing bootloader', untouched],
     ['reboot', 'stopAllServices', upgraded],
     ['boot', 'startEverything', upgraded],
-  ])('SIGKILL in the %s leaves it as recorded', async (_phase, words, expected) => {
+  ])('SIGKILL during the %s leaves the node in the recorded state', async (_phase, words, expected) => {
     const { practice, endAfter } = open([], 0.1);
     const scenario = readScenario(practice.directory);
     const read = createActionReader(practice.directory);
@@ -82,7 +82,7 @@ describe('the simulated talosctl as a process of its own', () => {
     expect({ version, next: state?.releases.next?.talosVersion, cordoned: state?.cordoned }).toEqual(expected);
   });
 
-  it('collects a support bundle, which holds what a real one does', async () => {
+  it('collects a support bundle with the files of a real one', async () => {
     const { practice, run } = open([], 0.01);
     const path = join(practice.directory, 'support.zip');
     const { status, stdout, stderr } = run('support', '-n', node, '-O', path);
@@ -94,7 +94,7 @@ describe('the simulated talosctl as a process of its own', () => {
     expect(run('support', '-n', node, '-O', path)).toMatchObject({ status: 1, stderr: 'EOF\n' });
   });
 
-  it('writes a snapshot for this user alone', () => {
+  it('writes an etcd snapshot that only the owner can read', () => {
     const { practice, run } = open([], 0.01);
     const path = join(practice.directory, 'etcd.db');
     const { status, stdout } = run('etcd', 'snapshot', path, '-n', node);

@@ -35,7 +35,7 @@ async function spec<T>(command: string, lab: Parameters<typeof simulate>[1] = {}
 }
 
 describe('the machine configuration', () => {
-  it('names the machine and the installer that runs', async () => {
+  it('contains the host name and the running installer image', async () => {
     const { node, spec } = await configuration();
     expect(node).toBe('192.168.1.101');
     expect(spec.machine.install.image).toBe(
@@ -46,7 +46,7 @@ describe('the machine configuration', () => {
     expect(spec.machine.network).toEqual({ hostname: 'ryzen' });
   });
 
-  it('has what the scenario says: no image, a virtual IP', async () => {
+  it('reflects a scenario with a virtual IP and no install image', async () => {
     const [first] = createHomelabScenario(start).nodes;
     if (!first) throw new Error('no node');
     const changes = { installImage: null, virtualAddress: '192.168.1.100' };
@@ -56,14 +56,14 @@ describe('the machine configuration', () => {
     expect(machine.network?.interfaces?.[0]?.vip.ip).toBe('192.168.1.100');
   });
 
-  it('is full of secrets, all of them obviously no real ones', async () => {
+  it('contains only obviously fake secrets', async () => {
     const { text } = await configuration();
     const secrets = [...text.matchAll(/^ *(?:token|secret|key|crt|secretboxEncryptionSecret): (\S+)/gm)];
     expect(secrets.length).toBeGreaterThan(8);
     for (const [line, value = ''] of secrets) expect(value, line).toMatch(canary);
   });
 
-  it('is there twice, for whoever does not name one, and for os:admin alone', async () => {
+  it('is listed as both persistent and v1alpha1, and requires os:admin', async () => {
     const both = await simulate('get machineconfig -n 192.168.1.101 -o yaml');
     expect(both.stdout.match(/^ {4}id: \w+$/gm)).toEqual(['    id: persistent', '    id: v1alpha1']);
     const old = await simulate('get machineconfig -n 192.168.1.101 -o yaml', {
@@ -78,12 +78,12 @@ describe('the machine configuration', () => {
   });
 });
 
-describe('what only newer ones know', () => {
+describe('resources that only newer Talos versions have', () => {
   it.each([
     ['cmdline', 'v1.10.9', 'v1.11.0'],
     ['discoveredvolumes', 'v1.7.7', 'v1.8.0'],
     ['imagefactoryschematics', 'v1.13.9', 'v1.14.0'],
-  ])('%s is not registered in %s, but in %s', async (type, before, from) => {
+  ])('%s is not registered in %s, but is in %s', async (type, before, from) => {
     const command = `get ${type} -n 192.168.1.101`;
     const old = await simulate(command, { scenario: scenario({ talosVersion: before }) });
     expect(old).toMatchObject({ exitCode: 1, stdout: '' });
@@ -103,8 +103,8 @@ describe('what only newer ones know', () => {
   });
 });
 
-describe('faults that an upgrade meets', () => {
-  it('secure-boot: the state, and the installer', async () => {
+describe('faults that affect upgrade checks', () => {
+  it('secure-boot: changes the security state and the installer image', async () => {
     const lab = during(on('secure-boot', 'ryzen'));
     expect(await spec('get securitystate -n 192.168.1.101')).toMatchObject({
       secureBoot: false,
@@ -114,7 +114,7 @@ describe('faults that an upgrade meets', () => {
     expect((await configuration(lab)).spec.machine.install.image).toContain('/metal-installer-secureboot/b8e8');
   });
 
-  it('grub: no UKI, a partition BOOT, and kernel arguments of its own', async () => {
+  it('grub: has no UKI, a BOOT partition and custom kernel arguments', async () => {
     const lab = during(on('grub', 'ryzen'));
     expect(await spec('get securitystate -n 192.168.1.101', lab)).toEqual({
       moduleSignatureEnforced: true,
@@ -161,7 +161,7 @@ describe('image pull', () => {
   const listed = async (namespace: string, actions: readonly RecordedAction[]) =>
     (await simulate(`image list --namespace ${namespace} -n ${all}`, { actions })).stdout;
 
-  it('is known from then on, on that node and in that namespace', async () => {
+  it('adds the image only to that node and namespace', async () => {
     const recorded: RecordedAction[] = [];
     const { exitCode, stdout, stderr } = await pull('v1.13.9', { recorded });
     expect({ exitCode, stdout }).toEqual({ exitCode: 0, stdout: '' });
@@ -175,7 +175,7 @@ describe('image pull', () => {
     expect(await listed('cri', recorded)).not.toContain(image);
   });
 
-  it('fails for a tag that there is not, in the words of 1.13 and of older ones', async () => {
+  it('fails for an unknown tag, with the error message of 1.13 or of older versions', async () => {
     const reference = `${image}:v9.9.9`;
     expect(await pull('v9.9.9')).toMatchObject({
       exitCode: 1,
@@ -187,7 +187,7 @@ describe('image pull', () => {
     );
   });
 
-  it('is refused where it may not or cannot be, and records nothing', async () => {
+  it('records nothing when it is denied, fails, or targets several nodes', async () => {
     const recorded: RecordedAction[] = [];
     const lab = (...actions: RecordedAction[]) => ({ ...during(...actions), recorded });
     expect((await pull('v1.13.9', lab(on('role-reader')))).stderr).toContain('PermissionDenied');
@@ -205,14 +205,14 @@ describe('image pull', () => {
 describe('read', () => {
   const path = '/proc/sys/kernel/random/boot_id';
 
-  it('has another boot id after a reboot', async () => {
+  it('returns a new boot id after a reboot', async () => {
     const bootId = async (now: number) =>
       (await simulate(`read ${path} -n 192.168.1.103`, { actions: [on('rebooting', 'm1mac')], now })).stdout;
     expect(await bootId(start)).toBe(await bootId(start + 1000));
     expect(await bootId(start + 40_000)).not.toBe(await bootId(start));
   });
 
-  it('is for one node and os:admin', async () => {
+  it('requires a single node and os:admin', async () => {
     expect((await simulate(`read ${path} -n ${all}`)).stderr).toBe(
       'command "read" is not supported with multiple nodes\n',
     );
@@ -225,7 +225,7 @@ describe('read', () => {
 describe('health', () => {
   const command = 'health -n 192.168.1.101 --wait-timeout 60s';
 
-  it('waits for the last step while a node is cordoned, and goes on when it is no more', async () => {
+  it('waits at the last check while a node is cordoned, and continues once it is uncordoned', async () => {
     const cordoned = [on('cordoned', 'intel')];
     const still = { actions: cordoned, now: start + 30_000 };
     const freed = {
@@ -258,7 +258,7 @@ describe('health', () => {
     expect(stderr).not.toContain(`${step}: OK`);
   });
 
-  it('looks at the nodes that are named, and at one node only through itself', async () => {
+  it('checks only the listed nodes, and must be run against a single reachable node', async () => {
     const lab = during(on('node-down', 'm1mac'));
     const named = await simulate(`${command} --control-plane-nodes 192.168.1.101,192.168.1.102`, lab);
     expect(named.exitCode).toBe(0);
@@ -276,7 +276,7 @@ describe('the aged cluster', () => {
   const lab = { scenario: createAgedScenario(start) };
   const nodes = '192.168.7.11,192.168.7.12,192.168.7.13';
 
-  it('is of three control planes on Talos v1.6.4, with a talosctl of that age', async () => {
+  it('has three control planes on Talos v1.6.4, and a matching talosctl', async () => {
     const { stdout } = await simulate(`version --json -n ${nodes}`, lab);
     expect(stdout.match(/"tag":"v1\.6\.4"/g)).toHaveLength(3);
     expect((await simulate('version --client', lab)).stdout).toContain('v1.6.4');
@@ -285,7 +285,7 @@ describe('the aged cluster', () => {
     expect((await simulate(`get kubeletspec -n 192.168.7.11 -o json`, lab)).stdout).toContain('kubelet:v1.29.1');
   });
 
-  it('does not tell what boots it, and runs two schematics and a stock image', async () => {
+  it('does not report bootedWithUKI, and runs two schematics and a stock image', async () => {
     expect(await spec('get securitystate -n 192.168.7.11', lab)).toEqual({
       moduleSignatureEnforced: true,
       secureBoot: false,

@@ -27,8 +27,8 @@ function nodeAt(actions: readonly RecordedAction[], now: number, name = m1mac, f
 
 const left = (run: Run, name = m1mac, from = scenario) => nodeAt(run.actions, run.now + later, name, from);
 
-describe('an upgrade changes what every other command sees', () => {
-  it('another version, boot marker and boot id, and the same schematic and extensions', async () => {
+describe('a simulated upgrade', () => {
+  it('changes the version, boot marker and boot id, but not the schematic or extensions', async () => {
     const run = await simulateOverTime(upgrade(m1mac), { scenario });
     expect(run.exitCode).toBe(0);
     const ask = async (command: string) => {
@@ -46,7 +46,7 @@ describe('an upgrade changes what every other command sees', () => {
     expect(extensions[0]).toBe(extensions[1]);
   });
 
-  it('the node is cordoned, drained, refuses connections, boots, and is uncordoned, in this order', async () => {
+  it('cordons, drains, reboots and uncordons the node, in that order', async () => {
     const seen: string[] = [];
     const { actions, now: end } = await simulateOverTime(upgrade(m1mac), { scenario });
     for (let now = start; now <= end + 200; now += 200) {
@@ -67,7 +67,7 @@ describe('an upgrade changes what every other command sees', () => {
     ]);
   });
 
-  it('the etcd leader moves away from the node that goes down, with another term', async () => {
+  it('moves etcd leadership away from the node, and increments the term', async () => {
     const leaderAt = (actions: readonly RecordedAction[], now: number) => getWorldAt(scenario, actions, now).etcd;
     const before = leaderAt([], start);
     expect(before.leader).toBe(scenario.nodes[0]?.etcdMemberId);
@@ -77,7 +77,7 @@ describe('an upgrade changes what every other command sees', () => {
     expect(after.term).toBe(before.term + 1);
   });
 
-  it('takes as much less time as the pace says', async () => {
+  it("runs faster in proportion to the scenario's pace", async () => {
     const whole = await simulateOverTime(upgrade(m1mac), { scenario });
     const quick = await simulateOverTime(upgrade(m1mac), { scenario: { ...scenario, pace: 0.1 } });
     expect(quick.now - start).toBeLessThan((whole.now - start) / 9);
@@ -85,7 +85,7 @@ describe('an upgrade changes what every other command sees', () => {
   });
 });
 
-describe('talosctl killed in a step leaves', () => {
+describe('the node state after talosctl is killed mid-upgrade', () => {
   const untouched = { version: 'v1.13.1', next: undefined, cordoned: false };
   const cases = [
     ['pull', /^$/, untouched],
@@ -95,7 +95,7 @@ describe('talosctl killed in a step leaves', () => {
     ['boot', /startEverything action: START\n/, { version: 'v1.13.3', next: undefined, cordoned: true }],
   ] as const;
   it.each(cases.flatMap((one) => (['SIGTERM', 'SIGKILL'] as const).map((signal) => [signal, ...one] as const)))(
-    '%s in the %s',
+    'is as expected for %s during the %s',
     async (signal, _step, endAfter, expected) => {
       const run = await simulateOverTime(upgrade(m1mac), { scenario, endAfter, signal });
       expect(run.exitCode).toBe(signal === 'SIGTERM' ? 1 : 137);
@@ -104,7 +104,7 @@ describe('talosctl killed in a step leaves', () => {
     },
   );
 
-  it('reboot finishes what was installed, and rollback takes it back', async () => {
+  it('a reboot activates the installed version, and a rollback reverts it', async () => {
     const killed = await simulateOverTime(upgrade(m1mac), { scenario, endAfter: /evicting pod/ });
     const reboot = await simulateOverTime(`reboot -n ${m1mac} --progress plain`, { scenario, ...killed });
     expect(reboot.exitCode).toBe(0);
@@ -120,12 +120,12 @@ describe('talosctl killed in a step leaves', () => {
     expect(left(back).node.talosVersion).toBe('v1.13.1');
   });
 
-  it('rollback is refused where nothing ran before', async () => {
+  it('a rollback is refused without a previous version', async () => {
     const run = await simulateOverTime(`rollback -n ${m1mac}`, { scenario });
     expect(run).toMatchObject({ exitCode: 1, actions: [] });
   });
 
-  it('an older node goes on alone', async () => {
+  it('an older Talos finishes the upgrade on its own', async () => {
     const run = await simulateOverTime(upgrade(m1mac), {
       scenario: old,
       endAfter: /drain/,
@@ -143,7 +143,7 @@ describe('talosctl killed in a step leaves', () => {
 
 describe('an administrator’s cordon', () => {
   const actions = [on('cordoned', 'm1mac')];
-  it('is lost by talosctl 1.13, unless it does not drain', async () => {
+  it('is removed by talosctl 1.13, unless --drain=false is used', async () => {
     expect(left(await simulateOverTime(upgrade(m1mac), { scenario, actions })).cordoned).toBe(false);
     const kept = await simulateOverTime(upgrade(m1mac, '--drain=false'), { scenario, actions });
     expect(left(kept)).toMatchObject({ cordoned: true, node: { talosVersion: 'v1.13.3' } });
@@ -155,11 +155,11 @@ describe('an administrator’s cordon', () => {
   });
 });
 
-describe('faults of upgrades', () => {
+describe('upgrade faults', () => {
   const withFault = (name: FaultName, ...flags: string[]) =>
     simulateOverTime(upgrade(m1mac, ...flags), { scenario, actions: [on(name, 'm1mac')] });
 
-  it('upgrade-pull-fails: though the image could be pulled by hand', async () => {
+  it('upgrade-pull-fails: the upgrade fails, although a manual image pull works', async () => {
     const run = await withFault('upgrade-pull-fails');
     expect(run).toMatchObject({ exitCode: 1 });
     expect(run.stderr).toContain(`failed to resolve reference "${image}"`);
@@ -167,7 +167,7 @@ describe('faults of upgrades', () => {
     expect(pull.exitCode).toBe(0);
   });
 
-  it('upgrade-hangs: says nothing more, though the node is well; a signal ends it', async () => {
+  it('upgrade-hangs: talosctl stays silent until signalled, although the node is healthy', async () => {
     let isWell = false;
     const run = await simulateOverTime(upgrade(m1mac), {
       scenario,
@@ -189,7 +189,7 @@ describe('faults of upgrades', () => {
     expect(ended.now - start).toBeLessThan(60_000);
   });
 
-  it('upgrade-output-cut: the output breaks off in a line, the upgrade goes on', async () => {
+  it('upgrade-output-cut: the output stops mid-line, but the upgrade completes', async () => {
     const whole = await simulateOverTime(upgrade(m1mac), { scenario });
     const run = await withFault('upgrade-output-cut');
     expect(run.exitCode).toBe(0);
@@ -198,19 +198,22 @@ describe('faults of upgrades', () => {
     expect(left(run)).toMatchObject({ cordoned: false, node: { talosVersion: 'v1.13.3' } });
   });
 
-  it.each(['v1.13.1', 'v1.12.4'])('upgrade-other-dies: while %s goes down, and once', async (version) => {
-    const nodes = scenario.nodes.map((node) => ({ ...node, talosVersion: version }));
-    const from = { ...scenario, nodes };
-    const actions = [on('upgrade-other-dies', 'ryzen')];
-    const run = await simulateOverTime(upgrade(m1mac), { scenario: from, actions });
-    expect(run.exitCode).toBe(0);
-    expect(left(run, ryzen, from).reachability).toBe('no-route');
-    const mended = [...run.actions, off('node-down', run.now, 'ryzen')];
-    const again = await simulateOverTime(upgrade(m1mac), { scenario: from, actions: mended, now: run.now });
-    expect(left(again, ryzen, from).reachability).toBe('answers');
-  });
+  it.each(['v1.13.1', 'v1.12.4'])(
+    'upgrade-other-dies: another node dies, only once, during an upgrade from %s',
+    async (version) => {
+      const nodes = scenario.nodes.map((node) => ({ ...node, talosVersion: version }));
+      const from = { ...scenario, nodes };
+      const actions = [on('upgrade-other-dies', 'ryzen')];
+      const run = await simulateOverTime(upgrade(m1mac), { scenario: from, actions });
+      expect(run.exitCode).toBe(0);
+      expect(left(run, ryzen, from).reachability).toBe('no-route');
+      const mended = [...run.actions, off('node-down', run.now, 'ryzen')];
+      const again = await simulateOverTime(upgrade(m1mac), { scenario: from, actions: mended, now: run.now });
+      expect(left(again, ryzen, from).reachability).toBe('answers');
+    },
+  );
 
-  it('upgrade-other-dies: the node itself is upgraded as ever', async () => {
+  it('upgrade-other-dies: the target node is upgraded normally', async () => {
     const run = await withFault('upgrade-other-dies');
     expect(left(run)).toMatchObject({ reachability: 'answers', node: { talosVersion: 'v1.13.3' } });
   });
@@ -225,7 +228,7 @@ describe('faults of upgrades', () => {
     expect(getWorldAt(scenario, actions, now).etcd.leader).not.toBeNull();
   });
 
-  it('upgrade-not-ready-after: a reboot without it heals the kubelet', async () => {
+  it('upgrade-not-ready-after: the kubelet recovers on a reboot after the fault is cleared', async () => {
     const run = await withFault('upgrade-not-ready-after');
     expect(left(run)).toMatchObject({ kubeletFailed: true, kubernetesReady: false, cordoned: true });
     const actions = [...run.actions, off('upgrade-not-ready-after', run.now)];
@@ -233,33 +236,36 @@ describe('faults of upgrades', () => {
     expect(left(again)).toMatchObject({ kubeletFailed: false, kubernetesReady: true });
   });
 
-  it('upgrade-install-fails: an older node comes back as it was', async () => {
+  it('upgrade-install-fails: an older node returns on its previous version', async () => {
     const actions = [on('upgrade-install-fails', 'm1mac')];
     const run = await simulateOverTime(upgrade(m1mac), { scenario: old, actions });
     expect(left(run, m1mac, old)).toMatchObject({ cordoned: false, node: { talosVersion: 'v1.12.4' } });
   });
 
-  it.each(['budget', 'upgrade-drain-blocked'] as const)('%s: goes on as soon as it is gone', async (name) => {
-    const actions = [on(name, 'm1mac')];
-    const blocked = await simulateOverTime(upgrade(m1mac, '--drain-timeout 60s'), { scenario, actions });
-    expect(blocked.exitCode).toBe(1);
-    expect(blocked.stderr).toMatch(/error draining node "m1mac": .* would exceed context deadline\n$/);
-    expect(left(blocked)).toMatchObject({ cordoned: true, node: { talosVersion: 'v1.13.1' } });
-    let isCleared = false;
-    const waited = await simulateOverTime(upgrade(m1mac, '--drain-timeout 60s'), {
-      scenario,
-      actions,
-      meanwhile: (stderr, now) => {
-        if (isCleared || !/evicting pod/.test(stderr)) return [];
-        isCleared = true;
-        return [off(name, now + 20_000)];
-      },
-    });
-    expect(waited.exitCode).toBe(0);
-    expect(left(waited)).toMatchObject({ cordoned: false, node: { talosVersion: 'v1.13.3' } });
-  });
+  it.each(['budget', 'upgrade-drain-blocked'] as const)(
+    '%s: blocks the drain until the fault is cleared',
+    async (name) => {
+      const actions = [on(name, 'm1mac')];
+      const blocked = await simulateOverTime(upgrade(m1mac, '--drain-timeout 60s'), { scenario, actions });
+      expect(blocked.exitCode).toBe(1);
+      expect(blocked.stderr).toMatch(/error draining node "m1mac": .* would exceed context deadline\n$/);
+      expect(left(blocked)).toMatchObject({ cordoned: true, node: { talosVersion: 'v1.13.1' } });
+      let isCleared = false;
+      const waited = await simulateOverTime(upgrade(m1mac, '--drain-timeout 60s'), {
+        scenario,
+        actions,
+        meanwhile: (stderr, now) => {
+          if (isCleared || !/evicting pod/.test(stderr)) return [];
+          isCleared = true;
+          return [off(name, now + 20_000)];
+        },
+      });
+      expect(waited.exitCode).toBe(0);
+      expect(left(waited)).toMatchObject({ cordoned: false, node: { talosVersion: 'v1.13.3' } });
+    },
+  );
 
-  it('api-down: installed, and nothing else', async () => {
+  it('api-down: installs the new version, then fails to cordon the node', async () => {
     const run = await simulateOverTime(upgrade(m1mac), { scenario, actions: [on('api-down')] });
     expect(run.stderr).toMatch(/error cordoning node "m1mac": .*\n$/);
     const { releases, cordoned } = left(run);
@@ -267,8 +273,8 @@ describe('faults of upgrades', () => {
   });
 });
 
-describe('what else changes the cluster', () => {
-  it('an older node is upgraded by the old API, after talosctl 1.13 has said so', async () => {
+describe('other operations that change the cluster', () => {
+  it('talosctl 1.13 warns and falls back to the legacy upgrade API for an older node', async () => {
     const { stderr, exitCode } = await simulateOverTime(upgrade(m1mac), { scenario: old });
     expect(exitCode).toBe(0);
     expect(stderr.split('\n').slice(0, 2)).toEqual([
@@ -279,7 +285,7 @@ describe('what else changes the cluster', () => {
     expect(stderr).not.toContain('pulled image');
   });
 
-  it('etcd forfeit-leadership: of the leader alone', async () => {
+  it('etcd forfeit-leadership: has an effect only on the leader', async () => {
     const leaderAfter = async (name: string) => {
       const { actions, now } = await simulateOverTime(`etcd forfeit-leadership -n ${name}`, { scenario });
       return getWorldAt(scenario, actions, now + 1).etcd.leader;
@@ -288,13 +294,13 @@ describe('what else changes the cluster', () => {
     expect(await leaderAfter(m1mac)).toBe(scenario.nodes[0]?.etcdMemberId);
   });
 
-  it('etcd snapshot: writes as many bytes as it says', async () => {
+  it('etcd snapshot: reports the size of the written file', async () => {
     const files = new Map<string, string>();
     const { stdout } = await simulate(`etcd snapshot /here/it.db -n ${ryzen}`, { files });
     expect(stdout).toContain(`etcd snapshot saved to "/here/it.db" (${files.get('/here/it.db')?.length} bytes)`);
   });
 
-  it('a pulled image is there for an hour', async () => {
+  it('a pulled image is kept for an hour', async () => {
     const run = await simulateOverTime(`image pull --namespace system ${image} -n ${m1mac}`, { scenario });
     const listed = async (minutes: number) => {
       const later = { actions: run.actions, now: run.now + minutes * 60_000 };
@@ -303,14 +309,14 @@ describe('what else changes the cluster', () => {
     expect([await listed(0), await listed(59), await listed(60)]).toEqual([true, true, false]);
   });
 
-  it('a stock image takes the extensions away', async () => {
+  it('upgrading to a stock image removes the extensions', async () => {
     const stock = upgrade(m1mac).replace(image, 'ghcr.io/siderolabs/installer:v1.13.3');
     const { node, installed } = left(await simulateOverTime(stock, { scenario }));
     expect(node.talosVersion).toBe('v1.13.3');
     expect(installed).toMatchObject({ schematic: null, extensions: [] });
   });
 
-  it.each(['upgrade', 'reboot', 'rollback'])('%s: of one node only', async (command) => {
+  it.each(['upgrade', 'reboot', 'rollback'])('%s: rejects multiple nodes', async (command) => {
     const run = await simulateOverTime(`${command} -n ${ryzen},${m1mac}`, { scenario });
     expect(run).toMatchObject({ exitCode: 1, actions: [] });
   });

@@ -72,7 +72,7 @@ it('a machine that comes back with another address is followed, and its etcd mem
   expect(selectClusterVerdict(lab.state()).health).toBe('healthy');
 });
 
-it('an address that another machine has got is not taken for the lost one', async () => {
+it('does not follow a lost machine to an address that belongs to another machine', async () => {
   start({});
   await pass(20);
   odd.holders.set(m1mac, null).set('192.168.1.150', ryzen);
@@ -85,7 +85,7 @@ it('an address that another machine has got is not taken for the lost one', asyn
 it.each([
   ['no route leads there', 'no-route'],
   ['packets vanish there', 'blackholed'],
-])('the second address of a machine is asked where %s', async (_, how) => {
+])("falls back from a machine's first address to its second when %s", async (_, how) => {
   const [first, second] = ['10.9.0.1', '10.9.0.2'];
   const silent = how === 'blackholed' ? m1mac : null;
   odd.holders.set(first, silent).set(second, silent);
@@ -103,7 +103,7 @@ it.each([
   expect(rows()).toHaveLength(3);
 });
 
-it('what was still being read at the virtual IP is read again at the machine’s own address', async () => {
+it("repeats reads that were pending on the virtual IP at the machine's own address", async () => {
   odd.holders.set(virtual, intel);
   odd.listed.set(intel, [virtual, intel]);
   start({

@@ -19,7 +19,7 @@ const file = () => path.join(folder, 'state', 'audit.jsonl');
 const lines = () => readFileSync(file(), 'utf8').trimEnd().split('\n');
 
 describe('the audit log', () => {
-  it('gets a line an entry, for nobody else to read', () => {
+  it('appends one JSON line per entry to a file with mode 0600', () => {
     const { note } = openAuditLog(path.join(folder, 'state'), now);
     note(entry);
     openAuditLog(path.join(folder, 'state'), now).note({ ...entry, outcome: 'exit\ncode 0', node: null });
@@ -33,7 +33,7 @@ describe('the audit log', () => {
   const changes = (clusterKey: string | null = null) =>
     readAuditedChanges(path.join(folder, 'state'), { clusterKey, names: ['homelab'] });
 
-  it('names the cluster, the machine and a removed etcd member by what stays true later', () => {
+  it('records stable identifiers for the cluster, the machine and a removed etcd member', () => {
     const ryzen = homelabNode('ryzen', { identity: 'id-ryzen' });
     const { note } = withAuditIds(openAuditLog(path.join(folder, 'state'), now), 'own', () => clusterOf([ryzen]));
     note({ ...entry, node: ryzen.address, what: ['talosctl', 'etcd', 'remove-member', memberId('intel')] });
@@ -43,19 +43,19 @@ describe('the audit log', () => {
     expect(changes('other')).toEqual([]);
   });
 
-  it('is empty if a directory has its name', () => {
+  it('reads as empty if its path is a directory', () => {
     mkdirSync(path.join(file(), 'inner'), { recursive: true });
     expect(changes()).toEqual([]);
   });
 
-  it('tells what was begun, and how it ended if that is known', () => {
+  it('lists each started change as failed, succeeded or unknown', () => {
     const { note } = openAuditLog(path.join(folder, 'state'), now);
     for (const outcome of ['begun', 'exit code 1', 'begun', 'exit code 0', 'begun']) note({ ...entry, outcome });
     const change = { at: now(), node: '10.0.0.1', kind: 'reboot' };
     expect(changes()).toMatchObject(['failed', 'succeeded', 'unknown'].map((end) => ({ ...change, end })));
   });
 
-  it('keeps escape sequences of its file off the screen', () => {
+  it('strips escape sequences from the entries it reads', () => {
     openAuditLog(path.join(folder, 'state'), now).note({
       ...entry,
       what: ['talosctl', 'x\u001b[2J'],
@@ -64,7 +64,7 @@ describe('the audit log', () => {
     expect(changes()[0]?.what).not.toContain('\u001b');
   });
 
-  it('begins a new line behind one that was cut off', () => {
+  it('starts a new line after a truncated entry', () => {
     const { note } = openAuditLog(path.join(folder, 'state'), now);
     note(entry);
     appendFileSync(file(), '{"at":"2026');
@@ -73,7 +73,7 @@ describe('the audit log', () => {
     expect(JSON.parse(lines()[2] ?? '')).toMatchObject(entry);
   });
 
-  it('throws when it cannot be written, and follows no link', () => {
+  it('throws if it cannot be written, and does not follow symlinks', () => {
     const { note } = openAuditLog(path.join(folder, 'state'), now);
     mkdirSync(file(), { recursive: true });
     expect(() => note(entry)).toThrow(AppError);

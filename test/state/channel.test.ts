@@ -20,13 +20,13 @@ function open() {
   return { channel, client, onFailure };
 }
 
-it('tells of a talosctl that cannot do what the live view lives by', async () => {
+it('calls onFailure if talosctl cannot run a read that the live view depends on', async () => {
   const { channel, onFailure } = open();
   await channel.readFact('machineStatus', [node]);
   expect(onFailure).toHaveBeenCalledOnce();
 });
 
-it('does not take a reading on the side that fails here for the trouble of all', async () => {
+it('does not call onFailure if an auxiliary read fails locally', async () => {
   const { channel, client, onFailure } = open();
   const { signal } = new AbortController();
   const read = (nodes: readonly string[], via: Parameters<typeof client.readKubeconfig>[2]) =>

@@ -29,7 +29,7 @@ describe.each([
   ['the database on the disk of a real member', recorded('member'), 64, true],
   ['a snapshot of the practice cluster', practice, 70_000, false],
 ])('%s', (_, content, revision, isCopy) => {
-  it('can be restored, and has its revision and its nodes', async () => {
+  it('is restorable, and yields its revision and node names', async () => {
     expect(await check(content)).toEqual({ isCopy, revision });
     expect(await listSnapshotNodeNames(written(content), signal)).toContain('ryzen');
   });
@@ -52,7 +52,7 @@ describe.each([
 describe('a real snapshot', () => {
   const snapshot = recorded('snapshot');
 
-  it('says how much is missing', async () => {
+  it('is reported with its actual and expected size if it is truncated', async () => {
     expect(await check(snapshot.subarray(0, 98_304))).toEqual({
       kind: 'truncated',
       problem: `the etcd snapshot ${folder}/etcd.db is incomplete: it has only 98304 of at least 352256 bytes; copy it again, or use an older one`,
@@ -60,12 +60,12 @@ describe('a real snapshot', () => {
     expect(await check(snapshot.subarray(0, 40))).toHaveProperty('kind', 'truncated');
   });
 
-  it('counts as a copy without its checksum, and is refused with half of it', async () => {
+  it('counts as a disk copy without its checksum, and as truncated with half a checksum', async () => {
     expect(await check(snapshot.subarray(0, -32))).toEqual({ isCopy: true, revision: 64 });
     expect(await check(snapshot.subarray(0, -16))).toHaveProperty('kind', 'truncated');
   });
 
-  it('is refused with any byte of its meta page changed, or one of its data', async () => {
+  it('is rejected if a byte of its meta page or its data is changed', async () => {
     for (const at of [...Array.from({ length: 60 }, (_, index) => 20 + index), 200_000]) {
       const changed = Buffer.from(snapshot);
       changed.writeUInt8(changed.readUInt8(at) ^ 0x55, at);
@@ -73,7 +73,7 @@ describe('a real snapshot', () => {
     }
   });
 
-  it('of an etcd without keys is refused', async () => {
+  it('is rejected if it contains no keys', async () => {
     expect(await check(recorded('empty'))).toHaveProperty('kind', 'empty');
   });
 });
@@ -105,12 +105,15 @@ it('a practice snapshot of an earlier version, whose pages had no numbers, still
   expect(await check(old)).toEqual({ isCopy: false, revision: 70_000 });
 });
 
-it.each(['', 'a text', snapshotFile(), Buffer.alloc(9216, 255)])('other files are none: %#', async (content) => {
-  expect(await check(content)).toHaveProperty('kind', 'other');
-  expect(await readSnapshotRevision(written(content))).toBeNull();
-});
+it.each(['', 'a text', snapshotFile(), Buffer.alloc(9216, 255)])(
+  'rejects a file that is not an etcd database: %#',
+  async (content) => {
+    expect(await check(content)).toHaveProperty('kind', 'other');
+    expect(await readSnapshotRevision(written(content))).toBeNull();
+  },
+);
 
-it('nodes are found, also where a piece of the file ends', async () => {
+it('finds node names even across a chunk boundary', async () => {
   const keys = '/registry/minions/first\n/registry/minions/second.example.org\x10';
   for (const before of [0, 2 ** 20 - 20, 2 ** 20 - 40]) {
     const file = written(Buffer.concat([Buffer.alloc(before, '.'), Buffer.from(keys, 'latin1')]));

@@ -49,8 +49,8 @@ const writes = (data: Buffer | string, said = data.length) =>
     return saved(said);
   };
 
-describe('a snapshot', () => {
-  it('that is whole has its name, its digest, and what talosctl says of it', async () => {
+describe('taking a snapshot', () => {
+  it('saves a private file and returns its path, its digest and the details from talosctl', async () => {
     const file = path.join(folder, 'it.db');
     const { taken } = await take(file, writes(content));
     expect(taken).toEqual({
@@ -66,7 +66,7 @@ describe('a snapshot', () => {
     expect(readdirSync(folder)).toEqual(['it.db']);
   });
 
-  it('of many pieces is looked at whole', async () => {
+  it('verifies every chunk of a large file', async () => {
     const large = snapshotFile('x'.repeat(300_000));
     const { taken } = await take(path.join(folder, 'it.db'), writes(large));
     expect(taken).toMatchObject({ snapshot: { bytes: large.length } });
@@ -76,14 +76,14 @@ describe('a snapshot', () => {
     expect(refused).toEqual({ problem: expect.stringContaining('is damaged') });
   });
 
-  it('goes into a folder of its own where there is none, for its user alone', async () => {
+  it('creates a missing folder with mode 0700', async () => {
     const file = path.join(folder, 'new', 'newer', 'it.db');
     const { taken } = await take(file, writes(content));
     expect(taken).toHaveProperty('snapshot');
     expect(statSync(path.dirname(file)).mode & 0o777).toBe(0o700);
   });
 
-  it('leaves a folder as it is that was there', async () => {
+  it('keeps the permissions of an existing folder', async () => {
     const shared = path.join(folder, 'shared');
     mkdirSync(shared, { mode: 0o755 });
     await take(path.join(shared, 'it.db'), writes(content));
@@ -91,7 +91,7 @@ describe('a snapshot', () => {
   });
 });
 
-describe('no snapshot', () => {
+describe('a snapshot', () => {
   const cut = content.subarray(0, 512);
   const damaged = Buffer.from(content);
   damaged[17] = 0;
@@ -113,20 +113,20 @@ describe('no snapshot', () => {
       },
       `could not take an etcd snapshot from ${node}: error reading: write /it.part: no space left on device`,
     ],
-  ])('%s: nothing is left of it', async (_, does, words) => {
+  ])('%s is reported as a failure and leaves no file behind', async (_, does, words) => {
     const { taken } = await take(path.join(folder, 'it.db'), does);
     expect(taken).toEqual({ problem: expect.stringContaining(words) });
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it.each(recordedVersions())('for a reader of %s', async (version) => {
+  it.each(recordedVersions())('is denied to os:reader on %s', async (version) => {
     const denied = readRecordings(version, 'role-reader').find(({ argv }) => argv.includes('snapshot'));
     if (!denied) throw new Error('no recording');
     const { taken } = await take(path.join(folder, 'it.db'), () => answer(denied));
     expect(taken).toEqual({ problem: expect.stringContaining('not authorized') });
   });
 
-  it('in the place of a file that is there', async () => {
+  it('never overwrites an existing file', async () => {
     const file = path.join(folder, 'it.db');
     writeFileSync(file, 'mine');
     const { taken, asked } = await take(file, writes(content));
@@ -135,7 +135,7 @@ describe('no snapshot', () => {
     expect(readFileSync(file, 'utf8')).toBe('mine');
   });
 
-  it('in the place of a file that comes while it is taken', async () => {
+  it('never overwrites a file that appears while it is being taken', async () => {
     const file = path.join(folder, 'it.db');
     const { taken } = await take(file, (unverified) => {
       writeFileSync(file, 'mine');
@@ -146,7 +146,7 @@ describe('no snapshot', () => {
     expect(readdirSync(folder)).toEqual(['it.db']);
   });
 
-  it('beside another that is being taken', async () => {
+  it('is refused while another one is being written to the same path', async () => {
     const file = path.join(folder, 'it.db');
     writeFileSync(`${file}.unverified`, 'half');
     const { taken, asked } = await take(file, writes(content));
@@ -157,7 +157,7 @@ describe('no snapshot', () => {
     expect([asked, readdirSync(folder)]).toEqual([[], ['it.db.unverified']]);
   });
 
-  it('where its folder cannot be made', async () => {
+  it('is refused if its folder cannot be created', async () => {
     writeFileSync(path.join(folder, 'file'), '');
     const { taken, asked } = await take(path.join(folder, 'file', 'it.db'), writes(content));
     expect(taken).toEqual({
@@ -167,7 +167,7 @@ describe('no snapshot', () => {
     expect(asked).toEqual([]);
   });
 
-  it('once it is not wanted any more', async () => {
+  it('leaves no file behind if it is aborted', async () => {
     const abort = new AbortController();
     const { taken } = await take(
       path.join(folder, 'it.db'),

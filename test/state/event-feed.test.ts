@@ -67,8 +67,8 @@ function open(nodes: readonly string[]) {
 const line = (node: string) => `${node}   dc0epd1ksduesmerp3sg   talos/runtime/machine.MachineStatusEvent`;
 const status = '                RUNNING                ready: true, unmet conditions: []';
 
-describe('the stream of events', () => {
-  it('hears the nodes that answer, all in one, from before it began', async () => {
+describe('the event stream', () => {
+  it('follows all responding nodes in one call, including events from before it started', async () => {
     const lab = open(['a', 'b', 'c']);
     await pass(10 * second);
     expect(lab.streams).toEqual([]);
@@ -82,7 +82,7 @@ describe('the stream of events', () => {
     expect(lab.streams).toHaveLength(1);
   });
 
-  it('of one node is that node’s, whatever it calls itself', async () => {
+  it('attributes events to its only node, whatever address they carry', async () => {
     const lab = open(['a']);
     lab.contact('a', true);
     await pass(2 * second);
@@ -90,7 +90,7 @@ describe('the stream of events', () => {
     expect(lab.heard).toMatchObject([{ node: 'a' }]);
   });
 
-  it('goes on when a node is lost, and is another when it returns or a new one comes, without a gap', async () => {
+  it('continues when a node is lost, and restarts without a gap when the node returns', async () => {
     const lab = open(['a', 'b']);
     lab.contact('a', true);
     lab.contact('b', true);
@@ -105,7 +105,7 @@ describe('the stream of events', () => {
     expect(lab.gaps()).toBe(0);
   });
 
-  it('is another when a node has booted, though it was never seen down', async () => {
+  it('restarts when a node has rebooted, even if it was never seen down', async () => {
     const lab = open(['a']);
     const read = (bootMarker: string) => {
       const value = { stage: 'running', ready: true, unmetConditions: [], bootMarker };
@@ -123,7 +123,7 @@ describe('the stream of events', () => {
     expect(lab.streams).toHaveLength(2);
   });
 
-  it('begins again when it ends, over the time it missed, and says so', async () => {
+  it('restarts when it ends, requests the missed period, and reports a gap', async () => {
     const lab = open(['a']);
     lab.contact('a', true);
     await pass(60 * second);
@@ -133,7 +133,7 @@ describe('the stream of events', () => {
     expect(lab.streams[1]?.text).toMatch(/^events --duration [56]s of a$/);
   });
 
-  it('is another when everything is asked again, or when it is not trusted; what it missed is read', async () => {
+  it('restarts and reports a gap on a refresh or renew()', async () => {
     const lab = open(['a']);
     lab.contact('a', true);
     await pass(60 * second);
@@ -146,7 +146,7 @@ describe('the stream of events', () => {
     expect(lab.streams.map(({ isWanted }) => isWanted())).toEqual([false, false, true]);
   });
 
-  it('that never connects does not count as heard: the next asks for all that was missed', async () => {
+  it('requests the entire missed period after failed connection attempts', async () => {
     const lab = open(['a']);
     lab.contact('a', true);
     await pass(2 * second);
@@ -159,7 +159,7 @@ describe('the stream of events', () => {
     expect(lab.streams.at(-1)?.text).toBe('events --duration 100s of a');
   });
 
-  it('is changed ever less often where nodes come and go all the time', async () => {
+  it('restarts less and less often while a node is flapping', async () => {
     const lab = open(['a', 'b']);
     lab.contact('a', true);
     for (let flap = 0; flap < 300; flap++) {
@@ -169,7 +169,7 @@ describe('the stream of events', () => {
     expect(lab.streams.length).toBeLessThan(30);
   });
 
-  it('is not asked for where there is no node', async () => {
+  it('is not restarted while no node responds', async () => {
     const lab = open(['a']);
     updateStore(lab.store, (state) => ({ ...state, endpoint: 'e1' }));
     lab.contact('a', true);
@@ -180,7 +180,7 @@ describe('the stream of events', () => {
     expect(lab.streams).toHaveLength(1);
   });
 
-  it('begins again through another endpoint', async () => {
+  it('restarts when the endpoint changes', async () => {
     const lab = open(['a']);
     updateStore(lab.store, (state) => ({ ...state, endpoint: 'e1' }));
     lab.contact('a', true);
@@ -191,7 +191,7 @@ describe('the stream of events', () => {
     expect(lab.streams[0]?.isWanted()).toBe(false);
   });
 
-  it('that ends at once every time is asked for ever less often, and never given up', async () => {
+  it('retries with backoff and never gives up if it keeps ending immediately', async () => {
     const lab = open(['a']);
     lab.contact('a', true);
     for (let seconds = 0; seconds < 600; seconds++) {
@@ -202,7 +202,7 @@ describe('the stream of events', () => {
     expect(lab.streams.length).toBeLessThan(20);
   });
 
-  it('is live while it lasts', async () => {
+  it('counts as live only while it is known to be connected', async () => {
     const lab = open(['a']);
     expect(lab.feed.isLive()).toBe(false);
     lab.contact('a', true);

@@ -22,12 +22,12 @@ describe('an event', () => {
     ['SequenceEvent', 'reboot', ['machineStatus', 'services']],
     ['PhaseEvent', 'cleanup', []],
     ['SomethingNewEvent', '', []],
-  ])('%s of %s has these read again: %j', (kind, subject, facts) => {
+  ])('%s for %s triggers a new read of %j', (kind, subject, facts) => {
     expect(listFactsAffectedBy(event(kind, subject))).toEqual(facts);
   });
 });
 
-describe('reactions', () => {
+describe('reactions to events', () => {
   const reads: string[] = [];
   let release = Promise.withResolvers<void>();
   beforeEach(() => {
@@ -41,7 +41,7 @@ describe('reactions', () => {
       return release.promise;
     });
 
-  it('read what a burst of events touches once, for all its nodes', async () => {
+  it('read each affected fact once per burst, for all its nodes together', async () => {
     const { add } = reactions();
     add([event('ServiceStateEvent', 'apid'), event('ServiceStateEvent', 'apid', 'b')]);
     add([event('ServiceStateEvent', 'apid'), event('PhaseEvent', 'x', 'c')]);
@@ -49,14 +49,14 @@ describe('reactions', () => {
     expect(reads).toEqual(['services a,b', 'machineStatus a,b']);
   });
 
-  it('leave out events that name no node', async () => {
+  it('ignore events without a node', async () => {
     const { add } = reactions();
     add([event('MachineStatusEvent', 'RUNNING', null)]);
     await pass(10_000);
     expect(reads).toEqual([]);
   });
 
-  it('wait for the answers before they ask again, and read a storm of events a few times only', async () => {
+  it('wait for pending reads, and throttle reads during an event storm', async () => {
     release = Promise.withResolvers();
     const { add, stop } = reactions();
     for (let tenths = 0; tenths < 20; tenths++) {
@@ -78,7 +78,7 @@ describe('reactions', () => {
     expect(reads).toEqual([]);
   });
 
-  it('of a service that crashes for ever cost little, and another node is read at once all the same', async () => {
+  it('throttle reads for a crash-looping service without delaying other nodes', async () => {
     const { add } = reactions();
     for (let second = 0; second < 600; second++) {
       add([event('ServiceStateEvent', 'ext-broken', 'a')]);

@@ -25,7 +25,7 @@ const on = (name: Fault['name'], node: string | null): Fault => ({ name, node })
 const contact = (address: string) => lab.node(address).contact;
 
 describe('a healthy cluster', () => {
-  it('is read whole, each kind of value in one call for all nodes', async () => {
+  it('is read completely, with one call per fact for all nodes', async () => {
     lab = startLab();
     await pass(second);
     expect(isClusterFullyRead(lab.state())).toBe(true);
@@ -73,7 +73,7 @@ describe('a healthy cluster', () => {
     expect(lab.state().answeredAt[intel]).toBeGreaterThan(Date.now() - 6 * second);
   });
 
-  it('has CPU after two readings of it', async () => {
+  it('has CPU usage after two samples', async () => {
     lab = startLab();
     await pass(second);
     expect(lab.node(ryzen).cpuPercent).toBeNull();
@@ -97,7 +97,7 @@ describe('a healthy cluster', () => {
     expect(isClusterFullyRead(lab.state())).toBe(true);
   });
 
-  it('replaces an endpoint that stands in for the cluster by its members', async () => {
+  it('keeps a load balancer endpoint as its only node if it cannot be queried as a node', async () => {
     lab = startLab({ nodes: ['10.0.0.1'], endpoints: ['10.0.0.1'], source: 'endpoint' });
     await pass(2 * second);
     // The simulator does not know 10.0.0.1 as a node, as a balancer's address would not be one.
@@ -110,7 +110,7 @@ describe.each([
   ['node-refused', 'refused'],
   ['node-blackholed', 'timeout'],
 ] as const)('with %s from the start', (fault, kind) => {
-  it.each(addresses)('at %s, the other two are whole within 2 s', async (down) => {
+  it.each(addresses)('on %s, the other two nodes are read within 2 s', async (down) => {
     lab = startLab({ faults: [on(fault, down)] });
     await pass(2 * second);
     for (const address of addresses) {
@@ -125,14 +125,14 @@ describe.each([
     }
   });
 
-  it('and the only endpoint alive in the middle, too', async () => {
+  it('on the first endpoint, the other nodes are read through the second', async () => {
     lab = startLab({ faults: [on(fault, ryzen)], endpoints: [ryzen, intel] });
     await pass(3 * second);
     expect(lab.state().endpoint).toBe(intel);
     expect(getLastValue(lab.node(m1mac).facts.services)).toHaveLength(11);
   });
 
-  it('it is unhealthy after two tries, and well again when it comes back', async () => {
+  it('the node is unhealthy after two attempts, and healthy again when it comes back', async () => {
     lab = startLab({ faults: [on(fault, m1mac)] });
     // The second attempt waits twice as long as the first.
     await pass(17 * second);
@@ -147,23 +147,26 @@ describe.each([
   });
 });
 
-describe('a node that goes away later', () => {
-  it.each(['node-down', 'node-blackholed'] as const)('by %s keeps its row and delays nobody', async (fault) => {
-    lab = startLab();
-    await pass(10 * second);
-    lab.runner.fault(on(fault, ryzen));
-    await pass(25 * second);
-    expect(getLastValue(lab.node(ryzen).facts.version)?.talosVersion).toBe('v1.13.1');
-    expect(selectNodeVerdict(lab.node(ryzen)).health).toBe('unhealthy');
-    const before = Date.now();
-    await pass(30 * second);
-    for (const address of [intel, m1mac]) {
-      expect(contact(address).state).toBe('answering');
-      expect(lab.state().answeredAt[address]).toBeGreaterThan(before + 20 * second);
-    }
-  });
+describe('a node that goes down later', () => {
+  it.each(['node-down', 'node-blackholed'] as const)(
+    'with %s keeps its row and does not delay other nodes',
+    async (fault) => {
+      lab = startLab();
+      await pass(10 * second);
+      lab.runner.fault(on(fault, ryzen));
+      await pass(25 * second);
+      expect(getLastValue(lab.node(ryzen).facts.version)?.talosVersion).toBe('v1.13.1');
+      expect(selectNodeVerdict(lab.node(ryzen)).health).toBe('unhealthy');
+      const before = Date.now();
+      await pass(30 * second);
+      for (const address of [intel, m1mac]) {
+        expect(contact(address).state).toBe('answering');
+        expect(lab.state().answeredAt[address]).toBeGreaterThan(before + 20 * second);
+      }
+    },
+  );
 
-  it('is probed alone with growing pauses, and never given up', async () => {
+  it('is probed separately with backoff, indefinitely', async () => {
     lab = startLab();
     await pass(10 * second);
     lab.runner.fault(on('node-down', m1mac));
@@ -177,7 +180,7 @@ describe('a node that goes away later', () => {
     expect(Math.max(...lab.runner.calls.map(({ at }) => at))).toBeGreaterThan(Date.now() - 6 * second);
   });
 
-  it('counts one silence as one try, however many readings run into it', async () => {
+  it('counts one failure, however many concurrent reads fail', async () => {
     lab = startLab();
     await pass(10 * second);
     lab.runner.fault(on('node-down', m1mac));
@@ -185,7 +188,7 @@ describe('a node that goes away later', () => {
     expect(contact(m1mac).failures).toBe(1);
   });
 
-  it('is read whole again after a reboot, though it was never seen down', async () => {
+  it('is fully reread after a reboot, even if it was never seen down', async () => {
     lab = startLab();
     await pass(10 * second);
     const before = lab.runner.calls.length;
@@ -200,7 +203,7 @@ describe('a node that goes away later', () => {
 });
 
 describe('endpoints', () => {
-  it('are changed by itself when the one in use dies', async () => {
+  it('fail over when the current one goes down', async () => {
     lab = startLab();
     await pass(10 * second);
     const first = lab.state().endpoint ?? '';
@@ -212,7 +215,7 @@ describe('endpoints', () => {
     }
   });
 
-  it('are changed when the one in use goes silent', async () => {
+  it('fail over when the current one drops all packets', async () => {
     lab = startLab();
     await pass(10 * second);
     const first = lab.state().endpoint ?? '';
@@ -225,7 +228,7 @@ describe('endpoints', () => {
     }
   });
 
-  it('that all fail are a trouble of the cluster, gone when one answers', async () => {
+  it('cause a cluster access failure if all fail, which clears when one responds', async () => {
     lab = startLab({ faults: [on('certificate-expired', null)] });
     await pass(10 * second);
     expect(lab.state().accessFailure).toMatchObject({ kind: 'certificate-expired' });
@@ -237,8 +240,8 @@ describe('endpoints', () => {
   });
 });
 
-describe('faults of the answers', () => {
-  it('garbage is never taken for a value, nor for a reason to give up', async () => {
+describe('bad responses', () => {
+  it('garbage output keeps the last values, and polling continues', async () => {
     lab = startLab();
     await pass(5 * second);
     lab.runner.fault(on('garbage', null));
@@ -249,7 +252,7 @@ describe('faults of the answers', () => {
     expect(selectClusterVerdict(lab.state()).health).toBe('healthy');
   });
 
-  it('half an answer keeps what was whole', async () => {
+  it('the cluster is healthy again once responses are no longer truncated', async () => {
     lab = startLab({ faults: [on('half', null)] });
     await pass(30 * second);
     lab.runner.clear();
@@ -257,7 +260,7 @@ describe('faults of the answers', () => {
     expect(selectClusterVerdict(lab.state()).health).toBe('healthy');
   });
 
-  it('a reader’s role leaves “not allowed”, and the health as it is', async () => {
+  it('os:reader gets "not allowed" for etcd, which does not affect health', async () => {
     const nodes = createHomelabScenario(Date.now()).nodes.map((node) => ({ ...node, talosVersion: 'v1.9.3' }));
     lab = startLab({ scenario: { talosctlVersion: '1.9.5', role: 'os:reader', nodes } });
     await pass(5 * second);
@@ -265,7 +268,7 @@ describe('faults of the answers', () => {
     expect(selectClusterVerdict(lab.state())).toEqual({ health: 'healthy', reasons: [] });
   });
 
-  it('talosctl that hangs is ended, asked again, and believed when it answers', async () => {
+  it('a hanging talosctl times out and is retried until it responds', async () => {
     lab = startLab({ faults: [on('hang', null)] });
     await pass(20 * second);
     expect(contact(ryzen)).toMatchObject({ state: 'failing', error: { kind: 'timeout' } });
@@ -275,7 +278,7 @@ describe('faults of the answers', () => {
   });
 });
 
-describe('what the view itself has lost', () => {
+describe('losing access to the cluster', () => {
   const broken = (failure: Partial<CallResult>) => ({
     stdout: '',
     stderr: '',
@@ -295,7 +298,7 @@ describe('what the view itself has lost', () => {
     ['talosctl cannot be started any more', { exitCode: 127, stderr: 'sh: talosctl: not found' }],
     ['the talosconfig is gone', { stderr: 'error constructing client: failed to determine endpoints' }],
     ['the network is gone', { stderr: networkIsGone }],
-  ])('%s: nothing stays healthy, and no quorum is said to be lost', async (_, failure) => {
+  ])('%s: nothing stays healthy, but no quorum loss is reported', async (_, failure) => {
     lab = startLab({ intercept: unless(failure) });
     await pass(10 * second);
     broke = true;
@@ -313,7 +316,7 @@ describe('what the view itself has lost', () => {
     expect(lab.state().accessFailure).toBeNull();
   });
 
-  it('answers that make no sense any more are unknown, not healthy', async () => {
+  it("unparsable responses make a node's health unknown", async () => {
     lab = startLab({ intercept: unless({ exitCode: 0, stdout: 'hello' }) });
     await pass(10 * second);
     broke = true;
@@ -323,8 +326,8 @@ describe('what the view itself has lost', () => {
   });
 });
 
-describe('etcd’s own list', () => {
-  it('comes from another control plane when the first cannot tell it', async () => {
+describe('the etcd member list', () => {
+  it('is read from another control plane if the first one fails', async () => {
     const stderr = `error getting members: 1 error occurred:\n\t* ${ryzen}: rpc error: code = Unavailable desc = failed to create etcd client: context deadline exceeded\n`;
     lab = startLab({
       intercept: async (call, answer) =>
@@ -358,7 +361,7 @@ describe('a member that leaves etcd', () => {
   };
   const members = () => getLastValue(lab.state().etcdMembers)?.length;
 
-  it('with its machine is not counted as lost for long', async () => {
+  it('is dropped within a minute if its machine goes down at the same time', async () => {
     start();
     await pass(minute);
     lab.runner.fault(on('node-down', m1mac));
@@ -367,7 +370,7 @@ describe('a member that leaves etcd', () => {
     expect(members()).toBe(2);
   });
 
-  it('because somebody has removed it is not counted as lost for long either', async () => {
+  it('is dropped at the next etcd poll if it is removed while already down', async () => {
     start();
     lab.runner.fault(on('node-down', m1mac));
     await pass(4 * minute);
@@ -378,7 +381,7 @@ describe('a member that leaves etcd', () => {
   });
 });
 
-describe('slow answers', () => {
+describe('slow responses', () => {
   const late =
     (ms: number, isLate: (call: RunnerCall) => boolean) =>
     async (call: RunnerCall, answer: () => Promise<CallResult>) => {
@@ -388,7 +391,7 @@ describe('slow answers', () => {
       return { ...given, durationMs: given.durationMs + ms };
     };
 
-  it('of a whole batch are looked into once, not at every poll', async () => {
+  it('to a batch trigger per-node probes once, not at every poll', async () => {
     lab = startLab({ intercept: late(3000, ({ command }) => command[0] === 'service') });
     await pass(10 * minute);
     const probes = lab.runner.calls.filter(({ text }) => /^get machinestatus -o json -n [\d.]+ -e/.test(text));
@@ -396,7 +399,7 @@ describe('slow answers', () => {
     expect(selectClusterVerdict(lab.state()).health).toBe('healthy');
   });
 
-  it('of a node at the start do not set it apart for ever', async () => {
+  it('at startup do not exclude a node from batches permanently', async () => {
     const start = Date.now();
     lab = startLab({
       endpoints: [intel],
@@ -409,7 +412,7 @@ describe('slow answers', () => {
     expect(alone.filter(({ text }) => text.startsWith('service'))).toEqual([]);
   });
 
-  it('of a node while it is read for the first time leave nothing of it unread', async () => {
+  it("during a node's first read leave none of its facts unread", async () => {
     const start = Date.now();
     const isEarly = () => Date.now() < start + 3 * second;
     const untilDropped = (call: RunnerCall): Promise<CallResult> =>
@@ -429,7 +432,7 @@ describe('slow answers', () => {
     expect(lab.node(m1mac).facts.extensions.status).toBe('ok');
   });
 
-  it('never make etcd look lost while nobody has failed', async () => {
+  it('never cause a quorum warning while no node has failed', async () => {
     lab = startLab({
       endpoints: [ryzen],
       intercept: late(3000, ({ nodes }) => nodes.length === 1 && nodes[0] !== ryzen),
@@ -443,7 +446,7 @@ describe('slow answers', () => {
 });
 
 describe('refresh', () => {
-  it('asks a silent node at once, too', async () => {
+  it('also retries an unresponsive node immediately', async () => {
     lab = startLab({ faults: [on('node-down', m1mac)] });
     await pass(5 * minute);
     lab.runner.clear();
@@ -454,7 +457,7 @@ describe('refresh', () => {
 });
 
 describe('a reboot', () => {
-  it('begins the reckoning of CPU again', async () => {
+  it('resets the CPU usage calculation', async () => {
     lab = startLab();
     await pass(2 * minute);
     expect(lab.node(intel).cpuPercent).not.toBeNull();
@@ -465,7 +468,7 @@ describe('a reboot', () => {
 });
 
 describe('after stop', () => {
-  it('nothing is asked any more', async () => {
+  it('no more calls are made', async () => {
     lab = startLab({ faults: [on('node-down', m1mac)] });
     await pass(10 * second);
     lab.feed.stop();

@@ -29,7 +29,7 @@ describe('at idle', () => {
     ['three nodes', {}, undefined],
     ['500 nodes', createFleetScenario(500, now), ['10.64.0.1', '10.64.0.2', '10.64.0.3']],
   ])(
-    '%s cost 8 starts of talosctl a minute at most, and what has no events is read every 30 s',
+    '%s need at most 8 talosctl calls a minute, and facts without events are polled every 30 s',
     async (_, scenario, nodes) => {
       const endpoints = nodes ?? undefined;
       lab = startLab({
@@ -49,8 +49,8 @@ describe('at idle', () => {
   );
 });
 
-describe('500 nodes that nothing is known of', () => {
-  it('are all read with a few dozen starts', async () => {
+describe('500 nodes at startup', () => {
+  it('are all read with fewer than 60 talosctl calls', async () => {
     const nodes = ['10.64.0.1', '10.64.0.2', '10.64.0.3'];
     lab = startLab({ scenario: createFleetScenario(500, now), poll: standardPoll, nodes, endpoints: nodes });
     await vi.waitFor(
@@ -63,19 +63,22 @@ describe('500 nodes that nothing is known of', () => {
     expect(lab.runner.calls.length).toBeLessThan(60);
   });
 
-  it.each(['node-refused', 'node-blackholed'] as const)('take a few for each that is gone (%s)', async (name) => {
-    const scenario = createFleetScenario(500, now);
-    const gone = scenario.nodes.map(({ address }) => address).filter((_, index) => index % 10 === 9);
-    const nodes = ['10.64.0.1', '10.64.0.2', '10.64.0.3'];
-    const faults = gone.map((node) => ({ name, node }));
-    lab = startLab({ scenario, faults, poll: standardPoll, nodes, endpoints: nodes });
-    await pass(25_000);
-    const { ids, byId } = lab.state().nodes;
-    const silent = ids.filter((id) => byId[id]?.contact.state !== 'answering');
-    expect(ids).toHaveLength(500);
-    expect(new Set(silent)).toEqual(new Set(gone));
-    const whole = ids.filter((id) => byId[id]?.facts.services.status === 'ok');
-    expect(whole).toHaveLength(450);
-    expect(lab.runner.calls.length).toBeLessThan(400);
-  });
+  it.each(['node-refused', 'node-blackholed'] as const)(
+    'need only a few extra calls for each node that is down (%s)',
+    async (name) => {
+      const scenario = createFleetScenario(500, now);
+      const gone = scenario.nodes.map(({ address }) => address).filter((_, index) => index % 10 === 9);
+      const nodes = ['10.64.0.1', '10.64.0.2', '10.64.0.3'];
+      const faults = gone.map((node) => ({ name, node }));
+      lab = startLab({ scenario, faults, poll: standardPoll, nodes, endpoints: nodes });
+      await pass(25_000);
+      const { ids, byId } = lab.state().nodes;
+      const silent = ids.filter((id) => byId[id]?.contact.state !== 'answering');
+      expect(ids).toHaveLength(500);
+      expect(new Set(silent)).toEqual(new Set(gone));
+      const whole = ids.filter((id) => byId[id]?.facts.services.status === 'ok');
+      expect(whole).toHaveLength(450);
+      expect(lab.runner.calls.length).toBeLessThan(400);
+    },
+  );
 });

@@ -293,7 +293,7 @@ const concernsRun = (kind: FindingName): boolean =>
   (findingRulesByName[kind].afterStep !== 'ignore' || findingRulesByName[kind].duringRun !== 'ignore');
 
 // A run decides on its own observations, so that its journal can be replayed. This holds those rules to the table.
-it.each(findingNames.filter(concernsRun))('a run heeds %s if its row says so', (kind) => {
+it.each(findingNames.filter(concernsRun))('a run reacts to the finding %s as its rule specifies', (kind) => {
   const { afterStep, duringRun } = findingRulesByName[kind];
   const fault = faults.find((one) => one.kind === kind);
   const now = fault ? examined({ intel: fault }) : (otherCases[kind]?.() ?? expect.unreachable('add a fault'));
@@ -342,7 +342,7 @@ describe('the header and the exit code of the doctor', () => {
     expect(selectClusterVerdict(now.cluster).health).toBe('degraded');
   });
 
-  it('call a starting machine no problem, although the cluster is not healthy yet', () => {
+  it('do not count a starting machine as a problem, although the cluster is not healthy yet', () => {
     const now = onIntel(status({ stage: 'booting', bootMarker: iso(1) }));
     expect(verdicts(now)).toEqual(['▲ 1 starting', 0]);
     expect(selectClusterVerdict(now.cluster).health).toBe('degraded');
@@ -351,7 +351,7 @@ describe('the header and the exit code of the doctor', () => {
   it.each([
     ['refused', '▲ degraded', 1],
     ['timeout', '● healthy', 0],
-  ] as const)('agree on a Kubernetes endpoint that has %s', (kind, ...expected) => {
+  ] as const)('agree when the Kubernetes endpoint fails with "%s"', (kind, ...expected) => {
     const error = { ...noStatus.error, kind };
     const neverReached = examined({}, { kubernetesNodes: { ...noStatus, error } });
     expect(verdicts(neverReached)).toEqual(expected);
@@ -400,7 +400,7 @@ it('the rules do not run again for a load sample, unless it shows full memory', 
 });
 
 it.each(faults.flatMap((fault) => (fault.kind ? [[fault.kind, fault] as const] : [])))(
-  '%s alone gets exactly what its row says',
+  'the fault %s on its own is handled exactly as its rule specifies',
   (kind, fault) => {
     const now = examined({ intel: fault });
     expectNamed(now, 'intel', problemOn(now, 'intel', kind) ?? expect.unreachable('the doctor does not find it'));
@@ -424,7 +424,7 @@ it.each(faults.flatMap((fault) => (fault.kind ? [[fault.kind, fault] as const] :
   },
 );
 
-it('for random faults, every judge names each problem or its row says "ignore", and the header agrees with the exit code', () => {
+it('every check reports random faults unless their rule says "ignore", and header and exit code agree', () => {
   const fault = fc.constantFrom(...faults);
   fc.assert(
     fc.property(fc.record({ ryzen: fault, intel: fault, m1mac: fault }, { requiredKeys: [] }), (faultOf) => {
@@ -447,7 +447,7 @@ it('for random faults, every judge names each problem or its row says "ignore", 
   );
 });
 
-it('the header forgets what only the doctor has read once nobody refreshes it', () => {
+it('the header drops problems that only the doctor found once the doctor stops', () => {
   const { live, stop } = examined({
     intel: { kind: 'disk', getDetail: kernel('I/O error, dev sda, sector 1 op 0x1:(WRITE)') },
   });

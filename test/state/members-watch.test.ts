@@ -44,7 +44,7 @@ it('shows a worker that joins within seconds', async () => {
   expect(lab.node(joining).contact.state).toBe('answering');
 });
 
-it('listens to another control plane where the first one falls silent, and to nobody for fixed nodes', async () => {
+it('watches another control plane if the first stops responding, and none with a fixed node list', async () => {
   const { follow, members } = createStreams();
   lab = startLab({ poll: standardPoll, follow });
   await pass(minute);

@@ -41,7 +41,7 @@ function hang({ timeoutMs, signal }: RunnerCall): Promise<CallResult> {
 }
 
 describe('a node that hangs on one reading', () => {
-  it.each(['service', 'memory', 'etcd'])('(%s) is on the screen like the others, and delays nobody', async (word) => {
+  it.each(['service', 'memory', 'etcd'])('(%s) stays on the screen and does not delay other nodes', async (word) => {
     let hangs = false;
     lab = startLab({
       poll: standardPoll,
@@ -90,11 +90,11 @@ it.each([
   expect(isClusterFullyRead(lab.state())).toBe(true);
 });
 
-describe('an outage of the network', () => {
+describe('a network outage', () => {
   it.each([
     ['3 nodes', 3],
     ['200 nodes', 200],
-  ])('of %s costs a few calls, and all are back soon after it', async (_, count) => {
+  ])('with %s causes few calls, and all nodes recover soon after it', async (_, count) => {
     const scenario = createFleetScenario(count, now);
     const nodes = scenario.nodes.slice(0, 3).map(({ address }) => address);
     lab = startLab({ scenario, nodes, endpoints: nodes, poll: standardPoll });
@@ -120,8 +120,8 @@ describe('an outage of the network', () => {
   });
 });
 
-describe('a node that comes back while many others are silent', () => {
-  it('is read whole at once: it does not wait until none of them is being asked', async () => {
+describe('a node that comes back while many others are unresponsive', () => {
+  it('is fully read right away, without waiting for the probes of the others', async () => {
     const scenario = createFleetScenario(300, now);
     const all = scenario.nodes.map(({ address }) => address);
     const [back = ''] = all.slice(100);
@@ -147,8 +147,8 @@ describe('a node that comes back while many others are silent', () => {
   });
 });
 
-describe('a certificate that has expired', () => {
-  it('and is replaced brings all nodes back, also those that were not asked meanwhile', async () => {
+describe('replacing an expired certificate', () => {
+  it('brings all nodes back, including those that were not probed meanwhile', async () => {
     lab = startLab({ poll: standardPoll, faults: [{ name: 'certificate-expired', node: null }] });
     await pass(5 * minute);
     const states = () => lab.state().nodes.ids.map((id) => lab.node(id).contact.state);
@@ -171,7 +171,7 @@ describe('a certificate that has expired', () => {
   });
 });
 
-describe('a stream of events that has died without a word', () => {
+describe('an event stream that dies silently', () => {
   it('is replaced when a poll finds a change that it did not announce', async () => {
     const streams: string[] = [];
     lab = startLab({

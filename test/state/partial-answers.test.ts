@@ -25,13 +25,13 @@ function wrongFacts(): readonly string[] {
     .flatMap((id) => facts.filter((fact) => byId[id]?.facts[fact].status !== 'ok').map((fact) => `${id} ${fact}`));
 }
 
-describe('talosctl 1.14, which asks no node where one is away', () => {
+describe('with talosctl 1.14, which fails the entire call if one node is down', () => {
   it.each<[FaultName, string, 'at the start' | 'later']>([
     ['node-down', 'no route to host', 'at the start'],
     ['node-down', 'no route to host', 'later'],
     ['node-blackholed', 'no response within|i/o timeout', 'at the start'],
     ['node-blackholed', 'no response within|i/o timeout', 'later'],
-  ])('reads the 19 others of 20 nodes with few starts: %s (%s), %s', async (name, reason, when) => {
+  ])('the other 19 of 20 nodes are read with few calls: %s (%s), %s', async (name, reason, when) => {
     const endpoints = ['10.64.0.1', '10.64.0.2', '10.64.0.3'];
     const scenario = { ...createFleetScenario(20, now), talosctlVersion: '1.14.0-rc.1' } as const;
     const fault = { name, node: dead } as const;
@@ -56,14 +56,14 @@ describe('talosctl 1.14, which asks no node where one is away', () => {
   });
 });
 
-it('without a quorum, nothing waits for the list of members, which each one refuses after seconds', async () => {
+it('without a quorum, other reads do not wait for the etcd member list to fail', async () => {
   lab = startLab({ scenario: { hasVaryingLoad: true }, faults: [{ name: 'quorum-lost', node: null }] });
   await vi.advanceTimersByTimeAsync(3000);
   expect(lab.state().etcdMembers.status).toBe('loading');
   for (const address of addresses) expect(lab.node(address).facts.cpu.status).toBe('ok');
 });
 
-it('without a quorum, control planes refuse the list of members together, not one after the other', async () => {
+it('without a quorum, the etcd member list is requested from control planes in parallel', async () => {
   lab = startLab({ scenario: { hasVaryingLoad: true }, faults: [{ name: 'quorum-lost', node: null }] });
   await vi.advanceTimersByTimeAsync(8000);
   expect(lab.state().etcdMembers).toMatchObject({ status: 'failed' });

@@ -14,7 +14,7 @@ const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 describe('batches', () => {
   const node = (address: string, slow = false) => ({ address, slow });
 
-  it('ask slow nodes alone, and no more at once than a get is to have', () => {
+  it('isolate slow nodes and respect the size limit', () => {
     const nodes = [node('a'), node('b', true), node('c')];
     expect(planBatches(nodes, 25)).toEqual([['a', 'c'], ['b']]);
     const many = Array.from({ length: 51 }, (_, index) => node(String(index)));
@@ -29,16 +29,16 @@ describe('batches', () => {
   });
 });
 
-describe('contacts', () => {
+describe("a node's contact state", () => {
   const error = { kind: 'refused', message: 'refused', hint: null } as const;
 
-  it('count failed tries from when the silence began', () => {
+  it('counts failures and keeps the time of the first one', () => {
     const once = toFailingContact(answeringContact, error, 100);
     expect(once).toEqual({ state: 'failing', failures: 1, error, since: 100 });
     expect(toFailingContact(once, error, 200)).toMatchObject({ failures: 2, since: 100 });
   });
 
-  it('waiting is no failed try, and hides none', () => {
+  it('does not count waiting as a failure, or let it hide one', () => {
     const waiting = toWaitingContact(answeringContact, 100);
     expect(waiting).toMatchObject({ state: 'waiting', failures: 0, since: 100 });
     expect(toWaitingContact(waiting, 200)).toBe(waiting);
@@ -55,7 +55,7 @@ describe('contacts', () => {
     [20, 15_000],
     [21, 60_000],
     [5000, 60_000],
-  ])('after %i failures the next try is %i ms away, give or take a fifth', (failures, ms) => {
+  ])('after %i failures has a retry delay of %i ms, with a jitter of one fifth', (failures, ms) => {
     expect(getRetryDelayMs(failures, 1, () => 0.5)).toBe(ms);
     expect(getRetryDelayMs(failures, 8, () => 0)).toBe(ms * 0.8);
     expect(getRetryDelayMs(failures, 8, () => 0.999_999)).toBeLessThanOrEqual(ms * 1.2);
@@ -64,15 +64,15 @@ describe('contacts', () => {
   });
 });
 
-describe('a node that went to reboot', () => {
-  it('is asked every few seconds for some minutes', () => {
+describe('a rebooting node', () => {
+  it('is probed every few seconds for several minutes', () => {
     const delay = (failures: number) => getRetryDelayMs(failures, 1, () => 0.5, true);
     expect([1, 3, 4, 80, 81].map(delay)).toEqual([1000, 4000, 4000, 4000, 60_000]);
   });
 });
 
-describe('endpoints', () => {
-  it('ask an endpoint through itself until one has answered, then all through that one', () => {
+describe('the endpoint selector', () => {
+  it('reaches each endpoint directly until one responds, then routes everything through it', () => {
     const endpoints = createEndpointSelector(['a', 'b']);
     expect([endpoints.for('b'), endpoints.for('x'), endpoints.current()]).toEqual(['b', 'a', null]);
     endpoints.recordResponse('b', 1);
@@ -81,7 +81,7 @@ describe('endpoints', () => {
     expect(endpoints.current()).toBe('b');
   });
 
-  it('of those that answer at the start the first of the list is used, not the quickest', () => {
+  it('prefers the first listed endpoint that responds at startup, not the fastest', () => {
     const endpoints = createEndpointSelector(['a', 'b', 'c']);
     endpoints.recordResponse('b', 1);
     endpoints.recordResponse('c', 2);
@@ -94,7 +94,7 @@ describe('endpoints', () => {
     expect(endpoints.current()).toBe('b');
   });
 
-  it('go on to the next when one fails, and round', () => {
+  it('moves to the next endpoint on failure, and wraps around', () => {
     const endpoints = createEndpointSelector(['a', 'b', 'c']);
     endpoints.recordResponse('a', 1);
     endpoints.failed('a');
@@ -106,7 +106,7 @@ describe('endpoints', () => {
     expect(endpoints.alternatives('a', 'b')).toEqual(['a', 'c']);
   });
 
-  it('keep the one in use when another fails', () => {
+  it('keeps the current endpoint when another one fails', () => {
     const endpoints = createEndpointSelector(['a', 'b']);
     endpoints.recordResponse('a', 5);
     endpoints.failed('b');
@@ -117,8 +117,8 @@ describe('endpoints', () => {
   });
 });
 
-describe('pace', () => {
-  it('learns from the median what is slow, so that a few slow nodes among good ones move nothing', () => {
+describe('the latency tracker', () => {
+  it('derives the slow threshold from the median, so a few slow nodes do not change it', () => {
     const pace = createLatencyTracker();
     expect([pace.slowRequestMs(), pace.slowBatchMs('services', 3)]).toEqual([1500, 2000]);
     for (let i = 0; i < 20; i++) pace.recordResponse(100);
@@ -128,7 +128,7 @@ describe('pace', () => {
     expect([pace.slowRequestMs(), pace.slowBatchMs('services', 3)]).toEqual([9000, 12_000]);
   });
 
-  it('learns how long each kind of batch takes, so that a long one is looked into once only', () => {
+  it('learns a separate slow threshold for each kind of batch', () => {
     const pace = createLatencyTracker();
     pace.recordBatch('services', 3000, 3);
     expect([pace.slowBatchMs('services', 3), pace.slowBatchMs('memory', 3)]).toEqual([9000, 2000]);
@@ -136,7 +136,7 @@ describe('pace', () => {
     expect([pace.slowBatchMs('get memory', 10), pace.slowBatchMs('get kubernetes', 100)]).toEqual([3000, 30_000]);
   });
 
-  it('lets a poll have as many nodes as it takes some seconds for, one call costing a process', () => {
+  it('sizes a poll by how many nodes can be read in 15 s', () => {
     const pace = createLatencyTracker();
     expect(pace.nodesPerPoll()).toBe(1000);
     pace.recordBatch('get memory', 750, 25);
@@ -145,7 +145,7 @@ describe('pace', () => {
     expect(pace.nodesPerPoll()).toBe(15);
   });
 
-  it('gives a get as many nodes as it has time for, but not so few that only talosctl starts', () => {
+  it('sizes a get by latency, but keeps it large enough to be worth starting talosctl', () => {
     const nodesAt = (durationMs: number, nodes: number) => {
       const pace = createLatencyTracker();
       pace.recordBatch('get kubernetes', durationMs, nodes);
@@ -159,7 +159,7 @@ describe('pace', () => {
     expect(nodesAt(12_000, 12)).toBe(2);
   });
 
-  it('leaves out what a call takes with one node alone, up to half of it', () => {
+  it("subtracts the single-node latency from a batch's duration, up to half of it", () => {
     const pace = createLatencyTracker();
     pace.recordResponse(200);
     pace.recordBatch('get kubernetes', 700, 25);
@@ -169,8 +169,8 @@ describe('pace', () => {
   });
 });
 
-describe('arrivals', () => {
-  it('who come together are read together, as soon as nobody is waited for', () => {
+describe('the arrival batcher', () => {
+  it('flushes nodes together as soon as no more are expected', () => {
     const flushed: string[][] = [];
     const arrivals = createArrivalBatcher((addresses) => flushed.push([...addresses]));
     for (const node of ['a', 'b']) arrivals.expect(node);
@@ -182,7 +182,7 @@ describe('arrivals', () => {
     expect(flushed).toEqual([['a', 'b']]);
   });
 
-  it('nobody waits long for those who do not come', async () => {
+  it('waits at most 150 ms for an expected node', async () => {
     const flushed: string[][] = [];
     const arrivals = createArrivalBatcher((addresses) => flushed.push([...addresses]));
     arrivals.expect('silent');
@@ -193,7 +193,7 @@ describe('arrivals', () => {
     expect(flushed).toEqual([['a']]);
   });
 
-  it('many who come one by one are read in few groups, then the next one soon again', async () => {
+  it('groups a trickle of nodes into few batches, then returns to a short delay', async () => {
     const flushed: string[][] = [];
     const arrivals = createArrivalBatcher((addresses) => flushed.push([...addresses]));
     const arrive = async (names: readonly string[]) => {
@@ -215,7 +215,7 @@ describe('arrivals', () => {
   });
 });
 
-describe('the schedule', () => {
+describe('the poll scheduler', () => {
   const begun: [string, number][] = [];
   beforeEach(() => {
     begun.length = 0;
@@ -233,7 +233,7 @@ describe('the schedule', () => {
   const timesOf = (name: string, since: number) =>
     begun.filter(([one]) => one === name).map(([, at]) => Math.round((at - since) / 100) * 100);
 
-  it('keeps what is read most often to its interval, and begins no more than 8 readings a minute', async () => {
+  it('keeps the most frequent reads on schedule, and starts at most 8 reads a minute', async () => {
     const tasks = [task('often', 30_000), task('often too', 30_000)];
     for (const name of ['a', 'b', 'c', 'd']) tasks.push(task(name, 90_000));
     for (const name of ['e', 'f', 'g', 'h']) tasks.push(task(name, 600_000));

@@ -29,8 +29,8 @@ async function readNow(longest = 60_000): Promise<number | null> {
   return end === null ? null : end - at;
 }
 
-describe('everything, now', () => {
-  it('is read once of all nodes, after the request', async () => {
+describe('readNow', () => {
+  it('makes a fresh read of every fact from all nodes', async () => {
     await begin();
     const at = Date.now();
     const took = await readNow(1000);
@@ -57,7 +57,7 @@ describe('everything, now', () => {
     }
   });
 
-  it('is in the store, also of a node that changed a moment ago', async () => {
+  it('stores a change that happened a moment ago', async () => {
     await begin();
     lab.runner.fault({ name: 'cordoned', node: intel });
     const work = lab.feed.readNow(never);
@@ -66,14 +66,14 @@ describe('everything, now', () => {
     expect(getLastValue(lab.node(intel).facts.kubernetes)?.cordoned).toBe(true);
   });
 
-  it('takes a node that goes down for silent after two tries', async () => {
+  it('marks a node that goes down as unresponsive after two attempts', async () => {
     await begin();
     lab.runner.fault({ name: 'node-down', node: m1mac });
     expect(await readNow()).toBeLessThan(20_000);
     expect(lab.node(m1mac).contact.failures).toBeGreaterThanOrEqual(2);
   });
 
-  it('asks a node once more that was silent, and has come back', async () => {
+  it('retries an unresponsive node, and reads it if it is back', async () => {
     await begin({ faults: [{ name: 'node-down', node: m1mac }] });
     await vi.advanceTimersByTimeAsync(600_000);
     expect(lab.node(m1mac).contact.failures).toBeGreaterThan(2);
@@ -85,13 +85,13 @@ describe('everything, now', () => {
     expect(lab.node(m1mac).facts.version.status).toBe('ok');
   });
 
-  it('ends where not one node answers', async () => {
+  it('finishes even if no node responds', async () => {
     await begin();
     for (const node of [ryzen, intel, m1mac]) lab.runner.fault({ name: 'node-down', node });
     expect(await readNow()).not.toBeNull();
   });
 
-  it('ends at once when it is not wanted any more', async () => {
+  it('returns immediately when aborted', async () => {
     let isHung = false;
     await begin({
       intercept: (call, answer) =>
@@ -106,7 +106,7 @@ describe('everything, now', () => {
   });
 });
 
-it('what somebody else has read is as good: of a node that has booted all is read', async () => {
+it('stores a status read by another component, and rereads the node if it shows a reboot', async () => {
   await begin();
   const before = getLastValue(lab.node(intel).facts.machineStatus);
   if (!before) throw new Error('not read');

@@ -13,11 +13,11 @@ import { homelabNode, ok, readAt } from '../helpers/nodes.ts';
 const minute = 60_000;
 const addresses = homelabNodes.map(({ address }) => address);
 
-describe('late data', () => {
+describe('the age of stale data', () => {
   const answers = (...minutesAgo: readonly number[]) =>
     Object.fromEntries(addresses.map((address, index) => [address, readAt - (minutesAgo[index] ?? 0) * minute]));
 
-  it('is told of each node that has it, and of the cluster only when no newer came', () => {
+  it('is reported per node, and for the cluster only if every node is stale', () => {
     const state = clusterOf(homelabNodes, { answeredAt: answers(0, 6, 1) });
     expect(selectStaleNodeAges(state)).toEqual({ '192.168.1.102': '5 min' });
     expect(selectClusterDataAge(state)).toBeNull();
@@ -25,7 +25,7 @@ describe('late data', () => {
     expect(selectClusterDataAge(clusterOf(homelabNodes, { answeredAt: {} }))).toBeNull();
   });
 
-  it('is the same object while every step is', () => {
+  it('keeps its object identity while the rounded ages are unchanged', () => {
     const before = selectStaleNodeAges(clusterOf(homelabNodes, { answeredAt: answers(0, 6, 1) }));
     expect(selectStaleNodeAges(clusterOf(homelabNodes, { answeredAt: answers(0, 7, 0) }))).toBe(before);
     expect(selectStaleNodeAges(clusterOf(homelabNodes, { answeredAt: answers(0, 11, 0) }))).not.toBe(before);
@@ -48,7 +48,7 @@ describe('the endpoint in use', () => {
     expect(selectIsVirtualEndpoint(clusterOf([homelabNode('ryzen')], { endpoint, members }))).toBe(isVirtual);
   });
 
-  it('is not judged before the members are known, or with discovery off', () => {
+  it('is not considered virtual before the members are known, or with discovery off', () => {
     for (const unread of [loadingState, ok([])]) {
       const state = clusterOf(homelabNodes, { endpoint: '192.168.1.100', members: unread });
       expect(selectIsVirtualEndpoint(state)).toBe(false);
@@ -57,13 +57,13 @@ describe('the endpoint in use', () => {
   });
 });
 
-it('etcd is the same object while nothing of it has changed', () => {
+it('selectEtcd returns the same object while the etcd data is unchanged', () => {
   const before = selectEtcd(clusterOf(homelabNodes));
   const cpu = { version: 2, busySeconds: 200, totalSeconds: 2000 };
   expect(selectEtcd(clusterOf([homelabNode('ryzen', { cpu }), ...homelabNodes.slice(1)]))).toBe(before);
 });
 
-it('a version that is none does not break the list of versions', () => {
+it('an unparsable version does not break the list of Talos versions', () => {
   const of = (talosVersion: string) => ({ version: { talosVersion, architecture: null, platform: null } });
   const state = clusterOf([homelabNode('ryzen', of('own-build')), homelabNode('intel', of('v1.13.1'))]);
   expect(selectTalosVersions(state.nodes)).toEqual(['v1.13.1', 'own-build']);

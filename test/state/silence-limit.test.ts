@@ -46,7 +46,7 @@ it.each([
   expect(silent[0]?.contact.error?.kind).toBe('timeout');
 });
 
-it('does not take machines for dead because this one is busy', async () => {
+it('does not mark nodes as failed because the local computer is busy', async () => {
   const scenario = createFleetScenario(300, now);
   const nodes = scenario.nodes.map(({ address }) => address);
   const simulated = simulatedRunner({ ...createHomelabScenario(now), ...scenario });
@@ -69,7 +69,7 @@ it('does not take machines for dead because this one is busy', async () => {
   expect(selectNodes(lab.state().nodes).filter(({ contact }) => contact.failures > 0)).toEqual([]);
 });
 
-it('nor because talosctl gets no processor for longer than that', async () => {
+it('does not mark nodes as failed while talosctl is starved of CPU', async () => {
   const late = () => new Promise((resolve) => setTimeout(resolve, 9000));
   lab = startLab({ intercept: (_, answer) => late().then(answer) });
   limit = failSilentNodesEarly(lab.store, lab.client.pace, () => Math.min(8000, Date.now() - now));

@@ -57,7 +57,7 @@ describe('the live view', () => {
     expect(selectClusterVerdict(state).health).toBe('unknown');
   });
 
-  it('is not healthy while Kubernetes is too slow to say how the storage is', async () => {
+  it('shows unknown health while Kubernetes is too slow to report the storage status', async () => {
     const state = (await readCluster()).state();
     expect(selectClusterVerdict(state).health).toBe('healthy');
     expect(selectClusterVerdict({ ...state, isKubernetesSlow: true }).health).toBe('unknown');

@@ -37,7 +37,7 @@ it('offers to resume an upgrade that was left half-way', () => {
   expect(found.state.at).toBe(1);
 });
 
-it('takes a finished upgrade for finished', () => {
+it('recognizes a finished upgrade as finished', () => {
   const folder = copyOf('finished');
   expect(listJournalFiles(folder)).toHaveLength(1);
   expect(findRun(folder, clusterId).kind).toBe('none');

@@ -27,20 +27,20 @@ describe('a host name', () => {
     applyReading(state, 'hostname', new Map([[other, hostname]]), new Map(), readAt);
   const namesOf = ({ nodes }: ClusterState) => nodes.ids.map((id) => nodeName(nodes.byId[id] as NodeRecord));
 
-  it('that two machines have names neither: their addresses do, until one is called otherwise', () => {
+  it('shared by two machines is replaced by their addresses until one is renamed', () => {
     const start = clusterOf([homelabNode('ryzen'), homelabNode('intel')]);
     const twins = named(start, 'RYZEN');
     expect(namesOf(twins)).toEqual([address, other]);
     expect(namesOf(named(twins, 'm1mac'))).toEqual(['ryzen', 'm1mac']);
   });
 
-  it('is that of both addresses of one machine', () => {
+  it('is kept for two addresses of the same machine', () => {
     const state = clusterOf([homelabNode('ryzen'), homelabNode('intel', { identity: 'identity-ryzen' })]);
     expect(namesOf(named(state, 'ryzen'))).toEqual(['ryzen', 'ryzen']);
   });
 });
 
-describe('a load', () => {
+describe("a node's load", () => {
   const start = clusterOf([homelabNode('ryzen')]);
   /** One second for each percent, so that the second sample is `percent` busy. */
   const sample = (version: number, busySeconds: number): CpuSample => ({
@@ -49,7 +49,7 @@ describe('a load', () => {
     totalSeconds: version * 100,
   });
 
-  it('is shown as it was until it has moved far enough, and known as it is', () => {
+  it('stores the exact CPU usage, but updates the shown value only after a large enough change', () => {
     const cpu = readCpu(start, sample(20, 100), sample(21, 110));
     expect(nodeOf(cpu)).toMatchObject({ cpuPercent: 10, shown: { cpuPercent: 10 } });
     const little = readCpu(cpu, sample(22, 122));
@@ -58,7 +58,7 @@ describe('a load', () => {
     expect(nodeOf(far)).toMatchObject({ cpuPercent: 13, shown: { cpuPercent: 13 } });
   });
 
-  it('of the memory likewise', () => {
+  it('stores the exact memory usage, but updates the shown value only after a large enough change', () => {
     const first = readMemory(start, 40 * gibibyte);
     const little = readMemory(first, 42 * gibibyte);
     expect(nodeOf(little).shown.memory).toBe(nodeOf(first).shown.memory);
@@ -67,14 +67,14 @@ describe('a load', () => {
     expect(nodeOf(far).shown.memory?.usedBytes).toBe(43 * gibibyte);
   });
 
-  it('read as it was changes nothing', () => {
+  it('keeps the same node object if a reading is unchanged', () => {
     const first = readMemory(start, 40 * gibibyte);
     expect(nodeOf(readMemory(first, 40 * gibibyte))).toBe(nodeOf(first));
     const cpu = readCpu(start, sample(20, 100));
     expect(nodeOf(readCpu(cpu, sample(20, 100)))).toBe(nodeOf(cpu));
   });
 
-  it('of the processors from before a boot is shown no more', () => {
+  it('clears the CPU usage after a reboot', () => {
     const cpu = readCpu(start, sample(20, 100), sample(21, 110));
     const machineStatus = { stage: 'running', ready: true, unmetConditions: [], bootMarker: 'another' };
     const booted = applyReading(cpu, 'machineStatus', new Map([[address, machineStatus]]), new Map(), readAt);

@@ -16,7 +16,7 @@ const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 const minute = 60_000;
 
 describe('the clock', () => {
-  it('moves once a minute', async () => {
+  it('ticks once a minute', async () => {
     const store = createClusterStore(clusterOf(homelabNodes, { clock: 0 }));
     let changes = 0;
     store.subscribe(() => changes++);
@@ -42,10 +42,10 @@ describe('the clock', () => {
   });
 });
 
-describe('a node on its way', () => {
+describe('a node in transition, such as a reboot', () => {
   const rebooting = { stage: 'rebooting', ready: false, unmetConditions: [], bootMarker: 'x' };
 
-  it('is asked again and again, ever less often, until it runs or is gone', async () => {
+  it('is polled with backoff until it is running or gone', async () => {
     const store = createClusterStore(clusterOf([homelabNode('ryzen'), homelabNode('intel')]));
     const asked: string[] = [];
     const transitions = pollTransitioningNodes(store, async (address) => {
@@ -78,8 +78,8 @@ describe('a node on its way', () => {
   });
 });
 
-describe('endpoints', () => {
-  it('offer a better one to try, but not one that has just failed, and ever less often', () => {
+describe('the endpoint selector', () => {
+  it('suggests a preferred endpoint, with backoff after it has failed', () => {
     const endpoints = createEndpointSelector(['vip', 'own-1', 'own-2']);
     const isOwn = (endpoint: string) => endpoint.startsWith('own');
     expect(endpoints.findPreferred(isOwn)).toBeNull();
@@ -102,13 +102,13 @@ describe('endpoints', () => {
     expect([endpoints.current(), endpoints.for('x'), endpoints.findPreferred(isOwn)]).toEqual(['own-1', 'own-1', null]);
   });
 
-  it('offer none where none is better', () => {
+  it('suggests nothing if no endpoint is preferred', () => {
     const endpoints = createEndpointSelector(['vip', 'vip-2']);
     endpoints.recordResponse('vip-2', 0);
     expect(endpoints.findPreferred(() => false)).toBeNull();
   });
 
-  it('may be replaced: the one in use stays where it is still named', () => {
+  it('keeps the current endpoint only if a new list still contains it', () => {
     const endpoints = createEndpointSelector(['a', 'b']);
     endpoints.recordResponse('b', 0);
     endpoints.replace(['b', 'c']);
@@ -134,13 +134,13 @@ describe('endpoints', () => {
     ['cluster.example', false],
     ['127.0.0.1', false],
     ['[::1]:50000', false],
-  ])('%s is no node’s own: %s', (endpoint, isForeign) => {
+  ])('treats %s as a non-node endpoint: %s', (endpoint, isForeign) => {
     expect(isNonNodeEndpoint(endpoint, nodes, [])).toBe(isForeign);
   });
 });
 
 describe('a replaced talosconfig', () => {
-  it('brings its endpoints, certificate and new nodes, and takes nothing away', () => {
+  it('updates endpoints and certificate and adds new nodes, but removes no node', () => {
     const before = clusterOf(homelabNodes, {
       accessFailure: { kind: 'certificate-expired', message: 'expired', hint: null },
     });
@@ -163,8 +163,8 @@ describe('a replaced talosconfig', () => {
   });
 });
 
-describe('reasons to begin a stream again', () => {
-  it('are another endpoint, a return, a boot, and everything asked again', () => {
+describe('a stream restart', () => {
+  it('is triggered by an endpoint change, a returning node, a reboot or a refresh', () => {
     const store = createClusterStore(clusterOf(homelabNodes));
     const [, intel] = homelabNodes;
     let count = 0;
@@ -194,7 +194,7 @@ describe('reasons to begin a stream again', () => {
     expect(count).toBe(4);
   });
 
-  it('are not the first reading of the boot that the node is in', () => {
+  it("is not triggered by the first read of a node's boot marker", () => {
     const [, intel] = homelabNodes;
     const unread = { ...intel, facts: { ...intel.facts, machineStatus: loadingState } };
     const store = createClusterStore(clusterOf([unread]));

@@ -29,8 +29,8 @@ function listen(nodes: readonly string[]) {
   return { told: reported, ended, speak, end: () => end() };
 }
 
-describe('who is up', () => {
-  it('is known when each has told its last event; those who speak together are told together', async () => {
+describe('detecting live nodes from the event stream', () => {
+  it('reports each node once its event arrives, and batches those that arrive together', async () => {
     const { told: reported, speak } = listen(['a', 'b', 'c']);
     await pass(300);
     speak(eventOf('b') + eventOf('a').slice(0, 20));
@@ -44,7 +44,7 @@ describe('who is up', () => {
     expect(reported).toEqual([300, ['b', 'a'], ['c'], 'end']);
   });
 
-  it('waits for those who are silent as long as for the last one, and longer for the first', async () => {
+  it('gives up on silent nodes 1.5 s after the last event, but waits longer for the first event', async () => {
     const { told: reported, speak } = listen(['a', 'b']);
     await pass(2900);
     speak(eventOf('a'));
@@ -54,14 +54,14 @@ describe('who is up', () => {
     expect(reported).toEqual([2900, ['a'], 'end']);
   });
 
-  it('is the only one that was asked, though talosctl does not name it', async () => {
+  it('attributes an event without a node to the only requested node', async () => {
     const { told: reported, speak } = listen(['a']);
     speak(eventOf('').trimStart());
     await pass(0);
     expect(reported).toEqual([0, ['a'], 'end']);
   });
 
-  it('is nobody if the stream fails', async () => {
+  it('reports no node if the stream fails', async () => {
     const { told: reported, end } = listen(['a', 'b']);
     end();
     await pass(0);

@@ -18,17 +18,17 @@ function act(words: string, answered: CallResult) {
 
 const failed = (stderr: string) => answer({ exitCode: 1, stderr });
 
-describe('the recordings of v1.13.3', () => {
+describe('an action recorded with v1.13.3', () => {
   const recordings = readRecordings('v1.13.3', 'actions').filter(({ argv }) =>
     ['service', 'etcd'].includes(argv[0] ?? ''),
   );
 
-  it.each(recordings.filter(({ exitCode }) => exitCode === 0))('taken: $argv', async (recording) => {
+  it.each(recordings.filter(({ exitCode }) => exitCode === 0))('is reported as accepted: $argv', async (recording) => {
     const words = recording.argv.slice(0, recording.argv.indexOf('-n')).join(' ');
     expect(await act(words, answer(recording))).toEqual({ kind: 'taken' });
   });
 
-  it('refused, in the words of Talos', async () => {
+  it('is reported as refused, with the message from Talos', async () => {
     const recording = recordings.find(({ exitCode }) => exitCode === 1);
     expect(await act('service apid stop', answer(recording ?? {}))).toMatchObject({
       kind: 'refused',
@@ -44,12 +44,12 @@ it.each([
   ['AlreadyExists desc = etcd data directory is not empty', 'bootstrapped'],
   ['FailedPrecondition desc = bootstrap can only be performed on a control plane node', 'other'],
   ['Unknown desc = remove /var/lib/etcd: directory not empty', 'other'],
-])('a bootstrap that is refused with %s is %s', async (words, kind) => {
+])('classifies the bootstrap error %s as %s', async (words, kind) => {
   const refusal = failed(`error executing bootstrap: rpc error: code = ${words}\n`);
   expect(await act('bootstrap', refusal)).toMatchObject({ kind: 'refused', failure: { kind } });
 });
 
-it.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('a role that may not: %s', async (version) => {
+it.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('reports a permission error for os:reader: %s', async (version) => {
   const recording = readRecordings(version, 'role-reader').find(({ argv }) => argv.includes('reboot'));
   expect(await act('etcd defrag', answer(recording ?? {}))).toMatchObject({
     kind: 'refused',
@@ -57,7 +57,7 @@ it.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('a role that may not: %s', async (versi
   });
 });
 
-describe('what may have been done all the same', () => {
+describe('an action whose outcome is unknown', () => {
   it.each([
     ['the connection breaks', failed('rpc error: code = Unavailable desc = error reading from server: EOF\n')],
     ['the transport closes', failed('rpc error: code = Unavailable desc = transport is closing\n')],
@@ -80,18 +80,18 @@ describe('what may have been done all the same', () => {
   });
 });
 
-describe('what surely was not', () => {
+describe('an action that certainly did not run', () => {
   it.each([
     'error: rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp 192.168.1.101:50000: connect: connection refused"\n',
     'rpc error: code = Unavailable desc = connection error: desc = "transport: authentication handshake failed: remote error: tls: expired certificate"\n',
     '',
     'rpc error: code = Unknown desc = failed to defragment etcd: context deadline exceeded\n',
     'Error: unknown command "defrag" for "talosctl etcd"\n',
-  ])('%j', async (stderr) => {
+  ])('is reported as refused for the error %j', async (stderr) => {
     expect((await act('etcd defrag', failed(stderr))).kind).toBe('refused');
   });
 
-  it('a program that is not there', async () => {
+  it('is reported as refused if talosctl is missing', async () => {
     const failure = { kind: 'talosctl-missing', message: 'not found', hint: null } as const;
     expect(await act('etcd defrag', answer({ exitCode: null, failure }))).toEqual({
       kind: 'refused',
@@ -100,7 +100,7 @@ describe('what surely was not', () => {
   });
 });
 
-it('exit code 0 with a warning about the node is no success', async () => {
+it('treats exit code 0 with a node error in a warning as a refusal', async () => {
   const stderr =
     'WARNING: 1 error occurred:\n\t* 192.168.1.101: rpc error: code = PermissionDenied desc = not authorized\n\n';
   expect(await act('etcd alarm disarm', answer({ stderr }))).toMatchObject({
@@ -115,7 +115,7 @@ it.each([
   [['etcd', 'forfeit-leadership']],
   [['etcd', 'alarm', 'disarm']],
   [['etcd', 'remove-member', '00000000000000a1']],
-])('%j is noted, and refused without its one node', async (command) => {
+])('%j is a mutating single-node command, and is written to the audit log', async (command) => {
   expect([isMutatingCommand(command), isSingleNodeCommand(command)]).toEqual([true, true]);
   const notes: string[] = [];
   const text = `${command.join(' ')} -n ${ryzen} -e 127.0.0.1`;

@@ -10,7 +10,7 @@ function audited(runner: ReturnType<typeof expectCalls>) {
 }
 
 describe('the audited runner', () => {
-  it('notes what may change something, before and after', async () => {
+  it('logs a mutating command before and after it runs', async () => {
     const { notes, runner } = audited(expectCalls([['image pull x -n n -e e', answer({ exitCode: 1 })]]));
     expect(await runner.run(call('image', 'pull', 'x'))).toMatchObject({ exitCode: 1 });
     const what = ['talosctl', '-e', 'e', '-n', 'n', 'image', 'pull', 'x'];
@@ -20,20 +20,20 @@ describe('the audited runner', () => {
     ]);
   });
 
-  it('says why one did not end by itself', async () => {
+  it('logs the failure of a command that did not exit by itself', async () => {
     const failure = { kind: 'timeout', message: 'no response', hint: null } as const;
     const { notes, runner } = audited(expectCalls([['reboot -n n -e e', answer({ exitCode: null, failure })]]));
     await runner.run(call('reboot'));
     expect(notes[1]?.outcome).toBe('no response');
   });
 
-  it('notes a call that is refused', async () => {
+  it('logs a refused call', async () => {
     const { notes, runner } = audited(expectCalls([]));
     await expect(runner.run(call('reboot'))).rejects.toThrow('unexpected');
     expect(notes.map(({ outcome }) => outcome)).toEqual(['begun', 'refused: it must not be made']);
   });
 
-  it('notes nothing that only reads', async () => {
+  it('does not log read-only commands', async () => {
     const { notes, runner } = audited(
       expectCalls([
         ['version --json -n n -e e', answer({})],
@@ -45,7 +45,7 @@ describe('the audited runner', () => {
     expect(notes).toEqual([]);
   });
 
-  it('does not run what cannot be noted', async () => {
+  it('does not run a command if logging fails', async () => {
     const inner = expectCalls([]);
     const runner = createAuditedRunner(inner, () => {
       throw new Error('disk full');
@@ -55,7 +55,7 @@ describe('the audited runner', () => {
     expect(inner.calls).toEqual([]);
   });
 
-  it('says what it has done when only its end cannot be noted', async () => {
+  it('still returns the result if only logging the outcome fails', async () => {
     let count = 0;
     const runner = createAuditedRunner(expectCalls([['reboot -n n -e e', answer({})]]), () => {
       count += 1;

@@ -31,7 +31,7 @@ const late = {
 const denied = { stderr: 'rpc error: code = PermissionDenied desc = not authorized', exitCode: 1 };
 
 describe('with a certificate that has expired', () => {
-  it.each([hungUp, late])('every lost connection is explained by it: %o', async (lost) => {
+  it.each([hungUp, late])('a connection failure is reported as the expiry: %o', async (lost) => {
     const explained = {
       kind: 'certificate-expired',
       message: 'the client certificate in the talosconfig expired on 2026-11-16',
@@ -48,11 +48,11 @@ describe('with a certificate that has expired', () => {
     expect(end.failure).toMatchObject(explained);
   });
 
-  it('what a node answers stands', async () => {
+  it('an error returned by a node is left unchanged', async () => {
     expect((await failure(clientWith([denied])))?.kind).toBe('permission');
   });
 
-  it('an answer proves the clock here wrong', async () => {
+  it('the expiry is no longer blamed once a call succeeds, as the local clock must be wrong', async () => {
     const client = clientWith([{ stdout: 'something' }, hungUp]);
     await failure(client);
     expect((await failure(client))?.kind).toBe('unavailable');
@@ -60,7 +60,7 @@ describe('with a certificate that has expired', () => {
 });
 
 it.each([null, Date.now() + 60_000])(
-  'a certificate that is valid or unknown explains nothing: %s',
+  'does not blame a connection failure on a certificate with a future or unknown expiry: %s',
   async (notAfter) => {
     expect((await failure(clientWith([hungUp], notAfter)))?.kind).toBe('unavailable');
   },

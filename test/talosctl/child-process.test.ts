@@ -13,7 +13,7 @@ async function endsAfter(starved: () => number): Promise<number> {
   return Date.now() - startedAt;
 }
 
-it('the time in which talosctl got no processor does not count against its limit', async () => {
+it('time that talosctl spends starved of CPU does not count toward its timeout', async () => {
   const startedAt = Date.now();
   expect(await endsAfter(() => 20)).toBe(5000);
   expect(await endsAfter(() => 3000)).toBe(8000);

@@ -31,7 +31,7 @@ const isAlive = (pid: number): boolean => {
 };
 
 it.runIf(process.platform === 'linux')(
-  'what a killed talos-tui leaves behind ends at once: children with their own, and folders',
+  'kills leftover process groups and removes temporary folders when talos-tui is killed',
   async () => {
     const folder = mkdtempSync(path.join(tmpdir(), "talos-tui it's "));
     const killed = spawn(process.execPath, ['--input-type=module', '-e', parent(folder)], {

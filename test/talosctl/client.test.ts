@@ -17,21 +17,21 @@ beforeEach(() => vi.useFakeTimers({ now: readAt, toFake: ['Date'] }));
 afterEach(() => vi.useRealTimers());
 
 describe.each(versions)('reading the recordings of %s', (version) => {
-  it.each(factNames)('gives %s of every node', async (fact) => {
+  it.each(factNames)('returns %s for every node', async (fact) => {
     const reading = await createTalosClient(replayRunner(`${version}/healthy`)).readFact(fact, all, via);
     expect([...reading.errors]).toEqual([]);
     expect([...reading.values.keys()].sort()).toEqual(all);
     expect(reading.values.get(intel)).toMatchSnapshot();
   });
 
-  it('gives the lists of the cluster', async () => {
+  it('returns the members, the etcd members and the cluster name', async () => {
     const client = createTalosClient(replayRunner(`${version}/healthy`));
     expect((await client.readMembers(ryzen, via)).values.get(ryzen)).toMatchSnapshot();
     expect((await client.readEtcdMembers(ryzen, via)).values.get(ryzen)).toMatchSnapshot();
     expect((await client.readClusterName(ryzen, via)).values.get(ryzen)).toBe('homelab');
   });
 
-  it('tells what is wrong in degraded', async () => {
+  it('returns the faults of the degraded scenario', async () => {
     const client = createTalosClient(replayRunner(`${version}/degraded`));
     const status = (await client.readFact('machineStatus', all, via)).values.get(ryzen);
     expect(status).toMatchObject({ stage: 'running', ready: false });
@@ -61,7 +61,7 @@ describe.each(versions)('reading the recordings of %s', (version) => {
     }
   });
 
-  it('asks a get again without its first node when that is down', async () => {
+  it('retries a get without its first node if that node is down', async () => {
     const runner = replayRunner(`${version}/first-node-down`);
     const reading = await createTalosClient(runner).readFact('machineStatus', [m1mac, ryzen, intel], via);
     expect(runner.calls).toEqual([
@@ -72,7 +72,7 @@ describe.each(versions)('reading the recordings of %s', (version) => {
     expect(reading.errors.get(m1mac)?.kind).toBe('no-route');
   });
 
-  it('knows an endpoint that is dead from a node that is', async () => {
+  it('distinguishes a dead endpoint from a dead node', async () => {
     const dead = { ...via, endpoint: '127.0.0.9' };
     const reading = await createTalosClient(replayRunner(`${version}/endpoint-dead`)).readFact(
       'version',
@@ -90,7 +90,7 @@ describe.each(versions)('reading the recordings of %s', (version) => {
   });
 });
 
-describe('a certificate of another authority', () => {
+describe('an "unknown authority" certificate error', () => {
   const [refusal] = readRecordings('v1.13.3', 'power').filter(({ argv }) => argv[0] === 'reset');
   const words = /rpc error: .*/.exec(refusal?.stderr ?? '')?.[0] ?? '';
   const read = (nodes: readonly string[], endpoint: string) => {
@@ -99,14 +99,14 @@ describe('a certificate of another authority', () => {
     return createTalosClient(runner).readFact('version', nodes, { ...via, endpoint });
   };
 
-  it('may be the node’s, which was wiped, where it was asked through another one', async () => {
+  it("is not certain to be the endpoint's if another node, possibly wiped, was the target", async () => {
     expect(words).toContain('unknown authority');
     const reading = await read([m1mac], ryzen);
     expect(reading.endpointFailure).toMatchObject({ kind: 'certificate', certain: false });
     expect(reading.errors.get(m1mac)?.kind).toBe('certificate');
   });
 
-  it('is the endpoint’s, where nobody else was asked', async () => {
+  it('is attributed to the endpoint if that was the only target', async () => {
     expect((await read([ryzen], ryzen)).endpointFailure).toMatchObject({
       kind: 'certificate',
       certain: true,
@@ -121,7 +121,7 @@ function aligned(lines: readonly string[]): string {
   return rows.map((row) => `${row.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join('')}\n`).join('');
 }
 
-describe('answers that are not as they should be', () => {
+describe('on unexpected responses, the client', () => {
   const json = (node: string | undefined, stage: string): string =>
     JSON.stringify({
       ...(node === undefined ? {} : { node }),
@@ -129,7 +129,7 @@ describe('answers that are not as they should be', () => {
       spec: { stage, status: { ready: true, unmetConditions: null } },
     });
 
-  it('take a single answer for the node that was asked, whatever it calls itself', async () => {
+  it('attributes a single response to the requested node, whatever node it names', async () => {
     for (const node of [undefined, '10.0.0.9']) {
       const runner = expectCalls([
         [`get machinestatus -o json -n ${ryzen} -e 127.0.0.1`, answer({ stdout: json(node, 'running') })],
@@ -140,7 +140,7 @@ describe('answers that are not as they should be', () => {
     }
   });
 
-  it('name no node in `version --json` of talosctl 1.14: those with the same version and processor are asked together', async () => {
+  it('groups nodes by version and architecture, as `version --json` of talosctl 1.14 names no node', async () => {
     const nodes = [ryzen, intel, m1mac, '192.168.1.104'];
     const line = (arch: string): string => `{"version":{"tag":"v1.14.0","arch":"${arch}"}}\n`;
     const named = (node: string, arch: string): string =>
@@ -160,7 +160,7 @@ describe('answers that are not as they should be', () => {
     runner.verify();
   });
 
-  it('are asked for once more without a dead node: talosctl 1.14 has given up for all', async () => {
+  it('retries without a dead node if talosctl 1.14 fails the entire call', async () => {
     const nodes = Array.from({ length: 20 }, (_, at) => `192.168.1.${101 + at}`);
     const [first = '', dead = '', ...others] = nodes;
     const stderr = `${dead}: error getting server version: rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp ${dead}:50000: connect: no route to host"\n`;
@@ -179,7 +179,7 @@ describe('answers that are not as they should be', () => {
     runner.verify();
   });
 
-  it('read the kubelet’s status where its specification is not allowed (Talos 1.14)', async () => {
+  it('falls back to kubeletstatus if kubeletspec is denied (Talos 1.14)', async () => {
     const denied = 'rpc error: code = PermissionDenied desc = not authorized\n';
     const status = JSON.stringify({
       node: ryzen,
@@ -196,7 +196,7 @@ describe('answers that are not as they should be', () => {
     runner.verify();
   });
 
-  it('name the Kubernetes that runs where only os:admin may read the specification (Talos 1.13.4)', async () => {
+  it('finds the running Kubernetes version if only os:admin may read kubeletspec (Talos 1.13.4)', async () => {
     const denied = 'rpc error: code = PermissionDenied desc = not authorized\n';
     const unknown = 'rpc error: code = NotFound desc = resource "kubeletstatus" is not registered\n';
     const nodes = `${ryzen},${intel}`;
@@ -227,7 +227,7 @@ describe('answers that are not as they should be', () => {
     runner.verify();
   });
 
-  it('keep what was whole in an answer cut half-way', async () => {
+  it('keeps the complete objects of truncated output', async () => {
     const cut = `${json(ryzen, 'running')}\n${json(intel, 'running').slice(0, 60)}`;
     const runner = expectCalls([
       [`get machinestatus -o json -n ${ryzen},${intel} -e 127.0.0.1`, answer({ stdout: cut, exitCode: 1 })],
@@ -237,7 +237,7 @@ describe('answers that are not as they should be', () => {
     expect(reading.errors.get(intel)).toMatchObject({ kind: 'parse', connection: false });
   });
 
-  it('do not take a table that is cut off within a line for the whole', async () => {
+  it('reports a parse error for the node whose table row is truncated', async () => {
     const row = (node: string, id: string) => `${node}   ${id.padEnd(9)}   Running   OK       1s ago        ok\n`;
     const header = 'NODE            SERVICE     STATE     HEALTH   LAST CHANGE   LAST EVENT\n';
     const whole = row(ryzen, 'apid') + row(ryzen, 'etcd') + row(intel, 'apid');
@@ -250,7 +250,7 @@ describe('answers that are not as they should be', () => {
     expect(reading.errors.get(intel)).toMatchObject({ kind: 'parse', connection: false });
   });
 
-  it('do not take some resources of an answer cut half-way for all', async () => {
+  it('does not return a partial resource list from truncated output', async () => {
     const extension = (name: string) =>
       JSON.stringify({
         node: ryzen,
@@ -265,7 +265,7 @@ describe('answers that are not as they should be', () => {
     expect(reading.errors.get(ryzen)).toMatchObject({ kind: 'parse' });
   });
 
-  it('never make up “none” from an answer that failed', async () => {
+  it('returns an error, not an empty value, for a failed call', async () => {
     const failed = answer({ exitCode: 1, stderr: 'rpc error: code = Internal desc = boom\n' });
     const runner = expectCalls([[`get nodestatus -o json -n ${ryzen} -e 127.0.0.1`, failed]]);
     const reading = await createTalosClient(runner).readFact('kubernetes', [ryzen], via);
@@ -273,7 +273,7 @@ describe('answers that are not as they should be', () => {
     expect(reading.errors.get(ryzen)).toMatchObject({ kind: 'other', message: 'boom' });
   });
 
-  it('strip control sequences from every value', async () => {
+  it('strips control sequences from values', async () => {
     const hostile = JSON.stringify({
       node: ryzen,
       metadata: { id: 'hostname', version: 1 },
@@ -284,7 +284,7 @@ describe('answers that are not as they should be', () => {
     expect(reading.values.get(ryzen)).toBe('ryzen');
   });
 
-  it('believe no address that is none: it would become an argument', async () => {
+  it('drops invalid member addresses, which would become talosctl arguments', async () => {
     const spec = {
       hostname: 'evil',
       machineType: 'worker',
@@ -297,7 +297,7 @@ describe('answers that are not as they should be', () => {
     expect(members?.[0]?.addresses).toEqual(['fd00::1']);
   });
 
-  it('are a failure where the call was refused before it was made', async () => {
+  it('returns an error if the runner refuses the call', async () => {
     const refusing = {
       ...expectCalls([]),
       run: () => Promise.reject(new AppError('configuration', 'refused: x')),
@@ -306,7 +306,7 @@ describe('answers that are not as they should be', () => {
     expect(reading.errors.get('x y')).toMatchObject({ kind: 'configuration', message: 'refused: x' });
   });
 
-  it('give a timeout to every node that said nothing', async () => {
+  it('reports a timeout for every node that did not respond', async () => {
     const failure = { kind: 'timeout', message: 'no response within 5 s', hint: null } as const;
     const runner = expectCalls([
       [`version --json -n ${ryzen},${intel} -e 127.0.0.1`, answer({ exitCode: null, failure })],
@@ -318,7 +318,7 @@ describe('answers that are not as they should be', () => {
   });
 });
 
-describe('whose failure it is', () => {
+describe('attributing a failure to the endpoint or the node', () => {
   const dial = (host: string) =>
     `rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp ${host}: connect: connection refused"\n`;
 
@@ -338,7 +338,7 @@ describe('whose failure it is', () => {
     expect(reading.errors.get(node)?.kind).toBe('refused');
   });
 
-  it('a name that the endpoint cannot resolve is the node’s', async () => {
+  it('blames the node if the endpoint cannot resolve its name', async () => {
     const stderr = 'rpc error: code = Unavailable desc = dial tcp: lookup cp3.lan on 10.96.0.10:53: no such host\n';
     const runner = expectCalls([
       ['get machinestatus -o json -n cp3.lan -e 192.168.1.101', answer({ exitCode: 1, stderr })],

@@ -6,7 +6,7 @@ import {
   isSingleNodeCommand,
 } from '../../source/talosctl/commands.ts';
 
-describe('which commands only read', () => {
+describe('classifying commands', () => {
   it.each([
     ['get', 'members', '-o', 'json'],
     ['version', '--json'],
@@ -18,7 +18,7 @@ describe('which commands only read', () => {
     ['memory'],
     ['logs', '-f', 'kubelet'],
     ['list', '-l', '/var'],
-  ])('%s reads', (...command) => {
+  ])('%s is read-only', (...command) => {
     expect(isReadOnlyCommand(command)).toBe(true);
     expect(isSingleNodeCommand(command)).toBe(false);
     expect(isMutatingCommand(command)).toBe(false);
@@ -39,18 +39,21 @@ describe('which commands only read', () => {
     ['image', 'remove', 'x'],
     ['image', 'pull', '--namespace', 'system', 'x'],
     ['a-command-of-the-future'],
-  ])('%s may change something', (...command) => {
+  ])('%s is mutating, and needs exactly one node', (...command) => {
     expect(isReadOnlyCommand(command)).toBe(false);
     expect(isSingleNodeCommand(command)).toBe(true);
     expect(isMutatingCommand(command)).toBe(true);
   });
 
-  it.each([['read', '/proc/uptime'], ['kubeconfig', '-'], ['health']])('%s reads, and needs one node', (...command) => {
-    expect(isSingleNodeCommand(command)).toBe(true);
-    expect(isMutatingCommand(command)).toBe(false);
-  });
+  it.each([['read', '/proc/uptime'], ['kubeconfig', '-'], ['health']])(
+    '%s is not mutating, but needs exactly one node',
+    (...command) => {
+      expect(isSingleNodeCommand(command)).toBe(true);
+      expect(isMutatingCommand(command)).toBe(false);
+    },
+  );
 
-  it('knows the commands that talk to no node', () => {
+  it('recognizes local commands, which contact no node', () => {
     expect(isLocalCommand(['config', 'info'])).toBe(true);
     expect(isLocalCommand(['version', '--client'])).toBe(true);
     expect(isLocalCommand(['version', '--json'])).toBe(false);

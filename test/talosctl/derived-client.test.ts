@@ -5,7 +5,7 @@ import { answer, expectCalls, replayRunner } from '../helpers/fake-runner.ts';
 const [ryzen, via] = ['192.168.1.101', { endpoint: '127.0.0.1', timeoutMs: 1000 }] as const;
 
 it.each(['v1.13.3', 'v1.14.0-rc.1'])(
-  'reads what Talos %s derived, without types that it lacks or refuses',
+  'reads the derived resources of Talos %s, skipping unknown or denied types',
   async (version) => {
     const runner = replayRunner(`${version}/derived`);
     const types = ['kernelparamstatuses', 'kernelmodulestatuses', 'nodelabelspecs', 'hostnamestatuses'];
@@ -21,7 +21,7 @@ it.each(['v1.13.3', 'v1.14.0-rc.1'])(
   },
 );
 
-it('stops at the first type that a node does not answer', async () => {
+it('stops at the first resource type for which the node is unreachable', async () => {
   const stderr = 'rpc error: code = Unavailable desc = dial tcp 192.168.1.101:50000: connect: no route to host';
   const runner = expectCalls([
     ['get staticpods -o json -n 192.168.1.101 -e 127.0.0.1', answer({ exitCode: 1, stderr })],

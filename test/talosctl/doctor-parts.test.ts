@@ -22,13 +22,13 @@ describe('the doctor reads', () => {
     ]);
   });
 
-  it('what Talos ended to free memory', () => {
+  it('the processes that Talos killed to free memory', () => {
     expect(readFrom('memoryActions')).toEqual([
       { at: Date.parse('2026-12-21T08:17:36Z'), processes: ['/usr/bin/java -jar app.jar'] },
     ]);
   });
 
-  it('links as they should be, and virtual IPs', () => {
+  it('the configured links and virtual IPs', () => {
     expect(readFrom('wantedLinks')).toEqual([{ name: 'eth0', isPhysical: true, layer: 'configuration' }]);
     expect(readFrom('sharedAddresses')).toEqual([{ address: '192.168.1.100', link: 'enp1s0' }]);
   });
@@ -37,7 +37,7 @@ describe('the doctor reads', () => {
     expect(readFrom('clusterEndpoint')).toBe('192.168.1.100:6443');
   });
 
-  it('when configurations were changed, and nothing else of them', () => {
+  it('only the update times of the machine configurations', () => {
     const { command } = doctorParts.configurationAt.reader([]);
     expect(command.at(-1)).toBe('jsonpath={.node}{.metadata.updated}');
     const stdout = '192.168.1.101\n"2026-12-21T12:16:03Z"\n192.168.1.102\n"2026-12-21T12:16:04Z"\n';

@@ -9,8 +9,8 @@ afterEach(stopEarlyChild);
 
 const script = 'process.stdout.write(String(process.pid))';
 
-describe('an early child', () => {
-  it('is what the first call with the same command gets', async () => {
+describe('a process started early', () => {
+  it('is reused by the first call with the same command', async () => {
     const program = { file: process.execPath, leadingArguments: ['-e', script, '--'], environment: {} };
     const runner = createProcessRunner(program, { talosconfig: '/t', context: 'c' });
     const call = { command: ['version', '--json'], endpoint: 'e', nodes: ['n'], timeoutMs: 20_000 };
@@ -33,7 +33,7 @@ describe('an early child', () => {
     });
   });
 
-  it('is taken once, and ended if nobody wants it', async () => {
+  it('can be claimed only once, and is stopped if unclaimed', async () => {
     const folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-early-'));
     const file = path.join(folder, 'state');
     const write = (state: string) => `require('node:fs').writeFileSync(${JSON.stringify(file)}, '${state}')`;

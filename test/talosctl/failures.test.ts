@@ -5,7 +5,7 @@ import { parseServices } from '../../source/talosctl/parsers.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { readRecordings, recordedScenarios, recordedVersions } from '../helpers/recordings.ts';
 
-describe('classifying what talosctl says', () => {
+describe('classifying talosctl errors', () => {
   it.each([
     ['… dial tcp 192.168.1.103:50000: connect: no route to host"', 'no-route', true, '192.168.1.103'],
     ['… dial tcp 127.0.0.9:50000: connect: connection refused"', 'refused', true, '127.0.0.9'],
@@ -53,7 +53,7 @@ describe('classifying what talosctl says', () => {
     expect(classifyFailure(`${said} no certificate`).message).toContain('no certificate');
   });
 
-  it('keeps talosctl’s own last words, without its wrapping and without control sequences', () => {
+  it('keeps the innermost error message, without wrappers or control sequences', () => {
     const text =
       'rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp 1.2.3.4:50000: connect: no route to host"';
     expect(classifyFailure(text).message).toBe('dial tcp 1.2.3.4:50000: connect: no route to host');
@@ -78,7 +78,7 @@ it.each([
   'tls: first record does not look like a TLS handshake',
   'credentials: cannot check peer: missing selected ALPN property. If you upgraded from a grpc-go version earlier than 1.67, your TLS connections may have stopped working due to ALPN enforcement.',
   'remote error: tls: no application protocol',
-])('a machine on which another server has the port is no Talos: %s', (words) => {
+])('reports that something other than Talos uses the port: %s', (words) => {
   const said = `rpc error: code = Unavailable desc = connection error: desc = "transport: authentication handshake failed: ${words}"`;
   expect(classifyFailure(said)).toMatchObject({
     message: 'something other than Talos uses port 50000',
@@ -87,7 +87,7 @@ it.each([
   });
 });
 
-it('a machine that awaits its configuration has a certificate of its own: that is named first', () => {
+it('suggests maintenance mode first for an "unknown authority" certificate error', () => {
   const { kind, hint } = classifyFailure(
     'tls: failed to verify certificate: x509: certificate signed by unknown authority',
   );
@@ -95,7 +95,7 @@ it('a machine that awaits its configuration has a certificate of its own: that i
   expect(hint).toMatch(/^the machine may be waiting for its configuration \(maintenance mode\)/);
 });
 
-it('a talosctl that has no `disks` any more leads an old Talos nowhere: another one is named', () => {
+it('suggests --talosctl PATH if talosctl no longer has the `disks` command an old Talos needs', () => {
   const reported = readRecordings('v1.9.5', 'healthy').find(({ argv }) => argv[0] === 'disks');
   const { unnamed } = parseErrorReport(reported?.stderr ?? '');
   expect(unnamed).toMatchObject([{ kind: 'configuration', message: expect.stringMatching(/--talosctl PATH$/) }]);
@@ -112,7 +112,7 @@ it.each([
   ['rpc error: code = Unimplemented desc = unknown method Netstat', /^the Talos version of this node/],
   ['rpc error: code = PermissionDenied desc = not authorized', /os:admin allows it$/],
   ['tls: failed to verify certificate: x509: certificate signed by unknown authority', /apply-config --insecure/],
-])('%s: what to do is said', (text, next) => {
+])('gives a hint for %s', (text, next) => {
   expect(classifyFailure(text).hint).toMatch(next);
 });
 
@@ -126,18 +126,18 @@ describe('errors by node', () => {
     expect(report.unnamed).toEqual([]);
   });
 
-  it('are no errors: version skew and empty lines', () => {
+  it('exclude version skew warnings and empty lines', () => {
     const skew = 'WARNING: 192.168.1.101: server version 1.13.1 is older than client version 1.13.3\n\n';
     expect(parseErrorReport(skew)).toMatchObject({ byNode: new Map(), unnamed: [] });
   });
 
-  it('are none: nodes that were not waited for (talosctl 1.14 names each when it is ended)', () => {
+  it('exclude the "context canceled" that talosctl 1.14 prints for each node when stopped', () => {
     const canceled = 'rpc error: code = Canceled desc = context canceled';
     const stderr = `192.168.1.101: error getting server version: ${canceled}\nerror from node 192.168.1.102: ${canceled}\n`;
     expect(parseErrorReport(stderr)).toMatchObject({ byNode: new Map(), unnamed: [], hasVersionCheckFailed: false });
   });
 
-  it.each(recordedVersions())('every recorded failure of %s gives at least one', (version) => {
+  it.each(recordedVersions())('are found, named or unnamed, in every recorded failure of %s', (version) => {
     const failed = recordedScenarios(version)
       .flatMap((scenario) => readRecordings(version, scenario))
       .filter(({ exitCode, stderr, argv }) => exitCode === 1 && stderr !== '' && argv[0] !== 'disks');
@@ -154,14 +154,14 @@ describe('errors by node', () => {
 });
 
 it.each(['context ', 'dial tcp [', 'lookup ', 'error a: '])(
-  'a text of a megabyte does not hold up anything: %j again and again',
+  'classifies a megabyte of repeated %j quickly, with a bounded message',
   (word) => {
     expect(classifyFailure(word.repeat(1_000_000 / word.length)).message.length).toBeLessThan(10_000);
   },
   10_000,
 );
 
-describe('as talosctl 1.13.3 says it', () => {
+describe('classifying errors of talosctl 1.13.3', () => {
   it.each([
     [
       'error constructing client: failed to create client connection: failed to resolve configuration context: context "x" not found in config',
@@ -207,7 +207,7 @@ describe('an error of several lines', () => {
     expect([...byNode.values(), ...unnamed].map(({ message }) => message)).toEqual(['one; two', 'one; two']);
   });
 
-  it('does not take a registry that is down for a node that is', () => {
+  it('does not mistake an unreachable registry for an unreachable node', () => {
     const { byNode } = parseErrorReport(
       'error from node 10.0.0.1: rpc error: code = Unknown desc = error pulling image: 1 error(s) occurred:\n\tdial tcp 10.0.0.9:443: connect: connection refused\n',
     );

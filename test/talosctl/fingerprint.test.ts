@@ -8,7 +8,7 @@ import { fetchCertFingerprint } from '../../source/talosctl/maintenance.ts';
 
 const read = (name: string) => readFileSync(`test/fixtures/tls/${name}`);
 
-it('is that of the public key, also of a machine that wants a certificate', async () => {
+it('returns the SHA-256 of the public key, even if the server requests a client certificate', async () => {
   const server = createServer({ key: read('server.key'), cert: read('server.crt'), requestCert: true });
   server.on('tlsClientError', () => {}).listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -2,21 +2,21 @@ import { describe, expect, it } from 'vitest';
 import { parseGoDuration } from '../../source/domain/duration.ts';
 import { createLineSplitter } from '../../source/talosctl/line-splitter.ts';
 
-describe('lines', () => {
-  it('are whole, however the pieces are cut', () => {
+describe('the line splitter', () => {
+  it('returns complete lines, however the input is chunked', () => {
     const splitter = createLineSplitter();
     const got = ['a', 'b\n', '\nc\r', '\nd\ne'].map((piece) => splitter.push(Buffer.from(piece)));
     expect(got).toEqual([[], ['ab'], [''], ['c', 'd']]);
   });
 
-  it('may be cut within a letter, and hold what is none', () => {
+  it('handles characters split across chunks, and invalid UTF-8', () => {
     const splitter = createLineSplitter();
     const bytes = Buffer.from('\ufeff€\n');
     expect([...bytes].flatMap((byte) => splitter.push(Buffer.of(byte)))).toEqual(['\ufeff€']);
     expect(splitter.push(Buffer.from([0xff, 0x41, 0x0a]))).toEqual(['\ufffdA']);
   });
 
-  it('of any length cost no more memory than the longest that is kept', () => {
+  it('truncates lines at 64 KiB', () => {
     const splitter = createLineSplitter();
     for (let i = 0; i < 300; i++) expect(splitter.push(Buffer.from('x'.repeat(1000)))).toEqual([]);
     const [long, short] = splitter.push(Buffer.from('x\nshort\n'));

@@ -34,8 +34,8 @@ function recorded(version: string) {
   };
 }
 
-describe('a machine in maintenance mode', () => {
-  it.each(['v1.13.3', 'v1.14.0-rc.1'])('tells talosctl %s what is in it', async (version) => {
+describe('the maintenance mode client', () => {
+  it.each(['v1.13.3', 'v1.14.0-rc.1'])("reads a machine's hardware with talosctl %s", async (version) => {
     const client = createMaintenanceClient(program, recorded(version));
     expect(await client.probe('127.0.0.21', signal)).toBe('answers');
     const machine = await client.read('127.0.0.21', signal);
@@ -62,7 +62,7 @@ describe('a machine in maintenance mode', () => {
       : answer({ stderr: 'code = Unimplemented desc = API is not implemented in maintenance mode' });
   };
 
-  it('tells its version and architecture also if it was booted from 1.12', async () => {
+  it('also reads the version and architecture of a machine booted from Talos 1.12', async () => {
     const run = answering({
       'versions.runtime.talos.dev': [{ version: 'v1.12.4' }],
       'processors.hardware.talos.dev': [{ manufacturer: 'GenuineIntel', productName: 'Intel(R) Core(TM) i5' }],
@@ -97,12 +97,12 @@ describe('a machine in maintenance mode', () => {
     expect(disks.map(describeDiskContents)).toEqual(['contents unknown']);
   });
 
-  it('names every part that is not understood, and none that is absent', async () => {
+  it('lists unparsable parts as unread, but not empty ones', async () => {
     expect((await readWith(/./, () => ({ stdout: 'what?' }))).unread).toHaveLength(14);
     expect((await readWith(/./, () => ({ stdout: '' }))).unread).toEqual([]);
   });
 
-  it('tells the schematic of its image, and whether that is signed', async () => {
+  it('reads the schematic of the boot image, and whether the image is signed', async () => {
     const contents = 'overlay:\n    image: x\n    name: rpi_generic\ncustomization: {}\n';
     const version = createHash('sha256').update(contents).digest('hex');
     const author = 'Image Factory (https://factory.lan:8080)';
@@ -133,12 +133,12 @@ describe('a machine in maintenance mode', () => {
     ['dial tcp 10.0.0.1:50000: connect: connection refused', 'refused'],
     ['transport: authentication handshake failed: tls: first record does not look like a TLS handshake', 'occupied'],
     ['dial tcp 10.0.0.1:50000: connect: no route to host', 'silent'],
-  ])('%s means: %s', async (stderr, standing) => {
+  ])('classifies the probe error %s as %s', async (stderr, standing) => {
     const client = createMaintenanceClient(program, async () => answer({ stderr }));
     expect(await client.probe('10.0.0.1', signal)).toBe(standing);
   });
 
-  it('gets its configuration from a file, and only with the certificate that the user has seen', async () => {
+  it('applies a configuration file with the certificate fingerprint pinned', async () => {
     const calls: LocalProgram[] = [];
     const client = createMaintenanceClient(program, async (call) => {
       calls.push(call);
@@ -151,7 +151,7 @@ describe('a machine in maintenance mode', () => {
     ]);
   });
 
-  it('has refused its configuration only if it says so', async () => {
+  it('reports a configuration as refused only on an explicit rejection, not on a lost connection', async () => {
     const recordings = readRecordings('v1.13.3', 'deploy').filter(({ argv }) => argv.includes('--insecure'));
     const ends = recordings.map(async ({ argv, ...recording }) => {
       const client = createMaintenanceClient(program, async () => answer(recording));

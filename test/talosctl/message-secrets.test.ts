@@ -19,7 +19,7 @@ function healthSteps(text: string): unknown {
   return progress.steps();
 }
 
-describe('a message loses its secrets where it is parsed', () => {
+describe('parsers redact secrets in messages', () => {
   it.each<[string, () => unknown]>([
     ['a service', () => parseServiceRow({ SERVICE: 'a', STATE: 'Failed', HEALTH: '?', 'LAST EVENT': message }, 0)],
     ['the events of a service', () => parseServiceEventLines(`EVENTS   [Failed]: ${message} (1s ago)`, 0)],

@@ -37,7 +37,7 @@ function omni() {
 }
 
 describe('with Omni', () => {
-  it('only one talosctl signs in, and all calls fail with its link until it has', async () => {
+  it('only one talosctl signs in, and calls fail with the sign-in link until it is done', async () => {
     const { runner, run, streams } = omni();
     const calls = Array.from({ length: 8 }, () => runner.run(call));
     streams[0]?.say(asking.slice(0, -10));
@@ -56,7 +56,7 @@ describe('with Omni', () => {
     expect(streams).toHaveLength(1);
   });
 
-  it('a link that nobody has opened is replaced', async () => {
+  it('an unused sign-in link is replaced by a new one', async () => {
     const { runner, run, streams } = omni();
     const first = runner.run(call);
     streams[0]?.say(asking);
@@ -83,7 +83,7 @@ describe('with Omni', () => {
     expect(streams).toHaveLength(2);
   });
 
-  it('a stream does not wait for a link that nobody sees', async () => {
+  it('a stream that needs a sign-in fails instead of waiting', async () => {
     const { runner, streams, signedIn } = omni();
     await signedIn();
     const ended = runner.follow({ ...call, signal: new AbortController().signal, onBytes() {} });
@@ -94,7 +94,7 @@ describe('with Omni', () => {
     expect((await ended).failure?.kind).toBe('configuration');
   });
 
-  it('a call keeps its time limit while Omni says nothing', async () => {
+  it('a call still times out if Omni does not respond', async () => {
     expect((await omni().runner.run({ ...call, timeoutMs: 1 })).failure?.kind).toBe('timeout');
   });
 });

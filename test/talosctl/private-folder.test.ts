@@ -19,7 +19,7 @@ afterEach(() => {
 });
 
 describe('a private folder', () => {
-  it('is for its user alone, and gone afterwards, also after an error', async () => {
+  it('has mode 0700, and is removed afterwards, even after an error', async () => {
     const used = withPrivateFolder(async (folder) => {
       expect(folder.startsWith(top)).toBe(true);
       expect(statSync(folder).mode & 0o777).toBe(0o700);

@@ -36,8 +36,8 @@ function isAlive(pid: number): boolean {
   }
 }
 
-describe('a child', () => {
-  it('gets its arguments one by one, and nothing to read', async () => {
+describe('a child process', () => {
+  it('gets its arguments without shell expansion, and an empty stdin', async () => {
     const runner = runnerOf(`
       process.stdin.on('data', () => {}).on('end', () => {
         console.log(JSON.stringify([argv, process.env.FROM_THE_PROGRAM]));
@@ -53,7 +53,7 @@ describe('a child', () => {
     expect(answer).toMatchObject({ stderr: 'warning\n', exitCode: 3, failure: null });
   });
 
-  it('runs on one thread, and collects garbage seldom if it ends soon', async () => {
+  it('defaults to GOMAXPROCS=1, and to GOGC=400 unless it is a stream', async () => {
     const script = 'process.stdout.write([process.env.GOGC, process.env.GOMAXPROCS].join())';
     const { GOGC: own, GOMAXPROCS: threads = '1' } = process.env;
     expect((await runnerOf(script).run(call)).stdout).toBe([own ?? '400', threads].join());
@@ -63,7 +63,7 @@ describe('a child', () => {
     expect(said.join('')).toBe([own, threads].join());
   });
 
-  it('may be heard while it talks: that is no part of the answer, however long it is', async () => {
+  it('streams output of any size to onOutput instead of buffering it', async () => {
     const heard: string[] = [];
     const script = `process.stdout.write('ä'.repeat(9_000_000)); console.error('done');`;
     const answer = await runnerOf(script).run({ ...call, onOutput: (piece) => heard.push(piece) });
@@ -71,7 +71,7 @@ describe('a child', () => {
     expect(answer).toMatchObject({ stdout: '', stderr: 'done\n', exitCode: 0, failure: null });
   });
 
-  it('writes files for its user alone', async () => {
+  it('creates files with mode 0600', async () => {
     const file = path.join(folder, 'written');
     const before = process.umask();
     await runnerOf(`(await import('node:fs')).writeFileSync('${file}', 'x');`).run(call);
@@ -79,7 +79,7 @@ describe('a child', () => {
     expect(process.umask()).toBe(before);
   });
 
-  it('that is not there is told apart from one that fails', async () => {
+  it('fails with talosctl-missing if the binary does not exist', async () => {
     const program = { file: '/nowhere/talosctl', leadingArguments: [], environment: {} };
     const runner = createProcessRunner(program, { talosconfig: '/t', context: 'c' });
     const answer = await runner.run(call);
@@ -90,7 +90,7 @@ describe('a child', () => {
     expect(answer.exitCode).toBeNull();
   });
 
-  it('that is no program is missing, too', async () => {
+  it('fails with talosctl-missing if the file is not executable', async () => {
     const file = path.join(folder, 'no-program');
     writeFileSync(file, 'hello');
     chmodSync(file, 0o644);
@@ -99,7 +99,7 @@ describe('a child', () => {
     expect((await runner.run(call)).failure?.kind).toBe('talosctl-missing');
   });
 
-  it('that takes too long is ended, though it is deaf to TERM, and what it printed is kept', async () => {
+  it('is killed on timeout, even if it ignores SIGTERM', async () => {
     const answer = await runnerOf(deaf).run({ ...call, timeoutMs: 500 });
     expect(answer).toMatchObject({
       exitCode: null,
@@ -107,14 +107,14 @@ describe('a child', () => {
     });
   });
 
-  it('that is not wanted any more is ended', async () => {
+  it('is stopped when its call is aborted', async () => {
     const abort = new AbortController();
     const answer = runnerOf('setInterval(() => {}, 1000);').run({ ...call, signal: abort.signal });
     abort.abort();
     expect((await answer).failure?.kind).toBe('cancelled');
   });
 
-  it('that leaves a child of its own with its output open keeps nobody waiting, and nothing behind', async () => {
+  it('times out if a grandchild holds its output open, and the grandchild is killed', async () => {
     const file = path.join(folder, 'grandchild');
     const runner = runnerOf(`
       const { spawn } = await import('node:child_process');
@@ -128,7 +128,7 @@ describe('a child', () => {
     await expect.poll(() => isAlive(pid), { timeout: 60_000 }).toBe(false);
   });
 
-  it('that floods is cut', async () => {
+  it('fails with output-limit after 8 MiB of output', async () => {
     const runner = runnerOf(`
       const line = 'x'.repeat(1 << 20);
       const flood = () => process.stdout.write(line, flood);
@@ -138,13 +138,13 @@ describe('a child', () => {
     expect(answer.stdout.length).toBeLessThanOrEqual(8 * 1024 * 1024);
   });
 
-  it('that was killed says by what', async () => {
+  it('reports the signal that killed it', async () => {
     const answer = await runnerOf("process.kill(process.pid, 'SIGKILL'); setInterval(() => {}, 1000);").run(call);
     expect(answer.failure).toMatchObject({ kind: 'other', message: 'talosctl killed by SIGKILL' });
     expect(answer.isKilled).toBe(true);
   });
 
-  it('never comes to be for a command that must not be run', async () => {
+  it('is never spawned for a refused command', async () => {
     const file = path.join(folder, 'ran');
     const runner = runnerOf(`await import('node:fs').then((fs) => fs.writeFileSync(${JSON.stringify(file)}, ''));`);
     await expect(runner.run({ ...call, command: ['reset'], nodes: ['a', 'b'] })).rejects.toThrow('exactly one node');
@@ -152,12 +152,12 @@ describe('a child', () => {
   });
 });
 
-describe('the file of a call', () => {
+describe('the output file of a call', () => {
   const withFile = { ...call, command: ['kubeconfig', '--force', '/dev/fd/3'], file: true } as const;
   const write = (what: string) => `import { readlinkSync, writeFileSync } from 'node:fs'; ${what};`;
   afterEach(() => vi.unstubAllEnvs());
 
-  it('is written by the child, read by us, and has no name', async () => {
+  it('is an unlinked file that the child writes and the runner reads', async () => {
     const runtime = mkdtempSync(path.join(folder, 'runtime-'));
     vi.stubEnv('XDG_RUNTIME_DIR', runtime);
     const answer = await runnerOf(
@@ -168,18 +168,18 @@ describe('the file of a call', () => {
     expect(readdirSync(runtime)).toEqual([]);
   });
 
-  it('is somewhere else where there is no runtime folder', async () => {
+  it('still works if XDG_RUNTIME_DIR does not exist', async () => {
     vi.stubEnv('XDG_RUNTIME_DIR', '/nowhere');
     const answer = await runnerOf(write("writeFileSync(argv[2], 'x')")).run(withFile);
     expect(answer.file).toBe('x');
   });
 
-  it('is empty when nothing was written, and not there for others', async () => {
+  it('is empty if nothing was written, and absent if it was not requested', async () => {
     expect((await runnerOf('').run(withFile)).file).toBe('');
     expect(await runnerOf('').run(call)).not.toHaveProperty('file');
   });
 
-  it('that grows beyond all bounds is not read, and its writer is ended', async () => {
+  it('is discarded and its writer stopped if it exceeds the size limit', async () => {
     const flood =
       "const { appendFileSync } = await import('node:fs'); setInterval(() => appendFileSync('/dev/fd/3', 'x'.repeat(600_000)), 10)";
     const answer = await runnerOf(flood).run(withFile);
@@ -189,7 +189,7 @@ describe('the file of a call', () => {
 });
 
 describe('stop', () => {
-  it('ends every child, also one that is deaf to TERM', async () => {
+  it('kills every child, even one that ignores SIGTERM', async () => {
     const file = path.join(folder, 'pid');
     const runner = runnerOf(
       `await import('node:fs').then((fs) => fs.writeFileSync(${JSON.stringify(file)}, String(process.pid))); ${deaf}`,
@@ -206,7 +206,7 @@ describe('stop', () => {
 describe('a stream', () => {
   const stream = { command: ['events'], endpoint: 'e', nodes: ['n'] };
 
-  it('tells bytes and errors as they come, and how it ended', async () => {
+  it('delivers stdout and stderr as they arrive, and then the exit code', async () => {
     // It goes on once its first words were heard.
     const heard = path.join(folder, 'heard');
     const runner = runnerOf(`
@@ -233,7 +233,7 @@ describe('a stream', () => {
     expect(end).toMatchObject({ exitCode: 1, stderr: 'ERROR: gone\n', failure: null });
   });
 
-  it('that is not wanted any more is ended, though it is deaf to TERM, and heard no longer', async () => {
+  it('is killed on abort even if it ignores SIGTERM, and delivers no more output', async () => {
     const abort = new AbortController();
     const pieces: string[] = [];
     const end = await runnerOf(`${deaf} setInterval(() => console.log('more'), 20);`).follow({
@@ -259,7 +259,7 @@ describe('a stream', () => {
     expect((await ended).failure?.kind).toBe('cancelled');
   });
 
-  it('keeps the last of many error words only', async () => {
+  it('keeps only the last 64 KiB of stderr', async () => {
     const { signal } = new AbortController();
     const runner = runnerOf("process.stderr.write('x'.repeat(1_000_000) + 'the end')");
     const end = await runner.follow({ ...stream, signal, onBytes: () => {} });
@@ -267,7 +267,7 @@ describe('a stream', () => {
     expect(end.stderr.endsWith('the end')).toBe(true);
   });
 
-  it('is refused where the same call would be', async () => {
+  it('is refused for the same invalid arguments as a call', async () => {
     const { signal } = new AbortController();
     const runner = runnerOf('');
     const refused = runner.follow({ ...stream, nodes: [], signal, onBytes: () => {} });

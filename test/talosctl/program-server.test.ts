@@ -23,7 +23,7 @@ function openRunner(): TalosctlRunner {
   return createProcessRunner({ ...program, start: serving.start }, { talosconfig: '/t', context: 'c' });
 }
 
-it('does the work of many calls in one process', async () => {
+it('serves many calls from one process', async () => {
   const runner = openRunner();
   const all = await Promise.all([1, 2, 3].map(() => runner.run({ ...target, command: ['config', 'info'] })));
   expect(all[0]).toMatchObject({ stderr: 'ü', exitCode: 4, failure: null });
@@ -31,7 +31,7 @@ it('does the work of many calls in one process', async () => {
   expect(new Set(all.map(({ stdout }) => stdout)).size).toBe(1);
 });
 
-it('ends a call without the others', async () => {
+it('times out or cancels one call without affecting the others', async () => {
   const runner = openRunner();
   const hangs = { ...target, command: ['config', 'contexts'] };
   expect(await runner.run({ ...hangs, timeoutMs: 10 })).toMatchObject({
@@ -46,7 +46,7 @@ it('ends a call without the others', async () => {
   expect((await canceled).failure?.kind).toBe('cancelled');
 });
 
-it('starts again if the process has died, which its calls tell', async () => {
+it('fails pending calls if the process dies, and restarts it for the next call', async () => {
   const runner = openRunner();
   const hangs = runner.run({ ...target, command: ['config', 'contexts'] });
   const dies = runner.run({ ...target, command: ['version', '--client'] });

@@ -81,7 +81,7 @@ describe('the queue of reads', () => {
     expect(types().slice(6)).toEqual(['healthy']);
   });
 
-  it('starts a change at once and with its own timeout', () => {
+  it('starts a mutating command immediately, with its own timeout', () => {
     const { get, fill, started } = openQueue(() => 100);
     fill(10);
     void get('', { command: ['reboot'] });

@@ -53,7 +53,7 @@ function clientOf(scenario: string, others: Readonly<Record<string, Partial<Call
 
 describe('real machines', () => {
   it.each<FactName>(['machineStatus', 'services', 'kubernetes', 'kubernetesVersion', 'etcdMemberId'])(
-    'tell %s',
+    'report %s',
     async (fact) => {
       const reading = await clientOf('real-healthy').readFact(fact, all, via);
       expect([...reading.errors]).toEqual([]);
@@ -62,7 +62,7 @@ describe('real machines', () => {
     },
   );
 
-  it('tell of etcd on control planes only', async () => {
+  it('report an etcd status on control planes only', async () => {
     const reading = await clientOf('real-healthy').readFact('etcdStatus', all, via);
     expect([...reading.values.keys()].sort()).toEqual([first, second, third]);
     expect(reading.errors.get(worker)).toMatchObject({ kind: 'unimplemented', connection: false });
@@ -86,7 +86,7 @@ describe('real machines', () => {
     expect(reading.values.get(first)).toMatchSnapshot();
   });
 
-  it('tell the version of Kubernetes to os:reader, too, once only its image is left', async () => {
+  it('report the Kubernetes version to os:reader if only one kubelet image is present', async () => {
     const images = readRecordings('v1.13.3', 'real-healthy').find(({ argv }) => argv.includes('system'));
     const versionBy = async (stdout = '') => {
       const client = clientOf('real-healthy', {
@@ -106,7 +106,7 @@ describe('real machines', () => {
     expect(await versionBy(images?.stdout.replace(/^.*kubelet:v1\.36\.0.*\n/m, ''))).toBe('v1.36.1');
   });
 
-  it('list their containers of Kubernetes, and the images of these', async () => {
+  it('list their Kubernetes containers and images', async () => {
     const { values } = await clientOf('real-healthy').readPart({ part: 'pods', args: [] }, all, via);
     const pods = [...values].map(([node, rows]) => [node, (rows as readonly unknown[]).length]);
     expect(pods.toSorted()).toMatchSnapshot();
@@ -132,7 +132,7 @@ describe('real machines', () => {
     expect(steps.map(({ name, state, message }) => [name, state, message])).toMatchSnapshot();
   });
 
-  it('list members and etcd’s members', async () => {
+  it('list cluster members and etcd members', async () => {
     const client = clientOf('real-healthy');
     expect((await client.readMembers(first, via)).values.get(first)).toMatchSnapshot();
     expect((await client.readEtcdMembers(first, via)).values.get(first)).toMatchSnapshot();
@@ -140,7 +140,7 @@ describe('real machines', () => {
 });
 
 describe('real machines that are starting', () => {
-  it('run, and wait for their static pods', async () => {
+  it('are running but not ready while they wait for their static pods', async () => {
     const client = clientOf('real-starting');
     const { values } = await client.readFact('machineStatus', all, via);
     expect(values.get(first)).toMatchObject({
@@ -176,7 +176,7 @@ describe('a real worker without power', () => {
     expect(members?.map(({ hostname }) => hostname)).toContain('lab-4');
   });
 
-  it.each<FactName>(['services', 'memory'])('keeps nobody else from telling %s', async (fact) => {
+  it.each<FactName>(['services', 'memory'])('does not prevent reading %s from the other nodes', async (fact) => {
     const reading = await clientOf('real-worker-without-power').readFact(fact, all, via);
     expect([...reading.values.keys()].sort()).toEqual([first, second, third]);
     expect(reading.errors.get(worker)).toMatchObject({ kind: 'timeout', connection: true });
@@ -184,7 +184,7 @@ describe('a real worker without power', () => {
   });
 });
 
-describe('real machines with troubles', () => {
+describe('real machines with faults', () => {
   it('name the etcd member that has reached its quota', async () => {
     const controlPlanes = [first, third, '10.77.0.15'];
     const { values } = await clientOf('real-troubles').readFact('etcdStatus', controlPlanes, via);
@@ -197,14 +197,14 @@ describe('real machines with troubles', () => {
   it.each<PartRequest>([
     { part: 'diagnostics', args: [] },
     { part: 'nameServers', args: [] },
-  ])('tell $part', async (part) => {
+  ])('report $part', async (part) => {
     const reading = await clientOf('real-troubles').readPart(part, [worker], via);
     expect([...reading.errors]).toEqual([]);
     expect(reading.values.get(worker)).toMatchSnapshot();
   });
 });
 
-describe('every real recording of a command that is read', () => {
+describe('every real recording of a parsed command', () => {
   const keyOf = (command: readonly string[]) =>
     questionOf(command)
       .key.replace(/ --tail=\d+/, '')
@@ -225,7 +225,7 @@ describe('every real recording of a command that is read', () => {
       .map((recording) => ({ scenario, command: recording.argv.join(' '), ...recording })),
   );
 
-  it('is in this test, but for the manifests and the changes, which have their own', () => {
+  it('is covered here, except for manifests and mutating commands, which have their own tests', () => {
     const tested = new Set(cases.map(({ scenario }) => scenario));
     expect(realScenarios().filter((scenario) => !tested.has(scenario))).toEqual([
       'real-manifests-pruned',
@@ -233,7 +233,7 @@ describe('every real recording of a command that is read', () => {
     ]);
   });
 
-  it.each(cases)('is understood whole: $scenario: $command', ({ argv, stdout }) => {
+  it.each(cases)('is parsed completely: $scenario: $command', ({ argv, stdout }) => {
     const named = questionOf(argv).nodes;
     const asked = named.length > 0 ? named : [first, second, third];
     for (const [, parse] of parsers.filter(([key]) => key === keyOf(argv))) {

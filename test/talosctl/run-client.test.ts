@@ -25,7 +25,7 @@ describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('the recordings of %s', (version)
     expect(reading.values.get(ryzen)).toMatch(/^[0-9a-f]{8}-[0-9a-f-]{27}$/);
   });
 
-  it('tell how many bytes a snapshot has, and what is in it', async () => {
+  it("give a snapshot's size, hash, revision and key count", async () => {
     const client = clientThat('etcd snapshot /s.db', recorded(version, 'actions', 'snapshot'));
     const reading = await client.takeSnapshot(ryzen, '/s.db', via);
     expect(reading.values.get(ryzen)).toEqual({
@@ -34,7 +34,7 @@ describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('the recordings of %s', (version)
     });
   });
 
-  it('tell that a reader may take none', async () => {
+  it('give a permission error when os:reader takes a snapshot', async () => {
     const client = clientThat('etcd snapshot /s.db', recorded(version, 'role-reader', 'snapshot'));
     const { values, errors } = await client.takeSnapshot(ryzen, '/s.db', via);
     expect(values.size).toBe(0);
@@ -43,7 +43,7 @@ describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('the recordings of %s', (version)
 });
 
 it.each(['', 'no-uuid\n', '353ac273-da46-42a9-8e28-de20670d142b and more\n'])(
-  'a boot id that is none: %j',
+  'reports a parse error for the invalid boot id %j',
   async (stdout) => {
     const client = clientThat('read /proc/sys/kernel/random/boot_id', answer({ stdout }));
     const { values, errors } = await client.readBootId(ryzen, via);
@@ -52,7 +52,7 @@ it.each(['', 'no-uuid\n', '353ac273-da46-42a9-8e28-de20670d142b and more\n'])(
   },
 );
 
-it('a snapshot whose size is not told', async () => {
+it('returns a null size and info if the snapshot output lacks them', async () => {
   const client = clientThat('etcd snapshot /s.db', answer({ stdout: 'saved\n' }));
   expect((await client.takeSnapshot(ryzen, '/s.db', via)).values.get(ryzen)).toEqual({
     bytes: null,
@@ -60,7 +60,7 @@ it('a snapshot whose size is not told', async () => {
   });
 });
 
-it('a support bundle, encrypted by nobody', async () => {
+it('collects a support bundle with or without --no-encryption, and reports a failure', async () => {
   const plain = clientThat('support -O /s.zip -w 4 --no-encryption', answer({}));
   expect((await plain.collectSupport(ryzen, '/s.zip', true, via)).values.get(ryzen)).toEqual({
     problems: [],

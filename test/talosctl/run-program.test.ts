@@ -23,7 +23,7 @@ it('runs a program in its folder, without input and terminal', async () => {
   });
 });
 
-it('tells what kept it from running to its end', async () => {
+it('reports a missing program, a missing folder or a timeout', async () => {
   const missing = await run({ file: '/no/such/program' });
   expect(missing.failure?.message).toBe('/no/such/program cannot be started: ENOENT');
   const nowhere = await run({ folder: '/no/such/folder' });

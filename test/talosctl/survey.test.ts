@@ -58,12 +58,12 @@ describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('the recordings of %s', (version)
 });
 
 describe('the kernel command line', () => {
-  it('is a resource of a newer Talos', async () => {
+  it('is read from a resource on newer Talos', async () => {
     const reading = await createTalosClient(replayRunner('v1.13.3/healthy')).readSurvey('kernelArguments', all, via);
     expect(reading.values.get(m1mac)?.slice(0, 2)).toEqual(['talos.platform=metal', 'console=tty0']);
   });
 
-  it('of an older one is read from its file, one node a call', async () => {
+  it('is read from /proc/cmdline on older Talos, with one call per node', async () => {
     const runner = expectCalls([
       [`get cmdline -o json -n ${ryzen},${intel} -e 127.0.0.1`, notRegistered],
       [`read /proc/cmdline -n ${ryzen} -e 127.0.0.1`, answer({ stdout: 'talos.platform=metal  talos.board=x\n' })],
@@ -76,8 +76,8 @@ describe('the kernel command line', () => {
   });
 });
 
-describe('what a Talos is too old for', () => {
-  it('is none, where none is an answer', async () => {
+describe('an unsupported resource', () => {
+  it('gives an empty value if Talos is too old and the fact is optional, otherwise an error', async () => {
     const runner = expectCalls([
       [`get imagefactoryschematics -o json -n ${ryzen} -e 127.0.0.1`, notRegistered],
       [`get discoveredvolumes -o json -n ${ryzen} -e 127.0.0.1`, notRegistered],
@@ -91,7 +91,7 @@ describe('what a Talos is too old for', () => {
     expect(security.values.size).toBe(0);
   });
 
-  it('is not known where it is talosctl that is too old', async () => {
+  it('gives an error if talosctl itself is too old', async () => {
     const tooOld = answer({ exitCode: 1, stderr: 'unknown command "get" for "talosctl"\n' });
     const runner = expectCalls([[`get imagefactoryschematics -o json -n ${ryzen} -e 127.0.0.1`, tooOld]]);
     const reading = await createTalosClient(runner).readSurvey('factory', [ryzen], via);
@@ -99,29 +99,29 @@ describe('what a Talos is too old for', () => {
   });
 });
 
-describe('the tables', () => {
+describe('parsing tables', () => {
   const read = async (fact: 'systemImages' | 'ephemeral', stdout: string) => {
     const runner = { ...expectCalls([]), run: async () => answer({ stdout }) };
     return createTalosClient(runner).readSurvey(fact, [ryzen], via);
   };
   const mounts = 'NODE            FILESYSTEM       SIZE(GB)   USED(GB)   AVAILABLE(GB)   PERCENT USED   MOUNTED ON\n';
 
-  it('of images may be empty', async () => {
+  it('accepts an empty image list', async () => {
     const { values } = await read('systemImages', 'NODE   IMAGE   DIGEST   SIZE   CREATED\n');
     expect(values.get(ryzen)).toEqual([]);
   });
 
-  it('of mounts without /var', async () => {
+  it('returns null for mounts without /var', async () => {
     const row = '192.168.1.101   devtmpfs         0.07       0.00       0.07            0.00%          /dev\n';
     expect((await read('ephemeral', mounts + row)).values.get(ryzen)).toBeNull();
   });
 
-  it('of mounts whose numbers are none', async () => {
+  it('reports a parse error for mounts with invalid numbers', async () => {
     const row = '192.168.1.101   /dev/sda4        full       0.00       -1              0.00%          /var\n';
     expect((await read('ephemeral', mounts + row)).errors.get(ryzen)?.kind).toBe('parse');
   });
 
-  it('that are none', async () => {
+  it('reports a parse error for output that is not a table', async () => {
     for (const fact of ['systemImages', 'ephemeral'] as const) {
       expect((await read(fact, 'hello\n')).errors.get(ryzen)?.kind, fact).toBe('parse');
     }
@@ -144,7 +144,7 @@ describe('the kubeconfig', () => {
     expect(errors.get(ryzen)?.kind).toBe('permission');
   });
 
-  it('comes in a file without a name from an older one, never in one called -', async () => {
+  it('comes through /dev/fd/3 from an older talosctl, never through a file named "-"', async () => {
     const call = `kubeconfig --merge=false --force /dev/fd/3 -n ${ryzen} -e 127.0.0.1`;
     const runner = expectCalls([
       [call, answer({ file: text })],
@@ -156,7 +156,7 @@ describe('the kubeconfig', () => {
   });
 });
 
-describe('a machine configuration that breaks off', () => {
+describe('truncated output', () => {
   const whole = (node: string): string =>
     `node: ${node}\nspec: |\n    machine: {install: {image: ghcr.io/acme/installer:v1.13.1}}\n    cluster:\n        controlPlane: {endpoint: "https://192.168.1.100:6443"}\n`;
   const printed = `${whole(ryzen)}---\n${whole(intel)}`;
@@ -167,7 +167,7 @@ describe('a machine configuration that breaks off', () => {
       via,
     );
 
-  it('is not taken for a whole one, though what there is of it can be read', async () => {
+  it('is rejected for a machine configuration, even if the partial text parses', async () => {
     const late = { kind: 'timeout', message: 'no response within 25 s', hint: null } as const;
     for (const parts of [
       { stdout: printed.slice(0, -40) },
@@ -180,7 +180,7 @@ describe('a machine configuration that breaks off', () => {
     }
   });
 
-  it('nor is a kernel command line, or a kubeconfig', async () => {
+  it('is rejected for a kernel command line or a kubeconfig', async () => {
     const run = async () => answer({ stdout: 'talos.platform=me', file: 'kind: Con', exitCode: 1 });
     const client = createTalosClient({
       ...expectCalls([]),
@@ -191,7 +191,7 @@ describe('a machine configuration that breaks off', () => {
     expect((await client.readKubeconfig(ryzen, 'standard output', via)).values.size).toBe(0);
   });
 
-  it('is whole where another node has failed', async () => {
+  it('is not assumed just because another node has failed', async () => {
     const stderr = `error: rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp ${intel}:50000: connect: no route to host"\n`;
     const { values, errors } = await read({ stdout: whole(ryzen), stderr, exitCode: 1 });
     expect(values.get(ryzen)?.clusterEndpoint).toBe('https://192.168.1.100:6443');
@@ -202,7 +202,7 @@ describe('a machine configuration that breaks off', () => {
 describe('pulling an image', () => {
   const image = 'factory.talos.dev/metal-installer/376567988ad3:v1.13.9';
 
-  it('is done when talosctl ended well, whatever it printed', async () => {
+  it('succeeds if talosctl exits with 0, whatever it printed', async () => {
     const call = `image pull --namespace system ${image} -n ${ryzen} -e 127.0.0.1`;
     const failed = answer({
       exitCode: 1,
@@ -219,25 +219,28 @@ describe('pulling an image', () => {
     expect((await client.pullImage(ryzen, image, via)).values.size).toBe(0);
   });
 
-  it('is done of a registry that is an address', async () => {
+  it('accepts a registry given as an IPv6 address', async () => {
     const name = '[fd00::1]:5000/talos/installer:v1.13.9';
     const runner = expectCalls([[`image pull --namespace system ${name} -n ${ryzen} -e 127.0.0.1`, answer({})]]);
     expect((await createTalosClient(runner).pullImage(ryzen, name, via)).values.get(ryzen)).toBe(true);
   });
 
-  it.each(['--insecure', '-n=other', 'a b', '', 'a\nb', '$(x)'])('never comes to be for %j', async (name) => {
-    const runner = expectCalls([]);
-    const { errors } = await createTalosClient(runner).pullImage(ryzen, name, via);
-    expect(errors.get(ryzen)?.kind).toBe('configuration');
-    runner.verify();
-  });
+  it.each(['--insecure', '-n=other', 'a b', '', 'a\nb', '$(x)'])(
+    'is refused without a call for the invalid name %j',
+    async (name) => {
+      const runner = expectCalls([]);
+      const { errors } = await createTalosClient(runner).pullImage(ryzen, name, via);
+      expect(errors.get(ryzen)?.kind).toBe('configuration');
+      runner.verify();
+    },
+  );
 });
 
-describe('a talosctl program', () => {
+describe('reading the talosctl version', () => {
   const ask = (parts: Parameters<typeof answer>[0]) =>
     readTalosctlVersion({ ...expectCalls([]), run: async () => answer(parts) }, new AbortController().signal);
 
-  it('that does not tell its version, or is none, is told apart', async () => {
+  it('distinguishes output without a version, a failed command and a missing binary', async () => {
     const message = 'it prints no version';
     expect(await ask({ stdout: 'Client:\n\tTag:         none\n' })).toMatchObject({ problem: { message } });
     expect(await ask({ exitCode: 2, stderr: 'unknown flag: --client\n' })).toMatchObject({

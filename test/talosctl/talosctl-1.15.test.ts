@@ -21,7 +21,7 @@ const node = '192.168.1.101';
 const now = Date.parse('2026-12-21T05:00:00Z');
 const call = { endpoint: node, nodes: [node], timeoutMs: 5000 };
 
-describe('a cell in which talosctl 1.15 has escaped what cannot be printed', () => {
+describe('a cell with unprintable characters escaped by talosctl 1.15', () => {
   it.each([
     [String.raw`a\x09b\x0ac`, 'a\tb\nc'],
     [String.raw`\x1b[31mred\x1b[0m`, '\x1b[31mred\x1b[0m'],
@@ -29,13 +29,13 @@ describe('a cell in which talosctl 1.15 has escaped what cannot be printed', () 
     [String.raw`caf\xe9`, 'caf\ufffd'],
     // Text of the node: nothing that can be printed is escaped.
     [String.raw`dev-disk-by\x2dlabel C:\users`, String.raw`dev-disk-by\x2dlabel C:\users`],
-  ])('%s is what the node sent', (cell, sent) => {
+  ])('%s is unescaped to what the node sent', (cell, sent) => {
     expect(unescapeCell(cell)).toBe(sent);
   });
 
   const read = <T>(parse: OutputParser<T>, text: string) => parse(text, [node], () => true, now).values.get(node);
 
-  it('is the same text as before, in every table', () => {
+  it('is parsed like the unescaped text in tables', () => {
     const services = (message: string) =>
       `NODE            SERVICE   STATE     HEALTH   LAST CHANGE   LAST EVENT\n${node}   etcd      Running   Fail     3s ago        ${message}\n`;
     expect(read(parseServices, services('2 errors:\\x0a\\x09* \\x1b[31mno leader'))).toEqual(
@@ -48,7 +48,7 @@ describe('a cell in which talosctl 1.15 has escaped what cannot be printed', () 
     expect(read(parseFolderListing, folder('a\\x0ab'))).toEqual(read(parseFolderListing, folder('a\nb')));
   });
 
-  it('is the same text as before, in events', () => {
+  it('is parsed like the unescaped text in events', () => {
     const events = (message: string) =>
       createEventLineParser()
         .push(
@@ -65,10 +65,10 @@ describe('a cell in which talosctl 1.15 has escaped what cannot be printed', () 
   });
 });
 
-describe('any talosctl is asked to print what the node sent', () => {
+describe('talosctl runs with TALOSCTL_RAW_OUTPUT=true', () => {
   const environment = ['sh', '-c', 'echo $TALOSCTL_RAW_OUTPUT'];
 
-  it('here', async () => {
+  it('locally', async () => {
     const program = {
       file: process.execPath,
       leadingArguments: ['-e', 'console.log(process.env.TALOSCTL_RAW_OUTPUT)', '--'],
@@ -90,36 +90,39 @@ describe('any talosctl is asked to print what the node sent', () => {
   });
 });
 
-describe('the containers of Kubernetes', () => {
+describe('Kubernetes containers', () => {
   const asked = (words: string) => `${words} -n ${node} -e ${node}`;
   const version = (tag: string) =>
     ['version --client -n  -e null', answer({ stdout: `Client:\n\tTag:         ${tag}\n` })] as const;
   const commands = ['containers -k', 'logs -k kube-system/a:b --tail 3', 'stats -k', 'logs etcd'];
 
-  it.each(['v1.6.4', 'v1.14.8', 'v1.15.0-alpha.0'])('are named by -k for talosctl %s', async (tag) => {
+  it.each(['v1.6.4', 'v1.14.8', 'v1.15.0-alpha.0'])('are selected with -k for talosctl %s', async (tag) => {
     const runner = expectCalls([version(tag), ...commands.map((words) => [asked(words), answer({})] as const)]);
     const named = withNamespaceFlagSupport(runner);
     for (const words of commands) await named.run({ ...call, command: words.split(' ') });
     runner.verify();
   });
 
-  it.each(['v1.15.0-beta.1', 'v1.15.0', 'v1.16.2'])('are a namespace for talosctl %s', async (tag) => {
-    const runner = expectCalls([
-      version(tag),
-      ...commands.map((words) => [asked(words.replace('-k', '--namespace cri')), answer({})] as const),
-    ]);
-    const named = withNamespaceFlagSupport(runner);
-    for (const words of commands) await named.run({ ...call, command: words.split(' ') });
-    runner.verify();
-  });
+  it.each(['v1.15.0-beta.1', 'v1.15.0', 'v1.16.2'])(
+    'are selected with --namespace cri for talosctl %s',
+    async (tag) => {
+      const runner = expectCalls([
+        version(tag),
+        ...commands.map((words) => [asked(words.replace('-k', '--namespace cri')), answer({})] as const),
+      ]);
+      const named = withNamespaceFlagSupport(runner);
+      for (const words of commands) await named.run({ ...call, command: words.split(' ') });
+      runner.verify();
+    },
+  );
 
-  it('are named so by whatever the client reads', async () => {
+  it('are selected with --namespace cri in client reads with talosctl 1.15', async () => {
     const runner = expectCalls([version('v1.15.0'), [asked('containers --namespace cri'), answer({})]]);
     await createTalosClient(runner).readPart({ part: 'pods', args: [] }, [node], call);
     runner.verify();
   });
 
-  it('are named by -k for a build that does not tell its version: its warning is no error', async () => {
+  it('are selected with -k for an unknown version, and the deprecation warning is ignored', async () => {
     const runner = expectCalls([version('dev'), [asked('stats -k'), answer({})]]);
     await withNamespaceFlagSupport(runner).run({ ...call, command: ['stats', '-k'] });
     runner.verify();
@@ -128,7 +131,7 @@ describe('the containers of Kubernetes', () => {
   });
 });
 
-it('images of a Talos before 1.13 need a talosctl of its version', () => {
+it('suggests a matching talosctl if Talos before 1.13 lacks the image service', () => {
   const refused = `error from node ${node}: rpc error: code = Unimplemented desc = unknown service machine.ImageService\n`;
   const failure = parseErrorReport(refused).byNode.get(node);
   expect(failure).toMatchObject({ kind: 'unimplemented', connection: false });

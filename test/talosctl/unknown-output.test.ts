@@ -74,7 +74,7 @@ const unknownOutputs = {
 };
 
 describe.each(Object.entries(unknownOutputs))('unknown %s with exit code 0', (_, stdout) => {
-  it.each(reads)('is an error of %s, and no empty value', async (_name, read) => {
+  it.each(reads)('makes %s return a parse error, not an empty value', async (_name, read) => {
     const { values, errors } = await read(printing(stdout));
     expect([...values]).toEqual([]);
     expect(errors.get(node)?.kind).toBe('parse');
@@ -109,7 +109,7 @@ describe('a real table with one change', () => {
     ['a new word for health', 'services', 'services', /(?<=kubelet +Running +)OK /, 'Bad'],
     ['a new form of state', 'services', 'services', /(?<=kubelet +)Running/, 'crashed'],
     ['a new form of events', 'serviceEvents', 'service etcd', /\[\w+\]: /g, ''],
-  ])('is not taken for a shorter list: %s', async (_, name, command, from, to) => {
+  ])('gives a parse error, not a shorter list: %s', async (_, name, command, from, to) => {
     const read = async (stdout: string) => readOf.get(name)?.(printing(stdout));
     const whole = recorded('real-healthy', command);
     expect((await read(whole))?.values.size).toBe(1);

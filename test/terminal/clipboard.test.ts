@@ -14,14 +14,14 @@ function throughScreen(sequence: string): { readonly pieces: readonly string[]; 
 }
 
 describe('OSC 52', () => {
-  it.each(['xterm-256color', 'xterm-kitty', 'alacritty', 'foot', 'vte-256color'])('in %s', (TERM) => {
+  it.each(['xterm-256color', 'xterm-kitty', 'alacritty', 'foot', 'vte-256color'])('is sent unwrapped in %s', (TERM) => {
     expect(buildClipboardSequence(text, { TERM })).toEqual({
       sequence: plain,
       note: 'to the clipboard',
     });
   });
 
-  it('holds nothing of the text that a terminal could obey', () => {
+  it('encodes the text so that its control sequences cannot reach the terminal', () => {
     const { sequence } = buildClipboardSequence('\x07\x1b\\\x1b]0;title\x07\x9c', { TERM: 'xterm' });
     expect(sequence).toMatch(/^\x1b\]52;c;[A-Za-z0-9+/]+=*\x07$/);
   });
@@ -30,14 +30,14 @@ describe('OSC 52', () => {
     { TERM: 'tmux-256color' },
     { TERM: 'screen-256color', TMUX: '/tmp/tmux-0/default,1,0' },
     { TERM: 'tmux', TMUX: '/tmp/tmux-0/default,1,0', STY: '1.pts' },
-  ])('for tmux as it is: %j', (environment) => {
+  ])('is sent unwrapped in tmux, with a hint about set-clipboard: %j', (environment) => {
     const { sequence, note } = buildClipboardSequence(text, environment);
     expect(sequence).toBe(plain);
     expect(note).toContain('`set -g set-clipboard on`');
   });
 
   it.each([{ TERM: 'screen' }, { TERM: 'screen.xterm-256color' }, { TERM: 'xterm', STY: '1234.pts-0.host' }])(
-    'through GNU screen, in pieces that each of its versions takes: %j',
+    'is sent through GNU screen in chunks under 256 bytes: %j',
     (environment) => {
       const long = 'a line of a log\n'.repeat(3000);
       const { sequence, note } = buildClipboardSequence(long, environment);
@@ -50,7 +50,7 @@ describe('OSC 52', () => {
     },
   );
 
-  it('up to 74,994 bytes of base64, and no more', () => {
+  it('is limited to 74,994 bytes of base64', () => {
     const max = buildClipboardSequence('é'.repeat(28_122), { TERM: 'xterm' });
     expect(max.sequence).toHaveLength(74_992 + '\x1b]52;c;\x07'.length);
     expect(buildClipboardSequence(`${'é'.repeat(28_122)}a`, { TERM: 'xterm' })).toEqual({
@@ -59,7 +59,7 @@ describe('OSC 52', () => {
     });
   });
 
-  it.each(['linux', 'linux-16color', 'dumb', 'vt100', 'vt220', ''])('not where TERM is %j', (TERM) => {
+  it.each(['linux', 'linux-16color', 'dumb', 'vt100', 'vt220', ''])('is not sent if TERM is %j', (TERM) => {
     expect(buildClipboardSequence(text, { TERM })).toEqual({
       sequence: null,
       note: `this terminal has no clipboard (TERM=${TERM})`,

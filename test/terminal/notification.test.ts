@@ -10,15 +10,15 @@ describe('a desktop notification', () => {
     ['\x1b]9;Talos homelab: x\x07', { TERM: 'xterm-256color', LC_TERMINAL: 'iTerm2' }],
     ['\x1b]777;notify;talos-tui;Talos homelab: x\x07', { TERM: 'xterm-256color' }],
     ['\x1b]777;notify;talos-tui;Talos homelab: x\x07', { TERM: 'foot' }],
-  ])('is %j in %j', (sequence, environment) => {
+  ])('is sent as %j in the environment %j', (sequence, environment) => {
     expect(buildNotificationSequence('Talos homelab: x', 'auto', environment)).toBe(sequence);
   });
 
-  it('is the chosen one, whatever the terminal', () => {
+  it('uses the configured protocol regardless of the terminal', () => {
     expect(buildNotificationSequence(text, 'osc9', { TERM: 'xterm-kitty' })).toBe(`\x1b]9;${text}\x07`);
   });
 
-  it('has no semicolon where that separates fields', () => {
+  it('contains no semicolons from the text in OSC 777, where they separate fields', () => {
     expect(buildNotificationSequence(text, 'osc777', { TERM: 'xterm' })?.split(';')).toHaveLength(4);
   });
 
@@ -28,11 +28,11 @@ describe('a desktop notification', () => {
     expect(buildNotificationSequence('x', 'osc9', { TERM: 'screen' })).toBe('\x1bP\x1b]9;x\x07\x1b\\');
   });
 
-  it.each(['linux', 'vt220', 'dumb', ''])('does not exist where TERM is %j', (TERM) => {
+  it.each(['linux', 'vt220', 'dumb', ''])('is not sent when TERM is %j', (TERM) => {
     expect(buildNotificationSequence(text, 'osc9', { TERM })).toBeNull();
   });
 
-  it('holds nothing of the text that a terminal could obey', () => {
+  it('strips control characters from the text', () => {
     const sequence = buildNotificationSequence('a\x07\x1b]0;title\x07\x9c', 'osc9', { TERM: 'xterm' });
     expect(sequence).toMatch(/^\x1b\]9;[^\x00-\x1f\x7f-\x9f]*\x07$/);
   });

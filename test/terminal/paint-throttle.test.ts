@@ -10,7 +10,7 @@ const atRest: PaintConditions = {
   lateMs: 0,
 };
 
-describe('the least time between two paints', () => {
+describe('the minimum interval between paints', () => {
   it.each<[string, Partial<PaintConditions>, number]>([
     ['at rest', {}, 500],
     ['with --fps 0.1', { framesPerSecond: 0.1 }, 10_000],
@@ -26,7 +26,7 @@ describe('the least time between two paints', () => {
     expect(getPaintIntervalMs({ ...atRest, ...moment })).toBe(expected);
   });
 
-  it('is never longer than 5 s by itself, nor shorter on a slower terminal', () => {
+  it('never exceeds 5 s at 0.2 fps or more, and never shrinks as the terminal gets slower', () => {
     const moment = fc.record({
       sinceKeyMs: fc.nat(10_000),
       isUserActive: fc.boolean(),

@@ -27,14 +27,14 @@ function open() {
 }
 
 describe('a paste', () => {
-  it('that ends by itself is left alone, in whatever pieces it comes', async () => {
+  it('passes through unchanged if it is terminated, even when split into chunks', async () => {
     const { type, later, got } = open();
     for (const piece of ['a\x1b[2', '00~text', ' more\x1b[20', '1~b']) await type(piece);
     await later(60_000);
     expect(got()).toBe('a\x1b[200~text more\x1b[201~b');
   });
 
-  it('that is cut off is ended after a while, though keys are pressed', async () => {
+  it('without an end marker is terminated after 2 s, even if keys are pressed', async () => {
     const { type, later, got } = open();
     await type('\x1b[200~oops');
     await later(1500);
@@ -48,7 +48,7 @@ describe('a paste', () => {
     expect(got()).toBe('\x1b[200~oopsq\x1b[201~q');
   });
 
-  it('that is long may take its time', async () => {
+  it('does not time out while more text keeps arriving', async () => {
     const { type, later, got } = open();
     await type('\x1b[200~');
     for (let piece = 0; piece < 10; piece++) {
@@ -58,14 +58,14 @@ describe('a paste', () => {
     expect(got()).not.toContain('\x1b[201~');
   });
 
-  it('that is cut off is ended by Ctrl+C at once', async () => {
+  it('without an end marker is terminated immediately by Ctrl+C', async () => {
     const { type, got } = open();
     await type('\x1b[200~oops');
     await type('\x03');
     expect(got()).toBe('\x1b[200~oops\x03\x1b[201~\x03');
   });
 
-  it('is nobody’s business any more after the end', async () => {
+  it('does not time out once the guard is stopped', async () => {
     const { guard, type, later, got } = open();
     await type('\x1b[200~oops');
     guard.stop();

@@ -7,7 +7,7 @@ afterEach(() => void vi.useRealTimers());
 const status = '\x1b[5n';
 const both = `\x1b[?2026$p${status}`;
 
-describe('what is asked', () => {
+describe('terminal queries', () => {
   it.each([
     ['xterm-256color', both],
     ['xterm-kitty', both],
@@ -17,15 +17,15 @@ describe('what is asked', () => {
     ['screen-256color', status],
     ['tmux-256color', status],
     ['', status],
-  ])('of TERM=%s', (name, expected) => {
+  ])('are chosen to suit TERM=%s', (name, expected) => {
     expect(createTerminalQueries({ TERM: name }).next()).toBe(expected);
   });
 
-  it('of a tmux by another name', () => {
+  it('request only the status inside tmux, even if TERM says xterm', () => {
     expect(createTerminalQueries({ TERM: 'xterm-256color', TMUX: '/tmp/tmux-0/default,1,0' }).next()).toBe(status);
   });
 
-  it('comes again after a while, when the last was answered', () => {
+  it('are repeated after a delay, and only once the previous one was answered', () => {
     const questions = createTerminalQueries({ TERM: 'linux' });
     questions.next();
     vi.advanceTimersByTime(10_000);
@@ -37,14 +37,14 @@ describe('what is asked', () => {
   });
 });
 
-describe('the question at the start', () => {
+describe('the startup query', () => {
   it.each([
     ['xterm-256color', true],
     ['tmux-256color', true],
     ['linux', false],
     ['vt220', false],
     ['', false],
-  ])('is for the background of TERM=%s: %s', (name, isAsked) => {
+  ])('requests the background colour with TERM=%s: %s', (name, isAsked) => {
     expect(createTerminalQueries({ TERM: name }).atStart()).toBe(isAsked ? backgroundColourQuery + status : '');
   });
 
@@ -52,11 +52,11 @@ describe('the question at the start', () => {
     [{}, '\x1b[>c'],
     [{ STY: '1.pts' }, ''],
     [{ TMUX: '/tmp/tmux' }, ''],
-  ])('is also for the type of TERM=screen, unless the environment tells it: %j', (rest, query) => {
+  ])('also requests the terminal type with TERM=screen, unless STY or TMUX is set: %j', (rest, query) => {
     expect(createTerminalQueries({ TERM: 'screen', ...rest }).atStart()).toBe(backgroundColourQuery + query + status);
   });
 
-  it('says nothing about the distance of the terminal, and the next question can follow at once', () => {
+  it('is not used to measure latency, and does not delay the next query once answered', () => {
     const questions = createTerminalQueries({ TERM: 'xterm' });
     questions.atStart();
     expect(questions.next()).toBe('');
@@ -67,8 +67,8 @@ describe('the question at the start', () => {
   });
 });
 
-describe('an answer', () => {
-  it('tells how far away the terminal is; one that was late alone does not count', () => {
+describe('a query response', () => {
+  it('updates the round-trip time, ignoring a single slow response', () => {
     const questions = createTerminalQueries({ TERM: 'linux' });
     const ask = (ms: number): number => {
       vi.advanceTimersByTime(10_000);
@@ -81,7 +81,7 @@ describe('an answer', () => {
   });
 });
 
-describe('silence', () => {
+describe('pauseQueries', () => {
   const settled = async (promise: Promise<void>, afterMs: number): Promise<boolean> => {
     const done = vi.fn();
     void promise.then(done);
@@ -89,7 +89,7 @@ describe('silence', () => {
     return done.mock.calls.length > 0;
   };
 
-  it('begins when the last question is answered, and asks nothing until it ends', async () => {
+  it('resolves once all pending queries are answered, and sends no more until resumed', async () => {
     const questions = createTerminalQueries({ TERM: 'linux' });
     questions.next();
     questions.last();
@@ -105,7 +105,7 @@ describe('silence', () => {
     expect(questions.next()).toBe(status);
   });
 
-  it('does not wait for ever: longer for a terminal that has answered before', async () => {
+  it('times out, but waits longer for a terminal that has responded before', async () => {
     const questions = createTerminalQueries({ TERM: 'linux' });
     questions.next();
     expect(await settled(questions.pauseQueries(), 1000)).toBe(true);

@@ -26,8 +26,8 @@ const cuts = (text: string) => Array.from({ length: text.length - 1 }, (_, at) =
 /** An escape character alone is a key, because nobody knows yet what comes. */
 const keysOfCut = (at: number) => [at === 1 ? 'j\x1b' : 'j', 'k'];
 
-describe('the background', () => {
-  it('is taken out from between the keys, with either end', () => {
+describe('a background colour report', () => {
+  it('is extracted from key input, with either terminator', () => {
     expect(read([`j${answer}k`, 'a\x1b]11;rgb:ff/ff/ff\x07b'])).toMatchObject({
       keys: ['jk', 'ab'],
       colours: ['rgb:1e1e/1e1e/1e1e', 'rgb:ff/ff/ff'],
@@ -35,19 +35,19 @@ describe('the background', () => {
     });
   });
 
-  it.each(cuts(answer))('is understood if it is cut after %i characters', (at) => {
+  it.each(cuts(answer))('is parsed when split after %i characters', (at) => {
     const { keys, colours } = read([`j${answer.slice(0, at)}`, `${answer.slice(at)}k`]);
     expect(colours).toEqual(['rgb:1e1e/1e1e/1e1e']);
     expect(keys).toEqual(keysOfCut(at));
   });
 });
 
-describe('the focus', () => {
-  it('is taken out from between the keys', () => {
+describe('a focus report', () => {
+  it('is extracted from key input', () => {
     expect(read(['j\x1b[Ok\x1b[I'])).toMatchObject({ keys: ['jk'], answers: ['blur', 'focus'] });
   });
 
-  it.each([1, 2])('is understood if it is cut after %i characters', (at) => {
+  it.each([1, 2])('is parsed when split after %i characters', (at) => {
     const pieces = [`j${'\x1b[O'.slice(0, at)}`, `${'\x1b[O'.slice(at)}k`];
     expect(read(pieces)).toMatchObject({ keys: keysOfCut(at), answers: ['blur'] });
   });
@@ -58,7 +58,7 @@ describe('the focus', () => {
   });
 });
 
-describe('the mouse', () => {
+describe('a mouse report', () => {
   it.each([
     ['\x1b[<0;12;3M', 'press'],
     ['\x1b[<4;12;3M', 'press'],
@@ -66,7 +66,7 @@ describe('the mouse', () => {
     ['\x1b[<0;12;3m', 'release'],
     ['\x1b[<64;12;3M', 'wheel up'],
     ['\x1b[<65;12;3M', 'wheel down'],
-  ])('%j is a %s', (report, kind) => {
+  ])('%j is parsed as a %s', (report, kind) => {
     expect(read([`j${report}k`])).toMatchObject({
       keys: ['jk'],
       colours: [],
@@ -80,21 +80,21 @@ describe('the mouse', () => {
     ['a movement without a button', '\x1b[<35;12;3M'],
     ['a wheel to the side', '\x1b[<66;12;3M'],
     ['a terminal without SGR', '\x1b[M !"'],
-  ])('%s does nothing, and is no text', (_, report) => {
+  ])('for %s is ignored, and not passed on as text', (_, report) => {
     expect(read([`j${report}k`])).toMatchObject({ keys: ['jk'], colours: [], events: [] });
   });
 
-  it.each(cuts(click))('is understood if it is cut after %i characters', (at) => {
+  it.each(cuts(click))('is parsed when split after %i characters', (at) => {
     const { keys, events } = read([`j${click.slice(0, at)}`, `${click.slice(at)}k`]);
     expect(events).toEqual([{ kind: 'press', column: 11, row: 2 }]);
     expect(keys).toEqual(keysOfCut(at));
   });
 });
 
-describe('an answer', () => {
+describe('a query response', () => {
   const answers = '\x1b[?2026;2$y\x1b[0n';
 
-  it.each(cuts(answers))('is taken out from between the keys, also if it is cut after %i characters', (at) => {
+  it.each(cuts(answers))('is extracted from key input, even when split after %i characters', (at) => {
     const cut = read([`j${answers.slice(0, at)}`, `${answers.slice(at)}k`]);
     expect(cut.answers).toEqual(['2', 'status']);
     expect(cut.keys.join('').replace('\x1b', '')).toBe('jk');
@@ -106,6 +106,6 @@ it('leaves other input and pasted text as they are', () => {
   expect(read(pieces)).toMatchObject({ keys: pieces, colours: [], events: [] });
 });
 
-it('holds the beginning of a report only until the next key', () => {
+it('buffers the possible start of a report only until the next key', () => {
   expect(read(['\x1b]', 'x', '\x1b[', 'A']).keys).toEqual(['', '\x1b]x', '', '\x1b[A']);
 });

@@ -10,8 +10,8 @@ afterEach(() => {
 
 const resize = () => process.emit('SIGWINCH', 'SIGWINCH');
 
-describe('onResized', () => {
-  it('tells of every change, and once when the size stands still', () => {
+describe('watchResize', () => {
+  it('reports every resize, and calls back once when the size settles', () => {
     const callback = vi.fn();
     const changed = vi.fn();
     const stop = watchResize(changed, callback);
@@ -29,7 +29,7 @@ describe('onResized', () => {
     stop();
   });
 
-  it('does not, once it is stopped', () => {
+  it('does not call back after it is stopped, and removes its listener', () => {
     const callback = vi.fn();
     const before = process.listenerCount('SIGWINCH');
     const stop = watchResize(() => {}, callback);

@@ -50,7 +50,7 @@ describe('clean-up', () => {
     expect(events).toEqual(['screen', 'processes', 'first file', 'second file', 'output']);
   });
 
-  it('of a part runs when the part ends, and not again', async () => {
+  it('of a scope runs when the scope ends, and not again on exit', async () => {
     const { shutdown, events, exits, cleanUp, settle } = setUp();
     cleanUp('screen', 'terminal');
     const end = shutdown.startScope();
@@ -64,7 +64,7 @@ describe('clean-up', () => {
     expect(events.slice(2)).toEqual(['terminal']);
   });
 
-  it('waits for a part that is ending', async () => {
+  it('waits for a scope that is still ending', async () => {
     const { shutdown, events, exits, cleanUp, settle } = setUp();
     cleanUp('files', 'files');
     const end = shutdown.startScope();
@@ -80,7 +80,7 @@ describe('clean-up', () => {
     expect(exits).toEqual([0]);
   });
 
-  it('waits for each before the next', async () => {
+  it('waits for each handler before running the next', async () => {
     const { shutdown, events, exits, cleanUp, settle } = setUp();
     let finish = () => {};
     cleanUp(
@@ -110,7 +110,7 @@ describe('clean-up', () => {
     ],
     ['rejects', () => Promise.reject(new Error('broken'))],
     ['hangs', never],
-  ])('goes on when one %s', async (_name, run) => {
+  ])('continues when a handler %s', async (_name, run) => {
     const { shutdown, events, exits, cleanUp, settle } = setUp();
     cleanUp('processes', 'processes', run);
     cleanUp('files', 'files');
@@ -120,7 +120,7 @@ describe('clean-up', () => {
     expect(exits).toEqual([0]);
   });
 
-  it('restores the terminal itself when that of the screen fails', async () => {
+  it('restores the terminal itself when the screen handler hangs', async () => {
     const { shutdown, events, cleanUp, settle } = setUp();
     cleanUp('screen', 'screen', never);
     cleanUp('processes', 'processes');
@@ -143,7 +143,7 @@ describe('clean-up', () => {
   });
 
   it.each<ShutdownReason>([quit, { kind: 'signal', signal: 'SIGTERM' }])(
-    'ends without the terminal in the end ($kind)',
+    'eventually exits even if the terminal stays stalled ($kind)',
     async (reason) => {
       const { shutdown, exits, cleanUp, settle } = setUp({ reads: () => false });
       cleanUp('screen', 'screen', never);
@@ -183,7 +183,7 @@ describe('exit codes', () => {
     ['SIGTERM', 143],
     ['uncaughtException', 70],
     ['unhandledRejection', 70],
-  ])('heard from the process: %s', async (event, exitCode) => {
+  ])('for the process event %s', async (event, exitCode) => {
     const { process, exits, settle } = setUp();
     process.emit(event, new Error('oops'));
     await settle();
@@ -191,8 +191,8 @@ describe('exit codes', () => {
   });
 });
 
-describe('a second reason', () => {
-  it('of the user changes nothing', async () => {
+describe('a second shutdown request', () => {
+  it('is ignored if it is a normal quit', async () => {
     const { shutdown, events, exits, cleanUp, settle } = setUp();
     cleanUp('screen', 'screen');
     shutdown.begin({ kind: 'signal', signal: 'SIGTERM' });
@@ -202,7 +202,7 @@ describe('a second reason', () => {
     expect(exits).toEqual([143]);
   });
 
-  it.each(['SIGINT', 'SIGTERM'] as const)('forces the end at once: %s', async (signal) => {
+  it.each(['SIGINT', 'SIGTERM'] as const)('forces an immediate exit on %s', async (signal) => {
     const { shutdown, events, exits, cleanUp } = setUp();
     cleanUp('processes', 'processes', never);
     shutdown.begin(quit);
@@ -212,7 +212,7 @@ describe('a second reason', () => {
     expect(exits).toEqual([signal === 'SIGINT' ? 130 : 143]);
   });
 
-  it('forces nothing when it is the same signal, doubled', async () => {
+  it('does not force an exit if the same signal repeats within 300 ms', async () => {
     const { shutdown, exits, cleanUp } = setUp();
     cleanUp('processes', 'processes', never);
     shutdown.begin({ kind: 'signal', signal: 'SIGTERM' });
@@ -221,7 +221,7 @@ describe('a second reason', () => {
     expect(exits).toEqual([]);
   });
 
-  it('forces nothing when it is a closed window', async () => {
+  it('does not force an exit on SIGHUP from a closed window', async () => {
     const { shutdown, exits, cleanUp } = setUp();
     cleanUp('processes', 'processes', never);
     shutdown.begin({ kind: 'signal', signal: 'SIGHUP' });
@@ -232,7 +232,7 @@ describe('a second reason', () => {
 });
 
 describe('while interrupts are ignored', () => {
-  it('Ctrl+C ends nothing, nor when it comes a second time just after; a later one does', async () => {
+  it('Ctrl+C does not exit until 300 ms after the task has finished', async () => {
     const { shutdown, process, exits, settle } = setUp();
     const { promise, resolve } = Promise.withResolvers<string>();
     const ended = shutdown.withInterruptsIgnored(() => promise);
@@ -249,7 +249,7 @@ describe('while interrupts are ignored', () => {
     expect(exits).toEqual([130]);
   });
 
-  it('counts again when what ran has failed', async () => {
+  it('a failing task re-enables Ctrl+C', async () => {
     const { shutdown, process, exits, settle } = setUp();
     await expect(shutdown.withInterruptsIgnored(() => Promise.reject(new Error('broken')))).rejects.toThrow();
     await settle();
@@ -269,7 +269,7 @@ describe('while interrupts are ignored', () => {
     expect(exits).toEqual([exitCode]);
   });
 
-  it('an impatient Ctrl+C forces an end that has begun', async () => {
+  it('Ctrl+C still forces an exit once shutdown has begun', async () => {
     const { shutdown, process, exits, cleanUp } = setUp();
     cleanUp('screen', 'screen', never);
     void shutdown.withInterruptsIgnored(never);
@@ -281,7 +281,7 @@ describe('while interrupts are ignored', () => {
 });
 
 describe('messages', () => {
-  it('prints the last word of a quit after everything else', async () => {
+  it('prints the quit message after all clean-up', async () => {
     const { shutdown, printed, events, cleanUp, settle } = setUp();
     cleanUp('output', 'output', () => events.push(`printed before: ${printed.length}`));
     shutdown.begin({ kind: 'quit', exitCode: 0, message: 'The upgrade goes on without us.' });
@@ -290,7 +290,7 @@ describe('messages', () => {
     expect(printed).toEqual([['The upgrade goes on without us.', true]]);
   });
 
-  it('says what a bug said, clean, and where only with --debug', async () => {
+  it('prints an internal error sanitized, with its stack trace only with --debug', async () => {
     const error = new Error('bad \x1b[31mvalue');
     const plain = setUp();
     plain.shutdown.begin({ kind: 'bug', error });
@@ -306,7 +306,7 @@ describe('messages', () => {
     expect(debug.printed[0]?.[0]).toMatch(/bad value\n\s+at .*shutdown\.test\.ts/);
   });
 
-  it('tells with --debug what went wrong while ending', async () => {
+  it('prints errors that occur during shutdown with --debug', async () => {
     const { shutdown, process, printed, cleanUp, settle } = setUp({ debug: true });
     cleanUp('processes', 'processes', () => {
       throw new Error('no such process');
@@ -323,7 +323,7 @@ describe('messages', () => {
     ['the screen could not be restored', { kind: 'signal', signal: 'SIGTERM' }, 'screen'],
     ['the output could not be written', quit, 'output'],
     ['the terminal went away', { kind: 'hangup' }, null],
-  ])('warns the printer when %s', async (_name, reason, failing) => {
+  ])('flags the screen as not restored when %s', async (_name, reason, failing) => {
     const { shutdown, printed, cleanUp, settle } = setUp({ debug: true });
     if (failing) cleanUp(failing, failing, never);
     cleanUp('files', 'files', () => {
@@ -335,7 +335,7 @@ describe('messages', () => {
     for (const [, screenIsBack] of printed) expect(screenIsBack).toBe(false);
   });
 
-  it('ends even when printing fails', async () => {
+  it('exits even when printing fails', async () => {
     const exits: number[] = [];
     const shutdown = createShutdown({
       process: { on: () => {}, exit: (code) => exits.push(code) },

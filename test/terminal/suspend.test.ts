@@ -48,7 +48,7 @@ function setUp() {
 }
 
 describe('suspend', () => {
-  it('gives the terminal back, waits until that has arrived, and only then stops', async () => {
+  it('releases the terminal and waits for output to drain before stopping the process', async () => {
     const { suspension, events, drain, goOn } = setUp();
     const suspended = suspension.suspend();
     await vi.advanceTimersByTimeAsync(500);
@@ -62,7 +62,7 @@ describe('suspend', () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  it('does not wait for ever for a terminal that does not read', async () => {
+  it('times out waiting for a stalled terminal', async () => {
     const { suspension, events, goOn } = setUp();
     const suspended = suspension.suspend();
     await vi.advanceTimersByTimeAsync(1000);
@@ -71,7 +71,7 @@ describe('suspend', () => {
     await suspended;
   });
 
-  it('goes on by itself when the process could not be stopped', async () => {
+  it('resumes automatically when the process could not be stopped', async () => {
     const { suspension, events, drain } = setUp();
     const suspended = suspension.suspend();
     drain();
@@ -97,8 +97,8 @@ describe('suspend', () => {
   });
 });
 
-describe('handing over', () => {
-  it('waits until the terminal has all, reads no key meanwhile, and takes the terminal back', async () => {
+describe('handing the terminal to another program', () => {
+  it('drains output first, reads no keys meanwhile, and reclaims the terminal afterwards', async () => {
     const { suspension, events, drain } = setUp();
     const { promise, resolve } = Promise.withResolvers<void>();
     const handedOver = suspension.handOver(() => {
@@ -118,7 +118,7 @@ describe('handing over', () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  it('leaves the terminal to the other program when both were stopped and go on', async () => {
+  it('does not reclaim the terminal when both programs are stopped and resumed', async () => {
     const { suspension, events, drain, goOn } = setUp();
     const { promise, resolve } = Promise.withResolvers<void>();
     const handedOver = suspension.handOver(() => promise);
@@ -132,7 +132,7 @@ describe('handing over', () => {
     await handedOver;
   });
 
-  it('does not call back while it is suspended already', async () => {
+  it('does not run the callback while already suspended', async () => {
     const { suspension, drain, goOn } = setUp();
     const suspended = suspension.suspend();
     const callback = vi.fn(async () => {});
@@ -144,7 +144,7 @@ describe('handing over', () => {
     await suspended;
   });
 
-  it('takes the terminal back when the callback throws, and says what', async () => {
+  it('reclaims the terminal and rethrows when the callback throws', async () => {
     const { suspension, events, drain } = setUp();
     const handedOver = suspension.handOver(() => Promise.reject(new Error('broken')));
     const expectation = expect(handedOver).rejects.toThrow('broken');
@@ -155,15 +155,15 @@ describe('handing over', () => {
   });
 });
 
-describe('a continuation that was not asked for', () => {
-  it('paints again', async () => {
+describe('an unexpected SIGCONT', () => {
+  it('repaints the screen', async () => {
     const { events, goOn } = setUp();
     goOn();
     await vi.advanceTimersByTimeAsync(0);
     expect(events).toEqual(['given back', 'painted again', 'size read']);
   });
 
-  it('is nothing any more after close', () => {
+  it('is no longer handled after close', () => {
     const { suspension, continued } = setUp();
     suspension.close();
     expect(continued.size).toBe(0);

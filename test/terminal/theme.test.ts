@@ -115,7 +115,7 @@ describe('a theme', () => {
     expect(['44', '32;44', '31;45'].map(dark)).toEqual(['48;5;237', '38;5;114;48;5;237', '38;5;210;48;5;237']);
   });
 
-  it('draws it in the colours of the opposite palette with high contrast', () => {
+  it('draws the selected row with the opposite palette in high-contrast mode', () => {
     const dark = resolveTheme('high-contrast', 'dark', modern);
     expect(['44', '32;44', '31;45'].map(dark)).toEqual(['38;5;16;48;5;255', '38;5;22;48;5;255', '38;5;217']);
   });
@@ -127,7 +127,7 @@ describe('a theme', () => {
     ['dark', 'light', '38;5;210'],
     ['high-contrast', 'light', '38;5;88'],
     ['high-contrast', 'dark', '38;5;217'],
-  ] as const)('%s on a %s background', (name, background, red) => {
+  ] as const)('set to %s picks the right palette on a %s background', (name, background, red) => {
     expect(resolveTheme(name, background, modern)('31')).toBe(red);
   });
 
@@ -158,7 +158,7 @@ describe('a theme', () => {
   });
 });
 
-describe('the background', () => {
+describe('background detection', () => {
   it.each([
     ['rgb:0000/0000/0000', 'dark'],
     ['rgb:2828/2c2c/3434', 'dark'],
@@ -168,7 +168,7 @@ describe('the background', () => {
     ['rgba:0000/2b2b/3636/ffff', 'dark'],
     ['?', null],
     ['', null],
-  ])('%s is %s', (colour, expected) => {
+  ])('classifies %s as %s', (colour, expected) => {
     expect(classifyBackgroundColour(colour)).toBe(expected);
   });
 
@@ -179,7 +179,7 @@ describe('the background', () => {
     ['7;8', 'dark'],
     ['15;default', null],
     [undefined, null],
-  ])('COLORFGBG=%s is %s', (value, expected) => {
+  ])('classifies COLORFGBG=%s as %s', (value, expected) => {
     expect(guessBackgroundFromEnv({ COLORFGBG: value })).toBe(expected);
   });
 });

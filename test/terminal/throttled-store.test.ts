@@ -10,7 +10,7 @@ afterEach(() => {
 
 const minimumIntervalMs = 100;
 
-it('shows the newest state at once when it is hurried', () => {
+it('hurry() publishes the newest state immediately', () => {
   let [state, changed] = [0, () => {}];
   const subscribe = (listener: () => void) => {
     changed = listener;
@@ -66,8 +66,8 @@ function setUp() {
   };
 }
 
-describe('the pace', () => {
-  it('shows the state of the beginning without a change', () => {
+describe('throttling', () => {
+  it('starts with the initial state, without notifying listeners', () => {
     const { gate, shown } = setUp();
     expect(gate.getState()).toBe(0);
     expect(shown).toEqual([]);
@@ -103,7 +103,7 @@ describe('the pace', () => {
     expect(shown).toEqual([1, 2]);
   });
 
-  it('shows nothing when the state is what it was', () => {
+  it('does not notify when the state changes back within the interval', () => {
     const { set, shown } = setUp();
     set(1);
     set(2);
@@ -121,7 +121,7 @@ describe('the pace', () => {
 });
 
 describe('a stalled output', () => {
-  it('is shown nothing, and the newest state once it is drained', () => {
+  it('receives no updates until it drains, then gets the newest state', () => {
     const { gate, set, stall, drain, shown, onceOpen } = setUp();
     stall();
     set(1);
@@ -134,7 +134,7 @@ describe('a stalled output', () => {
     expect(shown).toEqual([2]);
   });
 
-  it('is asked again when it has filled up before its turn', () => {
+  it('is waited for again if it fills up before the update is sent', () => {
     const { set, stall, drain, shown } = setUp();
     stall();
     set(1);
@@ -144,7 +144,7 @@ describe('a stalled output', () => {
     expect(shown).toEqual([1]);
   });
 
-  it('is looked at when the interval is over, not before', () => {
+  it('is checked only after the interval has elapsed', () => {
     const { set, stall, drain, shown, onceOpen } = setUp();
     set(1);
     stall();
@@ -158,14 +158,14 @@ describe('a stalled output', () => {
 });
 
 describe('listeners', () => {
-  it('hear nothing after they unsubscribed', () => {
+  it('are not called after unsubscribing', () => {
     const { set, shown, unsubscribe } = setUp();
     unsubscribe();
     set(1);
     expect(shown).toEqual([]);
   });
 
-  it('hear nothing after the gate was closed, and the source is let go', () => {
+  it('are not called after the store is closed, which unsubscribes it from its source', () => {
     const { gate, set, stall, drain, shown, sourceListeners } = setUp();
     set(1);
     set(2);
@@ -179,7 +179,7 @@ describe('listeners', () => {
     expect(shown).toEqual([1]);
   });
 
-  it('hear nothing when the gate was closed while the output was stalled', () => {
+  it('are not called if the store was closed while the output was stalled', () => {
     const { gate, set, stall, drain, shown } = setUp();
     stall();
     set(1);

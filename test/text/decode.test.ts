@@ -8,7 +8,7 @@ it.each([
   ['```yaml\na: secret\n```', 'is not valid YAML at line 1: remove the ``` lines of Markdown'],
   ['a: 1\na: secret', 'has a duplicate key at line 2'],
   ['a: [secret', 'is not valid YAML at line 1'],
-])('%j says what is wrong, and nothing of the text', (text, words) => {
+])('describes the YAML error in %j without quoting the content', (text, words) => {
   const [error] = parseDocument(text, { prettyErrors: false }).errors;
   expect(error && describeYamlError(text, error)).toBe(words);
 });

@@ -15,7 +15,7 @@ it.each([
   [ofSystem('ENODEV', "ENODEV: no such device, open '/dev/a,b'"), 'no such device'],
   [new AppError('other', 'it was changed'), 'it was changed'],
   ['?', 'unknown reason'],
-])('%s: %s', (error, words) => {
+])('explains %s as: %s', (error, words) => {
   expect(explainError(error)).toBe(words);
 });
 
@@ -24,6 +24,6 @@ it.each([
   ['spawn EACCES', 'permission denied'],
   ['ENOSPC: no space left on device, write', 'the disk is full'],
   ['the supervisor exited with 1', 'the supervisor exited with 1'],
-])('the words of another process, %s: %s', (words, shown) => {
+])('explains another process’s error message “%s” as: %s', (words, shown) => {
   expect(explainErrorMessage(words)).toBe(shown);
 });

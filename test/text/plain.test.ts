@@ -9,13 +9,13 @@ const plain = characters.filter(isSingleWidthText);
 const samples = ['● healthy', '── ryzen · services ──┬─ log', '▸ a…', '\u001b[1;32m✖ 3\u001b[39m', ''];
 const others = ['名前 e\u0301', '👩‍👩‍👧', '©\ufe0f', 'a\tb', '\r\n', '\u001b]8;;x\u0007é', '\u001b\u0301'];
 
-describe('a plain text', () => {
-  test('has only characters of one column', () => {
+describe('plain text', () => {
+  test('contains only single-column characters', () => {
     expect(plain.length).toBeGreaterThan(900);
     expect(plain.filter((character) => stringWidth(character) !== 1)).toEqual([]);
   });
 
-  test('takes as many columns as characters, in any order', () => {
+  test('takes one column per character, in any character order', () => {
     for (const text of [plain.join(''), plain.toReversed().join('')]) {
       expect(stringWidth(text)).toBe(text.length);
       expect([...new Intl.Segmenter().segment(text)]).toHaveLength(text.length);
@@ -29,9 +29,9 @@ test.each(samples)('measures %j as string-width does', (text) => {
   expect([null, stringWidth(text, options)]).toContain(tryMeasureWidth(text, options));
 });
 
-test.each(others)('leaves %j to string-width', (text) => expect(tryMeasureWidth(text)).toBeNull());
+test.each(others)('falls back to string-width for %j', (text) => expect(tryMeasureWidth(text)).toBeNull());
 
-test('leaves a terminal with wide lines to string-width', () => {
+test('falls back to string-width when ambiguous-width characters count as wide', () => {
   expect(tryMeasureWidth('─', { ambiguousIsNarrow: false })).toBeNull();
 });
 

@@ -91,17 +91,17 @@ describe('sanitizeLine', () => {
     expect(sanitizeLine(text)).toBe(text);
   });
 
-  it('makes one space of every run of white space, and none at the ends', () => {
+  it('collapses whitespace to single spaces and trims the ends', () => {
     expect(sanitizeLine('\n  one\t\ttwo\r\nthree \u2028 four\u00a0\u3000five\x85six\v\f ')).toBe(
       'one two three four five six',
     );
   });
 
-  it('makes one space of spaces that only removed characters kept apart', () => {
+  it('collapses spaces that become adjacent after characters are removed', () => {
     expect(sanitizeLine('a \u200b \x1b[31m b')).toBe('a b');
   });
 
-  it('never lets a control, bidi or zero-width character through, and does nothing the second time', () => {
+  it('removes all control, bidi and zero-width characters, and is idempotent', () => {
     fc.assert(
       fc.property(hostile, (text) => {
         const clean = sanitizeLine(text);
@@ -126,7 +126,7 @@ describe('sanitizeText', () => {
     expect(sanitizeText('  one  two\n\nthree \r\nfour\rfive')).toBe('  one  two\n\nthree \nfour\nfive');
   });
 
-  it('does not let other separators make up a line', () => {
+  it('replaces other line separators, such as U+2028, with spaces', () => {
     expect(sanitizeText('a\u2028b\u2029c\vd\fe\x85f')).toBe('a b c d e f');
   });
 
@@ -134,7 +134,7 @@ describe('sanitizeText', () => {
     expect(sanitizeText('a\tb\n节点\tb\n12345678\tb\n\tb')).toBe('a       b\n节点    b\n12345678        b\n        b');
   });
 
-  it('lets only line feeds through, and does nothing the second time', () => {
+  it('keeps no control characters except line feeds, and is idempotent', () => {
     fc.assert(
       fc.property(hostile, (text) => {
         const clean = sanitizeText(text);
@@ -146,7 +146,7 @@ describe('sanitizeText', () => {
 });
 
 // A pattern that tries things twice would need minutes for these, far beyond the time limit of a test.
-describe('a line of a megabyte', () => {
+describe('a one-megabyte line', () => {
   const length = 1_000_000;
   it.each([
     ['unfinished CSI', `\x1b[${'1;'.repeat(length / 2)}`],
@@ -158,12 +158,12 @@ describe('a line of a megabyte', () => {
     ['escapes with intermediates', `\x1b${' '.repeat(length)}`],
     ['white space between invisible characters', ' \u200b'.repeat(length / 2)],
     ['tabs', '\t'.repeat(length)],
-  ])('of %s gives no text', (_name, text) => {
+  ])('of %s is sanitized to blank text', (_name, text) => {
     expect(sanitizeLine(text)).toBe('');
     expect(sanitizeText(text).trim()).toBe('');
   });
 
-  it('of letters comes through whole', () => {
+  it('of letters is not truncated', () => {
     const text = `${'é'.repeat(length)}\x1b[0m`;
     expect(sanitizeLine(text)).toHaveLength(length);
     expect(sanitizeText(text)).toHaveLength(length);

@@ -40,7 +40,7 @@ describe('displayWidth', () => {
   });
 });
 
-describe('clipMiddle', () => {
+describe('truncateMiddle', () => {
   it.each([
     ['worker-01', 9, 'worker-01'],
     ['worker-01', 8, 'work…-01'],
@@ -52,7 +52,7 @@ describe('clipMiddle', () => {
     expect(truncateMiddle(text, width)).toBe(clipped);
   });
 
-  it('never takes more than it may', () => {
+  it('never exceeds the given width', () => {
     fc.assert(
       fc.property(cleanText, columns, (text, width) => {
         expect(displayWidth(truncateMiddle(text, width))).toBeLessThanOrEqual(width);
@@ -61,12 +61,12 @@ describe('clipMiddle', () => {
   });
 });
 
-describe('graphemes', () => {
+describe('splitGraphemes', () => {
   it('keeps a letter with its marks, a flag and a joined emoji together', () => {
     expect(splitGraphemes('ae\u0301🇩🇪👨‍👩‍👧b')).toEqual(['a', 'e\u0301', '🇩🇪', '👨‍👩‍👧', 'b']);
   });
 
-  it('adds up to the text', () => {
+  it('returns pieces that join back into the original text', () => {
     fc.assert(
       fc.property(cleanText, (text) => {
         expect(splitGraphemes(text).join('')).toBe(text);
@@ -75,7 +75,7 @@ describe('graphemes', () => {
   });
 });
 
-describe('clip', () => {
+describe('truncate', () => {
   it.each([
     ['kubelet', 7, 'kubelet'],
     ['kubelet', 6, 'kubel…'],
@@ -98,7 +98,7 @@ describe('clip', () => {
     expect(truncate(text, width)).toBe(clipped);
   });
 
-  it('is never wider than asked, and leaves alone what fits', () => {
+  it('never exceeds the given width, and leaves text that fits unchanged', () => {
     fc.assert(
       fc.property(cleanText, columns, (text, width) => {
         const clipped = truncate(text, width);
@@ -108,7 +108,7 @@ describe('clip', () => {
     );
   });
 
-  it('keeps a beginning of the text in whole graphemes, as long as can be', () => {
+  it('keeps the longest prefix of whole graphemes that fits', () => {
     fc.assert(
       fc.property(cleanText, fc.integer({ min: 1, max: 40 }), (text, width) => {
         fc.pre(displayWidth(text) > width);
@@ -134,7 +134,7 @@ describe('padding', () => {
   });
 });
 
-describe('fit', () => {
+describe('fitToWidth', () => {
   it.each([
     ['etcd', 6, 'left', 'etcd  '],
     ['etcd', 6, 'right', '  etcd'],
@@ -142,7 +142,7 @@ describe('fit', () => {
     ['节点', 3, 'left', '节…'],
     ['节点节', 4, 'left', '节… '],
     ['节点节', 4, 'right', ' 节…'],
-  ] as const)('%j in %i columns, %s, is %j', (text, width, align, fitted) => {
+  ] as const)('%j in %i columns, aligned %s, is %j', (text, width, align, fitted) => {
     expect(fitToWidth(text, width, align)).toBe(fitted);
   });
 
@@ -155,7 +155,7 @@ describe('fit', () => {
   });
 });
 
-describe('a slice by columns', () => {
+describe('sliceColumns', () => {
   const sliced = (text: string, start: number, columns: number): string => {
     const { from, to, halfBefore } = sliceColumns(text, start, columns);
     return ' '.repeat(halfBefore) + text.slice(from, to);
@@ -194,7 +194,7 @@ describe('a slice by columns', () => {
     );
   });
 
-  it('joined with those beside it is the whole text, where all characters are of one column', () => {
+  it('returns adjacent slices that join into the original, for single-column characters', () => {
     fc.assert(
       fc.property(
         fc.string({ unit: fc.constantFrom('a', 'é', 'e\u0301', ' ') }),

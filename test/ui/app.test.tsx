@@ -60,7 +60,7 @@ describe('the screen at other sizes', () => {
     for (const line of lines) expect(displayWidth(line)).toBeLessThanOrEqual(columns);
   });
 
-  it('keeps columns in line below wide characters', async () => {
+  it('keeps columns aligned when names contain wide characters', async () => {
     const { lastFrame } = await renderApp(wide, { columns: 140, rows: 20 });
     const ends = lastFrame()
       .split('\n')
@@ -71,7 +71,7 @@ describe('the screen at other sizes', () => {
   });
 });
 
-describe('a node without an answer', () => {
+describe('an unresponsive node', () => {
   it('keeps its row, with the error on its card', async () => {
     const { lastFrame, press } = await renderApp(degraded);
     await press('G');
@@ -79,7 +79,7 @@ describe('a node without an answer', () => {
     expect(lastFrame()).toMatch(/✖ not responding since \d\d:\d\d: no route to host/);
   });
 
-  it('is unknown before its first answer, and says what it waits for', async () => {
+  it('is shown as waiting until its first response', async () => {
     const contact = {
       state: 'waiting',
       failures: 0,
@@ -133,7 +133,7 @@ describe('keys', () => {
     expect(lastFrame()).toContain('SERVICES');
   });
 
-  it('filter as is typed; the field takes every key; Esc ends it', async () => {
+  it('filter while typing, with every key going to the field; Esc clears the filter', async () => {
     const { lastFrame, press, asked } = await renderApp(healthy);
     await press('/');
     await press('m1q');
@@ -148,7 +148,7 @@ describe('keys', () => {
     expect(lastFrame()).not.toContain('filter: m1');
   });
 
-  it('filter by what a node is, and why', async () => {
+  it('filter nodes by the reason for their health status', async () => {
     const { lastFrame, press } = await renderApp(degraded);
     await press('/');
     await press('exit code');
@@ -156,7 +156,7 @@ describe('keys', () => {
     expect(rowOf(lastFrame())).toContain('ryzen');
   });
 
-  it('ask for a refresh, a suspension and the end', async () => {
+  it('trigger refresh, suspend and quit', async () => {
     const { press, asked } = await renderApp(healthy);
     await press('r');
     await press('\u001a');
@@ -165,7 +165,7 @@ describe('keys', () => {
     expect(asked).toEqual(['refresh', 'suspend', 'quit', 'quit']);
   });
 
-  it('never come out of pasted text', async () => {
+  it('are never triggered by pasted text', async () => {
     const { paste, press, asked, lastFrame } = await renderApp(healthy);
     await paste('q\rj?');
     expect(asked).toEqual([]);
@@ -176,8 +176,8 @@ describe('keys', () => {
   });
 });
 
-describe('what concerns the cluster', () => {
-  it('stands in a line of its own, the gravest first', async () => {
+describe('cluster-wide status', () => {
+  it('shows the most severe problem on its own line', async () => {
     const warnings = ['./config.json is not trusted'];
     expect((await renderApp(troubled, { warnings })).lastFrame()).toContain(
       'expired certificate → press N to create a new one',
@@ -186,7 +186,7 @@ describe('what concerns the cluster', () => {
     expect((await renderApp(healthy, { warnings })).lastFrame()).toContain('! ./config.json is not trusted');
   });
 
-  it('follows the store', async () => {
+  it('updates when the store changes', async () => {
     const { lastFrame, show, waitFor } = await renderApp(healthy);
     expect(lastFrame()).toContain('etcd 3/3, can lose 1');
     show(degraded);
@@ -207,7 +207,7 @@ describe('a long list', () => {
     { etcdMembers: loadingState },
   );
 
-  it('shows the part around the cursor, and says which', async () => {
+  it('shows the rows around the cursor, and the visible range', async () => {
     const { lastFrame, press } = await renderApp(many, { columns: 100, rows: 24 });
     expect(lastFrame()).toContain('1–10 of 500');
     await press('G');
@@ -218,7 +218,7 @@ describe('a long list', () => {
   });
 });
 
-describe('a node nobody has asked', () => {
+describe('a node that has not been queried yet', () => {
   it('has its row from the first frame', async () => {
     const { lastFrame } = await renderApp(unread);
     expect(lastFrame()).toContain('192.168.1.102');

@@ -14,7 +14,7 @@ it.each([
   [1, 1],
   [2, 0],
   [3, 25],
-])('the pages of %i control planes and %i workers count as people do', async (cps, ws) => {
+])('pages use singular and plural correctly with %i control planes and %i workers', async (cps, ws) => {
   const nodes = [...controlPlanes(cps), ...workers(ws)];
   const state = clusterOf(nodes, { etcdMembers: ok(membersOf(nodes)) });
   const examined = { ...initialDoctorState, readAt };
@@ -37,7 +37,7 @@ it.each([
   expect(miscounted(frames.flatMap((frame) => frame.split('\n')))).toEqual([]);
 });
 
-it('a run of one node counts so, too', () => {
+it('a single-node run uses the singular', () => {
   const { nodes } = homelabPlan;
   const state = ranTo(toQuestion, { ...homelabPlan, nodes: nodes.slice(0, 1) });
   const lines = describeRunChanges({ kind: 'none' }, { kind: 'ours', run: progressOf(state) }, readAt);

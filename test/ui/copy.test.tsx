@@ -11,7 +11,7 @@ afterEach(unmountAllFrames);
 
 const homelab = () => renderApp(clusterOf(homelabNodes), { columns: 120, rows: 40 });
 
-it('copies the node as it is shown, or the marked ones', async () => {
+it('copies the displayed name of the selected node, or of all marked nodes', async () => {
   const app = await homelab();
   await app.press('y');
   expect(app.asked.at(-1)).toBe('copy ryzen');
@@ -59,7 +59,7 @@ it('copies the whole path of a file, and the name of an image', async () => {
   expect(images.asked.at(-1)).toBe('copy docker.io/library/nginx:1.29');
 });
 
-it('never copies secrets that are shown', async () => {
+it('refuses to copy while secrets are revealed', async () => {
   const app = await renderTab('configuration', recordedReadings('v1.13.3', 'configuration'));
   await app.press('y');
   expect(app.asked.at(-1)).toMatch(/^copy /);

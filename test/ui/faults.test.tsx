@@ -19,8 +19,8 @@ async function open(filter: string) {
   return { app: await renderApp(clusterOf([ryzen, intel]), { faults, start: { filter } }), toggled };
 }
 
-describe('the faults of the practice cluster', () => {
-  it('are those of the node whose screen is open, also if the filter hides it', async () => {
+describe('practice cluster faults', () => {
+  it('apply to the open node, even if the filter hides it', async () => {
     const { app, toggled } = await open('ryzen');
     openNodeScreen(app.screen, intel.address);
     await app.press('F');
@@ -29,7 +29,7 @@ describe('the faults of the practice cluster', () => {
     expect(toggled).toEqual([intel.address]);
   });
 
-  it('stay with their node if a fault takes it out of the filter', async () => {
+  it('keep targeting the same node when a fault makes the filter hide it', async () => {
     const { app, toggled } = await open('healthy');
     app.screen.view.setState({ selected: intel.address });
     await app.press('F');

@@ -36,7 +36,7 @@ describe('a practice cluster', () => {
     expect(lastFrame()).toContain(`${title} · PRACTICE homelab`);
   });
 
-  it('is marked above an upgrade, and in its run', async () => {
+  it('is marked in the upgrade wizard and on the run page', async () => {
     const wizard = await renderApp(homelab, { columns: 80, rows: 24, faults });
     await wizard.press('u');
     expect(wizard.lastFrame()).toMatch(/^ PRACTICE · homelab.*\n +▸1 target/);
@@ -48,8 +48,8 @@ describe('a practice cluster', () => {
   });
 });
 
-describe('a message in the line of the keys', () => {
-  it('gives way to them after a while, counted from the last one', async () => {
+describe('a footer message', () => {
+  it('is replaced by the key hints after a delay, which each new message restarts', async () => {
     const { press, elapse, lastFrame } = await renderApp(homelab);
     const lastLine = () => lastFrame().split('\n').at(-1);
     await press('%');
@@ -63,7 +63,7 @@ describe('a message in the line of the keys', () => {
 });
 
 describe('the help', () => {
-  it('has the keys of the open page first, then those of the others', async () => {
+  it('lists the current page’s keys before those of other pages', async () => {
     const { press, lastFrame } = await renderApp(homelab, { rows: 400 });
     await press('e');
     await press('?a');

@@ -11,7 +11,7 @@ import { unmountAllFrames } from '../helpers/render.tsx';
 
 afterEach(unmountAllFrames);
 
-it('begins with the most used keys, and has the others behind a key', async () => {
+it('opens with the most used keys, and lists all keys when a is pressed', async () => {
   const { press, lastFrame } = await renderApp(clusterOf(homelabNodes), { columns: 80, rows: 24 });
   await press('?');
   expect(lastFrame()).toMatch(/^ inspect +maintain\n {2}↵ +open the selected node +a +list all actions/m);

@@ -12,7 +12,7 @@ import { noDrift } from '../helpers/sources.ts';
 beforeEach(() => vi.useFakeTimers({ now: Date.parse('2026-11-23T05:00:00Z') }));
 afterEach(() => vi.useRealTimers());
 
-it('says the same for ten minutes in which nothing changes, though everything is read again and again', async () => {
+it('keeps the screen text unchanged over ten minutes of polling an idle cluster', async () => {
   const lab = startLab({ poll: standardPoll });
   const texts = (): string => {
     const state = lab.state();

@@ -82,7 +82,7 @@ function List(): ReactElement {
 
 const listFrom = (first: number, rows: number) => Array.from({ length: rows }, (_, row) => `節点 ${first + row}`);
 
-it('understands all that Ink writes, and keeps the answers of the terminal from it', async () => {
+it('renders all of Ink’s output, and hides terminal responses from Ink', async () => {
   const { screen, stdin, stdout, terminal, raw } = openTerminal();
   const instance = render(<List />, { ...buildInkOptions(terminal), patchConsole: false });
   const shows = (rows: string[]) => vi.waitFor(() => expect(screen.rows()).toEqual(rows), { timeout: 60_000 });
@@ -109,7 +109,7 @@ it('understands all that Ink writes, and keeps the answers of the terminal from 
   screen.dispose();
 });
 
-it('stays in raw mode between two screens, so that no answer is echoed, and leaves it for another program', async () => {
+it('stays in raw mode between screens to avoid echo, and leaves it for another program', async () => {
   const { screen, stdin, terminal, isRaw, answers } = openTerminal();
   const options = { ...buildInkOptions(terminal), patchConsole: false };
   const shows = (rows: string[]) => vi.waitFor(() => expect(screen.rows()).toEqual(rows), { timeout: 60_000 });

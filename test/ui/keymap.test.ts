@@ -13,14 +13,14 @@ import { viewNames } from '../../source/views/views.ts';
 
 const focuses = Object.keys(keyGroupByFocus) as readonly KeyboardFocus[];
 
-it('every key has one binding in a focus', () => {
+it('no key is bound twice in the same focus', () => {
   for (const focus of focuses) {
     const keys = defaultBindings.filter((binding) => binding.focus.includes(focus)).flatMap(({ keys: own }) => own);
     expect(keys.length).toBe(new Set(keys).size);
   }
 });
 
-it('Enter does something with every row that only shows something', () => {
+it('Enter is bound on every node tab and view', () => {
   for (const page of [...tabPages, ...viewNames]) expect(findBinding('enter', page), page).toBeDefined();
 });
 
@@ -81,7 +81,7 @@ it('every binding is listed in a group', () => {
 
 const footerText = (...input: Parameters<typeof footerLine>): string => lineToText(footerLine(...input));
 
-it('the footer has what fits, the way out first', () => {
+it('the footer shows the keys that fit, giving priority to help and quit', () => {
   expect(footerText('table', 80, () => ({ canAct: true, isUrgent: false }))).toBe(
     ' a actions   ↵ open   / filter   u upgrade   s sort   Tab pane   ? help   q quit',
   );
@@ -105,7 +105,7 @@ it('the footer has what fits, the way out first', () => {
   expect(footerText('table', 17, () => ({ canAct: true, isUrgent: false }))).toBe(' ? help   q quit');
 });
 
-it('the footer has every key that is only offered now and then', () => {
+it('the footer includes keys that are only offered conditionally', () => {
   const offered = footerText('table', 200, ({ footer, name }) => ({
     canAct: true,
     isUrgent: false,
@@ -114,7 +114,7 @@ it('the footer has every key that is only offered now and then', () => {
   expect(offered).toMatch(/h health.*t timeline|t timeline.*h health/);
 });
 
-it('texts name keys by actions that have them', () => {
+it('every keyLabel call in the source matches a default binding', () => {
   const named = readdirSync('source', { recursive: true, encoding: 'utf8' })
     .filter((name) => /\.tsx?$/.test(name))
     .flatMap((name) => [...readFileSync(join('source', name), 'utf8').matchAll(/keyLabel\('([\w-]+)', '(.)'\)/g)])

@@ -4,7 +4,7 @@ import { indentedCommandLines, labelledLines, lineToText, wrapHanging } from '..
 
 const image = `factory.talos.dev/metal-installer/${'b8e8fbbe'.repeat(8)}:v1.13.9`;
 
-it('tears no tag apart where it fits on a line of its own', () => {
+it('does not split an image tag that fits on its own line', () => {
   const lines = labelledLines('image', image, 116).map(lineToText);
   expect(lines).toEqual([
     ` image        factory.talos.dev/metal-installer/${'b8e8fbbe'.repeat(8)}:`,
@@ -12,7 +12,7 @@ it('tears no tag apart where it fits on a line of its own', () => {
   ]);
 });
 
-it('indents what belongs to the command above', () => {
+it('indents the continuation lines of a command', () => {
   const [first, ...others] = indentedCommandLines(`talosctl -e 192.168.1.101 upgrade --image ${image}`, 60).map(
     lineToText,
   );

@@ -14,8 +14,8 @@ const picture = {
 const heading = '   NODE           HEALTH              TALOS     SERVICES  ETCD       CPU   MEM';
 const running = { stage: 'running', ready: true };
 
-describe('the first picture', () => {
-  it('names the nodes as they were called the last time', () => {
+describe('the loading screen', () => {
+  it('shows the node names remembered from the last session', () => {
     expect(renderLoadingScreen(picture).split('\n')).toEqual([
       ' homelab · 2 nodes · connecting',
       heading,
@@ -24,7 +24,7 @@ describe('the first picture', () => {
     ]);
   });
 
-  it('has what the machines say of themselves', () => {
+  it('shows the stage and readiness that each node reports', () => {
     const states = new Map([
       ['192.168.1.101', running],
       ['192.168.1.102', { stage: 'booting', ready: false }],
@@ -39,7 +39,7 @@ describe('the first picture', () => {
     expect(renderLoadingScreen({ ...picture, states: notReady })).toContain('▲ not ready');
   });
 
-  it('has colours only where they are wanted, and grey for what is remembered', () => {
+  it('uses colours only if enabled, and dims remembered names', () => {
     const states = new Map([['192.168.1.101', running]]);
     const coloured = renderLoadingScreen({ ...picture, states, colours: true });
     expect(coloured).toContain('\u001b[32m● ready\u001b[39m');

@@ -90,12 +90,12 @@ async function framesAfter(app: AppFrame, keys: readonly string[]): Promise<read
 }
 
 describe('at every size', () => {
-  it('several logs, searched, filtered, wrapped, raw, by age', async () => {
+  it('renders several logs with search, filter, wrapping, raw mode and relative times', async () => {
     const keys = ['', '/took\r', `${escapeKey}`, '&request -/\\b1[0-4] timed/\re', 'w', 'o', 'wt', 'ott'];
     await expectAtEverySize(async (size) => framesAfter(await openThree(size), keys));
   });
 
-  it('marks of what happened to a log', async () => {
+  it('renders the resumed, gap, reboot and stalled markers', async () => {
     await expectAtEverySize(async (size) => {
       const app = await openLog(5, size);
       const ring = app.archive.open(kubelet);
@@ -108,20 +108,20 @@ describe('at every size', () => {
     });
   });
 
-  it('lines that are chosen and marked; one line', async () => {
+  it('renders selected and marked lines, and the line details', async () => {
     await expectAtEverySize(async (size) => framesAfter(await openThree(size), ['kkkmkkmkkvkkk', '\r']));
   });
 
-  it('where logs are chosen', async () => {
+  it('renders the log picker', async () => {
     await expectAtEverySize(async (size) => framesAfter(await openThree(size), ['aetcd']));
   });
 
-  it('a field with a problem', async () => {
+  it('renders an input field with an error', async () => {
     await expectAtEverySize(async (size) => framesAfter(await openLog(50, size), ['&etcd /(un']));
   });
 });
 
-describe('the smallest terminals', () => {
+describe('small terminals', () => {
   const name = '节点'.repeat(30);
   const hostile = clusterOf([homelabNode('ryzen', { hostname: name }), homelabNode('intel', { hostname: `${name}2` })]);
 
@@ -132,7 +132,7 @@ describe('the smallest terminals', () => {
     [40, 10],
     [80, 24],
     [101, 30],
-  ] as const)('of %i×%i have all pages, whatever nodes and lines are called', async (columns, rows) => {
+  ] as const)('of %i×%i fit every page, even with hostile node names and log lines', async (columns, rows) => {
     const app = await renderApp(hostile, { columns, rows });
     await app.press('L');
     expectFits(app.lastFrame(), { columns, rows });
@@ -172,7 +172,7 @@ describe('the smallest terminals', () => {
 });
 
 describe('pause', () => {
-  it('stays with its lines, counts those that come, and G follows again', async () => {
+  it('freezes the visible lines and counts new ones until G resumes following', async () => {
     const app = await openLog(50);
     expect(shownLines(app).at(-1)).toBe(50);
     await app.press('G');
@@ -188,7 +188,7 @@ describe('pause', () => {
     expect(shownLines(app)).toEqual(range(21).map((index) => 42 + index));
   });
 
-  it('ends below the last line; g goes to the first', async () => {
+  it('ends on scrolling past the last line; g jumps to the first', async () => {
     const app = await openLog(50);
     await app.press('g');
     expect(cursorOf(app)).toBe(1);
@@ -198,7 +198,7 @@ describe('pause', () => {
 });
 
 describe('search', () => {
-  it('goes up from where it began while it is typed; n and N go on; what there is no more of is said', async () => {
+  it('runs upwards while typing, steps with n and N, and reports when matches run out', async () => {
     const app = await openLog(50);
     await app.press('n');
     expect(footerOf(app)).toBe('n: no search yet; press / to search');
@@ -222,7 +222,7 @@ describe('search', () => {
     expect(footerOf(app)).toBe('no line matches nowhere');
   });
 
-  it('goes to a match that is found only after Enter, among many lines', async () => {
+  it('jumps to a match in a large log even if it is found after Enter was pressed', async () => {
     const app = await openLog(0, { memoryBytes: 20_000_000 });
     app.showLines(kubelet, [`${timeOf(0)} the one line 0.`, ...numbered(1, 100_000)]);
     await app.press('/the one\r');
@@ -239,7 +239,7 @@ describe('search', () => {
     }, patience);
   });
 
-  it('goes back with Escape to where it was: to the newest lines, or to the cursor', async () => {
+  it('restores the previous position on Escape, whether following or paused', async () => {
     const app = await openLog(50);
     await app.press('/line 7');
     await app.press(escapeKey);
@@ -252,7 +252,7 @@ describe('search', () => {
     expect(cursorOf(app)).toBe(47);
   });
 
-  it('keeps what it found while an expression is not finished', async () => {
+  it('keeps the previous matches while a regular expression is incomplete', async () => {
     const app = await openLog(50);
     await app.press('/line 7\r/');
     await app.press('/line [');
@@ -265,7 +265,7 @@ describe('search', () => {
     expect(titleOf(app)).toContain(': 2 lines');
   });
 
-  it('forgets where it was when another log is shown meanwhile', async () => {
+  it('forgets its starting position if the displayed log changes meanwhile', async () => {
     const app = await openLog(50);
     await app.press('kkk');
     await app.press('/line 7');
@@ -279,7 +279,7 @@ describe('search', () => {
 });
 
 describe('filter and level', () => {
-  it('are in force while the filter is typed; a wrong one changes nothing, and is said', async () => {
+  it('apply while typing; an invalid filter shows an error and changes nothing', async () => {
     const app = await openLog(50);
     await app.press('&/line 4.\\./');
     expect(shownLines(app)).toEqual(range(10).map((index) => 40 + index));
@@ -292,7 +292,7 @@ describe('filter and level', () => {
     expect(app.lastFrame()).toContain('No lines match the filter. Esc clears it.');
   });
 
-  it('fill the page from above where fewer lines pass', async () => {
+  it('fill the page with earlier lines when few lines match', async () => {
     const app = await openLog(200);
     await app.press('kkkk');
     await app.press('&/0\\.$/\r');
@@ -302,7 +302,7 @@ describe('filter and level', () => {
     expect(cursorOf(app)).toBe(197);
   });
 
-  it('has e go through the levels', async () => {
+  it('e cycles through the levels', async () => {
     const app = await openThree({ columns: 80, rows: 24 });
     const words = [];
     for (const _ of range(4)) {
@@ -317,7 +317,7 @@ describe('filter and level', () => {
     ]);
   });
 
-  it('act upon the line that is shown as the one under the cursor', async () => {
+  it('make keys act on the visible cursor line when the original one is filtered out', async () => {
     const app = await openLog(50);
     await app.press('kkk');
     await app.press('&-/7\\.$/\r');
@@ -334,8 +334,8 @@ describe('filter and level', () => {
 const right = '\u001b[C';
 const left = '\u001b[D';
 
-describe('how lines are shown', () => {
-  it('goes to the side no further than the lines go, and back', async () => {
+describe('the line display', () => {
+  it('scrolls horizontally only as far as the lines extend', async () => {
     const app = await openLog(5);
     await app.press(left);
     expect(footerOf(app)).toBe('←: already at the start of the lines');
@@ -353,7 +353,7 @@ describe('how lines are shown', () => {
     expect(footerOf(app)).toBe('→: long lines are wrapped');
   });
 
-  it('has pages of as many lines as are on the screen, where they are wrapped', async () => {
+  it('pages by the number of visible lines when they are wrapped', async () => {
     const app = await openLog(0);
     const long = numbered(1, 40).map((line) => `${line} ${'x'.repeat(300)}`);
     app.showLines(kubelet, long);
@@ -366,7 +366,7 @@ describe('how lines are shown', () => {
     expect(shownLines(app)).toContain(6);
   });
 
-  it('changes times and the whole of the lines at a key', async () => {
+  it('cycles the time format with t, and shows raw lines with o', async () => {
     const app = await openLog(3);
     const line = () => app.lastFrame().split('\n')[2]?.trimEnd();
     await app.press('t');
@@ -377,7 +377,7 @@ describe('how lines are shown', () => {
     expect(line()).toBe(` ${timeOf(1)} line 1.`);
   });
 
-  it('goes to a time, and says what is no time', async () => {
+  it('jumps to a typed time, and rejects an invalid one', async () => {
     const app = await openLog(50);
     await app.press(`T${timeOf(20)}\r`);
     expect(cursorOf(app)).toBe(20);
@@ -395,8 +395,8 @@ describe('how lines are shown', () => {
   });
 });
 
-describe('lines that are taken away', () => {
-  it('are chosen, marked, or under the cursor', async () => {
+describe('exporting lines', () => {
+  it('copies the selection, the marked lines, or the line under the cursor', async () => {
     const app = await openLog(50);
     await app.press('y');
     await app.press('');
@@ -425,7 +425,7 @@ describe('lines that are taken away', () => {
     expect(footerOf(empty)).toBe('↵: no lines here yet');
   });
 
-  it('are saved as far as they pass the filter, or all', async () => {
+  it('saves either the filtered lines or all lines', async () => {
     const app = await openLog(3);
     await app.press('&"line 2"\rs');
     expect(footerOf(app)).toMatch(/^save these lines in …-folder\/talos as: ryzen-kubelet-\d{8}-\d{6}\.log/);
@@ -440,7 +440,7 @@ describe('lines that are taken away', () => {
     expect(titleOf(app)).toContain('& "line 2": 1 line');
   });
 
-  it('stay in their field with what stands against it', async () => {
+  it('keeps the prompt open and shows the error when saving fails', async () => {
     const save = vi.fn(async () => ({ problem: 'not saved: no room' }));
     const app = await openLog(3, { exporter: { save } });
     await app.press('s\r');
@@ -450,7 +450,7 @@ describe('lines that are taken away', () => {
     expect(footerOf(app)).not.toContain('✖');
   });
 
-  it('harm nothing when they are done late', async () => {
+  it('does not disturb the current input when a save finishes late', async () => {
     const done: ((result: { sentence: string } | { problem: string }) => void)[] = [];
     const save = () =>
       new Promise<{ sentence: string } | { problem: string }>((resolve) => {
@@ -472,7 +472,7 @@ describe('lines that are taken away', () => {
     expect(log(app).field).toBeNull();
   });
 
-  it('are opened in pager and editor; what stands against it is said', async () => {
+  it('opens them in the pager or editor, and reports a failure', async () => {
     const app = await openLog(2);
     await app.press('pE');
     const lines = numbered(1, 2).join('|');
@@ -483,24 +483,24 @@ describe('lines that are taken away', () => {
     expect(footerOf(failing)).toBe('no pager');
   });
 
-  it('are no more than can be copied', async () => {
+  it('refuses to copy more than 100,000 lines', async () => {
     const app = await openLog(100_002, { memoryBytes: 64_000_000 });
     await app.press('kvgy');
     expect(footerOf(app)).toBe('more than 100,000 lines; select fewer, or press s to save them');
     expect(app.asked).toEqual([]);
   });
 
-  it('have their log before them, where there are several', async () => {
+  it('prefixes each line with its source when several logs are shown', async () => {
     const app = await openThree({ columns: 80, rows: 24 });
     await app.press('ky');
     expect(app.asked[0]).toMatch(/^copy (intel kernel|ryzen kubelet|ryzen etcd): /);
   });
 });
 
-describe('the page where logs are chosen', () => {
+describe('the log picker', () => {
   const picked = (app: AppFrame) => log(app).picked?.map(({ address, name }) => `${address} ${name}`) ?? null;
 
-  it('shows what is under the cursor, or all that were taken in', async () => {
+  it('opens the log under the cursor, or all logs checked with Tab', async () => {
     const app = await openLog(3);
     await app.press('aetcd ryz\r');
     expect(picked(app)).toEqual(['192.168.1.101 etcd']);
@@ -518,7 +518,7 @@ describe('the page where logs are chosen', () => {
     expect(picked(app)).toBeNull();
   });
 
-  it('does nothing with Enter where nothing is called so', async () => {
+  it('ignores Enter when nothing matches', async () => {
     const app = await openLog(3);
     await app.press('anonsense\r');
     expect(app.lastFrame()).toContain('no match; list');
@@ -529,7 +529,7 @@ describe('the page where logs are chosen', () => {
     expect(log(app).isFull).toBe(true);
   });
 
-  it('reads the containers of a few nodes at once, and says why not', async () => {
+  it('loads containers for a few nodes at a time, and reports failures', async () => {
     const answers: ((read: readonly { id: string; isRunning: boolean }[] | { message: string }) => void)[] = [];
     const app = await openLog(3, {
       readContainers: () =>
@@ -557,7 +557,7 @@ describe('the page where logs are chosen', () => {
     expect(app.lastFrame()).toContain('(loading …)');
   });
 
-  it('keeps the cursor where it is when containers come in above it', async () => {
+  it('keeps the cursor on its row when containers load above it', async () => {
     let answer: (read: readonly { id: string; isRunning: boolean }[]) => void = () => {};
     const app = await openLog(3, {
       readContainers: () =>
@@ -574,8 +574,8 @@ describe('the page where logs are chosen', () => {
   });
 });
 
-describe('the way out', () => {
-  it('is one step back after the other, and f or q at once', async () => {
+describe('going back', () => {
+  it('takes one step per Escape, while f or q leaves full screen immediately', async () => {
     const app = await openLog(50);
     await app.press('&line\r');
     await app.press('/7\r');
@@ -596,7 +596,7 @@ describe('the way out', () => {
     expect(app.screen.view.getState().pane).toBe('table');
   });
 
-  it('of one line is taken when its log is gone', async () => {
+  it('from the line details happens automatically when their log disappears', async () => {
     const app = await openLog(50);
     await app.press('k\r');
     expect(app.lastFrame()).toContain('log line');
@@ -605,7 +605,7 @@ describe('the way out', () => {
     expect(app.lastFrame()).not.toContain('log line');
   });
 
-  it('says so when this line is no longer kept', async () => {
+  it('from the details of a dropped line still lets another line be opened', async () => {
     const app = await openLog(50, { memoryBytes: 40_000 });
     await app.press('k\r');
     app.showLines(kubelet, numbered(51, 3000));
@@ -616,7 +616,7 @@ describe('the way out', () => {
   });
 });
 
-it('a screen that nobody touches is not drawn again for a search that is through', async () => {
+it('does not redraw an idle screen for a finished search', async () => {
   const app = await openLog(2000);
   await app.press('/line 7\r');
   const { scanRevision } = log(app);
@@ -625,7 +625,7 @@ it('a screen that nobody touches is not drawn again for a search that is through
   expect(log(app).scanRevision).toBe(scanRevision);
 });
 
-describe('a log that is opened at a moment', () => {
+describe('a log opened at a given time', () => {
   it('pauses there once its lines have arrived', async () => {
     const app = await renderApp(homelab, { columns: 80, rows: 24 });
     const moment = { at: Date.parse(timeOf(40)), isBeforeBoot: false };
@@ -646,7 +646,7 @@ describe('a log that is opened at a moment', () => {
   });
 });
 
-it('shows only warnings on the first screen, and every line once the user turns to the log', async () => {
+it('shows only warnings on the overview, and all lines once the log has focus', async () => {
   const app = await renderApp(homelab, { columns: 120, rows: 40 });
   const line = (level: string, text: string) => `${level}1123 04:00:01.000000    2089 kubelet.go:163] "${text}"`;
   app.showLines(kubelet, [line('I', 'chatter')]);

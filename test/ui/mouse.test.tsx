@@ -61,7 +61,7 @@ describe.each([
     expect(app.lastFrame()).toMatch(/^ m1mac +▸1 overview/m);
   });
 
-  it('opens a tab, and a row of its list is selected', async () => {
+  it('opens a tab, and selects a row in it', async () => {
     const { app, click } = await openMouse(size);
     await app.press('\r');
     await click(' 2 services');
@@ -82,7 +82,7 @@ describe.each([
 describe('the panes', () => {
   const size = { columns: 120, rows: 40 };
 
-  it('get the keys with a click, and a selected service shows its log', async () => {
+  it('take focus on a click, and clicking a service shows its log', async () => {
     const { app, click } = await openMouse(size);
     await click('3 healthy');
     await click('  apid');
@@ -93,7 +93,7 @@ describe('the panes', () => {
     expect(app.lastFrame()).toMatch(/^ ▸ intel/m);
   });
 
-  it('share the lines as the line between them is dragged, within their limits', async () => {
+  it('are resized within limits by dragging the divider', async () => {
     const { app, send, locate } = await openMouse(size, many);
     const line = () => locate('─ ryzen').row;
     const before = line();
@@ -117,7 +117,7 @@ describe('the panes', () => {
     expect(app.screen.view.getState().pane).toBe('table');
   });
 
-  it('can be dragged by the rule that ends the table, too', async () => {
+  it('can also be resized by dragging the table’s bottom border', async () => {
     const { send, locate } = await openMouse(size, many);
     const { row, column } = locate('of 100');
     await send({ kind: 'press', row, column }, { kind: 'drag', row: row - 5, column });
@@ -128,7 +128,7 @@ describe('the panes', () => {
 describe('the wheel', () => {
   const size = { columns: 120, rows: 40 };
 
-  it('moves through the list under it, and the keys stay where they are', async () => {
+  it('scrolls the list under the pointer without moving the focus', async () => {
     const { app, turn } = await openMouse(size);
     await app.press('\t');
     await turn('wheel down', 'ryzen ');
@@ -136,7 +136,7 @@ describe('the wheel', () => {
     expect(app.screen.view.getState().pane).toBe('services');
   });
 
-  it('scrolls a log at once, and back to its end it follows again', async () => {
+  it('scrolls a log immediately, and resumes following at its end', async () => {
     const { app, turn } = await openMouse(size);
     const lines = Array.from(
       { length: 100 },

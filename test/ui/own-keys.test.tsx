@@ -8,7 +8,7 @@ afterEach(unmountAllFrames);
 
 const keys = { sort: 'o', help: 'H', quit: 'Q', health: 'ctrl+e', redraw: 'R', reboot: 'b' };
 
-it('footer, help, actions and palette show the user’s keys, and only these act', async () => {
+it('footer, help, actions and palette show custom keys, and the replaced keys do nothing', async () => {
   const app = await renderApp(clusterOf(homelabNodes), { columns: 120, rows: 60, keys });
   expect(app.lastFrame()).toMatch(/ {3}o sort .* H help {3}Q quit$/);
   await app.press('s');
@@ -41,7 +41,7 @@ it.each([
   expect(getFocus(app.screen.view.getState())).toBe(focus);
 });
 
-it('the same bytes stay one key if Alt means something with it, or if they belong to a late response', async () => {
+it('Escape plus a key is not split if it is a bound Alt key or a late terminal response', async () => {
   const app = await renderApp(clusterOf(homelabNodes), { keys: { help: 'alt+x' } });
   await app.press('/');
   await app.press('intel');
@@ -53,7 +53,7 @@ it('the same bytes stay one key if Alt means something with it, or if they belon
   expect(app.screen.view.getState()).toMatchObject({ dialog: 'help', filter: 'intel' });
 });
 
-it('letters are typed into the picker of logs, whatever they do elsewhere', async () => {
+it('letters are typed into the log picker even if they are bound elsewhere', async () => {
   const app = await renderApp(clusterOf(homelabNodes), { columns: 120, rows: 40, keys });
   await app.press('L');
   await app.press('R');

@@ -63,7 +63,7 @@ describe('panes', () => {
     return app;
   }
 
-  it('the table has the focus, then the services', async () => {
+  it('render with the table focused, then with the services focused', async () => {
     await expectAtEverySize(async (size) => {
       const app = await open('', size);
       const first = app.lastFrame();
@@ -71,7 +71,7 @@ describe('panes', () => {
       return [first, app.lastFrame()];
     });
   });
-  it('the log has it, and is paused; then it fails', async () => {
+  it('render with the log focused and paused, then with its stream failing', async () => {
     await expectAtEverySize(async (size) => {
       const app = await open('l', size);
       await app.press('kkkk');
@@ -90,7 +90,7 @@ describe('panes', () => {
 });
 
 describe('the focus', () => {
-  it('goes round with Tab and back with Shift+Tab, and shows in words, too', async () => {
+  it('cycles with Tab and Shift+Tab, and is marked in the pane title', async () => {
     const app = await renderApp(healthy);
     expect(titles(app)).not.toContain('▸');
     await app.press('\t');
@@ -106,7 +106,7 @@ describe('the focus', () => {
     expect(app.screen.view.getState().pane).toBe('table');
   });
 
-  it('sends keys to one pane alone', async () => {
+  it('sends keys only to the focused pane', async () => {
     const app = await renderApp(healthy);
     await app.press('\tkk');
     expect(app.lastFrame()).toMatch(/^ ▸ ryzen/m);
@@ -116,7 +116,7 @@ describe('the focus', () => {
     expect(app.lastFrame()).toMatch(/^ ▸ intel/m);
   });
 
-  it('Escape first leaves the pane, and then ends the filter', async () => {
+  it('leaves the pane on the first Escape; the second clears the filter', async () => {
     const app = await renderApp(healthy);
     await app.press('/ryz\rl');
     await app.press('\u001b');
@@ -139,7 +139,7 @@ describe('the focus', () => {
 });
 
 describe('the services', () => {
-  it('stand with what is not up first, the rest as listed, each with its age', async () => {
+  it('are listed unhealthy first, the rest in their original order, each with its age', async () => {
     const { lastFrame, press } = await renderApp(degraded, { columns: 60 });
     await press('\t');
     const rows = lastFrame()
@@ -156,7 +156,7 @@ describe('the services', () => {
     ]);
   });
 
-  it('age with the one clock, coarsely', async () => {
+  it('show a coarse age based on the shared clock', async () => {
     const { lastFrame, show, waitFor, press } = await renderApp(healthy);
     await press('\t');
     expect(lastFrame()).toMatch(/kubelet .* 2 min/);
@@ -164,7 +164,7 @@ describe('the services', () => {
     await waitFor(/kubelet .* 2 min/);
   });
 
-  it('scroll to the cursor, and say which part is shown', async () => {
+  it('scroll to the cursor, and show the visible range', async () => {
     const many = Array.from({ length: 30 }, (_, index) => running(`service-${index}`, 1));
     const { lastFrame, press } = await renderApp(clusterOf([homelabNode('ryzen', { services: many })]), {
       columns: 80,
@@ -217,8 +217,8 @@ describe('the services', () => {
   });
 });
 
-describe('the log that is wanted', () => {
-  it('is the first service’s that is not up, else the kubelet’s, else the first’s', async () => {
+describe('the requested log', () => {
+  it('defaults to the first unhealthy service, then kubelet, then the first service', async () => {
     const { logs, press } = await renderApp(degraded);
     expect(logs).toEqual(['192.168.1.101 kubelet']);
     await press('j');
@@ -238,7 +238,7 @@ describe('the log that is wanted', () => {
     expect(logs.at(-1)).toBe('192.168.1.103 kubelet');
   });
 
-  it('changes with the services as they come', async () => {
+  it('updates when the services load or disappear', async () => {
     const { logs, show } = await renderApp(clusterOf([homelabNode('ryzen', { services: loadingState })]));
     expect(logs).toEqual([]);
     show(healthy);
@@ -247,7 +247,7 @@ describe('the log that is wanted', () => {
     expect(logs.at(-1)).toBe('none');
   });
 
-  it('stays the same while services of the node that the user selected go and come; on the next node the one that is down is wanted', async () => {
+  it('stays when a service fails on the user’s selected node, but switches on the next node', async () => {
     const { logs, show, press } = await renderApp(healthy);
     const down = (name: 'ryzen' | 'intel') => {
       const node = homelabNode(name);
@@ -263,7 +263,7 @@ describe('the log that is wanted', () => {
     expect(logs.at(-1)).toBe('192.168.1.102 etcd');
   });
 
-  it('is none while it cannot be seen', async () => {
+  it('is not streamed while the log pane is hidden', async () => {
     const { logs, press } = await renderApp(healthy, { columns: 60, rows: 15 });
     expect(logs).toEqual([]);
     await press('l');
@@ -276,7 +276,7 @@ describe('the log that is wanted', () => {
     expect(logs.at(-1)).toBe('none');
   });
 
-  it('goes with its machine to another address', async () => {
+  it('follows its node to a new address', async () => {
     const { logs, show, press } = await renderApp(healthy);
     await press('L');
     await press('etcd · intel');
@@ -286,7 +286,7 @@ describe('the log that is wanted', () => {
     expect(logs.at(-1)).toBe('192.168.1.112 etcd');
   });
 
-  it('Enter on a service leads to it', async () => {
+  it('is focused by pressing Enter on its service', async () => {
     const app = await renderApp(healthy, { columns: 80, rows: 24 });
     await app.press('\tk\r');
     expect(app.logs.at(-1)).toBe('192.168.1.101 udevd');
@@ -338,7 +338,7 @@ describe('the log', () => {
     expect(shownLines(app).join()).toContain('podUID="60"');
   });
 
-  it('goes with the lines when the oldest are dropped, and says how many are gone', async () => {
+  it('moves forward when the oldest lines are dropped, and shows how many were dropped', async () => {
     const app = await renderApp(healthy, { columns: 120, rows: 20, memoryBytes: 100_000 });
     app.showLines(kubelet, logLines(1, 50));
     await app.press('lg');
@@ -362,7 +362,7 @@ describe('the log', () => {
     expect(app.lastFrame()).toMatch(/日本語.*…/);
   });
 
-  it('does not follow a node that has gone without ending its stream', async () => {
+  it('shows “not responding” when the node goes down without closing the stream', async () => {
     const app = await open(logLines(1, 50));
     app.show(clusterOf([homelabNode('ryzen', { services }, { contact: failingContact(2) })]));
     await app.waitFor('kubelet log · not responding since 05:00');
@@ -370,7 +370,7 @@ describe('the log', () => {
     await app.waitFor('kubelet log · following');
   });
 
-  it('says what it waits for, and that it is empty', async () => {
+  it('says when it is empty or waiting for its first line', async () => {
     const app = await open([]);
     expect(app.lastFrame()).toContain('The log is empty.');
     app.showStatus(kubelet, 'starting');
@@ -379,12 +379,12 @@ describe('the log', () => {
   });
 });
 
-describe('the share of the table', () => {
+describe('the table height', () => {
   const many = clusterOf(
     Array.from({ length: 60 }, (_, index) => makeNode(`10.0.0.${index}`, { hostname: `worker-${index}` })),
   );
 
-  it('is changed in steps, and ends somewhere', async () => {
+  it('changes in steps with + and -, within limits', async () => {
     const { lastFrame, press } = await renderApp(many, { columns: 120, rows: 40 });
     const shown = () => Number(/1–(\d+) of 60/.exec(lastFrame())?.[1]);
     const before = shown();
@@ -401,7 +401,7 @@ describe('the share of the table', () => {
     expect(lastFrame()).toContain('worker-0 · kubelet log');
   });
 
-  it('a table that needs less than its share moves at the first press', async () => {
+  it('shrinks on the first press even if the table uses less than its share', async () => {
     const ten = clusterOf(
       Array.from({ length: 10 }, (_, index) => makeNode(`10.0.0.${index}`, { hostname: `worker-${index}` })),
     );
@@ -420,7 +420,7 @@ describe('the share of the table', () => {
   });
 });
 
-describe('the faults of the practice cluster', () => {
+describe('practice cluster faults', () => {
   function faulty() {
     const active = new Set<string>();
     const names = ['node-down', 'service-failed'];
@@ -437,7 +437,7 @@ describe('the faults of the practice cluster', () => {
     return { list, toggle };
   }
 
-  it('are switched on the selected node, and everything is read again', async () => {
+  it('are toggled on the selected node, and trigger a refresh', async () => {
     const app = await renderApp(healthy, { columns: 80, rows: 24, faults: faulty() });
     await app.press('jFj\r');
     expect(app.lastFrame()).toContain('Practice faults of intel');
@@ -451,7 +451,7 @@ describe('the faults of the practice cluster', () => {
     expect(app.lastFrame()).toContain('NODE');
   });
 
-  it('are in the help of the practice cluster alone', async () => {
+  it('appear in the help only for the practice cluster', async () => {
     const app = await renderApp(healthy, { faults: faulty(), rows: 600 });
     await app.press('?');
     expect(app.lastFrame()).toMatch(/^ +F +cause or repair a fault/m);

@@ -24,7 +24,7 @@ function reopen({ screen }: AppFrame, page: 'etcd' | 'node-etcd', node: string |
   };
 }
 
-it('keeps the order, the filter and the size of the panes, and shows the filter', async () => {
+it('restores the sort order, filter and pane sizes, and shows the active filter', async () => {
   const before = await renderApp(clusterOf(homelabNodes), { columns: 120, rows: 40 });
   await before.press('ss-/m1');
   await before.press('\r');
@@ -36,7 +36,7 @@ it('keeps the order, the filter and the size of the panes, and shows the filter'
   expect(after.lastFrame()).toContain('by name · 1 shown, 3 total');
 });
 
-it('keeps the last page that only shows something', async () => {
+it('remembers the topmost open view page, ignoring the palette', async () => {
   const app = await renderApp(clusterOf(homelabNodes), { columns: 120, rows: 40 });
   await app.press('e');
   await app.press(':');
@@ -46,7 +46,7 @@ it('keeps the last page that only shows something', async () => {
   expect(kept(app)).not.toHaveProperty('page');
 });
 
-it('opens the page of a node once it is found', async () => {
+it('reopens a node’s page once the node is discovered', async () => {
   const app = await renderApp(clusterOf([]), { columns: 120, rows: 40 });
   const news = reopen(app, 'node-etcd', ryzen);
   news();
@@ -57,7 +57,7 @@ it('opens the page of a node once it is found', async () => {
   expect(app.screen.view.getState().node.address).toBe(ryzen);
 });
 
-it('opens no page if the user has already begun something, or later than expected', async () => {
+it('does not reopen a page if the user has already navigated or loading took too long', async () => {
   const busy = await renderApp(clusterOf([]), { columns: 120, rows: 40 });
   const news = reopen(busy, 'etcd', null);
   await busy.press('\t');
@@ -77,8 +77,8 @@ it.each([
   [{ sort: 'health', filter: 1, tableShare: 900, page: 'power', node: {} }],
   [{ sort: { column: 'toString', reversed: true }, tableShare: Number.NaN, page: 'toString' }],
   [{ sort: { column: 'health' }, page: null, node: null }],
-])('uses nothing of %j', (said) => expect(parseRememberedView(said)).toEqual({}));
+])('restores nothing from the empty or invalid state %j', (said) => expect(parseRememberedView(said)).toEqual({}));
 
-it('a remembered filter cannot talk to the terminal', () => {
+it('strips control sequences from a remembered filter', () => {
   expect(parseRememberedView({ filter: '\u001b[31mred\n' }).filter).toBe('red');
 });

@@ -28,12 +28,12 @@ function orderOf(nodes: readonly NodeRecord[], column: SortColumn): readonly str
   return [false, true].map((reversed) => selectNodeAddresses(sortNodes(nodes, { column, reversed })).join(' '));
 }
 
-describe('the table sorted', () => {
-  it('by nothing is as listed', () => {
+describe('sorting the table', () => {
+  it('by default keeps the inventory order', () => {
     expect(orderOf([node('b'), node('a'), node('c')], 'listed')).toEqual(['b a c', 'c a b']);
   });
 
-  it('by health has the worst first, the equal ones as listed', () => {
+  it('by health puts the worst first, keeping the inventory order for ties', () => {
     const nodes = [
       node('fine'),
       node('unready', { kubernetes: { name: 'x', ready: false, cordoned: false } }),
@@ -47,11 +47,11 @@ describe('the table sorted', () => {
     ]);
   });
 
-  it('by name counts as people do', () => {
+  it('by name uses natural order, so w-9 comes before w-10', () => {
     expect(orderOf([node('w-10'), node('w-9'), node('a')], 'name')).toEqual(['a w-9 w-10', 'w-10 w-9 a']);
   });
 
-  it('by version has the oldest first, and those that are not known last both ways', () => {
+  it('by version puts the oldest first, and unknown versions last in both directions', () => {
     const nodes = [
       node('unread', { version: { status: 'loading' } }),
       node('new', version('v1.13.10')),
@@ -60,7 +60,7 @@ describe('the table sorted', () => {
     expect(orderOf(nodes, 'talos')).toEqual(['old new unread', 'new old unread']);
   });
 
-  it('by load goes by what is shown, the most first', () => {
+  it('by CPU or memory uses the displayed values, highest first', () => {
     const loaded = (cpuPercent: number | null, used: number) => ({
       shown: { cpuPercent, memory: { usedBytes: used * gibibyte, totalBytes: 100 * gibibyte } },
       cpuPercent: 99,
@@ -70,7 +70,7 @@ describe('the table sorted', () => {
     expect(orderOf(nodes, 'memory')).toEqual(['a c b', 'b c a']);
   });
 
-  it('by uptime has first who has just booted', () => {
+  it('by uptime puts the most recently booted node first', () => {
     const nodes = [
       node('weeks', booted('2026-11-01T00:00:00Z')),
       node('unknown', booted(null)),
@@ -80,8 +80,8 @@ describe('the table sorted', () => {
   });
 });
 
-describe('the order', () => {
-  it('goes round with one key, and is turned with the other', () => {
+describe('the sort order', () => {
+  it('cycles through the columns, and can be reversed', () => {
     const columns: SortColumn[] = [];
     let sort: NodeSort = reverseSort(inventoryOrderSort);
     expect(describeSort(sort)).toBe('as listed, reversed');
@@ -95,7 +95,7 @@ describe('the order', () => {
     expect(reverseSort(reverseSort(sort))).toEqual(sort);
   });
 
-  it('is made once for the same nodes, filter and sort', () => {
+  it('is memoized for the same nodes, filter and sort', () => {
     const { nodes } = clusterOf([node('b'), node('a')]);
     const sort: NodeSort = { column: 'name', reversed: false };
     const shown = selectVisibleNodes(nodes, { filter: '', sort });

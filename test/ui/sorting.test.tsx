@@ -20,7 +20,7 @@ const shownNodeNames = ({ lastFrame }: AppFrame) =>
 const selectedOf = ({ lastFrame }: AppFrame) => /▸ (\S+)/.exec(lastFrame())?.[1];
 
 describe('sorting', () => {
-  it('goes on with s, is turned with S, and says so in the heading and in words', async () => {
+  it('cycles with s, reverses with S, and is shown in the column heading and a label', async () => {
     const app = await renderApp(homelab);
     expect(shownNodeNames(app)).toEqual(['ryzen', 'intel', 'm1mac']);
     await app.press('s');
@@ -58,7 +58,7 @@ describe('sorting', () => {
     expect(selectedOf(app)).toBe('intel');
   });
 
-  it('and filtering find what one looks for in a fleet', async () => {
+  it('works together with filtering on 500 nodes', async () => {
     const app = await renderApp(clusterOf(fleet(500)));
     await app.press('s');
     expect(app.lastFrame()).toMatch(/worker-8 .*▲ NotReady/);
@@ -76,7 +76,7 @@ describe('sorting', () => {
     expect(app.lastFrame()).not.toContain('CPU▼');
   });
 
-  it('by health is not proposed once it is done; the filter finds what the table says', async () => {
+  it('by health is no longer suggested once active; the filter matches the displayed text', async () => {
     const [worker] = fleet(30).slice(-1);
     const others = fleet(29);
     if (!worker) expect.unreachable();

@@ -17,7 +17,7 @@ const entry = (from: number, change: Partial<TimelineEntry>): TimelineEntry => (
   ...change,
 });
 
-it('draws what happened to a node, and leaves the time that nobody watched empty', () => {
+it('draws a node’s events, and leaves unwatched periods blank', () => {
   const entries = [
     entry(48, { kind: 'boot', gravity: 'calm', nodes: [] }),
     entry(38, { kind: 'unwatched', gravity: 'calm', nodes: [], endedAt: ago(22) }),
@@ -31,7 +31,7 @@ it('draws what happened to a node, and leaves the time that nobody watched empty
   expect([letters('a'), letters('b')]).toEqual(['uucquubuqqww', 'uucquuuuqqqq']);
 });
 
-it('reaches back to the oldest entry', () => {
+it('picks a time span that includes the oldest entry', () => {
   expect([59, 61, 2000].map((minutes) => getStripDurationMs([entry(minutes, {})], now) / 3_600_000)).toEqual([
     1, 6, 168,
   ]);

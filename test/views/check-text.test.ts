@@ -33,7 +33,7 @@ it('counts an overridden blocker as a warning, and omits counts of zero', () => 
   expect(checkCountsText(checks, 'unknown')).toBe('1 passed, 1 warning, 1 unknown, 1 overridden');
 });
 
-it('does not count as passed what the run has yet to do', () => {
+it('counts a check deferred to the run as “later”, not as passed', () => {
   const passed = buildCheck({ ...draft, findings: [] }, []);
   const deferred = { ...passed, notes: [makeFinding('warning', 'not pulled yet', null)] };
   expect(checkCountsText([passed, deferred])).toBe('1 passed, 1 later');

@@ -50,7 +50,7 @@ describe('the doctor', () => {
     expect(examine({ cluster: withStorage(slow, oneAway), changes }).names).toEqual([]);
   });
 
-  it('mentions a rebuild without counting it', () => {
+  it('mentions a rebuild without counting it as a problem', () => {
     const { text, exitCode } = examine({
       cluster: withStorage(longhornWith({ ...degraded, isRebuilding: true })),
     });
@@ -100,7 +100,7 @@ describe('the live view and snapshots', () => {
     expect(text).toContain(`▲ ${degraded.message}`);
   });
 
-  it('are unhealthy only with unavailable data, and degraded with copies that nothing rebuilds', () => {
+  it('are unhealthy only for unavailable data, and degraded for replicas not being rebuilt', () => {
     const healthOf = (state: typeof cluster) => {
       const { text, exitCode } = buildNodesJsonOutput(state, readAt);
       return [JSON.parse(text).cluster.health, exitCode, buildNodesTableOutput(state, readAt).exitCode];
@@ -123,7 +123,7 @@ describe('the live view and snapshots', () => {
     expect([text, exitCode]).toEqual([expect.stringContaining('○ the state of the storage is unknown: timed out'), 0]);
   });
 
-  it('say that a status is too old', () => {
+  it('report the storage state as unknown if its status is too old', () => {
     const old = withStorage(longhornWith({ ...degraded, problem: 'too old' }));
     expect(buildNodesTableOutput(old, readAt).text).toContain('○ the state of Longhorn is unknown: too old');
     expect(JSON.parse(buildNodesJsonOutput(old, readAt).text).cluster.storage).toMatchObject([
@@ -145,7 +145,7 @@ describe('the live view and snapshots', () => {
     expect(storageIn(clusterOf(homelabNodes))).toBeNull();
   });
 
-  it('print a line for each change, and no recovery of a system that cannot be read', () => {
+  it('print a line per change, but do not report an unreadable system as recovered', () => {
     const well = withStorage(longhornWith());
     expect(dataAvailabilityLines(well, cluster)).toEqual([faulted.message]);
     expect(dataAvailabilityLines(cluster, cluster)).toEqual([]);

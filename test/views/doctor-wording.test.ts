@@ -46,7 +46,7 @@ describe('a headline', () => {
     expect(groupsOf({ read: { ryzen } })[0]?.cause.text).toBe('a.B keeps failing: panicked: cannot copy');
   });
 
-  it('leaves a long error to the evidence', () => {
+  it('omits a long error, which appears in the evidence instead', () => {
     const error = `${'error listing: '.repeat(8)}forbidden`;
     expect(groupsOf({ read: { ryzen: failing(error) } })[0]?.cause).toMatchObject({
       text: 'a.B keeps failing',
@@ -56,7 +56,7 @@ describe('a headline', () => {
 });
 
 describe('the same problem on several nodes', () => {
-  it('is one problem, even if each names itself', () => {
+  it('is grouped even if each message contains its own node name', () => {
     expect(groupsOf({ read: each((name) => failing(`user "node:${name}" is forbidden`)) })).toMatchObject([
       {
         nodes: expect.arrayContaining([...names]),
@@ -65,12 +65,12 @@ describe('the same problem on several nodes', () => {
     ]);
   });
 
-  it('stays one if its text names all of them', () => {
+  it('is grouped if its message names all of the nodes', () => {
     const both = ['a', 'b'].map((node) => finding('setting', { node, text: 'a and b have one address' }));
     expect(groupMatchingFindings(both, String)).toEqual([both]);
   });
 
-  it('keeps the labels of its evidence, and says whose it is if it differs', () => {
+  it('keeps its evidence labels, and prefixes differing evidence with the node name', () => {
     const of = (node: string, exit: string) =>
       finding('system-pod', {
         node,
@@ -87,7 +87,7 @@ describe('the same problem on several nodes', () => {
   });
 });
 
-describe('causes', () => {
+describe('grouping by root cause', () => {
   const killed = [{ kind: 'container', name: 'cilium', wasKilled: true }] as const;
   it.each([
     ['a pod that is killed', 'out-of-memory', finding('network-pod', { since: ago(120), evidenceLogs: killed }), 1],
@@ -99,7 +99,7 @@ describe('causes', () => {
     expect(groupByRootCause([finding(name, { since: ago(1) }), effect])).toHaveLength(problems);
   });
 
-  it('puts a boot that waits below the partition of machine.disks that failed', () => {
+  it('lists a stalled boot under the failed machine.disks partition', () => {
     const machineStatus = {
       stage: 'booting',
       ready: false,
@@ -125,7 +125,7 @@ describe('causes', () => {
   });
 });
 
-it('has one line for a change on all nodes, and offers to undo it only if the problem began soon after', () => {
+it('lists a change to all nodes once, offering undo only if the problem began soon after', () => {
   const { cluster, viewState } = doctorInput({ read: each(() => ({ configurationAt: ago(50) })) });
   const before = (since: number) =>
     listChangesBeforeProblem({ cause: { since }, addresses: [] }, [], selectDiagnosedNodes(cluster, viewState), readAt);
@@ -133,7 +133,7 @@ it('has one line for a change on all nodes, and offers to undo it only if the pr
   expect(before(ago(1)).map(({ undo }) => undo)).toEqual([undefined]);
 });
 
-it('does not repeat why it could not read what a problem explains', () => {
+it('omits the reason for a failed read if a reported problem already explains it', () => {
   const error = { kind: 'refused', message: 'refused the connection', hint: null } as const;
   const failed = { status: 'failed', at: readAt, error } as const;
   const input = doctorInput({

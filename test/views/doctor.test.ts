@@ -19,7 +19,7 @@ const dead = clusterOf([
 ]);
 const peer = { name: 'm1mac', state: 'down', handshakeAt: readAt };
 
-describe('the page of the doctor', () => {
+describe('the doctor page', () => {
   it('is short if nothing is wrong, and says what was checked', () => {
     const input = inputOf({});
     expect(doctorView.verdict(input)).toEqual({ text: 'nothing is wrong', severity: 'fine' });
@@ -30,7 +30,7 @@ describe('the page of the doctor', () => {
     ]);
   });
 
-  it('does not call a cluster well while it waits for a machine that restarts', () => {
+  it('says it is too early to assess a node that is still rebooting', () => {
     const contact = { ...failingContact(3), since: readAt - 120_000 };
     const cluster = clusterOf([homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac', {}, { contact })]);
     const input = inputOf({
@@ -43,7 +43,7 @@ describe('the page of the doctor', () => {
     expect(doctorReport.exitCode(input)).toBe(0);
   });
 
-  it('has what follows below its cause', () => {
+  it('lists consequences under their cause', () => {
     const { rows } = doctorView.table(inputOf({ cluster: dead, read: { ryzen: { kubeSpanPeers: [peer] } } }));
     expect(rows.map(({ cells }) => cells[0])).toEqual([
       expect.stringMatching(/^✖ m1mac: not responding/),
@@ -52,15 +52,15 @@ describe('the page of the doctor', () => {
   });
 });
 
-describe('the command', () => {
-  it('ends with 0, 1 and 2', () => {
+describe('the doctor command', () => {
+  it('exits with 0 if healthy, 1 for problems, and 2 if no node responds', () => {
     expect(doctorReport.exitCode(inputOf({}))).toBe(0);
     expect(doctorReport.exitCode(inputOf({ cluster: dead }))).toBe(1);
     const nobody = clusterOf(homelabNodes.map((node) => ({ ...node, contact: failingContact(3) })));
     expect(doctorReport.exitCode(inputOf({ cluster: nobody }))).toBe(2);
   });
 
-  it('does not call a cluster healthy that was not read to the end', () => {
+  it('exits with 1 and a warning if the cluster was not fully read', () => {
     const input = inputOf({});
     const cut = { ...input, viewState: { ...input.viewState, readAt: null } };
     expect(doctorReport.exitCode(cut)).toBe(1);
@@ -75,7 +75,7 @@ describe('the command', () => {
     }
   });
 
-  it('has an event without a time', () => {
+  it('reports since as null in JSON for an event without a timestamp', () => {
     const message = 'pods "web" is forbidden: violates PodSecurity "baseline:latest"';
     const event = { namespace: 'media', object: 'ReplicaSet/web', reason: 'FailedCreate', message, at: null };
     const input = inputOf({ warnings: { status: 'ok', value: [event], at: readAt } });
@@ -87,13 +87,13 @@ describe('the command', () => {
     expect(doctorReport.sections(all)[0]?.rows).toEqual([]);
   });
 
-  it('quotes what follows if the cause has no evidence', () => {
+  it('shows a consequence’s evidence if the cause has none', () => {
     const input = inputOf({ cluster: dead, read: { ryzen: { kubeSpanPeers: [peer] } } });
     const cluster = { ...dead, etcdMembers: { status: 'loading' } } as const;
     expect(buildReportText(doctorReport, { ...input, cluster }).text).toMatch(/↳ ryzen: KubeSpan.*\n +state +down/);
   });
 
-  it('has everything as JSON', () => {
+  it('outputs problems with their node addresses and names as JSON', () => {
     const json = JSON.parse(JSON.stringify(doctorReport.json(inputOf({ cluster: dead }))));
     expect(json.troubles).toMatchObject([{ name: 'not-responding', nodes: ['192.168.1.103'], names: ['m1mac'] }]);
   });

@@ -21,7 +21,7 @@ const placed = (state: ClusterState, columns: number, isPractice = false) =>
 const talosIn = (...given: Parameters<typeof placed>) => placed(...given).find(({ kind }) => kind === 'talos')?.text;
 
 describe('the header', () => {
-  it('says as much as fits', () => {
+  it('shows as much release information as fits', () => {
     expect(talosIn(behind, 80)).toBe('Talos v1.13.1 ↑ v1.13.9');
     expect(talosIn(withdrawn, 80)).toBe('Talos v1.13.1 withdrawn');
     expect(talosIn(withdrawn, 120)).toBe('Talos v1.13.1 withdrawn ↑ v1.13.9');
@@ -72,23 +72,23 @@ describe('a withdrawn release', () => {
     expect(text).toContain(`notice: Talos ${sentence}; run: talos-tui upgrade`);
   });
 
-  it('is named by its most important fact that is not muted', () => {
+  it('is reported with the most important notice that is not muted', () => {
     const { text } = buildReportText(doctorReport, inputOf({ ...withdrawn, muted: ['withdrawn'] }));
     expect(text).toContain('notice: Talos v1.13.1 is at least 8 patches behind; run: talos-tui upgrade\n');
   });
 
-  it('is on the page of the doctor, with the key', () => {
+  it('appears on the doctor page with the upgrade key', () => {
     const texts = doctorView.waiting(inputOf(withdrawn)).map(({ text }) => text);
     expect(texts).toEqual(expect.arrayContaining([`Talos ${sentence}`, 'press u to plan an upgrade']));
   });
 
-  it('is only counted if it is muted', () => {
+  it('appears only as a count when muted', () => {
     const { text } = buildReportText(doctorReport, inputOf(muted));
     expect(text).not.toContain('notice');
     expect(text).toMatch(/^muted: withdrawn \(1\), behind \(1\)/m);
   });
 
-  it('stays in the security tab if it is muted, but is no warning', () => {
+  it('stays in the security tab when muted, but not as a warning', () => {
     const rowIn = (cluster: ClusterState) =>
       securityTab.sheet(tabInput({}, { state: cluster })).sections.find(({ key }) => key === 'releases')?.rows[0];
     expect(rowIn(withdrawn)?.cells[1]).toBe(`▲ ${sentence}`);

@@ -17,6 +17,6 @@ it.each([
     ['["a.example.org","b"]', '…"c","d","e"]'],
   ],
   ['control characters are gone', 'a\u001b[31mb', true, ['ab', 'true']],
-])('values in short: %s', (_, folder, node, texts) => {
+])('shortenValuePair: %s', (_, folder, node, texts) => {
   expect(shortenValuePair(folder, node, 24)).toEqual(texts);
 });

@@ -8,7 +8,7 @@ const known: CompletionNameSource = {
 };
 const words = async (...line: readonly string[]) => (await listCompletions(line, known)).map(({ word }) => word);
 
-describe('the last word of a command line goes on with', () => {
+describe('shell completion', () => {
   it.each([
     [['lo'], ['logs']],
     [['--context', 'work', 'lo'], ['logs']],
@@ -42,11 +42,11 @@ describe('the last word of a command line goes on with', () => {
     [['completion', 'z'], ['zsh']],
     [['--talosconfig', ''], []],
     [['frobnicate', ''], []],
-  ])('%j: %j', async (line, expected) => {
+  ])('completes %j to %j', async (line, expected) => {
     expect(await words(...line)).toEqual(expected);
   });
 
-  it('any command, with its summary', async () => {
+  it('offers every command with its summary on an empty line', async () => {
     const all = allCommands.map(({ name, summary }) => ({ word: name, help: summary }));
     expect(await listCompletions([''], known)).toEqual(all);
     expect(await listCompletions([], known)).toEqual(all);

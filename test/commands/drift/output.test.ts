@@ -46,8 +46,8 @@ const driftText = (input: ViewInput<DriftState>) => buildReportText(driftView, i
 const driftJson = (input: ViewInput<DriftState>) => buildReportJson(driftView, input);
 const driftWarnings = (other: FolderView) => driftView.warnings?.(withFolder(inputOf(), other));
 
-describe('the text', () => {
-  it('has each difference once, below the nodes that share it, without secrets', () => {
+describe('the text output', () => {
+  it('lists each difference once, under the nodes that share it, without secrets', () => {
     const here = 'token: abcdef.0123456789abcdef, sysctls: {vm.swappiness: "1"}';
     const there = 'machine: {token: fedcba.0123456789abcdef, sysctls: {vm.swappiness: "60"}}';
     const mount = `kubelet: {extraMounts: [{destination: /a, options: [${'x,'.repeat(12)}]}]}`;
@@ -97,7 +97,7 @@ describe('the text', () => {
     `);
   });
 
-  it('of nodes in step is short', () => {
+  it('is only a summary when all nodes are in sync', () => {
     expect(driftText(inputOf(same, same, same)).text).toMatchInlineSnapshot(`
       "homelab, compared with /home/anna/talos
 
@@ -134,7 +134,7 @@ describe('the exit code', () => {
   });
 });
 
-it('the JSON has a state in one word for each node, and null for what a side does not have', () => {
+it('the JSON output gives each node a one-word state, and null for a value missing on one side', () => {
   const missing = comparison('machine: {nodeLabels: {gpu: i915}}', 'machine: {type: worker}');
   const { nodes } = JSON.parse(driftJson(inputOf(missing, { kind: 'no file' }, same)).text);
   expect(nodes.map((node: { readonly state: string }) => node.state)).toEqual(['differs', 'no file', 'in step']);
@@ -183,7 +183,7 @@ it('the JSON has a state in one word for each node, and null for what a side doe
 });
 
 describe('the warnings', () => {
-  it('name files with mistakes and without a node', () => {
+  it('name files that have errors or match no node', () => {
     const fileErrors = [{ file: 'ryzen.yaml', line: 12, reason: 'a quote or a bracket is not closed' }];
     expect(driftWarnings({ ...folder, fileErrors, unmatched: ['old.yaml'] })).toEqual([
       'ryzen.yaml:12: a quote or a bracket is not closed',

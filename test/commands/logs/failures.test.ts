@@ -18,21 +18,21 @@ const notes = (readings: readonly LogReadResult[]) =>
     async () => services,
   );
 
-describe('what failed', () => {
-  it('is no log that another node has', () => {
+describe('listFailedReadings', () => {
+  it('ignores a missing log that another node has, but not an unreachable node', () => {
     expect(listFailedReadings([reading('a', 'etcd', null), reading('b', 'etcd', absent)])).toEqual([]);
     const lost = reading('b', 'etcd', 'no route to host');
     expect(listFailedReadings([reading('a', 'etcd', null), lost])).toEqual([lost]);
   });
 
-  it('is one that no node has', () => {
+  it('includes a log that is missing on every node', () => {
     const all = [reading('a', 'etcd', absent), reading('b', 'etcd', absent), reading('a', 'apid', null)];
     expect(listFailedReadings(all)).toEqual(all.slice(0, 2));
   });
 });
 
-describe('what is told of it', () => {
-  it('is the reason of each node, and each remedy once', async () => {
+describe('failure messages', () => {
+  it("give each node's reason, and each hint only once", async () => {
     const failure = { ...missing, message: 'expired certificate', hint: 'make a new one' };
     const expired = ['a', 'b'].map((address) => ({ source: createServiceLogSource(address, 'apid'), failure }));
     expect(await notes(expired)).toEqual([
@@ -42,7 +42,7 @@ describe('what is told of it', () => {
     ]);
   });
 
-  it('is one line for a log that no node has, with the one that was meant', async () => {
+  it('report a log that no node has in one line, and suggest a similar name', async () => {
     const nowhere = ['a', 'b', 'c'].map((address) => reading(address, 'etdc', absent));
     expect(await notes(nowhere)).toEqual(['no node has a log "etdc": did you mean etcd?']);
     expect(await notes(nowhere.slice(0, 1))).toEqual(['node a has no log "etdc": did you mean etcd?']);
@@ -60,7 +60,7 @@ describe('what is told of it', () => {
     ]);
   });
 
-  it('are the nodes without a log that others have, by their number where they are many', async () => {
+  it('name the nodes that lack a log, or count them if there are more than five', async () => {
     const few = [reading('a', 'etcd', null), reading('b', 'etcd', absent)];
     expect(await notes(few)).toEqual(['etcd: no such log on node b']);
     const many = ['b', 'c', 'd', 'e', 'f', 'g'].map((address) => reading(address, 'etcd', absent));

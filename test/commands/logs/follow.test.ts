@@ -10,7 +10,7 @@ import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 
 const everything = compileLogFilter({ include: [], exclude: [], level: 0 }, null);
 
-it('says why nothing can be read where the endpoint is wrong, and what to do', async () => {
+it('reports an unreachable endpoint, with a hint', async () => {
   const accessFailure = {
     kind: 'refused',
     message: 'endpoint a not reachable',

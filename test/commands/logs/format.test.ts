@@ -31,7 +31,7 @@ function printed(source: LogSource, texts: readonly string[], others: readonly L
 }
 
 describe('a line in the output', () => {
-  it('stands alone with one log, and says whose it is with several', () => {
+  it('is prefixed with its source only when there are several logs', () => {
     expect(printed(kubelet, [error], [], { ...plain, isOne: true })).toEqual([error]);
     expect(printed(kubelet, [error], [createKernelLogSource('192.0.2.2')], plain)).toEqual([`ryzen kubelet: ${error}`]);
     expect(printed(createKernelLogSource('192.0.2.2'), ['x'], [kubelet], plain)).toEqual(['192.0.2.2 kernel: x']);
@@ -39,7 +39,7 @@ describe('a line in the output', () => {
     expect(printed(container, ['x'], [kubelet], plain)).toEqual(['ryzen kube-system/proxy:proxy: x']);
   });
 
-  it('is coloured by its log and its level where that is wanted', () => {
+  it('is coloured by source and level when colours are on', () => {
     const [line = ''] = printed(kubelet, [error], [createKernelLogSource('192.0.2.2')], { ...plain, colours: true });
     expect(line).toMatch(/^\u001b\[\d+mryzen kubelet:\u001b\[39m \u001b\[31mE1123 .*\u001b\[39m$/);
     const [info = ''] = printed(kubelet, ['plain words'], [], { ...plain, colours: true, isOne: true });
@@ -66,7 +66,7 @@ describe('a line in the output', () => {
     const columns: LogOutputStyle = { ...plain, kind: 'columns' };
     const time = formatLogTime(Date.UTC(2026, 10, 23, 4, 48, 21, 670), 'local', arrival);
 
-    it('has its time, level, message and what else there is', () => {
+    it('shows the time, level, message and remaining fields', () => {
       const one = { ...columns, isOne: true };
       const rest = 'Broken  pod="a/b" kubelet.go:2569';
       expect(printed(kubelet, [error, '\tat its place', ''], [], one)).toEqual([

@@ -32,11 +32,11 @@ function open(...names: readonly string[]) {
   return { archive, rings: names.map((name) => archive.open(createServiceLogSource('192.0.2.1', name))) };
 }
 
-describe('lines of several logs', () => {
+describe('the log merger', () => {
   it.each([
     [true, ['booted']],
     [false, ['request', 'booted']],
-  ])('hide requests to the API of machined: %s', (hidesRequests, lines) => {
+  ])('hides machined API requests: %s', (hidesRequests, lines) => {
     const { archive, rings } = open('machined');
     const [machined] = rings as [LogRing];
     put(archive, machined, 'request', 1, apiRequestLevel);
@@ -44,7 +44,7 @@ describe('lines of several logs', () => {
     expect(taken(createLogMerger({ ...all, test: { ...everything, hidesRequests } }), rings)).toEqual(lines);
   });
 
-  it('are given once, by time, in the order of the logs where it is the same', () => {
+  it('returns each line once, sorted by time, with ties in log order', () => {
     const { archive, rings } = open('a', 'b');
     const [a, b] = rings as [LogRing, LogRing];
     put(archive, b, 'b1', 1);
@@ -60,7 +60,7 @@ describe('lines of several logs', () => {
     expect(taken(merger, rings)).toEqual(['a4']);
   });
 
-  it('are given in batches that make up the same whole, however many are taken at a time', () => {
+  it('keeps all lines in order when they are taken in batches', () => {
     const { archive, rings } = open('a', 'b', 'c');
     const written = Array.from({ length: 9000 }, (_, number) => ({
       at: randomFor('line', number) % 5000,
@@ -79,7 +79,7 @@ describe('lines of several logs', () => {
     expect(lines).toEqual(written.map(({ at }) => at).toSorted((x, y) => x - y));
   });
 
-  it('have a gap between them, which is told again when it shows that it was a reboot', () => {
+  it('emits a gap marker again when the gap turns out to be a reboot', () => {
     const { archive, rings } = open('a');
     const [a] = rings as [LogRing];
     const merger = createLogMerger(all);
@@ -93,7 +93,7 @@ describe('lines of several logs', () => {
     expect(taken(merger, rings)).toEqual([]);
   });
 
-  it('pass the test together with what belongs to them; marks always do', () => {
+  it('filters lines together with their continuation lines, and always keeps markers', () => {
     const { archive, rings } = open('a');
     const [a] = rings as [LogRing];
     put(archive, a, 'fine', 1);
@@ -107,7 +107,7 @@ describe('lines of several logs', () => {
     expect(taken(createLogMerger({ ...all, test: grep }), rings)).toEqual(['fine', '<gap>', 'fine again']);
   });
 
-  it('begin at the time', () => {
+  it('starts at --since', () => {
     const { archive, rings } = open('a', 'b');
     const [a, b] = rings as [LogRing, LogRing];
     for (const at of [1, 2, 3, 4]) put(archive, a, `a${at}`, at);
@@ -115,7 +115,7 @@ describe('lines of several logs', () => {
     expect(taken(createLogMerger({ ...all, since: 3 }), rings)).toEqual(['a3', 'a4']);
   });
 
-  it('end at the time, with what belongs to their last line', () => {
+  it('stops at --until, keeping the continuation of the last line', () => {
     const { archive, rings } = open('a', 'b');
     const [a, b] = rings as [LogRing, LogRing];
     for (const at of [1, 2]) put(archive, a, `a${at}`, at);
@@ -127,7 +127,7 @@ describe('lines of several logs', () => {
     expect(taken(createLogMerger({ ...all, until: 0 }), rings)).toEqual([]);
   });
 
-  it('are not cut at their beginning where no more than the last ones were asked for', () => {
+  it('does not drop the first new line with --tail 0', () => {
     const { archive, rings } = open('a');
     const [a] = rings as [LogRing];
     const merger = createLogMerger({ ...all, tail: 0 });
@@ -136,7 +136,7 @@ describe('lines of several logs', () => {
     expect(taken(merger, rings)).toEqual(['the first new line']);
   });
 
-  it('of the kernel, which tells everything, are the last ones', () => {
+  it('applies --tail to kernel logs, which always arrive in full', () => {
     const archive = createLogArchive(1_000_000);
     const rings = ['192.0.2.1', '192.0.2.2'].map((address) => archive.open(createKernelLogSource(address)));
     const [a, b] = rings as [LogRing, LogRing];
@@ -149,7 +149,7 @@ describe('lines of several logs', () => {
     expect(taken(merger, rings)).toEqual(['b5']);
   });
 
-  it('are none before the time, also of those that come later', () => {
+  it('applies --since to lines that arrive later too', () => {
     const { archive, rings } = open('a');
     const [a] = rings as [LogRing];
     put(archive, a, 'a1', 1);
@@ -161,7 +161,7 @@ describe('lines of several logs', () => {
     expect(taken(merger, rings)).toEqual(['<gap>', 'a5']);
   });
 
-  it('that were dropped before they were given are told with their count', () => {
+  it('reports how many lines were dropped before they were read', () => {
     const archive = createLogArchive(40_000);
     const ring = archive.open(createServiceLogSource('192.0.2.1', 'a'));
     const merger = createLogMerger(all);
@@ -175,7 +175,7 @@ describe('lines of several logs', () => {
     expect(rest).toHaveLength(2000 - ring.first);
   });
 
-  it('that were dropped in the midst of a look are not given as empty ones', () => {
+  it('does not return empty lines for those dropped between batches', () => {
     const archive = createLogArchive(40_000);
     const ring = archive.open(createServiceLogSource('192.0.2.1', 'a'));
     const merger = createLogMerger(all);
@@ -188,7 +188,7 @@ describe('lines of several logs', () => {
     expect(lines).not.toContain('');
   });
 
-  it('of a time before any that are kept are not missed where only later ones were asked for', () => {
+  it('does not report dropped lines that --since or --tail excludes anyway', () => {
     const archive = createLogArchive(40_000);
     const ring = archive.open(createKernelLogSource('192.0.2.1'));
     for (let at = 1; at <= 2000; at++) put(archive, ring, `line ${at} ${'x'.repeat(50)}`, at);
@@ -211,7 +211,7 @@ describe('--tail with a filter', () => {
   it.each([
     [3, ['error 2', 'error 3', 'error 4']],
     [9, ['error 1', 'error 2', 'error 3', 'error 4']],
-  ])('gives the last %i lines that pass, and then every new one', (tail, lines) => {
+  ])('returns the last %i matching lines, then every new match', (tail, lines) => {
     const { archive, ring } = mixedLog();
     const merger = createLogMerger({ ...errors, tail });
     expect(taken(merger, [ring])).toEqual(lines);

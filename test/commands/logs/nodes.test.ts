@@ -75,8 +75,8 @@ const silent = () =>
       'rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp 192.0.2.1:50000: connect: connection refused"',
   }));
 
-describe('the nodes that are meant', () => {
-  it('are addresses as they are, and what the configuration names; nothing is read', async () => {
+describe('resolving nodes', () => {
+  it('uses addresses and configured nodes without querying the cluster', async () => {
     const { resolve, calls } = telling();
     expect(await resolve(['192.0.2.7', '192.0.2.1'])).toEqual([
       { address: '192.0.2.7', name: '192.0.2.7', role: null },
@@ -88,7 +88,7 @@ describe('the nodes that are meant', () => {
     expect(calls).toEqual([]);
   });
 
-  it('are found by the names of the members, each node once', async () => {
+  it('resolves member names and removes duplicates', async () => {
     const { resolve, calls } = telling();
     expect(await resolve(['Intel', '192.0.2.2', 'ryzen'])).toEqual([
       { address: '192.0.2.2', name: 'Intel', role: null },
@@ -97,7 +97,7 @@ describe('the nodes that are meant', () => {
     expect(calls).toEqual(['get members -o json']);
   });
 
-  it('are all members where none is named', async () => {
+  it('defaults to all members when no node is named', async () => {
     expect(await telling().resolve([])).toEqual([
       { address: '192.0.2.1', name: 'ryzen', role: 'worker' },
       { address: '192.0.2.2', name: 'intel', role: 'worker' },
@@ -107,13 +107,13 @@ describe('the nodes that are meant', () => {
     ]);
   });
 
-  it('are the known ones where the members cannot be read', async () => {
+  it('falls back to the known nodes with a warning when the members cannot be read', async () => {
     const { resolve, warnings } = silent();
     expect(await resolve([])).toEqual([{ address: '192.0.2.1', name: '192.0.2.1', role: null }]);
     expect(warnings).toEqual([expect.stringContaining('could not read the node list: dial tcp')]);
   });
 
-  it('are none where nobody has the name, or nobody can be asked', async () => {
+  it('rejects a name that is unknown or cannot be looked up', async () => {
     await expect(telling().resolve(['moon'])).rejects.toThrow(
       'no node "moon"; nodes: ryzen (192.0.2.1), intel (192.0.2.2)',
     );
@@ -121,7 +121,7 @@ describe('the nodes that are meant', () => {
     await expect(silent().resolve(['moon'])).rejects.toThrow('cannot find the node moon: dial tcp');
   });
 
-  it('are none where two machines have the name, until one is named by its address', async () => {
+  it('rejects a name shared by two nodes, but accepts an address', async () => {
     const { resolve } = telling([...members, { ...member('Talos', '192.0.2.3') }, member('talos', '192.0.2.4')]);
     await expect(resolve(['ryzen', 'talos'])).rejects.toThrow(
       'several nodes are called "talos": talos (192.0.2.4), Talos (192.0.2.3)',
@@ -129,7 +129,7 @@ describe('the nodes that are meant', () => {
     expect(await resolve(['ryzen', '192.0.2.4'])).toHaveLength(2);
   });
 
-  it('are none either where the two tell their name themselves, for want of discovery', async () => {
+  it('also rejects a shared hostname when discovery is off', async () => {
     const row = (node: string): string =>
       JSON.stringify({ node, metadata: { id: 'hostname', version: 1 }, spec: { hostname: 'talos' } });
     const { resolve } = open(({ command, nodes }) => ({
@@ -140,7 +140,7 @@ describe('the nodes that are meant', () => {
     );
   });
 
-  it('are none where a service is named', async () => {
+  it('rejects a service name and suggests -s', async () => {
     const rows = [
       'NODE        SERVICE  STATE    HEALTH  LAST CHANGE  LAST EVENT',
       '192.0.2.1   kubelet  Running  OK      1h0m0s ago   Health check successful',

@@ -56,7 +56,7 @@ function openPrinter() {
 }
 
 describe('printing', () => {
-  it('waits for the reader, and says what was dropped meanwhile', async () => {
+  it('waits for a slow reader and reports the lines dropped meanwhile', async () => {
     const { printer, add, written, waiting, notes, ring } = openPrinter();
     add(1);
     const printing = printer.print();
@@ -74,7 +74,7 @@ describe('printing', () => {
     expect(notes).toEqual([`ryzen etcd: ${first - 1} lines were dropped, because nobody reads`]);
   });
 
-  it('tells marks apart from the lines', async () => {
+  it('reports markers as notes, separately from log lines', async () => {
     const { printer, add, archive, ring, merger, waiting, written, notes } = openPrinter();
     add(1);
     archive.mark(ring, { kind: 'resumed', from: 0, to: 1000 });
@@ -87,7 +87,7 @@ describe('printing', () => {
     expect(printer.notes).toBe(1);
   });
 
-  it('ends where nobody reads any more, and says so once', async () => {
+  it('stops on a broken pipe and reports it once', async () => {
     const { printer, add, waiting, written, lost } = openPrinter();
     add(1);
     const printing = printer.print();
@@ -98,7 +98,7 @@ describe('printing', () => {
     expect({ lost, written }).toEqual({ lost: ['EPIPE'], written: ['line\n'] });
   });
 
-  it('ends with the program', async () => {
+  it('stops when the program is exiting', async () => {
     const { printer, add, ending, written } = openPrinter();
     ending.abort();
     add(1);

@@ -15,8 +15,8 @@ function wanted(...argv: readonly string[]): LogsQuery {
   return parseLogsQuery(readArguments(['logs', ...argv]).request as LogsRequest, now);
 }
 
-describe('what is to be printed', () => {
-  it('is everything that was chosen, each once', () => {
+describe('the logs query', () => {
+  it('includes every selected source once', () => {
     expect(wanted('-s', 'etcd,kubelet', '-s', 'etcd', '--dmesg', '--events', '-k', 'kube-system/x')).toMatchObject({
       services: ['etcd', 'kubelet'],
       containers: ['kube-system/x'],
@@ -28,13 +28,13 @@ describe('what is to be printed', () => {
     });
   });
 
-  it('is only the previous boot with --previous', () => {
+  it("selects only the previous boot's kernel log with --previous", () => {
     expect(wanted('--dmesg', '--previous')).toMatchObject({ kernel: false, previous: true });
     expect(() => wanted('--previous', '-f')).toThrow('--follow');
     expect(() => wanted('--previous', '-s', 'etcd')).toThrow('only kernel messages');
   });
 
-  it('is the container of a static pod that was taken for a service', () => {
+  it('treats a static pod passed to -s as a container', () => {
     expect(wanted('-s', 'etcd,kube-apiserver')).toMatchObject({
       services: ['etcd'],
       containers: ['kube-apiserver'],
@@ -48,7 +48,7 @@ describe('what is to be printed', () => {
     ['2 hours30mins', now - 9_000_000],
     ['1 Day', now - 86_400_000],
     ['2026-11-23T04:00Z', Date.UTC(2026, 10, 23, 4)],
-  ])('--since %s is a time', (text, since) => {
+  ])('parses --since %s', (text, since) => {
     expect(wanted('--since', text).since).toBe(since);
     expect(wanted('--until', text)).toMatchObject({ since: null, until: since });
   });
@@ -65,11 +65,11 @@ describe('what is to be printed', () => {
     ['w', 3],
     ['E', 4],
     ['f', 5],
-  ])('--level %s keeps from %i on', (text, level) => {
+  ])('--level %s sets the minimum level to %i', (text, level) => {
     expect(wanted('--level', text).test.level).toBe(level);
   });
 
-  it('--grep is a regular expression whose small letters match capitals', () => {
+  it('--grep takes a regular expression in which lower case also matches upper case', () => {
     const { scan } = wanted('--grep', 'time(d)? out|/var/').test;
     if (!scan) throw new Error('nothing is looked for');
     expect(['Timed OUT', 'in /var/lib', 'timed in'].map((line) => matchesSearch(scan, line))).toEqual([
@@ -98,13 +98,13 @@ describe('what is to be printed', () => {
     [['--service=-x'], '"-x" is not a service'],
     [['-k', 'a b'], '"a b" is not a container'],
     [['\u001b]0;x\u0007'], '"" is not a node'],
-  ])('%j is wrong usage', (argv, message) => {
+  ])('%j is a usage error', (argv, message) => {
     expect(() => wanted(...argv)).toThrow(AppError);
     expect(() => wanted(...argv)).toThrow(message);
   });
 });
 
-it('requests to the API of machined are hidden in a terminal, unless somebody looks for them', () => {
+it('machined API requests are hidden in a terminal unless --grep is given', () => {
   const [machined, kubelet] = ['machined', 'kubelet'].map((name) => createServiceLogSource('192.0.2.1', name)) as [
     ReturnType<typeof createServiceLogSource>,
     ReturnType<typeof createServiceLogSource>,

@@ -63,8 +63,8 @@ async function read(
 
 const bothOf = (node: string): readonly string[] => [`one of ${node}`, `two of ${node}`];
 
-describe('the same log of many nodes', () => {
-  it('is read with few processes; of few nodes with one each, kernels too', async () => {
+describe('reading the same log from many nodes', () => {
+  it('batches nodes, but uses one process per node for a few nodes or kernel logs', async () => {
     const many = await read((call) => ({ stdout: linesOf(call.nodes) }));
     expect(many.asked).toEqual([15, 15]);
     expect(many.failures).toEqual([]);
@@ -74,7 +74,7 @@ describe('the same log of many nodes', () => {
     expect((await read(() => ({}), nodes.map(createKernelLogSource))).asked).toEqual(Array(30).fill(1));
   });
 
-  it('lacks those that are down, and no others', async () => {
+  it('fails only for the nodes that are down', async () => {
     const down = ['192.0.2.3', '192.0.2.29'];
     const { failures, shown, asked } = await read((call) => ({
       stdout: linesOf(call.nodes.filter((node) => !down.includes(node))),
@@ -89,7 +89,7 @@ describe('the same log of many nodes', () => {
     expect(shown('192.0.2.4')).toEqual(bothOf('192.0.2.4'));
   });
 
-  it('lacks one that is down as it was recorded', async () => {
+  it('identifies the node that is down in recorded talosctl output', async () => {
     const recorded = readRecordings('v1.13.3', 'node-down').find(({ argv }) =>
       argv.join(' ').startsWith('logs kubelet --tail'),
     );
@@ -108,7 +108,7 @@ describe('the same log of many nodes', () => {
     expect(shown('192.168.1.102')).toHaveLength(3);
   });
 
-  it('is missing on those that printed nothing, where as many say so', async () => {
+  it('attributes "not registered" errors to the nodes without output if the counts match', async () => {
     const lacking = nodes.slice(3, 15);
     const { failures, asked, shown } = await read((call) => ({
       stdout: linesOf(call.nodes.filter((node) => !lacking.includes(node))),
@@ -119,7 +119,7 @@ describe('the same log of many nodes', () => {
     expect(shown('192.0.2.1')).toEqual(bothOf('192.0.2.1'));
   });
 
-  it('is read node by node where it is not clear whose the errors are', async () => {
+  it('retries node by node when an error cannot be attributed to a node', async () => {
     const { failures, asked, shown } = await read((call) =>
       call.nodes.length > 1 && call.nodes.includes('192.0.2.1')
         ? {
@@ -133,7 +133,7 @@ describe('the same log of many nodes', () => {
     for (const node of nodes) expect(shown(node)).toEqual(bothOf(node));
   });
 
-  it('is read node by node where one stalls the others', async () => {
+  it('retries node by node when one node stalls the batch', async () => {
     vi.useFakeTimers();
     const reading = read((call) =>
       call.nodes.length > 1 && call.nodes.includes('192.0.2.1')
@@ -147,7 +147,7 @@ describe('the same log of many nodes', () => {
     for (const node of nodes) expect(shown(node)).toEqual(bothOf(node));
   });
 
-  it('comes through the next endpoint, also where the one that is down is one of the nodes', async () => {
+  it('fails over to the next endpoint, even if the failed one is also a target node', async () => {
     const sources = ['192.0.2.201', ...nodes.slice(0, 9)].map((node) => createServiceLogSource(node, 'etcd'));
     const { failures, asked, shown } = await read(
       (call) =>
@@ -164,7 +164,7 @@ describe('the same log of many nodes', () => {
     expect(shown('192.0.2.9')).toEqual(bothOf('192.0.2.9'));
   });
 
-  it('fails for all with one try an endpoint where none answers', async () => {
+  it('tries each endpoint once per batch, and fails for all nodes if none responds', async () => {
     const { failures, calls } = await read(({ endpoint }) => ({ stderr: noRoute(endpoint ?? '') }));
     expect(failures).toHaveLength(30);
     expect(calls.every((call) => call.nodes.length === 15)).toBe(true);

@@ -45,8 +45,8 @@ async function read(say: (call: StreamCall) => Said, source = etcd, tail: number
   return { reading, calls, shown: shownOf(archive, source) };
 }
 
-describe('a log that is read once', () => {
-  it('is all there is of it, or its last lines', async () => {
+describe('reading a log once', () => {
+  it('requests the full log, or the last lines with --tail', async () => {
     const whole = await read(() => ({ lines: ['a', 'b'] }));
     expect(whole.reading.failure).toBeNull();
     expect(whole.shown).toEqual(['a', 'b']);
@@ -57,7 +57,7 @@ describe('a log that is read once', () => {
     ]);
   });
 
-  it('comes through the next endpoint where one fails, without a repeated line', async () => {
+  it('fails over to the next endpoint without repeating lines', async () => {
     const { reading, calls, shown } = await read(({ endpoint }) =>
       endpoint === first
         ? {
@@ -71,7 +71,7 @@ describe('a log that is read once', () => {
     expect(shown).toEqual(['a', 'b', 'c']);
   });
 
-  it('keeps what came before its node was lost', async () => {
+  it('keeps the lines received before the node became unreachable', async () => {
     const stderr =
       'ERROR: rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp 192.0.2.9:50000: connect: no route to host"';
     const { reading, calls, shown } = await read(() => ({ lines: ['a'], stderr }));

@@ -13,8 +13,8 @@ function openRings() {
 
 const log = (ring: LogRing, status: FollowedLogRing['status'] = 'following'): FollowedLogRing => ({ ring, status });
 
-describe('what can be printed', () => {
-  it('is nothing until the past of all logs is there, as nothing more comes of it', () => {
+describe('the backlog gate', () => {
+  it('holds back output until the backlog of every log has arrived', () => {
     const { a, b, add } = openRings();
     const ready = createBacklogGate();
     expect(ready([log(a, 'starting'), log(b, 'starting')], 0)).toEqual([]);
@@ -28,7 +28,7 @@ describe('what can be printed', () => {
     expect(ready([log(a), log(b)], 1250)).toEqual([a, b]);
   });
 
-  it('is what there is where another log lets wait, and that one later', () => {
+  it('stops waiting for a slow log after two seconds, and adds it later', () => {
     const { a, b, add } = openRings();
     const ready = createBacklogGate();
     add(a);
@@ -48,7 +48,7 @@ describe('what can be printed', () => {
     expect(ready([log(a), log(b, 'waiting')], 250)).toEqual([a]);
   });
 
-  it('is a log that never pauses after two seconds', () => {
+  it('releases a log after two seconds even if it never pauses', () => {
     const { a, add } = openRings();
     const ready = createBacklogGate();
     const looks = [0, 500, 1000, 1500, 2000].map((now) => {

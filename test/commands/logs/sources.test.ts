@@ -51,8 +51,8 @@ async function chosen(roles: Readonly<Record<string, Role>>, ...argv: readonly s
 
 const both = { a: 'controlplane', b: 'worker' } as const;
 
-describe('the logs that are read', () => {
-  it('are asked for where they can be, as far as roles are known', async () => {
+describe('selecting logs', () => {
+  it('skips nodes whose role does not run the service, if roles are known', async () => {
     const { keys, isOne } = await chosen(both, '-s', 'etcd,kubelet');
     expect(keys).toEqual(['service a etcd', 'service a kubelet', 'service b kubelet']);
     expect(isOne).toBe(false);
@@ -60,7 +60,7 @@ describe('the logs that are read', () => {
     expect((await chosen({ a: 'worker', b: 'worker' }, '-s', 'etcd')).keys).toHaveLength(2);
   });
 
-  it('are one only where one was asked for: lines look the same whatever is known of roles', async () => {
+  it('uses the single-log format only if one log was requested, regardless of roles', async () => {
     expect(await chosen(both, '-s', 'trustd')).toMatchObject({ keys: ['service a trustd'], isOne: false });
     expect((await chosen({ a: null }, '-s', 'etcd')).isOne).toBe(true);
     expect((await chosen({ a: null }, '-s', 'etcd', '--dmesg')).isOne).toBe(false);
@@ -68,7 +68,7 @@ describe('the logs that are read', () => {
 });
 
 describe('containers', () => {
-  it('are named in full, by how they begin, else by any part', async () => {
+  it('are matched by full name, then by prefix, then by substring', async () => {
     const full = await chosen(both, '-k', 'default/apiserver-test:web:44');
     expect(full).toEqual({ keys: ['container b default/apiserver-test:web:44'], isOne: true, notes: [] });
     const begun = await chosen(both, '-k', 'kube-system');
@@ -92,7 +92,7 @@ describe('containers', () => {
     expect(keys).toEqual(['container b default/apiserver-test:web:44']);
   });
 
-  it('that there are not are wrong usage, with the nearest', async () => {
+  it('are rejected with the closest matches if they do not exist', async () => {
     await expect(chosen(both, '-k', 'kube-proxi')).rejects.toThrow(
       'no container matches "kube-proxi"; the closest matches are kube-system/kube-proxy-x1:kube-proxy, kube-system/kube-proxy-x2:kube-proxy, ',
     );

@@ -5,7 +5,7 @@ import { clusterOf } from '../../helpers/cluster.ts';
 import { failingContact, homelabNode, ok, readAt } from '../../helpers/nodes.ts';
 import { readSnapshot } from '../../helpers/snapshot.ts';
 
-it('a lost quorum is told by the table and in JSON, though etcd lists no members without a leader', () => {
+it('the table and JSON report a lost quorum, although a leaderless etcd lists no members', () => {
   const { etcdStatus } = homelabNode('ryzen').facts;
   if (etcdStatus.status !== 'ok') throw new Error('no status');
   const leaderless = ok({ ...etcdStatus.value, leaderId: null, errors: ['etcdserver: no leader'] });

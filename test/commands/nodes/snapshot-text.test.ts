@@ -16,8 +16,8 @@ const degraded = clusterOf([
   homelabNode('m1mac', { services: denied }),
 ]);
 
-describe('one snapshot', () => {
-  it('is a table that depends on no width, with every reason below', () => {
+describe('the nodes snapshot', () => {
+  it('is a table independent of terminal width, with the health reasons below it', () => {
     expect(buildNodesTableOutput(degraded, readAt)).toMatchInlineSnapshot(`
       {
         "exitCode": 1,
@@ -38,13 +38,13 @@ describe('one snapshot', () => {
     ['healthy', clusterOf(homelabNodes), 0],
     ['degraded', degraded, 1],
     ['without an answer', silent, 2],
-  ])('that is %s', (_, state, exitCode) => {
+  ])('has the matching exit code for a cluster that is %s', (_, state, exitCode) => {
     expect(buildNodesTableOutput(state, readAt).exitCode).toBe(exitCode);
     expect(buildNodesJsonOutput(state, readAt).exitCode).toBe(exitCode);
     expect(() => readSnapshot(buildNodesJsonOutput(state, readAt).text)).not.toThrow();
   });
 
-  it('has null for what nobody said, and nothing made up', () => {
+  it('uses null for unknown values in JSON', () => {
     const { cluster, nodes, errors } = readSnapshot(buildNodesJsonOutput(silent, readAt).text);
     expect(cluster).toMatchObject({
       name: null,
@@ -69,7 +69,7 @@ describe('one snapshot', () => {
     ]);
   });
 
-  it('tells how old what it knows of a node is, and what may not be read', () => {
+  it("reports the age of each node's data and permission errors in JSON", () => {
     const { nodes, errors } = readSnapshot(buildNodesJsonOutput(degraded, readAt + 1500).text);
     expect(nodes[2]?.ageMs).toBe(1500);
     expect(errors).toEqual([{ kind: 'permission', message: 'not authorized', hint: null, node: '192.168.1.103' }]);

@@ -10,7 +10,7 @@ const inputOf = (cluster: ClusterState) => ({ cluster, viewState: null, nodes: c
 const etcdText = (state: ClusterState, part?: string) => buildReportText(etcdView, inputOf(state), part);
 const etcdJson = (state: ClusterState) => buildReportJson(etcdView, inputOf(state));
 
-describe('the words of the command line', () => {
+describe('the etcd arguments', () => {
   it.each([
     [[], {}],
     [['members'], { part: 'members' }],
@@ -18,7 +18,7 @@ describe('the words of the command line', () => {
     [['alarms'], { part: 'alarms' }],
     [['snapshot', 'etcd.db'], { snapshot: { path: 'etcd.db', keep: null, recipients: [] } }],
     [['restore', 'etcd.db'], { restore: 'etcd.db' }],
-  ] satisfies [string[], ReportRequest][])('%j', (words, wanted) => {
+  ] satisfies [string[], ReportRequest][])('parses %j', (words, wanted) => {
     expect(parseEtcdRequest(words)).toEqual(wanted);
   });
 
@@ -29,18 +29,18 @@ describe('the words of the command line', () => {
     [['restore'], 'etcd restore needs one snapshot'],
     [['defrag'], 'etcd does not take "defrag"'],
     [['members', 'ryzen'], 'etcd does not take "members ryzen"'],
-  ])('wrong usage: %j', (words, message) => {
+  ])('rejects %j', (words, message) => {
     expect(() => parseEtcdRequest(words)).toThrow(expect.objectContaining({ kind: 'configuration', message }));
   });
 });
 
-describe('a scheduled snapshot', () => {
+describe('etcd snapshot options', () => {
   const read =
     (values: Parameters<typeof parseEtcdRequest>[1], words = ['snapshot', 'backups']) =>
     () =>
       parseEtcdRequest(words, values);
 
-  it('has its options', () => {
+  it('parses --keep and --age-recipient', () => {
     expect(read({ keep: '14', 'age-recipient': ['age1abc', 'age1def'] })()).toEqual({
       snapshot: { path: 'backups', keep: 14, recipients: ['age1abc', 'age1def'] },
     });
@@ -55,13 +55,13 @@ describe('a scheduled snapshot', () => {
       '--age-recipient: this is a secret key; give its public key, which starts with age1',
     ],
     [{ 'age-recipient': ['ssh-ed25519 AAAAC3NzaC1lZDI1NTE5 kim'] }, '--age-recipient does not support SSH keys'],
-  ])('wrong usage: %j', (values, message) => {
+  ])('rejects %j', (values, message) => {
     expect(read(values)).toThrow(expect.objectContaining({ kind: 'configuration', message }));
   });
 
   const key = `AGE-SECRET-KEY-1${'Q'.repeat(58)}`;
   it.each([key, key.toLowerCase(), `# created: today\n${key}`, '-----BEGIN OPENSSH PRIVATE KEY-----\nb3Bl'])(
-    'never repeats a secret key, wherever it was pasted: %#',
+    'never echoes a secret key, whichever argument it was pasted into: %#',
     (text) => {
       const message = 'an argument is a secret key; --age-identity takes the path of the key file';
       const slips = [
@@ -79,13 +79,13 @@ describe('a scheduled snapshot', () => {
     expect(read({ 'age-identity': ageIdentity }, ['restore', 'etcd.db'])()).toMatchObject({ ageIdentity });
   });
 
-  it('alone has them', () => {
+  it('rejects --keep with other subcommands', () => {
     expect(read({ keep: '3' }, ['members'])).toThrow('--keep works only with etcd snapshot');
     const both = { 'dry-run': true, keep: '3' };
     expect(read(both, ['restore', 'etcd.db'])).toThrow('--keep works only with etcd snapshot');
   });
 
-  it('is never taken with an option of a restore', () => {
+  it('rejects options that belong to etcd restore', () => {
     expect(read({ 'dry-run': true })).toThrow('--dry-run works only with etcd restore');
     expect(read({ 'age-identity': 'key.txt' })).toThrow('--age-identity works only with etcd restore');
   });
@@ -124,11 +124,11 @@ describe.each(Object.entries(etcdStates))('%s', (name, state) => {
   });
 });
 
-it.each(['members', 'status', 'alarms'] as const)('%s alone', (what) => {
+it.each(['members', 'status', 'alarms'] as const)('etcd %s prints only that section', (what) => {
   expect(etcdText(etcdStates.alarm, what).text).toMatchSnapshot();
 });
 
-it('JSON tells everything of a member', () => {
+it('the JSON output includes every detail of a member', () => {
   const { members, etcd, cluster } = JSON.parse(etcdJson(etcdStates.alarm).text);
   const id = memberId('intel');
   expect(cluster).toBe('homelab');
@@ -168,7 +168,7 @@ it('JSON tells everything of a member', () => {
   });
 });
 
-it('JSON tells how long nothing was heard of a member', () => {
+it('the JSON output reports how long a member has not responded', () => {
   const { members } = JSON.parse(etcdJson(etcdStates.degraded).text);
   expect(members[2]).toMatchObject({ name: 'm1mac', state: 'unhealthy', silentMs: 720_000, lag: null });
 });

@@ -36,7 +36,7 @@ const wiped = `reset ${ryzen}`;
 const ordered = `bootstrap ${ryzen}`;
 const restarted = `service kubelet restart ${nas}`;
 
-it('does each step once, also if it is killed after each line', async () => {
+it('runs each step once, even when killed and resumed after every output line', async () => {
   const { lab, file } = await lost();
   let killedAfter = 1;
   let session = await lab.restore(file, { killedAfter, wants: 'mine' });
@@ -120,7 +120,7 @@ it.each(troubles)(
   60_000,
 );
 
-it('restores the newest data if the user does not want those of the snapshot', async () => {
+it('restores the newest data unless the user prefers their older snapshot', async () => {
   const { lab, file } = await lost();
   const { said, exitCode } = await lab.restore(file);
   expect([exitCode, said.join('\n')]).toEqual([0, expect.stringContaining('revision 1201. Your snapshot has')]);
@@ -147,7 +147,7 @@ it('a control plane that was off comes back with its old data, and joins once it
   expect(lab.runner.world().nodes.map(({ etcdLost }) => etcdLost)).toEqual([false, false, true]);
 }, 60_000);
 
-it('nothing is said of the others while the restored etcd has no leader', async () => {
+it('does not judge the other members while the restored etcd has no leader', async () => {
   const { lab, file } = await lost(on('etcd-not-joining', m1mac));
   const first = await lab.restore(file, {
     meanwhile(words) {
@@ -163,7 +163,7 @@ it('nothing is said of the others while the restored etcd has no leader', async 
   expect(lab.changes()).toEqual([wiped, ordered, restarted]);
 }, 60_000);
 
-it('the snapshot of another cluster is questioned before anything is wiped', async () => {
+it('asks to confirm a snapshot from another cluster before wiping anything', async () => {
   const { lab } = await lost();
   const file = path.join(lab.folder, 'other.db');
   writeFileSync(file, buildSnapshotFile({ at: 0, revision: 5, cordoned: [], deleted: [], hostnames: ['work-1'] }));
@@ -177,7 +177,7 @@ it('the snapshot of another cluster is questioned before anything is wiped', asy
   expect(lab.changes()).toEqual([]);
 });
 
-it('nothing is wiped while this machine cannot save what is there', async () => {
+it('wipes nothing if the current etcd data cannot be saved locally', async () => {
   const { lab, file } = await lost();
   // A file in the place of the folder: a full disk ends in the same way.
   writeFileSync(path.join(lab.folder, 'snapshots'), '');
@@ -202,7 +202,7 @@ it('a machine that came back with its old data is wiped again', async () => {
   expect(exitCode).toBe(0);
 }, 60_000);
 
-it('a restore that continues does not ask again about lost machines, and is never silent for long', async () => {
+it('a resumed restore does not ask again about lost machines, and reports progress regularly', async () => {
   const lab = await openRestoreLab();
   const file = await lab.save();
   for (const node of [intel, m1mac]) lab.runner.fault(on('node-down', node));
@@ -218,7 +218,7 @@ it('a restore that continues does not ask again about lost machines, and is neve
   expect(Math.max(first.longestSilenceMs, second.longestSilenceMs)).toBeLessThan(20_000);
 }, 60_000);
 
-it('answers are asked again if nothing was changed after them', async () => {
+it('repeats its questions on resume if nothing has been changed yet', async () => {
   const lab = await openRestoreLab();
   const file = await lab.save();
   for (const node of [intel, m1mac]) lab.runner.fault(on('node-down', node));

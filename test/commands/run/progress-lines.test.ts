@@ -36,13 +36,13 @@ function reported(state: RunState, steps: readonly ProgressStep[]): RunView {
   return ours(state, { step: { ...progress, reported: { ...progress.reported, steps } } });
 }
 
-describe('what has happened in a run', () => {
-  it('says nothing where nothing has', () => {
+describe('progress lines of a run', () => {
+  it('are empty when nothing has changed', () => {
     const view = ours(working().state());
     expect(news(view, ours(working().state()))).toEqual([]);
   });
 
-  it('begins with what it is, and what happened while nobody watched', () => {
+  it('start with a summary of the run and what happened while the user was away', () => {
     const view = ours(drive().state(), {
       meanwhile: ['nothing was started: m1mac is waiting for confirmation'],
     });
@@ -55,7 +55,7 @@ describe('what has happened in a run', () => {
     ]);
   });
 
-  it('tells what is done before the first node, and the snapshot', () => {
+  it('report image pulls and the etcd snapshot before the first node', () => {
     const run = drive();
     const before = ours(run.state());
     const activity = { text: 'image pulled on 1 of 3 nodes', since: at, until: null };
@@ -69,7 +69,7 @@ describe('what has happened in a run', () => {
     ]);
   });
 
-  it('tells each step of a node once, with its time', () => {
+  it('report each step of a node once, with its duration', () => {
     const state = working().state();
     const begun = { state: 'running', startedAt: at } as const;
     const first = reported(state, [step('pull', begun), step('install'), step('drain')]);
@@ -91,7 +91,7 @@ describe('what has happened in a run', () => {
     ]);
   });
 
-  it('tells what talosctl complains of, and that it has ended', () => {
+  it("report talosctl's errors and exit code", () => {
     const run = working();
     const before = ours(run.state(), { step: followed(run.state()) });
     const problem = { kind: 'image', message: 'no such tag', hint: 'look at it', isRefusal: false } as const;
@@ -107,7 +107,7 @@ describe('what has happened in a run', () => {
     );
   });
 
-  it('tells a node that is verified, with its time', () => {
+  it('report a verified node and how long it took', () => {
     const run = working((one) => one.end(exit(0), 'yes'));
     const before = ours(run.state());
     run.see(upgraded);
@@ -119,7 +119,7 @@ describe('what has happened in a run', () => {
     ]);
   });
 
-  it('tells the condition of a node that has failed', () => {
+  it('report the state of a failed node', () => {
     const run = working((one) => one.end(exit(0), 'yes'));
     const before = ours(run.state());
     run.see(rolledBack);
@@ -129,7 +129,7 @@ describe('what has happened in a run', () => {
     expect(lines.at(-1)).toBe('m1mac failed; choose what to do next');
   });
 
-  it('tells why it is paused, and that it will be', () => {
+  it('report a pending pause and then the pause, each with the reason', () => {
     const run = working();
     const before = ours(run.state());
     run.send({ type: 'disturbed', reasons: ['ryzen does not answer'] });
@@ -140,7 +140,7 @@ describe('what has happened in a run', () => {
     expect(news(wanted, ours(run.state()))).toContain('paused: ryzen does not answer');
   });
 
-  it('tells the end, what is left, and where the report is', () => {
+  it("report the end of the run, what may still be running, and the report's path", () => {
     const run = working((one) => one.choose('abort'));
     const before = ours(working().state());
     const ended = ours(run.state());
@@ -152,7 +152,7 @@ describe('what has happened in a run', () => {
     ]);
   });
 
-  it('names the command for the next step of the path, once this one is complete', () => {
+  it('give the command for the next upgrade in the path once this one is complete', () => {
     const { state } = drive();
     const { plan, nodes } = state();
     const later = { ...plan, choices: { ...plan.choices, target: { version: 'v1.15.0', image: null } } };
@@ -171,7 +171,7 @@ describe('what has happened in a run', () => {
     );
   });
 
-  it('tells whose run it is, and why none can begin', () => {
+  it('report that another process owns the run, or why it cannot proceed', () => {
     const state = working().state();
     const run = ours(state).kind === 'ours' ? ours(state) : none;
     const theirs: RunView = { kind: 'theirs', text: 'talos-tui with pid 7 has it', run: null };
@@ -183,8 +183,8 @@ describe('what has happened in a run', () => {
   });
 });
 
-describe('where a run stands', () => {
-  it('names every node, and what the one at work does', () => {
+describe('the status of a run', () => {
+  it('lists every node and the current step of the active one', () => {
     const state = working().state();
     const drain = step('drain', { state: 'running', startedAt: at - 14 * second });
     const view = reported(state, [step('pull', { state: 'done' }), drain]);
@@ -194,7 +194,7 @@ describe('where a run stands', () => {
     expect(heartbeatLinesForRun(view, { at, blocked: [] })).toEqual(['m1mac: drain since 14 s']);
   });
 
-  it('names who keeps a drain waiting, once that is long', () => {
+  it('names the pods that have blocked a drain for a long time', () => {
     const state = working().state();
     const progress = followed(state);
     const pod = { namespace: 'default', name: 'web', reason: null };
@@ -212,7 +212,7 @@ describe('where a run stands', () => {
     expect(fullRunStatusLines(view, { at, blocked }).join('\n')).toContain('Wait: ');
   });
 
-  it('gives no sign of life while it waits for the user', () => {
+  it('prints no heartbeat while waiting for the user', () => {
     const run = drive();
     run.toQuestion();
     expect(heartbeatLinesForRun(ours(run.state()), { at, blocked: [] })).toEqual([]);
@@ -221,7 +221,7 @@ describe('where a run stands', () => {
 
 type Any = <Value>(values: readonly Value[]) => Value;
 
-it('has harmless words for whatever happens, also with hostile names', () => {
+it('prints only well-formed ASCII for any event, even with hostile node names', () => {
   let draws = 0;
   const any: Any = (values) => pickBySeed(values, randomFor('plain', draws++));
   const hostile = '\x1b[2Jin\ntel\u202e';

@@ -49,8 +49,8 @@ function atQuestion(): FakeRun {
   return fakeRun(ours(lab.state()));
 }
 
-describe('a run in lines', () => {
-  it('is done node by node, each with its own confirmation, to its report', async () => {
+describe('a run in plain mode', () => {
+  it('confirms each node separately and ends with a report', async () => {
     const run = fakeRun(ours(drive().state()));
     const { type, ended, lines, news } = follow(run);
     run.send({ type: 'prepared', problems: [], snapshot: null, ticket: run.state().ticket });
@@ -71,7 +71,7 @@ describe('a run in lines', () => {
     for (const line of lines()) expect(line).toMatch(/^[\x20-\x7e]*$/);
   });
 
-  it('starts nothing by Enter, a wrong name, a paste or a line typed ahead', async () => {
+  it('starts nothing on Enter, a wrong name, a paste or type-ahead', async () => {
     const run = atQuestion();
     const { type, send } = follow(run);
     send('m1mac\n');
@@ -85,7 +85,7 @@ describe('a run in lines', () => {
     expect(run.state().phase).toBe('confirming');
   });
 
-  it('does not take the word for one question as the answer to the next', async () => {
+  it('does not apply the answer to one prompt to the next', async () => {
     const run = atQuestion();
     const { send } = follow(run);
     await vi.advanceTimersByTimeAsync(aMoment);
@@ -98,7 +98,7 @@ describe('a run in lines', () => {
     expect(run.state().phase).toBe('confirming');
   });
 
-  it('asks for the word skip before it skips, and leads back', async () => {
+  it('requires typing "skip" to skip a node, and allows going back', async () => {
     const run = atQuestion();
     const { type, lines } = follow(run);
     await type('1');
@@ -112,7 +112,7 @@ describe('a run in lines', () => {
     expect(lines()).toContain('m1mac: skipped');
   });
 
-  it('pauses, and goes on only when it is told to', async () => {
+  it('stays paused until the user continues', async () => {
     const run = atQuestion();
     const { type, lines } = follow(run);
     await type('2');
@@ -122,7 +122,7 @@ describe('a run in lines', () => {
     expect(run.state().phase).toBe('checking');
   });
 
-  it('tells a failure with what can be done, collects a bundle and aborts by the word', async () => {
+  it('lets the user collect a support bundle and abort after a failure', async () => {
     const run = atQuestion();
     const { type, lines, ended } = follow(run);
     await type('m1mac');
@@ -137,7 +137,7 @@ describe('a run in lines', () => {
     expect(ended).toHaveBeenCalledWith('incomplete');
   });
 
-  it('gives a sign of life once a minute, and says on Enter where it stands', async () => {
+  it('prints a heartbeat every minute, and the status on Enter', async () => {
     const run = atQuestion();
     const { type, news } = follow(run);
     await type('m1mac');
@@ -150,7 +150,7 @@ describe('a run in lines', () => {
     expect(news()).toContain('m1mac is being upgraded');
   });
 
-  it('only shows the run of another', async () => {
+  it('is read-only when another process owns the run', async () => {
     const run = fakeRun({
       kind: 'theirs',
       text: 'talos-tui with pid 7 is already changing this cluster',
@@ -164,7 +164,7 @@ describe('a run in lines', () => {
     expect(run.asked).toEqual([]);
   });
 
-  it('ends where no run can begin', async () => {
+  it('exits when the run cannot start', async () => {
     const { ended, lines } = follow(fakeRun({ kind: 'broken', text: 'the journal is damaged' }));
     await vi.advanceTimersByTimeAsync(aMoment);
     expect(lines()).toEqual(['the journal is damaged']);
@@ -172,8 +172,8 @@ describe('a run in lines', () => {
   });
 });
 
-describe('leaving', () => {
-  it('says what goes on by itself, and how to come back', async () => {
+describe('the exit notice', () => {
+  it('says what keeps running and how to resume', async () => {
     const run = atQuestion();
     const { type } = follow(run);
     const back = 'talos-tui upgrade --plain resumes the run, and asks again before every node';
@@ -188,14 +188,14 @@ describe('leaving', () => {
     ]);
   });
 
-  it('names the command that resumes a run of configurations', () => {
+  it('names the command that resumes an apply run', () => {
     const state = { ...drive().state(), plan: applyPlan() };
     expect(exitNoticeLinesForRun(ours(state), []).at(-1)).toBe(
       'talos-tui apply resumes the run, and asks again before every node',
     );
   });
 
-  it('says that nothing was started, or whose run goes on', () => {
+  it('says that nothing was started, or that the run continues in another process', () => {
     expect(exitNoticeLinesForRun({ kind: 'none' }, [])).toEqual(['left: nothing was started']);
     expect(exitNoticeLinesForRun({ kind: 'theirs', text: 'x', run: null }, [])).toEqual([
       'left: the run continues in the other talos-tui',

@@ -15,8 +15,8 @@ const lines = (view: RunView): readonly string[] => {
 const wanted = (state: RunState, choice: RunUserChoice) =>
   getRunQuestion(ours(state), { choice, stateKey: getRunStateKey(state) }, shown);
 
-describe('the question of a run', () => {
-  it('shows everything before a node goes down, and takes its name alone', () => {
+describe('the prompt of a run', () => {
+  it("shows all findings before a node goes down, and is confirmed only by the node's name", () => {
     const run = drive();
     run.send({ type: 'prepared', problems: [], snapshot: null, ticket: run.state().ticket });
     const found = {
@@ -51,7 +51,7 @@ describe('the question of a run', () => {
     expect(lines(ours(run.state())).at(-1)).toBe('Type y to upgrade it, or "skip", "pause" or "abort".');
   });
 
-  it('is another one for each confirmation', () => {
+  it('has a new key for each confirmation', () => {
     const run = drive();
     run.toQuestion();
     const first = ask(ours(run.state()))?.question.key;
@@ -61,7 +61,7 @@ describe('the question of a run', () => {
     expect(ask(ours(run.state()))?.question.key).not.toBe(first);
   });
 
-  it('offers to pause, to end talosctl and to abort while a node is at work', () => {
+  it('offers to pause, end talosctl or abort while a node is being upgraded', () => {
     const run = working();
     expect(lines(ours(run.state()))).toEqual([
       'Press Enter at any time for the current state and choices. A pause waits for the step in progress.',
@@ -72,7 +72,7 @@ describe('the question of a run', () => {
     expect(lines(ours(run.state())).at(-1)).toBe('Type "continue", "stop waiting" or "abort".');
   });
 
-  it('has a sentence for every choice after a failure, and never starts anything by a number', () => {
+  it('explains every choice after a failure, and never starts an action from a number alone', () => {
     const run = working((one) => {
       one.end(exit(1), 'yes');
       one.see({ ...unchanged, cordoned: true });
@@ -88,7 +88,7 @@ describe('the question of a run', () => {
     expect(run.state()).toMatchObject({ phase: 'checking', action: 'reboot' });
   });
 
-  it('asks for the word of a choice, for as long as the run stands there', () => {
+  it("asks for a choice's confirmation word only until the run's state changes", () => {
     const run = working();
     const asked = wanted(run.state(), 'end talosctl');
     expect(asked && questionLines(asked.question).at(-1)).toBe('Type end to stop talosctl, or "back".');
@@ -101,14 +101,14 @@ describe('the question of a run', () => {
     expect(later?.question.typed).toBeNull();
   });
 
-  it('is none where nothing can be answered', () => {
+  it('is absent when no run is active', () => {
     const ended = working((one) => one.choose('abort')).state();
     expect(ask(ours(ended))).toBeNull();
     expect(ask({ kind: 'none' })).toBeNull();
     expect(ask({ kind: 'looking' })).toBeNull();
   });
 
-  it('leaves the run of another alone, and what cannot be written down', () => {
+  it('offers only quit if another process owns the run or the journal cannot be written', () => {
     const run = working((one) => one.end(exit(0), 'yes'));
     run.see(rolledBack);
     const theirs = ask({ kind: 'theirs', text: 'another', run: null });

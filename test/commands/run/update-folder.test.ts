@@ -41,14 +41,14 @@ async function offer(top: string, onNode: (node: string) => string, answer = 0, 
 
 const machines = ['ryzen', 'intel', 'm1mac'] as const;
 
-describe('the folder after an upgrade of Kubernetes', () => {
+describe('updating the folder after a Kubernetes upgrade', () => {
   it.each([
     ['talhelper', ['talenv.yaml:4: kubernetesVersion: v1.36.1 → kubernetesVersion: v1.36.2']],
     ['topf', ['topf.yaml:4: kubernetesVersion: 1.36.1 → kubernetesVersion: 1.36.2']],
     ['talm', ['Chart.yaml:13: kubernetesVersion: 1.36.1 → kubernetesVersion: 1.36.2']],
     ['talstomize', ['talstomize.yaml:5: kubernetesVersion: v1.36.1 → kubernetesVersion: v1.36.2']],
     ['just-jinja', ['.env:2: KUBERNETES_VERSION=v1.36.1 → KUBERNETES_VERSION=v1.36.2']],
-  ])('of %s gets the version in its one place', async (name, lines) => {
+  ])('changes the single version line of a %s folder', async (name, lines) => {
     const { top } = open(name);
     const node = (machine: string) => upgraded(expectedOf(name === 'topf' ? 'plain-patches' : name, machine));
     expect(await offer(top, node)).toEqual([
@@ -59,7 +59,7 @@ describe('the folder after an upgrade of Kubernetes', () => {
     expect(await offer(top, node)).toEqual([]);
   });
 
-  it('of whole configurations gets four images for each machine, and nothing else changes', async () => {
+  it('changes only the four images of each machine in full configurations', async () => {
     const { top, text } = open('whole-configurations');
     const before = Object.fromEntries(machines.map((machine) => [machine, text(`${machine}.yaml`)]));
     const node = (machine: string) => upgraded(before[machine] ?? '');
@@ -69,7 +69,7 @@ describe('the folder after an upgrade of Kubernetes', () => {
     for (const machine of machines) expect(text(`${machine}.yaml`)).toBe(node(machine));
   });
 
-  it('of documents of Talos 1.14 gets the images there', async () => {
+  it('changes the images in Talos 1.14 documents', async () => {
     const { top, put, text } = open('whole-configurations');
     for (const machine of machines) rmSync(`${top}/${machine}.yaml`);
     const sample = readFileSync('test/fixtures/configurations/v1.14.0-rc.1/controlplane.yaml', 'utf8');
@@ -80,7 +80,7 @@ describe('the folder after an upgrade of Kubernetes', () => {
     expect(text('controlplane.yaml')).toBe(node);
   });
 
-  it('that names no images is told that other tools would revert them', async () => {
+  it('warns that other tools would revert images that the folder does not set', async () => {
     const { top, put, text } = open('whole-configurations');
     const whole = text('ryzen.yaml');
     put('ryzen.yaml', whole.replace(/^ *image: registry.k8s.io\/kube-scheduler.*\n/m, ''));
@@ -91,7 +91,7 @@ describe('the folder after an upgrade of Kubernetes', () => {
     ]);
   });
 
-  it('that cannot be written is not blamed for its lines', async () => {
+  it('asks to make the folder writable if writing fails', async () => {
     const { top } = open('talhelper');
     const node = (machine: string) => upgraded(expectedOf('talhelper', machine));
     expect((await offer(top, node, 0, 'not written: permission denied')).slice(-3)).toEqual([
@@ -101,7 +101,7 @@ describe('the folder after an upgrade of Kubernetes', () => {
     ]);
   });
 
-  it('is not taken for up to date if a node could not be read', async () => {
+  it('does not report the folder as up to date if a node could not be read', async () => {
     const { top } = open('talhelper');
     const { compare, folder } = openCompared(top, (machine) => expectedOf('talhelper', machine), untrusted);
     const { state } = await compare();
@@ -117,7 +117,7 @@ describe('the folder after an upgrade of Kubernetes', () => {
     expect(said).toEqual([`${top} could not be compared with 1 node: not responding`]);
   });
 
-  it('keeps lines that are signed, and lines for nodes that are not upgraded yet: they are named', async () => {
+  it('lists but does not change lines signed by SOPS or shared with nodes not yet upgraded', async () => {
     const { top, put, text } = open('whole-configurations');
     const whole = Object.fromEntries(machines.map((machine) => [machine, text(`${machine}.yaml`)]));
     put('intel.yaml', `${whole.intel}\nsops:\n  mac: x\n`);

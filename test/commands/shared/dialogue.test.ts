@@ -26,8 +26,8 @@ function openTerminal() {
   return { ...terminal, answers, open };
 }
 
-describe('an answer', () => {
-  it('is a line that comes after the question', async () => {
+describe('reading an answer', () => {
+  it('accepts a line typed after the question', async () => {
     const { open, type, answers, lines } = openTerminal();
     open();
     await type('intel');
@@ -35,7 +35,7 @@ describe('an answer', () => {
     expect(answers).toEqual([{ kind: 'typed' }]);
   });
 
-  it('is no empty line: that says where it stands, and asks again', async () => {
+  it('prints the status and asks again on an empty line', async () => {
     const { open, type, answers, lines, dialogue } = openTerminal();
     dialogue.setStatusLines(() => ['intel: drain since 10 s']);
     open();
@@ -45,7 +45,7 @@ describe('an answer', () => {
     expect(lines()).toEqual([prompt, 'intel: drain since 10 s', prompt, 'intel: drain since 10 s', prompt]);
   });
 
-  it('is no line that came before anything was asked', async () => {
+  it('drops a line entered before the question', async () => {
     const { open, type, send, answers, lines } = openTerminal();
     await type('intel');
     expect(lines()).toEqual(['Dropped "intel": there was no question.']);
@@ -56,7 +56,7 @@ describe('an answer', () => {
     expect(lines().at(-2)).toBe('Dropped "intel": it came before the question.');
   });
 
-  it('is no line that was begun before the question was there', async () => {
+  it('drops a line that was partly typed before the question', async () => {
     const { open, send, answers, flushes, lines } = openTerminal();
     open();
     await vi.advanceTimersByTimeAsync(1);
@@ -70,7 +70,7 @@ describe('an answer', () => {
     expect(lines()).toEqual([prompt, 'Dropped what you typed before the question. Type it again.', prompt, prompt]);
   });
 
-  it('is nothing that was pasted with other lines, at once or one by one', async () => {
+  it('drops pasted lines, whether they arrive together or in quick succession', async () => {
     const { open, send, answers, lines } = openTerminal();
     open();
     await vi.advanceTimersByTimeAsync(aMoment);
@@ -85,7 +85,7 @@ describe('an answer', () => {
     expect(lines()).toEqual([prompt, dropped, prompt, dropped, prompt]);
   });
 
-  it('is no answer to the question that was asked before', async () => {
+  it('drops an answer meant for the previous question', async () => {
     const { open, send, answers, lines } = openTerminal();
     open('one', 'intel');
     await vi.advanceTimersByTimeAsync(aMoment);
@@ -96,7 +96,7 @@ describe('an answer', () => {
     expect(lines()).toContain('Dropped "intel": it came before the question.');
   });
 
-  it('is not what was not asked for', async () => {
+  it('rejects input that does not match, and echoes it sanitized and truncated', async () => {
     const { open, type, answers, lines } = openTerminal();
     open();
     await type('\x1b[31mryzen\x07');
@@ -112,13 +112,13 @@ describe('an answer', () => {
   });
 });
 
-it('tells that nothing more will be typed', () => {
+it('reports the end of input when the terminal hangs up', () => {
   const { hangUp, ended } = plainTerminal();
   hangUp();
   expect(ended()).toBe(true);
 });
 
-it('hears nothing more once it is stopped', async () => {
+it('ignores input after it is stopped', async () => {
   const { open, type, answers, dialogue, lines } = openTerminal();
   open();
   await vi.advanceTimersByTimeAsync(aMoment);
@@ -128,7 +128,7 @@ it('hears nothing more once it is stopped', async () => {
   expect(lines()).toEqual([prompt]);
 });
 
-it('prints only the first of several menus, and takes no number whose meaning has changed since', async () => {
+it('prints only the first of several menus, and rejects a number whose meaning has changed', async () => {
   const { dialogue, type, lines } = plainTerminal();
   const answers: TypedAnswer[] = [];
   for (const labels of [

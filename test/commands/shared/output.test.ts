@@ -30,7 +30,7 @@ describe('services', () => {
 
   const nodes = [homelabNode('ryzen', failedKubelet), makeNode('10.0.0.1', { hostname: '节点一号' }), silent];
 
-  it('are a table, wide names too, with what could not be read below', () => {
+  it('print as a table that aligns wide characters, with read errors below', () => {
     expect(servicesText(nodes)).toMatchInlineSnapshot(`
       {
         "exitCode": 1,
@@ -48,7 +48,7 @@ describe('services', () => {
     `);
   });
 
-  it('are one object as JSON', () => {
+  it('print as one JSON object', () => {
     const { text, exitCode } = servicesJson(nodes);
     expect(exitCode).toBe(1);
     expect(JSON.parse(text)).toMatchObject({
@@ -71,14 +71,14 @@ describe('services', () => {
     [[silent], 2],
     [[homelabNode('ryzen', { services: denied })], 2],
     [[], 2],
-  ])('%# end with what could be read', (all, exitCode) => {
+  ])('set the exit code by how much could be read (case %#)', (all, exitCode) => {
     expect(servicesText(all).exitCode).toBe(exitCode);
     expect(servicesJson(all).exitCode).toBe(exitCode);
   });
 });
 
-describe('nodes by name', () => {
-  it('are those that are named, as they are listed', () => {
+describe('findNodesByName', () => {
+  it('returns the named nodes in cluster order, and rejects unknown names', () => {
     const state = clusterOf(homelabNodes);
     const named = (...names: readonly string[]) => findNodesByName(names, state).map(({ address }) => address);
     expect(named()).toHaveLength(3);
@@ -99,7 +99,7 @@ describe('health', () => {
     talosctl: null,
   };
 
-  it('names what failed, with the command that tells more', () => {
+  it('lists failed checks with a command to investigate further', () => {
     expect(talos.flatMap((check) => formatHealthCheck(check, selectNodeNameLookup(degraded)))).toMatchInlineSnapshot(`
       [
         "✔ passed       talosconfig certificate: until 2027-11-23",
@@ -131,7 +131,7 @@ describe('health', () => {
     ['failed', { ...outcome, isAnswered: false }, 2],
     ['warning', { ...outcome, talos: well.map((check) => ({ ...check, state: 'warning' as const })) }, 0],
     ['failed', { ...outcome, talos: well.map((check) => ({ ...check, state: 'reading' as const })) }, 1],
-  ])('that has %s ends so', (verdict, reported, exitCode) => {
+  ])('has the matching exit code for the verdict %s', (verdict, reported, exitCode) => {
     expect(JSON.parse(formatHealthJson(reported))).toMatchObject({ schema: 1, cluster: { name: 'homelab' }, verdict });
     expect(healthExitCode(reported)).toBe(exitCode);
   });

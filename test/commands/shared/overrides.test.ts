@@ -24,7 +24,7 @@ function planWith(overrides: readonly PowerOverride[]) {
 
 const overriding = (...keys: readonly string[]) => planWith(resolveOverrideKeys(planWith([]), keys));
 
-it('passes the named blocker only, and shows the key of the other', () => {
+it('overrides only the named blocker, and shows the --override key for the other', () => {
   const plan = overriding('ceph/unknown', 'gone');
   expect(plan.verdict).toBe('blocked');
   const ofReboot = previewLines(

@@ -26,7 +26,7 @@ describe('a question', () => {
     expect(formatQuestionPrompt(ask({ options: [], typed: typed('intel') }))).toBe('Type intel to continue.');
   });
 
-  it('lists options that need a sentence', () => {
+  it('lists options on separate lines if they have descriptions', () => {
     const options = [createOption('try again', 'Checks it.'), createOption('quit')];
     expect(questionLines(ask({ options, other: 'a version' }))).toEqual([
       'a text',
@@ -36,7 +36,7 @@ describe('a question', () => {
     ]);
   });
 
-  it('takes a word to the letter, and a number', () => {
+  it('accepts only the exact confirmation word or an option number', () => {
     const question = ask({ typed: typed('intel') });
     expect(parseAnswer(question, 'intel')).toEqual({ kind: 'typed' });
     expect(parseAnswer(question, ' 2 ')).toEqual({ kind: 'option', index: 1 });
@@ -44,12 +44,12 @@ describe('a question', () => {
       expect(parseAnswer(question, line), JSON.stringify(line)).toBeNull();
   });
 
-  it('takes any other text only where one is asked for', () => {
+  it('accepts free text only if it asks for it', () => {
     expect(parseAnswer(ask({ other: 'a version' }), ' v1.13.9 ')).toEqual({ kind: 'other', text: 'v1.13.9' });
     expect(parseAnswer(ask({ other: 'a version' }), '  ')).toBeNull();
   });
 
-  it('keeps a node that is called like a number apart from the numbers', () => {
+  it("prefixes option numbers with # when the node's name is a number", () => {
     const question = ask({ typed: typed('1') });
     expect(formatQuestionPrompt(question)).toBe('Type 1 to continue, or a number: #1 skip, #2 pause, #3 abort.');
     expect(parseAnswer(question, '1')).toEqual({ kind: 'typed' });
@@ -58,7 +58,7 @@ describe('a question', () => {
   });
 });
 
-it('takes an option by its label, and still by its number', () => {
+it('accepts an option by label or by number', () => {
   const typed = { word: 'intel', prompt: 'Type intel to continue' };
   const question = ask({ typed, isByLabel: true });
   expect(formatQuestionPrompt(question)).toBe('Type intel to continue, or "skip", "pause" or "abort".');
@@ -67,7 +67,7 @@ it('takes an option by its label, and still by its number', () => {
   expect(formatQuestionPrompt({ ...question, typed: { ...typed, word: 'skip' } })).toContain('1 skip');
 });
 
-it.each([[['intel', '1']], [['intel', 'intel']]])('numbers the nodes %j', (names) => {
+it.each([[['intel', '1']], [['intel', 'intel']]])('falls back to numbers for the ambiguous node names %j', (names) => {
   const question = ask({ options: names.map((name) => createOption(name)), isByLabel: true });
   expect([formatQuestionPrompt(question), parseAnswer(question, '1')]).toEqual([
     `Type a number: 1 intel, 2 ${names[1]}.`,

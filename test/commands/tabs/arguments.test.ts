@@ -5,13 +5,13 @@ import { type TabRequest, tabCommandList } from '../../../source/commands/tabs/c
 const tabOf = (...argv: readonly string[]) => readArguments(argv).request as TabRequest;
 
 describe('the tabs of the node screen as commands', () => {
-  it.each(tabCommandList.map(({ name }) => name))('%s is one, with --json', (name) => {
+  it.each(tabCommandList.map(({ name }) => name))('%s is a command and accepts --json', (name) => {
     const { command, program } = readArguments([name, '--json']);
     expect([command.name, program.json]).toEqual([name, true]);
     expect(tabOf(name).nodes).toEqual([]);
   });
 
-  it('take nodes', () => {
+  it('accept nodes as arguments', () => {
     expect(tabOf('processes', 'ryzen,intel', 'm1mac')).toMatchObject({
       tab: 'processes',
       section: null,
@@ -20,7 +20,7 @@ describe('the tabs of the node screen as commands', () => {
     expect(tabOf('links', 'ryzen')).toMatchObject({ tab: 'network', section: 'links', nodes: ['ryzen'] });
   });
 
-  it('take a path, where they are about files', () => {
+  it('accept one absolute path for files and usage', () => {
     expect(tabOf('files', '/etc').choices.files).toMatchObject({ path: '/etc', mode: 'list' });
     expect(tabOf('usage').choices.files).toMatchObject({ path: '/var', mode: 'usage' });
     expect(() => tabOf('files', 'etc')).toThrow('the path on the node must start with /');
@@ -31,7 +31,7 @@ describe('the tabs of the node screen as commands', () => {
     expect(() => tabOf('files', '/etc', '/var')).toThrow('only one path');
   });
 
-  it('take a type of resource and an ID', () => {
+  it('accept a resource type and ID for get', () => {
     expect(tabOf('get', 'members', 'ryzen').choices.resources).toMatchObject({
       type: 'members',
       id: 'ryzen',
@@ -43,14 +43,14 @@ describe('the tabs of the node screen as commands', () => {
     expect(() => tabOf('get', '--', '-o')).toThrow('get does not take "-o"');
   });
 
-  it('hide secrets unless they are asked for', () => {
+  it('hide secrets unless --show-secrets is given', () => {
     expect(tabOf('config').choices.configuration.showsSecrets).toBe(false);
     expect(tabOf('config', '--show-secrets').choices.configuration.showsSecrets).toBe(true);
     expect(tabOf('get', 'mc', '--show-secrets').choices.resources.showsSecrets).toBe(true);
     expect(() => tabOf('processes', '--show-secrets')).toThrow('--show-secrets works only with the command config');
   });
 
-  it('take their own options only', () => {
+  it('reject options of other commands', () => {
     expect(tabOf('processes', '--sort', 'memory').choices.processes.sort).toBe('memory');
     expect(() => tabOf('processes', '--sort', 'size')).toThrow('--sort takes cpu, memory, pid, command');
     expect(() => tabOf('containers', '--sort', 'cpu')).toThrow('--sort works only with the command logs or processes');

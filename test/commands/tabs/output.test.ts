@@ -39,8 +39,8 @@ const inPart = of(homelabNode('intel'), {
 });
 const silent = of(homelabNode('m1mac'), { [getPartRequestKey('mounts')]: away, [getPartRequestKey('disks')]: away });
 
-describe('a tab without the screen', () => {
-  it('is a table a section, with what could not be read below, each reason once', () => {
+describe('the output of a tab command', () => {
+  it('has one table per section, with each read error listed once below', () => {
     expect(buildTabTextOutput([whole, inPart, silent], command, cluster, readAt)).toMatchInlineSnapshot(`
       {
         "exitCode": 1,
@@ -65,7 +65,7 @@ describe('a tab without the screen', () => {
     `);
   });
 
-  it('is one object as JSON', () => {
+  it('is one object with --json', () => {
     const { text, exitCode } = buildTabJsonOutput([whole, inPart, silent], command, cluster, readAt);
     expect(exitCode).toBe(1);
     expect(JSON.parse(text)).toMatchObject({
@@ -82,7 +82,7 @@ describe('a tab without the screen', () => {
     });
   });
 
-  describe('a part that was read twice, as connections with and without programs', () => {
+  describe('when connections were read both with and without programs', () => {
     const plain = { protocol: 'tcp', program: null };
     const named = { protocol: 'tcp', program: { pid: 7, name: 'etcd' } };
     const late = notTold('timeout', 'timed out');
@@ -95,7 +95,7 @@ describe('a tab without the screen', () => {
       ['programs unknown', { [without]: reported([plain]), [withPrograms]: late }, [plain]],
       ['only programs known', { [withPrograms]: reported([named]), [without]: late }, [named]],
       ['nothing known', { [without]: late, [withPrograms]: late }, null],
-    ])('is told in most detail, whichever answer came last: %s', (_, readings, connections) => {
+    ])('uses the most detailed response, regardless of order: %s', (_, readings, connections) => {
       const asked: TabRequest = { ...command, tab: 'network' };
       const { text } = buildTabJsonOutput([of(homelabNode('ryzen'), readings)], asked, cluster, readAt);
       expect(JSON.parse(text).nodes[0].told).toEqual({ connections });
@@ -106,12 +106,12 @@ describe('a tab without the screen', () => {
     [[whole], 0],
     [[whole, inPart], 1],
     [[silent], 2],
-  ])('%# ends with what could be read', (nodes, exitCode) => {
+  ])('has an exit code that reflects how much could be read (case %#)', (nodes, exitCode) => {
     expect(buildTabTextOutput(nodes, command, cluster, readAt).exitCode).toBe(exitCode);
     expect(buildTabJsonOutput(nodes, command, cluster, readAt).exitCode).toBe(exitCode);
   });
 
-  it('says why there is nothing, where the Talos of the node does not know what was asked for', () => {
+  it("explains that the node's Talos does not know the requested resource", () => {
     const get: TabRequest = {
       ...command,
       tab: 'resources',
@@ -129,7 +129,7 @@ describe('a tab without the screen', () => {
     ]);
   });
 
-  it('a node that does not answer is a problem: what the live view knows of it is told all the same', () => {
+  it('lists a node that does not respond as a problem in diagnostics', () => {
     const intel = of(homelabNode('intel'), { [getPartRequestKey('mounts')]: reported([]) });
     const dead = of(homelabNode('m1mac', {}, { contact: failingContact(3) }), {
       [getPartRequestKey('mounts')]: away,
@@ -140,7 +140,7 @@ describe('a tab without the screen', () => {
     expect(exitCode).toBe(1);
   });
 
-  it('names the nodes where nothing is told of each in other words', () => {
+  it('names each node when their "no problems found" messages differ', () => {
     const [intel, ryzen] = [homelabNode('intel'), homelabNode('ryzen')];
     const nodes = [
       of(intel, { [getPartRequestKey('mounts')]: reported([]) }),
@@ -154,7 +154,7 @@ describe('a tab without the screen', () => {
     expect(text).toMatch(/^ryzen {2}no problems found in the available data; /m);
   });
 
-  it('a configuration that may not be shown is not silence', () => {
+  it('says that a configuration is hidden if its secrets cannot be masked', () => {
     const config: TabRequest = { ...command, tab: 'configuration' };
     const unreadable = { [getPartRequestKey('machineConfiguration')]: reported({ whole: ['a: [b'], hidden: null }) };
     const nodes = [of(homelabNode('ryzen'), unreadable)];
@@ -162,14 +162,14 @@ describe('a tab without the screen', () => {
     expect(buildTabJsonOutput(nodes, config, cluster, readAt).text).toContain('"machineConfiguration": null');
   });
 
-  it('configurations of several nodes are a YAML document each', () => {
+  it('has one YAML document per node for configurations', () => {
     const config: TabRequest = { ...command, tab: 'configuration' };
     const shown = { [getPartRequestKey('machineConfiguration')]: reported({ whole: ['a: 1'], hidden: ['a: 1'] }) };
     const nodes = (['ryzen', 'intel'] as const).map((name) => of(homelabNode(name), shown));
     expect(buildTabTextOutput(nodes, config, cluster, readAt).text).toBe('# ryzen\na: 1\n---\n# intel\na: 1\n');
   });
 
-  it('nodes with the same reason are told together', () => {
+  it('groups nodes that failed for the same reason', () => {
     const denied = { [getPartRequestKey('mounts')]: notTold('permission', 'not authorized') };
     const textOf = (count: number) =>
       buildTabTextOutput(
@@ -182,7 +182,7 @@ describe('a tab without the screen', () => {
     expect(textOf(500)).toBe('500 of 500 nodes: could not be read: not authorized\n');
   });
 
-  it('what this talosctl does not know is a failure, and never none', () => {
+  it('reports a flag unknown to talosctl as a failure, not as an empty result', () => {
     const readings = {
       [getPartRequestKey('images', 'cri')]: notTold('unimplemented', 'unknown flag: --namespace'),
       [getPartRequestKey('pods')]: reported([]),

@@ -48,7 +48,7 @@ describe('the plan as JSON', () => {
     ]);
   });
 
-  it('has commands as words, and as a line that a shell reads back', () => {
+  it('gives each command as argv and as a quoted shell line', () => {
     const { object } = objectFor();
     const [snapshot] = object.steps[0].commands;
     const identity = ['--talosconfig', '/home/kim/my talos/config', '--context', 'homelab'];
@@ -60,7 +60,7 @@ describe('the plan as JSON', () => {
     expect(first.command.argv.slice(0, 3)).toEqual(['talosctl', 'upgrade', '--image']);
   });
 
-  it('has a command of our own as it is typed: it finds its nodes itself', () => {
+  it('gives a talos-tui command without node or endpoint flags', () => {
     const version = { talosVersion: 'v1.11.6', architecture: 'amd64', platform: 'metal' };
     const old = homelabNode('ryzen', { version, kubernetesVersion: 'v1.29.7' });
     const [command] = objectFor({ nodes: [old] }).object.steps[0].commands;
@@ -69,7 +69,7 @@ describe('the plan as JSON', () => {
     expect(command.shell).toBe(`${words.join(' ')} --talosconfig '/home/kim/my talos/config' --context homelab`);
   });
 
-  it('has the context in a command of our own also with a jump host, where the talosconfig is', () => {
+  it('keeps --context in a talos-tui command when the talosconfig is on a jump host', () => {
     const command = {
       program: 'talos-tui',
       command: ['upgrade-k8s'],
@@ -80,7 +80,7 @@ describe('the plan as JSON', () => {
     expect(formatPlannedCommand(command, there)).toBe('talos-tui upgrade-k8s --context homelab');
   });
 
-  it('says how nodes are confirmed, and of others nothing', () => {
+  it("gives each node's confirmation type, or null if it is left out", () => {
     const { object } = objectFor({ choices: { leftOut: ['192.168.1.102'] } });
     const said = object.nodes.map(({ name, part, confirmation }: Record<string, string>) => [name, part, confirmation]);
     expect(said).toEqual([
@@ -90,7 +90,7 @@ describe('the plan as JSON', () => {
     ]);
   });
 
-  it('tells of checks that have nothing to look at', () => {
+  it('marks checks with nothing to examine as skipped', () => {
     const { object } = objectFor({ choices: { target: { version: 'v1.13.1', image: null } } });
     const space = object.checks.find(({ id }: Record<string, string>) => id === 'space');
     expect(space).toEqual({
@@ -108,7 +108,7 @@ describe('the plan as JSON', () => {
     ['blocked', { roles: ['os:reader'] }, true, 1],
     ['reading', { survey: { ephemeral: { status: 'loading' } } }, true, 1],
     ['blocked', { nodes: [] }, false, 2],
-  ] as const)('that is %s exits as documented: %#', (verdict, options, isAnswered, code) => {
+  ] as const)('has the documented exit code for the verdict %s (case %#)', (verdict, options, isAnswered, code) => {
     const { object, exitCode } = objectFor(options as InputOptions, isAnswered);
     expect({ verdict: object.verdict, answers: object.cluster.answers, exitCode }).toEqual({
       verdict,

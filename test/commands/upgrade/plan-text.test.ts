@@ -17,18 +17,18 @@ function textFor(options: InputOptions = {}, isAnswered = true, isPractice = fal
 const lastLine = (text: string): string => text.trimEnd().split('\n').at(-1) ?? '';
 
 describe('the plan as text', () => {
-  it('is whole', () => {
+  it('matches the snapshot', () => {
     expect(textFor({ choices: { leftOut: ['192.168.1.102'] } }).text).toMatchSnapshot();
   });
 
-  it('does not hand out the commands of a blocked plan without saying so', () => {
+  it('marks the commands of a blocked plan as blocked', () => {
     const { text, exitCode } = textFor({ roles: ['os:reader'] });
     expect(exitCode).toBe(1);
     expect(text).toContain('\nCommands, in this order, once nothing blocks them\n');
     expect(lastLine(text)).toBe('✖ blocked by: Access');
   });
 
-  it('says of a node without a command that it has none', () => {
+  it('says when a node has no command', () => {
     const { text } = textFor({
       choices: { target: { version: 'v1.13.9', image: 'not an image' } },
     });
@@ -45,13 +45,13 @@ describe('the plan as text', () => {
     ],
     [{ survey: { ephemeral: { status: 'loading' } } }, true, /^✖ timed out: Space$/, 1],
     [{ nodes: [] }, false, /^✖ no node responds$/, 2],
-  ] as const)('ends with what comes of it: %#', (options, isAnswered, verdict, code) => {
+  ] as const)('ends with the verdict and sets the exit code (case %#)', (options, isAnswered, verdict, code) => {
     const { text, exitCode } = textFor(options as InputOptions, isAnswered);
     expect(lastLine(text)).toMatch(verdict);
     expect(exitCode).toBe(code);
   });
 
-  it('counts what has nothing to look at, with a glyph of its own', () => {
+  it('counts skipped checks and gives them their own glyph', () => {
     const { text } = textFor({ choices: { target: { version: 'v1.13.1', image: null } } });
     expect(text).toContain('\nChecks: 10 passed, 11 skipped\n');
     expect(text).toContain('\n  – Space: no node to upgrade\n');
@@ -62,7 +62,7 @@ describe('the plan as text', () => {
     expect(textFor().text).not.toContain('practice');
   });
 
-  it('lets nothing through that could talk to the terminal or make up a line', () => {
+  it('strips escape sequences and injected line breaks', () => {
     const plan = buildUpgradePlan(makeInput());
     const nodes = plan.nodes.map((node) => ({ ...node, place: 'x\n# 1 of 1: evil\u001b[2J\u202e' }));
     const { text } = buildUpgradePlanText({ plan: { ...plan, nodes }, isAnswered: true }, heading);

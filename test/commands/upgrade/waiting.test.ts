@@ -23,8 +23,8 @@ function open() {
   return { survey, said, stop };
 }
 
-describe('what a dry run waits for', () => {
-  it('is said once it takes long, and each time it is something else', () => {
+describe('the waiting message of a dry run', () => {
+  it('appears after three seconds, and again whenever it changes', () => {
     const { survey, said, stop } = open();
     vi.advanceTimersByTime(2999);
     expect(said).toEqual([]);
@@ -42,7 +42,7 @@ describe('what a dry run waits for', () => {
     stop();
   });
 
-  it('is not said where everything goes quickly, nor after the end', () => {
+  it('does not appear during a quick run or after the end', () => {
     const { survey, said, stop } = open();
     survey.setState((state) => waiting(state, 'etcd to be healthy'));
     vi.advanceTimersByTime(1000);

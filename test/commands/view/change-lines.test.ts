@@ -24,11 +24,11 @@ describe('a change', () => {
     ['intel: healthy since 18:41', null, well],
     ['intel: no longer listed since 18:41', well, null],
     ['intel: cordoned since 18:41', well, lookOf('intel', { kubernetes: { ...kubernetes, cordoned: true } })],
-  ])('is a line: %s', (line, before, now) => {
+  ])('is printed as: %s', (line, before, now) => {
     expect(healthChangeLines([{ before, now, since }])).toEqual([line]);
   });
 
-  it('after an upgrade is the health and the version', () => {
+  it('reports both health and version after an upgrade', () => {
     const version = { talosVersion: 'v1.13.9', architecture: null, platform: null };
     expect(healthChangeLines([{ before: down('intel'), now: lookOf('intel', { version }), since }])).toEqual([
       'intel: healthy since 18:41',
@@ -37,7 +37,7 @@ describe('a change', () => {
   });
 });
 
-it('many changes of the same kind are one line', () => {
+it('groups many changes of the same kind into one line', () => {
   const names = Array.from({ length: 40 }, (_, index) => `w${index + 1}`);
   const changes = names.map((name) => ({ before: lookOf(name), now: down(name), since }));
   expect(healthChangeLines(changes)).toEqual([
@@ -45,7 +45,7 @@ it('many changes of the same kind are one line', () => {
   ]);
 });
 
-it('a summary has only what is not healthy', () => {
+it('the summary lists only nodes that are not healthy', () => {
   expect(unhealthyLines([well, down('m1mac')])).toEqual([
     'm1mac: unhealthy: dial tcp 192.168.1.103:50000: connect: no route to host',
   ]);

@@ -31,7 +31,7 @@ const report: CommandReport = {
   exitCode: () => 1,
 };
 
-it('a list has each row with its details, and below it what follows from it', () => {
+it('prints each row with its details, then the closing notes', () => {
   const cluster = clusterOf(homelabNodes);
   const { text, exitCode } = buildReportText(report, { cluster, viewState: null, nodes: [], now: readAt });
   expect(exitCode).toBe(1);

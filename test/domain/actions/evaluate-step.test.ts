@@ -37,7 +37,7 @@ function judged(
   });
 }
 
-describe('a service', () => {
+describe('verifying a service action', () => {
   const ofKubelet = (
     verb: ServiceVerb,
     changes: Partial<TalosService>,
@@ -47,7 +47,7 @@ describe('a service', () => {
     return judged(serviceRequest('kubelet', verb, intel), { service }, rest);
   };
 
-  it('restarted: runs, is healthy, and has changed since', () => {
+  it('confirms a restart once the service is running, healthy and has changed since the command', () => {
     expect(ofKubelet('restart', {})).toEqual({ is: 'so', text: 'kubelet is running and healthy' });
     expect(ofKubelet('restart', { changedAt: startedAt - 60_000 })).toEqual({
       is: 'not yet',
@@ -55,13 +55,13 @@ describe('a service', () => {
     });
   });
 
-  it('a change from before the command does not count, however close', () => {
+  it('ignores a change from just before the command', () => {
     const before = sight({ service: serviceOf('kubelet', { changedAt: startedAt - 1000 }) });
     expect(ofKubelet('restart', { changedAt: startedAt - 900 }, { before }).is).toBe('not yet');
     expect(ofKubelet('restart', { changedAt: startedAt + 3000 }, { before }).is).toBe('so');
   });
 
-  it('the clock of the node may be minutes off: against what it told before, that does not matter', () => {
+  it("tolerates clock skew by comparing with the node's earlier timestamp", () => {
     const offBy = -5 * 60_000;
     const before = sight({ service: serviceOf('kubelet', { changedAt: startedAt - 3_600_000 + offBy }) });
     const changes = { changedAt: startedAt + 3000 + offBy };
@@ -70,7 +70,7 @@ describe('a service', () => {
     expect(ofKubelet('restart', changes, { before, isLost: true }).is).toBe('not yet');
   });
 
-  it('where its age is not told, its state is all there is', () => {
+  it('relies on the state alone when the time of the last change is unknown', () => {
     expect(ofKubelet('restart', { changedAt: null }).is).toBe('so');
     // Of a command that may never have come there, that tells nothing.
     expect(ofKubelet('restart', { changedAt: null }, { isLost: true })).toEqual({
@@ -83,7 +83,7 @@ describe('a service', () => {
     );
   });
 
-  it('not before its first health check, however long that takes', () => {
+  it('waits for the first health check, however long it takes', () => {
     const unknown = { health: '?', message: 'Started task kubelet' } as const;
     expect(ofKubelet('start', unknown)).toEqual({
       is: 'not yet',
@@ -92,14 +92,14 @@ describe('a service', () => {
     expect(ofKubelet('start', unknown, { heldMs: 60_000 }).is).toBe('not yet');
   });
 
-  it('on its way: its last event', () => {
+  it('shows the last event while the service is starting', () => {
     const preparing = { state: 'Preparing', health: '?', message: 'Running pre state' } as const;
     expect(ofKubelet('restart', preparing)).toEqual({ is: 'not yet', text: 'Preparing: Running pre state' });
     const ill = { health: 'Fail', message: 'connection refused' } as const;
     expect(ofKubelet('restart', ill)).toEqual({ is: 'not yet', text: 'Running: connection refused' });
   });
 
-  it('failed: its last event, and where to look', () => {
+  it('reports a failure with the last event and how to open the log', () => {
     const failed = { state: 'Failed', health: '?', message: 'exit code 1' } as const;
     expect(ofKubelet('restart', failed)).toEqual({
       is: 'never',
@@ -114,7 +114,7 @@ describe('a service', () => {
     });
   });
 
-  it('stopped', () => {
+  it('confirms a stop once the service has finished or failed', () => {
     const stop = serviceRequest('ext-x', 'stop', intel);
     const ofExtension = (changes: Partial<TalosService>, isLost = false) =>
       judged(stop, { service: serviceOf('ext-x', changes) }, { isLost });
@@ -129,26 +129,26 @@ describe('a service', () => {
     });
   });
 
-  it('a lost answer is told by what is seen', () => {
+  it('uses the observed state when the response was lost', () => {
     expect(ofKubelet('restart', {}, { isLost: true })).toEqual({
       is: 'so',
       text: 'the response was lost; checked again: kubelet was restarted 4 s after the request and is running and healthy',
     });
   });
 
-  it('nothing seen is nothing done', () => {
+  it('keeps waiting if the node does not respond or the service is not listed', () => {
     expect(judged(serviceRequest('kubelet', 'restart', intel), { answers: false }).is).toBe('not yet');
     expect(judged(serviceRequest('kubelet', 'restart', intel), {}).text).toBe('kubelet is not listed');
   });
 
-  it('a command says in its own way how to read the log', () => {
+  it("uses the caller's log hint in the timeout message", () => {
     const last = { is: 'not yet', text: 'Preparing' } as const;
     expect(describeStepTimeout(serviceRequest('kubelet', 'restart', intel), last, 120_000, 'run: logs')).toMatch(
       /Preparing; run: logs$/,
     );
   });
 
-  it('not in time', () => {
+  it('reports a timeout with the last known state', () => {
     const last = { is: 'not yet', text: 'Preparing: Running pre state' } as const;
     expect(describeStepTimeout(serviceRequest('kubelet', 'restart', intel), last, 120_000)).toBe(
       'not done after 2 min: Preparing: Running pre state; press l for its log',
@@ -159,13 +159,13 @@ describe('a service', () => {
   });
 });
 
-describe('etcd', () => {
+describe('verifying an etcd action', () => {
   const { members } = inputOf().etcd;
   const defragment = { kind: 'defragment', addresses: [intel] } as const;
   const before = sight({ status: status('intel') });
   const sized = (dbBytes: number | null) => ({ status: status('intel', { dbBytes }), members });
 
-  it('defragmented: smaller, or no larger, and healthy', () => {
+  it('confirms a defragmentation and reports the size once the member is healthy', () => {
     expect(judged(defragment, sized(21_000_000), { before })).toEqual({
       is: 'so',
       text: 'from 59 MB to 21 MB; the member is healthy',
@@ -177,7 +177,7 @@ describe('etcd', () => {
     expect(judged(defragment, sized(null), { before }).text).toBe('done; the member is healthy');
   });
 
-  it('not while the member is not healthy, or silent', () => {
+  it('keeps waiting while the defragmented member is unhealthy or not responding', () => {
     const ill = members?.map((one) =>
       one.id === memberId('intel') ? { ...one, healthy: false, reason: 'sees no leader' } : one,
     );
@@ -189,14 +189,14 @@ describe('etcd', () => {
     expect(judged(defragment, { ...sized(21e6), members: null }, { before }).is).toBe('not yet');
   });
 
-  it('a lost answer: only a smaller database tells', () => {
+  it('requires a smaller database as proof if the defragmentation response was lost', () => {
     expect(judged(defragment, sized(59e6), { before, isLost: true }).is).toBe('not yet');
     expect(judged(defragment, sized(21e6), { before, isLost: true }).text).toBe(
       'the response was lost; checked again: from 59 MB to 21 MB; the member is healthy',
     );
   });
 
-  it('another leader', () => {
+  it('confirms a leadership handover once another member leads', () => {
     const request = { kind: 'forfeit leadership', address: ryzen } as const;
     const was = { before: sight({ leaderId: memberId('ryzen') }) };
     expect(judged(request, { members, leaderId: memberId('intel') }, was)).toEqual({
@@ -212,7 +212,7 @@ describe('etcd', () => {
     expect(judged(request, { members, leaderId: memberId('intel') }).is).toBe('not yet');
   });
 
-  it('no alarm any more', () => {
+  it('confirms a disarm once no alarm is active', () => {
     const request = { kind: 'disarm', address: ryzen } as const;
     const alarms = [{ memberId: memberId('intel'), alarm: 'NOSPACE' }];
     expect(judged(request, { alarms: [] }).is).toBe('so');
@@ -220,7 +220,7 @@ describe('etcd', () => {
     expect(judged(request, { alarms: null }).is).toBe('not yet');
   });
 
-  it('a member that is gone', () => {
+  it('confirms a removal once the member is no longer listed', () => {
     const request = { kind: 'remove member', memberId: memberId('m1mac') } as const;
     expect(judged(request, { listed: [memberId('ryzen'), memberId('intel')] })).toEqual({
       is: 'so',
@@ -231,7 +231,7 @@ describe('etcd', () => {
   });
 });
 
-it('a Node object that is gone', () => {
+it('confirms a Node deletion once the object is no longer listed', () => {
   const request = { kind: 'delete node', name: 'm1mac' } as const;
   expect(judged(request, { nodeNames: ['ryzen'] })).toEqual({
     is: 'so',

@@ -144,7 +144,7 @@ function claims(before: ActionState, event: ActionEvent, { state, effects }: Act
   );
 }
 
-it('whatever comes, in whatever order', () => {
+it('the action state machine keeps its invariants for any sequence of events', () => {
   const reached = { over: 0, done: 0, started: 0 };
   fc.assert(
     fc.property(fc.array(draws, { minLength: 1, maxLength: 80, size: 'max' }), (sequence) => {

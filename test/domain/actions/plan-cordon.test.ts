@@ -12,7 +12,7 @@ const uncordon = { kind: 'uncordon', addresses: [intel] } as const;
 describe('cordon', () => {
   const request = { kind: 'cordon', address: intel } as const;
 
-  it('goes through the Kubernetes API, also where the machine does not answer', () => {
+  it('uses the Kubernetes API, so it works even if the machine does not respond', () => {
     expect(stepOf(request, inputOf({ intel: homelabNode('intel', {}, silent) }))).toMatchObject({
       command: null,
       instead: 'kubectl cordon intel',
@@ -22,7 +22,7 @@ describe('cordon', () => {
     });
   });
 
-  it('warns where no other node takes new pods', () => {
+  it('warns when no other node can take new pods', () => {
     const last = inputOf({ ryzen: cordoned('ryzen'), m1mac: cordoned('m1mac') });
     expect(stepOf(request, last).warnings).toEqual(['no other node is Ready and uncordoned, so new pods have to wait']);
   });
@@ -41,7 +41,7 @@ describe('cordon', () => {
 });
 
 describe('uncordon', () => {
-  it('leaves the cordon of an administrator, unless that is wanted', () => {
+  it('lifts a manual cordon only when explicitly requested', () => {
     expect(stepOf(uncordon).blocked).toEqual(['intel was not cordoned by a talos-tui run']);
     const { blocked, does } = stepOf({ ...uncordon, includesManualCordons: true });
     expect([blocked, does]).toEqual([[], ['Kubernetes can schedule pods on intel again.']]);
@@ -57,7 +57,7 @@ describe('drain', () => {
     return stepOf({ kind: 'drain', address: intel }, { ...input, survey: { ...input.survey, cluster } });
   }
 
-  it('says how many pods go, and that the cordon stays', () => {
+  it('says how many pods are evicted and that the node stays cordoned', () => {
     const { does, instead, warnings } = planned();
     expect(does).toContain('2 pods on intel are evicted, and emptyDir volumes are deleted.');
     expect(does.at(-1)).toBe('intel stays cordoned until you uncordon it.');
@@ -66,7 +66,7 @@ describe('drain', () => {
     expect(planned({ evictable: { intel: 0 } }).does).toContain('intel has no pods to evict.');
   });
 
-  it('warns of pods that may not go, and of those that do not come back', () => {
+  it('warns about pods that cannot be evicted or will not be recreated', () => {
     const { instead, warnings } = planned({
       blocked: [
         { node: 'intel', pod: 'default/db-0', budget: 'default/db' },

@@ -26,21 +26,21 @@ it.each([
   [21_334_400, '21 MB'],
   [999_600_000, '1.0 GB'],
   [8e15, '8000 TB'],
-])('%d bytes are %s', (bytes, text) => {
+])('formats %d bytes as %s', (bytes, text) => {
   expect(formatBytes(bytes)).toBe(text);
 });
 
 describe('defragment', () => {
   const defragment = (...addresses: readonly string[]) => ({ kind: 'defragment', addresses }) as const;
 
-  it('one after another, the leader last', () => {
+  it('handles members one at a time, the leader last', () => {
     const { steps } = planAction(defragment(ryzen, intel, m1mac, intel), inputOf());
     expect(steps.map(({ address }) => address)).toEqual([intel, m1mac, ryzen]);
     expect(steps.map(({ word }) => word)).toEqual(['intel', 'm1mac', 'ryzen']);
     expect(steps[2]?.warnings).toEqual(['it is the etcd leader; another member may be elected']);
   });
 
-  it('says what would be gained', () => {
+  it('estimates the space that would be freed', () => {
     const step = stepOf(defragment(intel));
     expect(step.command).toMatchObject({ command: ['etcd', 'defrag'], endpoint: ryzen, node: intel });
     expect(step.does).toContain('Its database is 59 MB, with 21 MB (36 %) in use; this would free about 38 MB.');
@@ -56,7 +56,7 @@ describe('defragment', () => {
     );
   });
 
-  it('only while every other member is healthy, and the member itself', () => {
+  it('is blocked unless this member and all others are healthy', () => {
     const input = inputOf({ m1mac: homelabNode('m1mac', {}, silent) });
     expect(stepOf(defragment(intel), input).blocked).toEqual([
       'while intel is unavailable, every other voting member must be healthy: m1mac is not responding; get them healthy first',
@@ -67,7 +67,7 @@ describe('defragment', () => {
     ]);
   });
 
-  it('of a learner is blocked, because etcd refuses it', () => {
+  it('is blocked for a learner, because etcd refuses it', () => {
     const input = inputOf({ intel: statusOf('intel', { learner: true }) });
     expect(stepOf(defragment(intel), input).blocked).toEqual([
       'intel is a learner, which etcd refuses to defragment; wait until it votes',
@@ -75,7 +75,7 @@ describe('defragment', () => {
     expect(stepOf(defragment(ryzen), input).blocked).toEqual([]);
   });
 
-  it('warns where etcd stands still with it', () => {
+  it('warns that etcd pauses if it has only one or two members', () => {
     const one = makeInput({ nodes: controlPlanes(1) });
     expect(stepOf(defragment('10.0.0.1'), one).warnings).toEqual([
       'it is the only member, so etcd and Kubernetes stop until it is done',
@@ -86,7 +86,7 @@ describe('defragment', () => {
     ]);
   });
 
-  it('not on a worker, nor while the list of members is not read', () => {
+  it('is blocked on a worker, or while the member list is unknown', () => {
     const [worker] = workers(1);
     if (!worker) throw new Error('no worker');
     const nodes = [...controlPlanes(3), worker];
@@ -98,7 +98,7 @@ describe('defragment', () => {
     ]);
   });
 
-  it('a reader may not', () => {
+  it('is blocked for os:reader', () => {
     expect(stepOf(defragment(intel), inputOf({}, { roles: ['os:reader'] })).blocked).toEqual([
       'the talosconfig has os:reader, defragmenting etcd needs os:operator or os:admin',
     ]);
@@ -108,7 +108,7 @@ describe('defragment', () => {
 describe('forfeit leadership', () => {
   const forfeit = (address: string) => ({ kind: 'forfeit leadership', address }) as const;
 
-  it('only by the leader, to somebody', () => {
+  it('is allowed only on the leader, and only if there is another member', () => {
     const step = stepOf(forfeit(ryzen));
     expect(step.command).toMatchObject({ command: ['etcd', 'forfeit-leadership'], node: ryzen });
     expect([step.blocked, step.warnings, step.word]).toEqual([[], [], 'ryzen']);
@@ -118,7 +118,7 @@ describe('forfeit leadership', () => {
     ]);
   });
 
-  it('warns where Talos would hand over to a member that is not well', () => {
+  it('warns when the next leader would be unresponsive or a learner', () => {
     const input = inputOf({ intel: homelabNode('intel', {}, silent) });
     expect(stepOf(forfeit(ryzen), input)).toMatchObject({
       blocked: [],
@@ -130,7 +130,7 @@ describe('forfeit leadership', () => {
     ]);
   });
 
-  it('not where nobody else is well, or no leader is known', () => {
+  it('is blocked when no other member is healthy or the leader is unknown', () => {
     const alone = inputOf({
       intel: homelabNode('intel', {}, silent),
       m1mac: homelabNode('m1mac', {}, silent),
@@ -150,11 +150,11 @@ describe('forfeit leadership', () => {
 describe('disarm', () => {
   const disarm = { kind: 'disarm', address: ryzen } as const;
 
-  it('only where there is an alarm', () => {
+  it('is blocked when there is no alarm', () => {
     expect(stepOf(disarm).blocked).toEqual(['etcd has no alarms']);
   });
 
-  it('NOSPACE: defragment first, as far as that is known', () => {
+  it('advises on defragmenting first for NOSPACE, based on the database size', () => {
     const step = stepOf(disarm, alarmed('NOSPACE'));
     expect(step.command).toMatchObject({ command: ['etcd', 'alarm', 'disarm'], node: ryzen });
     expect(step.blocked).toEqual([]);
@@ -170,7 +170,7 @@ describe('disarm', () => {
     ]);
   });
 
-  it('CORRUPT: not before the member was replaced', () => {
+  it('is blocked for CORRUPT until the member is replaced', () => {
     expect(stepOf(disarm, alarmed('CORRUPT')).blocked).toEqual([
       'the data of intel differs from the other members (CORRUPT); replace that member first',
     ]);
@@ -179,7 +179,7 @@ describe('disarm', () => {
     expect(stepOf(disarm, { ...gone, etcd: { ...gone.etcd, members } }).blocked).toEqual([]);
   });
 
-  it('CORRUPT without a member: with a warning', () => {
+  it('only warns for a CORRUPT alarm that names no member', () => {
     const input = alarmed('CORRUPT');
     const alarms = [{ memberId: '0'.repeat(16), alarm: 'CORRUPT' }];
     expect(stepOf(disarm, { ...input, etcd: { ...input.etcd, alarms } })).toMatchObject({
@@ -188,7 +188,7 @@ describe('disarm', () => {
     });
   });
 
-  it('not where the alarms cannot be told', () => {
+  it('is blocked when the alarms are unknown', () => {
     const { etcd, ...rest } = inputOf();
     expect(stepOf(disarm, { ...rest, etcd: { ...etcd, alarms: null } }).blocked).toEqual([
       'etcd alarms unknown; the status of every member is needed first',

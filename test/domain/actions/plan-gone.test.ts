@@ -15,8 +15,8 @@ function fleet(all: number, dead: number): readonly NodeRecord[] {
 const idOf = (number: number) => `c${number}`.padStart(16, '0');
 const remove = (id: string) => ({ kind: 'remove member', memberId: id }) as const;
 
-describe('remove a member', () => {
-  it('that is dead, asked of another one', () => {
+describe('removing an etcd member', () => {
+  it('sends the request for a dead member to a healthy one', () => {
     const step = stepOf(remove(memberId('m1mac')), inputOf({ m1mac: gone('m1mac') }));
     expect(step).toMatchObject({
       address: ryzen,
@@ -29,7 +29,7 @@ describe('remove a member', () => {
     expect(step.does).toContain('etcd will have 2 of 2 members, can lose 0.');
   });
 
-  it('not one that lives', () => {
+  it('is blocked if its node still responds', () => {
     expect(stepOf(remove(memberId('m1mac'))).blocked).toEqual([
       'm1mac is healthy; reset its node instead, which also removes the member',
     ]);
@@ -39,7 +39,7 @@ describe('remove a member', () => {
     ]);
   });
 
-  it('not one that has missed a single answer: that may be a lost packet', () => {
+  it('is blocked after only one missed response, which may be a lost packet', () => {
     const error = { kind: 'timeout', message: 'no response within 10 s', hint: null } as const;
     const stale = { status: 'stale', value: status('m1mac'), at: 0, error } as const;
     const once = homelabNode('m1mac', { etcdStatus: stale }, { contact: failingContact(1) });
@@ -48,21 +48,21 @@ describe('remove a member', () => {
     ]);
   });
 
-  it('that may only be rebooting: with a warning', () => {
+  it('warns that a recently lost node may only be rebooting', () => {
     const away = homelabNode('m1mac', {}, { contact: failingContact(2) });
     expect(stepOf(remove(memberId('m1mac')), inputOf({ m1mac: away })).warnings[0]).toBe(
       'm1mac stopped responding <1 min ago; it may be rebooting, and could not rejoin etcd afterwards',
     );
   });
 
-  it('that has never responded to this session: the time of its failure is unknown', () => {
+  it('warns that the downtime is unknown if the node never responded in this session', () => {
     const unseen = { ...createNodeRecord(m1mac, ['etcd']), contact: failingContact(2) };
     const nodes = [homelabNode('ryzen'), homelabNode('intel'), unseen];
     const input = makeInput({ nodes, etcd: summarizeEtcd(nodes, ok(homelabMembers)) });
     expect(stepOf(remove(memberId('m1mac')), input).warnings[0]).toMatch(/^it is unknown how long .* has been down;/);
   });
 
-  it('whose node was wiped and is back: with a warning (siderolabs/talos#9789)', () => {
+  it('is allowed with a warning if its node was wiped and is back (siderolabs/talos#9789)', () => {
     const error = { kind: 'unavailable', message: 'failed to create etcd client', hint: null } as const;
     const failed = { status: 'failed', at: 0, error } as const;
     const facts = { etcdStatus: failed, services: [serviceOf('etcd', { state: 'Preparing', health: '?' })] };
@@ -88,12 +88,12 @@ describe('remove a member', () => {
     [2, 1, 2, /has no quorum \(1 of 2 healthy, 2 needed\)/],
     [6, 2, 6, null],
     [7, 3, 7, null],
-  ])('of %d with %d dead', (all, dead, which, reason) => {
+  ])('checks the quorum of %d members with %d dead', (all, dead, which, reason) => {
     const { blocked } = stepOf(remove(idOf(which)), makeInput({ nodes: fleet(all, dead) }));
     expect(blocked.join('; ')).toMatch(reason ?? /^$/);
   });
 
-  it('a learner may go: it has no vote', () => {
+  it('is allowed for a learner, which has no vote', () => {
     const nodes = inputOf({
       ryzen: homelabNode('ryzen', { etcdStatus: status('ryzen') }),
       m1mac: homelabNode('m1mac', { etcdStatus: status('m1mac', { learner: true }) }, silent),
@@ -103,7 +103,7 @@ describe('remove a member', () => {
     expect(step.does).toContain('It is not a voting member, so the quorum does not change.');
   });
 
-  it('not what etcd does not list, nor without the list, nor with nobody to ask', () => {
+  it('is blocked for an unknown member, without the member list, or with no other healthy member', () => {
     expect(stepOf(remove('ffffffffffffffff')).blocked).toEqual(['etcd has no member ffffffffffffffff']);
     const input = inputOf({ m1mac: gone('m1mac') });
     const unlisted = { ...input, etcd: { ...input.etcd, list: 'failed' as const } };
@@ -113,7 +113,7 @@ describe('remove a member', () => {
     expect(blocked).toContain('no control plane with a healthy member responds');
   });
 
-  it('an operator may not', () => {
+  it('is blocked for os:operator', () => {
     const input = inputOf({ m1mac: gone('m1mac') }, { roles: ['os:operator'] });
     expect(stepOf(remove(memberId('m1mac')), input).blocked).toEqual([
       'the talosconfig has os:operator, removing an etcd member needs os:admin',
@@ -121,7 +121,7 @@ describe('remove a member', () => {
   });
 });
 
-describe('delete a Node object', () => {
+describe('deleting a Node object', () => {
   const request = { kind: 'delete node', name: 'm1mac' } as const;
   const inputWith = (node: NodeRecord) =>
     makeInput({
@@ -129,7 +129,7 @@ describe('delete a Node object', () => {
       memberAddresses: [['192.168.1.101'], ['192.168.1.102']],
     });
 
-  it('of a machine that is gone', () => {
+  it('is allowed for a dead machine, with a warning about its etcd member', () => {
     const step = stepOf(request, inputWith(gone('m1mac')));
     expect(step).toMatchObject({
       address: null,
@@ -141,12 +141,12 @@ describe('delete a Node object', () => {
     });
   });
 
-  it('of one that nobody knows any more', () => {
+  it('is allowed for a machine that is no longer known', () => {
     const input = makeInput({ nodes: [homelabNode('ryzen')] });
     expect(stepOf(request, input)).toMatchObject({ blocked: [], warnings: [] });
   });
 
-  it('of one that discovery still lists: with a warning, for one that was wiped may stay in its list', () => {
+  it('only warns if discovery still lists the machine, as it may after a wipe', () => {
     const input = inputWith(gone('m1mac'));
     const step = stepOf(request, { ...input, memberAddresses: [['192.168.1.101'], ['192.168.1.103']] });
     expect(step.blocked).toEqual([]);
@@ -158,7 +158,7 @@ describe('delete a Node object', () => {
     expect(stepOf(request, inputWith(before)).warnings).toEqual(['etcd still has a member m1mac; remove it, too']);
   });
 
-  it('not of one that answers, or may answer', () => {
+  it('is blocked if the machine responds or is still being checked', () => {
     expect(stepOf(request, inputWith(homelabNode('m1mac'))).blocked).toEqual([
       'm1mac still responds; reset it or shut it down first',
     ]);
@@ -168,7 +168,7 @@ describe('delete a Node object', () => {
     ]);
   });
 
-  it('not where Kubernetes says otherwise', () => {
+  it('is blocked if the Node is still Ready or does not exist', () => {
     const node = { name: 'm1mac', cordoned: false, ready: false };
     expect(findNodeDeletionBlockers('m1mac', [node])).toEqual([]);
     expect(findNodeDeletionBlockers('m1mac', [{ ...node, ready: true }])).toEqual([
@@ -177,7 +177,7 @@ describe('delete a Node object', () => {
     expect(findNodeDeletionBlockers('m1mac', [])).toEqual(['Kubernetes has no Node m1mac']);
   });
 
-  it('an operator may not', () => {
+  it('is blocked for os:operator', () => {
     const input = { ...inputWith(gone('m1mac')), roles: ['os:operator'] };
     expect(stepOf(request, input).blocked).toEqual([
       'the talosconfig has os:operator, deleting a Node object needs os:admin',

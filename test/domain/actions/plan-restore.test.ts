@@ -33,7 +33,7 @@ it('only the ETCD partition is wiped if there is one', () => {
   expect(stepOf(wipe, input).command?.command).toContain('--system-labels-to-wipe=EPHEMERAL');
 });
 
-it('an etcd that is healthy, and only does not tell its status, is not wiped', () => {
+it('a healthy etcd is not wiped just because its status cannot be read', () => {
   const mute = (health: 'OK' | 'Fail') =>
     homelabNode('ryzen', { etcdStatus: loadingState, services: [serviceOf('etcd', { health })] });
   const blocked = (health: 'OK' | 'Fail') => stepOf(wipe, after({ ryzen: mute(health) })).blocked;
@@ -72,7 +72,7 @@ it('warns of a second cluster, and of a file without a checksum', () => {
   expect(command?.command).toContain('--recover-skip-hash-check');
 });
 
-it('a machine is wiped once it is back and its etcd waits', () => {
+it('a wipe is complete once the machine is back and its etcd is waiting', () => {
   const step = stepOf(wipe);
   const looked = (changes: object, heldMs: number) => ({
     now: { ...createEmptyObservation(readAt + 60_000), answers: true, ...changes },

@@ -8,7 +8,7 @@ import { inputOf, intel, m1mac, ryzen, serviceOf, serviceRequest, silent, stepOf
 
 const kubelet = (verb: ServiceVerb, address = intel) => serviceRequest('kubelet', verb, address);
 
-it('the exact command, through another control plane; a control plane is confirmed by its name', () => {
+it("plans the exact command via another control plane, confirmed by the node's name", () => {
   expect(stepOf(kubelet('restart'))).toMatchObject({
     key: `restart kubelet ${intel}`,
     address: intel,
@@ -26,7 +26,7 @@ it('the exact command, through another control plane; a control plane is confirm
   });
 });
 
-it('never through the node itself, where another control plane answers', () => {
+it('uses the node itself as endpoint only if no other control plane responds', () => {
   const step = stepOf(kubelet('restart', ryzen));
   expect(step.command).toMatchObject({ endpoint: intel, node: ryzen });
   const alone = inputOf({ intel: homelabNode('intel', {}, silent), m1mac: homelabNode('m1mac', {}, silent) });
@@ -48,13 +48,13 @@ it('in production, a worker is confirmed by its name, too', () => {
   expect(stepOf(kubelet('restart', worker.address), input).word).toBe(nodeName(worker));
 });
 
-it('several, each a step of its own, none twice', () => {
+it('plans one step per node, without duplicates', () => {
   const plan = planAction(serviceRequest('kubelet', 'restart', ryzen, intel, ryzen), inputOf());
   expect(plan.title).toBe('restart kubelet');
   expect(plan.steps.map(({ key }) => key)).toEqual([`restart kubelet ${ryzen}`, `restart kubelet ${intel}`]);
 });
 
-describe('what Talos allows over its API', () => {
+describe('Talos API restrictions', () => {
   const extension = [serviceOf('ext-tailscale'), serviceOf('ext-off', { state: 'Finished', health: '?' })];
   const input = inputOf({
     intel: homelabNode('intel', {
@@ -63,7 +63,7 @@ describe('what Talos allows over its API', () => {
   });
   const blocked = (service: string, verb: ServiceVerb) => stepOf(serviceRequest(service, verb, intel), input).blocked;
 
-  it.each(['apid', 'etcd', 'machined', 'trustd'])('nothing of %s', (service) => {
+  it.each(['apid', 'etcd', 'machined', 'trustd'])('block starting, stopping and restarting %s', (service) => {
     for (const verb of ['start', 'stop', 'restart'] as const) {
       expect(blocked(service, verb)).toEqual([
         `Talos does not let you ${verb} ${service} through its API: only the kubelet and extension services (ext-…) can be started and restarted; reboot the node to restart it`,
@@ -71,14 +71,14 @@ describe('what Talos allows over its API', () => {
     }
   });
 
-  it('the kubelet is not stopped', () => {
+  it('allow restarting the kubelet, but not stopping it', () => {
     expect(blocked('kubelet', 'stop')).toEqual([
       'Talos does not let you stop kubelet through its API, only start and restart',
     ]);
     expect(blocked('kubelet', 'restart')).toEqual([]);
   });
 
-  it('services of extensions, as they stand', () => {
+  it('allow actions on extension services that fit their current state', () => {
     expect(blocked('ext-tailscale', 'stop')).toEqual([]);
     expect(blocked('ext-tailscale', 'restart')).toEqual([]);
     expect(blocked('ext-off', 'start')).toEqual([]);
@@ -90,8 +90,8 @@ describe('what Talos allows over its API', () => {
   });
 });
 
-describe('what stands against it', () => {
-  it('a node that does not answer, or not yet', () => {
+describe('a service action is blocked', () => {
+  it('when the node is not responding or has not responded yet', () => {
     const lost = stepOf(kubelet('restart'), inputOf({ intel: homelabNode('intel', {}, silent) }));
     expect(lost.blocked).toEqual([
       'intel is not responding: dial tcp 192.168.1.103:50000: connect: no route to host; bring it back first',
@@ -101,26 +101,26 @@ describe('what stands against it', () => {
     expect(unasked.blocked).toEqual(['intel has not responded yet; try again in a moment']);
   });
 
-  it('a node that is about to leave', () => {
+  it('when the node is upgrading', () => {
     const machineStatus = { stage: 'upgrading', ready: false, unmetConditions: [], bootMarker: null };
     const { blocked } = stepOf(kubelet('restart'), inputOf({ intel: homelabNode('intel', { machineStatus }) }));
     expect(blocked).toEqual(['intel is upgrading; wait until it is running']);
   });
 
-  it('a node that nobody knows', () => {
+  it('when the node is unknown', () => {
     const { blocked, command } = stepOf(kubelet('restart', '10.9.9.9'));
     expect(blocked).toEqual(['10.9.9.9 is no longer a known node']);
     expect(command).toBeNull();
   });
 
-  it('services that were not read', () => {
+  it('when the services are not loaded yet', () => {
     const node = homelabNode('intel', { services: { status: 'loading' } });
     expect(stepOf(kubelet('restart'), inputOf({ intel: node })).blocked).toEqual([
       'the services of intel are not loaded yet; try again in a moment',
     ]);
   });
 
-  it('read-only, and a role that may not', () => {
+  it('in a read-only context or with an insufficient role', () => {
     expect(stepOf(kubelet('restart'), inputOf({}, { readOnly: true })).blocked).toEqual(['this context is read-only']);
     expect(stepOf(kubelet('restart'), inputOf({}, { roles: ['os:reader'] })).blocked).toEqual([
       'the talosconfig has os:reader, starting or stopping a service needs os:operator or os:admin',
@@ -128,7 +128,7 @@ describe('what stands against it', () => {
   });
 });
 
-it('warns of a service that is not well, and of a node that boots', () => {
+it('warns about an unhealthy service and a booting node', () => {
   const services = [serviceOf('kubelet', { health: 'Fail', message: 'connection refused' })];
   const machineStatus = { stage: 'booting', ready: false, unmetConditions: [], bootMarker: null };
   const step = stepOf(kubelet('restart'), inputOf({ intel: homelabNode('intel', { services, machineStatus }) }));

@@ -23,7 +23,7 @@ const taken = { type: 'ended', end: { kind: 'taken' } } as const;
 const watched = { type: 'watched', isGoalReached: true, text: 'kubelet runs and is healthy' } as const;
 const states = ({ progress }: ActionState) => progress.map(({ state }) => state);
 
-it('each step: checked, asked for, done, looked after; then the next', () => {
+it('checks, confirms, runs and verifies each step before starting the next', () => {
   const begun = createInitialActionState(plan);
   expect(begun.effects).toEqual([{ type: 'check', ticket: 1, index: 0 }]);
   const asked = reduceActionEvent(begun.state, { ...checked, ticket: 1 }, 10);
@@ -43,7 +43,7 @@ it('each step: checked, asked for, done, looked after; then the next', () => {
   expect(next.effects).toEqual([{ type: 'check', ticket: 5, index: 1 }]);
 });
 
-it('is over after the last', () => {
+it('ends after the last step', () => {
   const last = { type: 'checked', step: second } as const;
   const state = stateAfter(checked, confirmed, taken, watched, last, { ...confirmed, typed: 'ryzen' }, taken, watched);
   expect(state).toMatchObject({ at: 2, isOver: true });
@@ -58,7 +58,7 @@ it.each(['', 'y', 'Intel', 'intel ', ' intel', 'ryzen', 'inte'])('%j does not co
   });
 });
 
-it('a late answer changes nothing', () => {
+it('ignores events with an outdated ticket', () => {
   const asked = stateAfter(checked);
   const working = stateAfter(checked, confirmed);
   expect(reduceActionEvent(asked, { ...confirmed, ticket: asked.ticket - 1 }, 0).state).toBe(asked);
@@ -66,11 +66,11 @@ it('a late answer changes nothing', () => {
   expect(reduceActionEvent(working, { ...taken, ticket: asked.ticket }, 0).state).toBe(working);
 });
 
-describe('a refusal', () => {
+describe('a refused step', () => {
   const blocked = ['intel is upgrading; wait until it is running'];
   const refused = { type: 'checked', step: { ...first, blocked } } as const;
 
-  it('stops the rest, until it is tried again', () => {
+  it('holds up the remaining steps until it is retried', () => {
     const state = stateAfter(refused);
     expect(state.progress[0]).toMatchObject({ state: 'failed', text: blocked[0], startedAt: null });
     expect(state.plan.steps[0]?.blocked).toEqual(blocked);
@@ -79,12 +79,12 @@ describe('a refusal', () => {
     expect(again.effects).toEqual([{ type: 'check', ticket: state.ticket + 1, index: 0 }]);
   });
 
-  it('or left', () => {
+  it('can be skipped', () => {
     const state = stateAfter(refused, { type: 'skipped' });
     expect(states(state)).toEqual(['skipped', 'checking']);
   });
 
-  it('a step that cannot be shown, or is another one', () => {
+  it('results from a check that returns no command, no confirmation word or a different step', () => {
     expect(stateAfter({ type: 'checked', step: { ...first, command: null } }).progress[0]?.text).toBe(
       'no command for this action',
     );
@@ -92,14 +92,14 @@ describe('a refusal', () => {
     expect(stateAfter({ type: 'checked', step: { ...first, word: '' } }).progress[0]?.state).toBe('failed');
   });
 
-  it('keeps its kind, but not for the next attempt', () => {
+  it('records the kind of refusal, and clears it on retry', () => {
     const end = { kind: 'refused', text: 'not yet', refusal: 'too-early' } as const;
     const state = stateAfter(checked, confirmed, { type: 'ended', end });
     expect(state.progress[0]?.refusal).toBe('too-early');
     expect(reduceActionEvent(state, { type: 'retried' }, 0).state.progress[0]?.refusal).toBeUndefined();
   });
 
-  it('by talosctl', () => {
+  it("fails with talosctl's message if talosctl refused it", () => {
     const state = stateAfter(checked, confirmed, {
       type: 'ended',
       end: { kind: 'refused', text: 'not authorized' },
@@ -113,7 +113,7 @@ describe('a refusal', () => {
   });
 });
 
-it('a lost answer is looked after, and said', () => {
+it('reports a lost response and checks the outcome', () => {
   const asked = stateAfter(checked, confirmed);
   const end = { kind: 'lost', text: 'no response within 120 s' } as const;
   const lost = reduceActionEvent(asked, { type: 'ended', ticket: asked.ticket, end }, 50);
@@ -121,14 +121,14 @@ it('a lost answer is looked after, and said', () => {
   expect(lost.state.progress[0]?.text).toBe('the response was lost (no response within 120 s); checking again');
 });
 
-it('what is waited for is told; to a question nothing is', () => {
+it('shows progress text while verifying, but ignores it while awaiting confirmation', () => {
   const reported = { type: 'told', text: 'Preparing: Running pre state' } as const;
   expect(stateAfter(checked, confirmed, taken, reported).progress[0]?.text).toBe(reported.text);
   expect(stateAfter(checked, reported).progress[0]?.text).toBeNull();
   expect(stateAfter(checked, reported).progress[1]?.text).toBeNull();
 });
 
-it('a question that has grown old is checked again', () => {
+it('rechecks a step whose confirmation prompt is outdated', () => {
   const state = stateAfter(checked);
   const { state: next, effects } = reduceActionEvent(state, { type: 'outdated', ticket: state.ticket }, 0);
   expect([states(next), effects]).toEqual([
@@ -137,39 +137,39 @@ it('a question that has grown old is checked again', () => {
   ]);
 });
 
-it('what is under way cannot be left', () => {
+it('a step in progress cannot be skipped or retried', () => {
   for (const state of [stateAfter(checked, confirmed), stateAfter(checked, confirmed, taken)]) {
     expect(reduceActionEvent(state, { type: 'skipped' }, 0).state).toBe(state);
     expect(reduceActionEvent(state, { type: 'retried' }, 0).state).toBe(state);
   }
 });
 
-describe('closed', () => {
-  it('gives up what was not begun', () => {
+describe('closing the action', () => {
+  it('skips the steps that have not started', () => {
     const state = stateAfter(checked, { type: 'closed' });
     expect([states(state), state.isOver]).toEqual([['skipped', 'skipped'], true]);
     expect(reduceActionEvent(state, { ...confirmed, ticket: state.ticket }, 0).effects).toEqual([]);
     expect(stateAfter(checked, { type: 'closed' }, { type: 'retried' })).toEqual(state);
   });
 
-  it('while something is under way, it goes on to its end, and nothing comes after it', () => {
+  it('lets the step in progress finish and skips the rest', () => {
     const state = stateAfter(checked, confirmed, { type: 'closed' });
     expect([states(state), state.isOver]).toEqual([['working', 'skipped'], true]);
     const ended = stateAfter(checked, confirmed, { type: 'closed' }, taken, watched);
     expect([states(ended), ended.isOver]).toEqual([['done', 'skipped'], true]);
   });
 
-  it('keeps what has failed', () => {
+  it('keeps failed steps marked as failed', () => {
     const end = { kind: 'refused', text: 'not authorized' } as const;
     const state = stateAfter(checked, confirmed, { type: 'ended', end }, { type: 'closed' });
     expect(state.progress[0]).toMatchObject({ state: 'failed', text: 'not authorized' });
   });
 });
 
-it('a step twice is refused', () => {
+it('rejects a plan with a duplicate step', () => {
   expect(() => createInitialActionState({ ...plan, steps: [first, first] })).toThrow(RangeError);
 });
 
-it('nothing to do is over at once', () => {
+it('an empty plan ends immediately', () => {
   expect(createInitialActionState({ ...plan, steps: [] })).toMatchObject({ state: { isOver: true }, effects: [] });
 });

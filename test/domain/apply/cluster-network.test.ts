@@ -8,7 +8,7 @@ const notes = (before: string, after: string) => listClusterNetworkWarnings(docu
 
 const own = 'podSubnets: [10.42.0.0/16]';
 
-describe('the network of a running cluster', () => {
+describe('changing the network of a running cluster', () => {
   it.each([
     ['another pod subnet', old('podSubnets: [10.244.0.0/16]'), old(own), 'pod subnet'],
     ['one in place of the default', old(''), old(own), 'pod subnet'],
@@ -16,7 +16,7 @@ describe('the network of a running cluster', () => {
     ['another one in the new document', old(own), document('podSubnets: [10.43.0.0/16]'), 'pod subnet'],
     ['another service subnet', old(''), old('serviceSubnets: [10.43.0.0/16]'), 'service subnet'],
     ['another domain', document('dnsDomain: lab.local'), document('dnsDomain: ""'), 'DNS domain'],
-  ])('is in danger with %s', (_, before, after, what) => {
+  ])('warns about %s', (_, before, after, what) => {
     expect(notes(before, after)).toEqual([expect.stringContaining(`the old ${what}`)]);
   });
 
@@ -25,7 +25,7 @@ describe('the network of a running cluster', () => {
     ['defaults that are written out', old(''), old('podSubnets: [10.244.0.0/16], dnsDomain: cluster.local')],
     ['the same values in the new document', old(own), document(own)],
     ['one more subnet', old(own), old('podSubnets: [10.42.0.0/16, "fd00:42::/56"]')],
-  ])('stays with %s', (_, before, after) => {
+  ])('does not warn about %s', (_, before, after) => {
     expect(notes(before, after)).toEqual([]);
   });
 });

@@ -8,7 +8,7 @@ import { collectDerivedValues } from '../../../source/domain/apply/derived-value
 import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
 
-describe('the effect of a change is in', () => {
+describe('the resource types affected by a change', () => {
   const typesOf = (folder: string, version: string | null) =>
     listAffectedResourceTypes(compareConfigurations(documentsOf(folder), [], publicKeyOf), version).join(' ');
 
@@ -30,7 +30,7 @@ describe('the effect of a change is in', () => {
   });
 });
 
-describe('what changed', () => {
+describe('the description of derived changes', () => {
   const none: DerivedValuesByPath = new Map();
   const changes = (type: string, before: readonly [id: string, spec: unknown][], now: typeof before) => {
     const [was, is] = [before, now].map((list) =>
@@ -46,13 +46,13 @@ describe('what changed', () => {
     spec: { containers: [{ name: 'api', image, command, env: [{ name: 'PIN', value: version }] }] },
   });
 
-  it('of a kernel parameter that had its default', () => {
+  it('uses the default of a kernel parameter as its value when unset', () => {
     const set = { current: '10', default: '60', unsupported: false };
     expect(changes('kernelparamstatuses', [], [['proc.sys.vm.swappiness', set]])).toEqual(['vm.swappiness: 60 → 10']);
     expect(changes('kernelparamstatuses', [['proc.sys.vm.swappiness', set]], [])).toEqual(['vm.swappiness: 10 → 60']);
   });
 
-  it('of a static pod, argument by argument and without counters', () => {
+  it('compares a static pod argument by argument, ignoring version counters', () => {
     const before = pod('api:1', ['api', '--a=1', '--b=1'], '3');
     expect(changes('staticpods', [['api', before]], [['api', pod('api:2', ['api', '--b=2'], '4')]])).toEqual([
       'static pod api spec.containers[api].image: api:1 → api:2',
@@ -63,14 +63,14 @@ describe('what changed', () => {
     expect(changes('staticpods', [['api', before]], [])).toEqual(['static pod api: removed']);
   });
 
-  it('of a static pod that only reads other files, e.g. a new audit policy', () => {
+  it("reports a restart when only a static pod's files change, e.g. the audit policy", () => {
     const [before, after] = ['3', '4'].map((version) => ({ ...pod('api:1', [], version), spec: {} }));
     expect(changes('staticpods', [['api', before]], [['api', after]])).toEqual([
       'static pod api: restarts with new configuration files or secrets',
     ]);
   });
 
-  it('leaves out what changed before, too, and the links of pods', () => {
+  it('omits values that were already fluctuating, and pod network links', () => {
     const values = ['up', 'down', 'up'].map((state) =>
       collectDerivedValues('linkstatuses', [{ id: 'enp5s0', spec: { operationalState: state, mtu: 1500 } }]),
     ) as [DerivedValuesByPath, DerivedValuesByPath, DerivedValuesByPath];

@@ -21,7 +21,7 @@ it.each([
   expect(withNodeHostname(other, node)).toEqual(other);
 });
 
-describe('the configuration of the folder with what only the node has', () => {
+describe("merging node-only values into the folder's configuration", () => {
   it.each([
     ['a label', 'nodeLabels: {a: b}', 'nodeLabels: {c: d}', 'nodeLabels: {a: b, c: d}'],
     ['a section', 'type: worker', 'env: {A: b}', 'type: worker, env: {A: b}'],
@@ -61,7 +61,7 @@ describe('the configuration of the folder with what only the node has', () => {
     expect(merged(machine(folder), machine(node))).toEqual(documentsOf(machine(folder)));
   });
 
-  it('replaces what is one value for Talos, e.g. who may pass the firewall', () => {
+  it('replaces lists that Talos treats as one value, e.g. firewall ingress rules', () => {
     const rule = (subnets: string) =>
       `apiVersion: v1alpha1\nkind: NetworkRuleConfig\nname: api\ningress: [${subnets}]\n`;
     const [wide, narrow] = ['{subnet: 10.0.0.0/8}, {subnet: 0.0.0.0/0}', '{subnet: 10.0.0.0/8}'].map(rule);
@@ -78,13 +78,13 @@ describe('the configuration of the folder with what only the node has', () => {
     expect(merged(machine('type: worker'), node, gone)).toEqual(documentsOf(machine('type: worker')));
   });
 
-  it('lacks exactly the value that the folder deletes', () => {
+  it('removes only the value that the folder deletes', () => {
     const [folder, node] = ['type: worker', 'type: worker, nodeLabels: {c: d, e: f}'].map(machine);
     const expected = machine('type: worker, nodeLabels: {e: f}');
     expect(merged(folder ?? '', node ?? '', label)).toEqual(documentsOf(expected));
   });
 
-  it('lacks the entry of a list that the folder deletes', () => {
+  it('removes a list entry that the folder deletes', () => {
     const path = ['machine', 'network', 'interfaces', 'eth1'];
     const node = machine('network: {interfaces: [{interface: eth0}, {interface: eth1}]}');
     expect(merged(machine(''), node, { kind: 'v1alpha1', name: null, path })).toEqual(

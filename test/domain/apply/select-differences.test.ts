@@ -10,7 +10,7 @@ function difference(place: string, folder: unknown, node: unknown): ConfigDiffer
 
 const kubelet = (tag: string): string => `ghcr.io/siderolabs/kubelet:${tag}`;
 
-describe('what a new configuration does not bring', () => {
+describe('differences that are not applied', () => {
   it.each([
     ['running Kubernetes', 'v1.36.1', 'v1.35.0', 'Kubernetes stays at v1.35.0: run talos-tui upgrade-k8s --to 1.36.1'],
     [
@@ -43,12 +43,12 @@ it.each([
   ['v1alpha1 cluster.coreDNS.image', 'registry.k8s.io/coredns/coredns:v1.13.1', 'coredns:v1.12.0'],
   // The same version from another registry.
   ['v1alpha1 machine.kubelet.image', 'mirror.example/kubelet:v1.36.1', kubelet('v1.36.1')],
-])('it brings %s', (place, folder, node) => {
+])('applies %s', (place, folder, node) => {
   const one = difference(place, folder, node);
   expect(selectDifferencesToApply([one], false)).toEqual({ applied: [one], notes: [] });
 });
 
-it('several images of one version are named together', () => {
+it('several images of the same version share one note', () => {
   const images = ['machine.kubelet.image', 'cluster.apiServer.image', 'cluster.proxy.image'].map((place) =>
     difference(`v1alpha1 ${place}`, 'a/b:v1.36.1', 'a/b:v1.35.0'),
   );
@@ -57,7 +57,7 @@ it('several images of one version are named together', () => {
   ]);
 });
 
-it('it brings Kubernetes versions if asked to, but never what runs', () => {
+it('applies Kubernetes image versions on request, but never a running version', () => {
   const [image, runs] = [
     difference('v1alpha1 machine.kubelet.image', kubelet('v1.36.1'), kubelet('v1.35.0')),
     difference('running Talos', 'v1.13.3', 'v1.13.1'),
@@ -65,7 +65,7 @@ it('it brings Kubernetes versions if asked to, but never what runs', () => {
   expect(selectDifferencesToApply([image, runs], true)).toEqual({ applied: [image], notes: [] });
 });
 
-describe('what needs an upgrade', () => {
+describe('findNeededUpgrade', () => {
   const schematics = ['a', 'b'].map((digit) => digit.repeat(64));
   const found = [
     difference('running Talos', 'v1.13.3', 'v1.13.1'),
@@ -73,7 +73,7 @@ describe('what needs an upgrade', () => {
     difference('running Kubernetes', 'v1.36.1', 'v1.35.0'),
   ];
 
-  it('leads to the image that the folder names', () => {
+  it('targets the image that the folder names', () => {
     const image = `factory.talos.dev/metal-installer/${schematics[1]}:v1.13.3`;
     expect(findNeededUpgrade(found, image)).toEqual({
       target: { version: 'v1.13.3', image },
@@ -81,7 +81,7 @@ describe('what needs an upgrade', () => {
     });
   });
 
-  it('is no way back after an upgrade that the folder does not know of', () => {
+  it('never downgrades a node that is newer than the folder', () => {
     const talos = difference('running Talos', 'v1.13.3', 'v1.13.9');
     const image = 'factory.talos.dev/installer/bbb:v1.13.3';
     expect(findNeededUpgrade([talos], image)).toBeNull();
@@ -95,7 +95,7 @@ describe('what needs an upgrade', () => {
     });
   });
 
-  it('is nothing else', () => {
+  it('returns null for other differences', () => {
     expect(findNeededUpgrade(found.slice(2), null)).toBeNull();
   });
 });

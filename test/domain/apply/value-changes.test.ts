@@ -43,6 +43,6 @@ it.each([
     ],
   ],
   ['a removed document', 'a: 1', 'a: 1\n---\nkind: Old\n', [['Old', undefined]]],
-] as const)('%s', (_, wanted, node, expected) => {
+] as const)('lists the value changes for %s', (_, wanted, node, expected) => {
   expect(changes(wanted, node)).toEqual(expected);
 });

@@ -26,7 +26,7 @@ const failed = { id: 'kubelet', state: 'Failed', health: '?', message: 'token=ab
 const without = (name: string): NodeRecord => ({ ...well(name), contact: failingContact(2) });
 
 describe('changes of health', () => {
-  it('are one line, the worst first, without details', () => {
+  it('are summarized in one line, worst first, without details', () => {
     const changes = [
       change(without('a'), well('a')),
       change(well('b'), without('b')),
@@ -37,7 +37,7 @@ describe('changes of health', () => {
     );
   });
 
-  it('are told apart by their causes, whatever the details say', () => {
+  it('are distinguished by cause, not by message text', () => {
     const keyOf = (service: Partial<TalosService>) =>
       lookOf(makeNode('10.0.0.9', { services: [{ ...failed, ...service }] })).healthKey;
     const waiting = (message: string) => keyOf({ state: 'Waiting', message });
@@ -46,14 +46,14 @@ describe('changes of health', () => {
     expect(keyOf({ id: 'etcd' })).not.toBe(keyOf({}));
   });
 
-  it('count many nodes', () => {
+  it('are shortened to a count and three names for many nodes', () => {
     const names = Array.from({ length: 12 }, (_, index) => `w${index + 1}`);
     expect(describeHealthChanges(names.map((name) => change(well(name), without(name))))).toBe(
       '12 unhealthy: w1, w2, w3 and 9 more (not responding)',
     );
   });
 
-  it('are not other reasons, versions, or new nodes', () => {
+  it('do not include version changes or new nodes', () => {
     const upgraded = makeNode('10.0.0.1', {
       hostname: 'a',
       version: { talosVersion: 'v1.13.9', architecture: null, platform: null },

@@ -25,20 +25,20 @@ function seen(
 const toldFrom = (followed: TrackedChange<KeyedObservation>) => getReportableTime(followed, steadyMs);
 
 describe('a change', () => {
-  it('is told once it has lasted', () => {
+  it('is reported once it has lasted long enough', () => {
     expect(toldFrom(seen(well, [100, bad]))).toBe(110);
   });
 
-  it('is nothing to tell if it is over', () => {
+  it('is not reported if it reverts quickly', () => {
     expect(toldFrom(seen(well, [100, bad], [103, well]))).toBeNull();
   });
 
-  it('is told from its beginning if it gets worse', () => {
+  it('keeps its original start time if it gets worse', () => {
     const followed = seen(well, [100, bad], [104, worse]);
     expect([toldFrom(followed), getChangeStartTime(followed)]).toEqual([110, 100]);
   });
 
-  it('is told once if it comes and goes', () => {
+  it('is reported once if it flaps', () => {
     const flapping = seen(well, [100, bad], [105, well], [108, bad]);
     expect(toldFrom(flapping)).toBe(110);
     const reported = trackObservation(markReported(flapping), well, 112, steadyMs);
@@ -46,7 +46,7 @@ describe('a change', () => {
     expect(toldFrom(trackObservation(reported, bad, 117, steadyMs))).toBeNull();
   });
 
-  it('is a new one after a calm time', () => {
+  it('counts as new after a stable period', () => {
     expect(toldFrom(seen(well, [100, bad], [101, well], [200, bad]))).toBe(210);
   });
 
@@ -55,16 +55,16 @@ describe('a change', () => {
   });
 });
 
-describe('something', () => {
-  it('new is told, too', () => {
+describe('a tracked item', () => {
+  it('is reported when it appears', () => {
     expect(toldFrom(trackObservation(undefined, well, 50, steadyMs))).toBe(60);
   });
 
-  it('that is gone is told', () => {
+  it('is reported when it disappears', () => {
     expect(toldFrom(seen(well, [100, null]))).toBe(110);
   });
 
-  it('keeps its object while it looks the same', () => {
+  it('keeps its object identity while unchanged', () => {
     const followed = seen(well);
     expect(trackObservation(followed, well, 5, steadyMs)).toBe(followed);
   });

@@ -31,7 +31,7 @@ describe('the kernel log', () => {
   const diskError = 'I/O error, dev sda, sector 263176 op 0x1:(WRITE) flags 0x0';
   const oops = 'BUG: kernel NULL pointer dereference, address: 08';
 
-  it.each([gaveUp, diskError, oops])('is worse at once, and quoted, when "%s" is new', (text) => {
+  it.each([gaveUp, diskError, oops])('immediately counts as worse and quotes the line when "%s" is new', (text) => {
     const [found, ...others] = problems(ryzen(), logged(line(1, text)));
     expect([found, others]).toEqual([expect.stringMatching(/^worse: new since its reboot/), []]);
     expect(found).toContain(text);
@@ -46,7 +46,7 @@ describe('the kernel log', () => {
     expect(problems(ryzen(), logged(line(1, 'watchdog: BUG: soft lockup - CPU#1 stuck for 26s!')))).toEqual([]);
   });
 
-  it('excuses only driver errors at boot when the previous boot had left the log', () => {
+  it('excuses only boot-time driver errors if the previous boot had rotated out of the log', () => {
     const wrapped = logged(line(120, 'something else'));
     expect(problems(wrapped, logged(boot, line(4.9, gaveUp)))).toEqual([]);
     expect(problems(logged(boot), logged(boot, line(4.9, gaveUp)))).toHaveLength(1);
@@ -77,7 +77,7 @@ describe('the kernel log', () => {
   });
 });
 
-describe('hardware', () => {
+describe('the hardware comparison', () => {
   const disk = (id: string, serial: string | null, more = {}) => ({
     id,
     path: `/dev/${id}`,
@@ -105,7 +105,7 @@ describe('hardware', () => {
       ],
     });
 
-  it('is unchanged when disks swap names, or a link is renamed', () => {
+  it('finds no change when disks swap names or a link is renamed', () => {
     expect(
       differences(withDisks(disk('sda', 'A'), disk('sdb', 'B')), withDisks(disk('sda', 'B'), disk('sdb', 'A'))),
     ).toEqual([]);
@@ -115,7 +115,7 @@ describe('hardware', () => {
   it.each([
     ['A', 'B'],
     [null, null],
-  ])('misses one of two equal disks with serial numbers %s and %s', (first, second) => {
+  ])('detects that one of two identical disks is missing, with serial numbers %s and %s', (first, second) => {
     expect(differences(withDisks(disk('sda', first), disk('sdb', second)), withDisks(disk('sda', first)))).toEqual([
       expect.stringMatching(/^settling: disk sdb \(WD Red, .*\) is missing/),
     ]);
@@ -141,7 +141,7 @@ describe('hardware', () => {
     );
   });
 
-  it('misses a configured module and a GPU, and notes the new kernel', () => {
+  it('detects a missing configured module and GPU, and notes the new kernel', () => {
     const node = (kernel: string, modules: string[], devices: Record<string, number>) =>
       ryzen(
         {},
@@ -181,7 +181,7 @@ describe('an extension service', () => {
     expect(problems(withService('Failed'), withService('Failed'))).toEqual([]);
   });
 
-  it('may go only with its extension, or with a new configuration', () => {
+  it('may disappear only with its extension or after a configuration change', () => {
     expect(problems(withService('Running'), withService(null))).toHaveLength(1);
     expect(problems(withService('Running'), withService(null, []))).toEqual([]);
     expect(problems(withService('Running'), withService(null), true)).toEqual([]);
@@ -205,7 +205,7 @@ describe('a DaemonSet pod', () => {
     ['its DaemonSet still wants it', { nodeSelector: {}, wanted: 1 }, 1],
     ['its DaemonSet wants fewer pods', { nodeSelector: {}, wanted: 0 }, 0],
     ['its DaemonSet was deleted', {}, 0],
-  ])('that is gone while %s', (_, owner, count) => {
+  ])('that is missing counts only if still wanted: %s', (_, owner, count) => {
     const kubernetes = workloadReading({ 'DaemonSet shop/agent': { pods: [], ...owner } });
     expect(problems(withPod(null), ryzen({}, { kubernetes }))).toHaveLength(count);
   });

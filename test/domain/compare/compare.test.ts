@@ -90,14 +90,14 @@ describe('a workload', () => {
     expect(verdictOf([change])).toBe(verdict);
   });
 
-  it('that is short is counted, with the reason of its pod', () => {
+  it("with too few ready pods is reported with the count and the pod's reason", () => {
     expect(compareWithBaseline(inputWith([stuck]))).toMatchObject({
       workloads: { back: 2, total: 3 },
       differences: [{ text: 'StatefulSet shop/db has 0 of 1 ready: pod-1 on intel: FailedMount' }],
     });
   });
 
-  it('holds a drained node up only if its pod does not start on a node that is done', () => {
+  it('delays a drained node only if its pod fails to start on a finished node', () => {
     const drained = { away: ['m1mac'], isDrained: true };
     const stranded = setPods(web, 2, podOn('ryzen'), podOn(null, 'not scheduled'));
     const needsStranded = setPods(db, 1, podOn('intel', 'starting', { hasStarted: true }));
@@ -144,10 +144,10 @@ function watch(getChanges: (seconds: number) => readonly Change[], untilSeconds:
   });
 }
 
-describe('the patience', () => {
+describe('the patience timer', () => {
   const findWorseSecond = (getChanges: Parameters<typeof watch>[0]) => watch(getChanges, 1000).indexOf('worse') * 10;
 
-  it('ends when nothing has changed for its whole length', () => {
+  it('expires after a full period without progress', () => {
     expect(findWorseSecond(() => [stuck])).toBe(300);
   });
 
@@ -159,7 +159,7 @@ describe('the patience', () => {
     ).toBe(500);
   });
 
-  it('ends for a pod that flaps, or that restarts between two comparisons', () => {
+  it('still expires for a pod that flaps or keeps restarting', () => {
     expect(findWorseSecond((at) => (at % 20 === 0 ? [stuck] : []))).toBe(320);
     expect(findWorseSecond((at) => [setItem('intel', 3, { restarts: at })])).toBe(310);
   });
@@ -203,7 +203,7 @@ describe('with several faults at once', () => {
     );
   });
 
-  it('whatever heals within the patience never stops the run', () => {
+  it('faults that clear within the patience period never stop the run', () => {
     const period = fc.record({ change: fc.constantFrom(...healing), from: fc.nat(400), length: fc.nat(299) });
     fc.assert(
       fc.property(fc.uniqueArray(period, { selector: ({ change }) => change }), (periods) => {

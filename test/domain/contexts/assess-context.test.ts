@@ -17,7 +17,7 @@ describe('the short check of a cluster', () => {
     });
   });
 
-  it('is degraded, with the names, if a node is silent or not ready', () => {
+  it('is degraded and names the nodes that are not responding or not ready', () => {
     const check = assessContext({
       requestedNodes: asked,
       versions: without(versions, '10.0.0.3'),
@@ -39,7 +39,7 @@ describe('the short check of a cluster', () => {
     });
   });
 
-  it('is unknown if nobody responded', () => {
+  it('is unknown if no node responded', () => {
     expect(assessContext({ requestedNodes: asked, versions: new Map(), ready: new Map() })).toEqual({
       kind: 'unknown',
       reason: 'no node responded',

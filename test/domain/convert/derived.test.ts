@@ -25,13 +25,13 @@ it('compares arguments by name, and leaves out what each boot changes', () => {
   ]);
 });
 
-it('knows what the new form says in another way', () => {
+it('treats equivalent arguments of the old and new form as equal', () => {
   const before = derived('--anonymous-auth=false');
   expect(diffDerivedValues(before, derived('--authentication-config=/a.yaml'))).toEqual([]);
   expect(diffDerivedValues(before, derived())).toHaveLength(1);
 });
 
-it('compares lists whole, also of an argument that is given twice', () => {
+it('compares entire lists, including the values of a repeated argument', () => {
   const servers = (...list: readonly string[]) =>
     extractDerivedValues('resolverspecs.net.talos.dev', [{ id: 'resolvers', spec: { dnsServers: list } }], digest);
   expect(diffDerivedValues(servers('1.1.1.1', '9.9.9.9'), servers('9.9.9.9'))).toEqual([
@@ -42,7 +42,7 @@ it('compares lists whole, also of an argument that is given twice', () => {
   ]);
 });
 
-it('knows a route by what it is: an upgrade to Talos 1.15 gives it another id', () => {
+it('identifies a route by its fields, because Talos 1.15 changes its ID', () => {
   const to = { family: 'inet4', gateway: '10.0.0.1', outLinkName: 'eth0', table: 'main', priority: 1024 };
   const routes = (id: string, protocol = 'static') =>
     extractDerivedValues(
@@ -68,7 +68,7 @@ it('keeps only a digest of a secret', () => {
   expect(found).toEqual({ 'kubelet kubelet: password': 'hidden, #6' });
 });
 
-it('names a label once', () => {
+it('reports a new label as a single difference', () => {
   const label = extractDerivedValues(
     'nodelabelspecs.k8s.talos.dev',
     [{ id: 'gpu', spec: { key: 'gpu', value: 'i915' } }],
@@ -102,7 +102,7 @@ it('accepts the trusted certificates that the new API server gets, but no other 
   expect(diffDerivedValues(server('/etc/ssl/certs'), before)).toHaveLength(5);
 });
 
-it('accepts that another node holds the virtual IP, but not that the node no longer asks for it', () => {
+it('accepts that the virtual IP moves to another node, but not that it is unconfigured', () => {
   const operator = one('operatorspecs.net.talos.dev', 'vip/eth0/10.0.0.9', { vip: { ip: '10.0.0.9' } });
   const address = (cidr: string) => one('addressspecs.net.talos.dev', `eth0/${cidr}`, { address: cidr });
   const holder = { ...operator, ...address('10.0.0.9/32') };

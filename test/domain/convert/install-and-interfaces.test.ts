@@ -21,7 +21,7 @@ describe('install', () => {
   it.each([
     [['disk: /dev/sda', 'grubUseUKICmdline: true']],
     [['disk: /dev/sda, image: factory.talos.dev/metal-installer-secureboot/abc:v1.14.0']],
-  ])('moves if the kernel arguments stay the same: %j', (files) => {
+  ])('is converted if the kernel arguments stay the same: %j', (files) => {
     expect(install(...files).documents).toMatchObject([
       { provisioning: { diskSelector: { match: 'disk.dev_path == "/dev/sda"' } } },
     ]);
@@ -31,7 +31,7 @@ describe('install', () => {
     [['disk: /dev/sda'], 'boots with GRUB'],
     [['disk: /dev/sda, grubUseUKICmdline: true', 'grubUseUKICmdline: false'], 'boots with GRUB'],
     [['disk: /dev/sda, extraKernelArgs: [quiet]'], 'schematic'],
-  ])('stays if they would not: %j', (files, reason) => {
+  ])('is not converted if the kernel arguments would change: %j', (files, reason) => {
     expect(install(...files).reason).toContain(reason);
   });
 
@@ -42,12 +42,12 @@ describe('install', () => {
     [[true, true], 1],
     [[true, false], 0],
     [[true, undefined], 0],
-  ])('needs no switch if all machines boot with systemd-boot: %j', (boots, count) => {
+  ])('needs no grubUseUKICmdline if all machines boot with systemd-boot: %j', (boots, count) => {
     const machines = boots.map((bootsWithUki) => ({ ...machine, bootsWithUki }));
     expect(planConversion([{ file: 'all.yaml', documents }], machines, null)[0]?.moves).toHaveLength(count);
   });
 
-  it('follows a folder that was converted without the switch', () => {
+  it('is converted to match a folder that was converted without grubUseUKICmdline', () => {
     const folder = documentsOf('apiVersion: v1alpha1\nkind: UnattendedInstallConfig\n');
     expect(planToMatchFolder(folder, documents, machine)?.moves).toMatchObject([{ subsystem: 'install' }]);
   });
@@ -75,7 +75,7 @@ describe('interfaces', () => {
     ['interface: bond0, bond: {deviceSelectors: [{hardwareAddr: "aa:00:00:00:00:01"}]}', 'permanentAddr'],
     ['interface: bond0, bond: {interfaces: [eth0], primary: eth0}', 'bond.primary'],
     ['interface: eth0, routes: [{network: 0.0.0.0/1, gateway: 10.0.0.1}]', 'default route'],
-  ])('keeps %s', (entry, reason) => {
+  ])('does not convert %s', (entry, reason) => {
     expect(links(entry).reason).toContain(reason);
   });
 });
@@ -84,14 +84,17 @@ describe('KubeClusterConfig, which crashes Talos 1.14.0 beside the old service a
   const cluster = 'cluster: {clusterName: lab, controlPlane: {endpoint: "https://10.0.0.9:6443"}}';
   const account = 'cluster: {serviceAccount: {key: "op://vault/talos/key"}}';
 
-  it.each([[['cluster']], [convertibleSubsystems.map(({ name }) => name)]])('is not made while that stays', (only) => {
-    expect(last(only, account, cluster)).toEqual({
-      documents: [],
-      reason: expect.stringContaining('cluster.serviceAccount'),
-    });
-  });
+  it.each([[['cluster']], [convertibleSubsystems.map(({ name }) => name)]])(
+    'is not created while cluster.serviceAccount remains',
+    (only) => {
+      expect(last(only, account, cluster)).toEqual({
+        documents: [],
+        reason: expect.stringContaining('cluster.serviceAccount'),
+      });
+    },
+  );
 
-  it('is not made for a control plane whose service account is out of sight', () => {
+  it('is not created for a control plane whose service account cannot be found', () => {
     expect(last(['cluster'], cluster).reason).toContain('was not found');
     expect(last(['cluster'], 'kind: KubeServiceAccountConfig', cluster).documents).toHaveLength(1);
   });

@@ -30,7 +30,7 @@ const accepted: Readonly<Record<string, RegExp>> = {
 };
 
 describe('the meaning of converted settings, as Talos 1.14 reads them', () => {
-  it.each(exampleNames)('%s is converted as it was when Talos read it', (name) => {
+  it.each(exampleNames)('%s still converts to the recorded output', (name) => {
     expect(digestsOf(cases.get(name) ?? []), 'The rule or its example changed: record it again').toEqual(
       recorded[name]?.digests,
     );
@@ -45,7 +45,7 @@ describe('the meaning of converted settings, as Talos 1.14 reads them', () => {
     expect(changes).toEqual([]);
   });
 
-  it('is recorded for every place that a rule takes', () => {
+  it('is recorded for every field that a rule converts', () => {
     const moved = [...cases.values()].flat().flatMap(({ plans }) => plans.flatMap(({ moves }) => moves));
     const places = new Set(moved.flatMap((move) => move.places));
     expect(convertibleSubsystems.flatMap(({ fieldPaths }) => fieldPaths).filter((place) => !places.has(place))).toEqual(

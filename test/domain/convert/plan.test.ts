@@ -36,8 +36,8 @@ const kubelet = (more: object = {}) => ({
 const longhorn = kubelet({ extraMounts: [{ source: '/var/lib/longhorn' }] });
 const noMounts = 'kubelet: machine.kubelet.extraMounts has no equivalent in the new form';
 
-describe('what moves to the new form', () => {
-  it('is one subsystem in all files that are merged, or in none', () => {
+describe('converting to the new form', () => {
+  it("converts a subsystem in all of a machine's files or in none", () => {
     const files = [file('all.yaml', kubelet()), file('a.yaml', longhorn), file('b.yaml', kubelet())];
     const [a, b] = [machine('a', ['all.yaml', 'a.yaml']), machine('b', ['b.yaml'])];
     expect(planned(files, [a, b])).toEqual({
@@ -47,7 +47,7 @@ describe('what moves to the new form', () => {
     });
   });
 
-  it('stays in a file that a machine with an older Talos also uses', () => {
+  it('skips a subsystem if a machine sharing the file runs a Talos too old for it', () => {
     const files = [file('all.yaml', { machine: { time: { servers: ['a'] }, sysctls: { a: 'b' } } })];
     const machines = [machine('a', ['all.yaml']), machine('b', ['all.yaml'], { version: 'v1.13.3' })];
     expect(planned(files, machines)).toEqual({
@@ -61,13 +61,13 @@ describe('what moves to the new form', () => {
       [machine('a', ['a.yaml'], { version: null })],
       'sysctls: the Talos version of a is unknown: --offline VERSION sets it',
     ],
-  ])('stays if a version is unknown', (machines, reason) => {
+  ])('skips a subsystem if the Talos version is unknown', (machines, reason) => {
     expect(planned([file('a.yaml', { machine: { sysctls: { a: 'b' } } })], machines)).toEqual({
       'a.yaml': [reason],
     });
   });
 
-  it('stays beside what it excludes', () => {
+  it('skips a subsystem whose new document conflicts with a remaining field', () => {
     const files = [
       file('a.yaml', {
         machine: {
@@ -85,7 +85,7 @@ describe('what moves to the new form', () => {
     });
   });
 
-  it('stays beside a file that cannot be changed, unless Talos uses both forms', () => {
+  it('skips a subsystem also set in an unchangeable file, unless Talos merges both forms', () => {
     const value = { machine: { time: { servers: ['a'] }, sysctls: { a: 'b' } } };
     const files = [file('base.yaml', value, { fixed: 'it is encrypted' }), file('a.yaml', value)];
     expect(planned(files, [machine('a', ['base.yaml', 'a.yaml'])])['a.yaml']).toEqual([
@@ -99,7 +99,7 @@ describe('what moves to the new form', () => {
     ]);
   });
 
-  it('keeps documents for control planes away from workers', () => {
+  it('does not put control plane documents in files that workers use', () => {
     const files = [file('all.yaml', { cluster: { coreDNS: { disabled: true } } })];
     const [worker, other] = [machine('a', ['all.yaml']), machine('b', ['all.yaml'], { role: 'controlplane' })];
     expect(planned(files, [other])).toEqual({ 'all.yaml': ['core-dns'] });
@@ -111,7 +111,7 @@ describe('what moves to the new form', () => {
     });
   });
 
-  it('has the service account with the cluster, because Talos 1.14.0 crashes with one of both', () => {
+  it('converts cluster and service account only together, or Talos 1.14.0 would crash', () => {
     const value = {
       machine: { type: 'controlplane' },
       cluster: {
@@ -131,14 +131,14 @@ describe('what moves to the new form', () => {
   });
 });
 
-describe('what Talos adds to the old form by itself', () => {
+describe('implicit defaults of the old form', () => {
   const documentsOf = (files: readonly ConvertibleFile[], machines: readonly MachineToConvert[]) =>
     planConversion(files, machines, null).map(({ moves }) =>
       moves.flatMap((move) => move.documents.map(({ kind, name, content }) => [name ?? kind, content])),
     );
   const server = { cluster: { apiServer: { image: 'kube-apiserver:v1.36.1' } } };
 
-  it('is in the first file that has the subsystem, and only there', () => {
+  it('are written only to the first file that has the subsystem', () => {
     const files = [file('all.yaml', { machine: { type: 'controlplane' } }), file('a.yaml', server)];
     const more = file('b.yaml', { cluster: { apiServer: { certSANs: ['attic'] } } });
     const machines = [machine('a', ['all.yaml', 'a.yaml', 'b.yaml'], { role: 'controlplane' })];
@@ -147,7 +147,7 @@ describe('what Talos adds to the old form by itself', () => {
     expect(second?.map(([name]) => name)).toEqual(['KubeAPIServerConfig']);
   });
 
-  it('keeps the API server in the old form if its companions were forgotten', () => {
+  it('block converting the API server if only some of their documents exist', () => {
     const half = file('all.yaml', { machine: { type: 'controlplane' } });
     const policy = { kind: 'KubeAuditPolicyConfig', name: null, value: {} };
     const files = [{ ...half, documents: [...half.documents, policy] }, file('a.yaml', server)];

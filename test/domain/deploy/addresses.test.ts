@@ -8,7 +8,7 @@ describe('the addresses of a deployment', () => {
     ['192.168.1.9-11', ['192.168.1.9', '192.168.1.10', '192.168.1.11']],
     ['192.168.1.21-192.168.1.22', ['192.168.1.21', '192.168.1.22']],
     ['fd00::21', ['fd00::21']],
-  ])('%j', (text, addresses) => {
+  ])('parses %j', (text, addresses) => {
     expect(parseTypedAddresses(text)).toEqual({ addresses });
   });
 
@@ -21,7 +21,7 @@ describe('the addresses of a deployment', () => {
     ['192.168.1.21-300', 'must differ in the last number only'],
     ['192.168.1.21-20', 'ends before it starts'],
     ['192.168.1.1-200', 'at most 64'],
-  ])('%j is refused: %s', (text, problem) => {
+  ])('rejects %j: %s', (text, problem) => {
     expect(parseTypedAddresses(text)).toMatchObject({ problem: expect.stringContaining(problem) });
   });
 });

@@ -52,7 +52,7 @@ describe('extensions', () => {
       // Microcode and graphics would break an image for arm64, and the guest agent may hold up the boot.
       [],
     ],
-  ])('of %s', (_, machine, names) => {
+  ])('are proposed for %s', (_, machine, names) => {
     expect(proposeExtensions(machineOf(machine)).map(({ extension }) => extension)).toEqual(
       names.map((name) => `siderolabs/${name}`),
     );
@@ -62,7 +62,7 @@ describe('extensions', () => {
     // IDs that the Image Factory gave.
     [[], '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba'],
     [['siderolabs/amdgpu', 'siderolabs/amd-ucode'], '9c1d1b442d73f96dcd04e81463eb20000ab014062d22e1b083e1773336bc1dd5'],
-  ])('%j have the ID of the Image Factory', (extensions, id) => {
+  ])('%j produce the same schematic ID as the Image Factory', (extensions, id) => {
     expect(createHash('sha256').update(formatSchematicYaml(extensions)).digest('hex')).toBe(id);
   });
 });
@@ -72,7 +72,7 @@ describe('the schematic of a machine', () => {
   const given = `${overlay}customization:\n    extraKernelArgs:\n        - console=ttyAMA0\n    bootloader: grub\n`;
   const image = imageOf({ schematic: 'ID', contents: given });
 
-  it('keeps all but the extensions of the image that it was booted from', () => {
+  it('keeps everything from the boot image except its extensions', () => {
     const [start, end] = given.split('    bootloader');
     const text = formatSchematicYaml(['siderolabs/b', 'siderolabs/a'], given);
     expect(text).toBe(
@@ -84,7 +84,7 @@ describe('the schematic of a machine', () => {
     expect(listOtherCustomizations(text)).toEqual(['overlay', 'kernel arguments', 'boot loader']);
   });
 
-  it('is that of its image if only its ID is known, unless the user changes the extensions', () => {
+  it("reuses the boot image's if only its ID is known, unless the user changes the extensions", () => {
     const machine = machineOf({ image: { ...image, contents: null, extensions: ['siderolabs/a'] } });
     expect(getDefaultExtensions(machine)).toEqual(['siderolabs/a']);
     expect(buildDesiredImage(machine, ['siderolabs/a']).text).toBeNull();
@@ -98,7 +98,7 @@ describe('the architecture', () => {
     ['virt-9.1', null, 'arm64'],
     ['BCM2711', 'overlay:\n    name: rpi_generic\n', 'arm64'],
     ['something', null, null],
-  ])('of %s is known by its parts', (product, contents, expected) => {
+  ])('is guessed from the hardware: %s', (product, contents, expected) => {
     const processors = [{ socket: 'CPU-0', product, cores: 4, threads: 4, maxMegahertz: null }];
     expect(guessArchitecture(processors, null, contents)).toBe(expected);
   });
@@ -108,8 +108,8 @@ describe('the architecture', () => {
   });
 });
 
-describe('the disk for Talos', () => {
-  it('is a fast, empty one, and never the stick that the machine was booted from', () => {
+describe('the install disk', () => {
+  it('is preferably fast and empty, and never the USB boot stick', () => {
     const disks = [
       diskOf({ id: 'sda', transport: 'sata' }),
       diskOf({ id: 'sdb', transport: 'usb' }),
@@ -122,7 +122,7 @@ describe('the disk for Talos', () => {
     expect(listInstallDisks(machineOf({ disks })).map(({ id }) => id)).toEqual(['nvme0n1', 'sda', 'nvme1n1']);
   });
 
-  it('says what is lost on it', () => {
+  it('is described by the data that would be lost', () => {
     expect(describeDiskContents(diskOf())).toBeNull();
     expect(describeDiskContents(diskOf({ volumes: [partitionOf('ntfs'), partitionOf(null)] }))).toBe(
       '2 partitions: ntfs',
@@ -130,7 +130,7 @@ describe('the disk for Talos', () => {
     expect(describeDiskContents(diskOf({ volumes: [partitionOf(null, 'META')] }))).toBe('Talos is installed on it');
   });
 
-  it('is found by what no other disk has', () => {
+  it('is identified by a unique serial number, WWID or path', () => {
     const disk = diskOf();
     expect(getDiskId(disk, [disk])).toEqual({ by: 'serial', value: 'S5GXNF0R' });
     const twin = diskOf({ wwid: 'eui.2' });

@@ -21,7 +21,7 @@ const machine = (hostname: string, change: Partial<DeployedMachine> = {}): Deplo
 });
 
 describe('the next step', () => {
-  it('configures one machine after the other, then has one control plane bootstrap', () => {
+  it('configures the machines one by one, then bootstraps one control plane', () => {
     const waiting = machine('b', { situation: 'waiting', etcd: null });
     expect(decideNextDeployStep([machine('a'), waiting], fresh, now)).toEqual({ kind: 'configure', address: 'b' });
     const installing = machine('b', { situation: 'installing', etcd: null });
@@ -33,7 +33,7 @@ describe('the next step', () => {
     });
   });
 
-  it('bootstraps a control plane that has stopped waiting, and then names those that no longer join', () => {
+  it('bootstraps a control plane whose etcd timed out, then reports the others as stuck', () => {
     const [a, b] = [machine('a', { etcd: 'timed out' }), machine('b', { etcd: 'timed out' })];
     expect(decideNextDeployStep([a, b], fresh, now)).toMatchObject({ kind: 'bootstrap', address: 'a', silent: [] });
     const reported = { ...fresh, bootstrap: { address: 'a', at: now } };
@@ -43,7 +43,7 @@ describe('the next step', () => {
     expect(decideNextDeployStep([b], { ...fresh, isAddition: true }, now)).toEqual({ kind: 'stuck', address: 'b' });
   });
 
-  it('never orders the bootstrap of a second machine, unless the user has left out the first', () => {
+  it('never bootstraps a second machine unless the user has left out the first', () => {
     const reported = { ...fresh, bootstrap: { address: 'a', at: now } };
     const later = now + 10 * 60_000;
     const silent = machine('a', { situation: 'late', etcd: null });
@@ -65,20 +65,20 @@ describe('the next step', () => {
     expect(decideNextDeployStep([starting, machine('b'), machine('c')], both, later).kind).toBe('wait');
   });
 
-  it('orders the bootstrap again only if etcd has not started for two minutes', () => {
+  it('retries the bootstrap only if etcd has not started within two minutes', () => {
     const reported = { ...fresh, bootstrap: { address: 'a', at: now - 60_000 } };
     expect(decideNextDeployStep([machine('a')], reported, now).kind).toBe('wait');
     expect(decideNextDeployStep([machine('a')], reported, now + 60_000).kind).toBe('bootstrap');
     expect(decideNextDeployStep([machine('a', { etcd: 'running' })], reported, now + 60_000).kind).toBe('wait');
   });
 
-  it('never has a machine bootstrap while another one runs etcd, or when it joins a cluster', () => {
+  it('never bootstraps while another machine runs etcd, or when joining a cluster', () => {
     const running = machine('b', { etcd: 'running', isReady: true });
     expect(decideNextDeployStep([machine('a'), running], fresh, now)).toEqual({ kind: 'wait', text: 'Waiting for a' });
     expect(decideNextDeployStep([machine('a')], { ...fresh, isAddition: true }, now).kind).toBe('wait');
   });
 
-  it('names the control planes that may have a cluster already, if the secrets are older', () => {
+  it('names the control planes that may already run a cluster if the secrets are reused', () => {
     const silent = machine('b', { situation: 'silent', etcd: null });
     expect(decideNextDeployStep([machine('a'), silent], fresh, now)).toMatchObject({ kind: 'bootstrap', silent: [] });
     const installing = machine('c', { situation: 'installing', etcd: null });
@@ -89,14 +89,14 @@ describe('the next step', () => {
     });
   });
 
-  it('tells which machine needs the user, and goes on without one that was left out', () => {
+  it('reports a stuck machine, and finishes without it once it is left out', () => {
     const ready = machine('a', { etcd: 'running', isReady: true });
     const returned = machine('b', { situation: 'returned', etcd: null });
     expect(decideNextDeployStep([ready, returned], fresh, now)).toEqual({ kind: 'stuck', address: 'b' });
     expect(decideNextDeployStep([ready, { ...returned, isLeftOut: true }], fresh, now)).toEqual({ kind: 'finished' });
   });
 
-  it('says so if no control plane is left for a new cluster, or no machine for one that runs', () => {
+  it('is "empty" if no control plane is left for a new cluster, or no machine left to add', () => {
     const leftOut = machine('a', { isLeftOut: true });
     const worker = machine('b', { role: 'worker', situation: 'waiting' });
     expect(decideNextDeployStep([leftOut, worker], fresh, now)).toEqual({ kind: 'empty' });
@@ -125,7 +125,7 @@ it.each<[Partial<DeployedMachine>, Partial<DeployHistory>, string]>([
   [{ etcd: 'running' }, {}, 'done done running'],
   [{ etcd: 'running', isReady: true }, {}, 'done done done'],
   [{}, { isAddition: true }, 'done running'],
-])('the phases follow the machines: %j %j', (change, done, states) => {
+])('the phases reflect the machine state %j and history %j', (change, done, states) => {
   const [machines, history] = [[machine('a', change)], { ...fresh, ...done }];
   const phases = listDeployPhases(machines, decideNextDeployStep(machines, history, now), history.isAddition);
   expect(phases.map(({ state }) => state).join(' ')).toBe(states);

@@ -11,7 +11,7 @@ const prepared = [
 
 const machines = (...addresses: readonly string[]) => addresses.map((address) => machineOf({ address }));
 
-it('gives each machine the configuration with its address, and the others what is left', () => {
+it('matches configurations to machines by address, and gives the rest to the others', () => {
   const all = machines('10.0.0.2', '10.0.0.1', '10.0.0.3');
   const choices = buildPreparedChoices(all, prepared, false);
   expect(choices.machines.map(({ hostname, role }) => `${hostname} ${role}`)).toEqual([

@@ -19,7 +19,7 @@ const network = {
 const taints = { 'node-role.kubernetes.io/control-plane': 'NoSchedule' };
 const flannel = document('KubeFlannelCNIConfig', { backendType: 'vxlan', backendPort: 4789 });
 
-describe.each(['v1.13.3', 'v1.14'])('what a node for %s needs of a running cluster', (contract) => {
+describe.each(['v1.13.3', 'v1.14'])('the settings that a new %s node inherits from a running cluster', (contract) => {
   it.each([
     ['old', [main({ network, proxy: { image: 'registry.k8s.io/kube-proxy:v1.36.1' } })]],
     [
@@ -33,7 +33,7 @@ describe.each(['v1.13.3', 'v1.14'])('what a node for %s needs of a running clust
         flannel,
       ],
     ],
-  ])('is nothing if that has the defaults of Talos, in the %s form', (_, documents) => {
+  ])('are empty if the cluster uses the Talos defaults in the %s form', (_, documents) => {
     expect(extractSharedSettings(documents, contract)).toEqual({
       ...{ all: [], controlPlanes: [], virtualAddress: null, lost: [] },
     });
@@ -65,7 +65,7 @@ describe.each(['v1.13.3', 'v1.14'])('what a node for %s needs of a running clust
         document('Layer2VIPConfig', { link: 'eth0' }, '10.0.0.9'),
       ],
     ],
-  ])('has the form of its version, though the control plane has the %s one', (_, documents) => {
+  ])("are written in the node's form when the control plane uses the %s one", (_, documents) => {
     const old = {
       all: [{ cluster: { network: { ...own, cni: { name: 'none' } } } }],
       controlPlanes: [{ cluster: { proxy: { disabled: true }, allowSchedulingOnControlPlanes: true } }],
@@ -85,7 +85,7 @@ describe.each(['v1.13.3', 'v1.14'])('what a node for %s needs of a running clust
     });
   });
 
-  it('names what has no place in its form', () => {
+  it("are reported as lost if the node's form cannot express them", () => {
     const old = [main({ proxy: { extraArgs: { v: '2' } }, network: { cni: { name: 'custom', urls: ['u'] } } })];
     const later = [
       document('KubeNetworkConfig', network),

@@ -28,7 +28,7 @@ it.each([
   expect(getMachineDeployState('answers', 'configured', since, stage)).toBe(situation);
 });
 
-it('a machine that has installed Talos and misses a request is not installing again', () => {
+it('an installed machine does not revert to "installing" after a missed request', () => {
   expect(debounceDeployState('member', 'installing', 'silent')).toBe('member');
   expect(debounceDeployState('member', 'late', 'silent')).toBe('late');
   expect(debounceDeployState('waiting', 'installing', 'silent')).toBe('installing');

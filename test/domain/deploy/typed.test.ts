@@ -8,8 +8,8 @@ it.each([
   ['https://[fd00::50]:6443', 'fd00::50'],
   ['fd00::6443', 'fd00::6443'],
   ['k8s.home.lan:8443', 'k8s.home.lan:8443'],
-])('takes the host of %s', (typed, host) => expect(parseEndpointHost(typed)).toBe(host));
+])('extracts the endpoint host from %s', (typed, host) => expect(parseEndpointHost(typed)).toBe(host));
 
-it('takes a version without its v', () => {
+it('adds a missing leading v to a version', () => {
   expect(['1.13.3', 'v1.13.3', 'newest'].map(withLeadingV)).toEqual(['v1.13.3', 'v1.13.3', 'newest']);
 });

@@ -102,7 +102,7 @@ describe('a cluster that works has exit code 0', () => {
   });
 });
 
-it('a job that keeps failing is listed apart, with exit code 1', () => {
+it('a job that keeps failing is listed as an application problem, with exit code 1', () => {
   expect(report({ warnings: ok([15, 10, 5].map(failedRun)) })).toMatchObject({
     head: 'doctor: no problem with the cluster; 1 application problem',
     exitCode: 1,
@@ -116,7 +116,7 @@ it('only slow writes lead to advice about the disk', () => {
   expect(noticesOf(logOf('apply request took too long'))[0]?.next).not.toContain('faster');
 });
 
-describe('beside a kubelet that is down', () => {
+describe('when the kubelet is down', () => {
   const kubelet = {
     id: 'kubelet',
     state: 'Running',
@@ -126,7 +126,7 @@ describe('beside a kubelet that is down', () => {
   } as const;
   const cluster = withRyzen({ services: [kubelet] });
 
-  it('a notice of its node is quoted', () => {
+  it('a notice from the same node is quoted as evidence', () => {
     const quotes = (name: string) =>
       causesOf({ cluster, read: { [name]: { kernelLog: storm('frob0: queue overrun') } } })[0]?.evidence;
     expect(quotes('ryzen')).toEqual([{ label: 'notice', text: expect.stringContaining('frob0: queue overrun') }]);
@@ -142,13 +142,13 @@ describe('beside a kubelet that is down', () => {
   });
 });
 
-it('our own timeout is not blamed on a member that Talos finds healthy', () => {
+it('a client-side timeout is not blamed on an etcd member that Talos reports as healthy', () => {
   const error = { kind: 'timeout', message: 'no response within 5 s', hint: null } as const;
   const cluster = withRyzen({ etcdStatus: { status: 'failed', at: readAt, error } });
   expect(causesOf({ cluster })).toMatchObject([{ name: 'unknown', next: expect.stringContaining('this computer') }]);
 });
 
-it('a control plane that keeps crashing is never too early to assess, also while the kubelet reports no pods', () => {
+it('a crash-looping API server is reported soon after boot, even if the kubelet lists no pods', () => {
   const machineStatus = { stage: 'running', ready: true, unmetConditions: [], bootMarker: iso(2) };
   const id = 'kube-system/kube-apiserver-ryzen';
   const pods = [
@@ -168,7 +168,7 @@ it('a control plane that keeps crashing is never too early to assess, also while
   });
 });
 
-describe('Talos reboots itself', () => {
+describe('a reboot initiated by Talos', () => {
   const boot = (minutes: number) => [
     kernel('notice', minutes, 'Linux version 6.18.9-talos'),
     talos(minutes, 'boot sequence: 9 phase(s)'),
@@ -177,7 +177,7 @@ describe('Talos reboots itself', () => {
     parseBoots([...boot(80), ...end.map((text) => talos(11, text)), ...boot(10)].join('\n')).at(-1);
   const timedOut = ['task startAllServices (1/1): failed: context deadline exceeded', 'boot sequence: failed'];
 
-  it('after a failed boot or upgrade, unless a request cancelled the boot', () => {
+  it('is detected after a failed boot or upgrade, unless a request cancelled the boot', () => {
     expect(lastBoot(...timedOut)).toMatchObject({
       cause: 'failed',
       detail: 'its boot failed, at startAllServices',
@@ -188,7 +188,7 @@ describe('Talos reboots itself', () => {
     expect(lastBoot('reboot via API received', ...timedOut, 'reboot sequence: 10 phase(s)')?.cause).toBe('requested');
   });
 
-  it('which is not the fault of its hardware', () => {
+  it('is not blamed on the hardware', () => {
     const machineStatus = { stage: 'booting', ready: false, unmetConditions: [], bootMarker: iso(1) };
     const { cluster, viewState } = doctorInput({ cluster: withRyzen({ machineStatus }) });
     const stops = new Map([[addresses.ryzen, [{ ...lastBoot(...timedOut), at: ago(1) }] as never]]);
@@ -201,7 +201,7 @@ describe('Talos reboots itself', () => {
 });
 
 describe('muting', () => {
-  it('one finding leaves the same one on other nodes, and is counted', () => {
+  it('a finding on one node keeps it visible on others, and counts it as muted', () => {
     const exam = { timeStatus: { synced: false, syncDisabled: false } };
     const read = { ryzen: exam, intel: exam };
     const muted = causesOf({ read }).map(getMuteId);
@@ -211,13 +211,13 @@ describe('muting', () => {
     });
   });
 
-  it('one kernel line leaves the next one', () => {
+  it('one kernel message does not mute a different one', () => {
     const muted = noticesOf(onRyzen({ kernelLog: storm('frob0: queue overrun') })).map(getMuteId);
     const left = (text: string) => noticesOf({ ...onRyzen({ kernelLog: storm(text) }), muted }).length;
     expect([left('frob0: queue overrun'), left('frob0: link training')]).toEqual([0, 1]);
   });
 
-  it('never hides an oops, not even as the effect of something else', () => {
+  it('never hides a kernel oops, even as the effect of a muted cause', () => {
     const kernelLog = [kernel('err', 3, 'xhci_hcd 0000:00:14.0: HC died; cleaning up'), oops];
     expect(causesOf({ ...onRyzen({ kernelLog }), muted: ['kernel', 'hardware'] })).toMatchObject([
       { key: 'kernel:oops:' },

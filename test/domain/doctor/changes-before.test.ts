@@ -29,17 +29,17 @@ function before(changes: readonly PastChange[], configurationAt: number | null =
 
 const wordsOf = (...input: Parameters<typeof before>) => before(...input).map(({ what }) => what);
 
-it('has one entry for a change, whatever its steps and nodes, and none for what held before it', () => {
+it('lists a change once across its steps and nodes, and omits older changes', () => {
   const old = pastChange(ago(50), addresses.ryzen, 'service kubelet restart');
   expect(wordsOf([old, ...step(9)], ago(8))).toEqual([summary]);
   expect(wordsOf([...step(9), ...step(5, addresses.intel)])).toEqual([`${summary} on 2 nodes`]);
 });
 
-it('does not blame somebody else for the end of a trial', () => {
+it('does not mistake the end of a trial for an external change', () => {
   expect(wordsOf([apply(9, 'try --timeout 300s')], ago(4))).toEqual([`${summary} (a trial, not kept)`]);
 });
 
-it("notices somebody else's change a minute after ours", () => {
+it('detects an external change a minute after one made by talos-tui', () => {
   expect(before(step(9), ago(7)).map(({ kind }) => kind)).toEqual(['configured elsewhere', 'configure']);
 });
 

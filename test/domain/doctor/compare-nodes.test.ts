@@ -70,7 +70,7 @@ const crashing = (name: Name) =>
   });
 const off = (name: Name) => homelabNode(name, {}, { contact: failingContact(3) });
 
-describe('members that cannot reach each other', () => {
+describe('when etcd members cannot reach each other, the doctor', () => {
   const firewall = recordedLog('real-firewall-two-members/etcd-log.json').map((one) =>
     one.replace('10.77.0.11', addresses.ryzen),
   );
@@ -81,14 +81,14 @@ describe('members that cannot reach each other', () => {
     ]);
   });
 
-  it('says nothing once they are in touch again, or if the other one is off', () => {
+  it('reports nothing once they reconnect, or only the outage if one is off', () => {
     const etcdLog = [...firewall, line(0, 'peer became active', { 'peer-id': '252902638f78db76' })];
     expect(keysOf({ read: { intel: { etcdLog } } })).toEqual([]);
     const cluster = clusterOf([off('ryzen'), intel, m1mac]);
     expect(keysOf({ cluster, read: { intel: { etcdLog: firewall } } })).toEqual(['contact']);
   });
 
-  it('names the firewall if it also hides a machine that answers directly', () => {
+  it('still reports the firewall if a machine behind it responds only to direct requests', () => {
     const cluster = clusterOf([off('ryzen'), intel, m1mac]);
     const insecureResponses = { [addresses.ryzen]: 'configured' } as const;
     expect(keysOf({ cluster, insecureResponses, read: { intel: { etcdLog: firewall } } })).toContain(
@@ -96,7 +96,7 @@ describe('members that cannot reach each other', () => {
     );
   });
 
-  it('advises the old addresses, not a restore, after all have moved', () => {
+  it('advises going back to the old addresses, not a restore, if all addresses changed', () => {
     const cluster = clusterOf(
       names.map((name) => leaderless(name)),
       { etcdMembers: failedRead },
@@ -109,13 +109,13 @@ describe('members that cannot reach each other', () => {
     expect(JSON.stringify(causes)).not.toContain('restore');
   });
 
-  it('does not take machines that are gone for moved ones', () => {
+  it('does not mistake lost machines for ones with new addresses', () => {
     const cluster = clusterOf([leaderless('ryzen'), leaderless('intel')], { etcdMembers: failedRead });
     const read = each(() => ({ etcdLog: [...probes('b1', '192.0.2.1'), ...probes('b2', '192.0.2.2')] }));
     expect(keysOf({ cluster, read })[0]).toBe('etcd:quorum');
   });
 
-  it('quotes the others on the one whose certificate they reject', () => {
+  it("quotes the peers' error on the member whose certificate they reject", () => {
     const cluster = clusterOf([ryzen, intel, leaderless('m1mac')]);
     const error = 'tls: failed to verify certificate: x509: certificate signed by unknown authority';
     const etcdLog = [
@@ -142,7 +142,7 @@ describe('a lost quorum', () => {
     expect(runWith(off)).toEqual([]);
   });
 
-  it('is counted by the votes that a member asks for, and is no slow disk', () => {
+  it("is counted from the vote requests in a member's log, and not blamed on a slow disk", () => {
     const log = recordedLog('real-no-quorum/logs-etcd-tail-10-n-10.77.0.11.json');
     const id = '252902638f78db76';
     const alone = homelabNode('ryzen', {
@@ -162,19 +162,19 @@ describe('a lost quorum', () => {
   });
 });
 
-describe('the data of etcd', () => {
+describe('etcd data', () => {
   const etcdLog = ['panic: freepages: failed to get all reachable pages (page 2051: multiple references)'];
   const runFor = (...nodes: Parameters<typeof clusterOf>[0]) =>
     causesOf({ cluster: clusterOf(nodes), read: each(() => ({ etcdLog })) }).find(({ key }) => key === 'etcd:damaged')
       ?.run;
 
-  it('is restored only if the majority is damaged', () => {
+  it('needs a restore only if most members are damaged', () => {
     expect(runFor(...names.map(crashing))).toContain('etcd restore');
     expect(runFor(ryzen, intel, crashing('m1mac'))).toMatch(/remove-member 0+a3.*\n.*-n 192.168.1.103 reset/);
     expect(runFor(leaderless('ryzen'), off('intel'), crashing('m1mac'))).toBeUndefined();
   });
 
-  it('is wiped on a removed member', () => {
+  it('needs a wipe on a removed member', () => {
     const cluster = clusterOf([ryzen, intel, crashing('m1mac')], {
       etcdMembers: ok(homelabMembers.slice(0, 2)),
     });
@@ -197,7 +197,7 @@ describe('the data of etcd', () => {
 });
 
 describe('the member list', () => {
-  it('shows a second bootstrap', () => {
+  it('reveals a second bootstrap', () => {
     const own = homelabNode('m1mac', {
       etcdStatus: { ...etcdStatusOf('m1mac'), leaderId: memberId('m1mac') },
     });
@@ -253,7 +253,7 @@ describe('a setting in which one node differs', () => {
     expect(keysOf({ read: { ...endpoints, intel: { ...endpoints.intel, kernelLog } } })).toEqual(['setting:endpoint']);
   });
 
-  it('is a problem if it is the name of another machine', () => {
+  it("is a problem if it duplicates another machine's hostname", () => {
     const twin = makeNode('192.168.1.104', {
       machineType: 'worker',
       identity: 'twin',

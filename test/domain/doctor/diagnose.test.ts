@@ -19,13 +19,13 @@ const reported = ({ groups }: Diagnosis): readonly string[] =>
   ]);
 
 describe('the doctor', () => {
-  it('finds nothing in a healthy cluster, and says what was looked at', () => {
+  it('finds nothing in a healthy cluster, and lists the checks it ran', () => {
     const diagnosis = examine({});
     expect(reported(diagnosis)).toEqual([]);
     expect(new Set(diagnosis.checks.map(({ name }) => name)).size).toBeGreaterThan(15);
   });
 
-  it('names a clock that is off before the services that wait for it', () => {
+  it('lists clock skew as the cause of services waiting for time sync', () => {
     const etcd = {
       id: 'etcd',
       state: 'Waiting',
@@ -43,7 +43,7 @@ describe('the doctor', () => {
     expect(follow.every((line) => line.startsWith('  '))).toBe(true);
   });
 
-  it('tells two troubles of one machine apart', () => {
+  it('reports two unrelated problems of one machine separately', () => {
     const full = {
       device: '/dev/sda4',
       place: '/var',
@@ -58,7 +58,7 @@ describe('the doctor', () => {
     ]);
   });
 
-  it('puts what a dead machine takes along below it', () => {
+  it('nests the effects of a dead machine under it', () => {
     const cluster = clusterOf([
       homelabNode('ryzen'),
       homelabNode('intel'),
@@ -72,7 +72,7 @@ describe('the doctor', () => {
     ]);
   });
 
-  it('tells what the others know of a machine that says nothing', () => {
+  it('shows what Kubernetes and etcd know about a machine that does not respond', () => {
     const m1mac = homelabNode('m1mac', {}, { contact: failingContact(3) });
     const away = { name: 'm1mac', role: 'controlplane', ready: false, addresses: [addresses.m1mac] } as const;
     const cluster = clusterOf([homelabNode('ryzen'), homelabNode('intel'), m1mac], {
@@ -85,7 +85,7 @@ describe('the doctor', () => {
     ]);
   });
 
-  it('does not call a machine off that only the endpoint does not reach', () => {
+  it('does not report a machine as off if only the endpoint cannot reach it', () => {
     const m1mac = homelabNode('m1mac', {}, { contact: failingContact(3) });
     const cluster = clusterOf([homelabNode('ryzen'), homelabNode('intel'), m1mac]);
     expect(reported(examine({ cluster, insecureResponses: { [addresses.m1mac]: 'configured' } }))).toEqual([
@@ -93,7 +93,7 @@ describe('the doctor', () => {
     ]);
   });
 
-  it('waits for the static pods of a control plane until its etcd has joined', () => {
+  it('does not expect static pods on a control plane until its etcd has joined', () => {
     const etcd = {
       id: 'etcd',
       state: 'Preparing',
@@ -105,14 +105,14 @@ describe('the doctor', () => {
     expect(reported(examine({ cluster, read: { ryzen: { staticPods: [] } } }))).toEqual([]);
   });
 
-  it('does not take an etcd that keeps crashing for one that joins', () => {
+  it('does not mistake a crashing etcd for one that is joining', () => {
     const message = 'Error running Containerd(etcd), going to restart forever: task "etcd" failed: exit code 1';
     const etcd = { id: 'etcd', state: 'Waiting', health: '?', message, changedAt: readAt - 2000 } as const;
     const cluster = clusterOf([homelabNode('ryzen', { services: [etcd] }), ...homelabNodes.slice(1)]);
     expect(reported(examine({ cluster })).join()).toContain('etcd failed: exit code 1');
   });
 
-  it('waits for a learner, but not for ever', () => {
+  it('reports an etcd learner only after a grace period', () => {
     const learner = (changedAt: number) => {
       const etcd = { id: 'etcd', state: 'Running', health: 'OK', message: '', changedAt } as const;
       const etcdStatus = { ...etcdStatusOf('ryzen'), learner: true };
@@ -135,13 +135,13 @@ describe('the doctor', () => {
     ]);
   });
 
-  it('does not advise to restart what Talos does not restart', () => {
+  it('does not advise restarting etcd, which Talos does not allow', () => {
     const etcd = { id: 'etcd', state: 'Running', health: 'Fail', message: '', changedAt: readAt } as const;
     const cluster = clusterOf([homelabNode('ryzen', { services: [etcd] }), ...homelabNodes.slice(1)]);
     expect(examine({ cluster }).groups[0]?.cause.next).not.toMatch(/restart|reboot/);
   });
 
-  it('does not advise to remove the member of a machine that responds', () => {
+  it('does not advise removing the etcd member of a machine that responds', () => {
     const error = { kind: 'refused', message: 'connection refused', hint: null } as const;
     const intel = homelabNode('intel', { etcdStatus: { status: 'failed', at: readAt, error } });
     const { cause } = examine({ cluster: clusterOf([homelabNode('ryzen'), intel, homelabNode('m1mac')]) })
@@ -164,7 +164,7 @@ describe('the doctor', () => {
     ).toEqual([]);
   });
 
-  it('explains nothing of Talos with a volume of the user', () => {
+  it('does not blame a user volume for an unhealthy Talos service', () => {
     const message = 'Health check failed: context deadline exceeded';
     const etcd = {
       id: 'etcd',
@@ -182,7 +182,7 @@ describe('the doctor', () => {
     ]);
   });
 
-  it('does not miss the partition META in a container', () => {
+  it('does not expect a META partition in a container', () => {
     const version = { talosVersion: 'v1.13.3', architecture: 'amd64', platform: 'container' };
     const cluster = clusterOf([homelabNode('ryzen', { version }), ...homelabNodes.slice(1)]);
     const meta = { name: 'META', phase: 'waiting', error: null, type: 'partition' };
@@ -191,14 +191,14 @@ describe('the doctor', () => {
     expect(reported(examine({ cluster, read: { intel: { volumes } } }))).toEqual(['intel: volume META is waiting']);
   });
 
-  it('looks for the cause on this side if no machine responds', () => {
+  it('reports a single cause if no machine responds', () => {
     const cluster = clusterOf(homelabNodes.map((node) => ({ ...node, contact: failingContact(3) })));
     const [first, ...others] = reported(examine({ cluster }));
     expect(first).toBe('cluster: no machine responds');
     expect(others.every((line) => line.startsWith('  '))).toBe(true);
   });
 
-  it('does not wait for a machine that was removed, unless it has a new member', () => {
+  it('reports a removed machine as removed, not down, unless it has a new etcd member', () => {
     const silent = { contact: failingContact(3) };
     const cluster = (members: typeof homelabMembers) =>
       clusterOf([homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac', {}, silent)], {
@@ -217,7 +217,7 @@ describe('the doctor', () => {
     ]);
   });
 
-  it('knows a machine that lost its configuration', () => {
+  it('detects a machine that lost its configuration', () => {
     const cluster = clusterOf([
       homelabNode('ryzen'),
       homelabNode('intel'),
@@ -234,7 +234,7 @@ describe('the doctor', () => {
     expect(reported(examine({ cluster }))).toEqual(['cluster: the talosconfig’s certificate has expired']);
   });
 
-  it('counts what the user accepts', () => {
+  it('hides and counts muted findings', () => {
     const diagnostic = { id: 'kubelet-csr', message: 'kubelet server certificate not approved', details: [] };
     const diagnosis = examine({
       read: { ryzen: { diagnostics: [diagnostic] } },
@@ -244,14 +244,14 @@ describe('the doctor', () => {
     expect(diagnosis.muted).toEqual({ 'kubelet-certificate': 1 });
   });
 
-  it('joins the same trouble of several machines', () => {
+  it('groups the same problem across machines', () => {
     const diagnostics = [{ id: 'kubelet-csr', message: 'kubelet server certificate not approved', details: [] }];
     expect(reported(examine({ read: { ryzen: { diagnostics }, intel: { diagnostics } } }))).toEqual([
       'ryzen, intel: kubelet server certificate not approved',
     ]);
   });
 
-  it('tells a slow etcd once, though each member counts its own requests', () => {
+  it("reports a slow etcd once, with each member's count of slow requests", () => {
     const took = (count: number) => ({
       etcdLog: Array.from({ length: count }, (_, at) =>
         JSON.stringify({
@@ -272,7 +272,7 @@ describe('the doctor', () => {
     ]);
   });
 
-  it('waits for a machine that restarts, but not for ever', () => {
+  it('reports a rebooting machine only after a grace period', () => {
     const silentFor = (minutes: number) => {
       const contact = { ...failingContact(3), since: readAt - minutes * 60_000 };
       return clusterOf([homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac', {}, { contact })]);
@@ -287,7 +287,7 @@ describe('the doctor', () => {
     expect(reported(during(2, []))[0]).toMatch(/^m1mac: not responding/);
   });
 
-  it('names other secrets before the error of the endpoint', () => {
+  it("reports mismatched secrets instead of the endpoint's certificate error", () => {
     const error = { kind: 'certificate', message: 'x509: unknown authority', hint: null } as const;
     const nodes = homelabNodes.map((node) => ({ ...node, contact: { ...failingContact(3), error } }));
     const cluster = clusterOf(nodes, { accessFailure: error });
@@ -298,7 +298,7 @@ describe('the doctor', () => {
     expect(reported(examine({ cluster }))[0]).toBe('cluster: x509: unknown authority');
   });
 
-  it('knows how long a machine has been up, whatever its clock says', () => {
+  it("corrects a machine's uptime for its clock skew", () => {
     const late = { stage: 'running', ready: true, unmetConditions: [], bootMarker: '2026-11-23T07:00:00Z' };
     const ahead = homelabNode('ryzen', { machineStatus: late }, { clockDifferenceMs: 3 * 3_600_000 });
     const { starting, groups } = examine({ cluster: clusterOf([ahead, ...homelabNodes.slice(1)]) });
@@ -306,7 +306,7 @@ describe('the doctor', () => {
     expect(groups.map(({ cause }) => cause.text)).toEqual(['its clock is 3 h ahead']);
   });
 
-  it('tells that somebody else has changed a configuration just before, and does not take its own for that', () => {
+  it('reports a recent configuration change, and whether this talos-tui made it', () => {
     const diagnostics = [{ id: 'x', message: 'something is wrong', details: [] }];
     const at = readAt - 600_000;
     const happened = (changes: Case['changes'] = []) =>

@@ -38,14 +38,14 @@ describe('a service', () => {
     return { cluster: clusterOf([homelabNode('ryzen', { services }), ...others]) };
   };
 
-  it('that has exited is quoted first', () => {
+  it('that has exited has its own log quoted first', () => {
     const failed = withKubelet('Failed', 'task "kubelet" failed: exit code 1');
     expect(examine(failed).asked(0)).toContain('kubelet');
     const { first } = examine(failed, { kubelet: ['Error: unknown flag: --x'] });
     expect(first?.evidence?.[0]).toEqual({ label: 'kubelet log', text: 'unknown flag: --x' });
   });
 
-  it('that ends with a pointer to its help is quoted with the line before', () => {
+  it('whose log ends with a --help hint has the preceding line quoted', () => {
     const failed = withKubelet('Failed', 'task "kubelet" failed: exit code 1');
     const { first } = examine(failed, { kubelet: ['The token is not valid.', "See 'kubelet run --help'."] });
     expect(first?.evidence?.[0]?.text).toBe('The token is not valid.');
@@ -62,7 +62,7 @@ describe('a service', () => {
     expect(first?.evidence?.some(({ text }) => text.includes(line))).toBe(isQuoted);
   });
 
-  it('whose event has several lines of its log is quoted with the fatal one, not as JSON', () => {
+  it('whose event holds several log lines has the fatal one quoted as plain text', () => {
     const lines = [
       { ts: 1, msg: 'Updated state', v: 0 },
       { ts: 2, msg: 'Failed to start', err: 'no rootfs' },
@@ -73,7 +73,7 @@ describe('a service', () => {
     expect(first?.evidence?.[0]).toEqual({ label: 'last line', text: 'Failed to start: no rootfs' });
   });
 
-  it('that never ran is explained by machined', () => {
+  it('that never started is explained from the machined log', () => {
     const machined = ['error: kubelet has no volume', 'error: something else'];
     const { first } = examine(withKubelet('Preparing', 'Running pre state'), { machined });
     expect(first?.evidence?.[0]).toEqual({ label: 'machined log', text: 'kubelet has no volume' });
@@ -104,13 +104,13 @@ describe('a static pod', () => {
     expect(first?.fix).toBeUndefined();
   });
 
-  it('has another log read only if the first says nothing', () => {
+  it('has a fallback log read only if the first is empty', () => {
     expect(examine(withPod()).asked(0)).toEqual([log]);
     expect(examine(withPod(), { [log]: [] }).asked(1)).toEqual([`${id}:kube-scheduler`]);
     expect(examine(withPod(), { [log]: ['Error: bad profile'] }).asked(1)).toEqual([]);
   });
 
-  it('is found between two crashes, but not once it has kept running', () => {
+  it('is reported while briefly up between crashes, but not once it is stable', () => {
     const since = (ms: number) => withPod({ isReady: true, running: { container: '', since: readAt - ms } });
     expect(examine(since(1000)).first?.key).toBe('static-pod:kube-scheduler');
     expect(examine(since(5 * minute)).groups).toEqual([]);
@@ -142,7 +142,7 @@ describe('a pod of kube-system', () => {
     expect([first?.text, first?.evidence?.[0]?.text]).toEqual(['coredns keeps crashing', 'plugin/loop: Loop detected']);
   });
 
-  it('follows from a CNI that crashes', () => {
+  it('that crashes is listed as an effect of a crashing CNI', () => {
     const { groups } = examine({
       warnings: ok([crashing(coredns), crashing('kube-system/kube-flannel-x7k2p')]),
     });

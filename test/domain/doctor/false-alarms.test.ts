@@ -25,7 +25,7 @@ const bootedFor = (ms: number) => ({
   },
 });
 
-it('a machine that starts after a power cut only has a notice of that stop', () => {
+it('a machine booting after a power cut gets only a notice about the unexpected stop', () => {
   const kubernetes = { name: 'm1mac', ready: false, cordoned: false };
   const m1mac = homelabNode('m1mac', { ...bootedFor(minute), kubernetes });
   const { cluster, viewState } = doctorInput({ cluster: clusterOf([...homelabNodes.slice(0, 2), m1mac]) });
@@ -65,13 +65,13 @@ describe('machines that have just started', () => {
         read: { ryzen: { kubeSpanPeers: [{ name: 'm1mac', state: 'down', handshakeAt: readAt - minute }] } },
       }),
     ],
-  ])('have time for %s', (_, wanted) => {
+  ])('get a grace period for %s', (_, wanted) => {
     expect(reported(wanted(minute))).toEqual([]);
     expect(reported(wanted(hour))).toHaveLength(1);
   });
 });
 
-describe('what Kubernetes says', () => {
+describe('a Kubernetes warning event', () => {
   const message = 'pods "web-1" is forbidden: violates PodSecurity "baseline:latest"';
   const refused = { namespace: 'media', object: 'ReplicaSet/web', reason: 'FailedCreate', message };
   const saidAgo = (ms: number): Case => ({
@@ -82,7 +82,7 @@ describe('what Kubernetes says', () => {
     },
   });
 
-  it('has passed if it was not repeated', () => {
+  it('is ignored if it has not recurred recently', () => {
     expect(reported(saidAgo(5 * minute))).toEqual(['cluster: Pod Security refuses pods in the namespace media']);
     expect(reported(saidAgo(50 * minute))).toEqual([]);
   });
@@ -94,7 +94,7 @@ describe('a file system', () => {
   });
   const pods = '/var/lib/kubelet/pods/5b1c/volumes/kubernetes.io~csi/pvc-1/mount';
 
-  it('of a user may be well filled; a full one explains nothing of Talos', () => {
+  it('for user data may be 90 percent full, and is never blamed for a failed Talos service', () => {
     expect(reported({ read: { intel: mount(pods, 90) } })).toEqual([]);
     expect(reported({ read: { intel: mount('/var', 90) } })).toHaveLength(1);
     const failed = {
@@ -110,7 +110,7 @@ describe('a file system', () => {
   });
 });
 
-describe('a machine that says nothing', () => {
+describe('a machine that does not respond', () => {
   const silent = { contact: { ...failingContact(3), since: readAt - 5000 } };
   const unheard = homelabNode('m1mac', { machineStatus: { status: 'loading' } }, silent);
   const object = { name: 'm1mac', role: 'controlplane', ready: false, addresses: [addresses.m1mac] } as const;
@@ -122,18 +122,18 @@ describe('a machine that says nothing', () => {
       }),
     }).groups[0]?.cause;
 
-  it('does so since Kubernetes has missed it, not since we have started', () => {
+  it('counts as down from when Kubernetes lost it, not from when talos-tui started', () => {
     expect(since(readAt - 3 * hour)?.since).toBe(readAt - 3 * hour);
     expect(since(null)?.since).toBeNull();
   });
 
-  it('is away for our reboot that still runs, even if Kubernetes has missed it for longer', () => {
+  it('is not reported during a talos-tui reboot, even if Kubernetes lost it earlier', () => {
     const rebootedAgo = (ms: number) =>
       since(readAt - 3 * hour, [pastChange(readAt - ms, addresses.m1mac, 'reboot')])?.name;
     expect([rebootedAgo(minute), rebootedAgo(20 * minute)]).toEqual([undefined, 'not-responding']);
   });
 
-  it('may have been shut down with talos-tui', () => {
+  it('is reported as off if talos-tui shut it down', () => {
     const at = readAt - 3 * hour;
     const change = pastChange(at, addresses.m1mac, 'shutdown --wait=true', succeeded);
     const off = 'is off: it was shut down with talos-tui';
@@ -144,7 +144,7 @@ describe('a machine that says nothing', () => {
   });
 });
 
-it('a static pod may stop while our own reboot runs, but not after that has failed or taken too long', () => {
+it('a stopped static pod is ignored during a talos-tui reboot, unless that fails or overruns', () => {
   const stopped = {
     id: 'kube-system/kube-scheduler-m1mac',
     phase: 'Running',

@@ -61,7 +61,7 @@ const limitKill = (minutesAgo: number, group: string, process: string) => [
 ];
 const podKill = (minutesAgo: number, process = 'java') => limitKill(minutesAgo, '/kubepods/burstable/pod1', process);
 
-describe('the kernel complains', () => {
+describe('kernel log findings', () => {
   it.each<[string, string[]]>([
     ['system disk nvme0n1 has I/O errors', [line('err', 5, ioError('nvme0n1'))]],
     ['system disk nvme0n1 had I/O errors in the last 24 h', repeated(3, 'err', ioError('nvme0n1'), 300)],
@@ -150,7 +150,7 @@ describe('the kernel complains', () => {
     expect([gravityOf(times - 1), gravityOf(times), gravityOf(1, kubeletDown)]).toEqual(['notice', 'warning', 'bad']);
   });
 
-  it('a dead system disk is the cause of what is down, with the lines that prove it', () => {
+  it('a dead system disk is reported as the cause of failed services, with log lines as evidence', () => {
     const dead = 'nvme nvme0: Disabling device after reset failure: -19';
     const log = [
       line('warning', 40, dead),
@@ -169,18 +169,18 @@ describe('the kernel complains', () => {
     ['a pod at its limit', [9, 6, 3].flatMap((ago) => podKill(ago))],
     ['a lockup hours ago', [line('emerg', 300, 'watchdog: BUG: soft lockup - CPU#1 stuck for 26s!')]],
     ['an unknown storm', repeated(9, 'err', 'DMAR: DRHD: handling fault')],
-  ])('%s is not blamed for the kubelet', (_, log) => {
+  ])('%s is not blamed for a failed kubelet', (_, log) => {
     expect(findingsIn(log, {}, kubeletDown).map(({ follows }) => follows)).toEqual([[], []]);
   });
 
-  it('a problem is as old as its last episode', () => {
+  it('a problem is dated from the start of its latest episode', () => {
     const down = 'igc 0000:01:00.0 enp1s0: NIC Link is Down';
     const [first] = findingsIn([5000, 9, 6, 3].map((ago) => line('info', ago, down)));
     expect(first?.cause.since).toBe(readAt - 9 * 60_000);
   });
 });
 
-describe('the noise of healthy machines is no problem', () => {
+describe('the doctor ignores normal kernel log noise', () => {
   it.each<[string, string[]]>([
     ['errors during the boot', [boot(6), ...repeated(7, 'err', 'i2c i2c-0: probe failed', 4)]],
     ['a machine check during the boot', [boot(6), ...repeated(4, 'emerg', 'mce: [Hardware Error]: TSC 0', 4)]],
@@ -225,7 +225,7 @@ describe('the noise of healthy machines is no problem', () => {
     expect(textsOf(log)).toEqual([]);
   });
 
-  it('a recording of talosctl, read just now', () => {
+  it('the recorded dmesg of a healthy node', () => {
     const file = 'test/fixtures/talosctl/v1.13.3/healthy/dmesg-n-192.168.1.101.json';
     const { stdout } = JSON.parse(readFileSync(file, 'utf8'));
     const log = parseLogLines(stdout, [addresses.ryzen], () => true, readAt).values.get(addresses.ryzen) ?? [];
@@ -234,8 +234,8 @@ describe('the noise of healthy machines is no problem', () => {
   });
 });
 
-describe('disks and volumes speak for themselves', () => {
-  it('a disk that reports that it is failing', () => {
+describe('disk and volume status', () => {
+  it('reports a disk with a failing SMART status', () => {
     const health = { isHealthy: true, message: null, temperature: null, wornPercent: null, hoursOn: null };
     const diskHealth = [
       { ...health, id: 'sda' },
@@ -250,7 +250,7 @@ describe('disks and volumes speak for themselves', () => {
     ['no disks matched for volume (1 matched selector): 1 have not enough space, 0 have wrong format', 'minSize'],
     ['no disks matched for volume (1 matched selector): 0 have not enough space, 1 have wrong format', 'selector'],
     ['error opening encrypted volume: no handlers available', 'Do not wipe it'],
-  ])('a volume that fails with "%s"', (error, advice) => {
+  ])('gives advice for a volume that fails with "%s"', (error, advice) => {
     const unknown = { type: null, path: null, device: null, bytes: null, encryption: null };
     const [first] = findingsIn([], { volumes: [{ ...unknown, name: 'u-data', phase: 'failed', error }] });
     expect(first?.cause.text).toContain(error);

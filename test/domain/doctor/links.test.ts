@@ -32,7 +32,7 @@ it('a virtual IP that the platform keeps refusing is a notice', () => {
   expect(noticesOf({ read: { ryzen: { kernelLog } } })[0]?.text).toContain('IP not found');
 });
 
-it('an overlay network that does not fit into KubeSpan is a notice', () => {
+it('an overlay network whose MTU is too large for KubeSpan is a notice', () => {
   const withMtu = (mtu: number) => {
     const specs = Object.entries({ kubespan: 1420, 'flannel.1': mtu });
     const links = readLinks(specs.map(([id, size]) => ({ metadata: { id }, spec: { mtu: size } })) as never);

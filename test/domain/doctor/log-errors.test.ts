@@ -41,7 +41,7 @@ describe('a quoted line', () => {
     'cannot parse -----BEGIN EC PRIVATE KEY----- hunter22',
     etcd('error', 'login failed', { token: 'hunter22' }),
     'read {"vault/token": "hunter2"}',
-  ])('has no secret: %s', (line) => expect(cleanLogLine(sanitizeMessage(line))).not.toContain('hunter'));
+  ])('hides secrets: %s', (line) => expect(cleanLogLine(sanitizeMessage(line))).not.toContain('hunter'));
 
   it.each([
     'invalid bearer token: expired',
@@ -49,10 +49,10 @@ describe('a quoted line', () => {
     'Post "https://10.96.0.1/api/v1/serviceaccounts/calico/token": dial tcp: i/o timeout',
     'open /system/secrets/kubernetes/kube-apiserver/encryptionconfig.yaml: permission denied',
     `pull registry.k8s.io/pause@sha256:${'0a'.repeat(32)}`,
-  ])('keeps what is no secret: %s', (line) => expect(cleanLogLine(sanitizeMessage(line))).toBe(line));
+  ])('keeps text that is not secret: %s', (line) => expect(cleanLogLine(sanitizeMessage(line))).toBe(line));
 });
 
-describe('the last words of a program that has exited', () => {
+describe('the key error lines of a program that has exited', () => {
   it.each([
     [
       'a panic, not its stack',
@@ -92,13 +92,13 @@ describe('the last words of a program that has exited', () => {
   ])('are %s', (_, lines, words) => expect(findKeyErrorLines(lines, { now, hasExited: true })).toEqual([words]));
 });
 
-describe('the last words of a running program', () => {
+describe('the key error lines of a running program', () => {
   const noise = [
     kubelet(9, 'Failed to set rlimit on max file handles', 'operation not permitted'),
     '2026/03/01 11:59:59 InvalidArgument [/machine.MachineService/Logs] 1ms stream error: no such log',
   ];
 
-  it('are the errors that repeat, not those that follow from them', () => {
+  it('are the repeating errors, not their follow-up errors', () => {
     const lines = [
       ...[8, 4].map((ago) => kubelet(ago, 'Unable to register node with API server', 'Unauthorized')),
       ...[3, 2, 1].map((ago) => kubelet(ago, 'Error getting the current node from lister', 'node "a" not found')),
@@ -107,7 +107,7 @@ describe('the last words of a running program', () => {
     expect(findKeyErrorLines(lines, { now })).toEqual(['Unable to register node with API server: Unauthorized']);
   });
 
-  it('are not noise, nor errors from before the problem began', () => {
+  it('exclude noise and errors from before the problem began', () => {
     const lines = [kubelet(3600, 'PLEG is not healthy', 'timeout'), ...noise];
     expect(findKeyErrorLines(lines, { now })).toEqual([]);
     expect(findKeyErrorLines(lines, { now, since: now - 3_600_000 })).toEqual(['PLEG is not healthy: timeout']);

@@ -113,7 +113,7 @@ function isBroken({ has: [fault, second], bootedMs, wasRebooted }: Machine): boo
   return fault === 'off' ? !wasRebooted : (bootedMs !== minute && !wasRebooted) || fault.endsWith('crashes');
 }
 
-it('is never calmer than the live view, whatever fails', () => {
+it('the doctor never reports better health than the live view, whatever fails', () => {
   const holds = (...machines: readonly [Machine, Machine, Machine]): void => {
     const all = machines.map((one, at) => ({ ...one, node: nodeOf(names[at] as Name, one) }));
     const cluster = clusterOf(all.map(({ node }) => node));
@@ -146,8 +146,8 @@ const withRyzen = (facts: FactOverrides, rest: Partial<NodeRecord> = {}) =>
 const withAll = (facts: FactOverrides, rest: Partial<NodeRecord> = {}) =>
   clusterOf(names.map((name) => homelabNode(name, facts, rest)));
 
-describe('what cannot be read', () => {
-  it('is a problem if it is etcd, and a lost quorum if etcd crashes everywhere', () => {
+describe('unreadable data', () => {
+  it('is a problem for etcd, and counts as a lost quorum if etcd crashes on every node', () => {
     expect(examine({ cluster: withAll({ etcdStatus: timedOut }) }).causes).toEqual(['cluster: unknown']);
     const { causes } = examine({ cluster: withAll({ etcdStatus: timedOut, services: [crashed('etcd')] }) });
     expect(causes).toEqual([expect.stringMatching(/^ryzen,intel,m1mac: /), 'cluster: etcd-quorum']);
@@ -164,7 +164,7 @@ describe('what cannot be read', () => {
     expect(clusters.map((cluster) => examine({ cluster }).code)).toEqual([0, 0, 0]);
   });
 
-  it('does not make the virtual IP missing: a silent control plane may have it', () => {
+  it('does not mean the virtual IP is missing: an unresponsive control plane may hold it', () => {
     const without = { addresses: [], sharedAddresses: [{ address: '192.168.1.100', link: 'eth0' }] };
     const read = { ryzen: without, intel: without, m1mac: without };
     const cluster = clusterOf([silentMember('ryzen', minute), intel, m1mac]);
@@ -174,7 +174,7 @@ describe('what cannot be read', () => {
 });
 
 describe('the Kubernetes API', () => {
-  it('is in the headline if no server serves', () => {
+  it('is reported as down in the headline if no API server is serving', () => {
     const { head, causes } = examine({
       cluster: withAll({}, { apiServer: { kind: 'stopped', exitCode: 1 } }),
     });
@@ -182,7 +182,7 @@ describe('the Kubernetes API', () => {
     expect(causes).toEqual(['ryzen,intel,m1mac: static-pods']);
   });
 
-  it('is a problem if it refuses, and unknown behind a firewall', () => {
+  it('is a problem if it refuses connections, but not if it times out, as behind a firewall', () => {
     const listed = (kubernetesNodes: typeof timedOut) =>
       examine({ cluster: clusterOf(homelabNodes, { kubernetesNodes }) }).causes;
     expect(listed(failure('refused'))).toEqual(['cluster: api-down']);
@@ -190,7 +190,7 @@ describe('the Kubernetes API', () => {
   });
 });
 
-describe('the order', () => {
+describe('the order of findings', () => {
   const deadDns = { nameServers: [{ address: '10.0.0.53:53', isHealthy: false, changedAt: readAt - day }] };
   const twoOff = clusterOf([
     member('ryzen', { leaderId: null }),
@@ -198,7 +198,7 @@ describe('the order', () => {
     silentMember('m1mac', minute),
   ]);
 
-  it('is the machines that are off, the lost quorum, and only then a name server', () => {
+  it('puts unresponsive machines first, then the lost quorum, then DNS', () => {
     expect(examine({ cluster: twoOff, read: { ryzen: deadDns } }).causes).toEqual([
       'intel,m1mac: not-responding',
       'cluster: etcd-quorum',
@@ -210,13 +210,13 @@ describe('the order', () => {
     expect(examine({ cluster: twoOff, muted: ['not-responding'] }).causes).toEqual(['cluster: etcd-quorum']);
   });
 
-  it('has Talos’ own diagnostic above what waits', () => {
+  it('puts a Talos diagnostic above the services that are waiting', () => {
     const diagnostics = [{ id: 'address-overlap', message: 'addresses overlap', details: [] }];
     const cluster = withRyzen({ services: [service('etcd', 'Waiting', day)], etcdStatus: timedOut });
     expect(examine({ cluster, read: { ryzen: { diagnostics } } }).causes).toEqual(['ryzen: address-overlap']);
   });
 
-  it('blames a memory kill only for what began with it', () => {
+  it('blames an OOM kill only for problems that began at the same time', () => {
     const cluster = withRyzen({ services: [crashed('kubelet')] });
     const killed = (agoMs: number) =>
       examine({ cluster, read: { ryzen: { memoryActions: [{ at: readAt - agoMs, processes: [] }] } } }).causes;
@@ -224,13 +224,13 @@ describe('the order', () => {
     expect(killed(300 * minute)).toEqual(['ryzen: service']);
   });
 
-  it('has a service above those that wait for it', () => {
+  it('puts a service above those that wait for it', () => {
     const waits = service('kubelet', 'Waiting', day, 'Waiting for service "cri" to be "up"');
     const { findings, causes } = examine({ cluster: withRyzen({ services: [waits, crashed('cri')] }) });
     expect([causes.length, findings[0]?.key]).toEqual([1, 'service:cri']);
   });
 
-  it('shows a named node what it suffers from another', () => {
+  it("keeps a selected node's problem even if another node causes it", () => {
     const cluster = clusterOf([silentMember('ryzen', minute), intel, m1mac]);
     const kubeSpanPeers = [{ name: 'ryzen', state: 'down', handshakeAt: readAt }];
     expect(examine({ cluster, read: { intel: { kubeSpanPeers } } }, [addresses.intel]).code).toBe(1);
@@ -288,18 +288,18 @@ describe('a healthy cluster in the middle of an upgrade', () => {
         read: { ryzen: { staticPods: [], configurationAt: readAt - ms } },
       }),
     ],
-  ])('shows nothing while %s, but not for ever', (_, step) => {
+  ])('gets a limited grace period while %s', (_, step) => {
     expect(examine(step(30_000))).toMatchObject({ code: 0, causes: [], starting: ['ryzen'] });
     expect(examine(step(20 * minute))).toMatchObject({ code: 1, starting: [] });
   });
 
-  it('does not wait for a service that has been stopping for long', () => {
+  it('gets no grace period for a service that has been stopping for a long time', () => {
     const machineStatus = status(day, { stage: 'rebooting', ready: false, changedAt: readAt });
     const cluster = withRyzen({ machineStatus, services: [service('kubelet', 'Stopping', 45 * minute)] });
     expect(examine({ cluster })).toMatchObject({ code: 1, starting: [] });
   });
 
-  it('does not wait for a new API server that exits', () => {
+  it('gets no grace period for a new API server that exits', () => {
     const cluster = withRyzen({}, { apiServer: { kind: 'stopped', exitCode: 1 } });
     expect(examine({ cluster, changes: patch(30_000) }).causes).toEqual(['ryzen: static-pods']);
   });

@@ -59,7 +59,7 @@ describe('pods', () => {
     expect(noticesOf({ warnings: ok([job]) })).toMatchObject([{ text: 'job apps/backup has failed' }]);
   });
 
-  it('of the system that have finished their job are no problem', () => {
+  it('in system namespaces that have completed successfully are not a problem', () => {
     expect(textsOf(pod('x', { id: 'rook-ceph/prepare', lastExit: { container: '', code: 0 } }))).toEqual([]);
   });
 
@@ -104,13 +104,13 @@ describe('pods', () => {
     expect(causesOf({ warnings })[0]).toMatchObject({ name: 'network-pod', evidence: [{ text: '403' }] });
   });
 
-  it.each(['Pending', 'Terminating'] as const)('are stuck in %s', (state) => {
+  it.each(['Pending', 'Terminating'] as const)('stuck in %s are a problem only if there are several', (state) => {
     const held = (name: string) => ({ ...about(name), at: ago(20), held: { state, node: '' } });
     expect(textsOf(held('web'))).toEqual([]);
     expect(textsOf(held('web'), held('db'))).toEqual([`2 pods are stuck in ${state}`]);
   });
 
-  it('of the system follow from Pod Security in their own namespace', () => {
+  it('in system namespaces are attributed to Pod Security only within the same namespace', () => {
     const refused = (namespace: string) => ({
       ...about('x'),
       namespace,
@@ -134,7 +134,7 @@ describe('pods', () => {
     expect(found?.evidenceLogs).toEqual([]);
   });
 
-  it('of the control plane that restart often are a problem while they are ready', () => {
+  it('of the control plane that restart often are a problem even while ready', () => {
     const upFor = (minutes: number) => {
       const scheduler = {
         id: 'kube-system/kube-scheduler-ryzen',

@@ -19,13 +19,13 @@ describe('the logs of a node that looks healthy', () => {
     return causesOf({ cluster, read: { ryzen: { kernelLog } } });
   };
 
-  it('show orderly restarts', () => {
+  it('show a service that keeps restarting without an error', () => {
     const [found] = stopped(every(1, 6));
     expect(found).toMatchObject({ key: 'service:kubelet', hasFailed: true, since: ago(6) });
     expect([...stopped(every(1, 3)), ...stopped(every(1, 6, 20))]).toEqual([]);
   });
 
-  it('do not count the restarts that somebody asked for', () => {
+  it('do not count requested restarts', () => {
     const restarts = (request: string) => {
       const stop = 'service[kubelet](Finished): Service finished successfully';
       const kernelLog = every(1, 6).flatMap((at) => [talos(at + 0.05, request), talos(at, stop)]);
@@ -69,7 +69,7 @@ describe('the logs of a node that looks healthy', () => {
     expect(noticesOf({ read: { ryzen: { kernelLog } } })).toMatchObject([{ name: 'dns' }]);
   });
 
-  it('show an installer that could not be pulled, for a while', () => {
+  it('show a recent failure to pull the installer', () => {
     const failed = 'retrying error: failed to pull image "example.com/installer:v1.13.4": TLS handshake timeout';
     const logged = (at: number) => causesOf({ read: { ryzen: { kernelLog: [talos(at, failed)] } } });
     expect(logged(5)).toMatchObject([{ key: 'image:installer', evidence: [{ text: failed }] }]);
@@ -78,7 +78,7 @@ describe('the logs of a node that looks healthy', () => {
     expect(causesOf({ read: { ryzen: { kernelLog } } })).toEqual([]);
   });
 
-  it('show the installer that a new machine waits for, however long', () => {
+  it('show a failed installer pull of any age while the machine is still installing', () => {
     const machineStatus = { stage: 'installing', ready: false, unmetConditions: [], bootMarker: iso(40) };
     const installing = clusterOf([homelabNode('ryzen', { machineStatus }), ...homelabNodes.slice(1)]);
     const kernelLog = [talos(39, 'retrying error: failed to pull image "example.com/installer:v1": no route')];
@@ -120,14 +120,14 @@ describe('the logs of a node that looks healthy', () => {
     ]);
   });
 
-  it('show what the kernel said just before an upgrade failed', () => {
+  it('show the kernel error just before a failed upgrade', () => {
     const kernel = (at: number, text: string) => `kern: err: [${iso(at)}]: ${text}`;
     const reason = 'Firmware does not support SetVariableRT. Can not remount with rw';
     const kernelLog = [kernel(3, 'earlier'), kernel(1.05, reason), talos(1, 'upgrade failed: exit_code=1')];
     expect(causesOf({ read: { ryzen: { kernelLog } } })).toMatchObject([{ evidence: [{ text: reason }] }]);
   });
 
-  it('show a storm of errors, but not an ordinary or a past one', () => {
+  it('show an ongoing flood of errors, but not a harmless or past one', () => {
     const logged = (msg: string, last: number) => {
       const etcdLog = every(0.5, 20, last).map((at) => JSON.stringify({ level: 'error', ts: iso(at), msg }));
       return noticesOf({ read: { ryzen: { etcdLog } } });
@@ -145,7 +145,7 @@ describe('the logs of a node that looks healthy', () => {
   });
 });
 
-describe('a system pod that runs', () => {
+describe('a running system pod', () => {
   const running = (id: string) => ({
     id,
     isInPod: true,
@@ -179,7 +179,7 @@ describe('a system pod that runs', () => {
     expect(podLogs({ read }, 0)).toEqual([other]);
   });
 
-  it('has one replica read, and those on nodes with a problem', () => {
+  it('has its log read on one replica, or on every node with a problem', () => {
     const proxy = (name: string) => `kube-system/kube-proxy-${name}:kube-proxy:4e5f`;
     const on = (name: string) => ({ pods: [running(proxy(name))] });
     const read = { ryzen: on('45m8m'), intel: on('n76rn'), m1mac: on('ntm6f') };
@@ -209,7 +209,7 @@ describe('a system pod that runs', () => {
     expect([namesOf(), namesOf(pod('web'), pod('db'))]).toEqual([['log-errors'], ['pods']]);
   });
 
-  it('explains a crashing CNI if it is kube-proxy', () => {
+  it('is reported as the cause of a crashing CNI if it is kube-proxy and logs errors', () => {
     const proxy = 'kube-system/kube-proxy-v4vzh:kube-proxy:8c9d';
     const lastExit = { container: '', code: 1, ranMs: 1000 };
     const pod = { id: 'kube-system/calico-node-wkcdw', node: 'ryzen', isReady: false, restarts: 8, lastExit };
@@ -227,12 +227,12 @@ describe('a system pod that runs', () => {
     expect([...noticesOf(logged(every(0.5, 4))), ...noticesOf(logged(every(0.5, 20, 9)))]).toEqual([]);
   });
 
-  it('is a notice once an error has come five times, unless it comes as rarely as housekeeping', () => {
+  it('is a notice after five repeats of an error, unless they are five minutes apart', () => {
     const series = [every(0.6, 5), every(4, 5), every(1, 4), every(5, 12)];
     expect(series.map((times) => noticesOf(logged(times)).length)).toEqual([1, 1, 0, 0]);
   });
 
-  it('may complain while a control plane reboots, but not for longer', () => {
+  it('has its errors ignored only while a control plane reboots', () => {
     const bootedAgo = (minutes: number) => {
       const machineStatus = { stage: 'running', ready: true, unmetConditions: [], bootMarker: iso(minutes) };
       const cluster = clusterOf([...homelabNodes.slice(0, 2), homelabNode('m1mac', { machineStatus })]);
@@ -247,7 +247,7 @@ describe('a system pod that runs', () => {
   });
 });
 
-describe('a driver that gave up during the boot', () => {
+describe('a driver that failed during boot', () => {
   const booted = (driver: string) => {
     const said = (level: string, text: string) => `kern: ${level}: [${iso(900)}]: ${text}`;
     const kernelLog = [
@@ -258,26 +258,26 @@ describe('a driver that gave up during the boot', () => {
     return causesOf({ read: { ryzen: { kernelLog } } });
   };
 
-  it('is named with its firmware, unless servers do without it', () => {
+  it('is reported with its missing firmware, unless servers do not need it', () => {
     expect(booted('amdgpu')).toMatchObject([
       { name: 'driver', evidence: [{ text: expect.stringContaining('a.bin') }, {}] },
     ]);
     expect(booted('iwlwifi')).toEqual([]);
   });
 
-  it('is named if it declares its GPU wedged', () => {
+  it('is reported if it declares its GPU wedged', () => {
     const text = 'i915 0000:00:02.0: [drm] *ERROR* GT0: Failed to initialize GPU, declaring it wedged!';
     const kernelLog = [`kern: err: [${iso(900)}]: ${text}`];
     expect(causesOf({ read: { ryzen: { kernelLog } } })).toMatchObject([{ key: 'driver:i915' }]);
   });
 
-  it('is named if it does not know the device', () => {
+  it('is reported if it does not recognize the device', () => {
     const kernelLog = [`kern: err: [${iso(900)}]: r8169 0000:06:00.0: error -ENODEV: unknown chip XID 688`];
     expect(causesOf({ read: { ryzen: { kernelLog } } })).toMatchObject([{ key: 'driver:r8169' }]);
   });
 });
 
-it('a closed volume is a problem, except on the way to a reboot', () => {
+it('a closed volume is a problem unless the node is rebooting', () => {
   const keysAt = (stage: string) => {
     const machineStatus = { stage, ready: true, unmetConditions: [], bootMarker: iso(900) };
     const cluster = clusterOf([homelabNode('ryzen', { machineStatus }), ...homelabNodes.slice(1)]);
@@ -310,7 +310,7 @@ it('a single reboot is a notice if the machine had to recover its file system be
   expect([recoveredAt(10.5), recoveredAt(9)]).toEqual([['stopped unexpectedly in the last hour'], []]);
 });
 
-it('a mount that finds no space is not taken for a full disk', () => {
+it('a "no space left" mount error points to fs.mount-max, not to a full disk', () => {
   const message = 'error mounting "/var/mnt/a" to rootfs: flags=MS_BIND: no space left on device';
   const service = { id: 'kubelet', state: 'Failed', health: '?', message, changedAt: ago(9) } as const;
   const cluster = clusterOf([homelabNode('ryzen', { services: [service] }), ...homelabNodes.slice(1)]);
@@ -336,14 +336,14 @@ it('a system pod whose containers have exited is a problem, unless its node was 
   expect([keysOf(false), keysOf(true)]).toEqual([['pod:kube-proxy'], []]);
 });
 
-it('an unknown kernel warning is a notice on a healthy node once it has come 30 times', () => {
+it('an unknown kernel warning on a healthy node becomes a notice after 30 occurrences', () => {
   const line = (at: number) => `kern: warning: [${iso(at)}]: frob0: queue overrun`;
   const keysOf = (count: number) =>
     noticesOf({ read: { ryzen: { kernelLog: every(0.5, count).map(line) } } }).map(({ key }) => key);
   expect([keysOf(30), keysOf(29)]).toEqual([['kernel:storm'], []]);
 });
 
-it('a disk that keeps resetting is a problem, unlike volumes that are attached', () => {
+it('repeated resets of one disk are a problem, but single resets of attached volumes are not', () => {
   const reset = (...hosts: number[]) => {
     const line = (host: number, at: number) =>
       `kern: warning: [${iso(30 - at * 9)}]: sd ${host}:0:0:0: Power-on or device reset occurred`;
@@ -364,7 +364,7 @@ it.each([
   expect(faults(1)).toEqual([]);
 });
 
-it('a kubelet without a serving certificate leads to its certificate request', () => {
+it('advises checking the CSR of a kubelet without a serving certificate', () => {
   const error =
     'error refreshing pod status: error fetching pod status: Get \\"https://127.0.0.1:10250/pods/?timeout=30s\\": remote error: tls: internal error';
   const failed = `controller failed {"controller": "k8s.KubeletStaticPodController", "error": "${error}"}`;

@@ -73,14 +73,14 @@ async function diagnosisAt(time: string, scenarios: readonly string[]) {
   return selectDiagnosis(cluster, { ...initialDoctorState, nodes: read });
 }
 
-it('healthy real machines show nothing', async () => {
+it('recordings of healthy real machines produce no findings', async () => {
   expect(await diagnosisAt('2026-12-21T04:31:00Z', ['real-healthy'])).toMatchObject({
     groups: [],
     starting: [],
   });
 });
 
-it('real machines a minute after their boot are starting, but not an hour later', async () => {
+it('real machines count as starting a minute after boot, but not an hour later', async () => {
   const scenarios = ['real-starting', 'real-healthy'];
   const early = await diagnosisAt('2026-12-21T04:25:10Z', scenarios);
   expect([early.groups, early.starting.length]).toEqual([[], 4]);

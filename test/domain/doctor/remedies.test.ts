@@ -21,7 +21,7 @@ function linesFor(wanted: Case): readonly string[] {
   return buildReportText(doctorReport, input).text.split('\n');
 }
 
-it('a command is on one line however long, and reaches this cluster', () => {
+it('a suggested command is never wrapped and targets the current cluster', () => {
   const line = '{"msg":"request sent was ignored due to cluster ID mismatch"}';
   const stranger = homelabNode('m1mac', {
     etcdStatus: { status: 'failed', at: readAt, error: { kind: 'other', message: 'x', hint: null } },
@@ -49,7 +49,7 @@ it('a command is on one line however long, and reaches this cluster', () => {
   expect(apart.find((one) => one.includes(command))).toContain('--system-labels-to-wipe=ETCD ');
 });
 
-it('an alarm of etcd has every command that ends it, once', () => {
+it('the remedy for an etcd alarm lists each required command once', () => {
   const alarms = (['ryzen', 'intel'] as const).map((name) => ({
     memberId: memberId(name),
     alarm: 'NOSPACE',
@@ -68,7 +68,7 @@ it('an alarm of etcd has every command that ends it, once', () => {
   ]);
 });
 
-it('a learner is left out of these commands, because etcd refuses to defragment it', () => {
+it('the remedy for an etcd alarm skips learners, which etcd refuses to defragment', () => {
   const alarms = [{ memberId: memberId('intel'), alarm: 'NOSPACE' }];
   const nodes = (['ryzen', 'intel', 'm1mac'] as const).map((name) =>
     homelabNode(name, { etcdStatus: { ...etcdStatusOf(name), alarms, learner: name === 'm1mac' } }),
@@ -79,7 +79,7 @@ it('a learner is left out of these commands, because etcd refuses to defragment 
   expect(defragmented).toEqual([addresses.ryzen, addresses.intel]);
 });
 
-describe('after an upgrade of Kubernetes that can be taken back', () => {
+describe('suggests rolling back a Kubernetes upgrade only when relevant', () => {
   const kubernetesRollback = { from: 'v1.34.0', to: 'v1.34.1' };
   const goBack = `talos-tui upgrade-k8s --to v1.34.0${context}`;
   const failed = {
@@ -108,7 +108,7 @@ describe('after an upgrade of Kubernetes that can be taken back', () => {
   });
 });
 
-it('says why a service failed before the line is full', () => {
+it("shortens a service's failure message to its cause", () => {
   const message = 'Failed running service: error running service: task "kubelet" failed: exit code 1';
   const kubelet = { id: 'kubelet', state: 'Failed', health: '?', message, changedAt: readAt } as const;
   const cluster = clusterOf([homelabNode('ryzen', { services: [kubelet] }), ...homelabNodes.slice(1)]);

@@ -38,7 +38,7 @@ const findingForService = (one: TalosService, read: Partial<NodeDetails> = {}, n
   checkServices(machine(homelabNode('ryzen', { services: [one] }), read, now)).findings[0];
 
 describe('a restart loop', () => {
-  it('is known from the events of a real kubelet while it runs, also in a call for several nodes', () => {
+  it('is detected from the recorded events of a running kubelet, even in multi-node output', () => {
     const recordings = readRecordings('v1.13.3', 'real-kubelet-restart-loop');
     const stdout = recordings.find(({ argv }) => argv.includes('kubelet'))?.stdout ?? '';
     const both = stdout + stdout.replace('10.77.0.12', '10.77.0.13');
@@ -57,14 +57,14 @@ describe('a restart loop', () => {
   it.each([
     ['runs', service()],
     ['waits', service({ state: 'Waiting', message: crashed, changedAt: ago(2) })],
-  ])('is as old as its first exit while the service %s, and has no quick fix', (_, one) => {
+  ])('is dated from its first exit while the service %s, and has no quick fix', (_, one) => {
     const found = findingForService(one, { serviceHistory: exitsAt(35, 100, 165, 230, 90_000) });
     expect(found).toMatchObject({ name: 'extension', severity: 'bad', since: ago(230), opens: { log: id } });
     expect(found?.evidence).toEqual([{ label: 'exited', text: 'at least 4 times' }]);
     expect(found?.fix).toBeUndefined();
   });
 
-  it('is known from the kernel log, also if the service exits without an error', () => {
+  it('is detected from the kernel log, even if the service exits without an error', () => {
     const message = 'Runner Containerd(etcd) exited without error, going to restart it';
     const kernelLog = [20, 14, 8, 2].map((seconds) => talos(seconds, `service[etcd](Waiting): ${message}`));
     expect(findingForService(service({ id: 'etcd', state: 'Waiting', message }), { kernelLog })).toMatchObject({
@@ -73,7 +73,7 @@ describe('a restart loop', () => {
     });
   });
 
-  it('lasts between two readings of its events', () => {
+  it('is still reported if the service changed again after its events were read', () => {
     const read = { serviceHistory: exitsAt(3, 9, 15) };
     expect(findingForService(service({ changedAt: ago(-50) }), read, ago(-52))?.hasFailed).toBe(true);
     expect(findingForService(service({ changedAt: ago(-2) }), read, ago(-52))).toBeUndefined();
@@ -86,7 +86,7 @@ describe('a restart loop', () => {
     ['two exits', exitsAt(35, 100)],
     ['a loop that is over', exitsAt(600, 606, 612)],
     ['exits on different days', exitsAt(35, 90_000, 180_000)],
-  ])('is not %s', (_, serviceHistory) => {
+  ])('is not reported for %s', (_, serviceHistory) => {
     expect(findingForService(service(), { serviceHistory })).toBeUndefined();
   });
 
@@ -110,7 +110,7 @@ describe('the advice for a service', () => {
     ['service "ext-iscsid" to be registered', 'no service ext-iscsid', 'upgrade'],
     ['service "cri" to be "up", time sync', 'time server', undefined],
     ['volumes /var/lib, ETCD to be mounted, etcd spec', 'disks tab', undefined],
-  ])('that waits for %s', (what, words, does) => {
+  ])('is specific when it waits for %s', (what, words, does) => {
     const found = findingForService(service({ state: 'Waiting', message: `Waiting for ${what}` }));
     expect([found?.next, found?.fix?.action]).toEqual([expect.stringContaining(words), does]);
   });
@@ -119,7 +119,7 @@ describe('the advice for a service', () => {
     { state: 'Preparing', message: 'Running pre state' },
     { state: 'Waiting', message: crashed },
     { health: 'Fail' },
-  ] as const)('is no restart for %o', (own) => {
+  ] as const)('does not suggest a restart for %o', (own) => {
     const found = findingForService(service(own));
     expect(found?.next).not.toMatch(/\brestart\b/);
     expect(found?.fix).toBeUndefined();
@@ -143,7 +143,7 @@ describe('a machine that hangs', () => {
     return checkMachineStage(machine(node, { kernelLog })).findings[0];
   }
 
-  it('names the task and its last words, and forces a reboot only as the second step', () => {
+  it('is reported with its task and last log line, and a forced reboot only as a fallback', () => {
     expect(hanging('rebooting', 'stopAllPods', 2700, 'shutting down kubelet gracefully')).toMatchObject({
       text: 'hangs while rebooting, at the task stopAllPods',
       next: expect.stringMatching(/storage.*If that does not help, force/),
@@ -153,16 +153,16 @@ describe('a machine that hangs', () => {
     });
   });
 
-  it('is not one that has just begun its next task', () => {
+  it('is not reported as stuck if its current task has only just started', () => {
     expect(hanging('upgrading', 'stopAllPods', 60)?.name).toBe('stage');
   });
 
-  it('gets no command that Talos would refuse, and stays on while it writes to its disk', () => {
+  it('gets no command that Talos would refuse, and must stay powered on while writing to disk', () => {
     expect(hanging('shutting down', 'stopAllPods', 2700)?.run).toBeUndefined();
     expect(hanging('upgrading', 'upgrade', 2700)?.next).toContain('keep it powered on');
   });
 
-  it('names the task of a boot, unless that has ended', () => {
+  it('is reported with its boot task, unless that task has finished', () => {
     expect(hanging('booting', 'mountUserDisks', 900)?.text).toBe('still booting, at the task mountUserDisks');
     expect(hanging('booting', 'mountUserDisks', 900, 'done, 2s')?.text).toBe('stage booting');
   });

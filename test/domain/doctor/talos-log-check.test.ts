@@ -49,7 +49,7 @@ describe('controllers', () => {
     'kubernetes endpoint watch error',
   );
 
-  it('quotes one that keeps failing, also from a line that the kernel cut', () => {
+  it('quotes a controller that keeps failing, even from a truncated kernel log line', () => {
     const text = 'runtime.KernelParamSpecController keeps failing: no such file';
     expect(textsOf(repeated(10, 0, sysctl))).toEqual([text]);
     expect(textsOf(repeated(10, 0, sysctl.slice(0, -6)))).toEqual([text]);
@@ -70,14 +70,14 @@ describe('controllers', () => {
     expect(textsOf(lines)).toEqual([]);
   });
 
-  it('puts one above the service that waits for it, but not above one that crashed', () => {
+  it('blames a controller for a waiting service, but not for a crashed one', () => {
     const lines = repeated(20, 0, says('k8s.KubeletSpecController', 'bad extraConfig'));
     const [waits] = findingsIn(lines, withService('kubelet', 'Waiting', 'Waiting for file'));
     expect([waits?.cause.name, waits?.follows[0]?.finding.key]).toEqual(['controller', 'service:kubelet']);
     expect(findingsIn(lines, withService('kubelet', 'Failed', 'Failed'))[0]?.cause.name).toBe('service');
   });
 
-  it('quotes a single complaint only while the boot waits', () => {
+  it('quotes a one-off error only while the boot is stalled', () => {
     const lines = [talos(20, 'no suitable node IP found {"controller": "k8s.NodeIPController"}')];
     expect(textsOf(lines, booting)[0]).toBe('k8s.NodeIPController reports: no suitable node IP found');
     expect(textsOf(lines)).toEqual([]);
@@ -107,7 +107,7 @@ describe('tasks', () => {
     expect(textsOf([], withService('etcd', 'Failed', event))[0]).toBe('the etcd restore failed: bad URL');
   });
 
-  it('reports any other error that never ends', () => {
+  it('reports any other error that keeps repeating', () => {
     expect(textsOf(repeated(10, 0, 'failed promoting member: not in sync'))).toEqual([
       'Talos keeps logging an error: failed promoting member: not in sync',
     ]);

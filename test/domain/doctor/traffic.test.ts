@@ -20,7 +20,7 @@ function diagnosed(wanted: Case) {
 
 const causesOf = (wanted: Case) => diagnosed(wanted).groups.map(({ cause }) => cause);
 
-it('a virtual IP that nobody has is shown with the reason of the election winner', () => {
+it("an unassigned virtual IP is reported with the election winner's error", () => {
   const fields = { controller: 'network.OperatorSpecController', error: 'error assigning floating IP' };
   const exam = { addresses: [], sharedAddresses: [{ address: '192.168.1.100', link: 'eth0' }] };
   const ryzen = { ...exam, kernelLog: repeated(2, 'campaign failure', fields) };
@@ -38,7 +38,7 @@ it('a volume that has failed is shown with the error of its controller', () => {
   expect(cause?.evidence?.map(({ text }) => text)).toEqual([fields.error, 'no disks matched']);
 });
 
-it('a reboot hangs if its last phase began long ago, although the stage was just renewed', () => {
+it('a reboot counts as stuck if its last phase began long ago, even if the stage just updated', () => {
   const machineStatus = {
     stage: 'rebooting',
     ready: true,
@@ -56,7 +56,7 @@ it('a reboot hangs if its last phase began long ago, although the stage was just
   expect([namesAfter(25, 'reboot'), namesAfter(2, 'reboot'), namesAfter(25, 'boot')]).toEqual([['stuck'], [], []]);
 });
 
-it('a KubeSpan peer that never shook hands is lost, unless it is not one of the nodes', () => {
+it('a KubeSpan peer without a handshake is reported only if it is a known node', () => {
   const peer = (name: string) =>
     causesOf({ read: { ryzen: { kubeSpanPeers: [{ name, state: 'unknown', handshakeAt: null }] } } });
   expect(peer('intel')).toMatchObject([{ key: 'kubespan:intel' }]);

@@ -247,14 +247,14 @@ const firstOf = (wanted: Case) => {
   return { name: first?.cause.name, text: `${names === '' ? '' : `${names}: `}${first?.cause.text}` };
 };
 
-describe('the doctor names first', () => {
+describe('the doctor reports the root cause first', () => {
   it.each(troubles)('%s', (name, text, wanted) => {
     expect(findingNames).toContain(name);
     expect(firstOf(wanted)).toEqual({ name, text: expect.stringContaining(text) });
   });
 });
 
-describe('a healthy cluster shows nothing', () => {
+describe('the doctor finds nothing in a healthy cluster', () => {
   const joining = homelabNode('m1mac', {
     machineStatus: {
       stage: 'booting',
@@ -310,7 +310,7 @@ describe('a healthy cluster shows nothing', () => {
     expect(volumes).toHaveLength(cluster.nodes.ids.length);
   });
 
-  it('with CNI `none` and no other yet, once the user accepts that; before, it is one trouble', () => {
+  it('without a CNI, once that single finding is muted', () => {
     const nodeReady = { name: 'nodeReady', reason: 'node is not ready' };
     const machineStatus = { stage: 'running', ready: false, unmetConditions: [nodeReady], bootMarker: null };
     const cluster = clusterOf(
@@ -338,7 +338,7 @@ describe('no harmful advice', () => {
   it.each([
     [60_000, []],
     [hour, ['stuck']],
-  ])('a machine with old services that began to drain %i ms ago: %j', (agoMs, names) => {
+  ])("a drain that began %i ms ago is judged by its own age, not the services': %j", (agoMs, names) => {
     const machineStatus = {
       stage: 'upgrading',
       ready: false,
@@ -374,7 +374,7 @@ describe('no harmful advice', () => {
     expect(causesOf({ cluster: clusterOf([node]) })).toContain('bootstrap');
   });
 
-  it('a certificate without the address does not prove other secrets', () => {
+  it("a certificate that lacks the node's address is not reported as mismatched secrets", () => {
     const message = 'x509: certificate is valid for 127.0.0.1, ::1, not 127.0.9.45';
     const contact = { ...failingContact(3), error: { kind: 'certificate', message, hint: null } } as const;
     const cluster = clusterOf([...homelabNodes.slice(0, 2), homelabNode('m1mac', {}, { contact })]);

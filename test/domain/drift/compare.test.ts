@@ -13,7 +13,7 @@ const reported = (folder: string, node: string) =>
 const versions = ['v1.13.3', 'v1.14.0-rc.1'];
 
 describe.each(versions)('a node deployed with talosctl %s', (version) => {
-  it('has what gen config wrote, and what was patched into it for this node', () => {
+  it('differs from the gen config output only by its own patch', () => {
     const { persistent } = nodeConfigurations(version, 'deploy');
     const found = compareConfigurations(
       documentsOf(recorded(version, 'controlplane.yaml')),
@@ -26,13 +26,13 @@ describe.each(versions)('a node deployed with talosctl %s', (version) => {
     ]);
   });
 
-  it('has one configuration on its disk and in use until something is staged', () => {
+  it('has identical persistent and active configurations when nothing is staged', () => {
     const { persistent, v1alpha1 } = nodeConfigurations(version, 'deploy');
     expect(compareConfigurations(persistent?.documents ?? [], v1alpha1?.documents ?? [], publicKeyOf)).toEqual([]);
   });
 });
 
-it('a configuration of Talos 1.9 is the same after a patch that changes nothing, which drops comments and empty values', () => {
+it('a Talos 1.9 configuration is equal after a no-op patch drops comments and empty values', () => {
   const [written, patched] = ['controlplane.yaml', 'patched.yaml'].map((file) => recorded('v1.9.5', file));
   expect(patched).not.toContain('registries: {}');
   expect(reported(written ?? '', patched ?? '')).toEqual([]);
@@ -80,7 +80,7 @@ function leaves(value: Json, path: readonly (string | number)[] = []): readonly 
 describe.each(versions)('a configuration of %s', (version) => {
   const text = recorded(version, 'controlplane.yaml');
 
-  it('is the same however it is written', () => {
+  it('compares equal regardless of YAML formatting', () => {
     fc.assert(
       fc.property(fc.infiniteStream(fc.double({ min: 0, max: 1, noNaN: true })), (numbers) => {
         expect(
@@ -138,7 +138,7 @@ zPxUDgI=
 `,
 ] as const;
 
-describe('no difference', () => {
+describe('finds no difference for', () => {
   it.each([
     [
       'defaults that are written out',
@@ -229,13 +229,13 @@ describe('a difference', () => {
     expect(reported(folder, node)).toEqual(expected);
   });
 
-  it('is none where the node shows this account only that there is a secret', () => {
+  it('is not reported for a secret that the node redacts', () => {
     const node = 'machine: {token: REDACTED, ca: {crt: a, key: UkVEQUNURUQ=}, certSANs: [REDACTED, b]}';
     expect(reported('machine: {token: a.b, ca: {crt: a, key: c}, certSANs: [a, b]}', node)).toEqual([]);
     expect(reported('machine: {certSANs: [a, b]}', node)).toEqual([['machine.ca.crt', undefined, 'a']]);
   });
 
-  it('of a secret is found, and neither side is shown', () => {
+  it('in a secret is reported without showing either value', () => {
     const found = compare(
       'machine: {token: aaaa-canary, env: {PASSWORD: one-canary}}\ncluster: {inlineManifests: [{name: a, contents: "canary"}]}',
       'machine: {token: bbbb-canary, env: {PASSWORD: two-canary}}\ncluster: {inlineManifests: [{name: a, contents: "other canary"}]}',

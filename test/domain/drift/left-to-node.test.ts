@@ -17,15 +17,18 @@ function differences(version: string, left: Partial<ValuesLeftToNode>, change: (
   );
 }
 
-it.each(['v1.13.3', 'v1.14.0-rc.1'])('%s: each node keeps what the folder does not say', (version) => {
-  const change = (text: string): string =>
-    text.replace(/(\n +image: ).*installer.*/, '$1other/installer:v1.0.0').replace('/dev/nvme0n1', '/dev/vda');
-  expect(differences(version, {}, change)).toHaveLength(2);
-  expect(differences(version, { installer: true }, change)).toHaveLength(1);
-  expect(differences(version, { installer: true, disk: true }, change)).toEqual([]);
-});
+it.each(['v1.13.3', 'v1.14.0-rc.1'])(
+  '%s: ignores the installer and disk when the folder leaves them to the node',
+  (version) => {
+    const change = (text: string): string =>
+      text.replace(/(\n +image: ).*installer.*/, '$1other/installer:v1.0.0').replace('/dev/nvme0n1', '/dev/vda');
+    expect(differences(version, {}, change)).toHaveLength(2);
+    expect(differences(version, { installer: true }, change)).toHaveLength(1);
+    expect(differences(version, { installer: true, disk: true }, change)).toEqual([]);
+  },
+);
 
-it('compares what is not encrypted', () => {
+it('compares only unencrypted values', () => {
   const change = (text: string): string =>
     text
       .replaceAll(/(\n +(?:key|token|secret): ).+/g, '$1ENC[AES256_GCM,data:x,iv:y,tag:z,type:str]')

@@ -25,7 +25,7 @@ const nodes = [node('ryzen', '10.0.0.1'), node('intel.home', '10.0.0.2'), node('
 const filesOf = (entries: readonly FolderConfigEntry[]): Record<string, string> =>
   Object.fromEntries(Object.entries(matchConfigsToNodes(entries, nodes).entries).map(([at, { file }]) => [at, file]));
 
-describe('a configuration is for', () => {
+describe('a configuration is matched to', () => {
   it.each([
     ['the node with its host name', [entry('a.yaml', { hostname: 'Intel' })], { '10.0.0.2': 'a.yaml' }],
     ['the node with its address', [entry('a.yaml', { addresses: ['10.0.0.3'] })], { '10.0.0.3': 'a.yaml' }],
@@ -54,7 +54,7 @@ describe('a configuration is for', () => {
     expect(filesOf(entries)).toEqual(expected);
   });
 
-  it('nobody if its machine is gone, or if another is for the same node', () => {
+  it('no node if its machine is gone or another file matches the same node', () => {
     const twice = [entry('a.yaml', { hostname: 'ryzen' }), entry('b.yaml', { hostname: 'ryzen' })];
     expect(matchConfigsToNodes([...twice, entry('old.yaml', { hostname: 'raspi' })], nodes)).toEqual({
       entries: {},

@@ -8,7 +8,7 @@ import { documentsOf, publicKeyOf } from '../../helpers/configurations.ts';
 const compared = (folder: string, node: string): readonly ConfigDifference[] =>
   compareConfigurations(documentsOf(folder), documentsOf(node), publicKeyOf);
 
-describe('a change of the main document takes effect', () => {
+describe('when a change to the v1alpha1 document takes effect', () => {
   it.each([
     ['machine.sysctls.a', 'v1.6.4', 'at once'],
     ['machine.install.disk', 'v1.13.3', 'upgrade'],
@@ -42,7 +42,7 @@ describe('a change of the main document takes effect', () => {
   });
 });
 
-describe('a change of a document takes effect', () => {
+describe('when a change to another document takes effect', () => {
   it.each([
     ['EnvironmentConfig', 'variables', 'reboot'],
     ['SecurityProfileConfig', 'workloadIsolation', 'reboot'],
@@ -61,7 +61,7 @@ describe('a change of a document takes effect', () => {
   });
 });
 
-describe('a new configuration', () => {
+describe('the apply method', () => {
   it.each([
     ['machine: {sysctls: {a: 1}}', 'machine: {sysctls: {a: 2}}', 'trial'],
     ['machine: {sysctls: {a: 1}, env: {b: c}}', 'machine: {sysctls: {a: 2}}', 'staged'],
@@ -74,7 +74,7 @@ describe('a new configuration', () => {
     ['machine: {}', 'kind: KernelModuleConfig\nname: btrfs', 'staged'],
     ['machine: {}', 'machine: {kernel: {modules: [{name: btrfs}]}}', 'staged'],
     ['machine: {kernel: {modules: [{name: btrfs}]}}', 'machine: {}', 'trial'],
-  ])('%j in place of %j is %s', (folder, node, method) => {
+  ])('for %j replacing %j is %s', (folder, node, method) => {
     expect(chooseApplyMethod(compared(folder, node), 'v1.14.0')).toBe(method);
   });
 });
@@ -86,7 +86,7 @@ it.each([
   ['machine: {kubelet: {image: "ghcr.io/siderolabs/kubelet:v1.36.1"}}', 'machine'],
   ['cluster: {apiServer: {image: "registry.k8s.io/kube-apiserver:v1.36.1"}}', 'cluster'],
   ['{apiVersion: v1alpha1, kind: KubeSchedulerConfig, image: "kube-scheduler:v1.36.1"}', 'document'],
-])('the image of a component is a version (%s)', (folder) => {
+])("treats a component's image tag as a version (%s)", (folder) => {
   expect(behind(folder, folder.replace('1.36.1', '1.36.2'))).toEqual([{ from: '1.36.1', to: '1.36.2' }]);
 });
 
@@ -96,6 +96,6 @@ it.each([
   ['{apiVersion: v1alpha1, kind: ResolverConfig, nameservers: [{address: 1.0.0.1}]}', '1.0.0.1', '1.1.1.1'],
   ['machine: {nodeLabels: {release: v1.2.3}}', '1.2.3', '1.2.4'],
   ['machine: {pods: [{spec: {containers: [{name: a, image: "a:v1.2.3"}]}}]}', '1.2.3', '1.2.4'],
-])('other values are none, whatever they look like (%s)', (folder, from, to) => {
+])('does not treat other version-like values as versions (%s)', (folder, from, to) => {
   expect(behind(folder, folder.replace(from, to))).toEqual([null]);
 });

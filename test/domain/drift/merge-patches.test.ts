@@ -28,7 +28,7 @@ const differences = (...patches: (string | typeof onNode)[]): readonly string[] 
   );
 };
 
-it('patches that say what the node has are no difference', () => {
+it('patches that match the node produce no difference', () => {
   expect(
     differences(
       'machine: {sysctls: {b: "2"}, certSANs: [two], time: {servers: [pool.ntp.org, 10.90.0.28]}}',
@@ -51,7 +51,7 @@ it('the last patch wins, interfaces are merged by their name, and entries of oth
   ]);
 });
 
-it('a list that only patches fill has no other entries, unless something unread may add to it', () => {
+it('extra entries in a patch-only list are differences, unless an unread patch may add them', () => {
   const patch = 'machine: {certSANs: [two], time: {servers: [10.90.0.28]}}';
   const found = (text: string, ...others: readonly string[]) =>
     compareConfigurations(withPatchLayers(onNode, [documentsOf(text)], new Set(others)), onNode, () => null).map(
@@ -63,7 +63,7 @@ it('a list that only patches fill has no other entries, unless something unread 
   expect(found('machine: {sysctls: {a: "1"}}')).toEqual([]);
 });
 
-it('a list that only patches fill has an entry twice that two patches add, as on the node', () => {
+it('a patch-only list keeps duplicates added by two patches, as the node does', () => {
   const node = documentsOf(`machine:
   time: {servers: [pool.ntp.org, pool.ntp.org]}
   network: {extraHostEntries: [{ip: 10.0.0.1, aliases: [a]}, {ip: 10.0.0.1, aliases: [b]}]}
@@ -95,14 +95,14 @@ it('an entry of a list is deleted by its first field', () => {
   expect(differences('machine: {network: {interfaces: [{interface: eth9, $patch: delete}]}}')).toEqual([]);
 });
 
-it('what only a program can tell is no difference, also where an earlier patch says something', () => {
+it("encrypted or templated values produce no difference, even over an earlier patch's value", () => {
   expect(differences('machine: {sysctls: {a: "5"}}', 'machine: {sysctls: {a: "ENC[AES256_GCM,data:x]"}}')).toEqual([]);
   const opened = withPlaceholderFields(documentsOf('machine: {sysctls: {a: "5", b: "2"}}'), new Set(['a']));
   expect(differences(opened)).toEqual([]);
   expect(differences('cluster: {network: {podSubnets: ["{{ .Data.cidr }}"]}}')).toEqual([]);
 });
 
-it('what patches delete is listed with its place', () => {
+it('lists the paths that patches delete', () => {
   const patch = `machine: {sysctls: {b: {$patch: delete}}, network: {interfaces: [{interface: eth0, $patch: delete}]}}
 ---
 {apiVersion: v1alpha1, kind: LinkConfig, name: eth1, $patch: delete}

@@ -10,7 +10,7 @@ const drift = (folder: string, node: string, runs = running) =>
   computeNodeDrift(documentsOf(folder), { active: configuration(node), disk: null }, runs, publicKeyOf);
 
 describe('a node', () => {
-  it('with another configuration in use than on its disk is on trial, as recorded', () => {
+  it('is in a trial if its active configuration differs from the one on disk (recorded)', () => {
     const { persistent = null, v1alpha1 = null } = nodeConfigurations('v1.13.3', 'configuration');
     const found = computeNodeDrift(
       persistent?.documents ?? [],
@@ -42,7 +42,7 @@ describe('a node', () => {
     expect(drift(folder, node)).toEqual({ differences: [], pending: null, isThisCluster: false });
   });
 
-  it('that was upgraded runs more than the folder says', () => {
+  it('that was upgraded is reported as running newer versions than the folder', () => {
     const text = 'machine: {install: {image: "ghcr.io/siderolabs/installer:v1.13.1"}, kubelet: {image: "k:v1.36.0"}}';
     const found = drift(text, text)?.differences ?? [];
     expect(found.map((one) => [formatConfigLocation(one), one.folder, one.node])).toEqual([
@@ -59,7 +59,7 @@ describe('a node', () => {
 describe('the patch', () => {
   const patch = (folder: string, node: string) => drift(folder, node)?.differences.map(buildFixPatch);
 
-  it('gives the node what the folder has', () => {
+  it("changes the node's values to match the folder", () => {
     expect(patch('machine: {sysctls: {a: 1, b: 2}}', 'machine: {sysctls: {a: 2, b: 2, c: 3}}')).toEqual([
       { machine: { sysctls: { a: '1' } } },
       { machine: { sysctls: { c: { $patch: 'delete' } } } },
@@ -73,7 +73,7 @@ describe('the patch', () => {
     ]);
   });
 
-  it('is not offered where it would do something else', () => {
+  it('is not offered for secrets or for removing a list entry', () => {
     expect(patch('machine: {token: a}', 'machine: {token: b}')).toEqual([
       { reason: expect.stringContaining('secret') },
     ]);

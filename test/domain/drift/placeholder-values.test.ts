@@ -28,7 +28,7 @@ it.each([
   '10.0.0.{{ .Node.Data.octet }}',
   'registry-<no value>',
   '%!s(<nil>)',
-])('%s stands for a value', (text) => {
+])('%s is a placeholder', (text) => {
   expect(isValuePlaceholder(text)).toBe(true);
 });
 
@@ -45,11 +45,11 @@ it.each([
   'https://vault.lan',
   'desktop://attic',
   '',
-])('%s is a value', (text) => {
+])('%s is not a placeholder', (text) => {
   expect(isValuePlaceholder(text)).toBe(false);
 });
 
-describe('a folder with such values', () => {
+describe('a folder with placeholders', () => {
   const node = documentsOf(`machine:
   certSANs: [one, two]
   registries: {config: {a.lan: {auth: {username: anna, password: old}}}}
@@ -61,7 +61,7 @@ describe('a folder with such values', () => {
     return { value: documents[0]?.value, differences, open: open && formatConfigLocation(open) };
   };
 
-  it('has those of the node instead, and no difference there', () => {
+  it('takes their values from the node and reports no difference', () => {
     expect(
       compare(`machine:
   certSANs: [one, "***"]
@@ -70,7 +70,7 @@ describe('a folder with such values', () => {
     ).toEqual({ value: node[0]?.value, differences: [], open: null });
   });
 
-  it('names the first one that the node does not have either', () => {
+  it('reports the first placeholder that the node cannot fill', () => {
     const text = 'machine: {certSANs: [one, two], registries: {config: {b.lan: {auth: {password: REDACTED}}}}}';
     expect(compare(text)).toMatchObject({
       open: 'machine.registries.config["b.lan"].auth.password',

@@ -31,7 +31,7 @@ customization:
     bootloader: sd-boot
 `;
 
-it('gives the ids that the public factory has for these extensions, in whatever order they are typed', () => {
+it('produces the same IDs as the public Image Factory, regardless of extension order', () => {
   const [iscsi, tools] = [addExtension('iscsi-tools'), addExtension('util-linux-tools')];
   expect(idOf(editSchematic(empty, [tools]).text)).toBe(
     '70d243b7e2cbe699e4db5e73356a2add6b4bb8e34eadba9db22c823110e79099',
@@ -41,7 +41,7 @@ it('gives the ids that the public factory has for these extensions, in whatever 
   );
 });
 
-it('changes only the lines of the edits', () => {
+it('changes only the edited lines', () => {
   expect(editSchematic(board, [addExtension('zfs'), addArgument('-console')]).text).toBe(
     board
       .replace('    meta:', '        - -console\n    meta:')
@@ -59,13 +59,13 @@ it.each([empty, board, `overlay:\n    image: a\n    name: b\n${empty}`])(
   },
 );
 
-it('leaves out edits that change nothing, also under an older name', () => {
+it('drops edits that change nothing, even if the extension has an older name', () => {
   const edits = [addExtension('i915'), addArgument('net.ifnames=0'), removed(addExtension('zfs'))];
   expect(editSchematic(board, edits)).toEqual({ text: board, edits: [] });
   expect(editSchematic(board, [removed(addExtension('i915'))]).text).not.toContain('systemExtensions');
 });
 
-it('shows and reports no secret, and still removes an argument that has one', () => {
+it('redacts secrets, and can still remove a kernel argument that contains one', () => {
   const [, hidden = ''] = listKernelArgs(board);
   const { edits } = editSchematic(empty, [
     addArgument('siderolink.api=https://omni.example?jointoken=abcdefgh12345678'),

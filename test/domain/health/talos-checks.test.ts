@@ -33,8 +33,8 @@ const checkOf = (state: ClusterState, id: string): HealthCheck => {
   return check;
 };
 
-describe('the checks of Talos alone', () => {
-  it('pass for a cluster that is well', () => {
+describe('the Talos-only health checks', () => {
+  it('pass for a healthy cluster', () => {
     expect(shown(clusterOf(homelabNodes))).toEqual([
       'passed: talosconfig certificate: until 2027-11-23',
       'passed: nodes respond: 3 of 3',
@@ -48,7 +48,7 @@ describe('the checks of Talos alone', () => {
     ]);
   });
 
-  it('count a node that Talos sees as not Ready, but no cordon', () => {
+  it('fail for a node that is not Ready, but not for a cordoned one', () => {
     const withRyzen = (ready: boolean) =>
       shown(
         clusterOf([
@@ -60,7 +60,7 @@ describe('the checks of Talos alone', () => {
     expect(withRyzen(false)).toContain('failed: machines are ready: ryzen: not ready in Kubernetes');
   });
 
-  it('name the service that has failed, and lead to its log', () => {
+  it('name a failed service and link to its log', () => {
     const services = checkOf(stateOf('degraded'), 'services');
     expect(services).toMatchObject({
       state: 'failed',
@@ -74,7 +74,7 @@ describe('the checks of Talos alone', () => {
     });
   });
 
-  it('lead to the service where it has not started: its log tells nothing yet', () => {
+  it('link to the service instead of its log if it has not started', () => {
     const etcd = {
       id: 'etcd',
       state: 'Preparing',
@@ -88,7 +88,7 @@ describe('the checks of Talos alone', () => {
     ]);
   });
 
-  it('say of a node that does not answer that nothing is known of it', () => {
+  it('report the state of an unresponsive node as unknown', () => {
     expect(shown(stateOf('a dead node'))).toEqual([
       'passed: talosconfig certificate: until 2027-11-23',
       'failed: nodes respond: m1mac: not responding: dial tcp 192.168.1.103:50000: connect: no route to host',
@@ -105,7 +105,7 @@ describe('the checks of Talos alone', () => {
     ]);
   });
 
-  it('fail where the quorum is lost', () => {
+  it('fail when the quorum is lost', () => {
     const dead = { contact: failingContact(2) };
     const others = [homelabNode('intel', {}, dead), homelabNode('m1mac', {}, dead)];
     const unheard = others.map((node) => ({ ...node, facts: { ...node.facts, machineStatus: loadingState } }));
@@ -122,7 +122,7 @@ describe('the checks of Talos alone', () => {
     expect(checkOf(state, 'etcd-members').summary).toBe('ryzen: sees no leader, and 2 more');
   });
 
-  it('tell alarms with what to do about them, and learners', () => {
+  it('report etcd alarms with a remedy, and warn about learners', () => {
     const alarms = [{ memberId: '00000000000000a2', alarm: 'NOSPACE' }];
     const state = clusterOf([member('ryzen', { alarms }), homelabNode('intel'), member('m1mac', { learner: true })]);
     expect(checkOf(state, 'etcd-alarms')).toMatchObject({
@@ -147,7 +147,7 @@ describe('the checks of Talos alone', () => {
     });
   });
 
-  it('have not passed while they are read', () => {
+  it('show "reading" while their data is loading', () => {
     expect(shown(stateOf('unread'))).toEqual([
       'passed: talosconfig certificate: until 2027-11-23',
       'reading: nodes respond: reading 2 nodes',
@@ -163,7 +163,7 @@ describe('the checks of Talos alone', () => {
     expect(checkOf(services, 'services')).toMatchObject({ state: 'reading', summary: 'reading ryzen' });
   });
 
-  it('are not allowed to a reader where they are not, and fail for nobody', () => {
+  it('show "not allowed" instead of failing when the role lacks permission', () => {
     const checks = talosChecksOf(stateOf('role reader'));
     expect(checks.map(({ id, state }) => [id, state])).toEqual([
       ['certificate', 'passed'],
@@ -179,7 +179,7 @@ describe('the checks of Talos alone', () => {
     expect(denied.status).toBe('failed');
   });
 
-  it('have one reason where the certificate has expired', () => {
+  it('report an expired certificate as the cause, and none passes', () => {
     const checks = talosChecksOf(stateOf('the view lost'));
     expect(checks.slice(0, 2)).toMatchObject([
       { state: 'failed', summary: 'the talosconfig’s certificate has expired' },
@@ -197,24 +197,24 @@ describe('the checks of Talos alone', () => {
     [readAt + 12 * day, 'warning', 'the talosconfig’s certificate expires in 12 days'],
     [readAt - 1, 'failed', 'the talosconfig’s certificate has expired'],
     [readAt + 90 * day, 'passed', 'until 2027-02-21'],
-  ])('of a certificate that ends at %s are %s', (certificateNotAfter, state, summary) => {
+  ])('rate a certificate that expires at %s as %s', (certificateNotAfter, state, summary) => {
     const check = checkOf(clusterOf(homelabNodes, { certificateNotAfter }), 'certificate');
     expect(check).toMatchObject({ state, summary });
   });
 
-  it('warn of several versions', () => {
+  it('warn about mixed Talos versions', () => {
     expect(checkOf(stateOf('mixed versions'), 'versions')).toMatchObject({
       state: 'warning',
       summary: 'v1.12.11 (intel), v1.13.1 (m1mac), v1.13.3 (ryzen)',
     });
   });
 
-  it('pass nowhere without a node', () => {
+  it('do not pass without nodes, except for the certificate check', () => {
     const checks = talosChecksOf(stateOf('empty'));
     expect(checks.filter(({ id, state }) => id !== 'certificate' && state === 'passed')).toEqual([]);
   });
 
-  it('that could not be read have failed', () => {
+  it('fail when their data cannot be read', () => {
     expect(checkOf(stateOf('no etcd answer'), 'etcd-quorum')).toMatchObject({
       state: 'failed',
       summary: 'the etcd status is unknown: failed to create etcd client',

@@ -44,7 +44,7 @@ describe('talosctl health', () => {
     expect([...new Set(recorded.map(([version]) => version))]).toEqual(recordedVersions());
   });
 
-  it.each(recorded)('of %s, %s, names what failed and what to look at', (version, scenario) => {
+  it.each(recorded)('%s, %s: names any failed step and what to inspect', (version, scenario) => {
     const checks = evaluateHealthSteps(recordedReport(version, scenario), homelabNodes);
     const failed = checks.filter(({ state }) => state !== 'passed');
     // A cluster that was deployed just now is as healthy.
@@ -54,7 +54,7 @@ describe('talosctl health', () => {
     } else expect(failed).toMatchObject([failing[scenario]]);
   });
 
-  it.each(recorded)('of %s, %s, has failed nowhere while it runs', (version, scenario) => {
+  it.each(recorded)('%s, %s: reports no failure while still running', (version, scenario) => {
     const checks = evaluateHealthSteps(recordedReport(version, scenario, false), homelabNodes);
     expect(checks.filter(({ state }) => state === 'failed')).toEqual([]);
   });
@@ -69,7 +69,7 @@ describe('talosctl health', () => {
     homelabNode('intel', { kubernetes: { name: 'intel', ready: true, cordoned: true } }),
   ];
 
-  it('does not fail for a cordon, which is told', () => {
+  it('warns about a cordoned node instead of failing', () => {
     const report = { steps: [schedulable], isOver: true, problem: 'it waited in vain' };
     expect(evaluateHealthSteps(report, cordoned)).toMatchObject([
       {
@@ -80,13 +80,13 @@ describe('talosctl health', () => {
     ]);
   });
 
-  it('fails at that step where no cordon is known', () => {
+  it('fails the schedulable step if no node is known to be cordoned', () => {
     expect(evaluateHealthSteps({ steps: [schedulable], isOver: true, problem: null }, homelabNodes)).toMatchObject([
       { state: 'failed', summary: schedulable.message },
     ]);
   });
 
-  it('tells why it ended, where no step did; and that it told nothing', () => {
+  it('reports an exit without a failed step, or without any output, as a failure', () => {
     const passed = { name: 'apid to be ready', state: 'passed', message: null } as const;
     const titles = (steps: readonly (typeof passed)[], problem: string | null) =>
       evaluateHealthSteps({ steps, isOver: true, problem }, homelabNodes).map(({ state, summary }) => [state, summary]);
@@ -98,7 +98,7 @@ describe('talosctl health', () => {
   });
 });
 
-describe('what to look at', () => {
+describe('what to inspect after a failed step', () => {
   it.each([
     ['apid to be ready', '192.168.1.102: rpc error: code = Unavailable', { kind: 'node', address: '192.168.1.102' }],
     ['etcd members to be consistent across nodes', 'no messages returned', { kind: 'etcd' }],
@@ -153,11 +153,11 @@ describe('what to look at', () => {
     ['kubelet to be healthy', '10.9.9.9: service is not healthy: kubelet', null],
     ['etcd to be healthy', '\u0000(([[]]\\', { kind: 'etcd' }],
     ['', '', null],
-  ])('in "%s" for "%s"', (name, message, lookAt) => {
+  ])('is derived from the step "%s" and the message "%s"', (name, message, lookAt) => {
     expect(findInspectTarget(name, message, homelabNodes)).toEqual(lookAt);
   });
 
-  it('tells how to look at pods, which Talos does not know', () => {
+  it('is a kubectl command for pods that Talos cannot show', () => {
     const steps = [{ name: 'coredns to report ready', state: 'failed', message: null }] as const;
     expect(evaluateHealthSteps({ steps, isOver: true, problem: null }, homelabNodes)[0]?.findings).toMatchObject([
       {

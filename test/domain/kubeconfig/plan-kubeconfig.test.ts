@@ -44,8 +44,8 @@ const plan = (there: KubeconfigSummary | null, wanted: Partial<KubeconfigWriteOp
 const changes = ({ entries }: ReturnType<typeof plan>) =>
   Object.values(entries).map(({ name, change }) => `${name} ${change}`);
 
-describe('a file that is not there', () => {
-  it('gets the names of Talos, and is what kubectl takes', () => {
+describe('a new kubeconfig', () => {
+  it('uses the names from Talos and sets the current context', () => {
     const planned = plan(null);
     expect(changes(planned)).toEqual(['homelab added', 'admin@homelab added', 'admin@homelab added']);
     expect(planned).toMatchObject({ currentAfter: 'admin@homelab', replaces: false, blocked: null });
@@ -53,7 +53,7 @@ describe('a file that is not there', () => {
 });
 
 describe('a file with the same cluster', () => {
-  it('is kept, with a way out by another name', () => {
+  it('is not overwritten by default, and another context name is suggested', () => {
     const { blocked, freeName } = plan(file());
     expect(freeName).toBe('admin@homelab-1');
     expect(blocked).toBe(
@@ -64,7 +64,7 @@ describe('a file with the same cluster', () => {
     );
   });
 
-  it('is renewed where it may be, and the other contexts of it are named', () => {
+  it('is renewed if overwriting is allowed, and other affected contexts are listed', () => {
     const planned = plan(file(), { overwrites: true });
     expect(changes(planned)).toEqual(['homelab renewed', 'admin@homelab renewed', 'admin@homelab unchanged']);
     expect(planned).toMatchObject({
@@ -79,23 +79,23 @@ describe('a file with the same cluster', () => {
     });
   });
 
-  it('of another server is replaced, not renewed', () => {
+  it('has its entry replaced, not renewed, if the server differs', () => {
     expect(changes(plan(file({ server: 'https://elsewhere' }), { overwrites: true }))[0]).toBe('homelab replaced');
   });
 
-  it('gets free names for everything under another name of the context', () => {
+  it('gets unused cluster and user names when another context name is chosen', () => {
     const planned = plan(file(), { contextName: 'lab' });
     expect(changes(planned)).toEqual(['homelab-1 added', 'admin@homelab-1 added', 'lab added']);
     expect(planned).toMatchObject({ blocked: null, replaces: false, sameServer: ['admin@homelab', 'mine'] });
   });
 
-  it('never takes a name that is taken, also by an earlier one', () => {
+  it('gets the next free suffix if a numbered name is taken too', () => {
     const there = file();
     const clusters = [...there.clusters, { name: 'homelab-1', server: 'x', isSame: false }];
     expect(changes(plan({ ...there, clusters }, { contextName: 'lab' }))[0]).toBe('homelab-2 added');
   });
 
-  it('word for word is left alone; only its context becomes the current one, where that is asked', () => {
+  it('is unchanged if up to date, apart from switching the current context on request', () => {
     const same = file({
       clusters: [{ name: 'homelab', server: offered.server, isSame: true }],
       users: [{ name: 'admin@homelab', isSame: true }],
@@ -107,14 +107,14 @@ describe('a file with the same cluster', () => {
   });
 });
 
-describe('other files of KUBECONFIG', () => {
+describe('other files in KUBECONFIG', () => {
   const listed = (isEarlier: boolean, current: string | null) => [
     { clusters: [], users: [], contexts: [], current, path: '/work.yaml', isEarlier },
   ];
   const beside = (wanted: Partial<KubeconfigWriteOptions>, isEarlier: boolean, current: string | null) =>
     planKubeconfig(offered, null, { ...wishes, ...wanted }, listed(isEarlier, current));
 
-  it('say which context is the current one; it changes only on request', () => {
+  it('supply the current context, which changes only on request', () => {
     const kept = beside({}, false, 'work');
     expect(kept).toMatchObject({ currentAfter: 'work', writesCurrent: false });
     expect(describeKubeconfigPlan(kept).at(-1)).toBe('the current context stays work');
@@ -124,19 +124,19 @@ describe('other files of KUBECONFIG', () => {
     expect(beside({}, false, null).writesCurrent).toBe(true);
   });
 
-  it('that are read first decide: it cannot be changed here', () => {
+  it('block changing the current context if they take precedence', () => {
     expect(beside({ makesCurrent: true }, true, 'work').blocked).toBe(
       'kubectl takes the current context from /work.yaml; change it with kubectl config use-context admin@homelab',
     );
   });
 
-  it('without any current one are left so where somebody names a context each time', () => {
+  it('leave the current context unset if the user has none', () => {
     expect(plan(file({ current: null }), { contextName: 'new' }).currentAfter).toBeNull();
   });
 });
 
-describe('a file of its own', () => {
-  it('that is there already is kept unless it may be replaced', () => {
+describe('a separate kubeconfig file', () => {
+  it('is not overwritten unless that is allowed', () => {
     expect(plan(file(), { mode: 'own' }).blocked).toContain(
       'the file already exists: replace it, or choose another path',
     );
@@ -145,7 +145,7 @@ describe('a file of its own', () => {
   });
 });
 
-it('keeps every entry of the file that may not be replaced, whatever is wished', () => {
+it('never changes existing entries unless overwriting is allowed, for any options', () => {
   const random = createRandom();
   const names = ['homelab', 'homelab-1', 'admin@homelab', 'admin@homelab-1', 'x'];
   const some = (): readonly string[] => names.filter(() => random(2) === 0);
@@ -176,15 +176,15 @@ it('keeps every entry of the file that may not be replaced, whatever is wished',
   }
 });
 
-it.each(['', 'a b', 'a\n', '\u202e', 'x'.repeat(300), '\u001b[31m'])('%j is no name of a context', (name) => {
+it.each(['', 'a b', 'a\n', '\u202e', 'x'.repeat(300), '\u001b[31m'])('rejects the context name %j', (name) => {
   expect(validateContextName(name)).not.toBeNull();
 });
 
-it('takes names of any writing', () => {
+it('accepts non-Latin context names', () => {
   expect(validateContextName('本番@クラスター')).toBeNull();
 });
 
-describe('the server', () => {
+describe('the server warning', () => {
   const nodes = [homelabNode('ryzen')];
   it.each([
     ['https://192.168.1.101:6443', /is ryzen, so kubectl fails while that node is/],
@@ -192,15 +192,15 @@ describe('the server', () => {
     ['https://[::1]:6443', /is this machine/],
     ['https://api.example:6443', /is a host name/],
     ['nonsense', /is invalid/],
-  ])('%s', (server, words) => {
+  ])('is given for %s', (server, words) => {
     expect(getServerWarning(server, nodes)).toMatch(words);
   });
-  it('that is no node is well', () => {
+  it("is absent for an IP address that is not a node's", () => {
     expect(getServerWarning('https://192.168.1.200:6443', nodes)).toBeNull();
   });
 });
 
-it('says until when it can be used', () => {
+it('describes when the credentials expire', () => {
   const now = Date.parse('2026-11-23T00:00:00Z');
   const certificateNotAfter = Date.parse('2026-11-24T12:00:00Z');
   expect(describeCertExpiry({ ...offered, certificateNotAfter }, now)).toContain('2026-11-24 (1 day)');

@@ -8,7 +8,7 @@ const etcd = createServiceLogSource('10.0.0.1', 'etcd');
 const hourMs = 3_600_000;
 
 describe('archive', () => {
-  it('keeps the newest lines of each log as they were given, within its memory', () => {
+  it('keeps the newest lines of each log unchanged, within its memory limit', () => {
     fc.assert(
       fc.property(memoryBytes, steps, (limit, all) => {
         const { archive, given, apply } = createLab(limit);
@@ -34,7 +34,7 @@ describe('archive', () => {
     );
   });
 
-  it('counts all its arrays as memory', () => {
+  it('includes all its arrays in its memory usage', () => {
     const archive = createLogArchive(1e9);
     const ring = archive.open(etcd);
     for (let line = 0; line < 20_000; line++) appendText(archive, ring, `line ${line}`, null);
@@ -46,7 +46,7 @@ describe('archive', () => {
     expect(ring.bytes).toBe(0);
   });
 
-  it('lets a flood take no line of a quiet log', () => {
+  it("does not evict a quiet log's lines when another log floods", () => {
     const archive = createLogArchive(1_000_000);
     const quiet = archive.open(etcd);
     appendText(archive, quiet, 'all is well', null);
@@ -57,7 +57,7 @@ describe('archive', () => {
     expect(loud.bytes).toBeGreaterThan(900_000);
   });
 
-  it('drops the older half of a chunk where no log has another', () => {
+  it('drops the older half of a chunk when every log is down to one chunk', () => {
     const archive = createLogArchive(20_000);
     const rings = Array.from({ length: 12 }, (_, number) =>
       archive.open(createServiceLogSource(`10.0.0.${number}`, 'etcd')),
@@ -74,7 +74,7 @@ describe('archive', () => {
     }
   });
 
-  it('takes lines of 64 KiB', () => {
+  it('stores lines of 64 KiB', () => {
     const archive = createLogArchive(1_000_000);
     const ring = archive.open(etcd);
     const long = 'é'.repeat(32 * 1024);
@@ -82,21 +82,21 @@ describe('archive', () => {
     expect([0, 1, 2].map((line) => ring.text(line))).toEqual(['short', long, 'after']);
   });
 
-  it('puts a line without a time behind its predecessor', () => {
+  it('gives a line without a timestamp the time of the previous line', () => {
     const archive = createLogArchive(1e6);
     const ring = archive.open(etcd);
     for (const at of [100, null, 90, 120]) appendText(archive, ring, 'x', at);
     expect([0, 1, 2, 3].map((line) => ring.time(line))).toEqual([100, 100, 100, 120]);
   });
 
-  it('lets lines before the first time that is told not push a history to now', () => {
+  it('gives leading lines without a timestamp the first known time, not the current time', () => {
     const archive = createLogArchive(1e6);
     const ring = archive.open(etcd);
     for (const at of [null, null, 100, 200]) appendText(archive, ring, 'x', at);
     expect([0, 1, 2, 3].map((line) => ring.time(line))).toEqual([100, 100, 100, 200]);
   });
 
-  it('believes no time of more than a day ahead', () => {
+  it('ignores timestamps more than a day in the future', () => {
     const archive = createLogArchive(1e6);
     const ring = archive.open(etcd);
     const offsets = [0, 25 * hourMs, Number.NaN, 23 * hourMs];
@@ -113,7 +113,7 @@ describe('archive', () => {
     expect([0, 1, 2].map((line) => ring.level(line))).toEqual([5, 5, 0]);
   });
 
-  it('replaces a mark that is kept, and nothing else', () => {
+  it('replaces only existing markers, never lines', () => {
     const archive = createLogArchive(1e6);
     const ring = archive.open(etcd);
     appendText(archive, ring, 'x', 100);
@@ -124,7 +124,7 @@ describe('archive', () => {
     expect(ring.time(1)).toBe(100);
   });
 
-  it('opens a log once, and again after it was closed', () => {
+  it('returns the same ring for a log until it is closed', () => {
     const archive = createLogArchive(1e6);
     const ring = archive.open(etcd);
     expect(archive.open({ ...etcd })).toBe(ring);
@@ -137,7 +137,7 @@ describe('archive', () => {
     expect(archive.arrived).toBe(1);
   });
 
-  it('has another version after each change', () => {
+  it('changes its version on every change', () => {
     const archive = createLogArchive(1e6);
     const versions = new Set([archive.version]);
     const ring = archive.open(etcd);

@@ -16,8 +16,8 @@ function passing(typed: string, lines: readonly string[]): readonly string[] {
 
 await loadRegexEngine();
 
-describe('readFilter', () => {
-  it('wants all includes and no exclude', () => {
+describe('parseLogFilter', () => {
+  it('matches lines with every included term and no excluded one', () => {
     const lines = ['etcd is slow', 'etcd two words', 'two words', 'etcd  two words, not this'];
     expect(passing('etcd "two words"', lines)).toEqual([lines[1], lines[3]]);
     expect(passing('etcd -slow -"not this"', lines)).toEqual([lines[1]]);
@@ -26,7 +26,7 @@ describe('readFilter', () => {
     expect(passing('   ', lines)).toEqual(lines);
   });
 
-  it('takes a lone - and a / or " inside of a word as text', () => {
+  it('treats a lone -, and a / or " inside a word, as literal text', () => {
     expect(passing('-', ['a - b', 'ab'])).toEqual(['a - b']);
     expect(passing('a/b', ['a/b', 'ab'])).toEqual(['a/b']);
     expect(passing('a"b', ['a"b', 'ab'])).toEqual(['a"b']);
@@ -35,7 +35,7 @@ describe('readFilter', () => {
     expect(passing('"" x', ['x', 'y'])).toEqual(['x']);
   });
 
-  it('ends a regular expression at a / before a blank', () => {
+  it('ends a regular expression at a / followed by a space', () => {
     expect(passing('/a b/ c', ['a b c', 'a b', 'c'])).toEqual(['a b c']);
     expect(passing('/a/b c/', ['xa/b c', 'a'])).toEqual(['xa/b c']);
     expect(passing('/a\\/ b/', ['a/ b'])).toEqual(['a/ b']);
@@ -47,13 +47,13 @@ describe('readFilter', () => {
     ['etcd /two words', 'the regular expression is not finished: a / is missing at the end'],
     ['-/x', 'the regular expression is not finished: a / is missing at the end'],
     ['ok /(/', 'invalid regular expression: missing closing )'],
-  ])('names the problem of %s', (typed, problem) => {
+  ])('reports the syntax error in %s', (typed, problem) => {
     expect(parseLogFilter(typed)).toEqual({ problem });
   });
 });
 
-describe('testOf', () => {
-  it('scans with the longest text', () => {
+describe('compileLogFilter', () => {
+  it('scans for the longest literal first', () => {
     const filter = { ...noFilter, include: [patternOf('/a+/'), patternOf('ab')] };
     const test = compileLogFilter(filter, patternOf('abc'));
     expect(test.scan?.length).toBe(3);

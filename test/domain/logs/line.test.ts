@@ -246,7 +246,7 @@ describe.each(Object.entries(examples))('%s', (_, lines) => {
   });
 });
 
-describe('times', () => {
+describe('timestamps', () => {
   const none = [
     '1969-12-31T23:59:59Z',
     '2201-01-01T00:00:00Z',
@@ -264,11 +264,11 @@ describe('times', () => {
     '2026-11-23x04:58:06Z',
     '2026/13/23 04:58:06',
   ];
-  it.each(none)('%s is none', (text) => {
+  it.each(none)('does not parse %s as a time', (text) => {
     expect(read(`${text} x`)).toEqual({ time: null, level: 0, message: `${text} x`, rest: '' });
   });
 
-  it('has leap days, leap seconds and any number of digits behind the point', () => {
+  it('accepts leap days, leap seconds and any number of fractional digits', () => {
     expect(read('2024-02-29T23:59:60Z x').time).toBe(at('2024-03-01T00:00:00Z'));
     expect(read(`2024-02-29T00:00:00.${'5'.repeat(400)}Z x`).time).toBeCloseTo(
       at('2024-02-29T00:00:00.555Z') + 0.5556,
@@ -276,7 +276,7 @@ describe('times', () => {
     );
   });
 
-  it('numbers that are too large are none', () => {
+  it('does not parse out-of-range or malformed numbers as times', () => {
     for (const number of ['7289654400000', '1e40', '-1', '0x10', '12345678901234567890', 'Infinity']) {
       expect(read(`{"ts":${number},"msg":"m"}`)).toEqual({
         time: null,
@@ -292,7 +292,7 @@ describe('times', () => {
     ['2027-01-01T00:30:00Z', '1231 23:00:00', '2026-12-31T23:00:00Z'],
     ['2026-01-01T00:30:00Z', '0229 00:00:00', null],
     ['2028-01-10T00:00:00Z', '0229 00:00:00', '2028-02-29T00:00:00Z'],
-  ])('near %s, klog’s %s is of %s', (now, written, expected) => {
+  ])('infers the year: near %s, klog’s %s is %s', (now, written, expected) => {
     const { time } = parseLogLine(`I${written}.000000 1 a.go:1] m`, at(now));
     expect(time).toBe(expected === null ? null : at(expected));
   });
@@ -301,11 +301,11 @@ describe('times', () => {
 describe('escapes', () => {
   const message = (inner: string): LogLine['message'] => read(`{"msg":"${inner}"}`).message;
 
-  it('reads them, with spaces for line ends and tabs', () => {
+  it('are decoded, with spaces for newlines and tabs', () => {
     expect(message('a\\n\\tb \\u00e9 \\ud83d\\ude80 \\\\ \\/')).toBe('a  b é 🚀 \\ /');
   });
 
-  it('lets nothing come to life that a terminal would obey', () => {
+  it('are never decoded into terminal control characters', () => {
     expect(message('\\u001b[31m \\u009b \\u202e \\u200b \\u2028')).toBe(
       '\\u{1b}[31m \\u{9b} \\u{202e} \\u{200b} \\u{2028}',
     );

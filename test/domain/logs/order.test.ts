@@ -7,8 +7,8 @@ import { appendText, createLab, memoryBytes, steps } from './archive-lab.ts';
 
 const plain = ({ ring, line }: LinePosition): LinePosition => ({ ring, line });
 
-describe('order of all lines', () => {
-  it('is that of a stable sort by time', () => {
+describe('the merged sequence of all lines', () => {
+  it('matches a stable sort by time', () => {
     fc.assert(
       fc.property(memoryBytes, steps, fc.nat(), fc.nat({ max: 30 }), (limit, all, chance, count) => {
         const { archive, apply, kept } = createLab(limit);
@@ -32,7 +32,7 @@ describe('order of all lines', () => {
     );
   });
 
-  it('takes a dropped line for one right before the first its ring keeps', () => {
+  it('places a dropped line just before the first line left in its log', () => {
     fc.assert(
       fc.property(steps, fc.nat({ max: 3 }), (all, number) => {
         const { archive, apply, kept } = createLab(20_000);
@@ -51,7 +51,7 @@ describe('order of all lines', () => {
     );
   });
 
-  it('goes on from a place whose log was closed', () => {
+  it('continues from a position in a closed log', () => {
     const archive = createLogArchive(1e6);
     const order = createFullSequence(archive);
     const [gone, left] = ['gone', 'left'].map((name) => archive.open(createServiceLogSource('10.0.0.1', name)));
@@ -63,7 +63,7 @@ describe('order of all lines', () => {
     expect(order.before({ ring: gone, line: 0 }, 5)).toEqual([{ ring: left, line: 0 }]);
   });
 
-  it('counts what has arrived since it was made, without marks', () => {
+  it('counts the lines that arrived since its creation, excluding markers', () => {
     const { archive, apply } = createLab(1e6);
     apply({ act: 'flood', source: 0, lines: 3 });
     const order = createFullSequence(archive);
@@ -74,7 +74,7 @@ describe('order of all lines', () => {
     expect(order.count).toBe(4);
   });
 
-  it('asks each of 200 logs for few lines', () => {
+  it('reads only a few lines from each of 200 logs', () => {
     const archive = createLogArchive(1e8);
     let asked = 0;
     const rings = Array.from({ length: 200 }, (_, number) => {

@@ -64,7 +64,7 @@ const expected: Readonly<Record<string, (text: string) => LogLine>> = {
 };
 
 describe.each(recordedVersions())('talosctl %s', (version) => {
-  it.each(services)('%s', (service) => {
+  it.each(services)('parses the recorded log of %s', (service) => {
     // The recorder's machines made up the lines of apid.
     const lines =
       service === 'apid' ? recorded('v1.13.3', 'real-healthy', service) : recorded(version, 'healthy', service);
@@ -77,7 +77,7 @@ describe.each(recordedVersions())('talosctl %s', (version) => {
     }
   });
 
-  it('garbage is shown as it is', () => {
+  it('unparsable lines are shown unchanged', () => {
     const lines = recorded(version, 'log-garbage', 'kubelet');
     expect(lines.length).toBeGreaterThan(20);
     for (const text of lines) {
@@ -127,7 +127,7 @@ function mutated(text: string, seed: number): string {
   return choices[randomFor(seed, 'choice') % choices.length] ?? '';
 }
 
-describe('whatever a line is', () => {
+describe('for any log line', () => {
   const lines = [
     ...recordedVersions().flatMap((version) => services.flatMap((name) => recorded(version, 'healthy', name))),
     ...formats,
@@ -138,7 +138,7 @@ describe('whatever a line is', () => {
     ...Array.from({ length: 4 }, (_, round) => mutated(mutated(text, 100 * index + 50 + round), round)),
   ]);
 
-  it('head and line agree, and say nothing that is not so', () => {
+  it('parseTimeAndLevel and parseLogLine agree and return valid values', () => {
     expect(all.length).toBeGreaterThan(5000);
     for (const text of all) {
       const { time, level, message, rest } = parseLogLine(text, near);
@@ -148,7 +148,7 @@ describe('whatever a line is', () => {
     }
   });
 
-  it('its head alone tells time and level, however long it is', () => {
+  it('only the start determines time and level, however long the line is', () => {
     for (const text of formats) {
       const padded = text.padEnd(700, ' x');
       expect(parseTimeAndLevel(`${padded}${' level=fatal {"level":"fatal"}'.repeat(9)}`, near)).toEqual(
@@ -157,7 +157,7 @@ describe('whatever a line is', () => {
     }
   });
 
-  it('fields tell time and level also behind a long text, as containerd writes them', () => {
+  it('time and level fields are found even after a long value, as containerd writes them', () => {
     const error = 'failed to pull '.repeat(60);
     for (const late of [
       `{"error":"${error}","level":"error","msg":"m","time":"2026-12-21T02:52:03.658Z"}`,
@@ -186,7 +186,7 @@ describe('whatever a line is', () => {
     'kern: ',
     '2026-11-23T04:58:06Z stderr F ',
     '2026-11-23T04:58:06.',
-  ])('64 KiB and more of %j are read in one go', (piece) => {
+  ])('64 KiB or more of %j is parsed in linear time', (piece) => {
     // Read with anything worse than linear effort, these would outlast the time limit of the test many times over.
     const body = piece.repeat(Math.ceil(262_144 / piece.length));
     for (const before of [

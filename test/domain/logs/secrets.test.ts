@@ -123,7 +123,7 @@ describe('hiding secrets', () => {
 
   // If the time grew with the square of the length, each of these would take minutes.
   it.each(['a', 'aB1', 'key=', 'key="', 'token: ', '://', '://a:', 'a:', '?key', '\\', '--', 'sk-', '-----BEGIN A'])(
-    'is done with 300 kB of %s',
+    'handles 300 kB of %s without hanging',
     (piece) => {
       const text = piece.repeat(3e5 / piece.length);
       for (const start of ['', 'token=', 'token="']) expect(hideSecrets(start + text)).not.toBe('');

@@ -16,8 +16,8 @@ function stepClock(): () => number {
   return () => time++;
 }
 
-describe('selection', () => {
-  it('has the lines that pass, whatever comes and goes while it looks', () => {
+describe('the filtered sequence', () => {
+  it('contains exactly the matching lines, even if lines are added or dropped during the scan', () => {
     const chunks = fc.array(fc.tuple(steps, fc.nat({ max: 3 })), { maxLength: 5 });
     fc.assert(
       fc.property(memoryBytes, steps, chunks, filters, fc.boolean(), (limit, first, then, filter, withMarks) => {
@@ -45,7 +45,7 @@ describe('selection', () => {
     );
   });
 
-  it('puts together what it found in one chunk from its end and from what was added', () => {
+  it("combines matches from a chunk's backward scan with those appended later", () => {
     const turn = fc.record({ lines: fc.nat({ max: 2500 }), budget: fc.nat({ max: 2 }) });
     fc.assert(
       fc.property(fc.array(turn, { minLength: 1, maxLength: 5 }), (turns) => {
@@ -66,7 +66,7 @@ describe('selection', () => {
     );
   });
 
-  it('forgets the older half of a chunk that lost it', () => {
+  it('forgets matches when the older half of a chunk is dropped', () => {
     const archive = createLogArchive(20_000);
     const selection = createFilteredSequence(archive, compileLogFilter(noFilter, patternOf('/[05]$/')), {
       withMarks: true,
@@ -94,7 +94,7 @@ describe('selection', () => {
     expect(selection.after(null, 1e6)).toEqual(ordered);
   });
 
-  it('walks from any place, in it or not', () => {
+  it('iterates from any position, whether or not that line matches', () => {
     fc.assert(
       fc.property(steps, filters, fc.nat(), (all, filter, chance) => {
         const { archive, apply, kept } = createLab(1e6);
@@ -117,7 +117,7 @@ describe('selection', () => {
     );
   });
 
-  it('looks at the newest lines of all logs first', () => {
+  it('scans the newest lines of all logs first', () => {
     const archive = createLogArchive(1e8);
     const [old, young] = ['old', 'young'].map((name) => archive.open(createServiceLogSource('10.0.0.1', name)));
     if (old === undefined || young === undefined) throw new Error('no rings');
@@ -137,7 +137,7 @@ describe('selection', () => {
     expect(selection.before(null, 1)).toEqual([{ ring: young, line: 20_000 }]);
   });
 
-  it('counts as arrived what came since it was made and passes, each once', () => {
+  it('counts each matching line that arrived since its creation once', () => {
     const archive = createLogArchive(40_000);
     const ring = archive.open(createServiceLogSource('10.0.0.1', 'etcd'));
     for (let line = 0; line < 10; line++) appendText(archive, ring, 'hit before', null);
@@ -150,7 +150,7 @@ describe('selection', () => {
     expect(selection.arrived).toBe(2500);
   });
 
-  it('keeps to its budget by the clock it is given', () => {
+  it('stays within its time budget, measured by the given clock', () => {
     const archive = createLogArchive(1e8);
     const ring = archive.open(createServiceLogSource('10.0.0.1', 'etcd'));
     for (let line = 0; line < 20_000; line++) appendText(archive, ring, 'x'.repeat(100), null);
@@ -168,7 +168,7 @@ describe('selection', () => {
     expect(selection.progress).toBe(1);
   });
 
-  it('takes long lines and those of other alphabets', () => {
+  it('handles long lines and non-Latin text', () => {
     const archive = createLogArchive(1e7);
     const ring = archive.open(createServiceLogSource('10.0.0.1', 'etcd'));
     const texts = ['é'.repeat(30_000), '日本 needle', `${'x'.repeat(60_000)} needle`, 'NEEDLE', '\ufeffneedle'];

@@ -10,7 +10,7 @@ const day = 24 * hour;
 const local = (year: number, month: number, date: number, hours = 0, minutes = 0, seconds = 0) =>
   new Date(year, month - 1, date, hours, minutes, seconds).getTime();
 
-it('shortClockText tells the day and the minute of the last days in 8 columns', () => {
+it('formatShortLogTime fits the time, weekday or date into 8 columns', () => {
   const at = (day: number): number => Date.UTC(2026, 10, day, 4, 58, 6);
   expect([23, 22, 2].map((day) => formatShortLogTime(at(day), 'utc', at(23)))).toEqual([
     '04:58:06',
@@ -19,8 +19,8 @@ it('shortClockText tells the day and the minute of the last days in 8 columns', 
   ]);
 });
 
-describe('clockText', () => {
-  it('shows milliseconds, and of another day its date', () => {
+describe('formatLogTime', () => {
+  it('shows milliseconds for today, and the date for other days', () => {
     expect(formatLogTime(Date.parse('2026-11-23T04:58:06.551Z') + 0.9, 'utc', now)).toBe('04:58:06.551');
     expect(formatLogTime(Date.parse('2026-11-22T23:59:59.999Z'), 'utc', now)).toBe(' 11-22 23:59');
     expect(formatLogTime(Date.parse('2025-11-23T04:58:06Z'), 'utc', now)).toBe(' 11-23 04:58');
@@ -55,7 +55,7 @@ describe('clockText', () => {
   });
 });
 
-describe('readTime', () => {
+describe('parseTimeInput', () => {
   it.each([
     ['10m', 10 * minute],
     ['-10m', 10 * minute],
@@ -63,11 +63,11 @@ describe('readTime', () => {
     ['1d', day],
     [' 1d2h3m4s ', day + 2 * hour + 3 * minute + 4000],
     ['90s', 90_000],
-  ])('%s is so long ago', (text, ago) => {
+  ])('parses %s as a duration before now', (text, ago) => {
     expect(parseTimeInput(text, now)).toBe(now - ago);
   });
 
-  it('takes a clock time for the latest that is not after now', () => {
+  it('resolves a time of day to its most recent occurrence', () => {
     const noon = local(2026, 11, 23, 12);
     expect(parseTimeInput('12:00', noon)).toBe(noon);
     expect(parseTimeInput('4:20', noon)).toBe(local(2026, 11, 23, 4, 20));
@@ -76,7 +76,7 @@ describe('readTime', () => {
     expect(parseTimeInput('23:59', local(2026, 3, 1, 1))).toBe(local(2026, 2, 28, 23, 59));
   });
 
-  it('takes Z and UTC for UTC', () => {
+  it('accepts the suffixes Z and UTC', () => {
     for (const zone of ['Z', 'z', ' UTC', 'UTC']) {
       expect(parseTimeInput(`05:00${zone}`, now)).toBe(Date.parse('2026-11-23T05:00:00Z'));
       expect(parseTimeInput(`05:01${zone}`, now)).toBe(Date.parse('2026-11-22T05:01:00Z'));
@@ -84,7 +84,7 @@ describe('readTime', () => {
     }
   });
 
-  it('reads dates, of this zone or with one', () => {
+  it('parses dates in local time or with an offset', () => {
     expect(parseTimeInput('2026-11-23', now)).toBe(local(2026, 11, 23));
     expect(parseTimeInput('2026-11-23 04:20', now)).toBe(local(2026, 11, 23, 4, 20));
     expect(parseTimeInput('2026-11-23T04:20:31', now)).toBe(local(2026, 11, 23, 4, 20, 31));
@@ -110,7 +110,7 @@ describe('readTime', () => {
     '1969-12-31',
     'yesterday',
     `${'9'.repeat(65_536)}m`,
-  ])('%s is a problem', (text) => {
+  ])('rejects %s', (text) => {
     expect(parseTimeInput(text, now)).toEqual({ problem: expect.stringContaining('not a time') });
   });
 });

@@ -17,7 +17,7 @@ function sample(at: number, devices: Readonly<Record<string, number>>) {
   return { at, value };
 }
 
-it('takes the rates of the uplink, however busy the devices of pods are', () => {
+it('measures traffic on the uplink, however busy the pod interfaces are', () => {
   const before = sample(0, { lo: 9e9, cilium_vxlan: 9e9, eno1: 1000, 'eno1.20': 1000, bond0: 1000 });
   const now = sample(2000, { lo: 9e10, cilium_vxlan: 9e10, eno1: 3000, 'eno1.20': 3000, bond0: 3000 });
   expect(toTrafficMeter(before, now)).toEqual({
@@ -28,7 +28,7 @@ it('takes the rates of the uplink, however busy the devices of pods are', () => 
   expect(toTrafficMeter(now, { ...before, at: 4000 })).toBeNull();
 });
 
-it('asks the chip of the CPU first, and no disk', () => {
+it("tries the CPU's sensor chip first and skips disk sensors", () => {
   const targets = [
     'virtual/thermal/thermal_zone0/hwmon0',
     'pci0000:00/0000:00:1d.0/0000:3a:00.0/nvme/nvme0/hwmon1',

@@ -22,25 +22,25 @@ describe('a graph', () => {
     expect([span(12), span(13), span(31), span(480), span(480, 60)]).toEqual([12, 24, 60, 480, 60]);
   });
 
-  it('shows a short outage in a wide column, but not a short time without a reading', () => {
+  it('shows a brief outage in a multi-minute column, but not a brief gap in readings', () => {
     const values = [...times(20, 8), unmeasuredMark, ...times(9, 8), outageMark, ...times(9, 8)];
     expect(buildLoadGraph(ending(1009, values), 'a', 'cpu', 4, 40).values).toEqual([8, 8, 8, null]);
   });
 
-  it('changes only its newest column within the time of one column', () => {
+  it("changes only its newest column until that column's interval ends", () => {
     const values = Array.from({ length: 41 }, (_, at) => 2 * at);
     const [before, after] = [ending(1001, values), ending(1002, [...values, 99])];
     expect(cpu(after, 4).slice(0, -1)).toEqual(cpu(before, 4).slice(0, -1));
   });
 });
 
-describe('the past of an earlier session', () => {
-  it('leaves a gap for the time between, and replaces nothing', () => {
+describe('history from an earlier session', () => {
+  it('leaves a gap between the sessions and overwrites no current values', () => {
     expect(cpu(withPastMeters(ending(1003, [7]), ending(1000, [1, 2])), 5)).toEqual([1, 2, null, null, 7]);
     expect(cpu(withPastMeters(ending(1000, [7]), ending(1000, [1, 2])), 3)).toEqual([null, 1, 7]);
   });
 
-  it('loses what lies in the future, and is dropped when it is too old', () => {
+  it('loses samples dated in the future, and is dropped when too old', () => {
     const now = { ...emptyMeters, minute: 1000 };
     expect(cpu(withPastMeters(now, ending(1001, [1, 2])), 2)).toEqual([null, 1]);
     expect(withPastMeters(now, ending(500, [1])).byAddress).toEqual({});

@@ -30,13 +30,16 @@ it.each([
       'the only etcd member, so etcd and Kubernetes are down until it is back',
     ],
   ],
-] as const)('the only control plane goes down only for a reboot (%s)', (method, expected) => {
-  const { checks } = planFor(method, controlPlanes(1), '10.0.0.1');
-  const found = checks.filter(({ id }) => id === 'endpoint' || id === 'quorum');
-  expect(found.flatMap(({ findings }) => findings.map(({ reason }) => reason))).toEqual(expected);
-});
+] as const)(
+  'warns of downtime on the only control plane only if the change needs a reboot (%s)',
+  (method, expected) => {
+    const { checks } = planFor(method, controlPlanes(1), '10.0.0.1');
+    const found = checks.filter(({ id }) => id === 'endpoint' || id === 'quorum');
+    expect(found.flatMap(({ findings }) => findings.map(({ reason }) => reason))).toEqual(expected);
+  },
+);
 
-it.each(['trial', 'staged'] as const)('a machine that is stuck while booting gets its cure (%s)', (method) => {
+it.each(['trial', 'staged'] as const)('allows applying a fix to a machine that is stuck booting (%s)', (method) => {
   const bootMarker = new Date(readAt - 3_600_000).toISOString();
   const machineStatus = ok({ stage: 'booting', ready: false, unmetConditions: [], bootMarker });
   const message = 'Waiting for file /dev/sdx to exist';
@@ -50,7 +53,7 @@ it.each(['trial', 'staged'] as const)('a machine that is stuck while booting get
   expect(verdict).toBe('ready');
 });
 
-it('Talos in a container gets only what needs no reboot', () => {
+it('Talos in a container accepts only changes that need no reboot', () => {
   const version = ok({ talosVersion: 'v1.13.3', architecture: 'amd64', platform: 'container' });
   const nodes = [...controlPlanes(3), ...workers(1, { version })];
   expect(checkNodes('trial', nodes).check?.status).toBe('passed');

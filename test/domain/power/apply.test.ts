@@ -14,7 +14,7 @@ const inputWith = (changes: Readonly<Record<string, ConfigChangeStatus>>) =>
     survey: { changes },
   }) as unknown as PlanInput;
 
-it('a plan names what only a node has and keeps, once for all nodes that share it', () => {
+it('a plan lists retained node-only values once for all nodes that share them', () => {
   const stays = ['machine.nodeLabels.gpu'];
   const left = { kind: 'left out', reason: 'configuration already up to date', stays } as const;
   const findings = checkConfigChanges(inputWith({ [ryzen]: left, [intel]: left }), [ryzen, intel], []);

@@ -24,6 +24,6 @@ it.each([
     null,
     'reset --wait --timeout 30m --graceful=false --reboot=true --wipe-mode all --system-labels-to-wipe STATE --system-labels-to-wipe EPHEMERAL --user-disks-to-wipe /dev/sdb',
   ],
-] as const)('%o of talosctl %s', (task, version, drain, command) => {
+] as const)('builds the command for %o with talosctl %s', (task, version, drain, command) => {
   expect(commandOf(task as Task, version, drain)).toBe(command);
 });

@@ -50,8 +50,8 @@ const dead = (nodes: ReturnType<typeof controlPlanes>, ...names: readonly number
       : node,
   );
 
-describe('a reboot', () => {
-  it('of one of three control planes is ready, through another one', () => {
+describe('a reboot plan', () => {
+  it('is ready for one of three control planes, and uses another one as the endpoint', () => {
     const plan = planOf(reboot, ['10.0.0.2']);
     expect(plan.verdict).toBe('ready');
     expect(plan.nodes).toMatchObject([
@@ -72,7 +72,7 @@ describe('a reboot', () => {
   it.each([
     ['add a third control plane', controlPlanes(2)],
     ['bring the other members back', dead(controlPlanes(3), 0)],
-  ])('that would cost the quorum says what helps: %s', (help, nodes) => {
+  ])('suggests a remedy when etcd would lose quorum: %s', (help, nodes) => {
     const [found] = check(planOf(reboot, ['10.0.0.2'], { nodes }), 'quorum').findings;
     expect(found?.remedy).toBe(`${help} first, or confirm that etcd loses quorum`);
   });
@@ -80,7 +80,7 @@ describe('a reboot', () => {
   it.each([
     [drained, 'cp-2 is not drained: '],
     [shutdown, 'could not check the pods on cp-2: '],
-  ])('by an operator says that the role may not read the kubeconfig (%#)', (task, start) => {
+  ])('reports that os:operator may not read the kubeconfig (%#)', (task, start) => {
     const kubernetes = failed({ kind: 'permission', message: 'not authorized', hint: null });
     const input = { nodes: controlPlanes(3), roles: ['os:operator'], cluster: { kubernetes } };
     expect(check(planOf(task, ['10.0.0.2'], input), 'kubernetes').findings[0]?.reason).toBe(
@@ -88,7 +88,7 @@ describe('a reboot', () => {
     );
   });
 
-  it('goes with the etcd leader last of the control planes, and workers after them', () => {
+  it('orders the nodes: etcd followers, then the leader, then workers', () => {
     const nodes = [...controlPlanes(3), ...workers(1)];
     const plan = planOf(
       reboot,
@@ -102,7 +102,7 @@ describe('a reboot', () => {
     expect(plan.nodes[2]?.place).toContain('leader');
   });
 
-  it('of a node that is ill stands, where the others hold the quorum', () => {
+  it('allows an unhealthy etcd member, but blocks a healthy one that quorum depends on', () => {
     const nodes = controlPlanes(3).map((node, index) =>
       index === 1
         ? {
@@ -117,7 +117,7 @@ describe('a reboot', () => {
     expect(check(other, 'quorum').findings[0]?.reason).toContain('etcd would have no quorum without cp-3');
   });
 
-  it('of all blocks each whose going would break the quorum, the last one as well: it comes back, and so do the others', () => {
+  it('for all nodes blocks every node that quorum depends on, including the last', () => {
     const nodes = dead(controlPlanes(3), 1);
     const plan = planOf(
       reboot,
@@ -128,7 +128,7 @@ describe('a reboot', () => {
     expect(broken.map(({ address }) => address)).toEqual(['10.0.0.3', '10.0.0.1']);
   });
 
-  it('that would break the quorum is blocked, until that is typed for this node', () => {
+  it('is blocked if it would break quorum, unless overridden for that node', () => {
     const nodes = controlPlanes(2);
     const plan = planOf(reboot, ['10.0.0.2'], { nodes });
     expect(plan.verdict).toBe('blocked');
@@ -151,7 +151,7 @@ describe('a reboot', () => {
     });
   });
 
-  it('of the only control plane warns that everything is down meanwhile, and drains nothing', () => {
+  it('for the only control plane warns of the outage and skips the drain', () => {
     const plan = planOf(drained, ['10.0.0.1'], { nodes: controlPlanes(1) });
     expect(plan.verdict).toBe('ready');
     expect(check(plan, 'quorum').summary).toBe(
@@ -161,7 +161,7 @@ describe('a reboot', () => {
     expect(check(plan, 'kubernetes').summary).toContain('no other control plane could uncordon it');
   });
 
-  it('drains through talosctl 1.13 and newer, where Kubernetes answers and nobody has cordoned the node', () => {
+  it('drains only with talosctl 1.13 or newer, a reachable Kubernetes and an uncordoned node', () => {
     expect(planOf(drained, ['10.0.0.2']).nodes[0]?.command?.command).toContain('--drain');
     const old = { nodes: controlPlanes(3), cluster: { programs: [talosctl('v1.12.1')] } };
     expect(planOf(drained, ['10.0.0.2'], old).nodes[0]?.command?.command).not.toContain('--drain');
@@ -172,7 +172,7 @@ describe('a reboot', () => {
     expect(planOf(drained, ['10.0.0.2'], { nodes: cordoned }).nodes[0]?.command?.command).not.toContain('--drain');
   });
 
-  it('warns for pods that no other node can take, and only where the node is drained', () => {
+  it('warns of pods that cannot run elsewhere only when the node is drained', () => {
     const nodes = controlPlanes(3);
     const kubernetes = ok({
       ...quietKubernetes(nodes),
@@ -187,7 +187,7 @@ describe('a reboot', () => {
     expect(summary(reboot)).toMatch(/^5 pods on cp-2 stop with it/);
   });
 
-  it('drains the only node that is shown, where etcd lists others to uncordon it', () => {
+  it('drains the only listed node if etcd has other control planes that can uncordon it', () => {
     const [shown, ...others] = controlPlanes(3);
     if (!shown) throw new Error('a control plane is needed');
     const { etcd } = makeInput({ nodes: [shown, ...others] });
@@ -195,7 +195,7 @@ describe('a reboot', () => {
     expect(node?.command?.command).toContain('--drain');
   });
 
-  it('by force needs Talos and talosctl 1.12', () => {
+  it('requires Talos and talosctl 1.12 for force mode', () => {
     const force: PowerTask = { kind: 'reboot', mode: 'force', drain: false };
     expect(planOf(force, ['10.0.0.2']).verdict).toBe('ready');
     const old = { nodes: controlPlanes(3), cluster: { programs: [talosctl('v1.11.6')] } };
@@ -203,7 +203,7 @@ describe('a reboot', () => {
   });
 });
 
-describe('what nobody can do', () => {
+describe('plan blockers', () => {
   it.each([
     ['read-only', { readOnly: true }, 'this context is read-only'],
     ['a reader', { roles: ['os:reader'] }, 'the talosconfig has os:reader, a reboot needs os:operator or os:admin'],
@@ -212,14 +212,14 @@ describe('what nobody can do', () => {
       { accessFailure: { kind: 'unavailable', message: 'no endpoint answers', hint: null } },
       'no endpoint answers',
     ],
-  ] as const)('%s', (_, cluster, reason) => {
+  ] as const)('a session problem cannot be overridden: %s', (_, cluster, reason) => {
     const plan = planOf(reboot, ['10.0.0.2'], { nodes: controlPlanes(3), ...cluster });
     expect(plan.verdict).toBe('blocked');
     expect(check(plan, 'session').summary).toBe(reason);
     expect(check(plan, 'session').findings[0]?.canOverride).toBe(false);
   });
 
-  it('an operator may reboot, and neither roll back nor reset', () => {
+  it('os:operator may reboot, but not roll back or reset', () => {
     const cluster = { nodes: controlPlanes(3), roles: ['os:operator'] };
     expect(planOf(reboot, ['10.0.0.2'], cluster).verdict).toBe('ready');
     for (const task of [rollback, reset]) {
@@ -227,7 +227,7 @@ describe('what nobody can do', () => {
     }
   });
 
-  it('a node that does not answer, or is none of the cluster', () => {
+  it('a node that is unreachable or no longer in the cluster is reported', () => {
     const plan = planOf(reboot, ['10.0.0.2', '10.9.9.9'], { nodes: dead(controlPlanes(3), 1) });
     expect(check(plan, 'nodes').findings.map(({ reason }) => reason)).toEqual([
       '10.9.9.9 is no longer a node of this cluster',
@@ -235,7 +235,7 @@ describe('what nobody can do', () => {
     ]);
   });
 
-  it('etcd of which nothing is known, but for those who type the name', () => {
+  it('an unknown etcd status blocks a control plane, but is only a warning for a worker', () => {
     const nodes = controlPlanes(3);
     const etcd = {
       ...makeInput({ nodes }).etcd,
@@ -253,7 +253,7 @@ describe('what nobody can do', () => {
 });
 
 describe('a shutdown', () => {
-  it('of all goes with workers first, and breaks the quorum with the second control plane', () => {
+  it('of all nodes starts with workers, and is blocked at the control plane that breaks quorum', () => {
     const nodes = [...controlPlanes(3), ...workers(1)];
     const plan = planOf(
       shutdown,
@@ -268,7 +268,7 @@ describe('a shutdown', () => {
     ]);
   });
 
-  it('without a quorum drains nothing, and says so to talosctl: Talos would not shut down else', () => {
+  it('uses --force to skip the drain once quorum is lost, or Talos would not shut down', () => {
     const nodes = controlPlanes(3);
     const plan = planOf(
       shutdown,
@@ -291,7 +291,7 @@ describe('a shutdown', () => {
   });
 });
 
-it('a rollback warns of an older etcd only where there is one', () => {
+it('a rollback warns of an older etcd version only on control planes', () => {
   const cluster = { nodes: [...controlPlanes(3), ...workers(1)] };
   const reasons = check(planOf(rollback, ['10.0.0.2', '10.0.1.1'], cluster), 'nodes').findings;
   expect(reasons.map(({ reason }) => reason)).toEqual([
@@ -308,7 +308,7 @@ describe('a node that drains itself', () => {
       'kubernetes',
     ).findings.map(({ reason, remedy }) => [reason, remedy]);
 
-  it('may reach the Kubernetes API that is not reached from here; what happens if not goes by the task', () => {
+  it('gets a task-specific warning when talos-tui cannot reach the Kubernetes API', () => {
     expect(reasons(shutdown, failed(error))).toEqual([
       [
         'could not check the pods on w-1: the API refused the connection; it drains itself, and does not shut down if it cannot reach Kubernetes either',
@@ -323,7 +323,7 @@ describe('a node that drains itself', () => {
     ]);
   });
 
-  it('is held up by a budget', () => {
+  it('is reported when a disruption budget would stall its drain', () => {
     const kubernetes = ok({
       nodes: ['cp-1', 'cp-2', 'cp-3', 'w-1'].map((name) => ({ name, cordoned: false, ready: true })),
       evictable: { 'w-1': 3 },
@@ -338,7 +338,7 @@ describe('a node that drains itself', () => {
 });
 
 describe('a reset', () => {
-  it('explains what is wiped, where the machine ends, and that it cannot be undone', () => {
+  it("explains what is wiped, the machine's final state, and that it cannot be undone", () => {
     const [node] = planOf(reset, ['10.0.0.2']).nodes;
     expect(node?.does).toEqual([
       'Its pods are evicted (cordon and drain).',
@@ -351,7 +351,7 @@ describe('a reset', () => {
     expect(node?.confirmation).toBe('name');
   });
 
-  it('of one of three leaves two members that tolerate nothing', () => {
+  it('of one of three control planes warns that etcd cannot lose another member', () => {
     const plan = planOf(reset, ['10.0.0.2']);
     expect(check(plan, 'quorum')).toMatchObject({
       status: 'warning',
@@ -362,7 +362,7 @@ describe('a reset', () => {
     ]);
   });
 
-  it('that is not graceful leaves the member, whose removal is part of the plan', () => {
+  it('that is not graceful tells the user to remove the dead etcd member afterwards', () => {
     const task = { ...reset, graceful: false } as PowerTask;
     const plan = planOf(task, ['10.0.0.2']);
     expect(plan.afterwards[0]?.words).toContain('talosctl etcd remove-member');
@@ -371,7 +371,7 @@ describe('a reset', () => {
     );
   });
 
-  it('of the last control plane must not be graceful, and wants the name of the cluster', () => {
+  it('of the last control plane must be non-graceful and confirmed with the cluster name', () => {
     const nodes = controlPlanes(1);
     expect(check(planOf(reset, ['10.0.0.1'], { nodes }), 'quorum')).toMatchObject({
       status: 'blocked',
@@ -383,7 +383,7 @@ describe('a reset', () => {
     expect(plan.nodes[0]?.confirmation).toBe('cluster');
   });
 
-  it('of the only node that is shown is not taken for the end of the cluster: etcd lists others', () => {
+  it('does not treat the only listed node as the last control plane if etcd has other members', () => {
     const [shown, ...others] = controlPlanes(3);
     if (!shown) throw new Error('a control plane is needed');
     const { etcd } = makeInput({ nodes: [shown, ...others] });
@@ -411,7 +411,7 @@ describe('a reset', () => {
     });
   });
 
-  it('that ends the cluster speaks of no other control plane, and of no Kubernetes after it', () => {
+  it('of the last control plane does not mention other control planes or Kubernetes cleanup', () => {
     const nodes = controlPlanes(1);
     const plan = planOf({ ...reset, graceful: false } as PowerTask, ['10.0.0.1'], { nodes });
     expect(plan.nodes[0]?.does).toEqual([
@@ -430,7 +430,7 @@ describe('a reset', () => {
     expect(kept.nodes[0]?.does).toContain('It reboots with its configuration and waits for an etcd bootstrap.');
   });
 
-  it('of a worker is confirmed by its name as well, and says nothing of etcd', () => {
+  it('of a worker also requires typing its name, and does not mention etcd', () => {
     const nodes = [...controlPlanes(3), ...workers(1)];
     const plan = planOf({ ...reset, graceful: false } as PowerTask, ['10.0.1.1'], { nodes });
     expect(plan.nodes[0]?.confirmation).toBe('name');
@@ -458,19 +458,19 @@ describe('a reset', () => {
       { wipeMode: 'user-disks', userDisks: ['/dev/sdb'], labels: ['STATE'] },
       'system disk partitions are set, but only user disks will be wiped',
     ],
-  ] as const)('%o contradicts itself', (patch, reason) => {
+  ] as const)('is blocked by the contradictory options %o', (patch, reason) => {
     const plan = planOf({ ...reset, ...patch } as PowerTask, ['10.0.0.2']);
     expect(plan.verdict).toBe('blocked');
     expect(check(plan, 'wipe').summary).toBe(reason);
   });
 });
 
-describe('a machine that is named otherwise than by its own address', () => {
+describe('a machine listed under an address other than its own', () => {
   const [first, ...others] = controlPlanes(3);
   if (!first) throw new Error('a control plane is needed');
   const virtual = { ...first, address: '10.0.0.100' };
 
-  it('is not taken down under two names', () => {
+  it('is blocked if it is listed under two addresses', () => {
     const nodes = [first, virtual, ...others];
     const plan = planOf(reset, [first.address], { nodes });
     expect(check(plan, 'nodes')).toMatchObject({
@@ -483,7 +483,7 @@ describe('a machine that is named otherwise than by its own address', () => {
     expect(planOf(reboot, ['10.0.0.2'], { nodes }).verdict).toBe('ready');
   });
 
-  it('is not taken down by a virtual IP, which moves to another one', () => {
+  it('is blocked if that address is a virtual IP, which would move to another node', () => {
     const configuration = ok({
       installImage: null,
       extraKernelArguments: [],
@@ -498,7 +498,7 @@ describe('a machine that is named otherwise than by its own address', () => {
   });
 });
 
-describe('the node that the cluster endpoint leads to', () => {
+describe('the cluster endpoint check', () => {
   const configuration = ok({
     installImage: null,
     extraKernelArguments: [],
@@ -515,14 +515,14 @@ describe('the node that the cluster endpoint leads to', () => {
     [shutdown, 'kubectl fails until it is powered on again'],
     [{ ...resetVar, reboot: false } as PowerTask, 'kubectl fails until it is powered on again'],
     [reset, 'kubectl fails until the endpoint is changed'],
-  ])('%o', (task, words) => {
+  ])('warns that kubectl fails when the endpoint node goes down: %o', (task, words) => {
     expect(endpointOf(task)).toMatchObject({
       status: 'warning',
       summary: `cp-2 is the cluster endpoint: ${words}`,
     });
   });
 
-  it.each([reboot, shutdown, reset])('is awaited while the configuration is being read: %o', (task) => {
+  it.each([reboot, shutdown, reset])("waits while the node's configuration is loading: %o", (task) => {
     const plan = planOf(task, ['10.0.0.2'], {
       nodes: controlPlanes(3),
       survey: { configuration: { status: 'loading' } },
@@ -531,21 +531,21 @@ describe('the node that the cluster endpoint leads to', () => {
     expect(plan.verdict).toBe('reading');
   });
 
-  it('is of no account where the cluster is gone with it', () => {
+  it('does not warn when the last control plane is reset', () => {
     const [, last] = controlPlanes(3);
     if (!last) throw new Error('a control plane is needed');
     const task = { ...reset, graceful: false } as PowerTask;
     expect(endpointOf(task, [last]).summary).not.toContain('cluster endpoint');
   });
 
-  it('is to be another one before it is wiped', () => {
+  it('advises changing the endpoint before its node is wiped', () => {
     expect(endpointOf(reset).findings[0]?.remedy).toBe(
       'first set cluster.controlPlane.endpoint on all nodes to another control plane, a virtual IP or a load balancer',
     );
   });
 });
 
-it('waits for the version of a node that is still being read: nothing stands against it by that', () => {
+it("waits instead of blocking while a node's version is loading", () => {
   const [first, second, third] = controlPlanes(3);
   if (!first || !second || !third) throw new Error('three control planes are needed');
   const unread = { ...second, facts: { ...second.facts, version: { status: 'loading' } as const } };
@@ -554,7 +554,7 @@ it('waits for the version of a node that is still being read: nothing stands aga
   expect(check(plan, 'nodes')).toMatchObject({ status: 'reading', summary: 'reading cp-2' });
 });
 
-it('waits while Kubernetes is being asked, and goes on without it', () => {
+it('waits for the Kubernetes API, and skips the drain if it is unreachable', () => {
   const nodes = controlPlanes(3);
   const reading = planOf(reboot, ['10.0.0.2'], { nodes, cluster: { kubernetes: { status: 'loading' } } });
   expect(reading.verdict).toBe('reading');
@@ -570,7 +570,7 @@ it.each([
     { budget: 'default/a and default/b', isIrreversible: true },
     'delete all but one of these budgets: Kubernetes never evicts a pod with several',
   ],
-] as const)('says where %o keeps a pod, what helps, and which nodes are not ready', (own, remedy) => {
+] as const)('reports an eviction blocked by %o, its remedy, and the nodes that are not Ready', (own, remedy) => {
   const nodes = controlPlanes(3);
   const kubernetes = ok({
     nodes: ['cp-1', 'cp-2', 'cp-3'].map((name) => ({ name, cordoned: false, ready: name !== 'cp-3' })),
@@ -587,7 +587,7 @@ it.each([
   ]);
 });
 
-it('counts one pod as one', () => {
+it('uses the singular for one pod', () => {
   const nodes = controlPlanes(3);
   const kubernetes = ok({
     nodes: ['cp-1', 'cp-2', 'cp-3'].map((name) => ({ name, cordoned: false, ready: true })),
@@ -598,7 +598,7 @@ it('counts one pod as one', () => {
   expect(check(plan, 'kubernetes').summary).toBe('1 pod on cp-2 stops with it, and disruption budgets are ignored');
 });
 
-it('says that pods have to move only where the node is drained', () => {
+it('mentions pods to evict only when the node is drained', () => {
   const nodes = controlPlanes(3);
   const kubernetes = ok({
     nodes: ['cp-1', 'cp-2', 'cp-3'].map((name) => ({ name, cordoned: false, ready: true })),
@@ -628,7 +628,7 @@ describe('a rollback', () => {
     virtualAddresses: [],
   };
 
-  it('is blocked if the previous Talos could not read the configuration, until the name is typed', () => {
+  it('is blocked until overridden if the previous Talos cannot read the configuration', () => {
     const blocked = check(plan(['HostnameConfig', 'KubeletConfig']), 'configuration');
     expect(blocked).toMatchObject({
       status: 'blocked',
@@ -638,19 +638,19 @@ describe('a rollback', () => {
     expect(check(plan(['KubeletConfig'], 'v1.14.3', true), 'configuration').status).toBe('warning');
   });
 
-  it('is blocked if the previous Talos may be two minors older, and could not read it', () => {
+  it('is blocked if a Talos two minors older cannot read the configuration', () => {
     expect(check(plan(['KubeletConfig'], 'v1.15.0'), 'configuration').summary).toBe(
       'Talos 1.13 would never respond again on cp-2: it does not know KubeletConfig',
     );
     expect(check(plan(['HostnameConfig'], 'v1.15.0'), 'configuration').status).toBe('passed');
   });
 
-  it('stands if the previous Talos knows all documents', () => {
+  it('is allowed if the previous Talos supports every configuration document', () => {
     expect(check(plan(['HostnameConfig', 'VolumeConfig']), 'configuration').status).toBe('passed');
     expect(check(plan([], 'v1.9.5'), 'configuration').status).toBe('passed');
   });
 
-  it('is blocked if the documents cannot be read, where there may be new ones', () => {
+  it('is blocked if the configuration is unreadable and may contain unsupported documents', () => {
     const denied: Failure = { kind: 'permission', message: 'not authorized', hint: null };
     expect(check(plan(denied), 'configuration').summary).toBe(
       'unknown whether Talos 1.13 can read the configuration of cp-2: not authorized',
@@ -659,7 +659,7 @@ describe('a rollback', () => {
   });
 });
 
-it.each([reboot, shutdown, rollback, reset])('of Talos in a container is refused: $kind', (task) => {
+it.each([reboot, shutdown, rollback, reset])('blocks a $kind of a node that runs in a container', (task) => {
   const version = ok({ talosVersion: 'v1.13.3', architecture: 'amd64', platform: 'container' });
   const found = check(planOf(task, ['10.0.0.2'], { nodes: controlPlanes(3, { version }) }), 'nodes');
   expect(found.status).toBe('blocked');
@@ -667,7 +667,7 @@ it.each([reboot, shutdown, rollback, reset])('of Talos in a container is refused
   expect(found.findings[0]?.canOverride).toBe(false);
 });
 
-it('of a machine that is stuck while booting is allowed, with the reason', () => {
+it('allows rebooting a node that is stuck booting, with a warning that gives the cause', () => {
   const bootMarker = new Date(readAt - 3_600_000).toISOString();
   const machineStatus = { stage: 'booting', ready: false, unmetConditions: [], bootMarker };
   const services = [
@@ -686,7 +686,7 @@ it('of a machine that is stuck while booting is allowed, with the reason', () =>
   expect(plan.verdict).toBe('ready');
 });
 
-it('a check that passes speaks of other etcd members only if there are some', () => {
+it('a passing check mentions other etcd members only when they are relevant', () => {
   const alone = planOf(reboot, ['10.0.0.1'], { nodes: controlPlanes(1) });
   expect(check(alone, 'etcd').summary).toBe('there is no other member');
   const worker = planOf(reboot, ['10.0.1.1'], { nodes: [...controlPlanes(3), ...workers(1)] });

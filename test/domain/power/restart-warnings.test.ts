@@ -33,10 +33,10 @@ const reset = {
 describe.each([
   ['staged', /warning: cp-2 has a staged configuration/],
   ['trial', /warning: cp-2 has a configuration on trial/],
-] as const)('a configuration that is %s', (pending, words) => {
+] as const)('a pending %s configuration', (pending, words) => {
   const configuration = ok({ ...plain, pending });
 
-  it('is named before an upgrade', () => {
+  it('causes a warning before an upgrade', () => {
     expect(said(buildUpgradePlan(inputWith(configuration)))).toMatch(words);
   });
 
@@ -45,11 +45,11 @@ describe.each([
     { kind: 'shutdown', force: false },
     { kind: 'rollback' },
     { ...reset, labels: ['EPHEMERAL'] },
-  ])('is named before a $kind', (task) => {
+  ])('causes a warning before a $kind', (task) => {
     expect(said(planOf(task, configuration))).toMatch(words);
   });
 
-  it('is not named if it is wiped', () => {
+  it('causes no warning before a reset that wipes it', () => {
     expect(said(planOf({ ...reset, labels: [] }, configuration))).not.toMatch(words);
   });
 });
@@ -70,7 +70,7 @@ const task = {
   upgrade: { to: 'v1.34.3' },
 } as const;
 
-it('an upgrade of Kubernetes warns of a failed service, and a reboot only of those on other nodes', () => {
+it('a Kubernetes upgrade warns of any failed service, a reboot only of those on other nodes', () => {
   const services = [{ id: 'kubelet', state: 'Failed', health: '?', message: '', changedAt: null }] as const;
   const input = makeInput({ nodes: controlPlanes(3, { services }) });
   const saidOf = (task: PowerTask) => said(buildPowerPlan(input, { task, addresses: [address], overrides: [] }));
@@ -78,7 +78,7 @@ it('an upgrade of Kubernetes warns of a failed service, and a reboot only of tho
   expect(saidOf(reboot).match(/cp-\d(?=: kubelet failed)/g)).toEqual(['cp-1', 'cp-3']);
 });
 
-it('an upgrade of Kubernetes says that a virtual IP refuses kubectl for a while', () => {
+it('a Kubernetes upgrade warns that a virtual IP briefly refuses kubectl connections', () => {
   expect(said(planOf(task, ok({ ...plain, virtualAddresses: ['10.0.0.100'] })))).toMatch(
     /warning: the virtual IP 10\.0\.0\.100 refuses kubectl for about 50 s/,
   );

@@ -32,7 +32,7 @@ const cluster = (...states: readonly ApiServerStatus['state'][]): PlanInput =>
 const checkOf = (input: PlanInput, task: PowerTask, ...addresses: readonly string[]) =>
   buildPowerPlan(input, { task, addresses, overrides: [] }).checks.find(({ id }) => id === 'api-servers');
 
-describe.each([reboot, shutdown, rollback, reset])('a $kind', (task) => {
+describe.each([reboot, shutdown, rollback, reset])('the API server check for a $kind', (task) => {
   it.each([
     [['serving', 'serving', 'serving'], 'passed'],
     [['serving', 'down', 'serving'], 'warning'],
@@ -40,27 +40,27 @@ describe.each([reboot, shutdown, rollback, reset])('a $kind', (task) => {
     [['serving', 'unknown', 'down'], 'blocked'],
     [['unknown', 'down', 'down'], 'blocked'],
     [['down', 'down', 'down'], 'warning'],
-  ] as const)('of the first of %j is %s', (states, status) => {
+  ] as const)('of the first control plane, with API servers %j, has status %s', (states, status) => {
     expect(checkOf(cluster(...states), task, first)?.status).toBe(status);
   });
 
-  it('of a worker needs no API server', () => {
+  it('of a worker is omitted', () => {
     expect(checkOf(cluster('serving', 'down', 'down'), task, worker)).toBeUndefined();
   });
 });
 
-it('servers that were not read never pass', () => {
+it('the check does not pass while the API server states are loading or unreadable', () => {
   expect(checkOf(withServers({ status: 'loading' }), reboot, first)?.status).toBe('reading');
   expect(checkOf(withServers(denied), reboot, first)?.status).toBe('blocked');
 });
 
-it('a control plane that is reset earlier does not count', () => {
+it('a control plane that is reset earlier in the plan does not count as serving', () => {
   const input = cluster('serving', 'serving', 'down');
   const blockers = checkOf(input, reset, first, second)?.findings.filter(({ status }) => status === 'blocked');
   expect(blockers).toHaveLength(1);
 });
 
-it('an upgrade takes the last serving server last, and only with an override', () => {
+it('the node with the only working API server is upgraded after its peers, and needs an override', () => {
   const input = cluster('down', 'serving', 'down');
   const plan = buildUpgradePlan(input);
   expect([plan.verdict, plan.nodes.map(({ address }) => address)]).toEqual(['blocked', [first, third, second, worker]]);

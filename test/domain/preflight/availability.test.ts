@@ -39,7 +39,7 @@ const unknown: EtcdSummary = { ...etcdOf([]), members: null, memberCount: null, 
 const controlPlane = (id: string | null = 'm1') => ({ role: 'controlplane' as NodeRole | null, memberId: id });
 const worker = { role: 'worker', memberId: null } as const;
 
-describe('meanwhile', () => {
+describe('availability while a node is down', () => {
   const nodeOf = (address: string, role: NodeRole, rest: Partial<NodeRecord> = {}) =>
     makeNode(address, { machineType: role, kubernetes: { name: address, ready: true, cordoned: false } }, rest);
   const names = (count: number, letter: string) => Array.from({ length: count }, (_, index) => `${letter}${index + 1}`);
@@ -55,20 +55,20 @@ describe('meanwhile', () => {
     [2, ['etcd 1/2, no quorum', '1 of 2 control planes']],
     [3, ['etcd 2/3, can lose 0', '2 of 3 control planes']],
     [5, ['etcd 4/5, can lose 1', '4 of 5 control planes']],
-  ])('of %i control planes without one', (count, expected) => {
+  ])('reports what remains when one of %i control planes is down', (count, expected) => {
     expect(describeAvailability(etcdOf(voters(count)), m1, clusterOf(count, 0), null)).toEqual(expected);
   });
 
-  it('a worker leaves etcd as it is', () => {
+  it('does not mention etcd for a worker', () => {
     expect(describeAvailability(etcdOf(voters(3)), w1, clusterOf(3, 2), null)).toEqual(['1 of 2 workers']);
   });
 
-  it('a learner takes no vote with it', () => {
+  it('does not reduce the etcd voter count for a learner', () => {
     const etcd = etcdOf(['learner', ...voters(3)]);
     expect(describeAvailability(etcd, m1, clusterOf(4, 0), null)[0]).toBe('etcd 3/3, can lose 1');
   });
 
-  it('nodes that do not answer are not up', () => {
+  it('does not count unreachable nodes as up', () => {
     const nodes = [...clusterOf(2, 0), nodeOf('m3', 'controlplane', { contact: failingContact(2) })];
     const etcd = etcdOf([...voters(2), 'lost']);
     expect(describeAvailability(etcd, m1, nodes, null)).toEqual(['etcd 1/3, no quorum', '1 of 3 control planes']);
@@ -78,17 +78,17 @@ describe('meanwhile', () => {
     ['etcd', unknown, 'm1'],
     ['its member', etcdOf(voters(3)), null],
     ['the list of members', { ...etcdOf(voters(1)), list: 'failed' }, 'm1'],
-  ] as const)('is not known where %s is not', (_, etcd, id) => {
+  ] as const)('reports the etcd member count as unknown when %s is unknown', (_, etcd, id) => {
     const down = { ...controlPlane(id), address: 'm1' };
     expect(describeAvailability(etcd, down, clusterOf(3, 0), null)[0]).toBe('unknown how many etcd members stay up');
   });
 
-  it('says nothing of a role that is not known', () => {
+  it("omits the node count when the node's role is unknown", () => {
     const down = { role: null, memberId: 'm1', address: 'm1' };
     expect(describeAvailability(etcdOf(voters(3)), down, clusterOf(3, 0), null)).toEqual(['etcd 2/3, can lose 0']);
   });
 
-  describe('the pods', () => {
+  describe("the node's pods", () => {
     type Reported = KubernetesReport['nodes'][number];
     const reportOf = (pods: number, changes: Readonly<Record<string, Partial<Reported>>>): KubernetesReport => ({
       nodes: ['w1', 'w2', 'w3'].map((name) => ({ name, ready: true, cordoned: false, ...changes[name] })),
@@ -104,12 +104,12 @@ describe('meanwhile', () => {
       [12, { w2: { cordoned: true }, w3: { ready: false } }, ['12 pods that cannot run elsewhere']],
       [2, { w1: { cordoned: true } }, ['2 pods on it, even though it is cordoned']],
       [0, {}, []],
-    ])('%i, %j', (pods, changes, expected) => {
+    ])('are summarized for %i pods and node states %j', (pods, changes, expected) => {
       const texts = describeAvailability(etcdOf(voters(3)), w1, clusterOf(3, 3), reportOf(pods, changes));
       expect(texts).toEqual(['2 of 3 workers', ...expected]);
     });
 
-    it('go only where taints let them', () => {
+    it('can move only to nodes whose taints they tolerate', () => {
       const reported = (places: KubernetesReport['places']) =>
         describeAvailability(etcdOf(voters(3)), w1, clusterOf(3, 3), {
           ...reportOf(12, {}),
@@ -121,7 +121,7 @@ describe('meanwhile', () => {
       );
     });
 
-    it('stay where the only control plane goes down: there is nobody to move them', () => {
+    it('cannot be rescheduled when the only control plane is down', () => {
       const report = { ...reportOf(3, {}), evictable: { m1: 3 } };
       const texts = describeAvailability(etcdOf(voters(1)), m1, clusterOf(1, 2), report);
       expect(texts.at(-1)).toBe('3 pods that cannot run elsewhere');
@@ -129,7 +129,7 @@ describe('meanwhile', () => {
       expect(several.at(-1)).toBe('3 pods to evict, 3 nodes can take them');
     });
 
-    it('are not known of a node that is not in Kubernetes', () => {
+    it('are not mentioned if the node is not in Kubernetes', () => {
       const nodes = [makeNode('w1', { machineType: 'worker', kubernetes: null })];
       expect(describeAvailability(etcdOf(voters(3)), w1, nodes, reportOf(3, {}))).toEqual(['no other worker is up']);
     });

@@ -60,7 +60,7 @@ describe('where the pods of a drained node can go', () => {
   };
   const own = pod({ node: 'w1' });
 
-  it('control planes with the taint of Talos take only pods that tolerate it', () => {
+  it('tainted control planes accept only pods that tolerate the taint', () => {
     expect(placesWith(['w1'], [own])).toEqual({ nodes: 0, stuck: 1 });
     expect(placesWith(['w1', 'w2'], [own])).toEqual({ nodes: 1, stuck: 0 });
     const tolerant = { ...own, name: 'dns', tolerations: toControlPlanes };
@@ -75,7 +75,7 @@ describe('where the pods of a drained node can go', () => {
     ['every effect', { key: 'a', operator: 'Exists', value: '', effect: null }, true],
     ['everything', { key: null, operator: 'Exists', value: '', effect: null }, true],
     ['another key', { key: 'b', operator: 'Exists', value: '', effect: null }, false],
-  ])('a toleration of %s', (_, toleration, expected) => {
+  ])('checks a taint against a toleration of %s', (_, toleration, expected) => {
     const taint = { key: 'a', value: 'b', effect: 'NoExecute' };
     expect(isTolerated([taint], [toleration])).toBe(expected);
     expect(isTolerated([{ ...taint, effect: 'PreferNoSchedule' }], [])).toBe(true);
@@ -93,22 +93,22 @@ describe('what a drain evicts', () => {
     ['a pod that has succeeded', { phase: 'Succeeded' }, 0],
     ['a pod that has failed', { phase: 'Failed' }, 0],
     ['a pod without a node', { node: null }, 0],
-  ] as const)('%s: %o', (_, changes, count) => {
+  ] as const)('decides whether to evict %s: %o', (_, changes, count) => {
     expect(report([pod(changes)]).evictable).toEqual({ ryzen: count, intel: 0 });
   });
 
-  it('counts by node, also on one that is not listed', () => {
+  it('counts pods per node, including nodes that are not listed', () => {
     const pods = [pod(), pod({ name: 'web-2' }), pod({ node: 'intel' }), pod({ node: 'gone' })];
     expect(report(pods)).toEqual({ nodes, evictable: { ryzen: 2, intel: 1, gone: 1 }, blocked: [] });
   });
 
-  it('takes a hostile name of a node for a name', () => {
+  it('treats __proto__ as an ordinary node name', () => {
     expect(Object.entries(report([pod({ node: '__proto__' })]).evictable)).toContainEqual(['__proto__', 1]);
   });
 });
 
-describe('which evictions are refused', () => {
-  it('names node, pod and budget', () => {
+describe('blocked evictions', () => {
+  it('are reported with node, pod and disruption budget', () => {
     expect(report([pod()], [budget()]).blocked).toEqual([
       { node: 'ryzen', pod: 'default/web-1', budget: 'default/web' },
     ]);
@@ -149,9 +149,11 @@ describe('which evictions are refused', () => {
       budget({ currentHealthy: 0, desiredHealthy: 0 }),
       true,
     ],
-  ] as const)('%s', (_, changes, one, expected) => expect(isBlocked(changes, one)).toBe(expected));
+  ] as const)('are determined correctly when %s', (_, changes, one, expected) =>
+    expect(isBlocked(changes, one)).toBe(expected),
+  );
 
-  it('are all of a pod with two budgets, whatever they allow', () => {
+  it('include any pod with two budgets, even if both allow disruptions', () => {
     const generous = budget({ name: 'all', disruptionsAllowed: 5, canEvictUnhealthy: true });
     expect(report([pod()], [budget({ disruptionsAllowed: 5 }), generous]).blocked).toEqual([
       { node: 'ryzen', pod: 'default/web-1', budget: 'default/web and default/all', isIrreversible: true },
@@ -183,7 +185,7 @@ describe('which evictions are refused', () => {
     canEvictUnhealthy: fc.boolean(),
   });
 
-  it('are never more than the evictions, and none without a budget that is used up or a second one', () => {
+  it('never outnumber evictable pods, and require an exhausted or a second budget', () => {
     fc.assert(
       fc.property(fc.array(anyPod), fc.array(anyBudget, { maxLength: 4 }), (pods, budgets) => {
         const { evictable, blocked } = report(pods, budgets);

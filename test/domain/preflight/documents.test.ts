@@ -13,7 +13,7 @@ const kindsOf = (version: string): readonly string[] =>
     kind === 'v1alpha1' ? [] : kind,
   );
 
-it('knows which Talos knows the documents that a fresh node has', () => {
+it('finds the documents of a freshly installed node that a Talos version does not support', () => {
   const [old, current] = [kindsOf('v1.13.3'), kindsOf('v1.14.0-rc.1')];
   expect(old).toEqual(['HostnameConfig']);
   expect(findUnsupportedKinds(old, 'v1.12.0')).toEqual([]);
@@ -23,20 +23,20 @@ it('knows which Talos knows the documents that a fresh node has', () => {
   expect(findUnsupportedKinds(current, 'v1.13.14')).not.toContain('ResolverConfig');
 });
 
-it('takes a kind that it has never heard of for a newer one', () => {
+it('assumes that an unknown document kind needs a newer Talos', () => {
   expect(findUnsupportedKinds(['DiskSMARTConfig'], 'v1.14.8')).toEqual(['DiskSMARTConfig']);
   expect(findUnsupportedKinds(['DiskSMARTConfig'], 'v1.15.0')).toEqual([]);
   expect(findUnsupportedKinds(['DiskSMARTConfig'], null)).toEqual([]);
 });
 
-it('says what would happen', () => {
+it('explains that an unsupported document would leave the node unreachable', () => {
   expect(findDocumentBlocker('ryzen', ['VolumeConfig'], 'v1.13.3')).toBeNull();
   expect(findDocumentBlocker('ryzen', ['VolumeConfig', 'KubeletConfig'], 'v1.13.3')).toBe(
     'Talos 1.13 would never respond again on ryzen: it does not know KubeletConfig',
   );
 });
 
-it('counts on no configuration that was not read, if the node goes back to an older minor', () => {
+it('blocks a downgrade to an older minor if the configuration has not been read', () => {
   const against = (configuration: typeof loadingState, to: string) =>
     findDowngradeConfigBlocker('ryzen', configuration, 'v1.14.1', to);
   const unknown = 'unknown whether Talos 1.13 can read the configuration of ryzen';

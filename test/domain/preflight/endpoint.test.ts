@@ -30,7 +30,7 @@ function choose(address: string, { endpoints, inUse, nodes = cluster, members = 
   return [endpoint, kind];
 }
 
-describe('endpointFor', () => {
+describe('choosing the endpoint for a node', () => {
   const down = [cluster[0], homelabNode('intel', {}, { contact: failingContact(3) }), cluster[2]].filter(
     (node) => node !== undefined,
   );
@@ -99,7 +99,7 @@ describe('endpointFor', () => {
     expect(choose(address, input)).toEqual(expected);
   });
 
-  it('names only what is configured', () => {
+  it('returns only configured endpoints', () => {
     for (const endpoints of [[intel], [vip, 'talos.lan'], [ryzen]]) {
       expect(endpoints).toContain(choose(ryzen, { endpoints, inUse: m1mac })[0]);
     }

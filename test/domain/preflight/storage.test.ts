@@ -80,8 +80,8 @@ const reasons = (plan: Checked, id?: string) => found(plan, id).map(({ reason })
 const power = (input: PlanInput, task: PowerTask, addresses = [one], overrides: readonly PowerOverride[] = []) =>
   buildPowerPlan(input, { task, addresses, overrides });
 
-describe('budgets', () => {
-  it('block nothing if the operator lifts them', () => {
+describe('disruption budgets', () => {
+  it('do not block if the storage operator lifts them itself', () => {
     const input = inputOf({}, { blocked: names.map((name) => held('storage/manager', name)) });
     expect(buildUpgradePlan(input).verdict).toBe('ready');
     expect(found(buildUpgradePlan(input), 'drain')).toEqual([]);
@@ -89,7 +89,7 @@ describe('budgets', () => {
     expect(planDrain(input, one).warnings).toEqual([]);
   });
 
-  it('block once if a hazard explains them, and say what to wait for while data heals', () => {
+  it('are not reported on top of a matching hazard, and advise waiting for storage to recover', () => {
     const blocked = [held('db/single'), held('storage/osd'), held('default/web')];
     const plan = buildUpgradePlan(inputOf({ hazards: [hazard('db', { budget: 'db/single' })] }, { blocked }));
     expect(open(plan)).toEqual([`${one} longhorn/last/db`]);
@@ -106,7 +106,7 @@ describe('the storage check', () => {
   });
 
   it.each([drained, reboot, shutdown, rollback, resetVar])(
-    'blocks a $kind of the node with the hazard only',
+    'blocks a $kind only on the node that has the hazard',
     (task) => {
       const input = inputOf({ hazards: [hazard('photos')] });
       expect(open(power(input, task))).toEqual([`${one} longhorn/last/photos`]);
@@ -114,13 +114,13 @@ describe('the storage check', () => {
     },
   );
 
-  it('ignores a hazard of the drain without a drain', () => {
+  it('ignores a drain-only hazard when the node is not drained', () => {
     const input = inputOf({ hazards: [hazard('db', { when: 'drain' })] });
     expect(open(power(input, drained))).toHaveLength(1);
     expect(found(power(input, { ...drained, drain: false }))).toEqual([]);
   });
 
-  it('asks once to accept damage or an unreadable system, and never for a notice', () => {
+  it('needs one override for damaged or unreadable storage, and none for a notice', () => {
     const input = inputOf({ damages: [damage('photos'), damage('clock', 'notice')] });
     expect(open(power(input, drained, [one, two]))).toEqual([`${one} longhorn/degraded/photos`]);
     expect(reasons(power(input, drained))).toContain('clock: degraded');
@@ -144,7 +144,7 @@ describe('the storage check', () => {
   });
 
   it.each([drained, reboot, shutdown, rollback, resetVar])(
-    'says before a $kind that the storage could not be looked for',
+    'reports before a $kind that storage detection failed',
     (task) => {
       const input = makeInput({ nodes });
       const kubernetes = withError(loadingState, { kind: 'refused', message: 'no forwarding', hint: null }, 0);
@@ -163,7 +163,7 @@ describe('the storage check', () => {
     },
   );
 
-  it('only warns if no node stays up, and for a drain', () => {
+  it('warns instead of blocking when no node stays up, or for a standalone drain', () => {
     const state = { hazards: [hazard('photos', { node: 'cp-1' })], damages: [damage('music')] };
     const all = nodes.map(({ address }) => address);
     expect(open(power(inputOf(state), shutdown, all))).toEqual([]);
@@ -176,7 +176,7 @@ describe('the storage check', () => {
     });
   });
 
-  it('lets no override cover another finding, not even one more in a group', () => {
+  it('does not apply an override to another finding, or to a group that has grown', () => {
     const withVolumes = (count: number, overrides: readonly PowerOverride[] = []) =>
       power(
         inputOf({ hazards: Array.from({ length: count }, (_, index) => hazard(`v${index}`)) }),
@@ -194,7 +194,7 @@ describe('the storage check', () => {
   });
 });
 
-describe('replicas that go with a machine', () => {
+describe('volume replicas on a node that goes down', () => {
   const copies = [
     { node: 'w-1', subject: 'media/photos', elsewhere: 1 },
     { node: 'w-2', subject: 'media/photos', elsewhere: 1 },
@@ -203,7 +203,7 @@ describe('replicas that go with a machine', () => {
   ];
   const input = inputOf({ copies });
 
-  it('are named before a reset, and one on an earlier node is no safety', () => {
+  it('are listed before a reset; copies on nodes wiped earlier do not count as safe', () => {
     expect(reasons(power(input, resetVar, [one, two, three]), 'wipe').slice(0, 4)).toEqual([
       'w-1 loses Longhorn data permanently, because no other node has a good replica: tmp/cache',
       'w-1 loses Longhorn data that other nodes also have: media/photos',
@@ -212,11 +212,11 @@ describe('replicas that go with a machine', () => {
     ]);
   });
 
-  it('are named before its Node object is deleted', () => {
+  it('are listed before its Node object is deleted', () => {
     expect(planDeleteNode(input, 'w-2').warnings.join()).toContain('media/photos');
   });
 
-  it('block a shutdown of all nodes that have one', () => {
+  it('block a shutdown that would take every replica of a volume offline', () => {
     expect(open(power(input, shutdown, [one, two]))).toEqual([`${two} longhorn/all-replicas/media/photos`]);
     expect(open(power(input, shutdown, [two, three]))).toEqual([]);
     expect(open(power(input, drained, [one, two]))).toEqual([]);
@@ -260,7 +260,7 @@ it('warns once of pods that may take longer to stop than the drain waits', () =>
   expect(reasons(power(input, drained, [three]), 'kubernetes')).toEqual([]);
 });
 
-describe('a new configuration', () => {
+describe('the storage check for a configuration change', () => {
   const options = { soak: 0, gateCommand: null, gateRetries: 0 };
   const apply = { kind: 'apply', source: 'folder', trial: 120, kubernetes: true } as const;
   const kubelet = { kind: 'v1alpha1', name: null, path: ['machine', 'kubelet', 'image'], isSecret: false };
@@ -272,12 +272,12 @@ describe('a new configuration', () => {
     return { ...input, survey: { ...input.survey, changes: { [one]: { kind: 'ready', change } } } };
   }
 
-  it('is checked only if it needs a reboot', () => {
+  it('applies only if the change needs a reboot', () => {
     expect(open(power(changing('staged'), apply))).toHaveLength(1);
     expect(open(power(changing('trial'), apply))).toEqual([]);
   });
 
-  it('of the kubelet is checked only with a drain, and its step keeps the override', () => {
+  it('applies to a kubelet upgrade only with a drain, and passes its override on to the run', () => {
     const input = changing('trial');
     const task = (drain: boolean) => ({ ...apply, source: 'upgrade', upgrade: { to: 'v1.36.3', drain } }) as const;
     expect(open(power(input, task(false)))).toEqual([]);

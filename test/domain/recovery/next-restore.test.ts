@@ -50,14 +50,17 @@ const orderedAgo = (index: number, ms: number) => ({
   orders: { restore: { address: addressOf(index), at: readAt - ms }, wipes: new Map(), removed: [] },
 });
 
-it.each(['healthy', 'degraded', 'alarm', 'learner'] as const)('%s: there is nothing to restore', (name) => {
-  const state = etcdStates[name];
-  const sight = sightOf([], { nodes: selectNodes(state.nodes), etcd: selectEtcd(state) });
-  expect(nextRestoreStep(sight, createRestoreProgress())).toEqual({ kind: 'has quorum' });
-});
+it.each(['healthy', 'degraded', 'alarm', 'learner'] as const)(
+  'does not restore an etcd that has quorum: %s',
+  (name) => {
+    const state = etcdStates[name];
+    const sight = sightOf([], { nodes: selectNodes(state.nodes), etcd: selectEtcd(state) });
+    expect(nextRestoreStep(sight, createRestoreProgress())).toEqual({ kind: 'has quorum' });
+  },
+);
 
 describe('before the first wipe', () => {
-  it('each silent control plane is given up, and the data is saved', () => {
+  it('asks to give up on each unreachable control plane, and saves a snapshot', () => {
     expect(dryRun([runs, off, off])).toMatchObject({
       asked: ['give up', 'give up'],
       step: { kind: 'wipe', controlPlanes: ['cp1'] },
@@ -68,7 +71,7 @@ describe('before the first wipe', () => {
     });
   });
 
-  it('a member without a leader proves that there are others, even if discovery has forgotten them', () => {
+  it('asks about unseen members when etcd has no leader, even if discovery lists none', () => {
     const forgotten = { ...off, isForgotten: true };
     expect(dryRun([runs, forgotten, forgotten]).asked).toEqual(['unseen members']);
     expect(dryRun([runs, off, forgotten]).asked).toEqual(['give up', 'unseen members']);
@@ -76,7 +79,7 @@ describe('before the first wipe', () => {
     expect(dryRun([runs, waits, waits], { isListIncomplete: true }).asked).toEqual(['unseen members']);
   });
 
-  it('the snapshot is questioned, and newer data is offered', () => {
+  it('asks about a foreign snapshot and a missing checksum, and offers newer saved data', () => {
     const snapshot = { isCopy: true, revision: 5, nodes: ['work-1'] };
     const newestSaved = { file: 'saved.db', revision: 6, at: readAt };
     expect(dryRun([runs, waits, waits], { snapshot, newestSaved }).asked).toEqual(['foreign', 'no checksum', 'choose']);
@@ -102,24 +105,27 @@ describe('before the first wipe', () => {
     ],
     [{ etcd: 'pulls' }, { kind: 'wait', what: 'image' }],
     [{ etcd: 'starts' }, { kind: 'wait', what: 'start' }],
-  ] satisfies [Plane, object][])('the last control plane can stop it: %j', (last, step) => {
-    expect(dryRun([runs, waits, last], {}, 2 * minute).step).toEqual({ ...step, controlPlanes: ['cp3'] });
-  });
+  ] satisfies [Plane, object][])(
+    'blocks or waits even if only the last control plane has a problem: %j',
+    (last, step) => {
+      expect(dryRun([runs, waits, last], {}, 2 * minute).step).toEqual({ ...step, controlPlanes: ['cp3'] });
+    },
+  );
 
-  it('an ETCD partition is wiped alone', () => {
+  it('plans to wipe only the ETCD partition if there is one', () => {
     expect(dryRun([{ ...runs, partitions: ['ETCD'] }, waits, waits]).commands.at(-1)).toContain('-to-wipe=ETCD ');
   });
 });
 
 describe('a damaged etcd', () => {
-  it('that crashes everywhere is restored, with its panic and the commands that copy its files', () => {
+  it('is restored if all members crash, after showing the panic and commands to copy the data', () => {
     const { asked, outlook, text, commands } = dryRun([{ etcd: 'crashes' }, { etcd: 'crashes' }, { etcd: 'crashes' }]);
     expect([asked, outlook]).toEqual([['crashes'], 'wipe']);
     expect(text).toContain('cp2: panic: freepages');
     expect(commands.filter((one) => one.startsWith('talosctl copy'))).toHaveLength(3);
   });
 
-  it('that reports nothing gets a minute', () => {
+  it('is treated as crashed after hanging for a minute', () => {
     expect(dryRun([{ etcd: 'hangs' }]).outlook).toBe('unknown');
     expect(dryRun([{ etcd: 'hangs' }], {}, minute)).toMatchObject({ asked: ['crashes'], outlook: 'wipe' });
   });
@@ -137,14 +143,14 @@ describe('a damaged etcd', () => {
     expect(dryRun([off, corrupt, corrupt]).outlook).toBe('has quorum');
   });
 
-  it('may be restored if etcd cannot tell which member is corrupt, after a hint at the milder repair', () => {
+  it('can be restored if the corrupt member is unknown, after suggesting a less drastic repair', () => {
     const unsure = { ...led, seesCorruption: true };
     const { asked, step, text } = dryRun([unsure, unsure, unsure]);
     expect([asked, step]).toMatchObject([['corrupt'], { kind: 'wipe', hasLeader: true }]);
     expect(text).toContain('If only one member differs');
   });
 
-  it('whose restore failed on the machine shows the error, also if somebody else gave the order', () => {
+  it('shows the error of a failed restore, even one that someone else started', () => {
     const { step, text } = dryRun([{ etcd: 'bad restore' }, waits, waits]);
     expect(step).toMatchObject({ kind: 'wipe', controlPlanes: ['cp1'] });
     expect(text).toMatch(/cp1 could not be restored: .*no space left/);
@@ -160,7 +166,7 @@ describe('after the wipes', () => {
     ]);
   });
 
-  it('a control plane that lost the order in a restart gets it again, and no other one', () => {
+  it('resends the restore request to the same control plane if a restart lost it', () => {
     expect(dryRun([waits, waits, waits], orderedAgo(1, minute)).step).toMatchObject({
       kind: 'wait',
       what: 'order',
@@ -171,14 +177,14 @@ describe('after the wipes', () => {
     });
   });
 
-  it('a machine that restarts is waited for, and not given up', () => {
+  it('waits for a rebooting node instead of giving up on it', () => {
     expect(dryRun([off, runs, waits], wipedAgo(0, minute))).toMatchObject({
       asked: [],
       step: { what: 'restart' },
     });
   });
 
-  it('the old etcd may come back: then the wipe is reported', () => {
+  it('reports the wiped nodes if the old etcd regains quorum', () => {
     const { step, text, outlook } = dryRun([led, led, waits], wipedAgo(2, 5 * minute));
     expect([step, outlook]).toEqual([
       { kind: 'quorum returned', controlPlanes: ['cp3'], missing: ['cp3'] },
@@ -203,12 +209,15 @@ describe('after the restore', () => {
       'advise',
       'talosctl reset --graceful=false --reboot --system-labels-to-wipe=ETCD --endpoints 10.0.0.3 -n 10.0.0.3',
     ],
-  ] satisfies [Plane, number, string, string | undefined][])('%j, after %i min', (last, minutes, kind, command) => {
-    const { step, commands } = dryRun([led, led, last], orderedAgo(0, 10 * minute), minutes * minute);
-    expect([step.kind, commands[0]]).toEqual([kind, command]);
-  });
+  ] satisfies [Plane, number, string, string | undefined][])(
+    'picks the next step for a control plane in state %j after %i min',
+    (last, minutes, kind, command) => {
+      const { step, commands } = dryRun([led, led, last], orderedAgo(0, 10 * minute), minutes * minute);
+      expect([step.kind, commands[0]]).toEqual([kind, command]);
+    },
+  );
 
-  it('kubelets of workers that ran before are restarted', () => {
+  it('restarts worker kubelets that were started before the restore', () => {
     const stepWith = (changedAt: number, state = 'Running', message = '') => {
       const kubelet = { id: 'kubelet', state, health: 'OK', message, changedAt } as const;
       const worker = homelabNode('m1mac', { machineType: 'worker', services: [kubelet] });
@@ -226,7 +235,7 @@ it.each([
   ['registry.k8s.io/etcd:v3.5.21', 'registry.k8s.io/etcd:v3.6.5', false],
   ['registry.k8s.io/etcd:v3.5.21', null, true],
   ['ghcr.io/siderolabs/kubelet:v1.34.1', null, false],
-])('whether %s is the etcd image %s', (listed, wanted, isSo) => {
+])('decides whether %s matches the etcd image %s', (listed, wanted, isSo) => {
   expect(hasEtcdImage([listed], wanted)).toBe(isSo);
 });
 

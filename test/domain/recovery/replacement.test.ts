@@ -49,7 +49,7 @@ it('waits two minutes for a Node that is Ready, then blocks', () => {
   expect(next({}, waited, 30_000).kind).toBe('snapshot');
 });
 
-it('asks if Kubernetes cannot be read, and does not claim that nothing is left', () => {
+it('asks the user when Kubernetes is unreadable, and does not report the cleanup as complete', () => {
   expect(stepsFor({ objects: denied })).toEqual(['ask', 'snapshot', 'remove member', 'kubernetes unknown']);
   expect(next({ objects: denied }, waited, 30_000).kind).toBe('wait');
   expect(next({ objects: denied }, waited, 120_000).kind).toBe('ask');
@@ -62,7 +62,7 @@ it('needs the member list, except for a worker', () => {
   expect(stepsFor({ node, member: null, listed: null })).toEqual(['delete node', 'join']);
 });
 
-it('checks the last step before the first', () => {
+it('refuses to start if the last step, deleting the Node object, is blocked', () => {
   expect(stepsFor({ findBlockers: ({ kind }) => (kind === 'delete node' ? ['no'] : []) })).toEqual(['refused']);
 });
 
@@ -71,7 +71,7 @@ it('also finds the Node object by its address', () => {
   expect(next({ member: null, objects })).toMatchObject({ request: { name: 'm1mac.lan' } });
 });
 
-it('leaves the Node object to a successor that already has the name', () => {
+it('keeps the Node object if the replacement machine already uses its name', () => {
   const successor = { ...alive, address: '192.168.1.104' };
   expect(stepsFor({ ...ready, nodes: [dead, successor] })).toEqual(['snapshot', 'remove member', 'join']);
 });
@@ -80,12 +80,12 @@ it.each<[string, Partial<EtcdMemberView>]>([
   ['responds: shut it down or reset it first', {}],
   ['responds, and is a healthy member of etcd', { health: 'healthy' }],
   ['has joined etcd, and does not vote yet', { health: 'healthy', role: 'learner' }],
-])('nothing is removed of a machine that %s', (words, changes) => {
+])('refuses to remove a machine that %s', (words, changes) => {
   const step = next({ node: alive, member: { ...member, ...changes } });
   expect(step).toEqual({ kind: 'blocked', cause: 'responds', message: expect.stringContaining(words) });
 });
 
-it('the member of its successor is not its own, also under the same name', () => {
+it("does not match a dead node to its replacement's etcd member, even with the same hostname", () => {
   const successor = {
     id: 'a4',
     hostname: 'm1mac',

@@ -14,7 +14,7 @@ it.each<[RestoreOutcome, string, string]>([
   [{ kind: 'blocked', blocker: 'hangs', controlPlanes: planes }, 'press r', 'run this again'],
   [{ kind: 'quorum returned', controlPlanes: planes, missing: planes }, 'e in the node list', 'talos-tui etcd'],
   [{ kind: 'finished', controlPlanes: planes }, 'press P', 'talos-tui replace intel'],
-])('names a key on the screen, and a command in a shell: %#', (end, key, command) => {
+])('suggests a key in the TUI and a command in the CLI: %#', (end, key, command) => {
   const [screen, shell] = (['screen', 'shell'] as const).map((place) =>
     JSON.stringify(describeRestoreOutcome(sight, end, place)),
   );
@@ -28,7 +28,7 @@ it.each<RestoreOutcome>([
   { kind: 'unreachable' },
   { kind: 'leaderless', controlPlanes: planes },
   { kind: 'finished', controlPlanes: [] },
-])('speaks of other control planes only if there are some: $kind', (end) => {
+])('mentions other control planes only if there are any: $kind', (end) => {
   const others = /is dead|one of them|The others|all control planes/;
   expect(JSON.stringify(describeRestoreOutcome(sight, end))).toMatch(others);
   expect(JSON.stringify(describeRestoreOutcome({ ...sight, nodes: planes }, end))).not.toMatch(others);

@@ -3,7 +3,7 @@ import { buildRestoreHistory, isPossiblyReplaced } from '../../../source/domain/
 import { failed, pastChange } from '../../helpers/history.ts';
 import { homelabNode } from '../../helpers/nodes.ts';
 
-it('knows from the log who was told to restore etcd, until all is wiped again', () => {
+it('finds in the change log which node got the restore request, until it is wiped again', () => {
   const wipe = 'reset --graceful=false --reboot --system-labels-to-wipe=EPHEMERAL --wait=false';
   const changes = [
     pastChange(1, 'a', wipe),
@@ -20,7 +20,7 @@ it('knows from the log who was told to restore etcd, until all is wiped again', 
   expect(buildRestoreHistory([...changes, pastChange(4, 'c', wipe)], []).restore?.address).toBe('b');
 });
 
-it('an order to restore ends with whatever wipes etcd, but not with what was refused', () => {
+it('clears a restore request after any reset that wipes etcd, unless the reset failed', () => {
   const order = pastChange(1, 'a', 'bootstrap --recover-from=/etcd.db');
   const after = (what: string, rest: object = {}) => {
     const { restore, wipes } = buildRestoreHistory([order, pastChange(2, 'a', what, rest)], []);
@@ -34,7 +34,7 @@ it('an order to restore ends with whatever wipes etcd, but not with what was ref
   expect(after('reset --reboot --wipe-mode all', failed)).toEqual(['a', 0]);
 });
 
-it('a machine that was replaced is known by its name or its address', () => {
+it('recognizes a replaced machine by its name or its address', () => {
   const of = (removed: readonly string[], name: string) =>
     buildRestoreHistory([pastChange(1, 'b', 'etcd remove-member 1f', { member: name, hosts: removed })], []);
   const node = homelabNode('m1mac');
@@ -43,7 +43,7 @@ it('a machine that was replaced is known by its name or its address', () => {
   expect(isPossiblyReplaced(homelabNode('intel'), of([node.address], 'm1mac'))).toBe(false);
 });
 
-it('an order counts for the machine that it went to, also if that is listed with another address', () => {
+it('matches a restore request to its node, even if that is listed under another address', () => {
   const node = homelabNode('intel');
   const listed = { ...node, announced: { ...node.announced, addresses: ['10.0.0.2', 'fd00::2'] } };
   const what = 'bootstrap --recover-from=/etcd.db';

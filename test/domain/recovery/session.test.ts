@@ -6,7 +6,7 @@ import {
   withRecoveryNote,
 } from '../../../source/domain/recovery/session.ts';
 
-it('a phase has failed if it stops by itself, but not if the user stops at its question', () => {
+it('marks a stopped phase as failed, unless the user stopped at its prompt', () => {
   const wiping = enterRecoveryPhase(
     createRecoverySession({ task: 'restore', path: 'a.db', ageIdentity: null }, 0),
     'wipe',

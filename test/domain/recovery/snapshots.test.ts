@@ -26,7 +26,7 @@ const namesake = { ...homelab, key: '0000000000000000' };
 const nameOf = (days: number, revision: number, owner: Parameters<typeof buildBackupFileName>[0] = homelab): string =>
   buildBackupFileName(owner, { at: first + days * day, revision }, false);
 
-it('the snapshots of a cluster are those with its CA, and old ones with its name', () => {
+it('matches snapshots to a cluster by CA fingerprint, or by name for older files', () => {
   const own = [
     nameOf(0, 5, { ...homelab, key: null }),
     nameOf(1, 6, { ...homelab, name: 'x' }),
@@ -48,7 +48,7 @@ it('the snapshots of a cluster are those with its CA, and old ones with its name
   expect(files.filter((file) => isUnattributedSnapshot(file, homelab))).toEqual(unknown);
 });
 
-it('what a killed job has left is known after an hour', () => {
+it("treats this cluster's unfinished snapshot files as abandoned after an hour", () => {
   const name = buildUnfinishedFileName(homelab, first);
   const files = [name, `${name}.unverified`, `${name}.unverified.part`, nameOf(0, 5), 'etcd.db.unverified'];
   expect(listAbandonedSnapshots(files, homelab, first + day)).toEqual(files.slice(0, 3));
@@ -56,7 +56,7 @@ it('what a killed job has left is known after an hour', () => {
   expect(listAbandonedSnapshots(files, namesake, first + day)).toEqual([]);
 });
 
-describe('whom to ask', () => {
+describe('choosing the member to snapshot', () => {
   const member = (name: string, changes: Partial<EtcdMemberView> = {}): EtcdMemberView =>
     ({
       key: name,
@@ -67,7 +67,7 @@ describe('whom to ask', () => {
       ...changes,
     }) as EtcdMemberView;
 
-  it('healthy members, then those that may still have data, never a learner', () => {
+  it('prefers healthy members, then those that may still have data, and skips learners', () => {
     const members = [
       member('silent', { health: 'unhealthy', silentSince: 5 }),
       member('a', { health: 'unhealthy' }),
@@ -79,7 +79,7 @@ describe('whom to ask', () => {
     expect(rankSnapshotSources(members, ['x'])).toEqual(['c', 'e', 'a', 'silent']);
   });
 
-  it('does not wait for one that hangs, nor ask it or one that lags behind first', () => {
+  it('does not wait for a hanging member, and ranks hanging and lagging members lower', () => {
     const hanging = member('hanging', { id: '1', health: 'reading', lag: null, status: null });
     const known = { health: 'not known', status: {} } as Partial<EtcdMemberView>;
     const late = member('late', { ...known, id: '2', lag: 5000 });
@@ -91,7 +91,7 @@ describe('whom to ask', () => {
     expect(hasUpToDateMember([])).toBe(false);
   });
 
-  it('those of the talosconfig, if its role may not read the members', () => {
+  it("falls back to the talosconfig's nodes if the role may not list members", () => {
     expect(rankSnapshotSources([], ['x', 'y'])).toEqual(['x', 'y']);
   });
 });
@@ -104,7 +104,7 @@ describe('the snapshot to restore', () => {
     );
   const now = first + 9 * day;
 
-  it('is the newest in the directory; one with a higher revision is named', () => {
+  it('is the newest in the directory, with a note if another has a higher revision', () => {
     expect(chooseBackup(of(5, 7, 9), [], now)).toEqual({
       file: nameOf(2, 9),
       why: `${nameOf(2, 9)} is the newest of 3 snapshots of this cluster there, with revision 9.`,
@@ -113,13 +113,13 @@ describe('the snapshot to restore', () => {
     expect(chooseBackup([], [], now)).toBeNull();
   });
 
-  it('is not one that only a wrong clock made the newest', () => {
+  it('is not one that is dated in the future', () => {
     const chosen = chooseBackup(listClusterBackups([nameOf(1, 7), nameOf(400, 5)], homelab), [], now);
     expect(chosen).toEqual({ file: nameOf(1, 7), why: expect.stringContaining('Dated in the future') });
     expect(chosen?.why).not.toContain('restored');
   });
 
-  it('comes with its doubts: an old name, and newer files of an unknown cluster', () => {
+  it('has warnings about a missing CA fingerprint and newer files from an unknown cluster', () => {
     const own = listClusterBackups([nameOf(1, 7, { ...homelab, key: null })], homelab);
     const unknown = [
       { file: 'etcd-older.db', at: first },
@@ -130,7 +130,7 @@ describe('the snapshot to restore', () => {
     expect(reason).toContain('Newer, but from an unknown cluster: etcd-newer.db.');
   });
 
-  it('may lack what a control plane had before it was wiped', () => {
+  it('is compared with the snapshot saved before the wipe, which may be newer', () => {
     const wipedAt = first + 2 * day + 60_000;
     expect(findNewerBackup(of(5, 7, 9), 8, wipedAt)?.revision).toBe(9);
     expect(findNewerBackup(of(5, 7, 9), 9, wipedAt)).toBeNull();
@@ -140,7 +140,7 @@ describe('the snapshot to restore', () => {
   });
 });
 
-it('a snapshot without any node of this cluster is probably of another one', () => {
+it("flags a snapshot as foreign if it contains none of this cluster's nodes", () => {
   const nodes = [homelabNode('ryzen'), homelabNode('intel')];
   expect(explainForeignSnapshot(['a', 'b', 'c', 'd'], nodes)).toMatch(
     /no node of this cluster, but a, b, c and 1 more:/,
@@ -151,12 +151,12 @@ it('a snapshot without any node of this cluster is probably of another one', () 
   expect(explainForeignSnapshot(['a'], [])).toBeNull();
 });
 
-describe('what earlier restores have saved', () => {
+describe('a snapshot saved by an earlier restore', () => {
   const saved = (days: number, revision: number, owner: Parameters<typeof buildBackupFileName>[0] = homelab): string =>
     buildPreChangeFileName(owner, { at: first + days * day, revision }, 'wipe');
   const superseded = (...files: string[]) => listSupersededSaves(listClusterBackups(files, homelab), first + 100 * day);
 
-  it('is deleted, except for the files of the last restore', () => {
+  it('is deleted unless it belongs to the most recent restore', () => {
     expect(superseded(saved(0, 6), saved(0.1, 5), saved(50, 9), saved(50.5, 8))).toEqual([saved(0, 6), saved(0.1, 5)]);
     expect(superseded(saved(0, 6))).toEqual([]);
     expect(superseded()).toEqual([]);
@@ -170,7 +170,7 @@ describe('what earlier restores have saved', () => {
     ['was saved by a user', nameOf(0, 5)],
     ['was saved by replace', buildPreChangeFileName(homelab, { at: first, revision: 5 }, 'replace')],
     ['is dated in the future', saved(900, 10)],
-  ])('stays if it %s', (_, file) => {
+  ])('is kept if it %s', (_, file) => {
     expect(superseded(file, saved(50, 9))).toEqual([]);
   });
 });

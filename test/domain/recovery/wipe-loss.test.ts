@@ -3,7 +3,7 @@ import type { VolumeStatus } from '../../../source/domain/disks.ts';
 import { describeWipeLosses, listFoldersLostInWipe } from '../../../source/domain/recovery/wipe-loss.ts';
 import { type Plane, sightOf } from './restore-world.ts';
 
-it('names what else a wipe deletes, without the volumes that have a partition of their own', () => {
+it('lists the folders that a wipe deletes, excluding volumes on their own partition', () => {
   const folders = Object.entries({
     '.': 9e9,
     lib: 8e9,
@@ -55,10 +55,13 @@ it('images on a partition of their own are not pulled again', () => {
   expect(warnings({ partitions: ['CRI'] }).join()).not.toContain('pull');
 });
 
-it.each([[[]], [['ETCD']]])('warns of the configuration that each machine boots with: %j', (partitions) => {
-  const configuration = { status: 'ok', value: { pending: 'staged' }, at: 0 } as const;
-  expect(warnings({ partitions, configuration }).slice(-2)).toEqual([
-    expect.stringContaining('The wipe includes a reboot: cp1 has a staged configuration'),
-    expect.stringContaining('cp2 has a staged configuration'),
-  ]);
-});
+it.each([[[]], [['ETCD']]])(
+  'warns that the wipe reboots nodes with a staged configuration (partitions %j)',
+  (partitions) => {
+    const configuration = { status: 'ok', value: { pending: 'staged' }, at: 0 } as const;
+    expect(warnings({ partitions, configuration }).slice(-2)).toEqual([
+      expect.stringContaining('The wipe includes a reboot: cp1 has a staged configuration'),
+      expect.stringContaining('cp2 has a staged configuration'),
+    ]);
+  },
+);

@@ -40,7 +40,7 @@ it.each([
   expect(behind && [describeVersionLag(behind), shouldShowNotice(buildReleaseNotice(behind, []))]).toEqual([text, is]);
 });
 
-it('gives an exact number only from a recent list', () => {
+it('reports an exact patch count only if the release list was fetched recently', () => {
   const listed = { ...table, source: 'factory.lan' };
   const found = [table, listed, { ...listed, date: '2026-08-25' }].flatMap(
     (one) => getTalosVersionLag('v1.13.8', one, now) ?? [],
@@ -76,7 +76,7 @@ it('supports a Kubernetes minor up to its last day', () => {
   expect([on('2026-10-27T23:00:00Z'), on('2026-10-28')]).toEqual([false, true]);
 });
 
-it('has one entry for each version of a cluster, and none for what is unknown', () => {
+it('lists each running version once, and skips unknown versions', () => {
   const running = {
     talos: ['v1.13.10', null, 'v1.13.2', 'v1.13.10', 'dev'],
     kubernetes: ['v1.34.1-slim', 'v1.34.1', null],

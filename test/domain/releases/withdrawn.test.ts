@@ -9,7 +9,7 @@ const releases: ReleaseTable = { ...known, withdrawn: ['v1.12.11', 'v1.13.8', 'v
 const pathTo = (from: string, target: string) =>
   computeUpgradePath({ talosVersions: [from], kubernetesVersions: ['v1.34.1'], target, releases });
 
-it('proposes the last good patch as a target, and on every path', () => {
+it('suggests the latest patch that is not withdrawn, as target and as intermediate step', () => {
   expect(suggestTargets(['v1.12.1'], releases).map(({ version }) => version)).toEqual(['v1.12.10', 'v1.13.7']);
   expect(parseVersionInput('1.13', releases)).toEqual({ version: 'v1.13.7' });
   expect(pathTo('v1.11.6', 'v1.13.7').steps.map(({ to }) => to)).toEqual(['v1.12.10', 'v1.13.7']);
@@ -17,12 +17,12 @@ it('proposes the last good patch as a target, and on every path', () => {
   expect(stages.map(({ to }) => to)).toEqual(['v1.13.7', 'v1.36.3']);
 });
 
-it('does not spread a withdrawn release that some nodes run', () => {
+it('does not default to a withdrawn release just because some nodes run it', () => {
   expect(chooseDefaultTarget(['v1.13.7', 'v1.13.9'], releases)?.version).toBe('v1.13.7');
   expect(chooseDefaultTarget(['v1.13.8', 'v1.13.9'], releases)?.version).toBe('v1.13.8');
 });
 
-it('warns about one that was asked for', () => {
+it('warns when the requested target is withdrawn', () => {
   expect(pathTo('v1.13.2', 'v1.13.9').problems).toMatchObject([
     {
       status: 'warning',

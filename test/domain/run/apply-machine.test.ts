@@ -18,8 +18,8 @@ function asked(): Recorder {
   return run;
 }
 
-describe('a trial that somebody else ends', () => {
-  it('withdraws the question whether to keep it, and says what the node has', () => {
+describe('when someone else ends a configuration trial, the run', () => {
+  it("cancels the prompt to keep it, and reports the node's actual state", () => {
     const run = asked();
     expect(run.state().phase).toBe('confirming');
     run.send({ type: 'trial changed', address, ticket: run.state().step?.ticket ?? -1 });
@@ -29,7 +29,7 @@ describe('a trial that somebody else ends', () => {
     expect(run.state().nodes[0]).toMatchObject({ condition: 'not as planned' });
   });
 
-  it('says so if the new configuration has become permanent, and lets the user accept it', () => {
+  it('reports that the new configuration became permanent, and lets the user accept it', () => {
     const run = asked();
     run.send({ type: 'trial changed', address, ticket: run.state().step?.ticket ?? -1 });
     run.see(has('new', 'new'));
@@ -46,7 +46,7 @@ describe('a trial that somebody else ends', () => {
     expect(run.state().nodes[0]).toMatchObject({ state: 'done', condition: 'configured' });
   });
 
-  it('promises no end of the trial any more, also once theirs is over', () => {
+  it('no longer shows a revert deadline, even after the other trial ends', () => {
     const run = asked();
     run.send({ type: 'trial changed', address, ticket: run.state().step?.ticket ?? -1 });
     run.see(has('theirs', 'old'));
@@ -55,7 +55,7 @@ describe('a trial that somebody else ends', () => {
     expect(getTrialDeadline(run.state(), 0)).toBeNull();
   });
 
-  it('ends the countdown also while the run is paused', () => {
+  it('stops the countdown even while paused', () => {
     const run = asked();
     run.send({ type: 'paused' });
     run.send({ type: 'trial changed', address, ticket: run.state().step?.ticket ?? -1 });
@@ -73,7 +73,7 @@ describe('a trial that somebody else ends', () => {
 });
 
 describe('a configuration that could not be kept, because talosctl never started', () => {
-  it('is looked at further: it reverts by itself', () => {
+  it('is still watched until it reverts automatically', () => {
     const run = asked();
     run.confirm();
     const { step } = run.state();
@@ -88,7 +88,7 @@ describe('a configuration that could not be kept, because talosctl never started
 });
 
 describe('the choices for a configuration that is not permanent', () => {
-  it('say what a reboot brings', () => {
+  it('explain which configuration the node has after a reboot', () => {
     const endless = applied('trial');
     endless.see(onTrial);
     const ticket = endless.state().step?.ticket ?? -1;
@@ -104,8 +104,8 @@ describe('the choices for a configuration that is not permanent', () => {
   });
 });
 
-describe('a talosctl that is gone without an exit code', () => {
-  it('is not waited for long if the node has its previous configuration', () => {
+describe('when talosctl disappears without an exit code, the run', () => {
+  it('fails after a grace period if the node still has its previous configuration', () => {
     const run = applied('trial', null);
     const ticket = run.state().step?.ticket ?? -1;
     const event = { type: 'observed', observation: has('old', 'old'), address, ticket } as const;
@@ -116,7 +116,7 @@ describe('a talosctl that is gone without an exit code', () => {
     expect(run.state().nodes[0]).toMatchObject({ condition: 'untouched' });
   });
 
-  it('is not waited for long either if it was to reboot a node with a staged configuration', () => {
+  it('fails after a grace period if a node with a staged configuration has not rebooted', () => {
     const run = applied('staged');
     run.see(has('old', 'new'));
     run.check({ before: beforeApply('staged') });
@@ -136,7 +136,7 @@ describe('a talosctl that is gone without an exit code', () => {
 });
 
 describe('the end of a trial', () => {
-  it.each([null, 1])('is seen if talosctl ended with %s', (code) => {
+  it.each([null, 1])('is detected after talosctl exits with code %s', (code) => {
     const run = applied('trial', code);
     run.see(code === null ? onTrial : silent);
     const ticket = run.state().step?.ticket ?? -1;

@@ -56,7 +56,7 @@ const ends = (state: 'done' | 'skipped', condition: string) => ({
 });
 
 describe('a configuration on trial', () => {
-  it('is kept by a confirmation of its own', () => {
+  it('needs a separate confirmation to become permanent', () => {
     const run = open('trial');
     step(run, 0, onTrial);
     expect(run.state()).toMatchObject({ phase: 'checking', action: 'keep' });
@@ -69,7 +69,7 @@ describe('a configuration on trial', () => {
     expect(started(run)).toEqual(['apply', 'keep']);
   });
 
-  it('reverts if the user lets it, and is not asked for again', () => {
+  it('reverts when the user chooses to, without another prompt', () => {
     const run = open('trial');
     step(run, 0, onTrial);
     run.check();
@@ -81,7 +81,7 @@ describe('a configuration on trial', () => {
     expect(started(run)).toEqual(['apply']);
   });
 
-  it.each(['checking', 'confirming', 'paused'])('reverts without an answer (%s)', (phase) => {
+  it.each(['checking', 'confirming', 'paused'])('reverts if the user does not answer in time (%s)', (phase) => {
     const run = open('trial');
     step(run, 0, onTrial);
     if (phase === 'confirming') run.check();
@@ -93,7 +93,7 @@ describe('a configuration on trial', () => {
     expect(listAvailableChoices(run.state())).toEqual(['retry', 'skip', 'abort']);
   });
 
-  it('may cut the node off: it comes back by itself', () => {
+  it('reverts automatically if it makes the node unreachable', () => {
     const run = open('trial');
     step(run, 0, { ...silent, configuration: undefined });
     expect(run.state()).toMatchObject({ phase: 'working', nodes: [{ condition: 'does not answer' }] });
@@ -102,7 +102,7 @@ describe('a configuration on trial', () => {
     expect(run.state()).toMatchObject({ phase: 'failed', nodes: [{ condition: 'reverted' }] });
   });
 
-  it('goes on while a check blocks keeping it', () => {
+  it('stays on trial while a check blocks keeping it', () => {
     const run = open('trial');
     step(run, 0, onTrial);
     const { ticket } = run.state();
@@ -112,7 +112,7 @@ describe('a configuration on trial', () => {
     expect(run.state()).toMatchObject({ phase: 'checking', action: 'keep' });
   });
 
-  it('has no end once somebody else has started another one: keep it, or reboot', () => {
+  it("can be kept or undone by a reboot if someone else's trial stops it from expiring", () => {
     const run = open('trial');
     step(run, 0, onTrial);
     run.check();
@@ -129,7 +129,7 @@ describe('a configuration on trial', () => {
     expect(run.state()).toMatchObject(ends('done', 'configured'));
   });
 
-  it('is not as planned if the other one has other values', () => {
+  it('fails as "not as planned" if the node runs a different configuration', () => {
     const run = open('trial');
     step(run, 0, has('other', 'old'));
     expect(run.state()).toMatchObject({ phase: 'failed', nodes: [{ condition: 'not as planned' }] });
@@ -137,7 +137,7 @@ describe('a configuration on trial', () => {
 });
 
 describe('a staged configuration', () => {
-  it('takes effect with a reboot that is confirmed by itself', () => {
+  it('takes effect after a separately confirmed reboot', () => {
     const run = open('staged');
     step(run, 0, has('old', 'new'));
     expect(run.state()).toMatchObject({ phase: 'checking', action: 'reboot' });
@@ -157,7 +157,7 @@ describe('a staged configuration', () => {
     expect(started(run)).toEqual(['apply']);
   });
 
-  it('has the cordon of before set again: the drain has removed it', () => {
+  it("restores the node's earlier cordon if the reboot with drain removed it", () => {
     const run = open('staged', { cordoned: true });
     step(run, 0, { ...has('old', 'new'), cordoned: true });
     run.check();
@@ -197,21 +197,24 @@ const ways: Readonly<Record<string, (run: Recorder) => void>> = {
   },
 };
 
-it.each(['trial', 'staged'] as const)('killed and resumed at any moment, nothing is started again (%s)', (method) => {
-  const run = open(method);
-  ways[method]?.(run);
-  const events = run.entries().map(({ event }) => event);
-  for (const at of events.keys()) {
-    const state = replayRun(run.state().plan, events.slice(0, at));
-    const { state: resumed, effects } = advanceRun(state, { type: 'resumed' });
-    const types = effects.map(({ type }) => type);
-    expect(types, `${at}`).not.toContain('start');
-    expect(types.length, `${at}`).toBeGreaterThan(0);
-    expect(resumed).toMatchObject({ action: state.action, at: state.at });
-    const isRunning = state.step !== null && state.step.end === null && state.phase === 'working';
-    expect(types.includes('attach'), `${at}`).toBe(isRunning);
-  }
-});
+it.each(['trial', 'staged'] as const)(
+  'a run that is killed and resumed at any point never restarts a command (%s)',
+  (method) => {
+    const run = open(method);
+    ways[method]?.(run);
+    const events = run.entries().map(({ event }) => event);
+    for (const at of events.keys()) {
+      const state = replayRun(run.state().plan, events.slice(0, at));
+      const { state: resumed, effects } = advanceRun(state, { type: 'resumed' });
+      const types = effects.map(({ type }) => type);
+      expect(types, `${at}`).not.toContain('start');
+      expect(types.length, `${at}`).toBeGreaterThan(0);
+      expect(resumed).toMatchObject({ action: state.action, at: state.at });
+      const isRunning = state.step !== null && state.step.end === null && state.phase === 'working';
+      expect(types.includes('attach'), `${at}`).toBe(isRunning);
+    }
+  },
+);
 
 /** A random event, as a run that applies configurations has it. */
 function applyEvent(draw: Draw, state: RunState, past: readonly RunEvent[]): RunEvent {
@@ -261,7 +264,7 @@ function holdAll(previous: RunState, event: RunEvent, { state, effects }: Return
   hold(describeRunPhase(state) !== '', 'words for where it stands');
 }
 
-it('no order of events leaves a node without a name for its state, or starts what was not confirmed', () => {
+it('no event sequence leaves a node in an undefined state or starts an unconfirmed command', () => {
   const reached = new Set<string>();
   const plan = applyPlan();
   const property = fc.property(draws, (sequence) => {

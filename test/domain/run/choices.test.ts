@@ -185,7 +185,7 @@ const failures: readonly Row[] = [
   },
 ];
 
-describe('choicesOf a failure', () => {
+describe('listAvailableChoices after a failure', () => {
   it.each(failures)('$title: $condition', ({ steps, plan, condition, choices }) => {
     const run = working(steps, runPlan(plan));
     expect(run.state().phase).toBe('failed');
@@ -193,7 +193,7 @@ describe('choicesOf a failure', () => {
     expect(listAvailableChoices(run.state())).toEqual(choices);
   });
 
-  it('offers a rollback if a new schematic of the same version does not work, and verifies it by the schematic', () => {
+  it('offers a rollback after a failed schematic change, and verifies it by schematic', () => {
     const nodes = nodesOfLab.map((node) => ({ ...node, toVersion: node.fromVersion, schematic: 'bbbb' }));
     const broken = { ...rolledBack, schematic: 'bbbb', stage: 'booting', ready: false } as const;
     const run = working((late) => {
@@ -210,7 +210,7 @@ describe('choicesOf a failure', () => {
     expect(run.state().nodes[0]?.condition).toBe('not as planned');
   });
 
-  it('offers no retry once the node is upgraded after all: it is looked at again', () => {
+  it('offers watching instead of a retry if the upgrade succeeds after the timeout', () => {
     const run = working((late) => {
       late.end(exit(1), 'yes');
       late.see(silent);
@@ -222,8 +222,8 @@ describe('choicesOf a failure', () => {
   });
 });
 
-describe('choicesOf the rest', () => {
-  it('lets an untouched node be skipped, and the run be aborted everywhere', () => {
+describe('listAvailableChoices without a failure', () => {
+  it('offers skip for an untouched node, and abort until the run ends', () => {
     const run = drive();
     expect(listAvailableChoices(run.state())).toEqual(['abort']);
     run.toQuestion();
@@ -237,8 +237,8 @@ describe('choicesOf the rest', () => {
   });
 });
 
-describe('a node that is waited for after its talosctl', () => {
-  it('is judged by what was seen of it, on the user’s word', () => {
+describe('choosing "stop waiting" after talosctl exits', () => {
+  it('assesses the node from its last observation', () => {
     const run = working();
     run.choose('stop waiting');
     expect(run.state().phase).toBe('working');
@@ -253,7 +253,7 @@ describe('a node that is waited for after its talosctl', () => {
     expect(listAvailableChoices(run.state())).toContain('retry');
   });
 
-  it('does not answer, where it was not seen since', () => {
+  it('reports the node as not responding if it has not been seen since', () => {
     const run = working();
     run.end(exit(0), 'yes');
     run.choose('stop waiting');
@@ -261,7 +261,7 @@ describe('a node that is waited for after its talosctl', () => {
   });
 });
 
-describe('leftRunningOf', () => {
+describe('describeRunLeftovers', () => {
   it.each([
     { title: 'nothing before the first start', run: drive(), left: [] },
     {
@@ -308,7 +308,7 @@ describe('leftRunningOf', () => {
       }),
       left: ['talosctl of m1mac was left running and may still run'],
     },
-  ])('tells of $title, also when the run is aborted', ({ run, left }) => {
+  ])('reports $title, including after an abort', ({ run, left }) => {
     expect(describeRunLeftovers(run.state())).toEqual(left);
     run.choose('abort');
     expect(run.state()).toMatchObject({ phase: 'ended', outcome: 'aborted', reasons: left });

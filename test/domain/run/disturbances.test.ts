@@ -31,8 +31,8 @@ const status = (stage: string, bootMarker = '2026-11-21T01:00:00Z') => ({
 const cordon = (cordoned: boolean) => ({ kubernetes: { name: 'cp-2', ready: true, cordoned } });
 const rebooted = 'cp-2 has rebooted: it crashed, or somebody else rebooted it';
 
-describe('disturbancesOf', () => {
-  it('is none where nothing has changed', () => {
+describe('listDisturbances', () => {
+  it('returns nothing when nothing has changed', () => {
     expect(listDisturbances(baseline, lookAt(nodes), null)).toEqual([]);
   });
 
@@ -42,7 +42,7 @@ describe('disturbancesOf', () => {
     ['a reboot', withFacts(1, status('rebooting')), ['cp-2 is rebooting: somebody else may be upgrading']],
     ['another boot', withFacts(1, status('running', '2026-11-23T01:00:00Z')), [rebooted]],
     ['a cordon', withFacts(1, cordon(true)), ['cp-2 was cordoned: somebody else may be about to upgrade it']],
-  ])('names %s of another node, not of the one at work', (_, now, reasons) => {
+  ])('reports %s on any node except the one being upgraded', (_, now, reasons) => {
     expect(listDisturbances(baseline, lookAt(now), null)).toEqual(reasons);
     expect(listDisturbances(baseline, lookAt(now), '10.0.0.3')).toEqual(reasons);
     expect(listDisturbances(baseline, lookAt(now), '10.0.0.2')).toEqual([]);
@@ -57,19 +57,19 @@ describe('disturbancesOf', () => {
     ['a node that Kubernetes does not know', withFacts(1, { kubernetes: null })],
     ['a node that is new', [...nodes, makeNode('10.0.9.9', { hostname: 'new', ...status('booting') })]],
     ['a node that is gone', nodes.slice(0, 3)],
-  ])('is none for %s', (_, now) => {
+  ])('ignores %s', (_, now) => {
     const looked = observeCluster(now, makeInput({ nodes }).etcd);
     expect(listDisturbances(baseline, looked, null)).toEqual([]);
     expect(listDisturbances(looked, baseline, null)).toEqual([]);
   });
 
-  it('is none for a cordon that was there, or is lifted', () => {
+  it('ignores the removal of an existing cordon', () => {
     const cordoned = lookAt(withFacts(1, cordon(true)));
     expect(listDisturbances(cordoned, baseline, null)).toEqual([]);
   });
 });
 
-describe('a control plane that is cut off', () => {
+describe('an unreachable control plane', () => {
   /** The last reading brought nothing of cp-2's member, too. */
   const etcdStatus = {
     status: 'failed',
@@ -79,7 +79,7 @@ describe('a control plane that is cut off', () => {
   const unread = withFacts(1, { etcdStatus });
   const cutOff = unread.map((node, at) => (at === 2 ? { ...node, contact: failingContact(1) } : node));
 
-  it('is not mistaken for another one, whose member could not be read because of it', () => {
+  it('does not cause another etcd member to be reported as unhealthy', () => {
     const isAboutMember = (reason: string): boolean => reason.includes('cp-2');
     const blamed = (now: readonly NodeRecord[]) => listDisturbances(baseline, lookAt(now), null).filter(isAboutMember);
     expect(blamed(unread)).toEqual(['the etcd member of cp-2 is no longer healthy']);
@@ -87,19 +87,19 @@ describe('a control plane that is cut off', () => {
   });
 });
 
-describe('the quorum', () => {
+describe('an etcd quorum problem during a run', () => {
   const lost = 'etcd has lost its quorum: 1 of 3 healthy, 2 needed';
   const quorumIn = (now: readonly NodeRecord[], at: string | null, before = baseline) =>
     listDisturbances(before, lookAt(now), at).filter((reason) => reason.includes('quorum'));
 
-  it('is lost where another member goes while one is at work', () => {
+  it('is reported when two of three members are down, but not when one is', () => {
     expect(quorumIn(silent(0, 1), '10.0.0.1')).toEqual([lost]);
     expect(quorumIn(silent(0, 1), null)).toEqual([lost]);
     expect(quorumIn(silent(0), '10.0.0.1')).toEqual([]);
     expect(quorumIn(silent(0), null)).toEqual([]);
   });
 
-  it('is not called lost if the one that responds still has a leader, and the others are only out of reach', () => {
+  it('is not reported as lost quorum if the only reachable member still has a leader', () => {
     const now = nodes.map((node, at) =>
       at === 1 || at === 2 ? { ...node, contact: { ...failingContact(2), since: readAt - 1 } } : node,
     );
@@ -109,7 +109,7 @@ describe('the quorum', () => {
     ]);
   });
 
-  it('is disturbed by one member less where the next node may be asked for: its start would break it', () => {
+  it('is reported for one unhealthy member between nodes, as the next step would break quorum', () => {
     const ill = (index: number): readonly NodeRecord[] =>
       nodes.map((node, at) => {
         const { etcdStatus } = node.facts;
@@ -123,11 +123,11 @@ describe('the quorum', () => {
     expect(listDisturbances(baseline, lookAt(ill(1)), '10.0.0.1')).toEqual([]);
   });
 
-  it('is no news where it was lost before', () => {
+  it('is not reported if quorum was already lost in the baseline', () => {
     expect(quorumIn(silent(0, 1), null, lookAt(silent(0, 1)))).toEqual([]);
   });
 
-  it('of a single member is lost by the work on it, and that is no disturbance', () => {
+  it('is not reported while the only member is being upgraded', () => {
     const [one] = controlPlanes(1);
     if (!one) throw new Error('one');
     const members = ok([
@@ -142,7 +142,7 @@ describe('the quorum', () => {
     expect(listDisturbances(before, look, null)).toEqual(['etcd has lost its quorum: 0 of 1 healthy, 1 needed']);
   });
 
-  it('survives an election while the leader is at work', () => {
+  it('is not reported for an election while the leader is being upgraded', () => {
     const electing = silent(0).map((node) => {
       const { etcdStatus } = node.facts;
       if (etcdStatus.status !== 'ok') return node;
@@ -152,7 +152,7 @@ describe('the quorum', () => {
     expect(quorumIn(electing, null)).toEqual(['etcd has lost its quorum: 0 of 3 healthy, 2 needed']);
   });
 
-  it('is not known without the list of members', () => {
+  it('is not reported without the member list', () => {
     const look = observeCluster(silent(0, 1), summarizeEtcd(silent(0, 1), denied));
     expect(look.voters).toBeNull();
     expect(listDisturbances(baseline, look, null)).toEqual(['cp-1 stopped responding', 'cp-2 stopped responding']);

@@ -30,11 +30,11 @@ it.each([
   ['reset --graceful=false', false],
   ['rollback', false],
   ['apply', false],
-])('drains a node with volumes before "%s": %s', (line, isDrained) => {
+])('decides whether to drain a node with volumes before "%s": %s', (line, isDrained) => {
   expect(asked(line, attached).before.isDrainedFirst ?? false).toBe(isDrained);
 });
 
-it('changes nothing without storage, without Kubernetes, on a cordoned node, or if no node remains', () => {
+it('adds no drain without storage or Kubernetes, on a cordoned node, or if no node remains', () => {
   const all = [
     asked('upgrade', bare),
     asked('upgrade', null),
@@ -50,11 +50,11 @@ it.each([
   ['shutdown', {}, true],
   ['reset --graceful=true', { cordoned: true }, true],
   ['upgrade --drain-timeout 300s', {}, false],
-])('drains a node with pods before "%s" %j, if Talos would ignore a budget: %s', (line, before, isDrained) => {
+])('decides whether to drain pods before "%s" %j so that budgets are respected: %s', (line, before, isDrained) => {
   expect(asked(line, { ...bare, evictable: { m1mac: 1 } }, before).before.isDrainedFirst ?? false).toBe(isDrained);
 });
 
-it('says what it waits for', () => {
+it('explains that the drain waits for backups, volumes and storage operators', () => {
   const state = {
     ...{
       damages: [],

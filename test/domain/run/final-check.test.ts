@@ -30,14 +30,14 @@ describe('after the last node', () => {
   it.each([
     [[], true],
     [['photos is faulted'], false],
-  ])('the run ends with the problems %j', (problems, isSuccess) => {
+  ])('the run completes, and succeeds only if the final check finds no problems: %j', (problems, isSuccess) => {
     const run = afterLastNode();
     expect(run.effects()).toMatchObject([{ type: 'final check' }]);
     run.find(problems, true);
     expect([isRunComplete(run.state()), hasRunSucceeded(run.state())]).toEqual([true, isSuccess]);
   });
 
-  it('a user who stops waiting gets no success, and a restart checks again', () => {
+  it('resuming repeats the final check, and "stop waiting" ends the run without success', () => {
     const run = afterLastNode();
     run.find(['photos is rebuilding'], false);
     expect(run.send({ type: 'resumed' }).effects).toMatchObject([{ type: 'final check' }]);
@@ -46,7 +46,7 @@ describe('after the last node', () => {
     expect([run.state().phase, hasRunSucceeded(run.state())]).toEqual(['ended', false]);
   });
 
-  it('only what has broken since the plan counts', () => {
+  it('only problems that appeared after planning are reported', () => {
     const nodes = [...controlPlanes(3), ...workers(2)];
     const silent = (count: number) =>
       makeInput({
@@ -68,7 +68,7 @@ describe('an override', () => {
     key: 'last-api-server',
   } as const;
 
-  it('is over once a check no longer finds its blocker', () => {
+  it('expires once the check no longer finds its blocker', () => {
     const planned = planFrom({ nodes });
     const { state } = initRunState({ ...planned, choices: { ...planned.choices, overrides: [override] } });
     const isOverWith = (...states: readonly ('serving' | 'down')[]) => {
@@ -99,7 +99,7 @@ describe('an override', () => {
     ]).toEqual([0, 1]);
   });
 
-  it('that is over no longer counts for the run', () => {
+  it('no longer applies to the run once it has expired', () => {
     const run = drive({ ...plan, choices: { ...plan.choices, overrides: [override] } });
     run.send({ type: 'prepared', problems: [], snapshot: null, ticket: run.state().ticket });
     const [address, { ticket }] = ['10.0.0.3', run.state()];
@@ -115,7 +115,7 @@ describe('an override', () => {
   });
 });
 
-describe('after the drain', () => {
+describe('the storage check after a drain', () => {
   const lostOn = (...nodes: readonly string[]): DataDamage => ({
     ...degraded('photos', nodes.length),
     lostCopyNodes: nodes,
@@ -134,14 +134,14 @@ describe('after the drain', () => {
     return findBlockersAfterDrain(run.state(), { readings: [vault({ damages: [damage] })], node: 'm1mac' }).length > 0;
   }
 
-  it('what the drain has caused does not count', () => {
+  it('ignores damage that the drain itself caused', () => {
     expect(counts(lostOn('m1mac'))).toBe(false);
     expect(counts(degraded('photos'))).toBe(false);
     expect(counts(lostOn('m1mac', 'intel'), [lostOn('intel')])).toBe(false);
     expect(counts(faulted, [], ['photos'])).toBe(false);
   });
 
-  it('a failure elsewhere does, and so does unavailable or unknown data', () => {
+  it('reports failures on other nodes, unavailable data and an unknown state', () => {
     expect(counts(lostOn('m1mac', 'intel'))).toBe(true);
     expect(counts(faulted)).toBe(true);
     expect(counts({ ...degraded('photos'), problem: 'too old' })).toBe(true);

@@ -20,8 +20,8 @@ const whole = {
   member: 'healthy',
 } as const;
 
-describe('observationOf', () => {
-  it('has everything that was told', () => {
+describe('buildObservation', () => {
+  it('includes every reported fact', () => {
     expect(buildObservation(whole)).toEqual({
       answers: true,
       version: 'v1.13.9',
@@ -38,7 +38,7 @@ describe('observationOf', () => {
     });
   });
 
-  it('has null for what was not told, and for a node that Kubernetes does not know', () => {
+  it('uses null for missing facts, and for a node that is not in Kubernetes', () => {
     expect(buildObservation({ bootId: 'boot', kubernetes: null, member: null })).toEqual({
       answers: true,
       version: null,
@@ -55,7 +55,7 @@ describe('observationOf', () => {
     });
   });
 
-  it('answers by its own word only: what the others say of its member is none', () => {
+  it('does not count a node as responding just because others report its etcd member', () => {
     expect(buildObservation({ member: 'behind' }).answers).toBe(false);
     expect(buildObservation({ kubernetes: null, member: 'not known' }).answers).toBe(true);
   });

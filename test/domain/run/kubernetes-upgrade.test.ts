@@ -60,8 +60,8 @@ function second(part: KubernetesPart): Recorder {
   return run;
 }
 
-describe('a new image', () => {
-  it('is kept only when it runs well, and then without a question', () => {
+describe('a new Kubernetes image on trial', () => {
+  it('is kept automatically, but only once it runs healthy', () => {
     const run = applied('kube-apiserver');
     run.see({ ...onTrial, lacks: missing });
     expect(run.state()).toMatchObject({ phase: 'working', action: 'apply' });
@@ -72,7 +72,7 @@ describe('a new image', () => {
     expect(getAutoConfirmation(run.state(), false)).toMatchObject({ type: 'confirmed', typed: names[0] });
   });
 
-  it('reverts if it never does, and can be tried again', () => {
+  it('reverts if it never becomes healthy, and can be retried', () => {
     const run = applied('kube-apiserver');
     run.see({ ...onTrial, lacks: missing, causes: ['it exited'] });
     const { address = '' } = run.state().plan.nodes[0] ?? {};
@@ -84,7 +84,7 @@ describe('a new image', () => {
   });
 });
 
-it('a configuration whose static pods are not well can be kept only by somebody who stops waiting', () => {
+it('a configuration with unhealthy static pods can be kept only after "stop waiting"', () => {
   const run = record(applyPlan());
   run.prepare(null);
   run.check({
@@ -99,7 +99,7 @@ it('a configuration whose static pods are not well can be kept only by somebody 
   expect(listAvailableChoices(run.state())).toEqual(['watch', 'keep', 'abort']);
 });
 
-it('a cordon of a drain that was interrupted is taken away afterwards', () => {
+it('a step is not done until the cordon of an interrupted drain is removed', () => {
   const drained = task('kubelet');
   const upgrade = { to: 'v1.36.3', part: 'kubelet', drain: true } as const;
   const run = record(stepsPlan([[names[0] ?? '', { ...drained, upgrade } as PowerTask]]));
@@ -120,22 +120,22 @@ it('a cordon of a drain that was interrupted is taken away afterwards', () => {
   expect(run.state().nodes[0]?.state).not.toBe('done');
 });
 
-describe('the confirmation of a part', () => {
-  it('covers the other control planes, while the one who gave it is there', () => {
+describe('confirming the upgrade of a Kubernetes component', () => {
+  it('also covers the other control planes, as long as the user is present', () => {
     expect(getAutoConfirmation(asked('kube-apiserver').state(), true)).toBeNull();
     const run = second('kube-apiserver');
     expect(getAutoConfirmation(run.state(), true)).toMatchObject({ typed: names[1] });
     expect(getAutoConfirmation(run.state(), false)).toBeNull();
   });
 
-  it('names the nodes that follow without a question', () => {
+  it('lists the nodes that follow without another prompt', () => {
     expect(getRunConfirmationText(asked('kube-apiserver').state())?.scope).toMatch(
       new RegExp(`After ${names[0]}, the same follows on ${names[1]}, unless`),
     );
     expect(getRunConfirmationText(asked('kubelet').state())?.scope).toMatch(`Only ${names[0]} will be configured`);
   });
 
-  it('does not cover what its check warns of', () => {
+  it('does not cover a node whose check has new warnings', () => {
     const run = second('kube-apiserver');
     const { pendingConfirmation: found } = run.state();
     const state = { ...run.state(), pendingConfirmation: found && { ...found, warnings: ['news'] } };
@@ -144,7 +144,7 @@ describe('the confirmation of a part', () => {
     expect(getAutoConfirmation({ ...state, accepted: ['news'] }, true)).not.toBeNull();
   });
 
-  it('covers the kubelets of other workers, if the user wants that', () => {
+  it('covers the kubelets of other workers if the user opts in', () => {
     const state = second('kubelet').state();
     const inRow = (role: 'worker' | 'controlplane', workersInRow: boolean) =>
       ({
@@ -168,12 +168,12 @@ describe('the confirmation of a part', () => {
     expect(getAutoConfirmation(inRow('controlplane', true), true)).toBeNull();
   });
 
-  it('covers no other kubelet', () => {
+  it('does not cover other kubelets by default', () => {
     expect(getAutoConfirmation(second('kubelet').state(), true)).toBeNull();
   });
 });
 
-it('the next step of the path is a Talos upgrade only after all nodes have this Kubernetes', () => {
+it('suggests the next Talos upgrade only after all nodes run the new Kubernetes', () => {
   const way = {
     to: 'v1.37.1',
     next: ['talos-tui upgrade --to v1.14.8', 'talos-tui upgrade-k8s --to v1.37.1'],
@@ -188,7 +188,7 @@ it('the next step of the path is a Talos upgrade only after all nodes have this 
   expect(describeNextUpgradeStep({ ...state, plan })).toMatch(/run: talos-tui upgrade-k8s --to v1\.37\.1$/);
 });
 
-it('a step that is done tells its part and its time, not the version of Talos', () => {
+it('a finished step reports its component and duration, not the Talos version', () => {
   const run = kept('kube-apiserver');
   const before = ours(run.state());
   run.see({ ...has('new', 'new'), lacks: [] });
@@ -205,7 +205,7 @@ describe('a step that the user has stopped waiting for', () => {
     return run;
   }
 
-  it('is not finished, and has not failed', () => {
+  it('is described as unfinished, not as failed', () => {
     expect(describeRunPhase(stopped().state())).toBe(`${names[0]} is not finished; choose what to do next`);
   });
 

@@ -253,7 +253,7 @@ function follow(plan: RunPlan, sequence: readonly Draw[], tally: Tally): void {
 }
 
 describe('any sequence of events', () => {
-  it('keeps the promises of a run, at every step and resumed from there', () => {
+  it("preserves the run's invariants at every step, including after a resume", () => {
     const reached = new Map<string, number>();
     const tally: Tally = (what) => reached.set(what, count(reached, what) + 1);
     const runs = fc.property(plans, draws, (plan, sequence) => follow(plan, sequence, tally));

@@ -63,7 +63,7 @@ function shown(
 
 const ahead = 'reboot waiting, down waiting, boot waiting, services waiting';
 
-describe('the rows before anything is told', () => {
+describe('the progress rows before any talosctl output', () => {
   it.each([
     [drained, `pull waiting, install waiting, drain waiting, ${ahead}, uncordon waiting, verify waiting`],
     [undrained, `pull waiting, install waiting, ${ahead}, verify waiting`],
@@ -71,11 +71,11 @@ describe('the rows before anything is told', () => {
       legacyCommand,
       `pull waiting, drain waiting, stop waiting, install waiting, ${ahead}, uncordon waiting, verify waiting`,
     ],
-  ])('follow from the command %j', (command, rows) => {
+  ])('are derived from the command %j', (command, rows) => {
     expect(shown(atWork(command).state(), null)).toBe(rows);
   });
 
-  it('are only those of a boot where it is rebooted', () => {
+  it('list only the boot steps for a reboot', () => {
     const run = atWork();
     run.end(exit(1), 'yes');
     run.see(unchanged);
@@ -86,11 +86,11 @@ describe('the rows before anything is told', () => {
     expect(shown(run.state(), null)).toBe(`${ahead}, verify waiting`);
   });
 
-  it('are none where nothing was started on the node', () => {
+  it('are empty if nothing was started on the node', () => {
     expect(buildNodeStepRows({ state: record(runPlan()).state(), step: null, milestones: null })).toEqual([]);
   });
 
-  it("leave out the uncordon by an old Talos where the cordon is an administrator's", () => {
+  it('omit the uncordon of a legacy upgrade if the node was already cordoned', () => {
     const base = runNode('m1mac', address);
     const run = record(runPlan({ nodes: [{ ...base, command: { ...base.command, command: legacyCommand } }] }));
     run.prepare(null);
@@ -100,15 +100,15 @@ describe('the rows before anything is told', () => {
   });
 });
 
-describe('what talosctl tells', () => {
-  it('is shown as it comes', () => {
+describe('progress from talosctl output', () => {
+  it('is shown as it arrives', () => {
     const reported = recorded('v1.13.3', 'upgrade-ok', client, 'node drained');
     expect(shown(atWork().state(), reported, {})).toBe(
       `pull done, install done, drain running, ${ahead}, uncordon waiting, verify waiting`,
     );
   });
 
-  it('of a step before is not shown', () => {
+  it('is ignored if it belongs to an earlier step', () => {
     const run = atWork();
     const reported = recorded('v1.13.3', 'upgrade-ok', client);
     const rows = buildNodeStepRows({ state: run.state(), step: { ticket: -7, reported }, milestones: null });
@@ -119,21 +119,24 @@ describe('what talosctl tells', () => {
     ['v1.13.3', drained, client, ', uncordon done'],
     ['v1.9.5', legacyCommand, legacy, ', uncordon done'],
     ['v1.6.4', legacyCommand, legacy, ', uncordon done'],
-  ] as const)('to its end by %s, is verified', (version, command, followedCommand, uncordon) => {
-    const run = atWork(command);
-    const reported = recorded(version, 'upgrade-ok', followedCommand);
-    run.see(upgraded);
-    expect(run.state().nodes[0]?.condition).toBe('upgraded');
-    const seen = { downAt: 5, bootedAt: 40, runningAt: 60, verifiedAt: 90 };
-    const text = shown(run.state(), reported, seen);
-    expect(text).toContain(`reboot done, down done, boot done, services done${uncordon}, verify done`);
-    const verify = buildNodeStepRows({
-      state: run.state(),
-      step: followed(run.state(), reported),
-      milestones: { ...nothingSeen, ...seen },
-    }).at(-1);
-    expect(verify).toMatchObject({ name: 'verify', startedAt: 40, endedAt: 90 });
-  });
+  ] as const)(
+    'ends with verification after a successful upgrade on %s',
+    (version, command, followedCommand, uncordon) => {
+      const run = atWork(command);
+      const reported = recorded(version, 'upgrade-ok', followedCommand);
+      run.see(upgraded);
+      expect(run.state().nodes[0]?.condition).toBe('upgraded');
+      const seen = { downAt: 5, bootedAt: 40, runningAt: 60, verifiedAt: 90 };
+      const text = shown(run.state(), reported, seen);
+      expect(text).toContain(`reboot done, down done, boot done, services done${uncordon}, verify done`);
+      const verify = buildNodeStepRows({
+        state: run.state(),
+        step: followed(run.state(), reported),
+        milestones: { ...nothingSeen, ...seen },
+      }).at(-1);
+      expect(verify).toMatchObject({ name: 'verify', startedAt: 40, endedAt: 90 });
+    },
+  );
 
   it('has no uncordon if the node was never drained', () => {
     const run = atWork();
@@ -146,7 +149,7 @@ describe('what talosctl tells', () => {
     expect(text).not.toContain('uncordon');
   });
 
-  it('is no success where the node came back old', () => {
+  it('shows a failed verification if the node boots the old version again', () => {
     const run = atWork();
     const reported = recorded('v1.13.3', 'upgrade-rolled-back', client);
     run.end(exit(0), 'yes');
@@ -160,7 +163,7 @@ describe('what talosctl tells', () => {
     expect(rows.at(-1)).toMatchObject({ name: 'verify', state: 'failed', text: 'runs v1.13.1 again' });
   });
 
-  it('of a failed installation leaves everything behind it waiting, and nothing runs', () => {
+  it('leaves all later rows waiting after a failed install', () => {
     const run = atWork();
     const reported = recorded('v1.13.3', 'upgrade-install-fails', client);
     run.end(exit(1), 'no');
@@ -170,8 +173,8 @@ describe('what talosctl tells', () => {
   });
 });
 
-describe('our own watch', () => {
-  it('tells of down, boot and services where talosctl was cut off in the reboot', () => {
+describe('progress from observing the node', () => {
+  it('fills in down, boot and services if talosctl was killed during the reboot', () => {
     const run = atWork();
     const reported = recorded('v1.13.3', 'upgrade-killed-in-reboot', client);
     run.end({ kind: 'unknown' }, 'yes');
@@ -198,7 +201,7 @@ describe('our own watch', () => {
     );
   });
 
-  it('has the times of what only it has seen', () => {
+  it('provides the times of steps that talosctl did not report', () => {
     const run = atWork(legacyCommand);
     run.see({ ...upgraded, ready: false });
     const rows = buildNodeStepRows({
@@ -212,7 +215,7 @@ describe('our own watch', () => {
     expect(rows[0]).toMatchObject({ name: 'pull', state: 'not seen' });
   });
 
-  it('takes a node that does not answer in a drain for trouble of the network', () => {
+  it('treats no response during the drain as a network problem, not as the reboot', () => {
     const run = atWork();
     run.see(silent);
     const reported = recorded('v1.13.3', 'upgrade-ok', client, 'node drained');
@@ -226,13 +229,13 @@ describe('our own watch', () => {
     expect(shown(run.state(), reported, { downAt: 1700 })).toContain('reboot done, down running, boot waiting');
   });
 
-  it('is not that of another node', () => {
+  it('ignores observations of another node', () => {
     const run = atWork();
     run.see(silent);
     expect(shown(run.state(), null, { address: '10.0.0.2', downAt: 50 })).not.toContain('running');
   });
 
-  it('counts a rollback that was asked for as verified', () => {
+  it('shows a requested rollback as verified', () => {
     const run = atWork();
     run.end(exit(0), 'yes');
     run.see({ ...upgraded, ready: false });
@@ -255,7 +258,7 @@ describe('our own watch', () => {
 });
 
 describe.each(['upgrade-ok', 'upgrade-never-comes-back', 'upgrade-killed-in-drain', 'upgrade-rolled-back'])(
-  'at every line of %s',
+  'at every output line of the recording %s',
   (scenario) => {
     const recording = readRecordings('v1.13.3', scenario).find(({ argv }) => argv[0] === 'upgrade');
     const following = createUpgradeProgressParser(client, 0);
@@ -271,7 +274,7 @@ describe.each(['upgrade-ok', 'upgrade-never-comes-back', 'upgrade-killed-in-drai
       ['upgraded', upgraded],
       ['rolled back', rolledBack],
       ['ill', { ...upgraded, servicesDown: ['etcd'] }],
-    ])('at most one row runs, and none when the step is over: %s', (_name, observation) => {
+    ])('at most one row is running, and none after the step ends: %s', (_name, observation) => {
       const run = atWork();
       run.see(observation);
       const max = run.state().nodes[0]?.state === 'working' ? 1 : 0;
@@ -282,7 +285,7 @@ describe.each(['upgrade-ok', 'upgrade-never-comes-back', 'upgrade-killed-in-drai
   },
 );
 
-it('says of a machine that is away for good what is still missing', () => {
+it('the verify row reports a leftover etcd member after a reset node goes offline', () => {
   const run = record(powerPlan(reset));
   run.check();
   run.confirm();

@@ -5,8 +5,8 @@ import { denied, homelabNode, ok } from '../../helpers/nodes.ts';
 import { controlPlanes, type InputOptions, makeInput, workers } from '../../helpers/plans.ts';
 import { options, planFrom, version } from './recheck-lab.ts';
 
-describe('runPlanOf', () => {
-  it('freezes the nodes that are upgraded, in order', () => {
+describe('buildUpgradeRunPlan', () => {
+  it('records the nodes to upgrade, in order', () => {
     const plan = planFrom({ nodes: [...controlPlanes(3), ...workers(1)] });
     expect(plan).toMatchObject({
       clusterId: 'the cluster',
@@ -42,12 +42,15 @@ describe('runPlanOf', () => {
     ['blocked', { nodes: controlPlanes(2) }],
     ['nothing to do', { choices: { target: { version: 'v1.13.1', image: null } } }],
     ['ready, of a cluster that has not told who it is', { cluster: { clusterId: denied } }],
-  ] satisfies readonly (readonly [string, InputOptions])[])('is none of a plan that is %s', (_, cluster) => {
-    const input = makeInput(cluster);
-    expect(buildUpgradeRunPlan(buildUpgradePlan(input), input, options)).toBeNull();
-  });
+  ] satisfies readonly (readonly [string, InputOptions])[])(
+    'returns null for a plan that cannot run: %s',
+    (_, cluster) => {
+      const input = makeInput(cluster);
+      expect(buildUpgradeRunPlan(buildUpgradePlan(input), input, options)).toBeNull();
+    },
+  );
 
-  it('expects no extension of an image that drops them, and says what was overridden', () => {
+  it('expects no extensions if the image drops them, and records the override', () => {
     const image = 'ghcr.io/siderolabs/installer:v1.13.9';
     const leftOut = ['192.168.1.102', '192.168.1.103'];
     const overrides = [{ check: 'images' as const, address: '192.168.1.101' }];
@@ -61,7 +64,7 @@ describe('runPlanOf', () => {
   });
 });
 
-describe('etcd', () => {
+describe('the etcd minor version in a run plan', () => {
   const facts = { version: version('v1.10.9'), kubernetesVersion: 'v1.33.6' };
   const cluster = { programs: [{ path: 'talosctl', minor: null, version: ok('v1.10.9') }] };
   const to = (target: string, leftOut: readonly string[] = []) => ({
@@ -69,13 +72,13 @@ describe('etcd', () => {
     leftOut,
   });
 
-  it('changes its minor with the step', () => {
+  it('is marked as changing when the new Talos has a newer etcd', () => {
     const nodes = controlPlanes(3, facts);
     const plan = planFrom({ nodes, cluster, choices: to('v1.11.6') });
     expect(plan).toMatchObject({ etcdMinor: 'changes', controlPlanesStaying: 0 });
   });
 
-  it('stays on a control plane that is left out, and surely runs the old one', () => {
+  it('counts as staying old only on excluded control planes that really run the old etcd', () => {
     const [first, second, third] = controlPlanes(3, facts);
     const newer = controlPlanes(3, { ...facts, version: version('v1.11.1') })[2];
     if (!first || !second || !third || !newer) throw new Error('three');
@@ -85,7 +88,7 @@ describe('etcd', () => {
     expect(planFrom({ nodes: [first, second, newer], cluster, choices }).controlPlanesStaying).toBe(0);
   });
 
-  it('is not known of a Talos that is in no table', () => {
+  it('is unknown for a Talos version that is not in the release table', () => {
     const nodes = controlPlanes(3, { version: version('v1.15.0'), kubernetesVersion: 'v1.37.0' });
     const programs = [{ path: 'talosctl', minor: null, version: ok('v1.15.0') }];
     expect(planFrom({ nodes, cluster: { programs }, choices: to('v1.15.1') }).etcdMinor).toBe('not known');

@@ -48,7 +48,7 @@ function holdAll(previous: RunState, event: RunEvent, now: ReturnType<typeof adv
   });
 }
 
-it('no order of events starts two at once, or one that was not confirmed', () => {
+it('no event sequence starts two commands at once, or an unconfirmed one', () => {
   fc.assert(
     fc.property(fc.constantFrom(...plans), draws, (plan, events) => {
       let now = initRunState(plan);
@@ -69,7 +69,7 @@ it('no order of events starts two at once, or one that was not confirmed', () =>
 });
 
 describe('a reboot of three nodes', () => {
-  it('asks for each, and needs neither snapshot nor image', () => {
+  it('asks for confirmation per node, and needs no snapshot or image pull', () => {
     const run = drive(powerPlan(reboot));
     expect(run.effects()).toEqual([expect.objectContaining({ type: 'check', action: 'reboot' })]);
     for (const name of ['m1mac', 'intel', 'pi']) {
@@ -84,7 +84,7 @@ describe('a reboot of three nodes', () => {
     expect(describeRunNode(run.state(), 0)).toBe('verified: version, boot id, services, etcd in sync, Ready');
   });
 
-  it('has a verdict soon after talosctl was killed in the drain, also for a node that was ill before', () => {
+  it('fails soon after talosctl is killed during the drain, even if the node was already unhealthy', () => {
     const run = drive(powerPlan(reboot));
     run.toQuestion();
     run.confirm();
@@ -100,7 +100,7 @@ describe('a reboot of three nodes', () => {
     expect(run.effects()).toEqual([]);
   });
 
-  it('fails where the node came back as another, and can be tried again', () => {
+  it('fails if the node comes back with a different version, and can be retried', () => {
     const run = drive(powerPlan(reboot));
     run.toQuestion();
     run.confirm();
@@ -116,7 +116,7 @@ describe('a reboot of three nodes', () => {
 it.each([
   ['reboot', reboot, rolledBack],
   ['rollback', rollback, upgraded],
-] as const)('a %s that was late, and is well now, is only looked at: it is not done once more', (_, task, now) => {
+] as const)('a %s that succeeds after its timeout is verified, not repeated', (_, task, now) => {
   const run = drive(powerPlan(task));
   run.toQuestion();
   run.confirm();
@@ -137,13 +137,13 @@ describe('a reset', () => {
   const stays = { address: '10.0.0.3', words: 'the Node object stays' };
   const snapshot = { ...reset, snapshot: true } as PowerTask;
 
-  it('takes a snapshot first, where a control plane is among the nodes and it is wanted', () => {
+  it('takes the requested snapshot first, but only if a control plane is reset', () => {
     expect(initRunState(powerPlan(snapshot)).effects).toEqual([{ type: 'prepare', ticket: 1 }]);
     const workers = powerPlan(snapshot).nodes.filter(({ role }) => role === 'worker');
     expect(initRunState(powerPlan(snapshot, { nodes: workers })).effects[0]?.type).toBe('check');
   });
 
-  it('of the last control plane wants the name of the cluster', () => {
+  it('of the last control plane requires typing the cluster name', () => {
     const [node] = powerPlan(reset).nodes;
     if (!node) throw new Error('no node');
     const run = drive(powerPlan(reset, { nodes: [{ ...node, confirmation: 'cluster' }] }));
@@ -158,7 +158,7 @@ describe('a reset', () => {
     expect(run.state().phase).toBe('working');
   });
 
-  it('is done once the node is away as told, though talosctl waits on for ever', () => {
+  it('is done once the sequence has finished and the node is offline, even if talosctl hangs', () => {
     const run = drive(powerPlan(reset, { afterwards: [stays] }));
     run.toQuestion();
     run.confirm();
@@ -192,7 +192,7 @@ describe('a reset', () => {
     expect(formatReportMarkdown(report)).not.toContain('Image:');
   });
 
-  it('reports nothing to be done about nodes that were not touched: their members live', () => {
+  it('does not advise removing the etcd members of untouched nodes', () => {
     const remove = (address: string) => ({ address, words: `remove the member of ${address}` });
     const afterwards = ['10.0.0.3', '10.0.0.2'].map(remove);
     const left = (run: ReturnType<typeof drive>) =>
@@ -223,7 +223,7 @@ describe('a reset', () => {
   });
 });
 
-it('says of each condition what it means for this task', () => {
+it('describes each node condition in terms of the task', () => {
   const [node] = powerPlan(reboot).nodes;
   if (!node) throw new Error('no node');
   const words = (condition: 'untouched' | 'not as planned' | 'rolled back', task: PowerTask['kind']) =>

@@ -47,8 +47,8 @@ describe.each([
   ['v1.13.3', 'shutdown', shutdown, 'drain done, stop done'],
   ['v1.6.4', 'reset', reset, 'drain done, leave done, stop done, wipe done'],
   ['v1.9.5', 'reset', reset, 'drain done, leave done, stop done, wipe done'],
-] as const)('of %s, a %s', (version, action, task, before) => {
-  it('is at its drain, and nothing is ahead of itself', () => {
+] as const)('on Talos %s, a %s', (version, action, task, before) => {
+  it('shows the drain as running and all later steps as waiting', () => {
     const { reported, argv } = recorded(version, action, 'action: START');
     const rows = shown(atWork(task, argv), reported, false);
     expect(rows).toMatch(
@@ -56,7 +56,7 @@ describe.each([
     );
   });
 
-  it('goes down once talosctl has told all of it, and is seen to be away', () => {
+  it('shows "down" after the sequence, and is done once talosctl exits and the node is offline', () => {
     const { reported, argv } = recorded(version, action, met);
     const run = atWork(task, argv);
     run.send({ type: 'sequence done', address, ticket: run.state().step?.ticket ?? -1 });
@@ -68,7 +68,7 @@ describe.each([
     expect(run.state().nodes[0]).toMatchObject({ state: 'done' });
   });
 
-  it('is not done for talosctl’s word alone', () => {
+  it('is not marked done just because talosctl reports success', () => {
     const { reported, argv } = recorded(version, action);
     const run = atWork(task, argv);
     expect(reported.isSequenceDone).toBe(true);
@@ -79,7 +79,7 @@ describe.each([
     expect(shown(run, reported, false)).toMatch(/, verify (waiting|running)$/);
   });
 
-  it('has gone down in the end, and is verified', () => {
+  it('is verified once the node is down, unless a reset leaves its etcd membership unknown', () => {
     const { reported, argv } = recorded(version, action);
     const run = atWork(task, argv);
     run.send({ type: 'sequence done', address, ticket: run.state().step?.ticket ?? -1 });
@@ -98,7 +98,7 @@ describe.each([
   });
 });
 
-it('a worker has no etcd to leave', () => {
+it('a worker reset has no step for leaving etcd', () => {
   const { reported, argv } = recorded('v1.9.5', 'reset', 'action: START');
   const { nodes } = powerPlan(reset);
   const workers = nodes.map((node) => ({ ...node, role: 'worker' as const }));
@@ -106,7 +106,7 @@ it('a worker has no etcd to leave', () => {
   expect(shown(run, reported, false)).toBe('drain running, stop waiting, wipe waiting, down waiting, verify waiting');
 });
 
-it.each(['v1.6.4', 'v1.9.5'])('a reboot of %s comes back through every step', (version) => {
+it.each(['v1.6.4', 'v1.9.5'])('a reboot on %s shows every step up to verification', (version) => {
   const { reported, argv } = recorded(version, 'reboot');
   const run = atWork(reboot, argv);
   run.end(exit(0), 'not known');
@@ -114,7 +114,7 @@ it.each(['v1.6.4', 'v1.9.5'])('a reboot of %s comes back through every step', (v
   expect(shown(run, reported, false)).toBe('reboot done, down done, boot done, services done, verify running');
 });
 
-it('a reset of v1.13.3 that met another authority has come nowhere', () => {
+it('a reset on v1.13.3 that fails with a CA mismatch leaves the node untouched', () => {
   const { reported, argv } = recorded('v1.13.3', 'reset');
   const run = atWork(reset, argv);
   run.end(exit(1), 'not known');

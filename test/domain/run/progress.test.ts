@@ -23,11 +23,11 @@ it.each([
   ['an older talosctl', { ...base, talosctlVersion: 'v1.12.8' }, byNode],
   ['an older node', { ...base, nodeVersion: 'v1.12.4' }, byNode],
   ['a node that would wipe itself', { ...base, nodeVersion: 'v1.6.4' }, byNode],
-])('follows an upgrade by %s', (_, input, followed) => {
+])('derives from the arguments how to track an upgrade by %s', (_, input, followed) => {
   expect(getCommandTraits('upgrade', buildUpgradeArgs(input) ?? [])).toEqual(followed);
 });
 
-it('follows a rollback as the reboot that it is', () => {
+it('tracks a rollback like a reboot', () => {
   const reboot = { action: 'reboot', generation: 'legacy', isDrained: false };
   expect(getCommandTraits('rollback', ['rollback'])).toEqual(reboot);
   expect(getCommandTraits('reboot', ['reboot', '--wait', '--timeout', '30m'])).toEqual(reboot);
@@ -96,17 +96,17 @@ const recorded = recordedVersions().flatMap((version) =>
     }),
 );
 
-describe('installedOf a recorded upgrade', () => {
-  it('is told of every one', () => {
+describe('the install status of a recorded upgrade', () => {
+  it('has an expected value for every recording', () => {
     expect(recorded.map(({ title }) => title).toSorted()).toEqual(Object.keys(expected).toSorted());
   });
 
-  it.each(recorded)('$title', ({ title, command, recording }) => {
+  it.each(recorded)('is detected for $title', ({ title, command, recording }) => {
     const end = recording.exitCode === null ? unknown : exit(recording.exitCode);
     expect(installedBy(command, recording.stderr, end)).toBe(expected[title]);
   });
 
-  it.each(recorded)('$title, cut off anywhere: what was told once is not taken back', ({ command, recording }) => {
+  it.each(recorded)('never changes once known, wherever the output of $title is cut off', ({ command, recording }) => {
     const lines = recording.stderr.split('\n');
     const whole = installedBy(command, recording.stderr, unknown);
     let last: InstallStatus = 'not known';
@@ -125,20 +125,23 @@ it.each([
   ['upgrade-killed-in-reboot', false],
   ['upgrade-no-drain', false],
   ['upgrade-ok', false],
-])('talosctl 1.13 has asked for no reboot if it disappeared while it drained: %s', (scenario, isLost) => {
-  const one = recorded.find(({ title }) => title === `v1.13.3/${scenario}`);
-  if (!one) throw new Error(`no recording of ${scenario}`);
-  const following = createUpgradeProgressParser(one.command, 0);
-  following.push('stderr', one.recording.stderr, 1);
-  following.end(2);
-  expect(isInterruptedInDrain(following.progress(), unknown)).toBe(isLost);
-  expect(isInterruptedInDrain(following.progress(), exit(1))).toBe(false);
-});
+])(
+  'detects whether talosctl 1.13 was killed during the drain, before requesting the reboot: %s',
+  (scenario, isLost) => {
+    const one = recorded.find(({ title }) => title === `v1.13.3/${scenario}`);
+    if (!one) throw new Error(`no recording of ${scenario}`);
+    const following = createUpgradeProgressParser(one.command, 0);
+    following.push('stderr', one.recording.stderr, 1);
+    following.end(2);
+    expect(isInterruptedInDrain(following.progress(), unknown)).toBe(isLost);
+    expect(isInterruptedInDrain(following.progress(), exit(1))).toBe(false);
+  },
+);
 
 const pulled = '10.0.0.1: pulled image i\n';
 const completed = `${pulled}10.0.0.1: upgrade completed\n`;
 
-describe('installedOf an upgrade', () => {
+describe('the install status of an upgrade', () => {
   it.each([
     ['nothing told, ended by itself', upgrade, '', exit(1), 'no'],
     ['nothing told, nobody knows how it ended', upgrade, '', unknown, 'not known'],
@@ -154,7 +157,7 @@ describe('installedOf an upgrade', () => {
     },
   );
 
-  it('that the node gave up before it installed', () => {
+  it('is "no" if the node aborted before installing', () => {
     const output = [
       '"10.0.0.1": actor ID: 1',
       '"10.0.0.1": phase: drain action: START',
@@ -165,12 +168,15 @@ describe('installedOf an upgrade', () => {
   });
 });
 
-describe('installedOf what is no upgrade', () => {
+describe('the install status of other actions', () => {
   const refused = 'rpc error: code = PermissionDenied desc = not authorized\n';
 
-  it.each(['reboot', 'rollback', 'shutdown', 'reset'] as const)('is no only for a %s that was refused', (action) => {
-    expect(installedBy(reboot, '', exit(0), action)).toBe('not known');
-    expect(installedBy(reboot, refused, exit(1), action)).toBe('no');
-    expect(installedBy(reboot, '', unknown, action)).toBe('not known');
-  });
+  it.each(['reboot', 'rollback', 'shutdown', 'reset'] as const)(
+    'is "no" if the %s was refused, and otherwise unknown',
+    (action) => {
+      expect(installedBy(reboot, '', exit(0), action)).toBe('not known');
+      expect(installedBy(reboot, refused, exit(1), action)).toBe('no');
+      expect(installedBy(reboot, '', unknown, action)).toBe('not known');
+    },
+  );
 });

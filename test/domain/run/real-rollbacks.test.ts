@@ -53,7 +53,7 @@ describe('a real upgrade that did not boot', () => {
     expect(listAvailableChoices(replayed(journal, 'v1.13.4', edit))).toEqual(['retry', 'skip', 'abort']);
   });
 
-  it('says that Talos returned only if the default shows it, and offers no rollback otherwise', () => {
+  it('says that Talos reverted only if the default boot entry shows it, and offers no rollback', () => {
     const [returned, unknown] = [replayed(journal, 'v1.13.4'), replayed(journal)];
     expect(describeStepCondition(returned, 0).heading).toContain('Talos returned');
     expect(describeStepCondition(unknown, 0).heading).not.toContain('Talos returned');
@@ -61,7 +61,7 @@ describe('a real upgrade that did not boot', () => {
   });
 });
 
-it('a real second rollback says that it went forward', () => {
+it('a recorded second rollback reports that the node went forward to the newer version', () => {
   const state = replayed('second-rollback.jsonl');
   expect(describeRunNode(state, 0)).toMatch(/^went forward to v1.13.4, verified/);
   expect(describeRunPhase(state)).toBe('complete: 1 node rolled back (vm-2 went forward to v1.13.4)');
@@ -69,7 +69,7 @@ it('a real second rollback says that it went forward', () => {
   expect(row?.map(({ text }) => text).join('')).toContain('v1.13.3 → v1.13.4');
 });
 
-it('the real timeline has each change of version, in order', () => {
+it('the recorded timeline lists every version change in order', () => {
   const notes = readdirSync(new URL('timeline', folder)).flatMap((name) => linesOf<TimelineNote>(`timeline/${name}`));
   const audit = linesOf<Omit<AuditLine, 'at'> & { at: string }>('audit.jsonl').map((line) => ({
     ...line,

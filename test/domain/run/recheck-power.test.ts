@@ -62,8 +62,8 @@ const wasShutDown = (index: number): Partial<RunNodeState> => ({
   observation: silent,
 });
 
-describe('what was not read yet has not passed', () => {
-  it('blocks while a control plane may still tell its etcd for the first time', () => {
+describe('the recheck while data is still loading', () => {
+  it('blocks until every control plane has reported its etcd status', () => {
     const began = { nodes: controlPlanes(3) };
     const unread = controlPlanes(3).map((node, index) =>
       index === 2 ? { ...node, facts: { ...node.facts, etcdStatus: { status: 'loading' as const } } } : node,
@@ -73,7 +73,7 @@ describe('what was not read yet has not passed', () => {
     expect(recheckOf({ ...scene, now: { nodes: unread } }).blocked).toEqual(['still reading etcd status and members']);
   });
 
-  it('does not wait for a Kubernetes that tells nothing', () => {
+  it('warns instead of waiting if Kubernetes has not responded', () => {
     const scene = { task: reboot, addresses: ['10.0.0.2'], began: { nodes: controlPlanes(3) }, name: 'cp-2' };
     const now = { nodes: controlPlanes(3), cluster: { kubernetes: { status: 'loading' as const } } };
     const { blocked, found } = recheckOf({ ...scene, now });
@@ -81,7 +81,7 @@ describe('what was not read yet has not passed', () => {
     expect(found?.warnings).toContain('its pods are unknown, because Kubernetes has not responded yet');
   });
 
-  it('blocks a node that did not answer just now', () => {
+  it('blocks a node whose last request failed', () => {
     const nodes = controlPlanes(3).map((node, index) =>
       index === 1
         ? { ...node, contact: { state: 'failing' as const, failures: 1, error: unavailable, since: 0 } }
@@ -92,20 +92,20 @@ describe('what was not read yet has not passed', () => {
   });
 });
 
-it('tells what happens to the node apart from what stays up meanwhile', () => {
+it('lists the effects on the node separately from what stays available', () => {
   const scene = { task: reset, addresses: ['10.0.0.2'], began: { nodes: controlPlanes(3) }, name: 'cp-2' };
   const { found } = recheckOf(scene);
   expect(found?.does).toContain('This cannot be undone.');
   expect(found?.meanwhile).toEqual(['etcd 2/3, can lose 0', '2 of 3 control planes']);
 });
 
-describe('all nodes are to be shut down', () => {
+describe('when shutting down all nodes, the recheck', () => {
   const nodes = [...controlPlanes(3), ...workers(1)];
   const addresses = nodes.map(({ address }) => address);
   const breakQuorum: PowerOverride = { check: 'quorum', address: '10.0.0.3' };
   const scene = { task: shutdown, addresses, overrides: [breakQuorum], began: { nodes } };
 
-  it('the second control plane goes, for what the first has left was known when it was overridden', () => {
+  it('allows the second control plane if the quorum loss was overridden in the plan', () => {
     const states = {
       'w-1': { ...wasShutDown(9), before: { ...before, memberId: null } },
       'cp-2': wasShutDown(2),
@@ -116,7 +116,7 @@ describe('all nodes are to be shut down', () => {
     expect(found?.warnings).toContain('etcd would have no quorum without cp-3: 1 of 3 members healthy, 2 needed');
   });
 
-  it('the last one goes, although etcd stands still and tells nothing', () => {
+  it('allows the last control plane even though etcd has no leader or member list', () => {
     const left = away(nodes, 'w-1', 'cp-2', 'cp-3').map((node) => {
       const { etcdStatus } = node.facts;
       return node.address === '10.0.0.1' && etcdStatus.status === 'ok'
@@ -135,14 +135,14 @@ describe('all nodes are to be shut down', () => {
     expect(recheckOf({ ...scene, now: { nodes: left, etcd }, states, name: 'cp-1' }).blocked).toEqual([]);
   });
 
-  it('a member that was lost otherwise stands in the way all the same', () => {
+  it('still blocks if a member went down for another reason', () => {
     const now = { nodes: away(nodes, 'cp-1') };
     const { blocked } = recheckOf({ ...scene, now, name: 'cp-2' });
     expect(blocked.join()).toContain('etcd member cp-1 is not responding');
     expect(blocked.join()).toContain('etcd would have no quorum without cp-2');
   });
 
-  it('one that was confirmed and stayed up is no member that is away', () => {
+  it('does not count a skipped node that stayed up as shut down', () => {
     const states = {
       'cp-2': { ...wasShutDown(2), state: 'skipped' as const, condition: 'untouched' as const },
     };
@@ -154,16 +154,16 @@ describe('all nodes are to be shut down', () => {
   });
 });
 
-describe('control planes that are reset one after another', () => {
+describe('when resetting control planes one by one, the recheck', () => {
   const nodes = controlPlanes(3);
   const scene = { task: reset, addresses: ['10.0.0.2'], began: { nodes }, name: 'cp-2' };
 
-  it('blocks what has become the last one since, until the name of the cluster is asked for', () => {
+  it('blocks a node that has become the last control plane since planning', () => {
     const now = { nodes: nodes.filter(({ address }) => address === '10.0.0.2') };
     expect(recheckOf({ ...scene, now }).blocked.join()).toContain('cp-2 is now the last control plane');
   });
 
-  it('counts a member that has not left, although it was to leave', () => {
+  it('counts a member that failed to leave etcd', () => {
     const both = { ...scene, addresses: ['10.0.0.2', '10.0.0.3'], name: 'cp-3' };
     const stays: Partial<RunNodeState> = { ...wasShutDown(2), state: 'skipped', condition: 'not well' };
     const now = { nodes: away(nodes, 'cp-2') };
@@ -172,7 +172,7 @@ describe('control planes that are reset one after another', () => {
     );
   });
 
-  it('the third of three has no others left: a list that cannot be read is what the run has made', () => {
+  it('allows the last of three even though the earlier resets made the member list unreadable', () => {
     const hard = { ...reset, graceful: false } as PowerTask;
     const all = nodes.map(({ address }) => address);
     const overrides: readonly PowerOverride[] = [{ check: 'quorum', address: '10.0.0.3' }];
@@ -184,7 +184,7 @@ describe('control planes that are reset one after another', () => {
   });
 });
 
-it('needs a list of members that is read now', () => {
+it('blocks if the etcd member list can no longer be read', () => {
   const nodes = controlPlanes(3);
   const etcd = summarizeEtcd(nodes, { status: 'failed', error: unavailable, at: 0 });
   const scene = { task: reboot, addresses: ['10.0.0.2'], began: { nodes }, name: 'cp-2' };

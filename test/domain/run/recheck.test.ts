@@ -30,7 +30,7 @@ const valuesOf = ({ facts }: NodeRecord) =>
 const again: Scene['states'] = { 'cp-2': { starts: 1, state: 'failed', before: beforeTry } };
 
 describe('recheck of an upgrade', () => {
-  it('finds how the node is, and the command, where nothing stands against it', () => {
+  it("returns the node's current state and the command when nothing blocks", () => {
     const { blocked, found, checks } = recheckOf();
     expect(blocked).toEqual([]);
     expect(found).toMatchObject({
@@ -49,7 +49,7 @@ describe('recheck of an upgrade', () => {
     expect(checks.length).toBeGreaterThan(15);
   });
 
-  it('says once what two checks cannot read of a silent node', () => {
+  it('warns only once when two checks cannot read the same unresponsive node', () => {
     const [silent] = workers(1, { machineStatus: loadingState, services: loadingState });
     if (!silent) throw new Error('no worker');
     const nodes = [...controlPlanes(3), { ...silent, contact: failingContact(3) }];
@@ -58,7 +58,7 @@ describe('recheck of an upgrade', () => {
     expect(ofStage).toEqual(['could not check the stage of w-1: not responding']);
   });
 
-  it('plans the step of the run, whoever has gone it already, and not the whole path', () => {
+  it("keeps the run's intermediate target version, even after other nodes have reached it", () => {
     const facts = { version: version('v1.12.3'), kubernetesVersion: 'v1.33.6' };
     const choices = { target: { version: 'v1.13.9', image: null } };
     const began = { nodes: controlPlanes(3, facts), choices };
@@ -107,14 +107,14 @@ describe('recheck of an upgrade', () => {
     expect(recheckOf({ began: { nodes: controlPlanes(3) }, now }).blocked).toContain(reason);
   });
 
-  it('is blocked by an ill etcd member, with what to do about it', () => {
+  it('is blocked by an unresponsive etcd member, with a remedy', () => {
     const nodes = nodesWith(2, (node) => ({ ...node, contact: failingContact(3) }));
     const { blocked } = recheckOf({ began: { nodes: controlPlanes(3) }, now: { nodes } });
     expect(blocked.join('\n')).toMatch(/cp-3 has not responded.*; bring it back/);
     expect(blocked.join('\n')).toContain('etcd member cp-3 is not responding; bring it back;');
   });
 
-  it('goes by the Kubernetes API where the node does not tell its cordon', () => {
+  it('uses the Kubernetes API if the cordon cannot be read from the node', () => {
     const nodes = withFacts(1, { kubernetes: denied });
     const kubernetes = ok({
       nodes: [{ name: 'cp-2', cordoned: true, ready: true }],
@@ -128,7 +128,7 @@ describe('recheck of an upgrade', () => {
     expect(found?.before.cordoned).toBe(true);
   });
 
-  it('says that only a new plan can override what blocks a node, and offers no way in the midst of a run', () => {
+  it('offers no override mid-run, and says that a new plan is needed', () => {
     const nodes = withFacts(2, { kubernetes: { name: 'cp-3', ready: false, cordoned: false } });
     const { blocked } = recheckOf({ began: { nodes: controlPlanes(3) }, now: { nodes } });
     expect(blocked[0]).toBe('cp-3 is not Ready in Kubernetes; find out why: kubectl describe node cp-3');
@@ -143,7 +143,7 @@ describe('recheck of an upgrade', () => {
     expect(found?.warnings).toContain('cp-2 is not Ready in Kubernetes');
   });
 
-  it('does not take what the run itself has done for the work of somebody else', () => {
+  it("does not attribute the run's own reboots to someone else", () => {
     const bootMarker = new Date(readAt - 60_000).toISOString();
     const status = { stage: 'running', ready: true, unmetConditions: [], bootMarker };
     const etcd = { id: 'etcd', state: 'Running', health: 'OK', message: '' } as const;
@@ -159,8 +159,8 @@ describe('recheck of an upgrade', () => {
   });
 });
 
-describe('recheck of another try', () => {
-  it('is not blocked by what is wrong with the node itself', () => {
+describe('recheck of a retry', () => {
+  it("is not blocked by the node's own problems", () => {
     const kubernetes = { name: 'cp-2', ready: false, cordoned: true };
     const machineStatus = {
       stage: 'running',
@@ -176,7 +176,7 @@ describe('recheck of another try', () => {
     expect(recheckOf({ began: { nodes: controlPlanes(3) }, now }).blocked).not.toEqual([]);
   });
 
-  it.each(['upgrade', 'reboot'] as const)('helps a machine that never ends its boot (%s)', (action) => {
+  it.each(['upgrade', 'reboot'] as const)('allows a node that is stuck booting (%s)', (action) => {
     const booting = (minutes: number): InputOptions => {
       const bootMarker = new Date(readAt - minutes * 60_000).toISOString();
       const machineStatus = { stage: 'booting', ready: false, unmetConditions: [], bootMarker };
@@ -191,7 +191,7 @@ describe('recheck of another try', () => {
     expect(recheckOf({ ...scene, now: booting(1) }).blocked.join()).toContain('wait until it is running');
   });
 
-  it('drains again, though the try before has left its cordon', () => {
+  it('drains again even though the previous attempt left the node cordoned', () => {
     const nodes = withFacts(1, { kubernetes: { name: 'cp-2', ready: true, cordoned: true } });
     const scene = { began: { nodes: controlPlanes(3) }, now: { nodes } };
     const { found } = recheckOf({ ...scene, states: again });
@@ -202,13 +202,13 @@ describe('recheck of another try', () => {
     expect(recheckOf({ ...scene, states: theirs }).found?.command.command).toContain('--drain=false');
   });
 
-  it('goes back to no older version that is newer than the target', () => {
+  it('refuses to downgrade a node that is newer than the target', () => {
     const now = { nodes: withFacts(1, { version: version('v1.13.10') }) };
     const { blocked } = recheckOf({ began: { nodes: controlPlanes(3) }, now, states: again });
     expect(blocked).toContain('cp-2 runs v1.13.10, newer than v1.13.9');
   });
 
-  it('is blocked by the others as before, and while the node is on its way', () => {
+  it("is still blocked by other nodes' problems, and while the node is rebooting", () => {
     const began = { nodes: controlPlanes(3) };
     const other = withFacts(2, { kubernetes: { name: 'cp-3', ready: false, cordoned: false } });
     expect(recheckOf({ began, now: { nodes: other }, states: again }).blocked).not.toEqual([]);
@@ -219,7 +219,7 @@ describe('recheck of another try', () => {
   });
 });
 
-describe('recheck across minors of etcd', () => {
+describe('recheck when the etcd minor version changes', () => {
   const old = { version: version('v1.10.9'), kubernetesVersion: 'v1.33.6' };
   const young = { ...old, version: version('v1.11.6') };
   const choices = { target: { version: 'v1.11.6', image: null } };
@@ -230,7 +230,7 @@ describe('recheck across minors of etcd', () => {
       index > 0 && index <= count ? controlPlanes(3, young)[index] : node,
     ) as readonly NodeRecord[];
 
-  it('says who keeps the way back open, and that nobody does on the last', () => {
+  it('names the nodes that keep a rollback possible, and warns at the last one', () => {
     const one = { nodes: afterFirst(1), choices, cluster };
     expect(recheckOf({ began, now: one, name: 'cp-3' }).found?.warnings).toContain(
       'etcd goes from 3.5 to 3.6: you can go back only while cp-1 runs the old version',
@@ -241,7 +241,7 @@ describe('recheck across minors of etcd', () => {
     expect(recheckOf({ began, now: two, name: 'cp-1', action: 'reboot' }).found?.warnings).toContain(none);
   });
 
-  it('rolls back only while another member runs the old one', () => {
+  it('allows a rollback only while another member runs the old etcd', () => {
     const scene = { began, name: 'cp-2', action: 'rollback' } as const;
     expect(recheckOf({ ...scene, now: { nodes: afterFirst(1), choices, cluster } }).blocked).toEqual([]);
     const all = { nodes: controlPlanes(3, young), choices, cluster };
@@ -260,7 +260,7 @@ describe('recheck of a reboot', () => {
     expect(reboot(began, { began }).found?.command.command.slice(0, 3)).toEqual(['reboot', '--mode', 'powercycle']);
   });
 
-  it('finds the command, through another node', () => {
+  it('returns the command, with another node as the endpoint', () => {
     const { blocked, found, checks } = reboot({ nodes: controlPlanes(3) });
     expect(blocked).toEqual([]);
     expect(checks).toEqual([]);
@@ -278,7 +278,7 @@ describe('recheck of a reboot', () => {
     ]);
   });
 
-  it('gives an older talosctl no flag that it does not know', () => {
+  it('omits flags that an older talosctl does not support', () => {
     const programs = [{ path: 'talosctl', minor: null, version: ok('v1.12.4') }];
     expect(reboot({ nodes: controlPlanes(3), cluster: { programs } }).found?.command.command).toEqual([
       'reboot',
@@ -326,9 +326,12 @@ describe('recheck of a reboot', () => {
       { nodes: controlPlanes(3), endpoints: [], endpoint: null },
       ['no endpoint reaches cp-2; add another control plane as an endpoint: talosctl config endpoint ADDRESS…'],
     ],
-  ] satisfies readonly (readonly [string, InputOptions, readonly string[]])[])('where %s', (_, now, blocked) => {
-    expect(reboot(now).blocked).toEqual(blocked);
-  });
+  ] satisfies readonly (readonly [string, InputOptions, readonly string[]])[])(
+    'decides whether to block when %s',
+    (_, now, blocked) => {
+      expect(reboot(now).blocked).toEqual(blocked);
+    },
+  );
 
   it('may take the only member down, with a warning', () => {
     const one = { nodes: controlPlanes(1) };
@@ -342,7 +345,7 @@ describe('recheck of a reboot', () => {
     );
   });
 
-  it('of a worker wants the quorum, and no member of it', () => {
+  it('blocks a worker if etcd has no quorum', () => {
     const nodes = [...controlPlanes(3), ...workers(1)];
     const began = { nodes };
     expect(reboot({ nodes }, { began, name: 'w-1' }).blocked).toEqual([]);
@@ -360,14 +363,14 @@ describe('recheck of a rollback', () => {
     return recheckOf({ began: { nodes: controlPlanes(3) }, now: { nodes }, action: 'rollback' });
   };
 
-  it('finds the command for a node that runs the new system, also one that stays in booting', () => {
+  it('returns the command for an upgraded node, even one that is stuck booting', () => {
     const { blocked, found } = back(target);
     expect(blocked).toEqual([]);
     expect(found?.command.command).toEqual(['rollback']);
     expect(back(target, 'booting').blocked).toEqual([]);
   });
 
-  it('needs the configuration if it leads to an older minor, which may not know all of it', () => {
+  it("checks that an older minor can read the node's configuration", () => {
     const choices = { target: { version: 'v1.14.1', image: null } };
     const scene = { began: { nodes: controlPlanes(3), choices }, action: 'rollback' } as const;
     const after = (configuration: NodeSurvey['configuration']) => ({
@@ -387,7 +390,7 @@ describe('recheck of a rollback', () => {
     expect(blockedBy(configuration)).not.toContain('Talos 1.13');
   });
 
-  it('takes an API server without an image back a minor only while another control plane runs that', () => {
+  it('allows downgrading an unpinned API server only while another one runs that minor', () => {
     const choices = { target: { version: 'v1.13.9', image: null } };
     const on = (talos: string) => controlPlanes(3, { version: version(talos) });
     const configuration = ok({
@@ -405,7 +408,7 @@ describe('recheck of a rollback', () => {
     expect(beside('v1.13.9').blocked).toEqual([downgrade]);
   });
 
-  it('would lead elsewhere from another system', () => {
+  it('is blocked if the node does not run the new version', () => {
     expect(back('v1.13.1').blocked).toEqual([
       'cp-2 runs v1.13.1, not v1.13.9, so a rollback would not return it to v1.13.1',
     ]);

@@ -37,7 +37,7 @@ it('a repair starts with the API server that is down, even on the etcd leader', 
   ]);
 });
 
-it('also on the way back to an older patch, where the other API servers come last', () => {
+it('a patch downgrade also starts with the broken API server, and does the others last', () => {
   expect(stepsTo('v1.36.1', ['10.0.0.3'])).toEqual([
     'cp-3 kube-apiserver',
     'cp-3 kubelet',

@@ -31,7 +31,7 @@ function complete(plan: RunPlan = runPlan()): Recorder {
 
 const inInstall = (image: string): InstallImage => ({ image, document: '.machine.install' });
 
-describe('a run that is complete', () => {
+describe('the report of a completed run', () => {
   const newImage = nodesOfLab[0]?.image ?? '';
   const images = {
     '10.0.0.3': inInstall('ghcr.io/siderolabs/installer:v1.13.1'),
@@ -78,7 +78,7 @@ describe('a run that is complete', () => {
     expect(report.nodes[2]?.commands[0]?.confirmedBy).toBe('y');
   });
 
-  it('names the nodes whose install image is behind, with a patch that says only that', () => {
+  it('lists nodes with an outdated install image, with a patch that changes only the image', () => {
     const { stale, notRead } = report.installImages;
     expect(stale.map(({ name }) => name)).toEqual(['m1mac']);
     expect(parse(stale[0]?.patch ?? '')).toEqual({ machine: { install: { image: newImage } } });
@@ -89,7 +89,7 @@ describe('a run that is complete', () => {
     expect(reported(complete()).installImages.notRead).toEqual(['m1mac', 'intel', 'pi']);
   });
 
-  it('patches the document of Talos 1.14 where the image stands there', () => {
+  it('patches UnattendedInstallConfig (Talos 1.14) if the image is set there', () => {
     const image = 'factory.talos.dev/metal-installer/376567988ad3:v1.14.0';
     const diskSelector = 'disk.dev_path == "/dev/nvme0n1"';
     const named = { '10.0.0.3': { image, document: 'UnattendedInstallConfig', diskSelector } } as const;
@@ -103,7 +103,7 @@ describe('a run that is complete', () => {
     });
   });
 
-  it('reads as a text', () => {
+  it('renders as Markdown', () => {
     const markdown = formatReportMarkdown(report);
     expect(markdown).toContain('# Upgrade of homelab: v1.13.1 → v1.13.3, complete');
     expect(markdown).toContain('- Started: 2026-11-23 04:20:00 UTC');
@@ -116,12 +116,12 @@ describe('a run that is complete', () => {
     expect(markdown).not.toMatch(/undefined|null|NaN/);
   });
 
-  it('is the same when its JSON is read back', () => {
+  it('renders the same after a JSON round trip', () => {
     expect(formatReportMarkdown(JSON.parse(JSON.stringify(report)) as RunReport)).toBe(formatReportMarkdown(report));
   });
 });
 
-describe('a run that was ended early', () => {
+describe('the report of an aborted run', () => {
   const run = record(runPlan({ overridden: ['health: m1mac is degraded'], gateCommand: ['ceph', 'health'] }));
   run.prepare(null);
   upgradeNext(run, upgraded);
@@ -132,7 +132,7 @@ describe('a run that was ended early', () => {
   run.choose('abort');
   const report = reported(run);
 
-  it('says what it leaves, what was overridden and what was decided', () => {
+  it("lists leftovers, overrides and the user's decisions", () => {
     expect(report.outcome).toBe('aborted');
     expect(report.left).toEqual(['talosctl upgrade of intel is running and continues on its own']);
     expect(report.overrides).toEqual(['health: m1mac is degraded']);
@@ -146,7 +146,7 @@ describe('a run that was ended early', () => {
     expect(report.nodes[2]).toMatchObject({ condition: 'untouched', versionAfter: 'v1.13.1', commands: [] });
   });
 
-  it('reads as a text', () => {
+  it('renders as Markdown', () => {
     const markdown = formatReportMarkdown(report);
     expect(markdown).toContain('ended early');
     expect(markdown).toContain('- talosctl upgrade of intel is running and continues on its own');
@@ -157,7 +157,7 @@ describe('a run that was ended early', () => {
   });
 });
 
-describe('a run with a failure', () => {
+describe('the report of a run with a failure', () => {
   const run = record(runPlan());
   run.prepare(snapshot);
   run.check();
@@ -174,7 +174,7 @@ describe('a run with a failure', () => {
   run.choose('skip');
   const report = reported(run, { '10.0.0.3': inInstall('old') });
 
-  it('tells each command, also one that never ran or whose end nobody saw', () => {
+  it('lists every command, even if it never started or its exit is unknown', () => {
     const [node] = report.nodes;
     expect(node).toMatchObject({ state: 'skipped', condition: 'rolled back', versionAfter: 'v1.13.1' });
     expect(node?.commands.map(({ end }) => end)).toEqual(['never started', 'not known']);
@@ -187,11 +187,11 @@ describe('a run with a failure', () => {
     expect(report.outcome).toBe('not ended');
   });
 
-  it('wants no new image in the configuration of a node that went back', () => {
+  it('suggests no install image patch for a node that rolled back', () => {
     expect(report.installImages).toEqual({ stale: [], notRead: [] });
   });
 
-  it('passes over what the run has passed over', () => {
+  it('omits events that the run ignored', () => {
     const other = record(runPlan());
     other.prepare(null);
     other.send({ type: 'confirmed', typed: 'm1mac', address: '10.0.0.3', ticket: 99 });
@@ -203,7 +203,7 @@ describe('a run with a failure', () => {
     expect(incidents).toEqual([]);
   });
 
-  it('tells a node that is installed and not rebooted', () => {
+  it('lists a node where the new system is installed but not booted', () => {
     const again = record(runPlan());
     again.prepare(null);
     again.check();
@@ -217,7 +217,7 @@ describe('a run with a failure', () => {
   });
 });
 
-it('records why talosctl failed, and only counts the many nodes that were not reached', () => {
+it('records why talosctl failed, and summarizes the nodes that the run did not reach', () => {
   const nodes = Array.from({ length: 8 }, (_, at) => runNode(`w${at}`, `10.0.1.${at}`));
   const run = record(runPlan({ nodes }));
   run.prepare(null);
@@ -234,8 +234,8 @@ it('records why talosctl failed, and only counts the many nodes that were not re
   expect(markdown).toContain('The run did not reach 7 nodes: w1, w2, w3 and 4 more.');
 });
 
-describe('the way on', () => {
-  it('is told where this was one step of several', () => {
+describe('the next upgrade command', () => {
+  it('is in the report if the run was one step of a longer path', () => {
     const { choices } = runPlan();
     const target = { version: 'v1.14.0', image: null };
     const report = reported(complete(runPlan({ choices: { ...choices, target } })));
@@ -244,7 +244,7 @@ describe('the way on', () => {
   });
 });
 
-describe('hostile names', () => {
+describe('hostile names in the report', () => {
   const hostile = 'x | `rm` <img src=x> [a](https://evil.example)\n# heading\u202e www.evil.example';
   const base = runNode('m1mac', '10.0.0.3');
   const image = 'evil"\nroot: true\n```\n# out';
@@ -268,7 +268,7 @@ describe('hostile names', () => {
   /** Without the blocks of code, which end at the same fence and at no shorter one (CommonMark, 4.5). */
   const prose = markdown.replace(/^(`{3,})\w+\n[\s\S]*?\n\1$/gm, '');
 
-  it('make no heading, no link, no row and no markup', () => {
+  it('cannot inject headings, links, table rows or markup', () => {
     const headings = prose.split('\n').filter((line) => /^#/.test(line));
     expect(headings.map((line) => line.split(' ')[0])).toEqual(['#', '##', '###', '##', '##']);
     const outsideCode = prose.replace(/(?<![\\`])(`+)(?!`).*?(?<!`)\1(?!`)/g, '');
@@ -280,7 +280,7 @@ describe('hostile names', () => {
     expect(prose).toContain('- 1\\. a list');
   });
 
-  it('cannot leave a block of code', () => {
+  it('cannot break out of a code block', () => {
     const blocks = markdown.match(/^(`{3,})\w+\n[\s\S]*?\n\1$/gm) ?? [];
     expect(blocks).toHaveLength(3);
     expect(blocks[0]).toContain("'evil\"\nroot: true\n```\n# out'");

@@ -74,8 +74,7 @@ const choices: Readonly<Record<RunUserChoice, true>> = {
   skip: true,
   abort: true,
 };
-const keysOf = <Name extends string>(record: Readonly<Record<Name, true>>) =>
-  Object.keys(record) as Name[];
+const keysOf = <Name extends string>(record: Readonly<Record<Name, true>>) => Object.keys(record) as Name[];
 const states: readonly RunNodeState['state'][] = ['waiting', 'working', 'done', 'failed', 'skipped'];
 
 /** The first node of the lab at work. */
@@ -92,13 +91,13 @@ const bad = /undefined|null|NaN|\[object/;
 const m1mac = runNode('m1mac', '10.0.0.3');
 
 describe.each(keysOf(conditions))('the condition "%s"', (condition) => {
-  it.each(['upgrade', 'reboot', 'rollback'] as const)('after an action %s has a heading', (action) => {
+  it.each(['upgrade', 'reboot', 'rollback'] as const)('has a heading after the action %s', (action) => {
     const { heading, explanation } = describeCondition(condition, m1mac, { action, isPostCheckPassed: true });
     expect(heading).toMatch(/\.$/);
     expect(`${heading} ${explanation}`).not.toMatch(bad);
   });
 
-  it.each(keysOf(phases))('in the phase %s is said in full', (phase) => {
+  it.each(keysOf(phases))('has no empty or malformed text in the phase %s', (phase) => {
     const base = atWork().state();
     const texts = states.flatMap((state) => {
       const own: RunNodeState = { ...base.nodes[0], state, condition } as RunNodeState;
@@ -110,8 +109,8 @@ describe.each(keysOf(conditions))('the condition "%s"', (condition) => {
   });
 });
 
-describe('conditions', () => {
-  it('says what happened where the node came back old, and that talosctl is wrong', () => {
+describe('describeCondition', () => {
+  it('explains that the old version booted again although talosctl reported success', () => {
     expect(describeCondition('rolled back', m1mac, { isPostCheckPassed: true })).toEqual({
       heading: 'Rolled back to v1.13.1: the new system did not boot.',
       explanation: expect.stringMatching(
@@ -120,7 +119,7 @@ describe('conditions', () => {
     });
   });
 
-  it('says that the installer failed, where the new system was never installed', () => {
+  it('blames the installer if the new system was never installed', () => {
     expect(describeCondition('rolled back', m1mac, { installed: 'no' }).heading).toBe(
       'Installer failed: nothing new was installed, and Talos booted v1.13.1 again.',
     );
@@ -136,15 +135,15 @@ describe('conditions', () => {
   });
 });
 
-describe('choices', () => {
-  it.each(keysOf(choices))('"%s" has a label and says what it does', (choice) => {
+describe('the text for run choices and phases', () => {
+  it.each(keysOf(choices))('gives "%s" a label and a description', (choice) => {
     const { label, does } = describeRunChoice(choice, atWork().state());
     expect(label).not.toBe('');
     expect(does).toMatch(/^[A-Z].*\.$/);
     expect(does).not.toMatch(bad);
   });
 
-  it('says what stopping leaves', () => {
+  it('says what an abort leaves behind', () => {
     expect(describeRunChoice('abort', atWork().state()).does).toBe(
       'Ends the run permanently, without rolling back: 0 of 3 nodes run v1.13.3. talosctl upgrade of m1mac is running and continues on its own.',
     );
@@ -157,7 +156,7 @@ describe('choices', () => {
     expect(describeRunChoice('abort', run.state()).does).toContain(': 1 of 3 nodes run v1.13.3. ');
   });
 
-  it('says what skipping leaves, as aborting does, and does not call that complete', () => {
+  it('says what a skip leaves behind, and does not call a run with skipped nodes complete', () => {
     const run = atWork();
     run.end(exit(1), 'yes');
     run.see({ ...unchanged, cordoned: true });
@@ -179,7 +178,7 @@ describe('choices', () => {
     expect(describeRunPhase(run.state())).toBe('talosctl exited with code 143: checking the node');
   });
 
-  it('does not say that a node has failed that another one kept from starting, and names that one', () => {
+  it('names the blocking node instead of reporting the blocked one as failed', () => {
     const plan = runPlan();
     const run = record(plan);
     run.prepare(null);
@@ -192,7 +191,7 @@ describe('choices', () => {
     ]);
   });
 
-  it('does not say that a node has failed whose talosctl never ran', () => {
+  it('says "not started" instead of "failed" if talosctl never ran', () => {
     const run = record(runPlan());
     run.prepare(null);
     run.check();
@@ -202,7 +201,7 @@ describe('choices', () => {
     expect(describeRunPhase(run.state())).toBe('m1mac was not started; choose what to do next');
   });
 
-  it('says who is next when a node is skipped, and that the last one ends the run', () => {
+  it('names the next node after a skip, or says that this is the last one', () => {
     const run = record(runPlan());
     run.prepare(null);
     run.check();
@@ -214,7 +213,7 @@ describe('choices', () => {
   });
 });
 
-describe('ending talosctl', () => {
+describe('describeStoppingTalosctl', () => {
   /** What the recording tells up to the line with these words. */
   function reported(scenario: string, until: string, version = 'v1.13.3'): ReportedProgress {
     const generation = version === 'v1.13.3' ? 'client-driven' : 'legacy';
@@ -232,26 +231,26 @@ describe('ending talosctl', () => {
     ['cordoning', 'has not rebooted; its next boot starts it.'],
     ['node drained', 'It stays cordoned, without its evicted pods.'],
     ['phase: cleanup action: START', 'continues on its own; it stays cordoned'],
-  ])('before "%s"', (until, words) => {
+  ])('explains the effect of stopping before "%s"', (until, words) => {
     expect(describeStoppingTalosctl(atWork().state(), reported('upgrade-ok', until))).toContain(words);
   });
 
-  it('in the midst of the installation promises nothing', () => {
+  it('returns well-formed text during the installation', () => {
     const words = describeStoppingTalosctl(atWork().state(), reported('upgrade-install-fails', 'upgrade failed'));
     expect(words).not.toMatch(bad);
   });
 
-  it('leaves an old Talos going on', () => {
+  it('says that an older Talos continues the upgrade on its own', () => {
     const words = describeStoppingTalosctl(atWork().state(), reported('upgrade-ok', 'post check passed', 'v1.9.5'));
     expect(words).toBe('talosctl only watches: m1mac continues the upgrade on its own.');
   });
 
-  it('says what is not known, and where there is nothing to end', () => {
+  it('says when the progress is unknown or no talosctl is running', () => {
     expect(describeStoppingTalosctl(atWork().state())).toContain('Its progress is unknown');
     expect(describeStoppingTalosctl(record(runPlan()).state())).toBe('No talosctl is running.');
   });
 
-  it('leaves a node that is done as it is', () => {
+  it('says that only talosctl hangs if the node is already done', () => {
     const run = atWork();
     run.see(upgraded);
     expect(describeStoppingTalosctl(run.state())).toBe('m1mac is already done; only talosctl hangs.');
@@ -284,8 +283,8 @@ describe('the confirmation', () => {
   });
 });
 
-describe('what stands behind a node', () => {
-  it('is what was verified', () => {
+describe('the status text next to a node', () => {
+  it('lists what was verified', () => {
     const run = record(runPlan());
     run.prepare(null);
     upgradeNext(run, upgraded);
@@ -296,7 +295,7 @@ describe('what stands behind a node', () => {
     expect(describeRunNode(run.state(), 7)).toBe('');
   });
 
-  it('names nothing that was not told', () => {
+  it('omits facts that the node did not report', () => {
     const seen = { ...upgraded, bootId: null, member: null, kubernetesReady: null };
     expect(describeVerifiedFacts({ ...m1mac, schematic: null, extensions: [] }, seen, before)).toBe(
       'verified: version, new boot, services',
@@ -305,10 +304,10 @@ describe('what stands behind a node', () => {
   });
 });
 
-describe('a blocked drain', () => {
+describe('describeDrainDelay', () => {
   const eviction = { namespace: 'default', name: 'web-0', since: 0, reason: null };
 
-  it('names pod, budget and time, and what can be done', () => {
+  it("lists pod, disruption budget, wait time and the user's options", () => {
     const { pods, options } = describeDrainDelay(
       [{ ...eviction, name: 'db-0', since: 60_000 }, eviction],
       [{ node: 'm1mac', pod: 'default/web-0', budget: 'default/web' }],
@@ -333,7 +332,7 @@ describe('a blocked drain', () => {
     );
   });
 
-  it('says why a pod was not evicted, and nothing where none is left', () => {
+  it('says why an eviction failed, and nothing when no pods are left', () => {
     expect(describeDrainDelay([{ ...eviction, reason: 'not found' }], [], 1).pods).toEqual([
       'default/web-0 was not evicted: not found',
     ]);
@@ -344,7 +343,7 @@ describe('a blocked drain', () => {
 describe('an eviction', () => {
   const eviction = { namespace: 'default', name: 'web-0', since: 0, reason: null };
 
-  it('is late after 30 seconds, or at once where it failed', () => {
+  it('is reported as slow after 30 seconds, or immediately if it failed', () => {
     expect(filterSlowEvictions([eviction], 29_999)).toEqual([]);
     expect(filterSlowEvictions([eviction], 30_000)).toEqual([eviction]);
     const refused = { ...eviction, reason: 'not found' };
@@ -352,7 +351,7 @@ describe('an eviction', () => {
   });
 });
 
-describe('times', () => {
+describe('time formatting', () => {
   it.each([
     [400, '0 s'],
     [41_000, '41 s'],
@@ -360,7 +359,7 @@ describe('times', () => {
     [161_000, '2 min 41 s'],
     [3_720_000, '1 h 2 min'],
     [-5, '0 s'],
-  ])('%i ms are "%s"', (ms, text) => {
+  ])('formats %i ms as "%s"', (ms, text) => {
     expect(formatDuration(ms)).toBe(text);
   });
 
@@ -369,11 +368,11 @@ describe('times', () => {
     [[161_000], 'the last node took 2 min 41 s'],
     [[161_000, 100_000, 190_000], 'earlier nodes took 1 min 40 s to 3 min 10 s'],
     [[60_000, 60_000], 'earlier nodes took 1 min each'],
-  ])('the nodes before: %j', (durations, text) => {
+  ])('describes the typical duration from the times of earlier nodes: %j', (durations, text) => {
     expect(describeTypicalDuration(durations)).toBe(text);
   });
 
-  it('expects minutes for a new Kubernetes image', () => {
+  it('estimates 1 to 3 minutes for a new Kubernetes image', () => {
     expect(describeTypicalDuration([], 'image')).toBe('usually 1 to 3 min');
   });
 
@@ -382,13 +381,13 @@ describe('times', () => {
     [100_000, 'last seen <10 s ago'],
     [71_000, 'last seen 20 s ago'],
     [0, 'last seen 1 min ago'],
-  ])('last seen at %s', (at, text) => {
+  ])('describes a node last seen at %s', (at, text) => {
     expect(describeLastSeen(at, 100_000, true)).toBe(`${text} · usually back after 1–5 min`);
     expect(describeLastSeen(at, 100_000, false)).toBe(text);
   });
 });
 
-it('a run that is not an upgrade names its node, or counts them', () => {
+it('the heading of a non-upgrade run has the node name, or the node count', () => {
   const task = { kind: 'shutdown', force: false, overrides: [] } as const;
   const plan = runPlan({ task, step: null });
   expect(formatRunHeading({ ...plan, nodes: plan.nodes.slice(0, 1) })).toBe(
@@ -397,7 +396,7 @@ it('a run that is not an upgrade names its node, or counts them', () => {
   expect(formatRunHeading({ ...plan, nodes: plan.nodes.slice(0, 2) })).toBe('Shutdown of 2 nodes in homelab');
 });
 
-it('a run that goes back to an older version is a downgrade', () => {
+it('the heading says "Downgrade" if the target version is older', () => {
   const plan = runPlan();
   const back = plan.step && { ...plan.step, from: 'v1.13.9', to: 'v1.13.3' };
   expect(formatRunHeading({ ...plan, step: back })).toBe('Downgrade homelab v1.13.9 → v1.13.3');

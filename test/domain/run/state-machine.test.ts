@@ -30,8 +30,8 @@ function upgradeNode(run: Drive): void {
   run.see(upgraded);
 }
 
-describe('a run that goes well', () => {
-  it('prepares, then checks, asks, starts and watches each node, with the gate between two', () => {
+describe('a successful run', () => {
+  it('prepares, then checks, confirms, starts and watches each node, with a gate between nodes', () => {
     const run = drive();
     expect(initRunState(runPlan()).effects).toEqual([{ type: 'prepare', ticket: 1 }]);
     run.send({ type: 'prepared', problems: [], snapshot: null, ticket: 1 });
@@ -56,7 +56,7 @@ describe('a run that goes well', () => {
     }
   });
 
-  it('is over at once without nodes', () => {
+  it('ends immediately if it has no nodes', () => {
     expect(initRunState(runPlan({ nodes: [] }))).toMatchObject({
       state: { phase: 'ended' },
       effects: [{ type: 'report' }],
@@ -65,7 +65,7 @@ describe('a run that goes well', () => {
 });
 
 describe('the confirmation', () => {
-  it.each(['', 'y', 'm1ma', 'M1MAC', 'm1mac ', 'm1mac\r', 'intel'])('of a control plane is not %j', (typed) => {
+  it.each(['', 'y', 'm1ma', 'M1MAC', 'm1mac ', 'm1mac\r', 'intel'])('rejects %j for a control plane', (typed) => {
     const run = drive();
     run.toQuestion();
     run.confirm(typed);
@@ -79,11 +79,11 @@ describe('the confirmation', () => {
     { role: 'controlplane', confirmation: 'y', word: 'pi' },
     { role: null, confirmation: 'y', word: 'pi' },
     { role: 'controlplane', confirmation: 'cluster', word: 'homelab' },
-  ] as const)('of $role with $confirmation is $word', ({ role, confirmation, word }) => {
+  ] as const)('for $role in mode $confirmation requires typing $word', ({ role, confirmation, word }) => {
     expect(getConfirmationWord({ ...runNode('pi', '10.0.0.4', role), confirmation }, runPlan())).toBe(word);
   });
 
-  it('answers the last question only, and starts once', () => {
+  it('applies only to the latest prompt, and starts the command only once', () => {
     const run = drive();
     run.toQuestion();
     const early = { type: 'confirmed', address: first, typed: 'm1mac', ticket: run.state().ticket } as const;
@@ -99,8 +99,8 @@ describe('the confirmation', () => {
   });
 });
 
-describe('what stands against a start', () => {
-  it('is told, and looked at again when the user goes on', () => {
+describe('before starting a node, the run', () => {
+  it('pauses on a blocker, and checks again when the user continues', () => {
     const run = drive();
     run.send({ type: 'prepared', problems: ['no space for the snapshot'], snapshot: null, ticket: 1 });
     expect(run.state()).toMatchObject({ phase: 'paused', reasons: ['no space for the snapshot'] });
@@ -119,7 +119,7 @@ describe('what stands against a start', () => {
     expect(typesOf(run)).toEqual(['check']);
   });
 
-  it('is also a check that has found nothing, and one with a command for another node', () => {
+  it('pauses if the check returns no command, or a command for another node', () => {
     const run = drive();
     run.send({ type: 'prepared', problems: [], snapshot: null, ticket: 1 });
     run.send({ type: 'checked', address: first, blocked: [], found: null, ticket: run.state().ticket });
@@ -132,7 +132,7 @@ describe('what stands against a start', () => {
     expect(run.state()).toMatchObject({ phase: 'paused', reasons: [foreign] });
   });
 
-  it('is no other address of the node, which the cluster or the machine has named', () => {
+  it('accepts a command that targets another known address of the same node', () => {
     const run = drive();
     run.send({ type: 'prepared', problems: [], snapshot: null, ticket: 1 });
     const found = { ...foundAt('10.0.0.2'), isAimed: true };
@@ -140,7 +140,7 @@ describe('what stands against a start', () => {
     expect(run.state()).toMatchObject({ phase: 'confirming', pendingConfirmation: { command: { node: '10.0.0.2' } } });
   });
 
-  it('does not take an earlier snapshot away', () => {
+  it('keeps the earlier snapshot when the preparation is repeated', () => {
     const run = drive();
     const snapshot = { path: '/state/etcd.db', bytes: 42, sha256: 'ab' };
     run.send({ type: 'prepared', problems: ['m1mac cannot pull the image'], snapshot, ticket: 1 });
@@ -150,7 +150,7 @@ describe('what stands against a start', () => {
     expect(run.state()).toMatchObject({ phase: 'checking', snapshot });
   });
 
-  it('is also that the node was upgraded by somebody else', () => {
+  it('pauses if someone else has already upgraded the node', () => {
     const run = drive();
     run.toQuestion({ version: newVersion });
     expect(run.state()).toMatchObject({ phase: 'paused', reasons: [`m1mac already runs ${newVersion}`] });
@@ -158,7 +158,7 @@ describe('what stands against a start', () => {
     expect(run.state()).toMatchObject({ phase: 'paused', at: 1 });
   });
 
-  it('is the gate, that is tried again', () => {
+  it('pauses if the gate fails, and retries it when the user continues', () => {
     const run = drive();
     upgradeNode(run);
     run.send({ type: 'gate failed', reason: 'ceph is not well', ticket: run.state().ticket });
@@ -167,7 +167,7 @@ describe('what stands against a start', () => {
     expect(typesOf(run)).toEqual(['gate']);
   });
 
-  it('that comes while a node is at work, waits for its verdict', () => {
+  it('applies a pause that was deferred while the previous node was in progress', () => {
     const run = working((late) => late.send({ type: 'disturbed', reasons: ['etcd 1/3'] }));
     run.send({ type: 'paused' });
     expect(run.state().phase).toBe('working');
@@ -177,7 +177,7 @@ describe('what stands against a start', () => {
     expect(run.effects()).toEqual([]);
   });
 
-  it('is taken back by going on before it holds', () => {
+  it('drops a deferred pause if the user continued before it took effect', () => {
     const run = working((late) => late.send({ type: 'paused' }));
     run.send({ type: 'continued' });
     run.end(exit(0), 'yes');
@@ -187,7 +187,7 @@ describe('what stands against a start', () => {
 });
 
 describe('a step', () => {
-  it('gets the command that was asked with', () => {
+  it('runs the command that the user confirmed', () => {
     const run = drive();
     run.send({ type: 'prepared', problems: [], snapshot: null, ticket: 1 });
     const found = { ...foundAt(first), meanwhile: ['etcd 2/3'], warnings: ['a name'] };
@@ -199,7 +199,7 @@ describe('a step', () => {
     expect(run.state()).toMatchObject({ step: { command }, pendingConfirmation: null });
   });
 
-  it('is judged by what is seen after talosctl has ended', () => {
+  it('is assessed from observations made after talosctl exits', () => {
     const run = working((late) => late.see(unchanged));
     run.end(exit(1), 'no');
     expect(run.state().phase).toBe('working');
@@ -207,7 +207,7 @@ describe('a step', () => {
     expect(run.state()).toMatchObject({ phase: 'failed', nodes: [{ condition: 'untouched' }, {}, {}] });
   });
 
-  it('whose talosctl was killed in the middle of the drain has a verdict after a while', () => {
+  it('fails after a grace period if talosctl was killed during the drain', () => {
     const run = working((late) => late.see(unchanged));
     run.end({ kind: 'unknown' }, 'yes');
     run.see({ ...unchanged, cordoned: true });
@@ -223,15 +223,18 @@ describe('a step', () => {
   it.each([
     ['yes', 'installed, not rebooted'],
     ['not known', 'perhaps installed'],
-  ] as const)('has it at once if nothing can have asked for the reboot (%s)', (installed, condition) => {
-    const run = working((late) => late.see(unchanged));
-    const of = { address: first, ticket: ticketOf(run) };
-    run.send({ type: 'step ended', end: { kind: 'unknown' }, installed, isLostInDrain: true, ...of });
-    run.see({ ...unchanged, cordoned: true });
-    expect(run.state()).toMatchObject({ phase: 'failed', nodes: [{ condition }, {}, {}] });
-  });
+  ] as const)(
+    'fails immediately if talosctl died before it could request the reboot (installed: %s)',
+    (installed, condition) => {
+      const run = working((late) => late.see(unchanged));
+      const of = { address: first, ticket: ticketOf(run) };
+      run.send({ type: 'step ended', end: { kind: 'unknown' }, installed, isLostInDrain: true, ...of });
+      run.see({ ...unchanged, cordoned: true });
+      expect(run.state()).toMatchObject({ phase: 'failed', nodes: [{ condition }, {}, {}] });
+    },
+  );
 
-  it('whose talosctl disappeared after it had drained the node is done once the cordon is gone', () => {
+  it('is done once the node is uncordoned, if talosctl disappeared after the drain', () => {
     const run = drive();
     run.send({ type: 'prepared', problems: [], snapshot: null, ticket: 1 });
     const found = foundAt(first);
@@ -250,7 +253,7 @@ describe('a step', () => {
     expect(run.state()).toMatchObject({ phase: 'between', nodes: [{ state: 'done' }, {}, {}] });
   });
 
-  it('whose talosctl hangs is left behind after a while', () => {
+  it('finishes after a grace period if the node is upgraded but talosctl hangs', () => {
     const run = working((late) => late.see(upgraded));
     expect(typesOf(run)).toEqual(['grace']);
     run.see(upgraded);
@@ -262,7 +265,7 @@ describe('a step', () => {
     });
   });
 
-  it('that never ran leaves everything as it was', () => {
+  it('leaves the node untouched and can be retried if talosctl never started', () => {
     const run = working();
     const ticket = ticketOf(run);
     run.send({ type: 'not started', address: first, reason: 'no such program', ticket });
@@ -273,7 +276,7 @@ describe('a step', () => {
     expect(typesOf(run)).toEqual(['check']);
   });
 
-  it('that runs cannot be told never to have run', () => {
+  it('ignores a "not started" event after it has started', () => {
     const run = working();
     const about = { address: first, ticket: ticketOf(run) };
     run.send({ type: 'started', ...about });
@@ -281,7 +284,7 @@ describe('a step', () => {
     expect(run.state()).toMatchObject({ phase: 'working', nodes: [{ starts: 1 }, {}, {}] });
   });
 
-  it('that lost the cordon of before gets it set again, once a loss', () => {
+  it('restores a lost cordon, with one request per loss', () => {
     const run = drive();
     run.toQuestion({ cordoned: true });
     run.confirm();
@@ -294,7 +297,7 @@ describe('a step', () => {
     expect(run.state()).toMatchObject({ phase: 'between', nodes: [{ state: 'done' }, {}, {}] });
   });
 
-  it('is ended on the word of the user only', () => {
+  it('stops talosctl only when the user chooses to', () => {
     const run = working((late) => late.choose('end talosctl'));
     expect(run.effects()).toEqual([{ type: 'end step', address: first, ticket: ticketOf(run) }]);
     expect(run.state().phase).toBe('working');
@@ -327,7 +330,7 @@ describe('after a failure', () => {
     });
   });
 
-  it('a reboot that fails leaves the new system waiting', () => {
+  it('a failed reboot leaves the node "installed, not rebooted"', () => {
     const run = working(drainBlocked);
     run.choose('reboot');
     run.toQuestion({ cordoned: true });
@@ -337,7 +340,7 @@ describe('after a failure', () => {
     expect(run.state().nodes[0]?.condition).toBe('installed, not rebooted');
   });
 
-  it('a check that blocks what was chosen leads back to the choices', () => {
+  it('the run returns to the choices if a check blocks the chosen action', () => {
     const run = working(drainBlocked);
     run.choose('retry');
     run.send({
@@ -354,7 +357,7 @@ describe('after a failure', () => {
     });
   });
 
-  it('no retry of a node that has booted the new system meanwhile: looking again finds it upgraded', () => {
+  it('a retry is refused if the node has since booted the new version, and watching verifies it', () => {
     const run = working(drainBlocked);
     run.choose('retry');
     run.toQuestion({ version: newVersion, bootId: 'boot-2' });
@@ -378,7 +381,7 @@ describe('after a failure', () => {
     return run;
   };
 
-  it('a rollback ends as rolled back, by the word of the node', () => {
+  it('a rollback ends as "rolled back" once the node reports the old version', () => {
     const run = rollBack({ ...rolledBack, bootId: 'boot-3' });
     expect(run.state()).toMatchObject({
       phase: 'failed',
@@ -386,17 +389,17 @@ describe('after a failure', () => {
     });
   });
 
-  it('a rollback that boots the new system again is told', () => {
+  it('a rollback that boots the new version again is reported as "not as planned"', () => {
     const run = rollBack({ ...upgraded, bootId: 'boot-3' });
     expect(run.state()).toMatchObject({ phase: 'failed', nodes: [{ condition: 'not as planned' }, {}, {}] });
   });
 
-  it('a rollback that is refused is known at once, also if the node is still cordoned', () => {
+  it('a refused rollback fails immediately, even if the node is still cordoned', () => {
     const run = rollBack({ ...upgraded, cordoned: true }, true);
     expect(run.state()).toMatchObject({ phase: 'failed', nodes: [{ condition: 'not as planned' }, {}, {}] });
   });
 
-  it('an uncordon that is refused is told, with the condition as it is', () => {
+  it("a refused uncordon is reported without changing the node's condition", () => {
     const run = working((late) => {
       late.end(exit(1), 'no');
       late.see({ ...unchanged, cordoned: true });
@@ -411,7 +414,7 @@ describe('after a failure', () => {
     });
   });
 
-  it('a skipped node keeps its condition, and the gate stands before the next', () => {
+  it('a skipped node keeps its condition, and the gate runs before the next node', () => {
     const run = working(drainBlocked);
     run.choose('skip');
     expect(typesOf(run)).toEqual(['gate']);
@@ -419,13 +422,13 @@ describe('after a failure', () => {
   });
 });
 
-describe('resumed', () => {
+describe('a resumed run', () => {
   const resume = (run: Drive) => {
     run.send({ type: 'resumed' });
     return run.effects();
   };
 
-  it('a confirmed step is followed and looked at, started or not', () => {
+  it('reattaches to a confirmed step and watches the node, whether or not the step started', () => {
     const run = working();
     const about = { address: first, ticket: ticketOf(run) };
     expect(resume(run)).toEqual([
@@ -440,13 +443,13 @@ describe('resumed', () => {
     expect(run.state().phase).toBe('failed');
   });
 
-  it('a question is asked again, after a new check', () => {
+  it('repeats the check before prompting again', () => {
     const run = drive();
     run.toQuestion();
     expect(resume(run)).toMatchObject([{ type: 'check', address: first }]);
   });
 
-  it('a paused run stays paused, and one that has ended is only told', () => {
+  it('stays paused if it was paused, and only reports if it had ended', () => {
     const run = drive();
     run.send({ type: 'paused' });
     expect(resume(run)).toEqual([]);
@@ -454,7 +457,7 @@ describe('resumed', () => {
     expect(resume(run)).toEqual([{ type: 'report' }]);
   });
 
-  it('leads to the same state from the journal', () => {
+  it('restores the same state from the journal', () => {
     const events: RunEvent[] = [
       { type: 'prepared', problems: [], snapshot: null, ticket: 1 },
       { type: 'checked', address: first, blocked: [], found: foundAt(first), ticket: 2 },

@@ -32,8 +32,8 @@ function failed(seen: NodeObservation = unchanged): Recorder {
   return run;
 }
 
-describe('two nodes in turn, one with two different steps', () => {
-  it('are taken in the order of the plan, each judged by what its own step is for', () => {
+describe('steps that alternate between two nodes', () => {
+  it('run in plan order, and each is verified according to its own task', () => {
     const run = record(alternating);
     take(run, rolledBack);
     take(run, rolledBack);
@@ -45,7 +45,7 @@ describe('two nodes in turn, one with two different steps', () => {
     expect(describeRunPhase(run.state())).toBe('complete: 3 of 3 steps done');
   });
 
-  it('go on from the journal, whenever that ends', () => {
+  it('resume from a journal that is cut off at any point', () => {
     const run = record(alternating);
     take(run, rolledBack);
     take(run, rolledBack);
@@ -86,7 +86,7 @@ describe('two nodes in turn, one with two different steps', () => {
 });
 
 describe('a step that failed', () => {
-  it('is what "skip" is about; a later one of its node waits until the user continues', () => {
+  it("can be skipped, and the run then pauses before that node's next step", () => {
     const run = failed();
     expect(describeRunChoice('skip', run.state()).label).toBe('skip this step');
     run.choose('skip');
@@ -105,7 +105,7 @@ describe('a step that failed', () => {
     expect(describeRunPhase(run.state())).toBe('ended: 2 of 3 steps done, 1 skipped');
   });
 
-  it('does not let the next one of the same node start by itself', () => {
+  it("keeps the same node's next step from starting automatically", () => {
     const plan = stepsPlan([
       ['intel', reboot],
       ['intel', rollback],
@@ -117,7 +117,7 @@ describe('a step that failed', () => {
     expect(run.state()).toMatchObject({ phase: 'paused', at: 1 });
   });
 
-  it('leaves a cordon that is ours: the next step of the node removes it', () => {
+  it("has its leftover cordon removed by the node's next step", () => {
     const run = failed({ ...unchanged, cordoned: true });
     run.choose('skip');
     take(run, rolledBack);
@@ -135,7 +135,7 @@ describe('a step that failed', () => {
   });
 });
 
-it('a node that was shut down is expected to be away, and the next one is not', () => {
+it('no response is success for a shutdown step, but not for the following reboot step', () => {
   const run = record(
     stepsPlan([
       ['pi', shutdown],

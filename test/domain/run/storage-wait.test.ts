@@ -28,7 +28,7 @@ const kubelet = (drain: boolean): PowerTask => ({
   upgrade: { to: 'v1.36.3', part: 'kubelet', drain },
 });
 
-describe('what waits for the storage', () => {
+describe('the wait for storage', () => {
   it.each([
     ['a reboot', reboot, true],
     ['a rollback', rollback, true],
@@ -37,17 +37,17 @@ describe('what waits for the storage', () => {
     ['a kubelet upgrade without one', kubelet(false), false],
     ['an apply', apply, false],
     ['a shutdown', shutdown, false],
-  ] as const)('%s', (_, task, waits) => {
+  ] as const)('depends on the task: %s', (_, task, waits) => {
     expect(atFirstNode(powerPlan(task))).toBe(waits);
   });
 
-  it('not a reset of the whole cluster', () => {
+  it('is skipped when the whole cluster is reset', () => {
     const plan = powerPlan(reset);
     const nodes = plan.nodes.map((node) => ({ ...node, confirmation: 'cluster' as const }));
     expect(atFirstNode({ ...plan, nodes })).toBe(false);
   });
 
-  it('the reboot for a staged configuration', () => {
+  it('applies to the reboot for a staged configuration', () => {
     const run = prepared(powerPlan(apply));
     run.toQuestion(beforeApply('staged'));
     run.confirm();
@@ -56,7 +56,7 @@ describe('what waits for the storage', () => {
     expect([run.state().action, isWaiting(run)]).toEqual(['reboot', true]);
   });
 
-  it('a run that is continued, although its wait was over', () => {
+  it('is repeated when a paused run continues', () => {
     const run = prepared(runPlan());
     pass(run);
     run.send({ type: 'paused' });
@@ -65,23 +65,23 @@ describe('what waits for the storage', () => {
   });
 });
 
-describe('what it waits for', () => {
+describe('storage blockers', () => {
   const keys = (run: Drive, ...readings: StorageReading[]) =>
     findNodeBlockers(run.state(), { readings, node: 'm1mac' }).map(({ key }) => key);
 
-  it('a system that cannot be read, or is no longer listed', () => {
+  it('include a storage system that is unreadable or no longer listed', () => {
     const run = prepared(runPlan());
     expect(keys(run, { id: 'vault', title: 'Vault', problem: 'forbidden' })).toEqual(['vault unreadable']);
     expect(keys(run)).toEqual(['vault unreadable']);
   });
 
-  it('a hazard of the drain only if there is a drain', () => {
+  it('include a drain hazard only if the node is drained', () => {
     const reading = vault({ hazards: [{ ...lastCopy('a', 'm1mac'), when: 'drain' }] });
     expect(keys(prepared(runPlan()), reading)).toHaveLength(1);
     expect(keys(prepared(powerPlan(reboot)), reading)).toEqual([]);
   });
 
-  it('before a repair, only the hazards of the node', () => {
+  it("include only the node's own hazards before a repair", () => {
     const run = prepared(runPlan());
     pass(run);
     run.toQuestion();
@@ -123,7 +123,7 @@ describe('the check before a node', () => {
     expect(recheckOf({ began, now: cluster(reading, 'cp-2') }).blocked).toEqual([]);
   });
 
-  it('still stops it for any other budget', () => {
+  it('still stops the run for a disruption budget that the storage system does not manage', () => {
     const { blocked } = recheckOf({ began, now: cluster(vault(), 'cp-2') });
     expect(blocked.join()).toContain('db/primary');
   });

@@ -22,15 +22,15 @@ function leftOf(run: Recorder): number | null {
   return end === null ? null : (end - (entries.at(-1)?.at ?? 0)) / second;
 }
 
-describe('the time that a trial has left', () => {
-  it('counts from the end of talosctl', () => {
+describe('the trial countdown', () => {
+  it('starts when talosctl exits', () => {
     const run = applied('trial');
     expect(leftOf(run)).toBe(60);
     run.see(onTrial);
     expect(leftOf(run)).toBe(50);
   });
 
-  it('leaves out the time in which no talos-tui was running', () => {
+  it('subtracts the time that passed while talos-tui was not running', () => {
     const run = applied('trial');
     const last = run.entries().at(-1);
     if (last?.event.type !== 'step ended') throw new Error('talosctl has not ended');
@@ -39,13 +39,13 @@ describe('the time that a trial has left', () => {
     expect(getTrialDeadline(state, appliedAt)).toBe(last.at + 40 * second);
   });
 
-  it('is known, too, if nobody knows how talosctl ended', () => {
+  it("runs even if talosctl's exit status is unknown", () => {
     const run = applied('trial', null);
     run.see(onTrial);
     expect(leftOf(run)).toBe(50);
   });
 
-  it('is known if the new configuration cut off the node, and talosctl with it', () => {
+  it('runs if talosctl failed because the new configuration made the node unreachable', () => {
     const run = applied('trial', 1);
     expect(leftOf(run)).toBeNull();
     run.see(silent);
@@ -55,7 +55,7 @@ describe('the time that a trial has left', () => {
     );
   });
 
-  it('goes on if the command that keeps the configuration never starts', () => {
+  it('continues if the command to keep the configuration never starts', () => {
     const run = applied('trial');
     run.see(onTrial);
     run.check({ before: beforeApply('trial') });
@@ -66,7 +66,7 @@ describe('the time that a trial has left', () => {
     expect(leftOf(run)).toBe(20);
   });
 
-  it('is none without a trial', () => {
+  it('is null without a trial', () => {
     expect(leftOf(applied('written'))).toBeNull();
   });
 });
@@ -84,33 +84,33 @@ it.each([
   ['somebody has applied another one', 'theirs', 'theirs', true],
   ['it has reverted', 'old', 'old', true],
   ['it cannot be read', null, null, null],
-])('a trial has changed: %s', (_, active, disk, expected) => {
+])('detects whether a trial was ended externally: %s', (_, active, disk, expected) => {
   expect(isTrialEndedExternally(replacement, { active, disk })).toBe(expected);
 });
 
-describe('right before a configuration is applied or kept', () => {
-  it('finds nothing if the node has what was checked', () => {
+describe('the last check before a configuration is applied or kept', () => {
+  it("passes if the node's configuration has not changed", () => {
     expect(reason('apply', 'old', 'old')).toBeNull();
     expect(reason('keep', 'new', 'old')).toBeNull();
     expect(reason('reboot', 'old', 'new')).toBeNull();
   });
 
-  it('believes that a disk that cannot be read (before Talos 1.10) is as it was', () => {
+  it('assumes that an unreadable on-disk configuration (before Talos 1.10) is unchanged', () => {
     expect(reason('apply', 'old', null)).toBeNull();
     expect(reason('keep', 'new', null)).toBeNull();
   });
 
-  it('finds what somebody else has applied meanwhile, which would be lost', () => {
+  it("blocks if someone else's change would be overwritten", () => {
     expect(reason('apply', 'theirs', 'theirs')).toBe(changed);
     expect(reason('apply', 'old', 'staged by them')).toBe(changed);
     expect(reason('keep', 'their trial', 'old')).toBe(changed);
   });
 
-  it('finds that a trial has reverted', () => {
+  it('blocks if the trial has already reverted', () => {
     expect(reason('keep', 'old', 'old')).toBe('the new configuration is no longer active');
   });
 
-  it('starts nothing on a node that cannot be read', () => {
+  it("blocks if the node's configuration cannot be read", () => {
     expect(findConfigChangeBlocker('apply', replacement, undefined)).toBe('its configuration cannot be read');
   });
 });

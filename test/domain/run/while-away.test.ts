@@ -31,7 +31,7 @@ function started(run: Recorder): void {
 }
 const snapshot = { path: '/s/etcd.db', bytes: 5, sha256: 'aa' };
 
-describe('before the first node', () => {
+describe('the summary on resuming before the first node', () => {
   it.each([
     ['the snapshot', () => {}, () => {}, 'taking the snapshot again'],
     [
@@ -67,8 +67,8 @@ describe('before the first node', () => {
   });
 });
 
-describe('at a node', () => {
-  it('talosctl has ended, and the node has rebooted', () => {
+describe("the summary on resuming during a node's upgrade", () => {
+  it('reports that talosctl exited and the node rebooted', () => {
     expect(
       since(started, (run) => {
         run.end(exit(0), 'yes');
@@ -77,7 +77,7 @@ describe('at a node', () => {
     ).toEqual(['talosctl upgrade of m1mac exited with code 0', 'm1mac has rebooted and runs v1.13.3']);
   });
 
-  it('all of it went well, and the next one waits', () => {
+  it('reports that the node is done and the next one awaits confirmation', () => {
     const said = since(started, (run) => {
       run.end(exit(0), 'yes');
       run.see(upgraded);
@@ -91,7 +91,7 @@ describe('at a node', () => {
     ]);
   });
 
-  it('it is unknown how talosctl ended, and nothing is said of a node that is silent now', () => {
+  it('reports an unknown talosctl exit, and nothing about an unresponsive node', () => {
     expect(
       since(started, (run) => {
         run.end({ kind: 'unknown' }, 'not known');
@@ -100,12 +100,12 @@ describe('at a node', () => {
     ).toEqual(['unknown how talosctl upgrade of m1mac exited']);
   });
 
-  it('talosctl is still running, or may', () => {
+  it('reports that talosctl is, or may be, still running', () => {
     expect(since(started, (run) => run.see(unchanged))).toEqual(['talosctl upgrade of m1mac was still running']);
     expect(since(confirmed, () => {})).toEqual(['unknown whether talosctl upgrade of m1mac is running']);
   });
 
-  it('never started', () => {
+  it('reports that talosctl never started', () => {
     const said = since(confirmed, (run) =>
       run.send({
         type: 'not started',
@@ -120,7 +120,7 @@ describe('at a node', () => {
     ]);
   });
 
-  it('it came back old', () => {
+  it('reports that the node rolled back to the old version', () => {
     const said = since(started, (run) => {
       run.end(exit(0), 'yes');
       run.see(rolledBack);
@@ -128,7 +128,7 @@ describe('at a node', () => {
     expect(said[1]).toMatch(/^m1mac: Rolled back to v1\.13\.1/);
   });
 
-  it('had failed before, and nothing has changed', () => {
+  it('reports that an earlier failure still needs a decision', () => {
     const failed = (run: Recorder) => {
       started(run);
       run.end(exit(1), 'no');
@@ -137,7 +137,7 @@ describe('at a node', () => {
     expect(since(failed, (run) => run.see(unchanged))).toEqual(['nothing was started: choose what to do with m1mac']);
   });
 
-  it('what was known already is no news', () => {
+  it('does not repeat what was already known', () => {
     const booted = (run: Recorder) => {
       started(run);
       run.see({ ...upgraded, ready: false });
@@ -148,7 +148,7 @@ describe('at a node', () => {
 });
 
 describe('a run that has ended', () => {
-  it('has nothing to tell', () => {
+  it('has an empty summary on resume', () => {
     const whole = (run: Recorder) => {
       prepared(run);
       for (let turn = 0; turn < 3; turn += 1) upgradeNext(run, upgraded);
@@ -161,7 +161,7 @@ describe('a run that has ended', () => {
 const { state } = initRunState(runPlan());
 const words = (patch: Partial<RunState>) => getPendingQuestion({ ...state, ...patch })?.text ?? null;
 
-it('says what a run waits for, without details', () => {
+it('the waiting message says what the run needs, without error details', () => {
   expect(words({ phase: 'confirming' })).toBe('upgrade of m1mac waits for your confirmation');
   expect(words({ phase: 'confirming', action: 'keep' })).toBe(
     'keep the new configuration of m1mac? Otherwise it reverts',
@@ -171,13 +171,13 @@ it('says what a run waits for, without details', () => {
   expect(words({ phase: 'paused', reasons, disturbances: reasons })).toBe('upgrade is paused before m1mac');
 });
 
-it('is null while the run continues by itself, has ended, or the user paused it', () => {
+it('there is no waiting message if the run is progressing, has ended or was paused by the user', () => {
   for (const phase of ['preparing', 'checking', 'working', 'between', 'ended'] as const) {
     expect(words({ phase })).toBeNull();
   }
   expect(words({ phase: 'paused', reasons: ['paused by you'], disturbances: [] })).toBeNull();
 });
 
-it('says that the nodes of an older journal are not compared', () => {
+it('warns that a run from an older journal has no baseline to compare nodes with', () => {
   expect(since(started, () => {}, runPlan()).join()).toContain('without a baseline');
 });

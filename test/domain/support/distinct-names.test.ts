@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { withUniqueNames } from '../../../source/domain/support/distinct-names.ts';
 
-it('gives nodes of one name names of their own, and leaves the others', () => {
+it('appends the address to duplicate node names, and leaves unique names alone', () => {
   const nodes = [
     { address: '10.0.0.1', name: 'talos' },
     { address: '10.0.0.2', name: 'ryzen' },

@@ -32,7 +32,7 @@ const own = socket('tcp', '10.0.0.1:50001', '10.0.0.2:6443', 'ESTABLISHED');
 const silent = socket('tcp', '10.0.0.1:41000', '10.0.0.3:443', 'SYN_SENT');
 const all = [silent, own, visitor, overlay, api];
 
-it('what a connection is for is said by the port that is listened on, not by one that was got by chance', () => {
+it("derives a connection's purpose from the server port, not the ephemeral port", () => {
   const listened = getListeningPorts(all);
   expect(findServerPort(visitor, listened)).toEqual({
     direction: 'in',
@@ -44,7 +44,7 @@ it('what a connection is for is said by the port that is listened on, not by one
   expect(findServerPort(silent, listened)).toMatchObject({ direction: 'out', port: 443, purpose: null });
 });
 
-it('states are counted, the most first; what listens without one, too', () => {
+it('counts sockets by state, most frequent first, with stateless listeners as LISTEN', () => {
   expect(countSocketStates(all)).toEqual([
     ['ESTABLISHED', 2],
     ['LISTEN', 2],
@@ -52,12 +52,12 @@ it('states are counted, the most first; what listens without one, too', () => {
   ]);
 });
 
-it('what is listened on comes first', () => {
+it('sorts listening sockets first', () => {
   expect(sortConnections(all)).toEqual([overlay, api, own, visitor, silent]);
 });
 
-describe('groups', () => {
-  it('are by port: what is listened on, then where the machine goes', () => {
+describe('grouping connections', () => {
+  it('by port lists listening ports before outgoing ones', () => {
     const groups = groupByPort(all).map(({ key, connections, listeners, unanswered }) => [
       key,
       connections.length,
@@ -72,7 +72,7 @@ describe('groups', () => {
     ]);
   });
 
-  it('are by machine: the one with most connections first', () => {
+  it('by remote address lists the address with the most connections first', () => {
     const groups = groupByRemoteAddress(all).map(({ address, connections, ports }) => [
       address,
       connections.length,
@@ -84,7 +84,7 @@ describe('groups', () => {
     ]);
   });
 
-  it('have every connection once', () => {
+  it('includes every connection exactly once', () => {
     const many = Array.from({ length: 3000 }, (_, at) =>
       socket('tcp', '10.0.0.1:6443', `10.1.${Math.floor(at / 250)}.${at % 250}:40000`, 'ESTABLISHED'),
     );

@@ -16,7 +16,7 @@ const event = (kind: string, message = '', id = 'a'): MachineEvent => ({
 });
 
 describe('an event', () => {
-  it('is about something, in words; an unknown one keeps its name', () => {
+  it('has a readable label for its type, or the raw name if the type is unknown', () => {
     const kinds = ['SequenceEvent', 'PhaseEvent', 'ServiceStateEvent', 'ConfigValidationErrorEvent', 'NewEvent'];
     expect(kinds.map((kind) => formatEventKind(event(kind)))).toEqual([
       'sequence',
@@ -36,18 +36,20 @@ describe('an event', () => {
     ['ServiceStateEvent', 'WAITING: Error running Containerd(a), going to restart forever: no', 'warning'],
     ['MachineStatusEvent', 'ready: true, unmet conditions: []', 'plain'],
     ['ServiceStateEvent', 'RUNNING: Health check successful', 'plain'],
-  ])('%s %s is %s', (kind, message, weight) => expect(getEventSeverity(event(kind, message))).toBe(weight));
+  ])('of type %s with message %s has severity %s', (kind, message, weight) =>
+    expect(getEventSeverity(event(kind, message))).toBe(weight),
+  );
 });
 
 describe('the list of events', () => {
-  it('has each once, in the order in which they came first', () => {
+  it('drops duplicates and keeps the order of arrival', () => {
     const [a, b] = [event('A', '', 'a'), event('B', '', 'b')];
     expect(mergeEvents([a], [b, a]).map(({ id }) => id)).toEqual(['a', 'b']);
     const list = [a];
     expect(mergeEvents(list, [])).toBe(list);
   });
 
-  it('is bounded: the oldest go', () => {
+  it('drops the oldest events at its size limit', () => {
     const many = Array.from({ length: maxMachineEvents + 5 }, (_, at) => event('A', '', `e${at}`));
     const kept = mergeEvents([], many);
     expect(kept).toHaveLength(maxMachineEvents);

@@ -19,18 +19,18 @@ describe('a path', () => {
     ['/var/log', '../lib/./cni//', '/var/lib/cni'],
     ['/', '../../..', '/'],
     ['/var', '', '/var'],
-  ])('from %s to %j is %s', (folder, typed, path) => {
+  ])('typed in %s as %j resolves to %s', (folder, typed, path) => {
     expect(resolveTypedPath(folder, typed)).toBe(path);
   });
 
-  it('has a folder above it, but for the root', () => {
+  it('has a parent folder unless it is the root', () => {
     expect(splitParentPath('/var/log')).toEqual({ folder: '/var', name: 'log' });
     expect(splitParentPath('/var')).toEqual({ folder: '/', name: 'var' });
     expect(splitParentPath('/')).toBeNull();
     expect([joinFolderPath('/', 'var'), joinFolderPath('/var', 'log')]).toEqual(['/var', '/var/log']);
   });
 
-  it('is on the nearest file system', () => {
+  it('belongs to the longest matching mount point', () => {
     const mount = (place: string, device = 'a'): Mount => ({
       device,
       place,
@@ -46,7 +46,7 @@ describe('a path', () => {
   });
 });
 
-describe('the usage of a folder', () => {
+describe('the disk usage of a folder', () => {
   const usage = {
     folders: [
       { name: 'lib/containerd/blobs', bytes: 5 },
@@ -58,7 +58,7 @@ describe('the usage of a folder', () => {
     mayBeIncomplete: false,
   };
 
-  it('also tells that of the folders in it', () => {
+  it('includes the sizes of its subfolders', () => {
     expect(extractFolderUsage(usage, '/var', '/var')).toEqual({
       totalBytes: 20,
       folders: new Map([
@@ -74,7 +74,7 @@ describe('the usage of a folder', () => {
     expect(extractFolderUsage(usage, '/', '/lib').totalBytes).toBe(7);
   });
 
-  it('reaches as deep as it was asked for', () => {
+  it('covers subfolders only down to the requested depth', () => {
     expect(isWithinUsageDepth('/var', '/var')).toBe(true);
     expect(isWithinUsageDepth('/var', '/var/a/b/c')).toBe(true);
     expect(isWithinUsageDepth('/var', '/var/a/b/c/d')).toBe(false);
@@ -83,7 +83,7 @@ describe('the usage of a folder', () => {
   });
 });
 
-it('entries are sorted; what is not known comes last', () => {
+it('sorts entries by name, size or time, with unknown values last', () => {
   const entry = (name: string, bytes: number | null, modifiedAt: number | null) => ({
     entry: { name, modifiedAt } as FileEntry,
     bytes,
@@ -96,7 +96,7 @@ it('entries are sorted; what is not known comes last', () => {
   expect([names('name'), names('size'), names('time')]).toEqual(['Babc', 'Bcab', 'bBca']);
 });
 
-describe('secrets', () => {
+describe('mayHoldSecrets', () => {
   it.each([
     '/system/state/config.yaml',
     '/system/state/node-identity.yaml',
@@ -110,10 +110,10 @@ describe('secrets', () => {
     '/var/mnt/data/id_ed25519',
     '/var/mnt/data/Admin-KubeConfig',
     '/var/mnt/data/.env',
-  ])('may stand in %s', (path) => expect(mayHoldSecrets(path)).toBe(true));
+  ])('is true for %s', (path) => expect(mayHoldSecrets(path)).toBe(true));
 
   it.each(['/etc/hosts', '/etc/os-release', '/var/log/pods/default_web/web/0.log', '/proc/loadavg', '/usr/bin/keys'])(
-    'do not stand in %s',
+    'is false for %s',
     (path) => expect(mayHoldSecrets(path)).toBe(false),
   );
 });

@@ -20,12 +20,12 @@ const link = (name: string, index: number, masterIndex: number | null = null): N
 const placed = (links: readonly NetworkLink[]): readonly string[] =>
   buildLinkTree(links).map(({ link: { name }, depth }) => `${depth} ${name}`);
 
-it('the ports of a bond stand below it, and a bond in a bridge below that', () => {
+it('nests links under their bond, and a bond under its bridge', () => {
   const links = [link('eth0', 1, 4), link('eth1', 2, 4), link('eth2', 3), link('bond0', 4, 5), link('br0', 5)];
   expect(placed(links)).toEqual(['0 br0', '1 bond0', '2 eth0', '2 eth1', '0 eth2']);
 });
 
-it('a part whose master is not there stands for itself, and no link is lost', () => {
+it('lists a link at the top level if its master is missing or part of a cycle', () => {
   expect(placed([link('eth0', 1, 9)])).toEqual(['0 eth0']);
   expect(placed([link('a', 1, 1), link('b', 2, 3), link('c', 3, 2)])).toEqual(['0 a', '0 b', '0 c']);
 });
@@ -38,11 +38,11 @@ it.each([
   ['cni0', 'ether', 'bridge', true],
   ['veth1234', 'ether', 'veth', true],
   ['lxc_health', 'ether', '', true],
-])('whether %s (%s, %s) is of Kubernetes or the kernel: %s', (name, type, kind, isVirtual) => {
+])('decides whether %s (%s, %s) is a virtual Kubernetes or kernel link: %s', (name, type, kind, isVirtual) => {
   expect(isVirtualLink({ name, type, kind })).toBe(isVirtual);
 });
 
-it("takes the veth of a container for the machine's own link", () => {
+it("treats a veth named eth0, as in a container, as the node's own link", () => {
   expect(['eth0', 'veth1a2b'].map((name) => isVirtualLink({ name, type: 'ether', kind: 'veth' }))).toEqual([
     false,
     true,

@@ -7,7 +7,7 @@ it.each([
   [-1000, false],
   [1001, true],
   [-86_400_000, true],
-])('a clock that is %i ms ahead is off: %s', (aheadMs, isOff) => {
+])('decides whether a clock offset of %i ms counts as skew: %s', (aheadMs, isOff) => {
   expect(isClockSkewed({ server: 'time.cloudflare.com', aheadMs })).toBe(isOff);
 });
 

@@ -22,13 +22,13 @@ const process = (pid: number, given: Partial<Process> = {}): Process => ({
 const shares = (before: readonly Process[], now: readonly Process[], elapsed = 2000) =>
   Object.fromEntries(getProcessCpuPercents({ now, at: elapsed, before, beforeAt: 0 }));
 
-describe('what a process uses of a processor', () => {
-  it('comes from two readings', () => {
+describe('the CPU usage of a process', () => {
+  it('is computed from two samples', () => {
     expect(shares([process(1)], [process(1, { cpuSeconds: 11 })])).toEqual({ 1: 50 });
     expect(shares([process(1)], [process(1, { cpuSeconds: 18 })])).toEqual({ 1: 400 });
   });
 
-  it('is not known of a new one, of another one under its PID, and of clocks that stand', () => {
+  it('is unknown for a new process, a reused PID, or when no time has passed', () => {
     expect(shares([], [process(1)])).toEqual({});
     expect(shares([process(1)], [process(1, { cpuSeconds: 9 })])).toEqual({});
     expect(shares([process(1)], [process(1, { command: 'another' })])).toEqual({});
@@ -45,7 +45,7 @@ describe('processes are sorted', () => {
   const pids = (sort: Parameters<typeof sortProcesses>[1], known = new Map<number, number>()) =>
     sortProcesses(all, sort, known).map(({ pid }) => pid);
 
-  it('by what is asked for, what is not known last', () => {
+  it('by the chosen column, with unknown values last', () => {
     expect(pids('cpu', new Map([[3, 9]]))).toEqual([3, 1, 2]);
     expect(pids('cpu')).toEqual([1, 2, 3]);
     expect(pids('memory')).toEqual([2, 3, 1]);
@@ -54,7 +54,7 @@ describe('processes are sorted', () => {
   });
 });
 
-describe('the tree', () => {
+describe('the process tree', () => {
   const tree = (parents: Readonly<Record<string, number | null>>, ...pids: readonly number[]) =>
     buildProcessTree(
       pids.map((pid) => process(pid)),
@@ -65,11 +65,11 @@ describe('the tree', () => {
     expect(tree({ 2: 1, 3: 2, 4: 1, 5: 2 }, 5, 4, 3, 2, 1)).toEqual(['1', '-4', '-2', '--5', '--3']);
   });
 
-  it('has at its top who has no parent, or none that is there or known', () => {
+  it('puts processes with a missing or unknown parent at the top level', () => {
     expect(tree({ 1: null, 2: 99, 4: 4 }, 1, 2, 3, 4)).toEqual(['1', '2', '3', '4']);
   });
 
-  it('loses nobody, whatever is told of parents', () => {
+  it('includes every process, even if the parent links form a cycle', () => {
     expect(tree({ 1: 2, 2: 1, 3: 1 }, 1, 2, 3)).toEqual(['1', '-2', '-3']);
     const random = createRandom();
     for (let round = 0; round < 200; round++) {
@@ -80,7 +80,7 @@ describe('the tree', () => {
     }
   });
 
-  it('of a long chain is no deep recursion', () => {
+  it('handles a very long parent chain without a stack overflow', () => {
     const pids = Array.from({ length: 20_000 }, (_, at) => at + 1);
     const parents = Object.fromEntries(pids.slice(1).map((pid) => [String(pid), pid - 1]));
     expect(tree(parents, ...pids).at(-1)).toMatch(/-20000$/);

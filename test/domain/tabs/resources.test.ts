@@ -11,19 +11,19 @@ import {
   type WatchEvent,
 } from '../../../source/domain/tabs/resources.ts';
 
-describe('a word of a command', () => {
+describe('isSafeGetArgument', () => {
   it.each(['members.cluster.talos.dev', 'eth0/192.168.1.101/24', '0', 'kube-system/kube-proxy', 'größe'])(
-    'is %j',
+    'accepts %j',
     (word) => expect(isSafeGetArgument(word)).toBe(true),
   );
 
   it.each(['', '-n', '--nodes=10.0.0.1', 'two words', 'a\u0000b', 'a\u001b[2Jb', 'a\nb', '\u202ea', 'x'.repeat(254)])(
-    'is not %j',
+    'rejects %j',
     (word) => expect(isSafeGetArgument(word)).toBe(false),
   );
 });
 
-describe('what is secret', () => {
+describe('secret detection', () => {
   it.each([
     'machineconfigs.config.talos.dev',
     'machineconfig',
@@ -35,7 +35,7 @@ describe('what is secret', () => {
     'linkspecs.net.talos.dev',
     'uniquemachinetokens.runtime.talos.dev',
     'etcdencryptionconfigs.kubernetes.talos.dev',
-  ])('by its name: %s', (name) => expect(isSensitiveTypeName(name)).toBe(true));
+  ])('flags the resource type %s', (name) => expect(isSensitiveTypeName(name)).toBe(true));
 
   it.each([
     'members.cluster.talos.dev',
@@ -44,9 +44,9 @@ describe('what is secret', () => {
     'etcdspecs.etcd.talos.dev',
     'services.v1alpha1.talos.dev',
     'resourcedefinitions.meta.cosi.dev',
-  ])('not by its name: %s', (name) => expect(isSensitiveTypeName(name)).toBe(false));
+  ])('does not flag the resource type %s', (name) => expect(isSensitiveTypeName(name)).toBe(false));
 
-  it('by the name of a field, in any spelling', () => {
+  it('flags secret field names regardless of case', () => {
     const secret = ['token', 'joinToken', 'privateKey', 'presharedKey', 'secretboxEncryptionSecret', 'PASSWORD', 'key'];
     expect(secret.filter((key) => !isSecretFieldName(key))).toEqual([]);
     // `apikey` is one: whatever ends so is rather hidden than shown.
@@ -54,7 +54,7 @@ describe('what is secret', () => {
     expect(open.filter(isSecretFieldName)).toEqual([]);
   });
 
-  it('by what it is: PEM other than a certificate, as it is or in base64', () => {
+  it('flags PEM private keys, plain or in base64, but not certificates', () => {
     const pem = (what: string) => `-----BEGIN ${what}-----\nAAAA\n-----END ${what}-----`;
     const keys = ['PRIVATE KEY', 'EC PRIVATE KEY', 'ED25519 PRIVATE KEY', 'RSA PRIVATE KEY', 'OPENSSH PRIVATE KEY'];
     for (const what of keys) {
@@ -83,19 +83,19 @@ const event = (
   },
 });
 
-describe('a type that is watched', () => {
+describe('a resource watch', () => {
   const begun = applyWatchEvents(emptyResourceWatch, [
     event('created', 'apid', 1, { running: 'true' }),
     event('created', 'etcd', 1, { running: 'true' }),
   ]);
 
-  it('has all that is there, and nothing that is new', () => {
+  it('starts with the existing resources and no changes', () => {
     expect([...begun.resources.keys()]).toEqual(['runtime/apid', 'runtime/etcd']);
     expect(listNewChanges(begun, null)).toEqual([]);
     expect(listNewChanges(begun, new Set(['apid 1', 'etcd 1']))).toEqual([]);
   });
 
-  it('tells what has changed in which fields, the newest first', () => {
+  it('lists changes with the affected fields, newest first', () => {
     const after = applyWatchEvents(begun, [
       event('updated', 'apid', 2, { running: 'false' }),
       event('destroyed', 'etcd', 1),
@@ -110,15 +110,15 @@ describe('a type that is watched', () => {
     expect(after.resources.size).toBe(2);
   });
 
-  it('tells a resource as new that was not there when the table was read', () => {
+  it('reports a resource as new if it did not exist when the table was loaded', () => {
     const after = applyWatchEvents(begun, [event('created', 'kubelet', 1)]);
     expect(listNewChanges(after, new Set(['apid 1', 'etcd 1'])).map(({ id }) => id)).toEqual(['kubelet']);
     expect(listNewChanges(after, null)).toEqual([]);
   });
 
-  it('keeps the same object without an event', () => expect(applyWatchEvents(begun, [])).toBe(begun));
+  it('returns the same object when there are no events', () => expect(applyWatchEvents(begun, [])).toBe(begun));
 
-  it('keeps so many resources and changes, and says so', () => {
+  it('keeps at most 2000 resources and 500 changes, and flags the truncation', () => {
     const many = Array.from({ length: 5000 }, (_, at) => event('created', `r${at}`, 1));
     const watch = applyWatchEvents(emptyResourceWatch, many);
     expect(watch.resources.size).toBe(2000);
@@ -130,7 +130,7 @@ describe('a type that is watched', () => {
     });
   });
 
-  it('names fields that came and went', () => {
+  it('lists added and removed fields', () => {
     const fields = (texts: Readonly<Record<string, string>>) =>
       Object.entries(texts).map(([path, text]) => ({ path, text }));
     expect(diffResourceFields(fields({ a: '1', b: '2' }), fields({ b: '2', c: '3' }))).toEqual([

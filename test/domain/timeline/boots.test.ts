@@ -12,7 +12,7 @@ const said = (messages: readonly string[], at = end): string => messages.map((on
 const bootAfter = (lines: string, version = 'v1.13.3', more = '') =>
   parseBoots(bootStart(start) + lines + bootStart(next, version) + more).at(-1);
 
-describe('the reason of a boot', () => {
+describe('the cause of a boot', () => {
   it.each([
     [reboot, 'v1.13.3', 'requested', 'reboot'],
     [['reboot via API received. actor id: 7f0c'], 'v1.13.3', 'requested', 'reboot'],
@@ -30,7 +30,7 @@ describe('the reason of a boot', () => {
     ],
     [reboot, 'v1.14.1', 'upgrade', 'v1.14.1'],
     [['boot sequence: 9 phase(s)'], 'v1.13.3', 'unexpected', null],
-  ])('%j, then %s: %s', (messages, version, cause, detail) => {
+  ])('after the log lines %j and a start of %s is %s', (messages, version, cause, detail) => {
     expect(bootAfter(said(messages), version)).toMatchObject({
       cause,
       detail,
@@ -42,7 +42,7 @@ describe('the reason of a boot', () => {
   it.each([
     [3, 'kernel BUG at mm/page_table_check.c:143'],
     [200, null],
-  ])('is a kernel bug that %i lines follow: %s', (count, detail) => {
+  ])('names a kernel BUG only near the end of the log (%i lines after it: %s)', (count, detail) => {
     const bug = kernelLine(end, 'kernel BUG at mm/page_table_check.c:143!');
     expect(bootAfter(bug + kernelLine(end, 'more').repeat(count))).toMatchObject({
       cause: 'unexpected',
@@ -58,7 +58,7 @@ describe('the reason of a boot', () => {
     expect(parseBoots(bootStart(start))).toMatchObject([{ cause: 'unknown', previousEndedAt: null }]);
   });
 
-  it('has the most telling reason of the hardware, but not after an orderly reboot', () => {
+  it('includes the most specific hardware reset reason, except after a clean reboot', () => {
     const reasons = ['ACPI power state transition occurred', 'internal CPU thermal limit was tripped']
       .map((one) => kernelLine(next, `x86/amd: Previous system reset reason [0x00200a00]: ${one}`))
       .join('');
@@ -67,10 +67,10 @@ describe('the reason of a boot', () => {
   });
 });
 
-describe('a damaged file', () => {
+describe('parsing a damaged kernel log', () => {
   const line = kernelLine(end + 5000, 'eth0: Link is Up');
 
-  it('may have a line cut anywhere, also with zeros behind it', () => {
+  it('tolerates a line truncated anywhere, even when followed by NUL bytes', () => {
     for (let length = 0; length < line.length; length++) {
       for (const zeros of ['', '\0\0\0']) {
         const half = line.slice(0, length) + zeros;
@@ -80,16 +80,16 @@ describe('a damaged file', () => {
     }
   });
 
-  it('may begin in the middle of a boot', () => {
+  it('tolerates a file that starts mid-boot', () => {
     expect(parseBoots(said(reboot) + bootStart(next))).toMatchObject([{ startedAt: null }, { cause: 'requested' }]);
   });
 
-  it('may have a boot twice', () => {
+  it('merges duplicate records of one boot', () => {
     expect(parseBoots(bootStart(start) + bootStart(start + 900))).toHaveLength(1);
   });
 });
 
-describe('a clock that starts in 1970', () => {
+describe('the boot time when the clock starts in 1970', () => {
   const arm = kernelLine(0, 'Booting Linux on physical CPU 0x0000000000 [0x410fd083]') + bootStart(0);
   const jump = (at: number, to: number): string =>
     talosLine(
@@ -100,7 +100,7 @@ describe('a clock that starts in 1970', () => {
   it.each([
     ['that the log follows', start],
     ['that the log does not follow', 0],
-  ])('is corrected by a jump %s', (_, base) => {
+  ])('is corrected using a clock jump %s', (_, base) => {
     const first = arm + jump(base + 9000, start) + said(reboot, base + 10 * hour);
     expect(parseBoots(first + arm + jump(base && next, next))).toMatchObject([
       { startedAt: start },
@@ -108,13 +108,13 @@ describe('a clock that starts in 1970', () => {
     ]);
   });
 
-  it('is estimated from the first real time, and else unknown', () => {
+  it('is estimated from the first valid timestamp, or unknown without one', () => {
     const boots = parseBoots(arm + kernelLine(start + 2000, 'eth0: Link is Up') + arm + arm);
     expect(boots.map(({ startedAt }) => startedAt)).toEqual([start, null, null]);
   });
 });
 
-it('finds the memory kills of Talos and of the kernel, one for each pod', () => {
+it('finds OOM kills by Talos and by the kernel, one per pod', () => {
   const podUid = '0b9c6f1e-52d7-4c0a-9d53-7e1f2a3b4c5d';
   const group = `/kubepods/burstable/pod${podUid}`;
   const killed = (name: string) => `out of memory: Killed process 41 (${name}) total-vm:9kB`;
@@ -136,7 +136,7 @@ it('finds the memory kills of Talos and of the kernel, one for each pod', () => 
   ]);
 });
 
-it('finds the boot that a moment means', () => {
+it('finds the boot log for a given time', () => {
   const boots = splitKernelLogByBoot(bootStart(start) + bootStart(end) + bootStart(next));
   const startOf = (at: number, isBeforeBoot: boolean) => findBootLogAt(boots, { at, isBeforeBoot })?.startedAt;
   expect(findBootLogAt(boots, undefined)?.startedAt).toBe(end);

@@ -63,7 +63,7 @@ const lines = (...given: Parameters<typeof input>) =>
 
 const kubelet = { subject: 'kubelet', reason: 'exit code 1' };
 
-describe('a machine that was away', () => {
+describe('a node outage', () => {
   const crash = [
     watch(600),
     old('intel'),
@@ -76,7 +76,7 @@ describe('a machine that was away', () => {
     log('intel', logged(296.5, 400, 'unexpected', { hardware: 'the CPU reached its thermal limit' })),
   ] as const;
 
-  it('is one entry with all that belongs to it', () => {
+  it('is one entry, with related events as details', () => {
     expect(entries(crash)).toEqual([
       {
         key: expect.any(String),
@@ -93,25 +93,25 @@ describe('a machine that was away', () => {
     ]);
   });
 
-  it('is told once if two programs watched, and keeps its key when it returns', () => {
+  it('appears once if two talos-tui instances saw it, and keeps its key when it ends', () => {
     const second = [watch(500), spell('intel', 'silent', 299.8, 295.9), spell('intel', 'member', 299.7, 295)];
     const [ongoing] = entries([watch(600), spell('intel', 'silent', 300, 0)]);
     expect(ongoing).toMatchObject({ text: 'not responding', isOngoing: true, endedAt: null });
     expect(entries([...crash, ...second]).map(({ key }) => key)).toEqual([ongoing?.key]);
   });
 
-  it('leaves a service that fails soon after the boot its own entry, except etcd', () => {
+  it('does not absorb a service failure soon after the boot, unless the service is etcd', () => {
     const linesOf = (subject: string) => lines([...crash, spell('intel', 'service', 295, 293, { subject })]).slice(1);
     expect([linesOf('cri'), linesOf('etcd')]).toEqual([['warning [intel] cri failed for 2 min'], []]);
   });
 
-  it('leaves a service that stays broken its own entry', () => {
+  it('does not absorb a service failure that persists', () => {
     expect(lines([...crash, spell('intel', 'service', 295, 0, { subject: 'cri' })])[1]).toBe(
       'warning [intel] cri failed',
     );
   });
 
-  it('has only bounds if nobody watched', () => {
+  it('has only approximate times if talos-tui was not running', () => {
     const notes = [
       watch(700, 600),
       watch(1),
@@ -125,7 +125,7 @@ describe('a machine that was away', () => {
     expect(entries(notes)[1]?.details.join()).toMatch(/unknown.*KmsgLogConfig/);
   });
 
-  it('stays one entry over several starts of the program, and says what nobody saw', () => {
+  it('stays one entry across talos-tui restarts, and notes the unobserved time', () => {
     const unnamed = { id: null, name: addresses.intel, address: addresses.intel };
     const notes = [watch(700, 600), spell('intel', 'silent', 650, 600, { sawEnd: false }), watch(5)];
     const [outage, ...rest] = entries([
@@ -144,7 +144,7 @@ describe('a machine that was away', () => {
     );
   });
 
-  it('is joined with others that stopped within a minute', () => {
+  it('is grouped with outages of other nodes within the same minute', () => {
     const stop = (name: Name, at: number) => log(name, logged(at, 310, 'unexpected'));
     const notes = [stop('ryzen', 300), stop('intel', 299.5), stop('m1mac', 290)];
     expect(lines(notes)).toEqual([
@@ -154,7 +154,7 @@ describe('a machine that was away', () => {
     expect(entries(notes)[0]?.details[0]).toContain('power supply');
   });
 
-  it('does not make an unexpected stop of another reboot whose reason is unknown', () => {
+  it('is not called an unexpected stop when grouped with a reboot of unknown cause', () => {
     const notes = [log('ryzen', logged(300, 310, 'unexpected')), log('intel', logged(299.5, 310, 'unknown'))];
     expect(lines(notes)).toEqual(['bad [ryzen,intel] 2 machines rebooted within a minute']);
   });
@@ -164,13 +164,13 @@ describe('a machine that was away', () => {
     expect(lines([log('intel', ...boots)])).toEqual(['bad [intel] rebooted 200 times in a row']);
   });
 
-  it('is not the machine that has its address now', () => {
+  it('is not inferred when a different machine takes over an address', () => {
     const before = { ...boot('intel', 50_000, 'v1.12.0'), machine: { ...machine('intel'), id: 'another' } };
     expect(lines([before, boot('intel', 100)])).toEqual(['calm [intel] started']);
   });
 });
 
-describe('what was planned', () => {
+describe('a planned change', () => {
   const away = [watch(600), old('intel'), spell('intel', 'silent', 100, 98), spell('intel', 'member', 100, 97)];
   const back = [...away, boot('intel', 98.5)];
   const ours = (command: string, at = 101, name: Name = 'intel') =>
@@ -182,11 +182,11 @@ describe('what was planned', () => {
     ['rebooted', [spell('intel', 'leaving', 100.5, 100, { subject: 'rebooting' })], []],
     ['rebooted through the Talos API', [log('intel', logged(98.5, 100, 'requested', { detail: 'reboot' }))], []],
     ['shut down with the power button', [log('intel', logged(98.5, 100, 'power-button'))], []],
-  ])('is no alarm: %s', (text, notes, changes) => {
+  ])('raises no alarm: %s', (text, notes, changes) => {
     expect(lines([...back, ...notes], changes)).toEqual([`calm [intel] ${text}`]);
   });
 
-  it('does not excuse a later stop, nor does a command that failed', () => {
+  it('does not hide a later unexpected stop, and neither does a failed command', () => {
     const refused = pastChange(ago(101), addresses.intel, 'reboot', failed);
     const notes = [...back, log('intel', logged(104, 105, 'requested'), logged(98.5, 102, 'unexpected'))];
     expect(entries(notes, [ours('reboot', 106), refused]).map(({ gravity }) => gravity)).toEqual(['calm', 'bad']);
@@ -203,7 +203,7 @@ describe('what was planned', () => {
     ]);
   });
 
-  it('is an alarm if the machine does not return', () => {
+  it('raises an alarm if a rebooted node does not come back', () => {
     const waiting = (minutes: number, command: string) =>
       lines([watch(600), spell('intel', 'silent', minutes, 0)], [ours(command, minutes + 1)]);
     expect(waiting(2, 'reboot')).toEqual(['calm [intel] rebooting, by you']);
@@ -211,7 +211,7 @@ describe('what was planned', () => {
     expect(waiting(200, 'shutdown')).toEqual(['calm [intel] shut down, by you']);
   });
 
-  it('tells an upgrade of all machines once, and one that was rolled back', () => {
+  it('is one entry for all upgraded nodes, plus a warning for a node that rolled back', () => {
     const names = ['ryzen', 'intel', 'm1mac'] as const;
     const notes = names.flatMap((name, at) => [old(name), boot(name, 100 - 5 * at, at < 2 ? 'v1.13.9' : 'v1.13.1')]);
     const changes = names.map((name, at) => ours('upgrade --image x:v1.13.9', 103 - 5 * at, name));
@@ -221,7 +221,7 @@ describe('what was planned', () => {
     ]);
   });
 
-  it('tells our configurations from those of others, and lists snapshots', () => {
+  it('is distinguished from external configuration changes, and includes snapshots', () => {
     const configured = (at: number): TimelineNote => ({
       kind: 'configured',
       machine: machine('intel'),
@@ -247,12 +247,12 @@ describe('what was planned', () => {
   });
 });
 
-it('tells a crash loop once, and no election', () => {
+it('shows a crash loop as one entry, and ignores a brief etcd election', () => {
   const loop = [50, 48, 46].map((at) => spell('ryzen', 'service', at, at - 1, kubelet));
   expect(lines([...loop, spell('intel', 'member', 20, 19.9)])).toEqual(['warning [ryzen] kubelet failed 3 times']);
 });
 
-it('tells a change once if two programs have noted it', () => {
+it('shows a change once if two talos-tui instances recorded it', () => {
   const twice = (at: number, version: string, leader: Name): TimelineNote[] =>
     [at, at - 0.1].flatMap((one) => [
       { kind: 'kubelet', machine: machine('intel'), at: ago(one), version },
@@ -289,7 +289,7 @@ it('does not call the start of a service a failure, unless it stays unhealthy', 
   expect(unhealthyFor(4)).toEqual(['warning [intel] kubelet failed for 4 min']);
 });
 
-it('takes the end of a failure that nobody watched from the events of the service', () => {
+it('uses service events to find the end of a failure that talos-tui did not observe', () => {
   const notes = [watch(600, 50), spell('intel', 'service', 52, 50, { ...kubelet, sawEnd: false })];
   const events = [{ state: 'Running', message: 'Health check successful', at: ago(40) }];
   const asked = { node: homelabNode('intel'), boot: old('intel'), notes, now: readAt };
@@ -298,7 +298,7 @@ it('takes the end of a failure that nobody watched from the events of the servic
   expect(findPastServiceFailures({ ...asked, notes: ended }, 'kubelet', events)).toEqual([]);
 });
 
-it('tells what etcd lost', () => {
+it('shows etcd quorum loss and removed members', () => {
   const members = (at: number, ...names: string[]): TimelineNote => ({
     kind: 'members',
     at: ago(at),
@@ -317,7 +317,7 @@ it('tells what etcd lost', () => {
   ]);
 });
 
-it('counts the memory kills of a pod, and names it', () => {
+it('counts OOM kills per pod, and names the pod', () => {
   const pod = findPodNameByUid(['kube-system_dns_11-22', 'media_transcode_33-44'], '33-44');
   const kill = (at: number, name: string | null): TimelineNote => ({
     kind: 'kill',
@@ -333,7 +333,7 @@ it('counts the memory kills of a pod, and names it', () => {
   expect(lines([kill(90, null)])).toEqual(['warning [m1mac] out of memory: ffmpeg killed']);
 });
 
-it('finds a failure that is over in the events of a service, once', () => {
+it("finds a past failure in a service's events, and records it only once", () => {
   const events = [
     { state: 'Running', message: 'Started task', at: ago(48) },
     { state: 'Failed', message: 'exit code 1', at: ago(50) },
@@ -370,7 +370,7 @@ describe('the doctor', () => {
     expect(selectDiagnosis(cluster, { ...viewState, stops }).groups[0]?.cause.next).toContain('Its kernel crashed.');
   });
 
-  it('names a single stop for an hour', () => {
+  it('reports a single unexpected stop only during the following hour', () => {
     expect(findings(40)).toMatchObject([{ severity: 'notice', text: 'stopped unexpectedly in the last hour' }]);
     expect(findings(70)).toEqual([]);
   });

@@ -41,11 +41,11 @@ function entriesAfter(minutes: number, ...readiness: boolean[]): readonly string
 
 const entry = 'problem ryzen: not ready in Kubernetes for 30 s';
 
-it('has a node that was NotReady', () => {
+it('records a period in which a node was NotReady', () => {
   expect(entriesAfter(900, true, false, true)).toEqual([entry]);
 });
 
-it('leaves out the NotReady of a boot, but not one after the node was healthy', () => {
+it('ignores NotReady during boot, but not after the node was healthy', () => {
   expect(entriesAfter(1, false, false, true)).toEqual([]);
   expect(entriesAfter(1, true, false, true)).toEqual([entry]);
 });

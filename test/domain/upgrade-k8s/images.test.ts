@@ -42,7 +42,7 @@ describe('the new images', () => {
     ]);
   });
 
-  it('go into the document of their part, if there is one', () => {
+  it("are written to the component's own document if there is one", () => {
     const own = {
       kind: 'KubeAPIServerConfig',
       name: null,
@@ -55,13 +55,13 @@ describe('the new images', () => {
     expect(changes).toMatchObject([{ kind: 'KubeAPIServerConfig', path: ['image'] }]);
   });
 
-  it('are set where Talos runs its default, unless that is new enough', () => {
+  it('are set for components that use the Talos default, unless that is new enough', () => {
     const documents = [kubelet('ghcr.io/siderolabs/kubelet:v1.36.1')];
     expect(planImageChanges(documents, 'controlplane', { to: 'v1.36.1' })).toEqual([]);
     expect(planImageChanges(documents, 'controlplane', { to: 'v1.36.3' })).toHaveLength(4);
   });
 
-  it('follow what runs where the configuration names no version, and only the kubelet has variants', () => {
+  it('fall back to the running version if none is configured, with variants only for the kubelet', () => {
     const bare = [main({})];
     const values = (documents: Parameters<typeof planImageChanges>[0], running: string | null) => {
       const changes = planImageChanges(documents, 'controlplane', { to: 'v1.36.3' }, running);
@@ -101,7 +101,7 @@ describe('a step of an upgrade', () => {
     expect(lacks('v1.36.30')).toHaveLength(1);
   });
 
-  it('is done with a variant of the kubelet, too', () => {
+  it('accepts a kubelet image variant such as -fat', () => {
     const lacks = (kubelet: string) =>
       listUnmetUpgradeConditions({ to: 'v1.36.3', part: 'kubelet' }, { pods: [], kubelet });
     expect(lacks('v1.36.3-fat')).toEqual([]);
@@ -109,10 +109,10 @@ describe('a step of an upgrade', () => {
   });
 });
 
-describe('the way back to an older patch', () => {
+describe('a patch downgrade', () => {
   const back = (part: KubernetesPart) => ({ to: 'v1.36.1', part });
 
-  it('is known by the images that it changes', () => {
+  it('is detected from the changed image tags', () => {
     const change = (from: string, to: string) => ({
       kind: 'v1alpha1',
       name: null,
@@ -125,7 +125,7 @@ describe('the way back to an older patch', () => {
     expect(isKubernetesDowngrade([change('v1.36.1', 'v1.36.3')])).toBe(false);
   });
 
-  it('waits for its own part alone, until the others are taken back', () => {
+  it('does not wait for components that have not been downgraded yet', () => {
     const lacks = (scheduler: string) =>
       listUnmetUpgradeConditions(back('kubelet'), {
         pods: [pod('kube-scheduler', scheduler, false)],
@@ -136,14 +136,14 @@ describe('the way back to an older patch', () => {
   });
 });
 
-it('an older patch takes a bad one back', () => {
+it('allows downgrading an image to an older patch', () => {
   expect(planImageChanges([kubelet('ghcr.io/siderolabs/kubelet:v1.36.3')], 'worker', { to: 'v1.36.1' })).toMatchObject([
     { value: 'ghcr.io/siderolabs/kubelet:v1.36.1' },
   ]);
 });
 
 describe('the version to upgrade to', () => {
-  it('is the newest patch of the minor that runs, or of the one that was typed', () => {
+  it('is the latest patch of the running or the requested minor', () => {
     expect(resolveKubernetesTarget(null, ['v1.36.1', null, 'v1.36.0'], builtInReleases)).toEqual({ to: 'v1.36.6' });
     expect(resolveKubernetesTarget('1.37', ['v1.36.1'], builtInReleases)).toEqual({ to: 'v1.37.3' });
     expect(resolveKubernetesTarget('1.36.2', [], builtInReleases)).toEqual({ to: 'v1.36.2' });
@@ -152,8 +152,8 @@ describe('the version to upgrade to', () => {
   });
 });
 
-describe('the command for the manifests', () => {
-  it('names the images that are no default, and is missing for a digest', () => {
+describe('buildManifestsCommand', () => {
+  it('passes non-default images, and rejects an image pinned to a digest', () => {
     const proxy = (image: string) => [main({}, { proxy: { image } })];
     expect(buildManifestsCommand(proxy('mirror.lan/kube-proxy:v1.36.1'), 'v1.36.3')).toEqual({
       command: [

@@ -49,7 +49,7 @@ const inputOf = (
 const lines = (...given: Parameters<typeof inputOf>) => manifestsAdviceLines(inputOf(...given));
 
 describe('the manifests after an upgrade of Kubernetes', () => {
-  it('have a command that keeps images from other registries, after one that shows what goes', () => {
+  it('get a dry-run command, then an update command that keeps custom registries', () => {
     const said = lines([node('intel', 'mirror.lan/kube-proxy:v1.35.4')]);
     expect(said[2]).toMatch(/^talosctl upgrade-k8s .*--proxy-image mirror\.lan\/kube-proxy .*--dry-run$/);
     expect(said[4]).toBe(said[2]?.replace('--dry-run', '--manifests-no-prune'));
@@ -64,11 +64,11 @@ describe('the manifests after an upgrade of Kubernetes', () => {
     expect(said).not.toMatch(/--pre-pull-images/);
   });
 
-  it('wait for a talosctl that knows this Kubernetes', () => {
+  it('require a talosctl that supports the Kubernetes version', () => {
     expect(lines([node('intel', old)], 'v1.12.4').join(' ')).toMatch(/v1\.12\.4 knows Kubernetes up to 1\.35/);
   });
 
-  it('wait for a talosctl that knows this Talos', () => {
+  it('require a talosctl that supports the Talos version', () => {
     const said = lines([node('intel', old)], 'v1.13.9', [], false, [], 'v1.14.8');
     expect(said.join(' ')).toMatch(/v1\.13\.9 cannot do this for Talos v1\.14\.8: install talosctl 1\.14 first/);
   });
@@ -87,7 +87,7 @@ describe('the manifests after an upgrade of Kubernetes', () => {
     expect(lines([node('intel', updated, null, updated)])).toEqual([]);
   });
 
-  it('are still to do if talosctl failed after it had written the image of kube-proxy', () => {
+  it('still need updating if talosctl failed after writing the kube-proxy image', () => {
     expect(lines([node('intel', updated)], 'v1.14.8', [], true)[1]).toMatch(/can update them now/);
     const half = node('intel', updated, null, old);
     expect(lines([half])[1]).toMatch(/can update them now/);
@@ -96,7 +96,7 @@ describe('the manifests after an upgrade of Kubernetes', () => {
     expect(lines([{ ...half, documents: own }])).toEqual([]);
   });
 
-  it('are due once Talos brings a newer CoreDNS or Flannel, though kube-proxy is current', () => {
+  it('need updating when Talos ships a newer CoreDNS or Flannel, even if kube-proxy is current', () => {
     const named = getBootstrapImages({
       coreDNSEnabled: true,
       coreDNSImage: 'registry.k8s.io/coredns/coredns:v1.14.6',
@@ -116,7 +116,7 @@ describe('the manifests after an upgrade of Kubernetes', () => {
     expect(listOutdatedImages([getBootstrapImages({ flannelEnabled: false, flannelImage: '' })], running)).toEqual([]);
   });
 
-  it('are not pruned, also if the version of talosctl is unknown; before 1.13 it has no such flag', () => {
+  it('are updated with --manifests-no-prune, unless talosctl is known to be older than 1.13', () => {
     const command = (talosctl: string | null, talos: string) =>
       planManifestsCommand({ ...inputOf([node('intel', old)]), version: 'v1.35.5', talosctl, talos });
     expect(command('v1.13.0', 'v1.12.4')).toContain('--manifests-no-prune');
@@ -125,7 +125,7 @@ describe('the manifests after an upgrade of Kubernetes', () => {
     expect(command('v1.12.4', 'v1.12.4')).not.toContain('--manifests-no-prune');
   });
 
-  it('do not claim that nothing is staged if Talos does not report it', () => {
+  it('come with a caution if Talos does not report whether a configuration is staged', () => {
     const said = lines([node('intel', old, 'unknown')]).join('\n');
     expect(said).toMatch(/does not report .* Continue only if none is on intel/);
     expect(said).not.toContain(inSource('Nothing is staged'));
@@ -141,7 +141,7 @@ const failures = [
   ['manifests-unexpected', /unexpected object ClusterRole.*\. .* Install its latest patch/],
 ] as const;
 
-it.each(failures)('%s names the cause and the way out', async (name, words) => {
+it.each(failures)('explains the cause and remedy of the failure %s', async (name, words) => {
   const { stdout, stderr, exitCode } = await simulate('upgrade-k8s -n 192.168.1.101 --to 1.34.1', {
     actions: [on(name)],
   });
@@ -149,7 +149,7 @@ it.each(failures)('%s names the cause and the way out', async (name, words) => {
   expect(end.kind === 'refused' && describeManifestsFailure(end.failure)).toMatch(words);
 });
 
-it('a talosctl that waits for ever is named as such once its time is up', async () => {
+it('explains a talosctl timeout as a lost connection to Kubernetes', async () => {
   const lab = { actions: [on('manifests-hang')] };
   expect((await simulate('upgrade-k8s -n 192.168.1.101 --to 1.34.1', lab)).exitCode).toBe('never ends');
   expect(describeManifestsFailure(toTerminationFailure('timeout', 1_800_000))).toMatch(

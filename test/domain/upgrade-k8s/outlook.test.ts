@@ -15,7 +15,7 @@ it('says which version runs, and which minors the oldest Talos allows', () => {
   ]);
 });
 
-it('promises nothing about what is unknown', () => {
+it('qualifies the suggestions if the Talos version is unknown, and omits them if Kubernetes is', () => {
   expect(lines([null], 'v1.36.6').slice(1)).toEqual(['Newer minors, if your Talos supports them: 1.37 (v1.37.3)']);
   expect(lines(['v1.13.1'], null)).toEqual([]);
 });

@@ -38,8 +38,8 @@ cluster:
         kind: "FlowSchema"
 `;
 
-describe('what a new minor of Kubernetes has removed', () => {
-  it('is found wherever the old form of a configuration has it', () => {
+describe('a setting or API removed in a new Kubernetes minor', () => {
+  it('is found anywhere in a v1alpha1 configuration', () => {
     expect(uses(old, '1.32', '1.33')).toEqual([
       'kube-apiserver 1.33 does not know this flag: cluster.apiServer.extraArgs.cloud-config',
       'kube-apiserver 1.33 does not know the feature gate AppArmor: cluster.apiServer.extraArgs.feature-gates',
@@ -79,12 +79,12 @@ manifest: |
     ]);
   });
 
-  it('does not matter within a minor, or once it is past', () => {
+  it('is ignored within a minor, or if it was removed in an earlier one', () => {
     expect(uses(old, '1.33', '1.33')).toEqual([]);
     expect(uses(old, '1.35', '1.36')).toEqual([]);
   });
 
-  it('is known up to the newest Kubernetes of the releases', () => {
+  it('is tracked up to the newest Kubernetes that a stable Talos supports', () => {
     const stable = builtInReleases.releases.filter(({ latest }) => !latest.includes('-'));
     expect(lastMinorWithRemovalData).toBe(stable.at(-1)?.kubernetesRange?.newest);
   });
@@ -105,14 +105,14 @@ describe('the table of removals', () => {
       .flatMap(([program, errors]) => errors.map((error) => `${program}: ${error}`))
       .toSorted();
 
-  it.each([30, 31, 32, 33, 34])('has exactly what the real programs of 1.%i have lost', (number) => {
+  it.each([30, 31, 32, 33, 34])('matches the feature gates and flags removed from the real 1.%i binaries', (number) => {
     const minor = `1.${number}`;
     const [before, after] = [words(printed[`1.${number - 1}`]?.gates), words(printed[minor]?.gates)];
     expect(words(removedFeaturesByMinor[minor]?.gates)).toEqual(before.filter((gate) => !after.includes(gate)));
     expect(flagsGoneIn(minor)).toEqual(refusedBy(minor));
   });
 
-  it('has the flags that were lost between the real programs of 1.25 and 1.29', () => {
+  it('matches the flags removed from the real binaries between 1.25 and 1.29', () => {
     expect(flagsGoneIn('1.26', '1.27', '1.28', '1.29')).toEqual(refusedBy('1.29'));
   });
 

@@ -27,11 +27,11 @@ const pods = await recordedPods();
 const restartedAt = Date.parse('2026-12-25T21:32:51Z');
 const silent: ReadyzResult = { kind: 'silent', problem: 'timed out' };
 
-describe('the API server that was "ready" and never served', () => {
+describe('an API server whose pod is Ready but that does not serve', () => {
   const kindOf = (readyz: ReadyzResult, more: Partial<Parameters<typeof assessApiServerState>[0]> = {}) =>
     assessApiServerState({ readyz, hasResponded: false, pods, now: restartedAt + 600_000, ...more }).kind;
 
-  it('has exited once', () => {
+  it('shows a restart and an exit code in its pod status', () => {
     expect(pods[0]).toMatchObject({
       isReady: true,
       restarts: 1,
@@ -41,13 +41,13 @@ describe('the API server that was "ready" and never served', () => {
     expect(pods[1]).not.toHaveProperty('lastExit');
   });
 
-  it('is down by its own word, or by its silence where it has responded before', () => {
+  it('counts as down if it reports failing checks or stops responding', () => {
     expect(kindOf({ kind: 'failing', checks: ['etcd'] })).toBe('down');
     expect(kindOf(silent, { hasResponded: true })).toBe('down');
     expect(kindOf({ kind: 'serving' }, { pods: [] })).toBe('serving');
   });
 
-  it('is judged by its pod where it cannot be asked', () => {
+  it('is assessed from its pod if it cannot be queried', () => {
     expect(kindOf(silent, { now: restartedAt + 10_000 })).toBe('down');
     expect(kindOf(silent, { pods: [] })).toBe('down');
     expect(kindOf(silent)).toBe('unasked');
@@ -55,8 +55,8 @@ describe('the API server that was "ready" and never served', () => {
   });
 });
 
-describe('the steady time', () => {
-  it('starts again with a restart that no look has seen', () => {
+describe('the stability period', () => {
+  it('starts over when a pod restarted between two polls', () => {
     const first = updateStablePeriod(null, pods, 1);
     expect(updateStablePeriod(first, pods, 2).since).toBe(1);
     expect(
@@ -68,7 +68,7 @@ describe('the steady time', () => {
     ).toBe(2);
   });
 
-  it('is longer if the API server cannot be asked, and says so', () => {
+  it('is longer, with an explanation, if the API server cannot be queried', () => {
     const unasked = { kind: 'unasked', reason: 'timed out' } as const;
     expect(describeStabilityWait('kube-apiserver', { kind: 'serving' }, 29_000)).toHaveLength(1);
     expect(describeStabilityWait('kube-apiserver', { kind: 'serving' }, 30_000)).toEqual([]);

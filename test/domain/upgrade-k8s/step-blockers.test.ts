@@ -37,7 +37,7 @@ const restarts = [expect.stringMatching(/^this step restarts the API server of i
 describe('a step of an upgrade', () => {
   const upgrade = { to: 'v1.36.3', part: 'kube-apiserver' } as const;
 
-  it('never goes back, and skips no minor, whatever the configuration says', () => {
+  it('is blocked if it would downgrade or skip a minor, based on the running version', () => {
     expect(findKubernetesStepBlockers(upgrade, [plane('intel', 'v1.37.0')])).toEqual([
       'intel: kube-apiserver is newer than v1.36.3: v1.37.0',
     ]);
@@ -47,20 +47,19 @@ describe('a step of an upgrade', () => {
 
   it('does not start while a static pod is not ready or cannot be read', () => {
     expect(findKubernetesStepBlockers(upgrade, [plane('intel', 'v1.36.1')])).toEqual([]);
-    expect(findKubernetesStepBlockers(upgrade, [plane('intel', 'v1.36.1', undefined, false), unreadControlPlane])).toEqual([
-      'not ready on intel: kube-apiserver-intel',
-      'the static pods of m1mac cannot be read',
-    ]);
+    expect(
+      findKubernetesStepBlockers(upgrade, [plane('intel', 'v1.36.1', undefined, false), unreadControlPlane]),
+    ).toEqual(['not ready on intel: kube-apiserver-intel', 'the static pods of m1mac cannot be read']);
   });
 
-  it('does not follow an API server that is "ready" and does not serve', () => {
+  it('is blocked while an already upgraded API server is Ready but not serving', () => {
     const all = [plane('intel', 'v1.36.1'), plane('ryzen', 'v1.36.3', down)];
     expect(findKubernetesStepBlockers(upgrade, all, on('intel'))).toEqual([
       `the API server of ryzen is not serving: ${down.reason}`,
     ]);
   });
 
-  it('may repair a broken API server with a newer image, and only that one', () => {
+  it('may upgrade a broken API server, but not a working one while others are broken', () => {
     const all = [plane('intel', 'v1.36.1'), plane('ryzen', 'v1.36.2', down, false), plane('m1mac', 'v1.36.2', down)];
     expect(findKubernetesStepBlockers(upgrade, all)).toEqual([]);
     expect(findKubernetesStepBlockers(upgrade, all, on('ryzen'))).toEqual([]);
@@ -74,21 +73,21 @@ describe('a step of an upgrade', () => {
   });
 });
 
-describe('the way back to an older patch', () => {
+describe('a patch downgrade', () => {
   const back = (part: KubernetesPart) => ({ to: 'v1.36.1', part });
   const all = [plane('intel', 'v1.36.3'), plane('ryzen', 'v1.36.3', down), plane('m1mac', 'v1.36.3')];
 
-  it.each(kubernetesParts)('is open for %s on a broken control plane, and on a worker', (part) => {
+  it.each(kubernetesParts)('is allowed for %s on a broken control plane, and on a worker', (part) => {
     expect(findKubernetesStepBlockers(back(part), all, on('ryzen'))).toEqual([]);
     expect(findKubernetesStepBlockers(back(part), all, { ...on('worker'), role: 'worker' })).toEqual([]);
   });
 
-  it('restarts no API server that serves while another is down or unknown', () => {
+  it('does not restart a working API server while another is down or unknown', () => {
     for (const part of ['kube-apiserver', 'kube-scheduler', 'kubelet'] as const) {
       expect(findKubernetesStepBlockers(back(part), all, on('intel'))).toEqual(restarts);
-      expect(findKubernetesStepBlockers(back(part), [plane('intel', 'v1.36.3'), unreadControlPlane], on('intel'))).toEqual(
-        restarts,
-      );
+      expect(
+        findKubernetesStepBlockers(back(part), [plane('intel', 'v1.36.3'), unreadControlPlane], on('intel')),
+      ).toEqual(restarts);
     }
     expect(findKubernetesStepBlockers(back('kube-controller-manager'), all, on('intel'))).toEqual([]);
     expect(findKubernetesStepBlockers(back('kube-apiserver'), [plane('intel', 'v1.36.3')], on('intel'))).toEqual([]);

@@ -39,34 +39,34 @@ const rangeCheck = (input: PlanInput) => checkOf(buildUpgradePlan(input), 'kuber
 const withConfiguration = (configuration: Loaded<MachineConfigSummary>) =>
   makeInput({ nodes: controlPlanes(3, facts), choices, survey: { configuration } });
 
-describe('another Talos on nodes without Kubernetes images', () => {
+describe('changing Talos on nodes with unpinned Kubernetes images', () => {
   it.each([
     ['v1.12.12', 'patch'],
     ['v1.13.9', 'next minor'],
     ['v1.14.0', 'skips'],
     ['v1.11.6', 'back'],
     ['v1.99.0', 'unknown'],
-  ])('%s: %s', (to, kind) => {
+  ])('to %s classifies the Kubernetes change as "%s"', (to, kind) => {
     expect(kinds(cluster(1, null, 'v1.35.4'), to, server, worker)).toEqual([kind]);
   });
 
-  it('lets a kubelet follow the API servers, and never lead', () => {
+  it('reports version skew if a kubelet would get ahead of the API servers', () => {
     expect(kinds(cluster(1, null, null), 'v1.13.9', server, worker)).toEqual(['next minor', 'next minor']);
     expect(kinds(cluster(1, null, null), 'v1.13.9', worker, server)).toEqual(['skew', 'next minor']);
     expect(kinds(cluster(1, 'v1.35.4', null), 'v1.13.9', server, worker)).toEqual(['skew']);
   });
 
-  it('finds the skew between control planes, which ends with the last one', () => {
+  it('reports version skew between control planes until the last one is upgraded', () => {
     expect(kinds(cluster(2, null, null), 'v1.13.9', server, '10.0.0.2')).toEqual(['skew', 'next minor']);
   });
 });
 
-describe('the plan of an upgrade', () => {
+describe('the Talos upgrade check for unpinned Kubernetes images', () => {
   it('passes if all images are set', () => {
     expect(rangeCheck(cluster(3, 'v1.35.4', 'v1.35.4')).status).toBe('passed');
   });
 
-  it('blocks before the first node for the last one, with both versions and the remedy', () => {
+  it('blocks up front if the last node would cause skew, with both versions and a remedy', () => {
     expect(rangeCheck(cluster(3, 'v1.35.4', null))).toMatchObject({
       status: 'blocked',
       findings: [
@@ -80,11 +80,11 @@ describe('the plan of an upgrade', () => {
     });
   });
 
-  it('warns of one minor without skew', () => {
+  it('only warns if Kubernetes moves up one minor without skew', () => {
     expect(rangeCheck(cluster(1, null, null)).status).toBe('warning');
   });
 
-  it('waits for the configuration, and only warns if it may not be read', () => {
+  it('waits for the configuration, and only warns if reading it is denied', () => {
     expect(rangeCheck(withConfiguration(loadingState)).status).toBe('reading');
     expect(rangeCheck(withConfiguration(denied)).status).toBe('warning');
   });

@@ -29,7 +29,7 @@ describe('a configuration that changes the Kubernetes version', () => {
     expect(check(kubelet('v1.33.5'))).toEqual({ notes: [expect.stringMatching(/^downgrades Kubernetes/)] });
   });
 
-  it('may not bring the cluster another minor', () => {
+  it('may not move the cluster to a different minor', () => {
     expect(check(kubelet('v1.36.1'))).toMatchObject({
       remedy: 'run talos-tui upgrade-k8s --to v1.36.1 first',
     });
@@ -41,7 +41,7 @@ describe('a configuration that changes the Kubernetes version', () => {
     expect(check(server)).toHaveProperty('problem');
   });
 
-  it('may follow the other control planes, unless it has a removed setting', () => {
+  it('may catch up with the other control planes, unless it uses a removed setting', () => {
     const others = ['v1.35.2', 'v1.35.2'];
     expect(check(kubelet('v1.35.2'), { others })).toHaveProperty('notes.length', 1);
     expect(check(kubelet('v1.35.2', ', extraArgs: { pod-infra-container-image: a }'), { others })).toMatchObject({
@@ -49,27 +49,27 @@ describe('a configuration that changes the Kubernetes version', () => {
     });
   });
 
-  it('may bring another patch on request, with a warning', () => {
+  it('may change the patch version on request, with a warning', () => {
     expect(check(kubelet('v1.34.3'))).toEqual({
       notes: [expect.stringContaining('kubelet v1.34.1 → v1.34.3')],
     });
     expect(check(kubelet('v1.34.3'), { isWanted: false })).toHaveProperty('problem');
   });
 
-  it('is not one that only has another registry, variant or form', () => {
+  it('is not assumed when only the registry, variant or document format differs', () => {
     const moved = 'apiVersion: v1alpha1\nkind: KubeletConfig\nimage: mirror.lan/kubelet:v1.34.1-fat';
     expect(check(moved, { isWanted: false })).toEqual({ notes: [] });
   });
 });
 
-it('a machine joins only with the minor of its cluster', () => {
+it("a machine may join only with the cluster's Kubernetes minor", () => {
   const whyNot = (text: string) => findJoinVersionBlocker(documentsOf(text), 'worker', 'v1.34.1');
   expect(whyNot(kubelet('v1.34.0'))).toBeNull();
   expect(whyNot(kubelet('v1.33.5'))).toMatch(/kubelet v1\.33\.5/);
   expect(whyNot('machine: {}')).toMatch(/no image for kubelet/);
 });
 
-it('a difference changes Kubernetes if it adds, removes or retags an image', () => {
+it('a configuration diff can change the Kubernetes version if it adds, removes or retags an image', () => {
   const changes = (path: string, folder: unknown, node: unknown) =>
     canChangeKubernetesVersion({ kind: 'v1alpha1', name: null, path: path.split('.'), folder, node, isSecret: false });
   const image = 'registry.k8s.io/kube-proxy:v1.34.1';

@@ -23,7 +23,7 @@ function line(nodeVersion: string, talosctlVersion: string | null, rest: Partial
   );
 }
 
-describe('upgradeCommand', () => {
+describe('the talosctl upgrade command', () => {
   const preserved = '--preserve --wait --timeout 30m';
   const waiting = '--wait --timeout 30m';
   const plain = '--progress plain';
@@ -46,30 +46,30 @@ describe('upgradeCommand', () => {
     ['v1.13.3', 'v1.13.3', `${plain} --drain-timeout 300s`],
     ['v1.14.0-rc.1', 'v1.13.9', `${plain} --drain-timeout 300s`],
     ['v1.13.3', 'v1.14.0', `${plain} --drain-timeout 300s`],
-  ])('a node of %s with talosctl %s: %s', (node, talosctl, words) => {
+  ])('for Talos %s with talosctl %s uses %s', (node, talosctl, words) => {
     expect(line(node, talosctl)).toBe(words);
   });
 
-  it('drains only from 1.13 on, and where it is wanted', () => {
+  it('has drain flags only with Talos and talosctl 1.13 or newer', () => {
     expect(line('v1.13.3', 'v1.13.3', { drain: null })).toBe(`${plain} --drain=false`);
     expect(line('v1.13.3', 'v1.13.3', { drain: { timeoutSeconds: 90 } })).toBe(`${plain} --drain-timeout 90s`);
     expect(line('v1.12.11', 'v1.13.3', { drain: null })).toBe(`${waiting} ${plain}`);
     expect(line('v1.13.3', 'v1.12.11', { drain: null })).toBe(waiting);
   });
 
-  it('takes the older way only where there is a newer one', () => {
+  it('has --legacy on request only with Talos and talosctl 1.13 or newer', () => {
     const isLegacyForced = true;
     expect(line('v1.13.3', 'v1.13.3', { isLegacyForced })).toBe(`--legacy ${waiting} ${plain}`);
     expect(line('v1.13.3', 'v1.12.11', { isLegacyForced })).toBe(waiting);
     expect(line('v1.12.11', 'v1.13.3', { isLegacyForced })).toBe(`${waiting} ${plain}`);
   });
 
-  it.each(['', 'latest', '1.13'])('is none for the version %j', (version) => {
+  it.each(['', 'latest', '1.13'])('is null for the invalid version %j', (version) => {
     expect(line(version, 'v1.13.3')).toBeNull();
   });
 });
 
-it('knows the commands around it', () => {
+it('builds the image pull and etcd snapshot arguments', () => {
   expect(buildImagePullArgs(image)).toEqual(['image', 'pull', '--namespace', 'system', image]);
   expect(buildSnapshotArgs('etcd-homelab.db')).toEqual(['etcd', 'snapshot', 'etcd-homelab.db']);
 });

@@ -11,7 +11,7 @@ const stockImage = 'ghcr.io/siderolabs/installer:v1.13.9';
 const ownBuild = 'registry.lan/talos:v1.13.9';
 const seen = 'the extensions of this custom image are unknown';
 
-describe('an image that was given', () => {
+describe('a user-specified image', () => {
   it.each<[string, Runs, string, Record<string, unknown>]>([
     ['of the same schematic', {}, metal(own), { schematicAfter: own, extensionsAfter: 'kept', notes: [] }],
     [
@@ -69,7 +69,7 @@ describe('an image that was given', () => {
       stockImage,
       { extensionsAfter: 'none' },
     ],
-  ])('%s is taken', (_, runs, image, expected) => {
+  ])('is accepted: %s', (_, runs, image, expected) => {
     expect(choose(runs, 'v1.13.9', image)).toMatchObject({ image, how: 'given', refusals: [], ...expected });
   });
 
@@ -148,14 +148,14 @@ describe('an image that was given', () => {
     expect(choice.refusals.every(({ canOverride, remedy }) => canOverride && /^[a-z]+ /.test(remedy))).toBe(true);
   });
 
-  it('tells what becomes of the extensions', () => {
+  it("is assessed for its effect on the node's extensions", () => {
     const become = (runs: Runs, image: string) => choose(runs, 'v1.13.9', image).extensionsAfter;
     expect(become({}, metal(vanillaSchematicId))).toBe('dropped');
     expect(become({}, metal(other))).toBe('unknown');
     expect(become({ extensions: [] }, metal(other))).toBe('none');
   });
 
-  it('is refused below 1.10 by a name that comes with 1.10', () => {
+  it('is refused if it uses the name metal-installer before 1.10', () => {
     const { refusals } = choose({ version: 'v1.9.0' }, 'v1.9.6', metal(own, 'v1.9.6'));
     expect(refusals.map(({ reason }) => reason)).toEqual(['Image Factory has no metal-installer before 1.10']);
   });
@@ -177,7 +177,7 @@ describe('an image that was given', () => {
       'ghcr.io/siderolabs/installer:v1.7.7',
       1,
     ],
-  ])('needs the overlay of a board: %s', (_, runs, image, count) => {
+  ])('is checked for the overlay that a single-board computer needs: %s', (_, runs, image, count) => {
     const { refusals } = choose(runs, 'v1.7.7', image);
     expect(refusals.filter(({ reason }) => reason.includes('overlay')).length).toBe(count);
     expect(refusals.length).toBe(count);
@@ -227,17 +227,17 @@ describe('an image that was given', () => {
       `ghcr.io/siderolabs/installer${digest}`,
       'ghcr.io/siderolabs/installer is not published after 1.13',
     ],
-  ])('cannot be taken, whatever is typed: %s', (_, runs, version, image, reason) => {
+  ])('is refused with no override: %s', (_, runs, version, image, reason) => {
     const { refusals } = choose(runs, version, image);
     expect(refusals).toEqual([{ reason, remedy: expect.stringMatching(/^[a-z]+ /), canOverride: false }]);
   });
 
-  it('is none where it is no reference', () => {
+  it('is rejected if it is not a valid image reference', () => {
     const { image, how, refusals } = choose({}, 'v1.13.9', 'https://factory.talos.dev/x');
     expect([image, how, refusals.length, refusals[0]?.canOverride]).toEqual([null, 'none', 1, false]);
   });
 
-  it('is judged only when everything was read', () => {
+  it("is not assessed until the node's data has loaded", () => {
     const { image, refusals } = choose({ extensions: loadingState }, 'v1.13.9', stockImage);
     expect([image, refusals]).toEqual([null, []]);
   });
@@ -270,12 +270,12 @@ describe('isAtTarget', () => {
     ['the version, of what is no image', runs, 'v1.13.9', 'no image', null],
     ['an older version than the image', runs, 'v1.14.0', metal(own, 'v1.14.0'), false],
     ['the version of a hop before the image', runs, 'v1.13.9', metal(other, 'v1.14.0'), true],
-  ])('with %s', (_, node, stepVersion, image, expected) => {
+  ])('evaluates a node with %s', (_, node, stepVersion, image, expected) => {
     expect(atTarget(node, stepVersion, image)).toBe(expected);
   });
 });
 
-it('says that an own build may not be signed for secure boot, nor be of the platform', () => {
+it('notes that a custom image may not be signed for Secure Boot or match the platform', () => {
   const runs: Runs = { schematic: null, secureBoot: true, platform: 'hcloud' };
   expect(choose(runs, 'v1.13.9', ownBuild).notes).toEqual([
     seen,

@@ -108,7 +108,7 @@ describe('the image of the running schematic', () => {
       'v1.14.1',
       `${factory}/metal-installer/${own}:v1.14.1`,
     ],
-  ])('%s', (_, runs, version, image) => {
+  ])('is derived correctly: %s', (_, runs, version, image) => {
     expect(choose(runs, version)).toEqual({
       image,
       how: 'schematic',
@@ -121,7 +121,7 @@ describe('the image of the running schematic', () => {
     });
   });
 
-  it('is made of the empty schematic like of any other', () => {
+  it('treats the empty schematic like any other', () => {
     const choice = choose({ schematic: vanillaSchematicId, extensions: [] }, 'v1.13.9');
     expect(choice).toMatchObject({
       image: `factory.talos.dev/metal-installer/${vanillaSchematicId}:v1.13.9`,
@@ -143,7 +143,7 @@ describe('the image of the running schematic', () => {
       { configured: 'no image' },
       'the install image in its configuration, no image, is not the running one, so its schematic is pulled from factory.talos.dev',
     ],
-  ])('takes the default factory for an install image %s, and says so', (_, runs, note) => {
+  ])('uses the default factory, with a note, for an install image %s', (_, runs, note) => {
     const choice = choose(runs, 'v1.13.9');
     expect(choice.image).toBe(`factory.talos.dev/metal-installer/${own}:v1.13.9`);
     expect([choice.notes, choice.refusals]).toEqual([[note], []]);
@@ -157,7 +157,7 @@ describe('the image of the running schematic', () => {
     expect([notes.at(-1), refusals]).toEqual(['unknown whether factory.talos.dev signed its current image', []]);
   });
 
-  it('takes the factory that built the image if the configuration names the public one', () => {
+  it('uses the factory that built the running image, even if the configuration names the public one', () => {
     const configured = `factory.talos.dev/metal-installer/${own}:v1.14.0`;
     const runs = { version: 'v1.14.0', configured, factory: { apiUrl: 'https://factory.lan' } };
     expect(choose(runs, 'v1.14.1').image).toBe(`factory.lan/metal-installer/${own}:v1.14.1`);
@@ -169,11 +169,11 @@ describe('the image of the running schematic', () => {
     ['it is unknown who signed the image', { secureBoot: true }, 'v1.13.9'],
     ['a mirrored stock image ends', { ...stock, configured: 'registry.lan/siderolabs/installer:v1.13.3' }, 'v1.14.0'],
     ['a stock image has another source', { ...stock, configured: `registry.lan/talos/${own}:v1.13.3` }, 'v1.13.9'],
-  ])('asks before it takes a public registry if %s', (_, runs, version) => {
+  ])('needs an override to use a public registry if %s', (_, runs, version) => {
     expect(choose(runs, version).refusals).toMatchObject([{ key: 'registry', canOverride: true }]);
   });
 
-  it('keeps the flavour it was installed with where secure boot is off, or not told', () => {
+  it('keeps the configured secureboot variant even if Secure Boot is off or unknown', () => {
     const configured = `factory.talos.dev/metal-installer-secureboot/${own}:v1.12.0`;
     for (const secureBoot of [false, denied]) {
       expect(choose({ configured, secureBoot }, 'v1.13.9').image).toBe(
@@ -223,7 +223,7 @@ describe('the stock image', () => {
       'v1.10.9',
       'ghcr.io/siderolabs/installer:v1.10.9',
     ],
-  ])('%s', (_, runs, version, image) => {
+  ])('is chosen: %s', (_, runs, version, image) => {
     expect(choose({ ...stock, ...runs }, version)).toMatchObject({
       image,
       how: 'stock',
@@ -250,7 +250,7 @@ describe('the stock image', () => {
       { configured: denied },
       'its machine configuration could not be read, so the stock image is pulled from ghcr.io',
     ],
-  ])('comes from ghcr for an install image %s, and says so', (_, runs, note) => {
+  ])('comes from ghcr.io, with a note, for an install image %s', (_, runs, note) => {
     const { image, notes } = choose({ ...stock, ...runs }, 'v1.13.9');
     expect([image, notes]).toEqual(['ghcr.io/siderolabs/installer:v1.13.9', [note]]);
   });
@@ -302,7 +302,7 @@ describe('the stock image', () => {
         'the stock image would change the platform from hcloud to metal, so the Image Factory image without extensions is used',
       ],
     ],
-  ])('gives way to the empty schematic %s', (_, runs, version, name, notes) => {
+  ])('is replaced by the empty schematic %s', (_, runs, version, name, notes) => {
     expect(choose({ ...stock, ...runs }, version)).toMatchObject({
       image: `factory.talos.dev/${name}/${vanillaSchematicId}:${version}`,
       how: 'empty schematic',
@@ -314,7 +314,7 @@ describe('the stock image', () => {
   });
 });
 
-describe('no image follows', () => {
+describe('automatic image selection', () => {
   const unknown = 'could not be read';
   it.each<[string, Runs, string | null, string]>([
     ['from no version', {}, null, 'the target version is unknown'],
@@ -387,7 +387,7 @@ describe('no image follows', () => {
       'v1.7.7',
       'unknown whether it is a board, which needs an overlay since 1.7',
     ],
-  ])('%s', (_, runs, version, reason) => {
+  ])('refuses to derive an image: %s', (_, runs, version, reason) => {
     const { refusals, ...choice } = choose(runs, version);
     expect(choice).toMatchObject({
       image: null,
@@ -416,7 +416,7 @@ describe('no image follows', () => {
       },
       'v1.7.7',
     ],
-  ])('but a board does not stand against it where the node %s', (_, runs, version) => {
+  ])('needs no board overlay if the node %s', (_, runs, version) => {
     const { image, refusals } = choose(runs, version);
     expect([image, refusals]).toEqual([`factory.talos.dev/installer/${own}:${version}`, []]);
   });
@@ -427,18 +427,18 @@ describe('no image follows', () => {
     ['the machine configuration', { configured: loadingState }],
     ['the kernel arguments', { version: 'v1.6.8', kernelArguments: loadingState }],
     ['the Image Factory in use', { version: 'v1.14.0', factory: loadingState }],
-  ])('while reading %s, and nothing is refused', (what, runs) => {
+  ])('returns neither an image nor a refusal while reading %s', (what, runs) => {
     const { image, refusals, notes } = choose(runs, 'v1.14.1');
     expect([image, refusals, notes]).toEqual([null, [], [`reading ${what}`]]);
   });
 
-  it('does not wait for what is of no matter', () => {
+  it('does not wait for irrelevant data', () => {
     const { image } = choose({ kernelArguments: loadingState, factory: loadingState }, 'v1.13.9');
     expect(image).toBe(`factory.talos.dev/metal-installer/${own}:v1.13.9`);
   });
 });
 
-describe('an own build without extensions, as far as its name tells', () => {
+describe('a suspected custom image without extensions', () => {
   const configured = 'registry.lan/boards/rk1:v1.13.0';
   it.each<[string, Runs, string]>([
     ['from 1.14 on', { configured }, 'v1.14.0'],
@@ -456,7 +456,7 @@ describe('an own build without extensions, as far as its name tells', () => {
   });
 
   it.each([['registry.lan/siderolabs/installer:v1.13.0'], [null], [`factory.lan/installer/${own}:v1.9.0`]])(
-    'but %s is none',
+    'is not assumed for the install image %s',
     (name) => {
       expect(choose({ ...stock, configured: name }, 'v1.14.0').how).toBe('empty schematic');
     },

@@ -7,8 +7,8 @@ const way = (target: string, talos: string, ...kubernetes: readonly (string | nu
     ({ kind, to }) => `${kind} ${to}`,
   );
 
-describe('the way to a version of Kubernetes', () => {
-  it('goes minor by minor, and through the Talos upgrades in between', () => {
+describe('the upgrade path to a Kubernetes version', () => {
+  it('goes one minor at a time, with the required Talos upgrades in between', () => {
     expect(way('v1.37.1', 'v1.12.4', 'v1.34.1')).toEqual([
       'kubernetes v1.35.9',
       'talos v1.13.14',
@@ -22,16 +22,16 @@ describe('the way to a version of Kubernetes', () => {
     expect(way('v1.36.2', 'v1.12.12', 'v1.35.8')).toEqual(['talos v1.13.14', 'kubernetes v1.36.2']);
   });
 
-  it('finishes first what was begun', () => {
+  it('first completes a partial Kubernetes upgrade', () => {
     expect(way('v1.36.3', 'v1.13.9', 'v1.35.9', 'v1.34.1')).toEqual(['kubernetes v1.35.9', 'kubernetes v1.36.3']);
   });
 
-  it('is empty at its end, or if nothing is known', () => {
+  it('is empty if the target already runs or the current version is unknown', () => {
     expect(way('v1.36.3', 'v1.13.9', 'v1.36.3')).toEqual([]);
     expect(way('v1.36.3', 'v1.13.9', null)).toEqual([]);
   });
 
-  it('ends where no Talos is known for the next minor', () => {
+  it('ends if no known Talos supports the next minor', () => {
     expect(way('v1.39.0', 'v1.14.8', 'v1.37.1')).toEqual([]);
     expect(way('v2.0.0', 'v1.99.0', 'v1.37.1')).toEqual([]);
   });

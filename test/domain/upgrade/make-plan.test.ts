@@ -34,7 +34,7 @@ const linesOf = ({ steps }: UpgradePlan): readonly string[] =>
 
 const schematic = 'b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d176';
 
-describe('a plan with everything fine', () => {
+describe('the plan for a healthy cluster', () => {
   const plan = planOf();
 
   it('is ready', () => {
@@ -46,16 +46,16 @@ describe('a plan with everything fine', () => {
     expect(plan.checks.map(({ id }) => id)).toEqual(checkIds.filter((id) => id !== 'storage' && id !== 'extensions'));
   });
 
-  it('takes the etcd leader last', () => {
+  it('upgrades the etcd leader last', () => {
     expect(namesIn(plan, 'upgrade')).toEqual(['intel', 'm1mac', 'ryzen']);
     expect(plan.nodes.at(-1)?.place).toBe('etcd leader, last of the control planes');
   });
 
-  it('tells what stays up', () => {
+  it('shows what stays available while a node is down', () => {
     expect(plan.nodes[0]?.meanwhile).toContain('etcd 2/3, can lose 0');
   });
 
-  it('has every command, in order, through another control plane', () => {
+  it('lists every command in order, with another control plane as the endpoint', () => {
     const image = `factory.talos.dev/metal-installer/${schematic}:v1.13.9`;
     const upgrade = `talosctl upgrade --image ${image} --progress plain --drain-timeout 300s`;
     const pull = `talosctl image pull --namespace system ${image}`;
@@ -80,12 +80,12 @@ describe('a plan with everything fine', () => {
   });
 });
 
-describe('between two nodes', () => {
+describe('the health gate between nodes', () => {
   const gatesOf = (options: InputOptions): readonly string[] =>
     linesOf(planOf(options)).filter((_, index, all) => all[index - 1]?.startsWith('# Health check after'));
   const cordoned = { kubernetes: { name: 'w-1', ready: true, cordoned: true } };
 
-  it('looks at all from a control plane that answers and does not go down next', () => {
+  it('runs on a responding control plane that is not upgraded next', () => {
     const [first, ...others] = controlPlanes(3);
     if (!first) throw new Error('three were made');
     const silent = { ...first, contact: failingContact(3) };
@@ -101,7 +101,7 @@ describe('between two nodes', () => {
     expect(gatesOf({ nodes: [...controlPlanes(1), ...workers(1)] })).toEqual([`${health} -e 10.0.0.1 -n 10.0.0.1`]);
   });
 
-  it('looks at etcd where any node is cordoned, upgraded or not: health would never pass', () => {
+  it('uses etcd status if any node is cordoned, because talosctl health would never pass', () => {
     const nodes = [...controlPlanes(3), ...workers(1, cordoned)];
     expect(gatesOf({ nodes, choices: { leftOut: ['10.0.1.1'] } })).toEqual([
       'talosctl etcd status -e 10.0.0.2 -n 10.0.0.1',
@@ -109,14 +109,14 @@ describe('between two nodes', () => {
     ]);
   });
 
-  it('has nothing to look at before the first, and for a single node', () => {
+  it('is omitted before the first node, and for a single node', () => {
     expect(gatesOf({ nodes: controlPlanes(1) })).toEqual([]);
     expect(gatesOf({ nodes: controlPlanes(2) })).toHaveLength(1);
   });
 });
 
-describe('what is still being read', () => {
-  it('is reading while nothing has been read', () => {
+describe('while data is loading, the plan', () => {
+  it('has the verdict "reading" and no steps before any node has responded', () => {
     const survey = createEmptySurvey([{ path: 'talosctl', minor: null }]);
     const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((address) => createNodeRecord(address, ['talosconfig']));
     const plan = buildUpgradePlan({ ...makeInput({ nodes }), survey });
@@ -124,7 +124,7 @@ describe('what is still being read', () => {
     expect(plan.steps).toEqual([]);
   });
 
-  it('is reading while the survey has only begun', () => {
+  it('has the verdict "reading" until the preflight data arrives', () => {
     const plan = buildUpgradePlan({ ...makeInput(), survey: createEmptySurvey([{ path: 'talosctl', minor: null }]) });
     expect(plan.verdict).toBe('reading');
     expect(checkOf(plan, 'talosctl')).toMatchObject({
@@ -133,21 +133,21 @@ describe('what is still being read', () => {
     });
   });
 
-  it('is blocked by what is known already', () => {
+  it('is already blocked by known problems', () => {
     const survey = createEmptySurvey([{ path: 'talosctl', minor: null }]);
     const nodes = [homelabNode('ryzen'), homelabNode('intel')];
     expect(buildUpgradePlan({ ...makeInput({ nodes }), survey }).verdict).toBe('blocked');
   });
 });
 
-describe('parts', () => {
+describe('choosing the nodes to upgrade', () => {
   const mixed = [
     homelabNode('ryzen', { version: version('v1.12.3') }),
     homelabNode('intel', { version: version('v1.12.11') }),
     homelabNode('m1mac', { version: version('v1.13.1') }),
   ];
 
-  it('goes from the oldest: the others wait for a later step', () => {
+  it('starts with the oldest version, and leaves newer nodes for a later step', () => {
     const plan = planOf({ nodes: mixed });
     expect(plan.step).toMatchObject({ from: 'v1.12.3', to: 'v1.12.11' });
     expect(plan.nodes.map(({ name, part, to }) => [name, part, to])).toEqual([
@@ -157,7 +157,7 @@ describe('parts', () => {
     ]);
   });
 
-  it('gives no command to those that are not upgraded', () => {
+  it('creates no command for nodes that are not upgraded', () => {
     const plan = planOf({ nodes: mixed });
     expect(plan.nodes.filter(({ command }) => command).map(({ name }) => name)).toEqual(['ryzen']);
     expect(linesOf(plan).filter((line) => line.startsWith('# '))).toEqual([
@@ -166,14 +166,14 @@ describe('parts', () => {
     ]);
   });
 
-  it('goes by those that are not left out', () => {
+  it('ignores the versions of excluded nodes', () => {
     const plan = planOf({ nodes: mixed, choices: { leftOut: ['192.168.1.101', '192.168.1.102'] } });
     expect(plan.step).toMatchObject({ from: 'v1.13.1', to: 'v1.13.9' });
     expect(namesIn(plan, 'left out')).toEqual(['ryzen', 'intel']);
     expect(plan.nodes[1]?.place).toBe('left out');
   });
 
-  it('has nothing to do with all nodes at the target, be there something else to say', () => {
+  it('finds nothing to do if all nodes are at the target, even with other problems', () => {
     const cordoned = homelabNode('ryzen', { kubernetes: { name: 'ryzen', ready: false, cordoned: true } });
     const nodes = [cordoned, homelabNode('intel')];
     const plan = planOf({ nodes, choices: { target: { version: 'v1.13.1', image: null } } });
@@ -182,14 +182,14 @@ describe('parts', () => {
     expect(namesIn(plan, 'at target')).toEqual(['ryzen', 'intel']);
   });
 
-  it('has nothing to do with all nodes left out', () => {
+  it('finds nothing to do if all nodes are excluded', () => {
     const leftOut = ['192.168.1.101', '192.168.1.102', '192.168.1.103'];
     const plan = planOf({ choices: { leftOut } });
     expect(plan.verdict).toBe('nothing to do');
     expect(plan.steps).toEqual([]);
   });
 
-  it('knows no part without a target', () => {
+  it('marks every node as unknown without a target', () => {
     const plan = planOf({ choices: { target: { version: null, image: null } } });
     expect(plan.verdict).toBe('blocked');
     expect(plan.nodes.map(({ part, place }) => [part, place])).toEqual(
@@ -197,14 +197,14 @@ describe('parts', () => {
     );
   });
 
-  it('goes back to an older patch', () => {
+  it('allows a downgrade to an older patch, with a warning', () => {
     const plan = planOf({ choices: { target: { version: 'v1.13.0', image: null } } });
     expect(namesIn(plan, 'upgrade')).toHaveLength(3);
     expect(plan.verdict).toBe('ready');
     expect(checkOf(plan, 'path').status).toBe('warning');
   });
 
-  it('plans nothing but Kubernetes before Kubernetes', () => {
+  it('plans only the Kubernetes upgrade if that must come first', () => {
     const nodes = controlPlanes(3, { version: version('v1.11.6'), kubernetesVersion: 'v1.29.7' });
     const plan = planOf({ nodes, cluster: { programs: [talosctl('v1.12.1')] } });
     expect(plan).toMatchObject({ step: null, verdict: 'blocked' });
@@ -217,7 +217,7 @@ describe('parts', () => {
   });
 });
 
-it('names Kubernetes, without a command, where no control plane answers', () => {
+it('lists the Kubernetes step without a command if no control plane responds', () => {
   const old = { version: version('v1.11.6'), kubernetesVersion: 'v1.29.7' };
   const nodes = controlPlanes(3, old).map((node) => ({ ...node, contact: failingContact(4) }));
   expect(planOf({ nodes }).steps).toEqual([{ title: 'Kubernetes v1.29.7 → v1.30.5, before Talos', commands: [] }]);
@@ -227,14 +227,14 @@ describe('the list of etcd members', () => {
   const [named] = controlPlanes(3);
   const nodes = named ? [named] : [];
 
-  it('that cannot be read keeps one of three from passing for the only one', () => {
+  it('blocks the plan if unreadable, so one member is not mistaken for the only one', () => {
     const plan = planOf({ nodes, etcd: summarizeEtcd(nodes, denied) });
     expect(plan.verdict).toBe('blocked');
     expect(plan.checks.filter(({ status }) => status === 'blocked').map(({ id }) => id)).toEqual(['etcd', 'quorum']);
     expect(plan.nodes[0]?.meanwhile).toContain('unknown how many etcd members stay up');
   });
 
-  it('is waited for', () => {
+  it('keeps the plan waiting while it loads', () => {
     const plan = planOf({ nodes, etcd: summarizeEtcd(nodes, loadingState) });
     expect(plan.verdict).toBe('reading');
   });
@@ -258,7 +258,7 @@ it('skips checks without a node to upgrade', () => {
   expect(plan.checks.find(({ id }) => id === 'space')?.summary).toBe('no node to upgrade');
 });
 
-it('tells of a silent node once why, and elsewhere in short that it is not responding', () => {
+it('shows an unresponsive node\'s error once, and only "not responding" in other checks', () => {
   const silent = homelabNode('m1mac', { services: loadingState }, { contact: failingContact(2) });
   const plan = planOf({ nodes: [homelabNode('ryzen'), homelabNode('intel'), silent] });
   const about = plan.checks.flatMap(({ id, findings }) =>
@@ -271,17 +271,17 @@ it('tells of a silent node once why, and elsewhere in short that it is not respo
   ]);
 });
 
-describe('another image of the version that runs', () => {
+describe('a different image of the running version', () => {
   const other = `factory.talos.dev/metal-installer/${'a'.repeat(64)}:v1.13.1`;
   const target = { version: null, image: other };
 
-  it('is a step of its own', () => {
+  it('is planned as an upgrade step', () => {
     const plan = planOf({ choices: { target } });
     expect(plan.step).toEqual({ kind: 'talos', from: 'v1.13.1', to: 'v1.13.1', why: 'target', etcd: null });
     expect(namesIn(plan, 'upgrade')).toHaveLength(3);
   });
 
-  it('skips the nodes that run it', () => {
+  it('is skipped on nodes that already run it', () => {
     const extensions = { schematic: 'a'.repeat(64), list: [] };
     const nodes = [homelabNode('ryzen', { extensions }), homelabNode('intel'), homelabNode('m1mac')];
     const plan = planOf({ nodes, choices: { target } });
@@ -289,21 +289,21 @@ describe('another image of the version that runs', () => {
     expect(namesIn(plan, 'upgrade')).toEqual(['intel', 'm1mac']);
   });
 
-  it('waits for what tells whether a node runs it', () => {
+  it("keeps the plan waiting while a node's schematic is loading", () => {
     const nodes = [homelabNode('ryzen', { extensions: loadingState })];
     const plan = planOf({ nodes, choices: { target } });
     expect(namesIn(plan, 'not known')).toEqual(['ryzen']);
     expect(plan.verdict).toBe('reading');
   });
 
-  it('is blocked where that cannot be read', () => {
+  it("is blocked if a node's schematic is unreadable", () => {
     const nodes = [homelabNode('ryzen', { extensions: denied })];
     const plan = planOf({ nodes, choices: { target } });
     expect(plan.verdict).toBe('blocked');
     expect(checkOf(plan, 'nodes').summary).toBe('unknown whether ryzen already runs the image: not authorized');
   });
 
-  it('leaves nodes with the version of an own build as they are, and says so', () => {
+  it('is not installed, with a warning, if it is a custom build that cannot be compared', () => {
     const plan = planOf({ choices: { target: { version: null, image: 'harbor.lan/talos/mine:v1.13.1' } } });
     expect(namesIn(plan, 'not known')).toHaveLength(3);
     expect(plan.verdict).toBe('nothing to do');
@@ -311,7 +311,7 @@ describe('another image of the version that runs', () => {
   });
 });
 
-describe('the order', () => {
+describe('the node order', () => {
   const nodes = [...workers(2), ...controlPlanes(3)];
 
   it.each([
@@ -323,7 +323,7 @@ describe('the order', () => {
     expect(namesIn(planOf({ nodes, choices }), 'upgrade')).toEqual(names);
   });
 
-  it('follows the leader when it changes', () => {
+  it('keeps the etcd leader last when leadership changes', () => {
     const leaderId = 'c3'.padStart(16, '0');
     const moved = controlPlanes(3).map((node) => ({
       ...node,
@@ -338,7 +338,7 @@ describe('the order', () => {
     expect(namesIn(planOf({ nodes: moved }), 'upgrade')).toEqual(['cp-1', 'cp-2', 'cp-3']);
   });
 
-  it('confirms control planes by name, and what may be one', () => {
+  it('requires typing the name for control planes, unknown roles and all production nodes', () => {
     const unknown = makeNode('10.0.2.1', { machineType: denied, hostname: 'x' });
     const plan = planOf({ nodes: [...nodes, unknown] });
     const confirmations = Object.fromEntries(plan.nodes.map((node) => [node.name, node.confirmation]));
@@ -361,7 +361,7 @@ const wordsFor = (options: InputOptions): string | undefined =>
     .nodes[0]?.command?.command.filter((word) => !word.includes('/'))
     .join(' ');
 
-describe('the command', () => {
+describe('the upgrade command', () => {
   it.each([
     ['v1.6.4', 'v1.6.8', 'v1.6.4', 'upgrade --image --preserve --wait --timeout 30m'],
     ['v1.7.1', 'v1.7.7', 'v1.7.1', 'upgrade --image --preserve --wait --timeout 30m'],
@@ -376,7 +376,7 @@ describe('the command', () => {
     ['v1.13.1', 'v1.13.9', 'v1.13.3', 'upgrade --image --progress plain --drain-timeout 300s'],
     ['v1.13.9', 'v1.14.0', 'v1.13.9', 'upgrade --image --progress plain --drain-timeout 300s'],
     ['v1.14.0', 'v1.14.1', 'v1.14.0', 'upgrade --image --progress plain --drain-timeout 300s'],
-  ])('from %s to %s by talosctl %s', (from, to, client, words) => {
+  ])('has the right flags from %s to %s with talosctl %s', (from, to, client, words) => {
     const nodes = controlPlanes(3, { version: version(from) });
     const target = { version: to, image: null };
     expect(wordsFor({ nodes, choices: { target }, cluster: { programs: [talosctl(client)] } })).toBe(words);
@@ -428,11 +428,11 @@ describe('the command', () => {
       { survey: { security: ok({ secureBoot: false, bootedWithUki: false }) } },
       'upgrade --image --progress plain --drain-timeout 300s',
     ],
-  ] satisfies readonly (readonly [string, InputOptions, string])[])('minds %s', (_, options, words) => {
+  ] satisfies readonly (readonly [string, InputOptions, string])[])('accounts for %s', (_, options, words) => {
     expect(wordsFor(options)).toBe(words);
   });
 
-  it('takes the talosctl of the minor', () => {
+  it("uses the talosctl configured for the node's minor", () => {
     const nodes = controlPlanes(3, { version: version('v1.12.3') });
     const programs = [talosctl('v1.13.3'), talosctl('v1.12.8', '1.12', '/opt/talosctl-1.12')];
     const plan = planOf({ nodes, cluster: { programs } });
@@ -441,8 +441,8 @@ describe('the command', () => {
   });
 });
 
-describe('before the first node', () => {
-  it('takes the snapshot from a member that is well', () => {
+describe('the preparation step', () => {
+  it('takes the snapshot from a healthy etcd member', () => {
     const nodes = [
       homelabNode('ryzen', {}, { contact: failingContact(3) }),
       homelabNode('intel'),
@@ -452,19 +452,19 @@ describe('before the first node', () => {
     expect(before?.commands[0]).toMatchObject({ node: '192.168.1.102', endpoint: '192.168.1.103' });
   });
 
-  it('has a file name of the name of a cluster, whatever it is called', () => {
+  it('sanitizes the cluster name in the snapshot file name', () => {
     const [before] = planOf({ clusterName: '../lab of/me $(x)' }).steps;
     expect(before?.commands[0]?.command).toEqual(['etcd', 'snapshot', 'etcd-..-lab-of-me-x--v1.13.1.db']);
   });
 
-  it('has nothing without an endpoint', () => {
+  it('has no commands without an endpoint', () => {
     const plan = planOf({ endpoints: [], endpoint: null });
     expect(plan.steps.flatMap(({ commands }) => commands)).toEqual([]);
     expect(plan.verdict).toBe('blocked');
   });
 });
 
-describe('clusters of every size', () => {
+describe('planning for different cluster sizes', () => {
   it.each([
     ['1 control plane', controlPlanes(1), 'ready'],
     ['2 control planes', controlPlanes(2), 'blocked'],
@@ -472,19 +472,19 @@ describe('clusters of every size', () => {
     ['5 control planes and 4 workers', [...controlPlanes(5), ...workers(4)], 'ready'],
     ['only workers known', workers(3), 'blocked'],
     ['no node at all', [], 'blocked'],
-  ] as const)('%s', (_, nodes, verdict) => {
+  ] as const)('gives the expected verdict for %s', (_, nodes, verdict) => {
     // A single node has nothing but itself as an endpoint.
     expect(planOf({ nodes }).verdict).toBe(verdict);
   });
 
-  it('upgrades only the workers', () => {
+  it('upgrades only the workers if all control planes are excluded', () => {
     const nodes = [...controlPlanes(3), ...workers(2)];
     const plan = planOf({ nodes, choices: { leftOut: ['10.0.0.1', '10.0.0.2', '10.0.0.3'] } });
     expect(plan.verdict).toBe('ready');
     expect(namesIn(plan, 'upgrade')).toEqual(['w-1', 'w-2']);
   });
 
-  it('plans a fleet', () => {
+  it('handles 500 nodes', () => {
     const nodes = [...controlPlanes(3), ...workers(497)];
     const plan = planOf({ nodes });
     expect(plan.verdict).toBe('ready');
@@ -493,7 +493,7 @@ describe('clusters of every size', () => {
   });
 });
 
-it('uses what was surveyed of each node', () => {
+it('withholds the command only for the node whose configuration is still loading', () => {
   const surveys = { '10.0.0.2': readSurvey({ configuration: loadingState }) };
   const plan = planOf({ nodes: controlPlanes(3), surveys });
   expect(plan.verdict).toBe('reading');
@@ -511,12 +511,12 @@ it('gives each node the image of its own schematic', () => {
   ]);
 });
 
-describe('a given image without a version', () => {
+describe('a user-specified image without a version tag', () => {
   const image = `factory.talos.dev/metal-installer/${schematic}@sha256:${'ab'.repeat(32)}`;
   const cluster = { programs: [talosctl('v1.11.2')] };
   const nodes = controlPlanes(3, { version: version('v1.11.6') });
 
-  it('is for the target: a hop before it would skip a minor', () => {
+  it('is blocked for an intermediate step, where it would skip a minor', () => {
     const plan = planOf({ nodes, cluster, choices: { target: { version: 'v1.13.9', image } } });
     expect(plan.step).toMatchObject({ from: 'v1.11.6', to: 'v1.12.11' });
     expect(plan.verdict).toBe('blocked');
@@ -527,20 +527,20 @@ describe('a given image without a version', () => {
     });
   });
 
-  it('is taken for the last step', () => {
+  it('is accepted for the final step', () => {
     const plan = planOf({ nodes, cluster, choices: { target: { version: 'v1.12.11', image } } });
     expect(plan.verdict).toBe('ready');
   });
 });
 
-it('keeps the arguments of GRUB where the machine configuration could not be read', () => {
+it('uses --legacy to keep GRUB kernel arguments if the configuration is unreadable', () => {
   const grub = ok({ secureBoot: false, bootedWithUki: false });
   expect(wordsFor({ survey: { security: grub, configuration: denied } })).toContain('--legacy');
   const uki = ok({ secureBoot: false, bootedWithUki: true });
   expect(wordsFor({ survey: { security: uki, configuration: denied } })).not.toContain('--legacy');
 });
 
-it('takes the older way with arguments where it is unknown what boots it', () => {
+it('uses --legacy with extraKernelArgs if the boot loader is unknown', () => {
   const configuration = ok({
     installImage: null,
     extraKernelArguments: ['net.ifnames=0'],
@@ -555,7 +555,7 @@ it('takes the older way with arguments where it is unknown what boots it', () =>
   expect(wordsWith(null, true)).not.toContain('--legacy');
 });
 
-it('is blocked by an older minor, with nothing left to do there', () => {
+it('blocks a target of an older minor instead of reporting nothing to do', () => {
   const plan = planOf({ choices: { target: { version: 'v1.12.11', image: null } } });
   expect(namesIn(plan, 'newer')).toHaveLength(3);
   expect(plan.verdict).toBe('blocked');

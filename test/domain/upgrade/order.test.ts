@@ -21,7 +21,7 @@ function orderOf(names: string, leaderAddress: string | null, choices: Partial<U
 
 const last = 'etcd leader, last of the control planes';
 
-describe('the order', () => {
+describe('the upgrade order', () => {
   it.each([
     ['one control plane', 'c1', 'c1', ['c1']],
     ['two', 'c1 c2', 'c1', ['c2', `c1: ${last}`]],
@@ -33,7 +33,7 @@ describe('the order', () => {
     ['only the leader and workers are left', 'w1 c1', 'c1', ['c1', 'w1']],
     ['a role is not known', 'u1 w1 c1', null, ['c1', 'w1', 'u1']],
     ['no node', '', null, []],
-  ])('%s', (_, names, leader, expected) => {
+  ])('is computed for: %s', (_, names, leader, expected) => {
     expect(orderOf(names, leader)).toEqual(expected);
   });
 
@@ -47,7 +47,7 @@ describe('the order', () => {
     expect(orderOf('c1 c2', null, { canary: 'gone' })).toEqual(['c1', 'c2']);
   });
 
-  it('is changed by hand: what is not in the sequence comes after it as computed', () => {
+  it('follows a manual sequence, then the default order for the remaining nodes', () => {
     expect(orderOf('c1 c2 c3 w1', 'c3', { sequence: ['c2', 'gone', 'c1', 'c2'] })).toEqual([
       'c2: moved by hand',
       'c1: moved by hand',
@@ -56,18 +56,18 @@ describe('the order', () => {
     ]);
   });
 
-  it('says nothing of a sequence that changes nothing', () => {
+  it('marks no node as moved if the manual sequence matches the default', () => {
     expect(orderOf('c1 c2 w1', 'c1', { sequence: ['c2', 'c1', 'w1'] })).toEqual(['c2', `c1: ${last}`, 'w1']);
   });
 
-  it('still names the leader that was moved by hand', () => {
+  it('still labels the etcd leader after it is moved manually', () => {
     expect(orderOf('c1 c2', 'c1', { sequence: ['c1'] })).toEqual([
       'c1: etcd leader, moved by hand',
       'c2: moved by hand',
     ]);
   });
 
-  it('has the canary before the sequence', () => {
+  it('puts the canary before the manual sequence', () => {
     expect(orderOf('c1 c2 w1', null, { sequence: ['c2', 'w1', 'c1'], canary: 'w1' })).toEqual([
       'w1: canary',
       'c2: moved by hand',

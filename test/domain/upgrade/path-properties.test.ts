@@ -65,7 +65,7 @@ function walk({ talosVersions, kubernetesVersions, target }: Case): void {
 }
 
 describe('every path', () => {
-  it('leads to the target a minor at a time, with Kubernetes always in the range of the Talos it runs on', () => {
+  it('reaches the target one minor at a time, with Kubernetes always supported by Talos', () => {
     fc.assert(fc.property(cases, walk), { numRuns: 500 });
   });
 });

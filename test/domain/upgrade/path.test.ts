@@ -23,7 +23,7 @@ describe('the path from v1.6.4 with Kubernetes 1.29', () => {
   const kubernetes = ['v1.29.1', 'v1.29.1', 'v1.29.1'];
   const hops = ['Talos v1.6.8', 'Talos v1.7.7', 'Talos v1.8.4', 'Talos v1.9.6', 'Talos v1.10.9', 'Talos v1.11.6'];
 
-  it('goes through the latest patch of every minor, with Kubernetes as late as can be', () => {
+  it('visits the latest patch of every minor, and upgrades Kubernetes as late as possible', () => {
     const path = pathOf({ talos, kubernetes, target: 'v1.13.9' });
     expect(stepsOf(path)).toEqual([
       ...hops,
@@ -51,7 +51,7 @@ describe('the path from v1.6.4 with Kubernetes 1.29', () => {
     expect(path.steps.at(-1)).toMatchObject({ from: 'v1.12.11', why: 'target' });
   });
 
-  it('names the one step that brings another etcd', () => {
+  it('marks the one step that changes the etcd minor', () => {
     const changes = pathOf({ talos, kubernetes, target: 'v1.13.9' }).steps.filter(
       (step) => step.kind === 'talos' && step.etcd !== null,
     );
@@ -76,20 +76,20 @@ describe('the path from v1.6.4 with Kubernetes 1.29', () => {
     expect(path.problems).toEqual([]);
   });
 
-  it('begins with the next minor where the latest patch runs, or one that is newer than the table knows', () => {
+  it('goes straight to the next minor from the latest known patch or a newer one', () => {
     for (const running of ['v1.12.11', 'v1.12.13']) {
       expect(stepsOf(pathOf({ talos: [running], target: 'v1.13.9' }))).toEqual(['Talos v1.13.9']);
     }
   });
 
-  it('begins at the pre-release that runs', () => {
+  it('goes from a running pre-release to the latest patch of its minor first', () => {
     const path = pathOf({ talos: ['v1.12.0-beta.1'], target: 'v1.13.9' });
     expect(stepsOf(path)).toEqual(['Talos v1.12.11', 'Talos v1.13.9']);
   });
 });
 
 describe('Kubernetes on the path', () => {
-  it('is upgraded a minor at a time, with patches that are known also of minors no table row has', () => {
+  it('is upgraded one minor at a time, including minors that no Talos release defaults to', () => {
     const path = pathOf({ talos: ['v1.6.4'], kubernetes: ['v1.24.3'], target: 'v1.9.6' });
     expect(stepsOf(path)).toEqual([
       'Talos v1.6.8',
@@ -102,12 +102,12 @@ describe('Kubernetes on the path', () => {
     ]);
   });
 
-  it('comes first of all where it is too old for the Talos that runs already', () => {
+  it('is upgraded first if it is already too old for the running Talos', () => {
     const path = pathOf({ talos: ['v1.12.3'], kubernetes: ['v1.28.2'], target: 'v1.12.11' });
     expect(stepsOf(path)).toEqual(['Kubernetes v1.29.7', 'Kubernetes v1.30.5', 'Talos v1.12.11']);
   });
 
-  it('blocks the step it is too new for, the others not', () => {
+  it('blocks only the Talos minor upgrade that it is too new for', () => {
     const path = pathOf({ talos: ['v1.11.2'], kubernetes: ['v1.34.1', 'v1.36.0'], target: 'v1.13.9' });
     expect(stepsOf(path)).toEqual(['Talos v1.11.6', 'Talos v1.12.11', 'Talos v1.13.9']);
     expect(problemsOf(path)).toEqual([
@@ -117,7 +117,7 @@ describe('Kubernetes on the path', () => {
     ]);
   });
 
-  it('is a warning where it is not known, and no upgrade of it is made up', () => {
+  it('causes a warning and gets no upgrade step if its version is unknown', () => {
     const path = pathOf({ talos: ['v1.11.6'], kubernetes: [null, null], target: 'v1.13.9' });
     expect(stepsOf(path)).toEqual(['Talos v1.12.11', 'Talos v1.13.9']);
     expect(problemsOf(path)).toEqual([
@@ -125,7 +125,7 @@ describe('Kubernetes on the path', () => {
     ]);
   });
 
-  it('is a warning where it is not known of some nodes', () => {
+  it('causes a warning if its version is unknown on some nodes', () => {
     const path = pathOf({
       talos: ['v1.12.3'],
       kubernetes: ['v1.34.1', null, 'not a version'],
@@ -134,7 +134,7 @@ describe('Kubernetes on the path', () => {
     expect(problemsOf(path)).toEqual(['warning: the Kubernetes version of 2 of 3 nodes is unknown']);
   });
 
-  it('never goes back where an upgrade of it stopped half-way', () => {
+  it('is never downgraded after a partial upgrade', () => {
     const kubernetes = ['v1.30.9', 'v1.29.1'];
     const path = pathOf({ talos: ['v1.11.6'], kubernetes, target: 'v1.12.11' });
     expect(stepsOf(path)).toEqual(['Kubernetes v1.30.9', 'Talos v1.12.11']);
@@ -148,12 +148,12 @@ describe('Kubernetes on the path', () => {
     ]);
   });
 
-  it('may differ by patches', () => {
+  it('may run different patch versions across nodes', () => {
     const path = pathOf({ talos: ['v1.12.3'], kubernetes: ['v1.34.1', 'v1.34.3'], target: 'v1.12.11' });
     expect(path.problems).toEqual([]);
   });
 
-  it('is told of where the table does not know the range of a step', () => {
+  it('causes a warning if the supported range of the new Talos is unknown', () => {
     const table = extendReleases(releases, [
       { minor: '1.14', latest: 'v1.14.1' },
       { minor: '1.15', latest: 'v1.15.2' },
@@ -163,13 +163,13 @@ describe('Kubernetes on the path', () => {
     expect(problemsOf(path)).toEqual(['warning: unknown which Kubernetes versions Talos v1.15.2 works with']);
   });
 
-  it('is told of where the table does not know what the Talos before works with', () => {
+  it('causes a warning if the supported range of the previous Talos is unknown', () => {
     const path = pathOf({ talos: ['v1.5.6'], kubernetes: ['v1.23.17'], target: 'v1.6.8' });
     expect(stepsOf(path)).toEqual(['Kubernetes v1.24.17', 'Talos v1.6.8']);
     expect(problemsOf(path)).toEqual(['warning: unknown which Kubernetes versions Talos v1.5.6 works with']);
   });
 
-  it('has a stand-in for a patch that is not known, and says so', () => {
+  it('falls back to patch .0, with a warning, if no patch of a minor is known', () => {
     const range = { oldest: '1.37', newest: '1.42' };
     const table = extendReleases(releases, [{ minor: '1.14', latest: 'v1.14.1', kubernetesRange: range }]);
     const path = pathOf({ talos: ['v1.13.9'], kubernetes: ['v1.35.4'], target: 'v1.14.1', table });
@@ -187,13 +187,13 @@ describe('the target', () => {
     ['latest', 'latest is not a version'],
     ['1.13', '1.13 is not a version'],
     ['v1.11.6', 'v1.11.6 is older than the running Talos 1.12; Talos cannot go back to an older minor'],
-  ])('%s is no way to go', (target, reason) => {
+  ])('%s is rejected', (target, reason) => {
     const path = pathOf({ talos: ['v1.12.3'], target });
     expect(path.steps).toEqual([]);
     expect(path.problems).toEqual([expect.objectContaining({ status: 'blocked', reason, canOverride: false })]);
   });
 
-  it('needs a version that runs', () => {
+  it('is blocked if no node has reported its version', () => {
     const path = pathOf({ talos: [null, null], target: 'v1.13.9' });
     expect(path.steps).toEqual([]);
     expect(problemsOf(path)).toEqual(['blocked: no node has reported its Talos version']);
@@ -205,14 +205,14 @@ describe('the target', () => {
     expect(problemsOf(path)).toEqual(['warning: v1.12.3 is an older patch than the running v1.12.5']);
   });
 
-  it('is there already', () => {
+  it('needs no steps if all nodes already run it', () => {
     expect(pathOf({ talos: ['v1.13.9', 'v1.13.9'], kubernetes: [null], target: 'v1.13.9' })).toEqual({
       steps: [],
       problems: [],
     });
   });
 
-  it.each(['v1.13.10', 'v1.15.0'])('%s may be one that the table does not know', (target) => {
+  it.each(['v1.13.10', 'v1.15.0'])('%s is allowed with a warning although it is not in the release table', (target) => {
     const table = extendReleases(releases, [{ minor: '1.14', latest: 'v1.14.1' }]);
     const running = target === 'v1.15.0' ? 'v1.14.1' : 'v1.13.9';
     const path = pathOf({ talos: [running], target, table });
@@ -237,7 +237,7 @@ describe('the target', () => {
     expect(problemsOf(path)).toEqual(['warning: v1.14.0-rc.1 is a pre-release']);
   });
 
-  it('is known where config.json names it', () => {
+  it('causes no warning if config.json lists it', () => {
     const table = extendReleases(releases, [
       { minor: '1.13', latest: 'v1.13.10' },
       { minor: '1.14', latest: 'v1.14.2' },
@@ -249,8 +249,8 @@ describe('the target', () => {
   });
 });
 
-describe('what lies in between', () => {
-  it('stops the path where only a pre-release is known of it', () => {
+describe('a path with intermediate versions', () => {
+  it('is blocked at a minor that has only a known pre-release', () => {
     const path = pathOf({ talos: ['v1.12.3'], target: 'v1.15.0' });
     expect(stepsOf(path)).toEqual(['Talos v1.12.11', 'Talos v1.13.9']);
     expect(path.problems[0]).toEqual({
@@ -264,19 +264,19 @@ describe('what lies in between', () => {
     });
   });
 
-  it('is not known between majors', () => {
+  it('is blocked across major versions', () => {
     const path = pathOf({ talos: ['v1.13.9'], target: 'v2.0.0' });
     expect(path.steps).toEqual([]);
     expect(problemsOf(path)).toContain('blocked: no known upgrade path from Talos 1.13 to Talos 2.0');
   });
 
-  it('is a warning where the latest patch of the minor that runs is not known', () => {
+  it('warns if the latest patch of the running minor is unknown', () => {
     const path = pathOf({ talos: ['v1.4.8'], kubernetes: ['v1.27.1'], target: 'v1.5.6' });
     expect(stepsOf(path)).toEqual(['Talos v1.5.6']);
     expect(problemsOf(path)).toContain('warning: the latest patch of Talos 1.4 is unknown');
   });
 
-  it('blocks where the installer takes only newer ones', () => {
+  it('is blocked if an installer requires a newer source version', () => {
     const table = extendReleases(releases, [
       { minor: '1.14', latest: 'v1.14.1' },
       {
@@ -293,27 +293,27 @@ describe('what lies in between', () => {
   });
 });
 
-describe('mixed versions', () => {
-  it('begin at the oldest', () => {
+describe('with mixed Talos versions, the path', () => {
+  it('starts at the oldest version', () => {
     const path = pathOf({ talos: ['v1.13.1', 'v1.11.6', 'v1.12.11'], target: 'v1.13.9' });
     expect(stepsOf(path)).toEqual(['Talos v1.12.11', 'Talos v1.13.9']);
     expect(path.steps[0]).toMatchObject({ from: 'v1.11.6' });
     expect(path.problems).toEqual([]);
   });
 
-  it('leave those alone that run more than the target', () => {
+  it('leaves nodes newer than the target alone, with a warning', () => {
     const path = pathOf({ talos: ['v1.13.1', 'v1.12.3', 'v1.12.11'], target: 'v1.12.11' });
     expect(stepsOf(path)).toEqual(['Talos v1.12.11']);
     expect(problemsOf(path)).toEqual(['warning: 1 of 3 nodes run a newer version than v1.12.11 and stay as they are']);
   });
 
-  it('are told of also where nothing is left to do', () => {
+  it('reports newer nodes even if there is nothing to upgrade', () => {
     const path = pathOf({ talos: ['v1.13.1', 'v1.12.11'], target: 'v1.12.11' });
     expect(path.steps).toEqual([]);
     expect(path.problems).toHaveLength(1);
   });
 
-  it('may be older where a node has told nothing', () => {
+  it('warns that nodes with an unknown version may be older', () => {
     const path = pathOf({ talos: ['v1.12.11', null, 'not a version'], target: 'v1.13.9' });
     expect(stepsOf(path)).toEqual(['Talos v1.13.9']);
     expect(problemsOf(path)).toEqual([
@@ -327,12 +327,12 @@ describe('the path to Talos 1.15', () => {
   const steps = (talos: string, kubernetes: string) =>
     stepsOf(pathOf({ talos: [talos], kubernetes: [kubernetes], target: 'v1.15.0', table }));
 
-  it('lifts Kubernetes to 1.33 first, which is the oldest that it takes', () => {
+  it('first upgrades Kubernetes to 1.33, the oldest supported minor', () => {
     expect(steps('v1.14.8', 'v1.32.4')).toEqual(['Kubernetes v1.33.13', 'Talos v1.15.0']);
     expect(steps('v1.14.8', 'v1.37.1')).toEqual(['Talos v1.15.0']);
   });
 
-  it('goes through 1.14 from 1.13, though the installer would take 1.13, too', () => {
+  it('goes from 1.13 through 1.14, even though the installer accepts 1.13', () => {
     const [first, ...others] = steps('v1.13.14', 'v1.36.3');
     expect(first).toMatch(/^Talos v1\.14\./);
     expect(others).toEqual(['Talos v1.15.0']);

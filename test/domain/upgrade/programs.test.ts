@@ -24,17 +24,17 @@ describe('the talosctl for a node', () => {
     ['v1.11.6', 'talosctl'],
     [null, 'talosctl'],
     ['not a version', 'talosctl'],
-  ])('%s is %s', (version, path) => {
+  ])('with version %s is %s', (version, path) => {
     expect(chooseTalosctl(version, programs).path).toBe(path);
   });
 
-  it('is the first where each is for a minor, and never none', () => {
+  it('falls back to the first binary if there is no default, and throws if there is none', () => {
     expect(chooseTalosctl('v1.13.1', programs.slice(1)).path).toBe('/opt/talosctl-1.9');
     expect(() => chooseTalosctl('v1.13.1', [])).toThrow(RangeError);
   });
 });
 
-describe('talosctl and a node', () => {
+describe('getVersionSkew', () => {
   it.each([
     ['v1.13.3', 'v1.13.9', 'same'],
     ['v1.13.3', 'v1.12.1', 'adjacent'],
@@ -45,7 +45,7 @@ describe('talosctl and a node', () => {
     ['v1.13.3', null, 'not known'],
     [null, 'v1.13.3', 'not known'],
     ['unknown', 'v1.13.3', 'not known'],
-  ])('%s and %s: %s', (client, node, skew) => {
+  ])('of talosctl %s and Talos %s is "%s"', (client, node, skew) => {
     expect(getVersionSkew(program('talosctl', null, client), node)).toBe(skew);
   });
 });

@@ -8,7 +8,7 @@ const offered = (versions: readonly (string | null)[], table = releases) =>
     ({ version, steps, isNewestStable, note }) => `${version}, ${steps}, ${note}${isNewestStable ? ', newest' : ''}`,
   );
 
-describe('the target where none is named', () => {
+describe('the default upgrade target', () => {
   it.each([
     [['v1.13.1'], { version: 'v1.13.9', isNewer: true }],
     [['v1.11.6', 'v1.13.9'], { version: 'v1.13.9', isNewer: true }],
@@ -20,7 +20,7 @@ describe('the target where none is named', () => {
   });
 });
 
-describe('the targets on offer', () => {
+describe('the suggested upgrade targets', () => {
   it.each([
     [
       ['v1.6.4'],
@@ -39,7 +39,7 @@ describe('the targets on offer', () => {
     expect(offered(versions)).toEqual(expected);
   });
 
-  it('come from the extended table', () => {
+  it('include releases added to the built-in table', () => {
     const table = extendReleases(releases, [
       { minor: '1.13', latest: 'v1.13.10' },
       { minor: '1.14', latest: 'v1.14.1' },
@@ -50,7 +50,7 @@ describe('the targets on offer', () => {
     ]);
   });
 
-  it('have a way that is known', () => {
+  it('exclude versions without a known upgrade path', () => {
     const table = extendReleases(releases, [{ minor: '1.15', latest: 'v1.15.0' }]);
     expect(offered(['v1.13.1'], table)).toEqual(['v1.13.9, 1, latest patch of 1.13']);
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { parseVersionInput } from '../../../source/domain/releases.ts';
 import { releases } from '../../helpers/releases.ts';
 
-describe('a version as it was typed', () => {
+describe('parseVersionInput', () => {
   it.each([
     ['v1.13.9', { version: 'v1.13.9' }],
     ['1.13.9', { version: 'v1.13.9' }],
@@ -17,7 +17,7 @@ describe('a version as it was typed', () => {
     ['1', 'no version'],
     ['latest', 'no version'],
     ['ghcr.io/siderolabs/installer:v1.13.9', 'no version'],
-  ])('%j', (text, expected) => {
+  ])('handles %j', (text, expected) => {
     expect(parseVersionInput(text, releases)).toEqual(expected);
   });
 });

@@ -10,7 +10,7 @@ afterEach(async () => {
 });
 
 it.skipIf(whyNoJumpServer !== null)(
-  `a configuration is applied by a jump host, and does not stay there ${whyNoJumpServer ?? ''}`,
+  `applies a configuration through a jump host, and leaves no copy there ${whyNoJumpServer ?? ''}`,
   async () => {
     const jump = await openJumpServer();
     const lab = await openRunPractice();

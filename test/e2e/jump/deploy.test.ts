@@ -10,7 +10,7 @@ afterEach(async () => {
 });
 
 describe.skipIf(whyNoJumpServer !== null)(`bare machines behind a jump host ${whyNoJumpServer ?? ''}`, () => {
-  it('are asked by a talosctl of this machine that connects through it', async () => {
+  it('are queried by the local talosctl, proxied through the jump host', async () => {
     const jump = await openJumpServer();
     const { sandbox, talosctl, view } = openLab({ scenario: loopbackMachines(0.1) });
     jump.install(sandbox);

@@ -68,8 +68,8 @@ async function openForward(change: (jump: JumpServer) => void = () => {}) {
   return { ...ended, jump, told: new Set(readFileSync(log, 'utf8').trim().split('\n')), node };
 }
 
-describe.skipIf(whyNoJumpServer !== null)(`talosctl here, forwarded ${whyNoJumpServer ?? ''}`, () => {
-  it('reaches the nodes through the jump host, and nobody else does', async () => {
+describe.skipIf(whyNoJumpServer !== null)(`local talosctl in forward mode ${whyNoJumpServer ?? ''}`, () => {
+  it('reaches the nodes through a jump host proxy that rejects unauthenticated clients', async () => {
     const { stdout, exitCode, told: reported, node } = await openForward();
     expect(stdout).toMatch(/through jump, \d+ ms.*● healthy/);
     expect(exitCode).toBe(0);
@@ -80,7 +80,7 @@ describe.skipIf(whyNoJumpServer !== null)(`talosctl here, forwarded ${whyNoJumpS
   it.each<readonly [string, (jump: JumpServer) => void]>([
     ['an account without a shell', (jump) => jump.force('echo This account is not available; exit 1')],
     ['a server that only forwards', (jump) => jump.onlyForward()],
-  ])('needs nothing else there: %s will do, and nothing stays behind', async (_, change) => {
+  ])('works with %s, and leaves no connection open', async (_, change) => {
     const { stdout, stderr, exitCode, jump } = await openForward(change);
     expect(stderr).toBe('');
     expect(stdout).toMatch(/through jump .*● healthy/);
@@ -88,7 +88,7 @@ describe.skipIf(whyNoJumpServer !== null)(`talosctl here, forwarded ${whyNoJumpS
     await vi.waitFor(() => expect(jump.isUsed()).toBe(false), { timeout: 60_000 });
   });
 
-  it('comes back with a connection on which nothing can be run', async () => {
+  it('reconnects to a jump host that only allows forwarding', async () => {
     const jump = await openJumpServer();
     jump.onlyForward();
     jump.stop();

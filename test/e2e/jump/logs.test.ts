@@ -8,8 +8,8 @@ afterEach(async () => {
   closeJumpServers();
 });
 
-describe.skipIf(whyNoJumpServer !== null)(`logs by a jump host ${whyNoJumpServer ?? ''}`, () => {
-  it('go on without loss and without a line twice, whenever the connection is cut', async () => {
+describe.skipIf(whyNoJumpServer !== null)(`logs through a jump host ${whyNoJumpServer ?? ''}`, () => {
+  it('resume without lost or duplicate lines after the connection drops', async () => {
     const jump = await openJumpServer();
     const lab = openLab({ scenario: { hasVaryingLoad: true } });
     jump.install(lab.sandbox);
@@ -39,7 +39,7 @@ describe.skipIf(whyNoJumpServer !== null)(`logs by a jump host ${whyNoJumpServer
     expect(seen).toEqual(known.slice(from, from + seen.length));
   });
 
-  it('come back over a connection that stands and carries nothing', async () => {
+  it('resume after the connection stalls without closing', async () => {
     const jump = await openJumpServer();
     const lab = openLab({ scenario: { hasVaryingLoad: true } });
     jump.install(lab.sandbox);

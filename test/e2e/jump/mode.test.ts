@@ -21,8 +21,8 @@ async function openLab() {
   return { lab, run };
 }
 
-describe.skipIf(whyNoJumpServer !== null)(`where talosctl runs ${whyNoJumpServer ?? ''}`, () => {
-  it('is this machine if the jump host has none, unless the user asks for the jump host', async () => {
+describe.skipIf(whyNoJumpServer !== null)(`with a jump host, talosctl runs ${whyNoJumpServer ?? ''}`, () => {
+  it('locally if the jump host has none, unless --jump-mode remote is set', async () => {
     const { lab, run } = await openLab();
     const { stdout, stderr, exitCode } = await run();
     expect({ exitCode, stderr }).toEqual({
@@ -37,7 +37,7 @@ describe.skipIf(whyNoJumpServer !== null)(`where talosctl runs ${whyNoJumpServer
     expect(remote.stdout + remote.stderr).toContain('talosctl cannot be started on the jump host');
   });
 
-  it('is the jump host if it has one, and the copy of the talosconfig is mentioned once', async () => {
+  it('on the jump host if installed there, with a one-time notice about the copied talosconfig', async () => {
     const { lab, run } = await openLab();
     const first = await run('--talosctl', lab.talosctl.path);
     expect(first.stderr).toContain('your talosconfig is copied to a private directory in jump:/tmp');

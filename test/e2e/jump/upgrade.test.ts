@@ -9,8 +9,8 @@ afterEach(async () => {
   closeJumpServers();
 });
 
-describe.skipIf(whyNoJumpServer !== null)(`an upgrade by a jump host ${whyNoJumpServer ?? ''}`, () => {
-  it('goes on while the connection is lost, and is attached to again', async () => {
+describe.skipIf(whyNoJumpServer !== null)(`an upgrade through a jump host ${whyNoJumpServer ?? ''}`, () => {
+  it('continues while the connection is down, and is reattached afterwards', async () => {
     const jump = await openJumpServer();
     const lab = await openRunPractice({ pace: 0.2 });
     jump.install(lab.sandbox);
@@ -42,7 +42,7 @@ describe.skipIf(whyNoJumpServer !== null)(`an upgrade by a jump host ${whyNoJump
     await vi.waitFor(() => expect(jump.left()).toEqual([]), { timeout: 60_000 });
   });
 
-  it('goes on when talos-tui was killed, and the next one takes it up', async () => {
+  it('continues after talos-tui is killed, and is resumed at the next start', async () => {
     const jump = await openJumpServer();
     const lab = await openRunPractice({ pace: 0.2 });
     jump.install(lab.sandbox);
@@ -64,7 +64,7 @@ describe.skipIf(whyNoJumpServer !== null)(`an upgrade by a jump host ${whyNoJump
     await vi.waitFor(() => expect(jump.left()).toEqual([]), { timeout: 60_000 });
   });
 
-  it('is attached to again by the next talos-tui where somebody has to type a passphrase', async () => {
+  it('is reattached at the next start even if the SSH key needs a passphrase', async () => {
     const jump = await openJumpServer();
     const lab = await openRunPractice({ pace: 0.2 });
     jump.install(lab.sandbox);

@@ -21,8 +21,8 @@ async function openLab(config = {}) {
   return { jump, lab, open, run };
 }
 
-describe.skipIf(whyNoJumpServer !== null)(`the view by a jump host ${whyNoJumpServer ?? ''}`, () => {
-  it('stays while the connection is lost, comes back with it, and leaves nothing behind', async () => {
+describe.skipIf(whyNoJumpServer !== null)(`the cluster view through a jump host ${whyNoJumpServer ?? ''}`, () => {
+  it('stays visible while disconnected, reconnects, and cleans up on exit', async () => {
     const { jump, lab, open } = await openLab();
     const terminal = open();
     await terminal.waitFor(/3 nodes .*through jump.*● healthy/, patience);
@@ -40,7 +40,7 @@ describe.skipIf(whyNoJumpServer !== null)(`the view by a jump host ${whyNoJumpSe
     await vi.waitFor(() => expect(jump.left()).toEqual([]), { timeout: 60_000 });
   });
 
-  it('leaves nothing behind after a kill -9, neither there nor here', async () => {
+  it('leaves no processes or files on either machine after kill -9', async () => {
     const { jump, lab, open } = await openLab();
     const terminal = open();
     await terminal.waitFor(/3 nodes .*through jump.*● healthy/, patience);
@@ -59,7 +59,7 @@ describe.skipIf(whyNoJumpServer !== null)(`the view by a jump host ${whyNoJumpSe
     );
   });
 
-  it('can be switched to and from, and lends the terminal to ssh for the passphrase', async () => {
+  it('supports switching contexts, and hands the terminal to ssh for the passphrase', async () => {
     const jump = await openJumpServer();
     const { destination } = jump;
     const lab = await openRunPractice({ config: { jumpHosts: { homelab: { destination } } } });
@@ -91,7 +91,7 @@ describe.skipIf(whyNoJumpServer !== null)(`the view by a jump host ${whyNoJumpSe
     expect(terminal.raw()).not.toContain('open sesame');
   });
 
-  it('begins after a passphrase was typed, and leaves nothing behind when none is', async () => {
+  it('starts after the passphrase is entered, and cleans up if the prompt is cancelled', async () => {
     const { jump, lab, open } = await openLab();
     jump.protectKey('open sesame');
     const left = open();
@@ -108,7 +108,7 @@ describe.skipIf(whyNoJumpServer !== null)(`the view by a jump host ${whyNoJumpSe
     expect((await terminal.waitForExit(patience)).exitCode).toBe(0);
   });
 
-  it('says why there is none, and what to do', async () => {
+  it('explains a missing talosctl or a changed host key, with a remedy', async () => {
     const { jump, lab, run } = await openLab();
     const places = ['--talosconfig', lab.practice.talosconfigPath, '--talosctl', '~/no-such-talosctl'];
     const missing = await runProgram(lab.sandbox, ['--once', '--jump', jump.destination, ...places]);
@@ -122,7 +122,7 @@ describe.skipIf(whyNoJumpServer !== null)(`the view by a jump host ${whyNoJumpSe
     expect(changed.stderr).toContain('ssh-keygen -R');
   });
 
-  it('is refused where the account there has no shell', async () => {
+  it('fails in remote mode if the account has no shell', async () => {
     const { jump, run } = await openLab();
     jump.force('echo This account is not available; exit 1');
     jump.stop();
@@ -132,7 +132,7 @@ describe.skipIf(whyNoJumpServer !== null)(`the view by a jump host ${whyNoJumpSe
     expect(stderr).toContain('runs no commands: This account is not available');
   });
 
-  it('is refused with the login, and where nobody answers', async () => {
+  it('reports a refused login and a refused connection', async () => {
     const { jump, run } = await openLab();
     jump.refuseKeys();
     const refused = await run('--once');
@@ -145,24 +145,27 @@ describe.skipIf(whyNoJumpServer !== null)(`the view by a jump host ${whyNoJumpSe
   });
 });
 
-describe.skipIf(whyNoJumpServer !== null)(`hostile names by a jump host ${whyNoJumpServer ?? ''}`, () => {
-  it('arrive there to the letter, and start nothing', async () => {
-    const { jump, lab } = await openLab();
-    const name = `it's "$HOME"; touch ${lab.sandbox.temporary}/started & \`id\` \\ é`;
-    const talosconfig = lab.sandbox.put(
-      'home/hostile config',
-      readFileSync(lab.practice.talosconfigPath, 'utf8').replaceAll('homelab', JSON.stringify(name)),
-    );
-    const places = ['--talosconfig', talosconfig, '--talosctl', lab.talosctl.path];
-    const { stdout } = await runProgram(lab.sandbox, ['--once', '--jump', jump.destination, ...places]);
-    expect(stdout).toContain('3 nodes');
-    expect(lab.talosctl.calls().every((call) => call.includes(`--context ${name}`))).toBe(true);
-    expect(existsSync(`${lab.sandbox.temporary}/started`)).toBe(false);
-  });
-});
+describe.skipIf(whyNoJumpServer !== null)(
+  `names with shell metacharacters through a jump host ${whyNoJumpServer ?? ''}`,
+  () => {
+    it('are passed verbatim and never executed', async () => {
+      const { jump, lab } = await openLab();
+      const name = `it's "$HOME"; touch ${lab.sandbox.temporary}/started & \`id\` \\ é`;
+      const talosconfig = lab.sandbox.put(
+        'home/hostile config',
+        readFileSync(lab.practice.talosconfigPath, 'utf8').replaceAll('homelab', JSON.stringify(name)),
+      );
+      const places = ['--talosconfig', talosconfig, '--talosctl', lab.talosctl.path];
+      const { stdout } = await runProgram(lab.sandbox, ['--once', '--jump', jump.destination, ...places]);
+      expect(stdout).toContain('3 nodes');
+      expect(lab.talosctl.calls().every((call) => call.includes(`--context ${name}`))).toBe(true);
+      expect(existsSync(`${lab.sandbox.temporary}/started`)).toBe(false);
+    });
+  },
+);
 
 describe.skipIf(whyNoJumpServer !== null)(`a talosconfig on the jump host ${whyNoJumpServer ?? ''}`, () => {
-  it('is used where it lies, and says who and whom', async () => {
+  it('is used in place, with an error if it is missing', async () => {
     const { jump, lab } = await openLab();
     const jumpHost = {
       destination: 'jump',
@@ -184,8 +187,8 @@ describe.skipIf(whyNoJumpServer !== null)(`a talosconfig on the jump host ${whyN
   });
 });
 
-describe.skipIf(whyNoJumpServer !== null)(`commands by a jump host ${whyNoJumpServer ?? ''}`, () => {
-  it('bring here what talosctl writes there, whatever the shell there has to say', async () => {
+describe.skipIf(whyNoJumpServer !== null)(`commands through a jump host ${whyNoJumpServer ?? ''}`, () => {
+  it('download snapshots and kubeconfigs intact, even if the remote shell prints a greeting', async () => {
     const { jump, lab, run } = await openLab();
     jump.greet();
     jump.stop();

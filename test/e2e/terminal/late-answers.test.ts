@@ -48,7 +48,7 @@ const ways: readonly [string, (terminal: Terminal, pid: number) => void][] = [
   ['an uncaught error', (terminal) => terminal.write('T')],
 ];
 
-it.concurrent.each(ways)('no answer of a distant terminal reaches the shell after %s', async (name, leave) => {
+it.concurrent.each(ways)('late terminal replies do not leak into the shell after %s', async (name, leave) => {
   const statusFile = join(folder, `${name}.json`);
   const program = [process.execPath, 'test/fixtures/terminal/ink-program.ts', statusFile];
   const terminal = openTerminal({
@@ -65,7 +65,7 @@ it.concurrent.each(ways)('no answer of a distant terminal reaches the shell afte
   await expectOnlyTyped(terminal, 'the shell');
 });
 
-it('keeps the answers from the pager and the shell in the whole program, with the mouse on', async () => {
+it('the full program keeps late terminal replies out of the pager and shell, with the mouse on', async () => {
   const { sandbox, practice, talosctl } = openLab();
   sandbox.configure({
     talosconfig: practice.talosconfigPath,

@@ -55,7 +55,7 @@ describe('a terminal that stops reading', { timeout: 60_000 }, () => {
     await terminal.waitFor(() => Number(/frame (\d+)/.exec(terminal.text())?.[1]) > later.frames);
   });
 
-  it('makes close give up after its limit', async () => {
+  it('makes close() time out', async () => {
     const { terminal, status } = start();
     await terminal.waitFor(/frame \d+, tick \d+/);
     terminal.pause();
@@ -65,7 +65,7 @@ describe('a terminal that stops reading', { timeout: 60_000 }, () => {
   });
 });
 
-it('a terminal that reads has taken all when close ends', async () => {
+it('close() flushes all output to a terminal that is reading', async () => {
   const { terminal, status } = start();
   await terminal.waitFor(/frame \d+, tick \d+/);
   terminal.kill('SIGTERM');

@@ -9,15 +9,15 @@ async function start(): Promise<Terminal> {
   return terminal;
 }
 
-describe('questions on a real terminal', () => {
-  it('take a line that was typed after them, and write nothing but lines', async () => {
+describe('plain-text prompts on a real terminal', () => {
+  it('accept a line typed after the prompt, and write no escape sequences', async () => {
     const terminal = await start();
     terminal.write('intel\r');
     await terminal.waitFor('answered 1: typed');
     expect(terminal.raw()).not.toContain('\x1b');
   });
 
-  it('do not take Enter on a line that was begun before them', async () => {
+  it('discard text typed before the prompt, so Enter does not submit it', async () => {
     const terminal = await start();
     terminal.write('intel');
     await terminal.waitFor((one) => one.text().endsWith('intel'));
@@ -29,14 +29,14 @@ describe('questions on a real terminal', () => {
     expect(terminal.text()).not.toContain('answered');
   });
 
-  it('do not take pasted lines, which a terminal hands over one by one', async () => {
+  it('discard pasted lines, even though the terminal delivers them one by one', async () => {
     const terminal = await start();
     terminal.write('intel\rintel\r1\r');
     await terminal.waitFor('3 lines came at once and were dropped');
     expect(terminal.text()).not.toContain('answered');
   });
 
-  it('end with the input', async () => {
+  it('exit at end of input', async () => {
     const terminal = await start();
     terminal.write('\x04');
     expect(await terminal.waitForExit()).toMatchObject({ exitCode: 3 });

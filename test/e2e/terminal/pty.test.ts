@@ -8,7 +8,7 @@ const run = (script: string, options: Partial<TerminalOptions> = {}) =>
   openTerminal({ command: '/bin/sh', args: ['-c', script], ...options });
 
 describe('the screen', () => {
-  it('shows what a program prints, in its size', async () => {
+  it("has the requested size and shows the program's output", async () => {
     const terminal = run('stty size; printf "\\033[3;5Hhere\\033[7m!"; read _', { columns: 40, rows: 6 });
     await terminal.waitFor('here!');
     expect(terminal.screen()).toEqual(['6 40', '', '    here!', '', '', '']);
@@ -36,7 +36,7 @@ describe('the screen', () => {
 });
 
 describe('the environment', () => {
-  it('has a colour terminal, and nothing of the machine that runs the tests', async () => {
+  it("sets a colour TERM, and drops the host's CI, colour and tmux variables", async () => {
     const before = { ...process.env };
     Object.assign(process.env, { CI: 'true', NO_COLOR: '1', FORCE_COLOR: '3', TMUX: 'x', KEPT: 'kept' });
     const terminal = run('echo "[$TERM|$CI|$NO_COLOR|$FORCE_COLOR|$TMUX|$KEPT|$GIVEN]"', {
@@ -48,7 +48,7 @@ describe('the environment', () => {
 });
 
 describe('waiting', () => {
-  it('tells the last screen when the time is over', async () => {
+  it('includes the last screen in the timeout error', async () => {
     const terminal = run('echo only this; read _');
     await terminal.waitFor('only this');
     await expect(terminal.waitFor('more', { timeoutMs: 10 })).rejects.toThrow(/for more.*\n│only this/s);
@@ -59,7 +59,7 @@ describe('waiting', () => {
     await expect(terminal.waitFor('more')).rejects.toThrow(/ended \({"exitCode":3,"signal":0}\).*│only this/s);
   });
 
-  it('tells how a program ended', async () => {
+  it("returns the program's exit code and signal", async () => {
     const ended = run('exit 3');
     expect(await ended.waitForExit()).toEqual({ exitCode: 3, signal: 0 });
     const killed = run('echo ready; read _');
@@ -70,7 +70,7 @@ describe('waiting', () => {
 });
 
 describe('a paste', () => {
-  it('is in brackets only when the program asked for them', async () => {
+  it('is bracketed only when the program has enabled bracketed paste', async () => {
     const terminal = run('stty -echo; echo ready; read a; printf "\\033[?2004h\\n"; read b; echo "$a" "$b" | od -c');
     await terminal.waitFor('ready');
     terminal.paste('one\n');

@@ -80,8 +80,8 @@ describe('every way out cleans up once, in order, and restores the terminal', ()
   });
 });
 
-describe('a bug, with --debug', () => {
-  it('shows where it happened', async () => {
+describe('an uncaught error with --debug', () => {
+  it('prints the stack trace', async () => {
     const terminal = await start('debug');
     terminal.write('T');
     await expectRestored(terminal, 70);
@@ -90,21 +90,21 @@ describe('a bug, with --debug', () => {
 });
 
 describe('a clean-up that hangs', () => {
-  it('is given up after its limit, and the rest is done', async () => {
+  it('times out, and the remaining steps still run', async () => {
     const terminal = await start('hanging-processes');
     terminal.write('q');
     await expectRestored(terminal, 0);
     expect((await status()).done).toEqual(everything);
   });
 
-  it('of the screen does not leave the terminal as it was', async () => {
+  it('in the screen step does not prevent restoring the terminal', async () => {
     const terminal = await start('hanging-screen');
     terminal.write('q');
     await expectRestored(terminal, 0);
     expect((await status()).done).toEqual(everything);
   });
 
-  it.each(['hanging-screen', 'hanging-processes'])('ends at a second signal (%s)', async (mode) => {
+  it.each(['hanging-screen', 'hanging-processes'])('is cut short by a second signal (%s)', async (mode) => {
     const terminal = await start(mode);
     terminal.write('q');
     const { pid } = await status(({ done }) => done.includes(mode.replace('hanging-', '')));
@@ -126,7 +126,7 @@ describe('a terminal that is closed', () => {
   it.each([
     ['with its signals', ''],
     ['without a signal', 'deaf-to-hup'],
-  ])('ends the program in order, %s', async (_name, mode) => {
+  ])('shuts the program down cleanly, %s', async (_name, mode) => {
     const terminal = openTerminal({ args: ['test/fixtures/terminal/ink-program.ts', statusFile, mode] });
     await terminal.waitFor('ready');
     terminal.hangUp();

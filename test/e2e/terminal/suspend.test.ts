@@ -48,7 +48,7 @@ async function expectBack(terminal: Terminal): Promise<void> {
 }
 
 describe('Ctrl+Z', () => {
-  it('leaves the terminal to the shell, and fg paints again', async () => {
+  it('returns the terminal to the shell, and redraws after fg', async () => {
     const terminal = await startUnderShell();
     terminal.write('\x1a');
     await terminal.waitFor('in the shell');
@@ -69,7 +69,7 @@ describe('Ctrl+Z', () => {
     expect(terminal.text()).toContain('See you.');
   });
 
-  it('goes on where there is no shell to come back to', async () => {
+  it('keeps the program running when there is no parent shell', async () => {
     const terminal = openTerminal({ args: [program, statusFile] });
     await terminal.waitFor('ready');
     terminal.write('x');
@@ -83,8 +83,8 @@ describe('Ctrl+Z', () => {
   });
 });
 
-describe('a stop from elsewhere', () => {
-  it('is repaired when the program is continued', async () => {
+describe('an external SIGSTOP', () => {
+  it('is followed by a redraw when the program resumes', async () => {
     const terminal = await startUnderShell();
     const { parent } = await waitForStatus<{ parent: number }>(statusFile, () => true);
     // The process around the program leads the job's group.

@@ -9,7 +9,7 @@ const pace = 0.05;
 const intel = '192.168.1.102';
 const only = (...names: readonly string[]) => ['upgrade', '--to', 'v1.13.3', '--nodes', names.join(',')];
 
-it.concurrent('no pull, no installation, a drain that is held: each told, and got out of', async () => {
+it.concurrent('reports and recovers from a failed pull, a failed install and a blocked drain', async () => {
   const run = await driveRun({
     pace: 0.1,
     args: only('intel'),
@@ -49,7 +49,7 @@ it.concurrent('no pull, no installation, a drain that is held: each told, and go
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
 });
 
-it.concurrent('a version that did not boot is still the default, until a rollback', async () => {
+it.concurrent('a version that failed to boot remains the boot default until a rollback', async () => {
   const run = await driveRun({ pace, args: only('intel'), faults: ['upgrade-panics:intel'] });
   const { lab, sees, key } = run;
   await run.begin();
@@ -65,7 +65,7 @@ it.concurrent('a version that did not boot is still the default, until a rollbac
   expect(await lab.run('reboot', 'intel', '--dry-run')).toMatchObject({ exitCode: 0 });
 });
 
-it.concurrent('back in the old version, and then one that never comes back', async () => {
+it.concurrent('handles a node that returns on the old version, then one that never returns', async () => {
   const faults = ['upgrade-rolls-back:intel', 'upgrade-never-comes-back:m1mac'];
   const run = await driveRun({ pace, args: only('intel', 'm1mac'), faults });
   const { lab, sees } = run;
@@ -85,7 +85,7 @@ it.concurrent('back in the old version, and then one that never comes back', asy
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
 });
 
-it.concurrent('the etcd member is lost in the reboot', async () => {
+it.concurrent('reports an etcd member lost during the reboot, and allows aborting', async () => {
   const run = await driveRun({ pace, args: only('intel'), faults: ['upgrade-etcd-lost:intel'] });
   const { lab, sees } = run;
   await run.begin();
@@ -98,7 +98,7 @@ it.concurrent('the etcd member is lost in the reboot', async () => {
   await expectNothingRuns(lab);
 });
 
-it.concurrent('another node dies meanwhile, and the next one comes back and is not ready', async () => {
+it.concurrent('handles another node dying mid-upgrade, then a node that returns unhealthy', async () => {
   // The one that dies is no endpoint of the node at work: that would keep its talosctl from ending.
   const scenario = { endpoints: ['192.168.1.101', intel] };
   const faults = ['upgrade-other-dies:m1mac'];
@@ -124,7 +124,7 @@ it.concurrent('another node dies meanwhile, and the next one comes back and is n
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
 });
 
-it.concurrent('talosctl hangs and keeps its cordon; with the next its output is cut', async () => {
+it.concurrent('completes when talosctl hangs with one node cordoned and its output is cut off for the next', async () => {
   const faults = ['upgrade-hangs:intel', 'upgrade-output-cut:m1mac'];
   const run = await driveRun({ pace, args: only('intel', 'm1mac'), faults });
   const { lab, sees } = run;

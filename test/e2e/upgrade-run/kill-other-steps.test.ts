@@ -47,6 +47,6 @@ const runs: Readonly<Record<string, readonly Blow[]>> = {
   ],
 };
 
-describe.concurrent('killed at the other steps of three nodes, and started again', () => {
+describe.concurrent('a three-node upgrade resumes after being killed at auxiliary steps', () => {
   it.each(Object.entries(runs))('%s', { timeout: 900_000 }, (_, blows) => endsWell(blows));
 });

@@ -28,6 +28,6 @@ const runs: Readonly<Record<string, readonly Blow[]>> = {
   ],
 };
 
-describe.concurrent('killed on the way through three nodes, and started again', () => {
+describe.concurrent('a three-node upgrade resumes after being killed', () => {
   it.each(Object.entries(runs))('%s', { timeout: 900_000 }, (_, blows) => endsWell(blows));
 });

@@ -6,7 +6,7 @@ import { closeRunPractices } from '../../helpers/run-practice.ts';
 
 afterAll(closeRunPractices);
 
-it('goes from the latest 1.13 to 1.14 by its minor alone, through talosctl 1.13', async () => {
+it('upgrades from the latest 1.13 to 1.14 with talosctl 1.13, given only the minor version', async () => {
   const talosVersion = findLatestStablePatch(builtInReleases, '1.13') ?? '';
   const target = findLatestStablePatch(builtInReleases, '1.14') ?? '';
   const nodes = createHomelabScenario(Date.now()).nodes.map((node) => ({ ...node, talosVersion }));

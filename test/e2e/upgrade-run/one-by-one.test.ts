@@ -19,7 +19,7 @@ function openToOthers({ stateFolder }: RunPractice): readonly string[] {
   });
 }
 
-it.concurrent('three nodes, with a gate between them, to the report', async () => {
+it.concurrent('upgrades three nodes with a gate command between them, and ends with a report', async () => {
   const run = await driveRun({
     pace,
     config: { upgrade: { gateCommand: ['/usr/bin/test', '-e', 'gate'], gateRetries: 0, soak: 1 } },
@@ -61,7 +61,7 @@ it.concurrent('three nodes, with a gate between them, to the report', async () =
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
 });
 
-it.concurrent('through its own endpoint: a single control plane by its name, a worker by y', async () => {
+it.concurrent('upgrades a sole control plane via its own endpoint, confirmed by name, and a worker by y', async () => {
   const [ryzen, intel] = createHomelabScenario(Date.now()).nodes;
   if (!ryzen || !intel) throw new Error('the homelab has two nodes at least');
   const run = await driveRun({
@@ -87,7 +87,7 @@ it.concurrent('through its own endpoint: a single control plane by its name, a w
   expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
 });
 
-it.concurrent('of Talos 1.6: one step well, and one that cannot be installed', async () => {
+it.concurrent('on Talos 1.6, upgrades one node and reports a rollback when the next install fails', async () => {
   const run = await driveRun({
     pace,
     args: ['upgrade', '--to', 'v1.6.8', '--nodes', 'oak,elm'],

@@ -7,7 +7,7 @@ afterAll(closeRunPractices);
 const args = ['upgrade', '--to', 'v1.13.3'];
 const quitWell = { exitCode: 0, signal: 0 };
 
-it('while the question stands: quorum lost, paused, skipped, left, seen by others, aborted; then a plan in lines', async () => {
+it('a pending confirmation handles quorum loss, pause, skip, quit, other sessions and abort', async () => {
   const run = await driveRun();
   const { lab, sees, key } = run;
   await run.begin();

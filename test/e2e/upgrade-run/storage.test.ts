@@ -96,7 +96,7 @@ async function blockersWith(...faults: readonly string[]) {
 
 const matching = (...all: readonly RegExp[]) => all.map((one) => expect.stringMatching(one));
 
-it.concurrent('finds every true blocker before the first node, and no false one', async () => {
+it.concurrent('reports all storage blockers before the first node, with no false positives', async () => {
   expect(await blockersWith('last-replica:ryzen', 'single-database:m1mac', 'ceph-unavailable')).toEqual(
     matching(
       /^storage: .*media\/photos/,

@@ -14,6 +14,6 @@ it.each([
   ['another file', 'machine:\n  {% include "more.j2" %}\n', ['']],
   ['a block without an end', '{% if a %}\nmachine: {}\n', ['']],
   ['nothing in comments and values', '{# {% if a %} #}\nmachine:\n  type: {{ type }}\n', []],
-])('finds what a template decides: %s', (_, template, places) => {
+])('finds the fields that depend on template conditions: %s', (_, template, places) => {
   expect(withoutConditions(template).places).toEqual(places);
 });

@@ -75,8 +75,8 @@ const summary = ({ files }: Conversion) =>
 const values = (talosVersion: string): string =>
   `clusterName: attic\nendpoint: https://127.0.0.24:6443\ntalosVersion: ${talosVersion}\nkubernetesVersion: v1.36.1\n`;
 
-describe('each form of folder', () => {
-  it('of complete configurations is converted whole, and once only', async () => {
+describe('converting each folder layout', () => {
+  it('fully converts complete configurations, and changes nothing on a second run', async () => {
     copy = copyOf('whole-configurations');
     const { files, machines } = await convertedFolder(copy.top);
     expect(files.flatMap(({ stays }) => stays)).toEqual([]);
@@ -92,7 +92,7 @@ describe('each form of folder', () => {
     expect(again.files.flatMap(({ change, moves, stays }) => [change, ...moves, ...stays])).toEqual([null, null, null]);
   });
 
-  it('of patches stays beside what is generated in the old form', async () => {
+  it('keeps patch settings in the old form if the generated v1.13 config uses it', async () => {
     copy = copyOf('plain-patches');
     copy.put('cluster.yaml', values('v1.13'));
     const reason =
@@ -106,7 +106,7 @@ describe('each form of folder', () => {
     });
   });
 
-  it('of patches follows the new form', async () => {
+  it('converts patches when the config is generated for v1.14', async () => {
     copy = copyOf('plain-patches');
     copy.put('cluster.yaml', values('v1.14'));
     expect(summary(await convertedFolder(copy.top))).toEqual({
@@ -118,7 +118,7 @@ describe('each form of folder', () => {
     });
   });
 
-  it('of patches keeps everything while one for any node cannot be read', async () => {
+  it('converts nothing while a patch that may apply to any node is unreadable', async () => {
     copy = copyOf('plain-patches');
     copy.put('cluster.yaml', values('v1.14'));
     copy.put('patches/cni.yaml', 'cluster: {network: [\n');
@@ -127,7 +127,7 @@ describe('each form of folder', () => {
   });
 
   it.each(['topf', 'talhelper', 'talstomize', 'talm', 'just-jinja', 'grown'])(
-    'of %s is never written, but says what to do',
+    'gives manual instructions for a %s folder, and changes no file',
     async (name) => {
       copy = copyOf(name);
       const found = await convertedFolder(copy.top);
@@ -136,7 +136,7 @@ describe('each form of folder', () => {
     },
   );
 
-  it('says what to write into the templates of a tool', async () => {
+  it("lists what to add to and remove from a tool's templates", async () => {
     copy = copyOf('topf');
     copy.put('topf.yaml', copy.text('topf.yaml').replace('talosVersion: 1.13.3', 'talosVersion: 1.14.2'));
     const { files } = await convertedFolder(copy.top);
@@ -150,7 +150,7 @@ describe('each form of folder', () => {
   });
 });
 
-describe('a heap of patches', () => {
+describe('an unstructured folder of patches', () => {
   const files = {
     'tuning.yaml': 'machine:\n  sysctls:\n    a: b\n',
     'extra.yaml': 'machine: {features: {kubernetesTalosAPIAccess: {enabled: true, allowedRoles: [os:reader]}}}',
@@ -163,7 +163,7 @@ describe('a heap of patches', () => {
   const mixed = nodes.map((node, at) => ({ ...node, role: at === 0 ? node.role : ('worker' as const) }));
   const forWorkersToo = [expect.stringContaining('workers also use this file')];
 
-  it('goes to all nodes on a guess, unless config.json or the nodes say more', async () => {
+  it('is assumed to apply to all nodes, unless config.json or the node configs show otherwise', async () => {
     const folder = heap({ 'cluster.yaml': values('v1.13') });
     const guessed = await convertedFolder(folder, { nodes: mixed });
     expect(summary(guessed)['extra.yaml']).toEqual(forWorkersToo);
@@ -185,7 +185,7 @@ describe('a heap of patches', () => {
 });
 
 describe('a folder of complete configurations', () => {
-  it('has patches that are converted with them, by whatever name', async () => {
+  it('has its patches considered in the conversion, whatever their names', async () => {
     copy = copyOf('whole-configurations');
     copy.put('patches/longhorn.yaml', 'machine:\n  kubelet:\n    extraMounts:\n      - source: /var/lib/longhorn\n');
     const found = summary(await convertedFolder(copy.top, {}, ['kubelet', 'sysctls']));
@@ -198,7 +198,7 @@ describe('a folder of complete configurations', () => {
     });
   });
 
-  it('may have files that Windows wrote in UTF-16, which are changed by hand', async () => {
+  it('gets manual instructions for UTF-16 files', async () => {
     copy = copyOf('whole-configurations');
     const text = copy.text('ryzen.yaml');
     writeFileSync(join(copy.top, 'ryzen.yaml'), Buffer.from(`\uFEFF${text}`, 'utf16le'));
@@ -212,7 +212,7 @@ describe('a folder of complete configurations', () => {
     expect(ryzen?.byHand?.adds).toMatch(/- name: key2\n +secret: <secret /);
   });
 
-  it('may have files with the line ends of old Macs, which are changed by hand', async () => {
+  it('gets manual instructions for files with classic Mac (CR) line endings', async () => {
     copy = copyOf('whole-configurations');
     copy.put('ryzen.yaml', copy.text('ryzen.yaml').replaceAll('\n', '\r'));
     const { files } = await convertedFolder(copy.top, {}, ['sysctls']);
@@ -222,7 +222,7 @@ describe('a folder of complete configurations', () => {
     });
   });
 
-  it('keeps what is merged with a file that cannot be read', async () => {
+  it('leaves a config unconverted if one of its patches is unreadable', async () => {
     copy = copyOf('whole-configurations');
     copy.put('patches/nodes/ryzen.yaml', 'machine:\n  sysctls: [\n');
     const found = await convertedFolder(copy.top, {}, ['sysctls']);
@@ -234,7 +234,7 @@ describe('a folder of complete configurations', () => {
     });
   });
 
-  it('may be made of templates, which are changed by hand', async () => {
+  it('gets manual instructions for files that contain template syntax', async () => {
     copy = copyOf('whole-configurations');
     const text = copy.text('ryzen.yaml').replace('machine:\n', 'machine:\n  time:\n    servers: [ {{ router }}, a ]\n');
     copy.put('ryzen.yaml', text);
@@ -246,14 +246,14 @@ describe('a folder of complete configurations', () => {
     });
   });
 
-  it('may have files of other programs, which stay as they are', async () => {
+  it('ignores files that belong to other programs', async () => {
     copy = copyOf('whole-configurations');
     copy.put('cilium-values.yaml', 'cluster:\n  name: attic\n  id: 1\nk8sServiceHost: localhost\n');
     const found = summary(await convertedFolder(copy.top));
     expect(Object.keys(found)).toEqual(['intel.yaml', 'm1mac.yaml', 'ryzen.yaml']);
   });
 
-  it('is read alone if the user says what the machines run', async () => {
+  it('is converted offline when the user gives the Talos version', async () => {
     copy = copyOf('whole-configurations');
     const old = await convertedFolder(copy.top, { nodes: { version: 'v1.13.3' } }, ['sysctls']);
     expect(summary(old)['ryzen.yaml']).toEqual(['stays: ryzen runs Talos 1.13, which does not know SysctlConfig']);
@@ -261,7 +261,7 @@ describe('a folder of complete configurations', () => {
     expect(summary(now)['ryzen.yaml']).toEqual(['sysctls']);
   });
 
-  it('does not blame talosctl for a field that was unknown before', async () => {
+  it('reports a field that was already unknown before the conversion', async () => {
     copy = copyOf('whole-configurations');
     copy.put('ryzen.yaml', copy.text('ryzen.yaml').replace('machine:\n', 'typo: 1\nmachine:\n'));
     const found = summary(await convertedFolder(copy.top, {}, ['sysctls']));
@@ -269,7 +269,7 @@ describe('a folder of complete configurations', () => {
   });
 });
 
-it('names what else in the repository uses a talosctl that is too old', async () => {
+it('finds outdated talosctl version pins elsewhere in the repository', async () => {
   copy = copyOf('whole-configurations');
   copy.put('.git/HEAD', '');
   copy.put('talos/ryzen.yaml', '');
@@ -287,7 +287,7 @@ describe('writing', () => {
       stdio: 'pipe',
     });
 
-  it('keeps a copy of what is not committed', async () => {
+  it('backs up uncommitted files', async () => {
     copy = copyOf('whole-configurations');
     const { top } = copy;
     const { files } = await convertedFolder(top, {}, ['sysctls']);
@@ -318,7 +318,7 @@ describe('writing', () => {
   });
 });
 
-describe('a folder without its cluster', () => {
+describe('reading a folder offline', () => {
   async function offline(files: Readonly<Record<string, string>>) {
     const top = mkdtempSync(join(tmpdir(), 'folder-'));
     onTestFinished(() => rmSync(top, { recursive: true }));
@@ -332,7 +332,7 @@ describe('a folder without its cluster', () => {
   const rolesOf = ({ machines }: SourceFolder, file: string) =>
     machines.filter(({ files }) => files.includes(file)).map(({ role }) => role);
 
-  it('gives a file that names its type only to that type', async () => {
+  it('assigns a file that sets machine.type only to that role', async () => {
     const read = await offline({
       'nodes/a.yaml': 'machine: {type: controlplane}\n',
       'nodes/b.yaml': 'machine: {type: worker}\n',
@@ -345,7 +345,7 @@ describe('a folder without its cluster', () => {
     expect(rolesOf(read, file)).toEqual(['controlplane']);
   });
 
-  it('names files that are encrypted as a whole, unless they are likely something else', async () => {
+  it('reports fully encrypted files, unless they are probably not machine configs', async () => {
     const sealed = '{"data": "ENC[AES256_GCM,data:AAAA]", "sops": {"version": "3.9.0"}}\n';
     const files = {
       'secrets.yaml': 'certs: {}\ntrustdinfo: {}\nsops: {}\n',

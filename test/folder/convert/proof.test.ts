@@ -45,7 +45,7 @@ async function convertedWith(refusal: (text: string) => string | null, only: rea
   };
 }
 
-it('keeps the one part that talosctl refuses, and converts the others', async () => {
+it('skips the part whose new form talosctl rejects, and converts the others', async () => {
   copy = copyOf('whole-configurations');
   const only = ['sysctls', 'kubeprism', 'scheduler'];
   const { moves, stays } = await convertedWith((text) => (text.includes('KubePrismConfig') ? wrong : null), only);
@@ -67,7 +67,7 @@ it('writes nothing for a machine that was invalid before, and does not call that
   expect(text).not.toContain(inSource('talosctl accepts'));
 });
 
-it('says that nothing is proved with an older talosctl, even if that accepts the result', async () => {
+it('warns that nothing was validated when talosctl is too old, even if it accepts the result', async () => {
   copy = copyOf('whole-configurations');
   copy.put('patches/all.yaml', 'machine:\n  time:\n    servers: [a]\n');
   const unknown = '"KubeletConfig" "v1alpha1": not registered';
@@ -84,7 +84,7 @@ it('asks to rewrite a JSON patch, and writes nothing that would break it', async
   expect(text).toMatch(/by hand, because .*JSON patch.*: rewrite it as a strategic merge patch/);
 });
 
-it('gives no advice on what a condition decides, nor on what depends on it', async () => {
+it('gives no instructions for settings inside a template condition, or that depend on them', async () => {
   copy = copyOf('just-jinja');
   copy.put('controlplane.yaml.j2', 'machine:\n  type: controlplane\n');
   copy.put(
@@ -113,7 +113,7 @@ cluster:
   expect(adds).not.toMatch(/KubeNodeConfig|KubeClusterConfig/);
 });
 
-it('checks instructions too, with stand-ins for the values in a vault', async () => {
+it('validates manual instructions too, using placeholders for vault references', async () => {
   copy = copyOf('just-jinja');
   const { adds, shown } = await convertedWith(
     (text) => (text.includes('op://') ? 'not base64' : text.includes('KubePrismConfig') ? wrong : null),
@@ -124,7 +124,7 @@ it('checks instructions too, with stand-ins for the values in a vault', async ()
   expect(shown.machines.map(({ unchecked }) => unchecked)).toEqual([null, null, null]);
 });
 
-it('advises only what talhelper knows, and keeps its variables', async () => {
+it('suggests only documents that talhelper supports, and keeps its variables', async () => {
   copy = copyOf('talhelper');
   copy.put(
     'patches/global/sysctls.yaml',
@@ -163,7 +163,7 @@ nodes:
   await expect(convertedWith(() => null)).rejects.toThrow('No machine was found');
 });
 
-it('follows a condition that holds for all machines, and names a template that hides a section', async () => {
+it('evaluates a condition that holds for all machines, and reports templates it cannot examine', async () => {
   copy = copyOf('just-jinja');
   const template = (role: string) =>
     `machine:\n  type: controlplane\n  {% if ENV.MACHINE_TYPE == "${role}" %}\n  sysfs:\n    a: b\n  {% endif %}\n`;

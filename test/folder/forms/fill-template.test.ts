@@ -8,7 +8,7 @@ const names = new Map([
   ['.Node.Host', 'ryzen'],
 ]);
 
-it('a template keeps its lines; conditions and loops are left out, and told', () => {
+it('preserves line numbers, and omits and reports unresolved conditions and loops', () => {
   const text = `{# two
 lines #}{% set id = "abc" %}
 image: {{ id }}:{{ ENV.VERSION }}
@@ -37,8 +37,9 @@ disk: {{ .Node.Data.disk | quote }}`;
   expect(filled?.left).toContain('key: secret');
 });
 
-it.each(['{% include "other.j2" %}', '{{ if .X }}\na: 1', '{{ end }}'])('nobody but its program reads %j', (text) =>
-  expect(fillTemplate(text, names)).toBeNull(),
+it.each(['{% include "other.j2" %}', '{{ if .X }}\na: 1', '{{ end }}'])(
+  'returns null for the unsupported template %j',
+  (text) => expect(fillTemplate(text, names)).toBeNull(),
 );
 
 const known = new Map<string, TemplateValue>([
@@ -95,9 +96,9 @@ it.each([
   ['disk: /dev/{% if OTHER %}sda{% endif %}', `disk: /dev/${placeholderMarker}`, 'sda'],
   ['text: |\n  a\n{% if ZONE %}\n  b\n{% endif %}', `text: | a ${placeholderMarker} b`, ''],
   ['text: |\n  a\n{% if ZONE %}\nb: c\n{% endif %}', 'text: | a b: c', ''],
-])('%j gives %j, and perhaps %j', (text, ...words) => expect(wordsOf(text)).toEqual(words));
+])('%j renders as %j, leaving %j undecided', (text, ...words) => expect(wordsOf(text)).toEqual(words));
 
-it('two dollars are one, and an unknown variable is open', () => {
+it('unescapes a doubled dollar sign, and replaces unknown variables with a placeholder', () => {
   expect(fillVariables(`$$patch: \${A} $B \${C:-x}`, new Map([['A', '1']]))).toBe(
     `$patch: 1 ${placeholderMarker} ${placeholderMarker}`,
   );

@@ -53,8 +53,8 @@ const forms = {
   },
 } as const;
 
-describe.each(Object.entries(forms))('a folder of %s', (name, { made, command, run, starts }) => {
-  it('is compared without its program as far as it can be read, and asks for it', async () => {
+describe.each(Object.entries(forms))('a %s folder', (name, { made, command, run, starts }) => {
+  it('is partially compared while its generator is untrusted, and reports the command to trust', async () => {
     const { top } = open(name);
     const { compare, started } = openCompared(top, made, untrusted);
     const { folder, states, of } = await compare();
@@ -64,7 +64,7 @@ describe.each(Object.entries(forms))('a folder of %s', (name, { made, command, r
     expect(started).toEqual([]);
   });
 
-  it('has the place of each difference', async () => {
+  it('reports the file and line of each difference', async () => {
     const { top } = open(name);
     const changed = (node: string): string =>
       made(node)
@@ -76,7 +76,7 @@ describe.each(Object.entries(forms))('a folder of %s', (name, { made, command, r
     expect((await openCompared(top, changed, untrusted).compare()).of('ryzen')).toMatchSnapshot();
   });
 
-  it('is made by its program once for each state of the folder', async () => {
+  it('is rendered by its generator only once while the files are unchanged', async () => {
     const { top } = open(name);
     const { compare, started } = openCompared(top, made, { run: async (program) => run(program) });
     const inStep = { ryzen: 'in sync', intel: 'in sync', m1mac: 'in sync' };
@@ -88,15 +88,18 @@ describe.each(Object.entries(forms))('a folder of %s', (name, { made, command, r
   });
 });
 
-it.each(['topf', 'talstomize'] as const)('without %s, a list that its patches fill is whole', async (name) => {
-  const { top } = open(name);
-  const own = (node: string): string =>
-    forms[name].made(node).replace(/^( +)validSubnets:\n/m, '$&$1    - 10.0.0.0/8\n');
-  const { of } = await openCompared(top, own, untrusted).compare();
-  expect(of('intel')).toEqual([expect.stringMatching(/^machine\.kubelet\.nodeIP\.validSubnets\[0\]: – /)]);
-});
+it.each(['topf', 'talstomize'] as const)(
+  'without running %s, detects an extra entry in a list that the patches define',
+  async (name) => {
+    const { top } = open(name);
+    const own = (node: string): string =>
+      forms[name].made(node).replace(/^( +)validSubnets:\n/m, '$&$1    - 10.0.0.0/8\n');
+    const { of } = await openCompared(top, own, untrusted).compare();
+    expect(of('intel')).toEqual([expect.stringMatching(/^machine\.kubelet\.nodeIP\.validSubnets\[0\]: – /)]);
+  },
+);
 
-it('a program that may ask for a fingerprint is run only when the user waits for it', async () => {
+it("runs a generator that may prompt for a fingerprint only on the user's request", async () => {
   const { top, put } = open('just-jinja');
   const { made, run } = forms['just-jinja'];
   const { compare, started, folder } = openCompared(top, made, {
@@ -116,7 +119,7 @@ it('a program that may ask for a fingerprint is run only when the user waits for
 it.each([
   ['render-%:\n\t@./render.sh $*\n', 'make --silent render-{node}'],
   ['render: check\n\t@./render.sh $(NODE)\n', 'make --silent render NODE={node}'],
-])('the same templates may be filled in by make: %j', async (text, command) => {
+])('detects the render command from a Makefile: %j', async (text, command) => {
   const { top, put } = open('just-jinja');
   for (const file of ['mod.just', '.justfile']) rmSync(`${top}/${file}`);
   put('Makefile', text);
@@ -127,7 +130,7 @@ it.each([
   });
 });
 
-it('a patch that was cut off after a whole line is still valid: what it lacks is a difference', async () => {
+it('reports the missing settings of a truncated but valid patch as differences', async () => {
   const { top } = open('talstomize');
   const recorded = recordedRun('talstomize', 'build-patch-cut-after-a-full-line');
   const run = async (program: LocalProgram): Promise<CallResult> => {
@@ -155,7 +158,7 @@ it('talstomize ignores fields that only newer versions know, and so does the com
   expect((await openCompared(top, forms.talstomize.made, { run }).compare()).states.ryzen).toBe('in sync');
 });
 
-it('talstomize names the version of its images at the top level since 1.0, and in `installer` before', async () => {
+it("reads talstomize's talosVersion from the top level (since 1.0) or from `installer`", async () => {
   const schematic = '{customization: {systemExtensions: {officialExtensions: [siderolabs/i915]}}}';
   for (const field of ['talosVersion: v1.13.1', 'installer: {talosVersion: v1.13.1}']) {
     const { top, put, text, remove } = open('talstomize');
@@ -168,7 +171,7 @@ it('talstomize names the version of its images at the top level since 1.0, and i
   copy = null;
 });
 
-it('a program that is not installed is named, and its folder compared in part', async () => {
+it('reports a generator that is not installed, and compares its folder partially', async () => {
   const { top } = open('topf');
   const { compare } = openCompared(top, forms.topf.made, { isInstalled: () => false });
   expect(await compare()).toMatchObject({
@@ -177,7 +180,7 @@ it('a program that is not installed is named, and its folder compared in part', 
   });
 });
 
-describe('a program that fails, or says that it has not', () => {
+describe('a generator that fails or produces bad output', () => {
   const failing = async (name: keyof typeof forms, run: (program: LocalProgram) => CallResult, put = '') => {
     const { top, put: write } = open(name);
     if (put !== '') write(put, 'machine:\n  install:\n  dis\n');
@@ -189,7 +192,7 @@ describe('a program that fails, or says that it has not', () => {
     return { states, fileErrors, texts };
   };
 
-  it('talstomize stops halfway: what it has made before counts, the broken patch is named', async () => {
+  it('talstomize: uses the output rendered before a failure, and reports the broken patch', async () => {
     const { texts, states } = await failing(
       'talstomize',
       (program) =>
@@ -200,12 +203,12 @@ describe('a program that fails, or says that it has not', () => {
     expect(texts).toEqual([expect.stringMatching(/^patches\/m1mac.yaml:3 a field has no colon \(.*node "m1mac"/)]);
   });
 
-  it('talstomize lacks a variable', async () => {
+  it('talstomize: reports an unset variable', async () => {
     const { texts } = await failing('talstomize', recordedRun('talstomize', 'build-without-env'));
     expect(texts).toEqual(['.env: GATEWAY is not set']);
   });
 
-  it('talstomize makes what Talos refuses: talosctl says so', async () => {
+  it('talstomize: reports output that fails talosctl validation', async () => {
     const refused = recordedRun('talstomize', 'validate-hostname-document');
     const { texts, fileErrors } = await failing('talstomize', (program) => {
       if (program.file !== 'talosctl') return recordedRun('talstomize', 'build-hostname-document')(program);
@@ -217,7 +220,7 @@ describe('a program that fails, or says that it has not', () => {
     expect(fileErrors[0]?.next).toContain('talstomize does not check them');
   });
 
-  it('talm has no secrets', async () => {
+  it('talm: reports a missing secrets.yaml', async () => {
     const { top } = open('talm');
     rmSync(`${top}/secrets.yaml`);
     const run = recordedRun('talm', 'template-full-without-secrets');
@@ -227,7 +230,7 @@ describe('a program that fails, or says that it has not', () => {
     expect(folder).toMatchObject({ fileErrors: [{ file: 'secrets.yaml', next: 'Put it back.' }] });
   });
 
-  it('talm hides encrypted values, and is asked for them', async () => {
+  it('talm: passes --show-secrets when values are masked', async () => {
     const { top } = open('talm');
     const run = async (program: LocalProgram): Promise<CallResult> => {
       const words = program.arguments.filter((word) => word !== '--show-secrets');
@@ -240,7 +243,7 @@ describe('a program that fails, or says that it has not', () => {
     expect(started).toContain('talm template --offline --full -f nodes/ryzen.yaml --show-secrets');
   });
 
-  it('just: one broken template keeps no other machine from being compared', async () => {
+  it('just: still compares the other machines when one template is broken', async () => {
     const { states } = await failing('just-jinja', (program) =>
       recordedRun(
         'just-jinja',
@@ -263,7 +266,7 @@ describe('a program that fails, or says that it has not', () => {
   });
 });
 
-describe('a patch for the folder is written as its form has it', () => {
+describe("a suggested patch uses the file and syntax of the folder's layout", () => {
   const patch = 'machine:\n  sysctls:\n    $patch: delete\n';
 
   it.each([
@@ -294,7 +297,7 @@ describe('a patch for the folder is written as its form has it', () => {
   });
 });
 
-it('what has aged gets a note with a next step', async () => {
+it('adds a note with a next step for outdated settings and leftover files', async () => {
   const { top, put, text, remove } = open('talhelper');
   put('talenv.yaml', text('talenv.yaml').replace('v1.13.3', 'v1.14.2'));
   const made = (node: string): string => expectedOf('plain-patches', node);
@@ -321,7 +324,7 @@ it('what has aged gets a note with a next step', async () => {
   expect(started).toEqual([]);
 });
 
-it('trust --folder finds the program of a folder, if it has one', async () => {
+it("trust --folder finds the folder's generator command, if there is one", async () => {
   const { top, remove } = open('talm');
   expect(await getGeneratorCommand(top)).toEqual(forms.talm.command.split(' '));
   remove();

@@ -16,11 +16,11 @@ it.each([
     '104c23dfe7c5bfeff6a4cc7e166d8b3bba0f371760592c7677c90c822bb1d109',
   ],
   ['a field that is not known here', { customization: { meta: [{ key: 10, value: 'x' }] } }, null],
-])('a schematic with %s has the id of the Image Factory', (_, schematic, id) => {
+])('computes the Image Factory id, or null if unsupported, for a schematic with %s', (_, schematic, id) => {
   expect(computeSchematicId(schematic)).toBe(id);
 });
 
-it('the order of its fields does not matter', () => {
+it('the schematic id does not depend on field order', () => {
   const args = { extraKernelArgs: ['-selinux', 'net.ifnames=0'] };
   const overlay = { name: 'turingrk1', image: 'siderolabs/sbc-rockchip' };
   expect(computeSchematicId({ customization: { ...args, ...extensions('a/b') }, overlay })).toBe(

@@ -16,10 +16,10 @@ const runOf = (folder: string, run: string) => {
   return { run: async (program: Parameters<typeof recorded>[0]) => recorded(program) };
 };
 
-describe('a folder of talhelper', () => {
+describe('a talhelper folder', () => {
   const made = (node: string): string => expectedOf('talhelper', node);
 
-  it('is compared without talhelper as far as it can be read, and asks for it', async () => {
+  it('is partially compared while talhelper is untrusted, and reports the command to trust', async () => {
     const { top } = open('talhelper');
     const { compare, started } = openCompared(top, made, untrusted);
     const compared = await compare();
@@ -33,7 +33,7 @@ describe('a folder of talhelper', () => {
     expect(started).toEqual([]);
   });
 
-  it('names the line of each difference: in a patch, a field of its own, or the file of variables', async () => {
+  it('reports the line of each difference in a patch, talconfig.yaml or talenv.yaml', async () => {
     const { top } = open('talhelper');
     const changed = (node: string): string =>
       made(node)
@@ -66,7 +66,7 @@ describe('a folder of talhelper', () => {
     `);
   });
 
-  it('its labels replace those that Talos gives a control plane: a node that has them differs', async () => {
+  it('reports a default control plane label as a difference, since talhelper replaces the labels', async () => {
     const { top } = open('talhelper');
     const label = 'node.kubernetes.io/exclude-from-external-load-balancers';
     const labelled = (node: string): string =>
@@ -77,7 +77,7 @@ describe('a folder of talhelper', () => {
     expect((await openCompared(top, labelled, untrusted).compare()).states.ryzen).toBe('in part');
   });
 
-  it('is made by talhelper in the folder itself, once for each state of the folder', async () => {
+  it('is rendered in place by talhelper, and again only after a file changes', async () => {
     const { top, put, text } = open('talhelper');
     const { compare, started } = openCompared(top, made, runOf('talhelper', 'genconfig-to-another-folder'));
     const inStep = { ryzen: 'in sync', intel: 'in sync', m1mac: 'in sync' };
@@ -91,7 +91,7 @@ describe('a folder of talhelper', () => {
     expect(started).toHaveLength(2);
   });
 
-  it('is not run without its secrets, and its output is not taken if it has made new ones', async () => {
+  it('is not rendered without its secrets, and output with newly generated secrets is rejected', async () => {
     const { top } = open('talhelper');
     const run = runOf('talhelper', 'genconfig-without-secrets');
     const blind = await openCompared(top, made, run).compare();
@@ -114,7 +114,7 @@ describe('a folder of talhelper', () => {
     });
   });
 
-  it('tells which file is meant when the key is missing, and compares the rest', async () => {
+  it('names the encrypted file when its key is missing, and compares the rest', async () => {
     const { top } = open('talhelper');
     const compared = await openCompared(top, made, runOf('talhelper', 'genconfig-without-key')).compare();
     expect(compared.states).toEqual({ ryzen: 'in part', intel: 'in part', m1mac: 'in part' });
@@ -124,7 +124,7 @@ describe('a folder of talhelper', () => {
   });
 });
 
-describe('a folder of talhelper that has grown for a year', () => {
+describe('a talhelper folder with a year of accumulated changes', () => {
   const onNodes = (node: string): string =>
     readFileSync(`test/fixtures/folders/grown/expected/on-the-nodes/${node}.yaml`, 'utf8');
 
@@ -136,7 +136,7 @@ describe('a folder of talhelper that has grown for a year', () => {
       'patches/all/registry.sops.yaml',
       'encrypted with SOPS, and the key is missing',
     ],
-  ])('%s: names the file that the error means, and compares the rest', async (recording, file, reason) => {
+  ])('%s: names the file that caused the error, and compares the rest', async (recording, file, reason) => {
     const { top } = open('grown');
     const { folder, of } = await openCompared(top, onNodes, runOf('grown', recording)).compare();
     const mistakes = folder.kind === 'read' ? folder.fileErrors : [];
@@ -145,7 +145,7 @@ describe('a folder of talhelper that has grown for a year', () => {
     expect(of('ryzen')).toContain('running: Kubernetes: "v1.34.1" / "v1.36.1" (talconfig.yaml:5)');
   });
 
-  it('names what is left over: a machine that was given away, and old output', async () => {
+  it('reports leftovers: a machine that is no longer in the cluster, and stale output', async () => {
     const { top } = open('grown');
     const { folder, of, states } = await openCompared(top, onNodes, untrusted).compare();
     expect(folder).toMatchObject({
@@ -157,7 +157,7 @@ describe('a folder of talhelper that has grown for a year', () => {
     expect(of('intel')).toEqual(['running: Kubernetes: "v1.34.1" / "v1.36.1" (talconfig.yaml:5)']);
   });
 
-  it('finds a machine by its address when it is called something else, and says so', async () => {
+  it('matches a renamed machine by address, and notes the different name', async () => {
     const { top } = open('grown');
     const { folder, states } = await openCompared(top, onNodes, untrusted, { intel: 'optiplex' }).compare();
     expect(states.intel).toBe('1 difference');

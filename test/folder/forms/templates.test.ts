@@ -25,7 +25,7 @@ function schedules({ layers }: ToolFolderNode): unknown {
 }
 
 it.each(['ENV.IS_CONTROLPLANE', 'ENV.IS_CONTROLLER == "true"', "machinetype != 'worker'", 'not is_worker'])(
-  'the role of each machine decides %s',
+  "evaluates %s from each machine's role",
   (condition) => {
     const form = read({
       'machineconfig.yaml.j2': base(condition),
@@ -70,7 +70,7 @@ it('a complete template for workers replaces the shared one, and a file name may
   ]);
 });
 
-it('without files for single machines, the templates are for roles, and nothing is run', () => {
+it('without per-node files, treats the templates as per-role and runs no command', () => {
   const form = read({ 'machineconfig.yaml.j2': base('ENV.IS_CONTROLPLANE'), justfile: 'render node:\n' });
   expect(form?.nodes.map((node) => [node.role, node.isForRole, schedules(node)])).toEqual([
     ['controlplane', true, true],

@@ -90,7 +90,7 @@ const same = (text: string): string => text;
 const otherDisk = (text: string): string => text.replace('/dev/sda', '/dev/sdb');
 
 describe('editing the configuration of a node', () => {
-  it('gives a private file without secrets, from which the configuration is made', async () => {
+  it('opens a private file without secrets, and rebuilds the full config from it', async () => {
     const { open, shown } = typist((text) => `# mine\n${otherDisk(text)}`);
     const result = await editor().edit(address, 'ryzen', open);
     const file = join(folder, 'edits', 'homelab', 'ryzen.yaml');
@@ -112,7 +112,7 @@ describe('editing the configuration of a node', () => {
     });
   });
 
-  it('opens the editor again at a mistake, until it is corrected', async () => {
+  it('reopens the editor at each error until it is fixed', async () => {
     const validate = (text: string): string =>
       text.includes('sdb') ? '1 error occurred:\n\t* bad disk SECRET.token (.machine.install.disk)\n\n' : '';
     const { open, shown } = typist(
@@ -135,7 +135,7 @@ describe('editing the configuration of a node', () => {
     expect(text.split('\n')[line - 1]).toContain('/dev/sdb');
   });
 
-  it('has no quarrel with what talosctl says against the present configuration', async () => {
+  it('ignores validation errors that the current configuration already has', async () => {
     const validate = () =>
       'error decoding document v1alpha1/NewConfig/ (line 7): "NewConfig" "v1alpha1": not registered\n';
     expect(await editor({ validate }).edit(address, 'ryzen', typist(otherDisk).open)).toMatchObject({
@@ -156,7 +156,7 @@ describe('editing the configuration of a node', () => {
     expect(readdirSync(join(folder, 'edits', 'homelab'))).toEqual([]);
   });
 
-  it('keeps a wrong edit that is given up, and continues it', async () => {
+  it('saves an abandoned invalid edit, and resumes it next time', async () => {
     const broken = (text: string): string => `${text}oops\n`;
     const given = await editor().edit(address, 'ryzen', typist(broken, same).open);
     expect(given).toEqual({
@@ -181,7 +181,7 @@ describe('editing the configuration of a node', () => {
     });
   });
 
-  it('keeps an edit beside the new one if the configuration has changed since', async () => {
+  it("moves an earlier edit aside if the node's configuration has since changed", async () => {
     await editor().edit(address, 'ryzen', typist(otherDisk).open);
     const { open, shown } = typist(same);
     await editor({ disk: `${whole}    wipe: true\n` }).edit(address, 'ryzen', open);
@@ -190,7 +190,7 @@ describe('editing the configuration of a node', () => {
     expect(shown[0]?.text).toContain('/dev/sda');
   });
 
-  it('keeps what was saved in an unknown encoding', async () => {
+  it('reopens a file saved as invalid UTF-8 instead of discarding it', async () => {
     const { open, shown } = typist(same, otherDisk);
     const first = async (file: string, line: number) => {
       const result = await open(file, line);

@@ -71,7 +71,7 @@ function opened() {
   return { conversion, store, cluster, configuration, readings: () => readings };
 }
 
-it('finds files in the old form, shows what becomes of them, and writes them', async () => {
+it('finds files in the old form, previews their conversion, and writes them', async () => {
   const { conversion, store, readings } = opened();
   conversion.open();
   await expect.poll(() => store.getState().oldForm, { timeout: 20_000 }).toEqual({ files: 1, byHand: 0 });
@@ -86,7 +86,7 @@ it('finds files in the old form, shows what becomes of them, and writes them', a
   expect(await conversion.write()).toBe('nothing to write');
 });
 
-it('says in words why nothing was written', async () => {
+it('explains why nothing was written when a file has changed or is missing', async () => {
   const { conversion } = opened();
   expect(await conversion.find()).toBeNull();
   writeFileSync(file, `${readFileSync(file, 'utf8')}# mine\n`);
@@ -99,7 +99,7 @@ it('says in words why nothing was written', async () => {
   expect(await conversion.write()).toBe('not written: no such file or directory');
 });
 
-it('says what a node makes of its new configuration once it has rebooted with it', async () => {
+it('reports that a node behaves as before after rebooting with its converted config', async () => {
   const { conversion, store, cluster, configuration } = opened();
   await conversion.find();
   await conversion.write();

@@ -36,7 +36,7 @@ function engineWith(image: string, trial = old, kept = old, updatedAt = 1) {
   return { client, feed: { readFromNodes } } as unknown as Parameters<typeof readDerivedState>[0];
 }
 
-it('keeps what a node makes of its configuration, once for each boot, and no secret', async () => {
+it("saves a node's derived state once per boot, without secrets", async () => {
   expect(await saveDerivedState(engineWith('kubelet:v1'), folder, [node])).toEqual(new Map());
   await saveDerivedState(engineWith('kubelet:v2'), folder, [node]);
   const record = await readBaseline(folder, node);
@@ -45,14 +45,14 @@ it('keeps what a node makes of its configuration, once for each boot, and no sec
   expect(readFileSync(join(folder, 'before-convert', file), 'utf8')).not.toContain('abcdef');
 });
 
-it('keeps nothing of a trial', async () => {
+it('saves no baseline while a config is applied in try mode', async () => {
   const trial = documentsOf('machine: {type: worker, sysctls: {a: b}}');
   const failed = await saveDerivedState(engineWith('kubelet:v1', trial), folder, [node]);
   expect(failed.get(node.address)).toContain('on trial');
   expect(await readBaseline(folder, node)).toBeNull();
 });
 
-it('a conversion is proven only by a node that is known to have rebooted', async () => {
+it('verifies a conversion only after the node is known to have rebooted', async () => {
   await saveDerivedState(engineWith('kubelet:v1'), folder, [node]);
   const converted = documentsOf('machine: {type: worker, sysctls: {a: b}}');
   const verify = async (bootMarker: string | null, address = node.address, updatedAt = 1) => {
@@ -74,7 +74,7 @@ it('a conversion is proven only by a node that is known to have rebooted', async
   expect(await verify(null)).toEqual([2, 'ryzen: unknown whether it has rebooted']);
 });
 
-it('leaves out what an older Talos does not know, and nothing else', async () => {
+it('skips resources that an older Talos lacks, but reports other read errors', async () => {
   const engine = engineWith('kubelet:v1');
   const { readPart } = engine.client;
   const failing = (kind: string) => {

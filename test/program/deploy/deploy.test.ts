@@ -23,12 +23,12 @@ it('says why a folder cannot be written, and how to choose another', async () =>
   });
 });
 
-it('makes a cluster in a new repository, too', () => {
+it('treats a folder with only repository boilerplate as new', () => {
   expect(isNewFolder(['.git', '.gitignore', 'README.md', 'LICENSE'])).toBe(true);
   expect(isNewFolder(['README.md', 'talconfig.yaml'])).toBe(false);
 });
 
-it('is open in one window only: two would bootstrap two machines', async () => {
+it('refuses a second concurrent deployment, which could bootstrap two machines', async () => {
   const { workingDirectory, temporary } = openSandbox();
   const found = {
     settings: {

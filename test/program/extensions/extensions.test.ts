@@ -55,21 +55,21 @@ describe('the running schematic', () => {
     });
   });
 
-  it('is not made up for a custom image', async () => {
+  it('cannot be changed on a node with a custom image', async () => {
     const { source } = await open({});
     const custom = nodeWith({ schematic: null, list: [{ name: 'own-driver', version: '1' }] });
     expect((await source.propose([custom]))?.problems).toEqual(['ryzen cannot be changed: it runs a custom image']);
   });
 });
 
-describe('sending', () => {
+describe('sending a schematic to the Image Factory', () => {
   async function send(reply: Reply, timeoutMs?: number) {
     const { source } = await open({ '/schematics': reply }, timeoutMs);
     const sent = await source.send((await source.propose([nodeWith()])) as SchematicProposal);
     return sent?.schematics[0]?.to ?? source.getState().problem;
   }
 
-  it('takes the id of the factory, also for another layout of the same text', async () => {
+  it('uses the id that the factory returns, even if it reformats the YAML', async () => {
     expect(await send(stores())).toBe(idOf(wanted));
     const narrow = (text: string) => text.replaceAll('    ', '  ');
     expect(await send(stores(narrow))).toBe(idOf(narrow(wanted)));
@@ -88,7 +88,7 @@ describe('sending', () => {
     expect(await send(() => {}, 50)).toContain('timed out');
   });
 
-  it('keeps the schematic of another factory from the public one', async () => {
+  it("does not send a private factory's schematic to the public one", async () => {
     const source = openExtensionsSource({ url: 'https://factory.talos.dev', download: () => expect.unreachable() });
     source.mark([addExtension('zfs')]);
     const proposal = await source.propose([nodeWith({ contents: running, factory: 'factory.lan' })]);
@@ -96,7 +96,7 @@ describe('sending', () => {
     expect(source.getState().problem).toContain('set upgrade.imageFactory');
   });
 
-  it('has no result once the page was closed', async () => {
+  it('returns null if the page is closed in the meantime', async () => {
     const { source } = await open({ '/schematics': stores() });
     const sent = source.send((await source.propose([nodeWith()])) as SchematicProposal);
     source.close();
@@ -104,8 +104,8 @@ describe('sending', () => {
   });
 });
 
-describe('the list of the factory', () => {
-  it('has descriptions on one harmless line', async () => {
+describe("the Image Factory's extension list", () => {
+  it('has each description sanitised to one line', async () => {
     const { source } = await open({
       [listPath]: JSON.stringify([{ name: 'siderolabs/zfs', ref: 'r', description: 'ZFS\nfile system\n' }]),
     });
@@ -113,7 +113,7 @@ describe('the list of the factory', () => {
     expect(source.getState().official).toEqual([{ name: 'siderolabs/zfs', description: 'ZFS file system' }]);
   });
 
-  it.each(['{}', '[]', '[{"name":"a/b\\n    meta:"}]'])('is not %s', async (reply) => {
+  it.each(['{}', '[]', '[{"name":"a/b\\n    meta:"}]'])('is rejected when the response is %s', async (reply) => {
     const { source } = await open({ [listPath]: reply });
     await source.list([nodeWith()]);
     expect(source.getState()).toMatchObject({
@@ -123,7 +123,7 @@ describe('the list of the factory', () => {
   });
 });
 
-it('finds a typed name, or suggests one', () => {
+it('resolves a typed extension name, or suggests a close match', () => {
   const typed = (name: string, known: readonly string[] | null = ['siderolabs/i915', 'siderolabs/iscsi-tools']) =>
     resolveSchematicEditInput({ kind: 'extension', name, isAdded: true }, known);
   expect([typed('iscsi-tools'), typed('i915-ucode'), typed('zfs', null)]).toEqual(

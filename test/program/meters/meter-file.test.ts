@@ -30,7 +30,7 @@ it('keeps the graphs in a private file of the cluster, and ignores a damaged one
   }
 });
 
-it('gives practice machines a lively past, with a gap before a recent boot', () => {
+it('generates varied metric history for practice nodes, with a gap before a recent boot', () => {
   const scenario = createHomelabScenario(now);
   const nodes = scenario.nodes.map((node, at) => (at === 1 ? { ...node, bootedAt: now - 18_000_000 } : node));
   const past = inventedMeters({ ...scenario, nodes });

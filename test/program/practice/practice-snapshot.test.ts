@@ -52,8 +52,8 @@ async function refusalOf(content: unknown): Promise<string> {
   return error.message.replaceAll(file, 'FILE');
 }
 
-describe('a rehearsal with the nodes of a snapshot', () => {
-  it('has their addresses, names, roles, versions, images and members, and the control planes as endpoints', async () => {
+describe('a practice cluster built from a snapshot', () => {
+  it('copies addresses, names, roles, versions, images and members, with control planes as endpoints', async () => {
     const scenario = createMirroredScenario(await readSnapshotCluster(put(snapshot())), start);
     expect(scenario).toMatchObject({
       clusterName: 'mine',
@@ -80,13 +80,13 @@ describe('a rehearsal with the nodes of a snapshot', () => {
     ['v1.10.2', '1.9.5'],
     ['v1.11.0', '1.13.3'],
     ['v1.14.0-rc.1', '1.13.3'],
-  ])('with Talos %s has talosctl %s', async (talosVersion, expected) => {
+  ])('pairs Talos %s with talosctl %s', async (talosVersion, expected) => {
     const newest = ofNode('tw', { talosVersion: 'v1.13.1' });
     const file = put(snapshot({ nodes: [ofNode('o', { talosVersion }), newest] }));
     expect(createMirroredScenario(await readSnapshotCluster(file), start).talosctlVersion).toBe(expected);
   });
 
-  it('may have as many nodes as a practice cluster, each with its problems', async () => {
+  it('accepts 1000 nodes with long problem texts', async () => {
     const many = Array.from({ length: 1000 }, (_, index) =>
       ofNode(`n${index}`, {
         address: `10.20.${index >> 8}.${index & 255}`,
@@ -97,7 +97,7 @@ describe('a rehearsal with the nodes of a snapshot', () => {
     expect((await readSnapshotCluster(put(snapshot({ nodes: many })))).nodes).toHaveLength(1000);
   });
 
-  it('has the same made-up ids every time, and none of another cluster', async () => {
+  it('generates ids that are deterministic and unique to the cluster', async () => {
     const own = await readSnapshotCluster(put(snapshot({ nodes: nodes.map((one) => ({ ...one, etcd: null })) })));
     const scenario = createMirroredScenario(own, start);
     expect(createMirroredScenario(own, start)).toEqual(scenario);
@@ -108,7 +108,7 @@ describe('a rehearsal with the nodes of a snapshot', () => {
     expect(members[0]).not.toBe(members[1]);
   });
 
-  it('opens as any other practice cluster, with a state folder of its own in it', async () => {
+  it('opens like any other practice cluster, with its own state folder', async () => {
     const world = await openPracticeClusters({ snapshot: put(snapshot()) }, ['cordoned:tw']);
     onTestFinished(world.remove);
     const { practice, stateFolder } = world.get(world.first);
@@ -116,7 +116,7 @@ describe('a rehearsal with the nodes of a snapshot', () => {
     expect(stateFolder).toBe(join(practice.directory, 'state'));
   });
 
-  it('of a cluster without schematics keeps what the nodes of the practice of that age have', async () => {
+  it('gives an old node without a schematic the install defaults of the aged scenario', async () => {
     const old = createAgedScenario(start).nodes[2];
     const reported = ofNode('o', { talosVersion: 'v1.6.4', schematic: null, extensions: [] });
     const [node] = createMirroredScenario(await readSnapshotCluster(put(snapshot({ nodes: [reported] }))), start).nodes;
@@ -126,8 +126,8 @@ describe('a rehearsal with the nodes of a snapshot', () => {
   });
 });
 
-describe('a snapshot that cannot be rehearsed with', () => {
-  it('says what is wrong, and where', async () => {
+describe('an unusable snapshot', () => {
+  it('is rejected with each error and its location', async () => {
     const wrong = [
       ofNode('o', { role: null, talosVersion: null }),
       ofNode('tw', { address: '-n', hostname: '\u001b[31mx', schematic: 'latest' }),
@@ -152,12 +152,12 @@ describe('a snapshot that cannot be rehearsed with', () => {
     expect(await refusalOf('null')).toContain('must be a snapshot object');
   });
 
-  it('counts what is more than ten', async () => {
+  it('has its first ten errors listed and the rest counted', async () => {
     const many = Array.from({ length: 12 }, () => ofNode('o', { role: 'x' }));
     expect(await refusalOf(snapshot({ nodes: many }))).toMatch(/\nand 2 more$/);
   });
 
-  it('has nodes that cannot be told apart, or no control plane', async () => {
+  it('is rejected for duplicate nodes or no control plane', async () => {
     expect(await refusalOf(snapshot({ nodes: [ofNode('o'), ofNode('o')] }))).toMatchInlineSnapshot(`
       "The snapshot FILE cannot be used for practice:
       two nodes have the name or address "10.20.0.1"
@@ -169,7 +169,7 @@ describe('a snapshot that cannot be rehearsed with', () => {
     expect(await refusalOf(snapshot({ nodes: [worker] }))).toContain('no node is a control plane');
   });
 
-  it('is not there, or no file', async () => {
+  it('is rejected if the path is missing or not a regular file', async () => {
     await expect(readSnapshotCluster('/none/mine.json')).rejects.toThrow('does not exist');
     await expect(readSnapshotCluster(tmpdir())).rejects.toThrow('not a regular file');
   });

@@ -7,7 +7,7 @@ import { openPracticeClusters } from '../../../source/program/practice/practice.
 import { failureOf } from '../../kubernetes/lab.ts';
 
 describe('a practice cluster', () => {
-  it('has a Kubernetes API as long as it is there', async () => {
+  it('serves a Kubernetes API until it is removed', async () => {
     const { first, get, remove } = await openPracticeClusters('homelab', ['cordoned:intel']);
     onTestFinished(remove);
     const { practice, openApi } = get(first);
@@ -26,7 +26,7 @@ describe('a practice cluster', () => {
     remove();
   });
 
-  it('has neighbours in the same talosconfig, which are made when they are wanted', async () => {
+  it('shares its talosconfig with other practice clusters, which are created on demand', async () => {
     const world = await openPracticeClusters('homelab', []);
     onTestFinished(world.remove);
     const { practice } = world.get('shop');

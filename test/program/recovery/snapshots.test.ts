@@ -26,7 +26,7 @@ const node = '192.168.1.101';
 const folder = mkdtempSync(join(tmpdir(), 'talos-tui-test-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-it('a file that is no snapshot is called so, not an incomplete one', async () => {
+it('reports an unrelated file as not an etcd snapshot, rather than as incomplete', async () => {
   const engine = { store: createClusterStore(clusterOf([])), beforeStop: () => {} };
   const typed = join(folder, 'notes.txt');
   writeFileSync(typed, 'a text');
@@ -34,7 +34,7 @@ it('a file that is no snapshot is called so, not an incomplete one', async () =>
   expect(await open).toEqual({ problem: `${typed} is not an etcd snapshot` });
 });
 
-it('a disk that takes no snapshot is no trouble of the cluster', async () => {
+it('does not report a local write error as a cluster failure', async () => {
   const stderr = 'error creating temporary file: open etcd.db.part: read-only file system\n';
   const runner: TalosctlRunner = {
     run: () => Promise.resolve(answer({ exitCode: 1, stderr })),
@@ -65,12 +65,12 @@ const open = (typed: string, ageIdentity: string | null = null) =>
     AbortSignal.any([]),
   );
 
-it('a job with the role os:etcd:backup names its files like an admin', () => {
+it('uses the same snapshot file names for os:etcd:backup as for an admin', () => {
   const store = storeOf({ context: 'etcd:backup@homelab', clusterName: loadingState });
   expect(getSnapshotOwner(store)).toMatchObject({ name: 'homelab', key: getSnapshotOwner(storeOf()).key });
 });
 
-describe('in a directory', () => {
+describe('choosing a snapshot from a directory', () => {
   function directory(name: string, files: Readonly<Record<string, number>>): string {
     mkdirSync(join(folder, name));
     for (const [file, revision] of Object.entries(files))
@@ -83,7 +83,7 @@ describe('in a directory', () => {
     ['of an earlier job with os:etcd:backup', 'etcd-etcd-backup-homelab-2025-06-01T02-30-00Z-r9.db'],
     ['under another name, with the same CA', 'etcd-staging-2025-06-01T02-30-00Z-r9-3fa91c07.db'],
     ['of a run', 'etcd-homelab-v1.13.7-2025-06-01T02-30-00.000Z.db'],
-  ])('the newest one is found, also %s', async (name, newest) => {
+  ])('picks the newest, including one %s', async (name, newest) => {
     const typed = directory(name, {
       [old]: 5,
       [newest]: 9,
@@ -96,14 +96,14 @@ describe('in a directory', () => {
     });
   });
 
-  it('newer files of an unknown cluster are named', async () => {
+  it('mentions newer files whose cluster is unknown', async () => {
     const named = 'etcd-talos-default-2025-06-01T02-30-00Z-r9.db';
     const typed = directory('unknown', { [old]: 5, [named]: 9, 'etcd-today.db': 9, 'etcd-old.db': 1 });
     utimesSync(join(typed, 'etcd-old.db'), 1, 1);
     expect(await open(typed)).toHaveProperty('why', expect.stringContaining(`: etcd-today.db, ${named}.`));
   });
 
-  it('that of a cluster with the same name is never chosen', async () => {
+  it('never picks a snapshot of another cluster with the same name', async () => {
     const typed = directory('namesake', { 'etcd-homelab-2025-07-01T02-30-00Z-r99-00000000.db': 99 });
     expect(await open(typed)).toEqual({
       problem: expect.stringContaining('has no snapshot of this cluster'),
@@ -126,7 +126,7 @@ describe('an encrypted snapshot', () => {
     ['binary.db', (bytes) => bytes],
     ['armored.db', armor.encode],
     ['mailed.txt', (bytes) => `\n${armor.encode(bytes)}`.replaceAll('\n', '\r\n')],
-  ])('is known by its content: %s', async (name, form) => {
+  ])('is detected by its content: %s', async (name, form) => {
     // Long enough for several pieces.
     const plain = Buffer.concat([snapshotWith(7).subarray(0, -32), Buffer.alloc(512 * 1024)]);
     const { file, keyFile } = await encrypted(name, plain, form);
@@ -136,7 +136,7 @@ describe('an encrypted snapshot', () => {
     expect('file' in opened && readFileSync(opened.file).equals(plain)).toBe(true);
   });
 
-  it('that was cut before or after it was encrypted is refused under its own name', async () => {
+  it('is rejected with its original file name if truncated before or after encryption', async () => {
     const before = await encrypted('before.age', snapshotWith(7).subarray(0, 32_768), (bytes) => bytes);
     const after = await encrypted('after.age', snapshotWith(7), (bytes) => armor.encode(bytes).slice(0, -80));
     for (const { file, keyFile } of [before, after]) {
@@ -144,12 +144,12 @@ describe('an encrypted snapshot', () => {
     }
   });
 
-  it('is not one that is only called so', async () => {
+  it('is not assumed from the .age extension alone', async () => {
     writeFileSync(join(folder, 'plain.db.age'), snapshotWith(7));
     expect(await open(join(folder, 'plain.db.age'))).toHaveProperty('encrypted', null);
   });
 
-  it('is never decrypted onto itself', () => {
+  it('gets a decrypt command that never overwrites the input file', () => {
     expect(['a/etcd.db.age', 'etcd.db'].map((file) => buildDecryptCommand(file, 'key').command)).toEqual([
       'age --decrypt -i key -o etcd.db a/etcd.db.age',
       'age --decrypt -i key -o decrypted-etcd.db etcd.db',

@@ -34,7 +34,7 @@ it('follows no redirect to another server without HTTPS', async () => {
   expect([await createDownloader({})(`${url}/file`, 3), other.asked]).toEqual([{ problem: notHttps }, []]);
 });
 
-it('waits for the whole answer only so long', async () => {
+it('times out when the response body stalls', async () => {
   const { url } = await serveReleases({ '/file': (response) => response.write('["v1.14.8",') });
   expect(await createDownloader({}, 100)(`${url}/file`, 0)).toEqual({ problem: 'timed out after 0.1 s' });
 });
@@ -50,7 +50,7 @@ async function openProxy(answer: (socket: Duplex) => void) {
   return { host, wanted, environment: { HTTPS_PROXY: `http://kim:secret@${host}` } };
 }
 
-it('asks through HTTPS_PROXY, also after a redirect, and does not show its password', async () => {
+it('uses HTTPS_PROXY even after a redirect, and hides the proxy password', async () => {
   const { host, wanted, environment } = await openProxy((socket) => socket.end('HTTP/1.1 403 No\r\n\r\n'));
   const { url } = await serveReleases({ '/file': redirect('https://releases.invalid/file') });
   const answer = await createDownloader(environment)(`${url}/file`, 1);

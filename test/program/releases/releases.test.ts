@@ -14,7 +14,7 @@ async function openSetup(faults: object | null) {
   return { ...served, setup };
 }
 
-it('refreshes the table that everybody shares, and asks only a factory of your own', async () => {
+it('refreshes the shared release table, contacting only the custom Image Factory', async () => {
   const { setup, host } = await openSetup(null);
   const { table, list } = getReleaseCatalogue(setup);
   onTestFinished(startReleaseRefresh(setup));
@@ -22,7 +22,7 @@ it('refreshes the table that everybody shares, and asks only a factory of your o
   expect(await list?.update()).toBe(`releases updated from ${host}`);
 });
 
-it('has nobody to ask in the practice cluster', async () => {
+it('does not fetch releases for a practice cluster', async () => {
   const { setup } = await openSetup({});
   expect(getReleaseCatalogue(setup).list).toBeNull();
 });

@@ -8,7 +8,7 @@ import { createClusterStore } from '../../../source/state/store.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { denied } from '../../helpers/nodes.ts';
 
-it('an unfinished run is looked for although the first control plane refuses to tell the cluster ID', async () => {
+it('checks for an unfinished run even if the first control plane denies the cluster ID request', async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const stateFolder = mkdtempSync(path.join(tmpdir(), 'run-'));

@@ -5,7 +5,7 @@ import { createSurveyStore, updateSurvey } from '../../../source/state/preflight
 import { createClusterStore } from '../../../source/state/store.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 
-it('the cluster ID is asked of the next node if the first refuses to tell it', async () => {
+it('requests the cluster ID from the next node if the first denies it', async () => {
   const surveyStore = createSurveyStore([]);
   const asked: string[] = [];
   const engine = {
@@ -24,7 +24,7 @@ it('the cluster ID is asked of the next node if the first refuses to tell it', a
   expect(getLastValue(surveyStore.getState().cluster.clusterId)).toBe('the id');
 });
 
-it('opens an unfinished run as soon as a node tells the cluster ID, though none did at first', async () => {
+it('retries until a node returns the cluster ID, then opens the unfinished run', async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const surveyStore = createSurveyStore([]);

@@ -6,7 +6,7 @@ import { applyPlan, beforeApply, has } from '../../domain/run/apply-lab.ts';
 import { type Drive, drive, exit } from '../../domain/run/run-lab.ts';
 import { progressOf } from '../../helpers/runs.ts';
 
-it('the folder is compared again whenever a node has got another configuration', () => {
+it("compares the folder again whenever a node's configuration changes", () => {
   const store = createStore<RunView>(() => ({ kind: 'none' }));
   const { getState, subscribe } = store;
   let compared = 0;

@@ -6,7 +6,7 @@ import { documentsOf } from '../../helpers/configurations.ts';
 
 const old = documentsOf('machine: { kubelet: { extraArgs: { container-hints: /etc/hints } } }');
 
-it('a removed flag in the folder is named once, with its files: the next apply would bring it back', () => {
+it('reports a removed flag in the config folder once, listing every file that sets it', () => {
   const entries = [
     {
       ...createEmptyEntry({ file: 'intel.yaml' }),
@@ -26,7 +26,7 @@ it('a removed flag in the folder is named once, with its files: the next apply w
   expect(checkFolderForRemovals(folder, ['1.35', '1.36'])).toEqual([]);
 });
 
-it('a folder that cannot be read, or not whole, is never one without removed settings', () => {
+it('reports an unreadable or partially read folder instead of passing the check', () => {
   const error = { kind: 'configuration', message: 'the folder cannot be read: EACCES', hint: null } as const;
   const read = { kind: 'read', path: '/talos', entries: [], fileErrors: [], given: [] } as const;
   const mistake = { file: 'a.yaml', line: 3, reason: 'no YAML' };

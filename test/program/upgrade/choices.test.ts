@@ -13,8 +13,8 @@ const all: NodeArgs = { nodes: [], leaveOut: [], canary: null, order: null };
 const choose = (typed: Partial<NodeArgs>, known = nodes) =>
   buildUpgradeChoices(target, { ...all, ...typed }, configured, known);
 
-describe('choices', () => {
-  it('are those of the configuration where nothing was typed', () => {
+describe('upgrade choices', () => {
+  it('default to the configured values when no flags are given', () => {
     expect(choose({})).toEqual({
       target,
       order: 'controlplanes-first',
@@ -36,7 +36,7 @@ describe('choices', () => {
     expect(choose(typed).leftOut).toEqual(leftOut);
   });
 
-  it('take order and canary as typed', () => {
+  it('use --order and --canary as given', () => {
     expect(choose({ canary: 'intel', order: 'workers-first' })).toMatchObject({
       canary: intel,
       order: 'workers-first',
@@ -51,12 +51,12 @@ describe('choices', () => {
     [{ leaveOut: ['ryzen', 'intel', 'm1mac'] }, 'no node is left to upgrade'],
     [{ nodes: ['ryzen'], leaveOut: ['ryzen'] }, 'no node is left to upgrade'],
     [{ nodes: ['ryzen'], canary: 'intel' }, '--canary: intel is not upgraded'],
-  ])('%j is wrong usage', (typed, message) => {
+  ])('%j is a usage error', (typed, message) => {
     expect(() => choose(typed)).toThrow(AppError);
     expect(() => choose(typed)).toThrow(message);
   });
 
-  it('tell which node was probably meant', () => {
+  it('suggest the closest name for a mistyped node', () => {
     let error: unknown;
     try {
       choose({ nodes: ['intle'] });
@@ -66,7 +66,7 @@ describe('choices', () => {
     expect(error).toMatchObject({ kind: 'configuration', hint: 'did you mean intel?' });
   });
 
-  it('do not guess which of two nodes with one name is meant', () => {
+  it('reject a name that two nodes share', () => {
     const twins = [makeNode('10.0.0.1', { hostname: 'talos' }), makeNode('10.0.0.2', { hostname: 'talos' })];
     expect(() => choose({ nodes: ['talos'] }, twins)).toThrow(
       'several nodes are called "talos": talos (10.0.0.1), talos (10.0.0.2)',
@@ -74,7 +74,7 @@ describe('choices', () => {
     expect(choose({ nodes: ['10.0.0.2'] }, twins).leftOut).toEqual(['10.0.0.1']);
   });
 
-  it('name the first nodes only, of many', () => {
+  it('list only the first 20 nodes in an unknown-node error', () => {
     const many = Array.from({ length: 30 }, (_, index) => makeNode(`10.0.0.${index}`, { hostname: `w-${index}` }));
     expect(() => choose({ nodes: ['x'] }, many)).toThrow(/w-19 \(10\.0\.0\.19\) and 10 more$/);
   });

@@ -7,7 +7,7 @@ const factory = (tag: string) => `factory.talos.dev/metal-installer/${'a'.repeat
 const nothing = { to: null, image: null };
 const unset = { to: null, installerImage: null };
 
-describe('the target', () => {
+describe('resolveUpgradeTarget', () => {
   it.each([
     ['v1.13.9', 'v1.13.9'],
     ['1.13.9', 'v1.13.9'],
@@ -15,7 +15,7 @@ describe('the target', () => {
     ['v1.12', 'v1.12.11'],
     ['1.99.0', 'v1.99.0'],
     ['v1.14.0-rc.1', 'v1.14.0-rc.1'],
-  ])('%s is %s', (to, version) => {
+  ])('resolves %s to %s', (to, version) => {
     const { target, note } = resolveUpgradeTarget({ to, image: null }, unset, releases);
     expect({ target, note }).toEqual({ target: { version, image: null }, note: null });
   });
@@ -29,12 +29,12 @@ describe('the target', () => {
     ['1.99', 'no known release of Talos 1.99 (release list from 2026-08-31)'],
     // There is a pre-release, and nothing else.
     ['1.14', 'no known release of Talos 1.14'],
-  ])('%j is wrong usage', (to, message) => {
+  ])('rejects --to %j', (to, message) => {
     expect(() => resolveUpgradeTarget({ to, image: null }, unset, releases)).toThrow(message);
     expect(() => resolveUpgradeTarget({ to, image: null }, unset, releases)).toThrow(AppError);
   });
 
-  it.each(['', 'v1.13.9', 'a b/c', 'http://x/y'])('%j is no image', (image) => {
+  it.each(['', 'v1.13.9', 'a b/c', 'http://x/y'])('rejects %j as an installer image', (image) => {
     expect(() => resolveUpgradeTarget({ to: null, image }, unset, releases)).toThrow('is not an installer image');
   });
 
@@ -52,12 +52,12 @@ describe('the target', () => {
     [{ to: 'v1.13.9', image: factory('v1.12.11') }, unset, 'v1.13.9', factory('v1.12.11')],
     [{ to: 'v1.13.9', image: null }, { to: null, installerImage: factory('v1.13.9') }, 'v1.13.9', factory('v1.13.9')],
     [nothing, unset, null, null],
-  ])('of %j and config.json %j is %s with %s', (typed, configured, version, image) => {
+  ])('resolves flags %j and config.json %j to version %s and image %s', (typed, configured, version, image) => {
     const read = resolveUpgradeTarget(typed, configured, releases);
     expect(read).toEqual({ target: { version, image }, note: null });
   });
 
-  it('is not a configured image of another version, and that is said', () => {
+  it('ignores a configured image of another version, with a note', () => {
     const configured = { to: null, installerImage: factory('v1.13.9') };
     expect(resolveUpgradeTarget({ to: '1.12', image: null }, configured, releases)).toEqual({
       target: { version: 'v1.12.11', image: null },
@@ -65,7 +65,7 @@ describe('the target', () => {
     });
   });
 
-  it('says which file has what is no release', () => {
+  it('names config.json in the error when upgrade.to is an unknown release', () => {
     expect(() => resolveUpgradeTarget(nothing, { to: '1.77', installerImage: null }, releases)).toThrow(
       'upgrade.to in config.json: no known release of Talos 1.77',
     );

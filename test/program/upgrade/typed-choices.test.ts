@@ -25,7 +25,7 @@ function setUp() {
   return { engine: { store, kubernetesNodes: { read } } as unknown as Engine, read };
 }
 
-it('leaves out the nodes that only Kubernetes lists, too', async () => {
+it('--nodes also leaves out nodes that only Kubernetes lists', async () => {
   const { engine } = setUp();
   const [named, ...others] = homelabNodes.map(({ address }) => address);
   const { leftOut } = await readCommandLineChoices(engine, target, { ...typed, nodes: [named ?? ''] }, configured);
@@ -33,7 +33,7 @@ it('leaves out the nodes that only Kubernetes lists, too', async () => {
   expect(leftOut).toEqual(others);
 });
 
-it('waits for nothing where no node was typed', async () => {
+it('reads nothing from the cluster when no node is named', async () => {
   const { engine, read } = setUp();
   expect(await readCommandLineChoices(engine, target, typed, configured)).toMatchObject({
     leftOut: defaultUpgradeChoices.leftOut,

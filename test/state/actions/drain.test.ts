@@ -34,7 +34,7 @@ async function startLab(rounds: number): Promise<ActionsLab> {
   return lab;
 }
 
-it('cordons first, evicts until no pod is left, and notes each eviction once', async () => {
+it('cordons first, evicts until no pod is left, and audit-logs each eviction once', async () => {
   const lab = await startLab(3);
   lab.actions.begin(request);
   const asked = await lab.until('confirming');
@@ -53,7 +53,7 @@ it('cordons first, evicts until no pod is left, and notes each eviction once', a
   ]);
 });
 
-it('ends after its time, and says what is left', async () => {
+it('times out and lists the remaining pods', async () => {
   const lab = await startLab(Number.POSITIVE_INFINITY);
   lab.actions.begin(request);
   const { ticket } = await lab.until('confirming');
@@ -66,7 +66,7 @@ it('ends after its time, and says what is left', async () => {
   ]);
 });
 
-it('goes on after an interruption of the API, and ends where it is not allowed', async () => {
+it('retries after an API outage, but fails on a permission error', async () => {
   const lab = await startLab(1);
   lab.evictPods.mockRejectedValueOnce(new AppError('unavailable', 'the API is away'));
   expect(wordsOf(await lab.complete(request))).toEqual([['done', expect.stringContaining('is drained')]]);
@@ -77,7 +77,7 @@ it('goes on after an interruption of the API, and ends where it is not allowed',
   expect(wordsOf(await lab.until('failed'))).toEqual([['failed', 'not drained: not allowed; intel stays cordoned']]);
 });
 
-it('does not evict what cannot be noted', async () => {
+it('does not start the drain if the audit log cannot be written', async () => {
   const lab = await startLab(1);
   lab.actions.begin(request);
   const { ticket } = await lab.until('confirming');
@@ -87,7 +87,7 @@ it('does not evict what cannot be noted', async () => {
   expect(lab.setCordon).not.toHaveBeenCalled();
 });
 
-it('cordons, and finds a cordon that is there already', async () => {
+it('cordons a node, and reports one that is already cordoned', async () => {
   const lab = await startLab(0);
   const cordon = { kind: 'cordon', address } as const;
   expect(wordsOf(await lab.complete(cordon))).toEqual([['done', 'the node is cordoned']]);

@@ -24,7 +24,7 @@ async function beginAndConfirm(lab: ActionsLab, request: Parameters<ActionsLab['
   expect(lab.actions.confirm(ticket, plan.steps[at]?.word ?? '')).toBe(true);
 }
 
-it('is planned once for what is known, however often a page asks; what is at work is looked at each time', async () => {
+it('caches the plan until the state changes, but checks for busy nodes on every call', async () => {
   const lab = await startActionsLab();
   const all = defragment(ryzen, intel, m1mac);
   const first = lab.actions.plan(all);
@@ -39,7 +39,7 @@ it('is planned once for what is known, however often a page asks; what is at wor
 });
 
 describe('defragment', () => {
-  it('one member after another, the leader last, each smaller and healthy', async () => {
+  it('handles one member at a time, the leader last, and verifies size and health', async () => {
     const lab = await startActionsLab();
     const leader = lab.actions.plan(defragment(ryzen, intel, m1mac)).steps.at(-1)?.address;
     const state = await lab.complete(defragment(ryzen, intel, m1mac));
@@ -53,7 +53,7 @@ describe('defragment', () => {
     );
   });
 
-  it('not while another member is down', async () => {
+  it('is blocked while another member is down', async () => {
     const lab = await startActionsLab();
     lab.runner.fault({ name: 'node-refused', node: m1mac });
     lab.actions.begin(defragment(intel));
@@ -63,7 +63,7 @@ describe('defragment', () => {
     expect(lab.changes).toEqual([]);
   });
 
-  it('a failure stops the others', async () => {
+  it('stops at the first member that fails', async () => {
     const lab = await startActionsLab({ faults: [{ name: 'defrag-fails', node: intel }] });
     await beginAndConfirm(lab, defragment(intel, m1mac));
     const { progress } = await lab.until('failed');
@@ -72,7 +72,7 @@ describe('defragment', () => {
     expect(lab.changes).toHaveLength(1);
   });
 
-  it('a lost answer: only a smaller database tells that it was done', async () => {
+  it('confirms success by the smaller database when the response is lost', async () => {
     const lab = await startActionsLab();
     const failure = { kind: 'timeout', message: 'no response within 300 s', hint: null } as const;
     lab.intercept = async ({ command }, answer) => {
@@ -87,7 +87,7 @@ describe('defragment', () => {
 });
 
 describe('forfeit leadership', () => {
-  it('until another one leads', async () => {
+  it('succeeds once another member is the leader', async () => {
     const lab = await startActionsLab();
     const leader = [ryzen, intel, m1mac].find(
       (address) => lab.actions.plan({ kind: 'forfeit leadership', address }).steps[0]?.blocked.length === 0,
@@ -98,7 +98,7 @@ describe('forfeit leadership', () => {
     expect(lab.changes).toEqual([expect.stringMatching(new RegExp(`^etcd forfeit-leadership -n ${leader} -e `))]);
   });
 
-  it('that Talos took without a word, and nothing came of', async () => {
+  it('fails if Talos accepts the request but the leader does not change', async () => {
     const lab = await startActionsLab();
     lab.intercept = ({ command }, answer) => (command[1] === 'forfeit-leadership' ? answered({}) : answer());
     const leader = lab.actions.plan(defragment(ryzen, intel, m1mac)).steps.at(-1)?.address ?? '';
@@ -110,7 +110,7 @@ describe('forfeit leadership', () => {
 describe('disarm', () => {
   const disarm = { kind: 'disarm', address: ryzen } as const;
 
-  it('after the defragmentation', async () => {
+  it('clears the alarm after a defragmentation', async () => {
     const lab = await startActionsLab({ faults: [{ name: 'etcd-alarm', node: intel }] });
     await lab.complete(defragment(intel));
     lab.actions.close();
@@ -118,7 +118,7 @@ describe('disarm', () => {
     expect(lab.changes.at(-1)).toMatch(/^etcd alarm disarm -n 192\.168\.1\.101 /);
   });
 
-  it('only where there is an alarm', async () => {
+  it('is refused when there are no alarms', async () => {
     const lab = await startActionsLab();
     lab.actions.begin(disarm);
     expect((await lab.until('failed')).progress[0]?.text).toBe('etcd has no alarms');
@@ -126,7 +126,7 @@ describe('disarm', () => {
 });
 
 describe('remove a member', () => {
-  it('that is dead, asked of another control plane', async () => {
+  it('removes a dead member through another control plane', async () => {
     const lab = await startActionsLab();
     const memberId = memberOn(lab, m1mac);
     lab.runner.fault({ name: 'node-refused', node: m1mac });
@@ -147,7 +147,7 @@ describe('remove a member', () => {
   const readyNode = { name: 'm1mac', ready: true, cordoned: false };
 
   it.each([readyNode, { ...readyNode, name: 'm1mac.lan', addresses: [m1mac] }])(
-    'not one whose Node $name is Ready: only its Talos API is cut off',
+    'is blocked if the Node $name is Ready and only its Talos API is unreachable',
     async (object) => {
       const { lab, request } = await labWithSilentMember();
       lab.listNodes.mockResolvedValue([object]);
@@ -157,7 +157,7 @@ describe('remove a member', () => {
     },
   );
 
-  it('not one whose Node became Ready while the question was open', async () => {
+  it('is blocked if the Node becomes Ready during the confirmation', async () => {
     const { lab, request } = await labWithSilentMember();
     lab.actions.begin(request);
     const { ticket } = await lab.until('confirming');
@@ -167,7 +167,7 @@ describe('remove a member', () => {
     expect(lab.changes).toEqual([]);
   });
 
-  it('warns in its question if Kubernetes cannot be read', async () => {
+  it('warns in the confirmation if Kubernetes cannot be read', async () => {
     const { lab, request } = await labWithSilentMember();
     lab.listNodes.mockRejectedValue(new AppError('timeout', 'timed out'));
     lab.actions.begin(request);
@@ -176,7 +176,7 @@ describe('remove a member', () => {
     );
   });
 
-  it('not one that answers where etcd lists it, though the live view asks an old address', async () => {
+  it('is blocked if the member responds at its etcd peer address, though not at its old one', async () => {
     const addresses = createAddresses();
     const lab = await startActionsLab({ addresses });
     const memberId = memberOn(lab, m1mac);
@@ -192,7 +192,7 @@ describe('remove a member', () => {
     expect(lab.changes).toEqual([]);
   });
 
-  it('not one whose machine a run has taken down: it comes back', async () => {
+  it("is blocked while a run is rebooting the member's machine", async () => {
     const lab = await startActionsLab();
     const memberId = memberOn(lab, m1mac);
     lab.runner.fault({ name: 'node-refused', node: m1mac });
@@ -205,7 +205,7 @@ describe('remove a member', () => {
     expect(lab.changes).toEqual([]);
   });
 
-  it('not one that has come back while it was asked for', async () => {
+  it('is blocked if the member recovers during the confirmation', async () => {
     const lab = await startActionsLab();
     const memberId = memberOn(lab, m1mac);
     lab.runner.fault({ name: 'node-refused', node: m1mac });
@@ -220,7 +220,7 @@ describe('remove a member', () => {
     expect(lab.notes).toEqual([]);
   });
 
-  it('not one that lives, nor where the list cannot be read now', async () => {
+  it('is blocked if the member is healthy or the member list cannot be read', async () => {
     const lab = await startActionsLab();
     const memberId = memberOn(lab, m1mac);
     lab.actions.begin({ kind: 'remove member', memberId });

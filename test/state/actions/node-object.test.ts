@@ -30,7 +30,7 @@ async function confirm(lab: ActionsLab): Promise<void> {
   expect(lab.actions.confirm(asked.ticket, 'gone')).toBe(true);
 }
 
-it('is deleted after its name was typed, noted before and after, and looked for', async () => {
+it('deletes the Node after its name is typed, audit-logs it, and verifies that it is gone', async () => {
   const lab = await startLab();
   await confirm(lab);
   expect(wordsOf(await lab.until('over'))).toEqual([['done', 'the Node object is deleted']]);
@@ -43,7 +43,7 @@ it('is deleted after its name was typed, noted before and after, and looked for'
   ]);
 });
 
-it('asks for no more than its kubeconfig needs: nothing of an upgrade is read, nor goes on', async () => {
+it('makes no talosctl calls other than kubeconfig, during or after the deletion', async () => {
   const lab = await startLab();
   const asked: string[] = [];
   lab.intercept = ({ command }, answer) => {
@@ -56,7 +56,7 @@ it('asks for no more than its kubeconfig needs: nothing of an upgrade is read, n
   expect([...new Set(asked)].filter((words) => !words.startsWith('kubeconfig'))).toEqual([]);
 });
 
-it('not of a node that Kubernetes calls ready, or does not know', async () => {
+it('refuses to delete a Node that is Ready or does not exist', async () => {
   const lab = await startLab();
   lab.listNodes.mockResolvedValueOnce([{ name: 'gone', cordoned: false, ready: true }]);
   lab.actions.begin(request);
@@ -68,7 +68,7 @@ it('not of a node that Kubernetes calls ready, or does not know', async () => {
   expect(lab.notes).toEqual([]);
 });
 
-it('not where the Kubernetes API, or its kubeconfig, is not to be had', async () => {
+it('fails when the Kubernetes API or the kubeconfig is unavailable', async () => {
   const lab = await startLab();
   lab.listNodes.mockRejectedValueOnce(new AppError('refused', 'the Kubernetes API refused the connection'));
   lab.intercept = ({ command }, answer) =>
@@ -87,7 +87,7 @@ it('not where the Kubernetes API, or its kubeconfig, is not to be had', async ()
   );
 });
 
-it('refused by the API: its words, noted', async () => {
+it('shows and audit-logs the error when the API refuses the deletion', async () => {
   const lab = await startLab();
   lab.deleteNode.mockRejectedValueOnce(new AppError('permission', 'does not allow changes to the node gone'));
   await confirm(lab);
@@ -95,7 +95,7 @@ it('refused by the API: its words, noted', async () => {
   expect(lab.notes.at(-1)).toEqual([null, what, 'does not allow changes to the node gone']);
 });
 
-it('a lost answer is looked after', async () => {
+it('checks whether the Node is gone when the response is lost', async () => {
   const lab = await startLab();
   const own = lab.deleteNode.getMockImplementation();
   lab.deleteNode.mockImplementationOnce(async (...rest) => {
@@ -108,7 +108,7 @@ it('a lost answer is looked after', async () => {
   ]);
 });
 
-it('is not asked for when it cannot be noted', async () => {
+it('sends no delete request if the audit log cannot be written', async () => {
   const lab = await startLab();
   lab.actions.begin(request);
   const asked = await lab.until('confirming');

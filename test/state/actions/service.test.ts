@@ -20,7 +20,7 @@ const recorded = (scenario: string, ...words: readonly string[]) => {
   return answerOf(found);
 };
 
-it('a restart: checked again, asked for, done, watched until it is healthy, noted before and after', async () => {
+it('a restart is rechecked, confirmed, run, watched until healthy, and audit-logged', async () => {
   const lab = await startActionsLab();
   expect(lab.actions.begin(restart)).toBeNull();
   expect(lab.request().progress[0]).toMatchObject({ state: 'checking', text: 'reading all nodes again' });
@@ -46,7 +46,7 @@ it('a restart: checked again, asked for, done, watched until it is healthy, note
   expect(lab.actions.getState()).toBeNull();
 });
 
-describe('an address that another machine gets', () => {
+describe('an address that can move to another machine', () => {
   const moving = '192.168.1.100';
 
   /** As far as the cluster knows, it is the only address of intel. */
@@ -59,7 +59,7 @@ describe('an address that another machine gets', () => {
     return { lab, addresses };
   }
 
-  it('nothing is restarted on the machine that it moved to after the row was chosen', async () => {
+  it('blocks the restart if it moves after the node is selected', async () => {
     const { lab, addresses } = await startOnMoving();
     const request = serviceRequest('kubelet', 'restart', moving);
     expect(lab.actions.plan(request).steps[0]).toMatchObject({ name: 'kubelet on intel' });
@@ -71,7 +71,7 @@ describe('an address that another machine gets', () => {
     expect(lab.changes).toEqual([]);
   });
 
-  it('nor when it moved between the question and the answer', async () => {
+  it('blocks the restart if it moves during the confirmation', async () => {
     const { lab, addresses } = await startOnMoving();
     lab.actions.begin(serviceRequest('kubelet', 'restart', moving));
     const asked = await lab.until('confirming');
@@ -82,7 +82,7 @@ describe('an address that another machine gets', () => {
     expect(lab.changes).toEqual([]);
   });
 
-  it('it is restarted where the address still leads to it', async () => {
+  it('allows the restart if it still points to the same machine', async () => {
     const { lab } = await startOnMoving();
     const state = await lab.complete(serviceRequest('kubelet', 'restart', moving));
     expect(wordsOf(state)).toEqual([['done', 'kubelet is running and healthy']]);
@@ -117,7 +117,7 @@ describe('a virtual IP, while neither discovery nor etcd lists an address', () =
     return { lab, addresses };
   }
 
-  it('the command goes to the address that the machine says is its own, and so does the look after it', async () => {
+  it("sends the command and the follow-up check to the machine's own address", async () => {
     const { lab, addresses } = await startOnVirtual(intel);
     const { intercept } = lab;
     lab.intercept = (call, answer) => {
@@ -129,7 +129,7 @@ describe('a virtual IP, while neither discovery nor etcd lists an address', () =
     expect(wordsOf(done)).toEqual([['done', 'kubelet is running and healthy']]);
   });
 
-  it('the same with the address of a load balancer, which Azure gives to each machine', async () => {
+  it("also uses the machine's own address instead of an Azure load balancer address", async () => {
     const { lab } = await startOnVirtual(intel, 'azure');
     const { intercept } = lab;
     lab.intercept = async (call, answer) => {
@@ -144,7 +144,7 @@ describe('a virtual IP, while neither discovery nor etcd lists an address', () =
     expect(lab.changes).toEqual([`service kubelet restart -n ${intel} -e ${ryzen}`]);
   });
 
-  it('nothing is changed if the machine names none', async () => {
+  it('changes nothing if the machine reports no address of its own', async () => {
     const { lab } = await startOnVirtual(null);
     lab.actions.begin(request);
     const { progress } = await lab.until('failed');
@@ -154,7 +154,7 @@ describe('a virtual IP, while neither discovery nor etcd lists an address', () =
     expect(lab.changes).toEqual([]);
   });
 
-  it('nor if it moves between the questions', async () => {
+  it('changes nothing if the virtual IP moves between the lookups', async () => {
     const { lab, addresses } = await startOnVirtual(m1mac);
     const { intercept } = lab;
     lab.intercept = (call, answer) => {
@@ -168,7 +168,7 @@ describe('a virtual IP, while neither discovery nor etcd lists an address', () =
   });
 });
 
-it('a node that the user knows by a name is changed at an address that only it has', async () => {
+it("sends a change to the node's own address when the node is configured by DNS name", async () => {
   const addresses = createAddresses();
   addresses.holders.set('cluster.lan', intel);
   const lab = await startActionsLab({ nodes: ['cluster.lan', ryzen], source: 'configuration', addresses });
@@ -176,7 +176,7 @@ it('a node that the user knows by a name is changed at an address that only it h
   expect(lab.changes).toEqual([`service kubelet restart -n ${intel} -e ${ryzen}`]);
 });
 
-it('nothing is changed by a virtual IP that looks like an own address, if the machine responds nowhere else', async () => {
+it('changes nothing via a virtual IP that looks static, if the machine responds nowhere else', async () => {
   const virtual = '192.168.1.100';
   const addresses = createAddresses();
   addresses.holders.set(virtual, intel).set(intel, null);
@@ -189,7 +189,7 @@ it('nothing is changed by a virtual IP that looks like an own address, if the ma
   expect(lab.changes).toEqual([]);
 });
 
-it('several, one after another, each with its own word', async () => {
+it('restarts a service on several nodes in turn, confirming each separately', async () => {
   const lab = await startActionsLab();
   const state = await lab.complete(serviceRequest('kubelet', 'restart', ryzen, m1mac));
   expect(wordsOf(state).map(([how]) => how)).toEqual(['done', 'done']);
@@ -199,7 +199,7 @@ it('several, one after another, each with its own word', async () => {
   ]);
 });
 
-describe('a service of an extension, which has no health check', () => {
+describe('an extension service without a health check', () => {
   const changes = createHomelabScenario(0).nodes.map((node) =>
     node.address === intel
       ? {
@@ -212,7 +212,7 @@ describe('a service of an extension, which has no health check', () => {
       : node,
   );
 
-  it('is stopped, and started: it counts once it has run for a while', async () => {
+  it('can be stopped, and counts as started after running for 5 s', async () => {
     const lab = await startActionsLab({ scenario: { nodes: changes } });
     expect(wordsOf(await lab.complete(serviceRequest('ext-iscsid', 'stop', intel)))).toEqual([
       ['done', 'ext-iscsid is stopped'],
@@ -230,7 +230,7 @@ describe('a service of an extension, which has no health check', () => {
   });
 });
 
-it('a service that fails stops the rest, until it is tried again or left', async () => {
+it('a failed restart pauses the remaining nodes until it is retried or skipped', async () => {
   const lab = await startActionsLab({ faults: [{ name: 'service-fails', node: intel }] });
   lab.actions.begin(serviceRequest('kubelet', 'restart', intel, ryzen));
   const asked = await lab.until('confirming');
@@ -246,8 +246,8 @@ it('a service that fails stops the rest, until it is tried again or left', async
   expect((await lab.until('confirming')).at).toBe(1);
 });
 
-describe('refused', () => {
-  it('by Talos: its own words, with nothing waited for', async () => {
+describe('a service action is refused', () => {
+  it('by Talos, and fails immediately with its error message', async () => {
     const lab = await startActionsLab();
     lab.intercept = (call, answer) =>
       call.command[2] === 'restart' ? answered(recorded('actions', 'apid', 'stop')) : answer();
@@ -258,7 +258,7 @@ describe('refused', () => {
     expect(lab.notes.at(-1)?.[2]).toBe('exit code 1');
   });
 
-  it('by the role, in the words of the server', async () => {
+  it("for lack of permission, with the server's error message", async () => {
     const lab = await startActionsLab();
     lab.intercept = (call, answer) =>
       call.command[2] === 'restart' ? answered(recorded('role-reader', 'reboot')) : answer();
@@ -267,7 +267,7 @@ describe('refused', () => {
     expect((await lab.until('failed')).progress[0]?.text).toBe('Talos does not allow it: not authorized');
   });
 
-  it('before it begins: a role, read-only, nothing chosen, a run at work', async () => {
+  it('up front for a missing role, read-only mode, an empty selection or an active run', async () => {
     const lab = await startActionsLab();
     updateStore(lab.store, (state) => ({ ...state, roles: ['os:reader'] }));
     expect(lab.actions.begin(restart)).toBe(
@@ -284,7 +284,7 @@ describe('refused', () => {
     expect(lab.changes).toEqual([]);
   });
 
-  it('when a session becomes read-only between question and word', async () => {
+  it('when the session becomes read-only during the confirmation', async () => {
     const lab = await startActionsLab();
     lab.actions.begin(restart);
     const asked = await lab.until('confirming');
@@ -294,7 +294,7 @@ describe('refused', () => {
     expect(lab.changes).toEqual([]);
   });
 
-  it('by the check: what was found again, with its remedy', async () => {
+  it('by the pre-check, which reports the problem and a remedy', async () => {
     const lab = await startActionsLab();
     lab.runner.fault({ name: 'node-refused', node: intel });
     lab.actions.begin(restart);
@@ -306,7 +306,7 @@ describe('refused', () => {
     await lab.until('confirming');
   });
 
-  it('while another request is not over', async () => {
+  it('while another action is in progress', async () => {
     const lab = await startActionsLab();
     lab.actions.begin(restart);
     expect(lab.actions.begin(serviceRequest('kubelet', 'restart', ryzen))).toBe('restart kubelet is still in progress');
@@ -315,7 +315,7 @@ describe('refused', () => {
     expect(lab.actions.begin(serviceRequest('kubelet', 'restart', ryzen))).toBeNull();
   });
 
-  it('where it cannot be noted', async () => {
+  it('when the audit log cannot be written', async () => {
     const lab = await startActionsLab();
     lab.actions.begin(restart);
     const asked = await lab.until('confirming');
@@ -329,7 +329,7 @@ describe('refused', () => {
 describe('a lost connection', () => {
   const timeout = { kind: 'timeout', message: 'no response within 120 s', hint: null } as const;
 
-  it('after it was done: told by looking', async () => {
+  it('after the restart: success is confirmed by checking the service', async () => {
     const lab = await startActionsLab();
     lab.intercept = async (call, answer) => {
       const own = await answer();
@@ -349,7 +349,7 @@ describe('a lost connection', () => {
     expect(lab.notes.at(-1)?.[2]).toBe('no response within 120 s');
   });
 
-  it('before it was done: nothing has changed, and that is said', async () => {
+  it('before the restart: reports that the service has not changed', async () => {
     const lab = await startActionsLab();
     const stderr =
       'error starting service: 1 error occurred:\n\t* rpc error: code = Unavailable desc = error reading from server: EOF\n\n';
@@ -362,7 +362,7 @@ describe('a lost connection', () => {
     );
   });
 
-  it('while it is watched: it is looked at again until the node answers', async () => {
+  it('while watching: keeps polling until the node responds', async () => {
     const lab = await startActionsLab();
     lab.actions.begin(restart);
     lab.actions.confirm((await lab.until('confirming')).ticket, 'intel');
@@ -378,7 +378,7 @@ describe('a lost connection', () => {
   });
 });
 
-it('a question that has grown old is checked again before it counts', async () => {
+it('a stale confirmation is rejected, and the checks run again', async () => {
   const lab = await startActionsLab();
   lab.actions.begin(restart);
   const asked = await lab.until('confirming');
@@ -389,7 +389,7 @@ it('a question that has grown old is checked again before it counts', async () =
   expect(lab.actions.confirm(again.ticket, 'intel')).toBe(true);
 });
 
-it('closed while it is at work: it goes on to its end, the rest is left', async () => {
+it('closing mid-action finishes the current node and skips the rest', async () => {
   const lab = await startActionsLab();
   lab.actions.begin(serviceRequest('kubelet', 'restart', intel, ryzen));
   lab.actions.confirm((await lab.until('confirming')).ticket, 'intel');
@@ -401,7 +401,7 @@ it('closed while it is at work: it goes on to its end, the rest is left', async 
   expect(lab.changes).toHaveLength(1);
 });
 
-it('left in the middle of a check: what it finds changes nothing', async () => {
+it("skipping a node during its check discards the check's result", async () => {
   const lab = await startActionsLab();
   lab.actions.begin(serviceRequest('kubelet', 'restart', intel, ryzen));
   lab.actions.skip();
@@ -410,7 +410,7 @@ it('left in the middle of a check: what it finds changes nothing', async () => {
   expect(asked.progress.map(({ state }) => state)).toEqual(['skipped', 'confirming']);
 });
 
-it('after the end of the program nothing is begun', async () => {
+it('starts no action once talos-tui is quitting', async () => {
   const lab = await startActionsLab();
   lab.actions.begin(restart);
   const asked = await lab.until('confirming');

@@ -22,7 +22,7 @@ async function startLab(ownCordons: readonly string[]): Promise<ActionsLab> {
   return lab;
 }
 
-it('lifts the cordon that a run has left after the name was typed, and notes it', async () => {
+it('removes a cordon left by a run after the node name is typed, and audit-logs it', async () => {
   const lab = await startLab([address]);
   expect(lab.actions.begin(request)).toBeNull();
   const asked = await lab.until('confirming');

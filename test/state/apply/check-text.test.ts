@@ -45,12 +45,12 @@ it('says why Talos would refuse a configuration', async () => {
   expect(suggestRejectionRemedy(kubelet, ['machine.kubelet.image'])).toContain('--remove');
 });
 
-it('leaves out what is wrong on the node already', async () => {
+it("ignores errors that the node's current configuration already has", async () => {
   const { check } = open({ both: refusal });
   expect(await check('both: 1', 'ryzen', 'both: 0')).toBeNull();
 });
 
-it('checks configurations once that differ only in name and address', async () => {
+it('validates only once for configurations that differ only in name and address', async () => {
   const { check, calls } = open({});
   await Promise.all(['ryzen', 'intel2'].map((name) => check(`hostname: ${name}`, name)));
   await check('hostname: ryzen');
@@ -59,7 +59,7 @@ it('checks configurations once that differ only in name and address', async () =
   expect(calls).toHaveLength(2);
 });
 
-it('says if talosctl is too old to know', async () => {
+it('reports a config as unchecked if talosctl is too old to know its document kind', async () => {
   const said = { Kubelet: unknownKind('KubeletConfig') };
   const unchecked = expect.stringContaining('does not know the document kind KubeletConfig');
   expect(await open(said, 'v1.11.0').check('kind: KubeletConfig')).toEqual({ unchecked });

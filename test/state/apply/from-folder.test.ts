@@ -44,13 +44,13 @@ const from = (reading: FolderReading, task = { kubernetes: false, removes: false
     ...{ node, current: kept(own), task, publicKeyOf },
   });
 
-describe('the configuration of the folder for a node', () => {
-  it('is the own one with the values of the folder', () => {
+describe('the config built from the folder for a node', () => {
+  it("is the node's current config, updated with the folder's values", () => {
     const wanted = own.replace(' # as installed', '').replace('"60"', '"10"');
     expect(from(folder(entry(wanted)))).toEqual({ text: own.replace('"60"', '"10"'), notes: [], stays: [] });
   });
 
-  it('has the new form of what the folder has in documents of Talos 1.14', () => {
+  it('moves settings into Talos 1.14 documents when the folder uses them', () => {
     const wanted = `machine:\n    type: controlplane\n---\napiVersion: v1alpha1\nkind: SysctlConfig\nparams:\n    vm.swappiness: "10"\n`;
     const version = { talosVersion: 'v1.14.2', architecture: 'amd64', platform: 'metal' };
     const modern = makeNode('192.168.1.101', { hostname: 'ryzen', version });
@@ -78,7 +78,7 @@ describe('the configuration of the folder for a node', () => {
     });
   });
 
-  it('keeps what only the node has, and names it, unless the user wants it removed', () => {
+  it('keeps and lists node-only settings, unless the user asks to remove them', () => {
     const wanted = own.replace('"60"', '"10"').replace('    token: FAKE-SECRET.a\n', '');
     const labelled = own.replace('    sysctls:', '    nodeLabels:\n        gpu: i915\n    sysctls:');
     const reading = folder(entry(wanted));
@@ -100,7 +100,7 @@ describe('the configuration of the folder for a node', () => {
     });
   });
 
-  it('leaves the node what differs only from a default that talosctl generated', () => {
+  it("keeps the node's value when the folder only has a talosctl default", () => {
     const subnets = (one: string) => `    network:\n        podSubnets:\n            - ${one}\n`;
     const current = kept(`${own}${subnets('10.42.0.0/16')}`);
     const taints = '---\nkind: KubeNodeConfig\ntaints:\n    control-plane: NoSchedule\n';
@@ -120,7 +120,7 @@ describe('the configuration of the folder for a node', () => {
     expect(make(true)).toMatchObject({ text: expect.stringContaining('10.244.0.0/16') });
   });
 
-  it('loses what a patch deletes, and no entry of a list that has a shorter default', () => {
+  it('drops what a patch deletes, but keeps list entries beyond the default', () => {
     const subnets = '    network:\n        podSubnets:\n            - 10.244.0.0/16\n';
     const time = '    time:\n        servers:\n            - 10.0.0.1\n';
     const current = kept(`${own.replace('cluster:', `${time}cluster:`)}${subnets}            - fd00::/56\n`);
@@ -133,7 +133,7 @@ describe('the configuration of the folder for a node', () => {
     });
   });
 
-  it('stays as it is if only an upgrade can bring the rest', () => {
+  it('is unchanged if the remaining differences need an upgrade', () => {
     const install = '    install:\n        image: ghcr.io/siderolabs/installer:';
     const current = kept(`${own.replace('cluster:', `${install}v1.14.0\ncluster:`)}`);
     const matched = matchFolderToNodes(folder(entry(current.kept)), [node]);
@@ -183,19 +183,19 @@ describe('the configuration of the folder for a node', () => {
         reason: expect.stringMatching(/^only part .*, so nothing is applied: topf is not allowed yet$/),
       },
     ],
-  ])('is missing: %s', (_, reading, expected) => {
+  ])('cannot be built: %s', (_, reading, expected) => {
     expect(from(reading)).toMatchObject(expected);
   });
 });
 
-describe('a configuration that is pending', () => {
+describe('findPendingConfigBlocker', () => {
   const other = own.replace('"60"', '"10"');
   it.each([
     ['nothing', kept(own), null],
     ['on trial', { active: has(other, 2), disk: has(own, 1) }, 'another configuration is on trial'],
     ['staged', { active: has(own, 1), disk: has(other, 2) }, 'a staged configuration would be lost'],
     ['unknown before Talos 1.10', { active: has(own, 1), disk: null }, null],
-  ])('%s', (_, there, reason) => {
+  ])('handles the pending config state: %s', (_, there, reason) => {
     expect(findPendingConfigBlocker(there)).toEqual(
       reason === null ? null : expect.objectContaining({ kind: 'blocked', reason }),
     );

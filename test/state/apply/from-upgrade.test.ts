@@ -27,7 +27,7 @@ const made = (upgrade: KubernetesUpgrade, talosVersion = 'v1.14.8', kubernetesVe
   return buildConfigForUpgrade(upgrade, makeNode('192.168.1.101', facts as never), there, builtInReleases);
 };
 
-it('a component that would not start with its flags is not upgraded', () => {
+it('blocks the upgrade of a component whose new version does not support a configured flag', () => {
   const reason = 'kubelet 1.37 does not know this flag: machine.kubelet.extraArgs.container-hints';
   expect(made({ to: 'v1.37.1' })).toMatchObject({ kind: 'blocked', reason });
   expect(made({ to: 'v1.37.1', part: 'kubelet' })).toMatchObject({ kind: 'blocked', reason });
@@ -39,7 +39,7 @@ it('a component that would not start with its flags is not upgraded', () => {
   expect(made({ to: 'v1.37.1' }, 'v1.14.8', null)).toMatchObject({ kind: 'blocked', reason });
 });
 
-it('a Talos that is too old is upgraded by the command that is named', () => {
+it('blocks if Talos is too old, and suggests the command that upgrades it', () => {
   expect(made({ to: 'v1.37.1' }, 'v1.13.3')).toMatchObject({
     kind: 'blocked',
     remedy: 'run talos-tui upgrade --to v1.14.8, then this command again',

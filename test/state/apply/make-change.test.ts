@@ -9,7 +9,7 @@ const make = (text: string, { talosVersion = 'v1.13.3', notes = [] as string[] }
   prepareConfigChange({ text, kept: documentsOf(node), talosVersion, notes, publicKeyOf });
 
 describe('a new configuration', () => {
-  it('is ready, with a line for each change and the digests of both', () => {
+  it('is ready to apply, with a line for each change and the old and new digests', () => {
     const text = node.replace('"60"', '"10"').replace('FAKE-SECRET.a', 'FAKE-SECRET.b');
     const made = make(text, { notes: ['Talos v1.13.1 → v1.13.3 needs an upgrade'] });
     expect(made).toMatchObject({
@@ -44,7 +44,7 @@ describe('a new configuration', () => {
     });
   });
 
-  it('names first what goes: what is removed, and entries that others replace', () => {
+  it('lists removed fields and replaced list entries before other changes', () => {
     const there = documentsOf(`${node}  time: {servers: [a, own]}\n`);
     const text = 'machine:\n  type: worker\n  sysctls: {vm.swappiness: "10"}\n  time: {servers: [a, b]}\n';
     expect(prepareConfigChange({ text, kept: there, talosVersion: 'v1.13.3', notes: [], publicKeyOf })).toMatchObject({
@@ -66,7 +66,7 @@ describe('a new configuration', () => {
     });
   });
 
-  it('is left out if nothing would change, whatever is written differently', () => {
+  it('is skipped if it differs only in comments or formatting', () => {
     const notes = ['schematic aaaa → bbbb needs an upgrade'];
     expect(make(`# a comment\n${node.replace('"60"', '60')}`, { notes })).toEqual({
       kind: 'left out',
@@ -97,7 +97,7 @@ describe('a new configuration', () => {
     });
   });
 
-  it('blocks if the node did not show its secrets, which would be written over', () => {
+  it('blocks if the node redacted its secrets, because they would be overwritten', () => {
     const hidden = node.replace('FAKE-SECRET.a', 'REDACTED');
     const text = hidden.replace('"60"', '"10"');
     expect(
@@ -108,13 +108,13 @@ describe('a new configuration', () => {
     });
   });
 
-  it('blocks if the node does not know a new document', () => {
+  it("blocks if the node's Talos version does not support a new document kind", () => {
     const text = `${node}---\napiVersion: v1alpha1\nkind: SysctlConfig\n`;
     expect(make(text)).toMatchObject({ kind: 'blocked', reason: 'Talos v1.13.3 does not know SysctlConfig' });
     expect(make(text, { talosVersion: 'v1.14.0' })).toMatchObject({ status: { kind: 'ready' } });
   });
 
-  it('blocks if it is not valid, without a word of it', () => {
+  it('blocks if it is invalid YAML, without quoting its content', () => {
     const made = make('machine:\n\ttoken: FAKE-SECRET.a\n');
     expect(made).toMatchObject({
       kind: 'blocked',
@@ -135,7 +135,7 @@ it('the digest depends on values, not on their order', () => {
 it.each([
   ['cluster: {apiServer: {image: a}}', 'kind: KubeAPIServerConfig\nimage: a', ['control plane']],
   ['cluster: {id: a}', 'kind: DiscoveryIdentityConfig\nclusterID: a', []],
-])('a trial that only moves %s waits for the pods that restart', (old, moved, pods) => {
+])('a trial that only moves %s to a new document waits for any static pods that restart', (old, moved, pods) => {
   const text = `machine: {type: controlplane}\ncluster: {}\n---\napiVersion: v1alpha1\n${moved}\n`;
   const [kept, inForm] = [documentsOf(`machine: {type: controlplane}\n${old}`), documentsOf(text)];
   const made = prepareConfigChange({ text, kept, inForm, talosVersion: 'v1.14.0', notes: [], publicKeyOf });

@@ -47,7 +47,7 @@ function open(options: Partial<ConfigPreparerOptions> = {}, source: 'edit' | 'fo
   };
 }
 
-it('a node that does not respond holds up no other, and is asked if it is the only one', async () => {
+it('skips an unresponsive node so that it delays no others, but tries it if it is the only one', async () => {
   const { make, asked } = open();
   expect(await make(answering, silent)).toMatchObject({
     [answering]: { kind: 'ready' },
@@ -57,7 +57,7 @@ it('a node that does not respond holds up no other, and is asked if it is the on
   expect(asked).toEqual([[answering], [silent]]);
 });
 
-it('a node is asked that has missed one answer, or came back while the folder was read', async () => {
+it('still reads a node that missed one response, or came back while the folder was read', async () => {
   const { make, asked } = open();
   expect(await make(answering, slow)).toMatchObject({ [slow]: { kind: 'ready' } });
   expect(asked).toEqual([[answering, slow]]);
@@ -72,7 +72,7 @@ it('a node is asked that has missed one answer, or came back while the folder wa
   expect(later.asked).toEqual([[answering, silent]]);
 });
 
-it('what talosctl validate refuses blocks the plan', async () => {
+it('blocks the plan if talosctl validate rejects the configuration', async () => {
   const refused = 'kubelet config is already set in v1alpha1 config (.machine.kubelet)';
   expect(await open({ checkText: async () => ({ problem: refused }) }).make(answering)).toEqual({
     [answering]: {
@@ -83,7 +83,7 @@ it('what talosctl validate refuses blocks the plan', async () => {
   });
 });
 
-it('an edit cannot give a node another minor of Kubernetes', async () => {
+it('blocks an edit that changes the Kubernetes minor version, and suggests upgrade-k8s', async () => {
   const text = own.replace('sysctls', 'kubelet: {image: "ghcr.io/siderolabs/kubelet:v1.99.0"}, sysctls');
   const { make } = open({ editedText: async () => ({ text, notes: [] }) });
   expect(await make(answering)).toMatchObject({

@@ -55,7 +55,7 @@ async function setUp(options: Partial<RenewalOptions> = {}) {
 }
 
 describe('the renewal of the client certificate', () => {
-  it('asks one control plane, and keeps the old file beside the new one, both private', async () => {
+  it('calls one control plane and backs up the old talosconfig, both files with mode 0600', async () => {
     const { talosconfig, asked, end } = await setUp();
     const backup = `${talosconfig}.bak-1`;
     expect(await end()).toEqual({ kind: 'done', backup });

@@ -36,8 +36,8 @@ function openLab(options: Partial<ChangeReporterOptions> = {}) {
   };
 }
 
-describe('changes of the cluster', () => {
-  it('are told together, once they have lasted', () => {
+describe('cluster changes', () => {
+  it('are reported in one batch once they have persisted', () => {
     const { show, told: reported, changes } = openLab();
     show(ryzen, down(intel), m1mac);
     vi.advanceTimersByTime(1500);
@@ -49,7 +49,7 @@ describe('changes of the cluster', () => {
     expect(changes()[0]?.since).toBe(1_000_000);
   });
 
-  it('that are over soon are not told, nor that nothing changes', () => {
+  it('are not reported if they revert quickly', () => {
     const { show, told: reported } = openLab();
     show(ryzen, down(intel), m1mac);
     vi.advanceTimersByTime(5000);
@@ -59,7 +59,7 @@ describe('changes of the cluster', () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  it('keep a distance from those before, and then say how things are', () => {
+  it('are reported at most once a minute, with the latest state', () => {
     const { show, told: reported } = openLab();
     show(down(ryzen), intel, m1mac);
     vi.advanceTimersByTime(12_000);
@@ -72,7 +72,7 @@ describe('changes of the cluster', () => {
     expect(reported()[1]).toEqual(['m1mac unhealthy', 'etcd unhealthy']);
   });
 
-  it('can wait, or be dropped', () => {
+  it('can be deferred or dropped', () => {
     let wanted: 'wait' | 'tell' | 'drop' = 'wait';
     const { show, told: reported } = openLab({ decideReport: () => wanted, pauseMs: 0 });
     show(ryzen, down(intel), m1mac);
@@ -88,7 +88,7 @@ describe('changes of the cluster', () => {
     expect(reported()).toEqual([['intel healthy', 'etcd healthy']]);
   });
 
-  it('are also new nodes and those no longer listed', () => {
+  it('include added and removed nodes', () => {
     const { show, changes } = openLab({ pauseMs: 0 });
     const worker = makeNode('10.0.0.9', {
       hostname: 'w9',
@@ -106,7 +106,7 @@ describe('changes of the cluster', () => {
     expect(changes()).toHaveLength(2);
   });
 
-  it('are not what is first known, if that is wanted', () => {
+  it("exclude a new node's initial state if shouldReportNew is false", () => {
     const { show, told: reported } = openLab({ shouldReportNew: false });
     const worker = makeNode('10.0.0.9', { hostname: 'w9', machineType: 'worker', etcdMemberId: null });
     show(...homelabNodes, worker);
@@ -116,7 +116,7 @@ describe('changes of the cluster', () => {
     expect(reported()).toEqual([['w9 unhealthy']]);
   });
 
-  it('are not a new address of a machine', () => {
+  it('exclude a machine moving to a new address', () => {
     const { cluster, told: reported } = openLab();
     const moved = { ...homelabNode('intel'), address: '10.0.0.7' };
     cluster.setState(clusterOf([ryzen, moved, m1mac], { moved: { [intel.address]: moved.address } }));
@@ -124,7 +124,7 @@ describe('changes of the cluster', () => {
     expect(reported()).toEqual([]);
   });
 
-  it('are not told after the end', () => {
+  it('are not reported after stop()', () => {
     const { show, told: reported, stop } = openLab();
     show(ryzen, down(intel), m1mac);
     stop();

@@ -28,7 +28,7 @@ function openLab() {
   };
 }
 
-it('tells once that a question waits', () => {
+it('notifies once about a pending confirmation', () => {
   const { show, told: reported } = openLab();
   show('confirming');
   vi.advanceTimersByTime(9000);
@@ -38,7 +38,7 @@ it('tells once that a question waits', () => {
   expect(reported).toEqual(['upgrade of m1mac waits for your confirmation']);
 });
 
-it('does not disturb the user who is just answering', () => {
+it('does not notify while the user is typing an answer', () => {
   const { show, told: reported, type } = openLab();
   show('confirming');
   vi.advanceTimersByTime(8000);
@@ -50,7 +50,7 @@ it('does not disturb the user who is just answering', () => {
   expect(reported).toEqual([]);
 });
 
-it('tells it once the user has left in the middle of the answer', () => {
+it('notifies once the user stops typing without finishing the answer', () => {
   const { show, told: reported, type } = openLab();
   show('failed');
   vi.advanceTimersByTime(8000);

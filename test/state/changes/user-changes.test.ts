@@ -21,8 +21,8 @@ function openLab(task: RunTask = { kind: 'upgrade' }) {
   return { own, clock, started, show };
 }
 
-describe('what the user does to a node', () => {
-  it('has its changes wait until a minute after it', () => {
+describe('a user action on a node', () => {
+  it('defers change reports for that node and etcd until a minute after it ends', () => {
     const { own, clock, started, show } = openLab();
     expect(own.decideReport(m1mac)).toBeNull();
     show(started);
@@ -35,13 +35,13 @@ describe('what the user does to a node', () => {
     expect([m1mac, 'etcd'].map(own.decideReport)).toEqual([null, null]);
   });
 
-  it('drops them if the node stays down', () => {
+  it('drops those change reports if it is a shutdown', () => {
     const { own, started, show } = openLab({ kind: 'shutdown', force: false, overrides: [] });
     show(started);
     expect([m1mac, 'etcd', intel].map(own.decideReport)).toEqual(['drop', 'drop', null]);
   });
 
-  it('is a restarted service, too', () => {
+  it('also defers change reports if it is a service restart', () => {
     const state = {
       plan: { steps: [{ address: intel, about: null }] },
       at: 0,

@@ -41,7 +41,7 @@ describe('the short check of a cluster', () => {
     expect(result).toMatchObject({ kind: 'checked' });
   });
 
-  it('says unknown, with the reason, if nobody responds in time', async () => {
+  it('reports unknown, with the reason, if no endpoint responds in time', async () => {
     const { check: result, calls } = await check({ name: 'hang', node: null });
     expect(result).toEqual({ kind: 'unknown', reason: 'no response within 6 s' });
     expect(calls).toBe(2);

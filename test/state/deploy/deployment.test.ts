@@ -89,7 +89,7 @@ const step = (kind: string, deployment: ReturnType<typeof createDeployment>) =>
   vi.waitFor(() => expect(deployment.step().kind).toBe(kind), { timeout: 60_000 });
 
 describe('a deployment', () => {
-  it('notes each order before it is given', async () => {
+  it('records each command before running it', async () => {
     const { tools, events } = openLab();
     const deployment = createDeployment(tools, null);
     deployment.add([address]);
@@ -116,7 +116,7 @@ describe('a deployment', () => {
     ]);
   });
 
-  it('goes on where it was ended, by what the machines say', async () => {
+  it('resumes after an interruption from the state that the machines report', async () => {
     const { tools, world } = openLab();
     world.without = 'configured';
     world.member = { response: 'answers', stage: 'booting', isReady: false, waitsFor: null, etcd: 'waiting' };
@@ -127,7 +127,7 @@ describe('a deployment', () => {
     deployment.stop();
   });
 
-  it('does not forget who may have started etcd when another control plane refuses to', async () => {
+  it('remembers an earlier bootstrap attempt when another control plane refuses to bootstrap', async () => {
     const first = { address: '192.168.1.102', at: 1 };
     const [ryzen] = record.machines;
     const intel = { ...ryzen, address: first.address, hostname: 'intel', isLeftOut: true };
@@ -153,7 +153,7 @@ describe('a deployment', () => {
     ['configured', true],
     ['refused', true],
     ['silent', false],
-  ] as const)('takes no virtual IP that is in use: %s', async (without, isTaken) => {
+  ] as const)('accepts a virtual IP only if it is unused (probe result: %s)', async (without, isTaken) => {
     const { tools, world } = openLab();
     world.without = without;
     const deployment = createDeployment(tools, null);
@@ -166,7 +166,7 @@ describe('a deployment', () => {
     deployment.stop();
   });
 
-  it('takes a machine that is slow once for no other than it was', async () => {
+  it("keeps a machine's last state after a single missed response", async () => {
     vi.useFakeTimers();
     const { tools, world } = openLab();
     const running: MemberObservation = { ...unknown, response: 'answers', stage: 'running', isReady: true };
@@ -209,7 +209,7 @@ describe('a deployment', () => {
     expect(events).toEqual([]);
   });
 
-  it('sends nothing that cannot be noted, or to a machine that has a configuration by now', async () => {
+  it('sends no configuration if the audit log fails or the machine is already configured', async () => {
     const { tools, world, events } = openLab({
       note() {
         throw new AppError('other', 'the disk is full');
@@ -226,7 +226,7 @@ describe('a deployment', () => {
     deployment.stop();
   });
 
-  it('sends the configuration again only to the certificate that the machine has since it restarted', async () => {
+  it('pins the new certificate fingerprint when it resends a configuration after a restart', async () => {
     const { tools, world, events } = openLab();
     const prints = ['FIRST', 'SECOND'];
     const fingerprint = async (): Promise<string> => prints.shift() ?? 'none';
@@ -246,7 +246,7 @@ describe('a deployment', () => {
     expect(events.filter((one) => one.startsWith('apply'))).toEqual(['apply file FIRST', 'apply file SECOND']);
   });
 
-  it('does not ask for a machine again that has just got its configuration', async () => {
+  it('does not offer to configure a machine again right after configuring it', async () => {
     const { tools } = openLab();
     const deployment = createDeployment(tools, record);
     await step('configure', deployment);
@@ -272,7 +272,7 @@ describe('a deployment', () => {
     deployment.stop();
   });
 
-  it('offers a machine again that refused its configuration', async () => {
+  it('offers to retry a machine that rejected its configuration', async () => {
     const { tools } = openLab();
     const refusal = { kind: 'other', message: 'unknown keys', hint: null } as const;
     const maintenance = {

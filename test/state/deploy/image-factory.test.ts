@@ -29,7 +29,7 @@ async function factory(status: number, answer: string) {
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, asked };
 }
 
-it('tells an Image Factory the extensions', async () => {
+it('posts the schematic to the Image Factory', async () => {
   const { url, asked } = await factory(201, '{"id":"abc"}');
   await registerSchematic(at(`${url}/`), 'customization: {}\n', 'abc');
   expect(asked).toEqual(['POST /schematics customization: {}\n']);
@@ -40,7 +40,7 @@ it.each([
   [307, '', 'HTTP status 307'],
   [201, '{"id":"other"}', 'another ID'],
   [201, '<html>', 'not valid JSON'],
-])('says why it did not work: %i %j', async (status, answer, reason) => {
+])('reports why registering a schematic failed: %i %j', async (status, answer, reason) => {
   const { url } = await factory(status, answer);
   await expect(registerSchematic(at(url), '', 'abc')).rejects.toThrow(reason);
 });
@@ -91,14 +91,14 @@ it('says which extensions to leave out if the factory does not accept them', asy
   });
 });
 
-it('says that nothing listens there', async () => {
+it('reports a refused connection', async () => {
   const { url } = await factory(200, '');
   const closed = servers.map((server) => once(server.close(), 'close'));
   await Promise.all(closed);
   await expect(registerSchematic(at(url), '', 'abc')).rejects.toThrow('ECONNREFUSED');
 });
 
-it('asks the factory through HTTPS_PROXY', async () => {
+it('connects to the factory through HTTPS_PROXY', async () => {
   const { url } = await factory(200, '');
   const wanted: unknown[] = [];
   servers[0]?.on('connect', (request, socket) => {

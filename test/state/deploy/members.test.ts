@@ -12,7 +12,7 @@ it.each([
   ['cp-2.home.lan', false],
   // Talos refuses it itself then.
   [undefined, true],
-])('bootstraps a machine that says it is %s, beside cp-2: %s', async (says, isRun) => {
+])('bootstraps a machine unless it is really cp-2 (hostname: %s, bootstraps: %s)', async (says, isRun) => {
   const act = vi.fn(async () => ({ kind: 'taken' }) as const);
   const values = new Map(says === undefined ? [] : [[address, says]]);
   const readFact = async () => ({ values, errors: new Map() }) as never;

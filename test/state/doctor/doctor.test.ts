@@ -43,7 +43,7 @@ async function readOnce(cluster: ClusterState) {
 
 const timeout = { kind: 'timeout', message: 'timed out', hint: null } as const;
 
-it('has not read everything while a machine has neither answered nor failed', async () => {
+it('stays incomplete while a machine has neither responded nor been declared unresponsive', async () => {
   const members = { members: ok([]) };
   const undecided = homelabNode('m1mac', {}, { contact: failingContact(1) });
   expect((await readOnce(clusterOf([...homelabNodes.slice(0, 2), undecided], members))).readAt).toBeNull();
@@ -54,7 +54,7 @@ it('has not read everything while a machine has neither answered nor failed', as
 it.each([
   [5, 5],
   [40, 1],
-])('of %i workers, one of them stuck, reads the kernel log of %i', async (count, wanted) => {
+])('with %i workers, one of them stuck, reads %i kernel logs', async (count, wanted) => {
   const machineStatus = ok({ stage: 'rebooting', ready: false, unmetConditions: [], bootMarker: null });
   const nodes = workers(count).map((node, index) =>
     index === 3 ? { ...node, facts: { ...node.facts, machineStatus } } : node,
@@ -64,7 +64,7 @@ it.each([
   expect(asked).toHaveLength(wanted);
 });
 
-it("reads machined's log of a container only while it boots", async () => {
+it('reads the machined log of a container node only while it boots', async () => {
   const version = { talosVersion: 'v1.13.1', architecture: 'amd64', platform: 'container' };
   const machineStatus = { stage: 'booting', ready: false, unmetConditions: [], bootMarker: null };
   const nodes = [

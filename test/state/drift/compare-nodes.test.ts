@@ -22,7 +22,7 @@ const client = { readConfigurations: () => Promise.reject(new Error('only the ch
 const fleet = (count: number) =>
   Array.from({ length: count }, (_, at) => makeNode(`10.0.1.${at}`, { hostname: `node-${at}` }));
 
-it('a role that may not read configurations is said once, and no node is asked', async () => {
+it('reports once that the role cannot read configurations, and queries no node', async () => {
   const cluster = createStore(() => clusterOf(fleet(40), { roles: ['os:reader'] }));
   const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
   const readFromNodes = () => Promise.reject(new Error('nobody is to be asked'));
@@ -50,7 +50,7 @@ it('200 nodes are read with a few calls', async () => {
   expect(Object.values(store.getState().nodes).map(getDriftStatus)).toEqual(Array(200).fill('in step'));
 });
 
-it('a node that has never answered is not read, and its file is not called one for no node', async () => {
+it('skips a node that has never responded, and does not report its file as unmatched', async () => {
   const documents = documentsOf('machine: {type: worker, network: {hostname: cellar}}');
   const reading = {
     kind: 'read',
@@ -79,7 +79,7 @@ it('a node that has never answered is not read, and its file is not called one f
   });
 });
 
-it('settings in new documents are compared with those of a node that has them in the old form', async () => {
+it("compares new-style documents with the same settings in a node's old-style configuration", async () => {
   const sysctls = (value: string) => `{vm.swappiness: "${value}"}`;
   const text = `machine: {type: controlplane}\n---\napiVersion: v1alpha1\nkind: SysctlConfig\nparams: ${sysctls('10')}\n`;
   const documents = documentsOf(text);
@@ -114,7 +114,7 @@ it('settings in new documents are compared with those of a node that has them in
   });
 });
 
-it('a new form that is staged is not in step yet, though all values are the same', async () => {
+it('reports a staged conversion to new documents as staged, even if all values match', async () => {
   const sysctls = '{vm.swappiness: "10"}';
   const documents = documentsOf(
     `machine: {type: controlplane}\n---\napiVersion: v1alpha1\nkind: SysctlConfig\nparams: ${sysctls}\n`,

@@ -67,7 +67,7 @@ describe('the API servers', () => {
     expect(health()).toBe('healthy');
   });
 
-  it('that this computer cannot reach are no fault of their nodes, so only the endpoint is a problem', async () => {
+  it('are reported as an endpoint problem, not a node fault, if unreachable from this computer', async () => {
     const { lab, server, probeApiServers } = await watched();
     server.readyz = { kind: 'silent', problem: 'refused' };
     lab.feed.saveKubernetesNodes(refused);
@@ -88,7 +88,7 @@ describe('the API servers', () => {
   });
 
   it.each<Watched>([{ isShown: false }, { roles: ['os:reader'] }])(
-    'of named nodes are not asked: %j',
+    'are not probed with a fixed node list and %j',
     async (options) => {
       const { probeApiServers, health } = await watched({ ...options, fixedNodes: true });
       expect(probeApiServers).not.toHaveBeenCalled();
@@ -96,7 +96,7 @@ describe('the API servers', () => {
     },
   );
 
-  it('that say they are not ready make the cluster unhealthy, until they serve', async () => {
+  it('make the cluster unhealthy while they report not ready', async () => {
     const { lab, server, health } = await watched();
     server.readyz = failing;
     lab.feed.saveKubernetesNodes(refused);

@@ -72,33 +72,36 @@ const recorded = (version: string, scenario: string) => {
 };
 
 describe('talosctl health on demand', () => {
-  it.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('of %s tells its steps as they come, and its end', async (version) => {
-    const lab = openRunner();
-    const seen: number[] = [];
-    lab.runner.store.subscribe(({ report }) => seen.push(report?.steps.length ?? 0));
-    lab.runner.start();
-    await settle();
-    expect(lab.state()).toMatchObject({
-      isRunning: true,
-      node: '192.168.1.101',
-      report: null,
-      endedAt: null,
-    });
-    expect(lab.child(0).nodes).toEqual(['192.168.1.101']);
-    expect(lab.child(0).stream.command.slice(0, 3)).toEqual(['health', '--wait-timeout', '60s']);
-    for (const line of recorded(version, 'healthy').stderr.split(/(?<=\n)/)) lab.child(0).print(line);
-    await lab.child(0).end({ exitCode: 0 });
-    expect(lab.state()).toMatchObject({
-      isRunning: false,
-      error: null,
-      report: { isOver: true, problem: null },
-    });
-    expect(lab.state().report?.steps.every(({ state }) => state === 'passed')).toBe(true);
-    expect(new Set(seen).size).toBeGreaterThan(10);
-    expect(Number(lab.state().endedAt)).toBeGreaterThan(Number(lab.state().startedAt));
-  });
+  it.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])(
+    'reports each step as it arrives, and then the result (%s)',
+    async (version) => {
+      const lab = openRunner();
+      const seen: number[] = [];
+      lab.runner.store.subscribe(({ report }) => seen.push(report?.steps.length ?? 0));
+      lab.runner.start();
+      await settle();
+      expect(lab.state()).toMatchObject({
+        isRunning: true,
+        node: '192.168.1.101',
+        report: null,
+        endedAt: null,
+      });
+      expect(lab.child(0).nodes).toEqual(['192.168.1.101']);
+      expect(lab.child(0).stream.command.slice(0, 3)).toEqual(['health', '--wait-timeout', '60s']);
+      for (const line of recorded(version, 'healthy').stderr.split(/(?<=\n)/)) lab.child(0).print(line);
+      await lab.child(0).end({ exitCode: 0 });
+      expect(lab.state()).toMatchObject({
+        isRunning: false,
+        error: null,
+        report: { isOver: true, problem: null },
+      });
+      expect(lab.state().report?.steps.every(({ state }) => state === 'passed')).toBe(true);
+      expect(new Set(seen).size).toBeGreaterThan(10);
+      expect(Number(lab.state().endedAt)).toBeGreaterThan(Number(lab.state().startedAt));
+    },
+  );
 
-  it.each(['degraded', 'no-quorum', 'node-down'])('fails at its step: %s', async (scenario) => {
+  it.each(['degraded', 'no-quorum', 'node-down'])('marks the last step as failed: %s', async (scenario) => {
     const lab = openRunner();
     lab.runner.start();
     await settle();
@@ -107,7 +110,7 @@ describe('talosctl health on demand', () => {
     expect(lab.state().report?.steps.at(-1)?.state).toBe('failed');
   });
 
-  it('is ended by stop, and what it told stays; what it says afterwards is of no use', async () => {
+  it('keeps its report after stop(), and ignores later output', async () => {
     const lab = openRunner();
     lab.runner.start();
     await settle();
@@ -123,7 +126,7 @@ describe('talosctl health on demand', () => {
     expect(lab.state()).toEqual(stopped);
   });
 
-  it('begins again: the one before is ended', async () => {
+  it('aborts the previous run when it is restarted', async () => {
     const lab = openRunner();
     lab.runner.start();
     await settle();
@@ -138,7 +141,7 @@ describe('talosctl health on demand', () => {
     expect(lab.state().isRunning).toBe(false);
   });
 
-  it('asks the next control plane where one could check nothing', async () => {
+  it('tries the next control plane if one fails before any check', async () => {
     const lab = openRunner();
     lab.runner.start();
     await settle();
@@ -150,7 +153,7 @@ describe('talosctl health on demand', () => {
     expect(lab.state()).toMatchObject({ isRunning: false, error: null, report: { isOver: true } });
   });
 
-  it('says what is to be done where no control plane answers', async () => {
+  it('reports an error with a hint if no control plane responds', async () => {
     const silent = homelabNodes.map((node) => ({ ...node, contact: failingContact(2) }));
     const lab = openRunner(clusterOf(silent));
     lab.runner.start();
@@ -165,7 +168,7 @@ describe('talosctl health on demand', () => {
     });
   });
 
-  it('waits while it is not known yet who answers, and stops waiting when it is not wanted', async () => {
+  it('waits until it is known which nodes respond, and can be stopped while waiting', async () => {
     const { unread } = states;
     if (!unread) throw new Error('no state');
     const lab = openRunner(unread);
@@ -184,7 +187,7 @@ describe('talosctl health on demand', () => {
     expect(other.state().isRunning).toBe(false);
   });
 
-  it('tells why the view itself is lost', async () => {
+  it("reports the cluster's access failure, such as an expired certificate", async () => {
     const { 'the view lost': lost } = states;
     if (!lost) throw new Error('no state');
     const lab = openRunner(lost);

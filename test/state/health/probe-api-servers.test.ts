@@ -38,7 +38,7 @@ it('follows an API server to its new port', async () => {
   expect(await ask()).toBe('serving');
 });
 
-it('asks port 6443 if the configuration cannot be read', async () => {
+it('falls back to port 6443 if the configuration cannot be read', async () => {
   const { server, ask } = openServer(6443);
   server.isReadable = false;
   expect(await ask()).toBe('serving');

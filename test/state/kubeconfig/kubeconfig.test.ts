@@ -72,7 +72,7 @@ async function write(name: string, wishes: Partial<KubeconfigRequest> = {}, chan
 
 const other = 'clusters:\n- name: work\n  cluster: {server: s}\n';
 
-it('is written once, however often that is asked for: two keys in a hurry are told the same', async () => {
+it('writes once for concurrent write() calls, and returns the same result to both', async () => {
   const files = filesWith();
   await files.open();
   await files.loadPreview(request('config'));
@@ -82,8 +82,8 @@ it('is written once, however often that is asked for: two keys in a hurry are to
   expect(readdirSync(folder)).toEqual(['config']);
 });
 
-describe('what is written', () => {
-  it('is a new file for its user alone, in a folder that is made', async () => {
+describe('writing a kubeconfig', () => {
+  it('creates a private file and its missing folder', async () => {
     const { result } = await write('kube/config');
     expect(result).toMatchObject({ path: at('kube/config'), backup: null });
     expect(parseClusterKubeconfig(read('kube/config')).offered.context).toBe('admin@homelab');
@@ -91,7 +91,7 @@ describe('what is written', () => {
     expect(readdirSync(at('kube'))).toEqual(['config']);
   });
 
-  it('goes beside what is there, and nothing is kept where nothing was replaced', async () => {
+  it('merges into an existing file, without a backup if nothing is replaced', async () => {
     writeFileSync(at('config'), other, { mode: 0o644 });
     const { result } = await write('config');
     expect(result).toMatchObject({ backup: null });
@@ -100,7 +100,7 @@ describe('what is written', () => {
     expect(readdirSync(folder)).toEqual(['config']);
   });
 
-  it('keeps the file as it was where something is replaced', async () => {
+  it('backs up the file if an entry is replaced', async () => {
     writeFileSync(at('config'), `${other}users:\n- name: admin@homelab\n  user: {token: old}\n`);
     const { result } = await write('config', { overwrites: true });
     const backup = 'config.bak-2026-11-23T05-50-00.000Z';
@@ -110,7 +110,7 @@ describe('what is written', () => {
     expect(read('config')).toContain(secret);
   });
 
-  it('is added to a file that Windows saved, whose copy stays as it was', async () => {
+  it('merges into a UTF-16 file from Windows, and backs it up byte for byte', async () => {
     const before = Buffer.from(`\ufeff${other}users:\n- name: admin@homelab\n  user: {token: old}\n`, 'utf16le');
     writeFileSync(at('config'), before);
     const { result } = await write('config', { overwrites: true });
@@ -118,7 +118,7 @@ describe('what is written', () => {
     expect(readFileSync((result as { backup: string }).backup)).toEqual(before);
   });
 
-  it('is a whole file where that is wanted, and what was there is beside it', async () => {
+  it('replaces the entire file only on request, and keeps a backup', async () => {
     writeFileSync(at('config'), 'no: [yaml');
     expect((await write('config', { mode: 'own' })).result).toMatchObject({
       problem: expect.stringContaining('the file already exists'),
@@ -128,7 +128,7 @@ describe('what is written', () => {
     expect(result).toMatchObject({ backup: expect.stringContaining('.bak-') });
   });
 
-  it('goes to where a symbolic link leads', async () => {
+  it('writes to the target of a symlink', async () => {
     mkdirSync(at('real'));
     writeFileSync(at('real/config'), other);
     symlinkSync(at('real/config'), at('config'));
@@ -140,10 +140,10 @@ describe('what is written', () => {
   });
 });
 
-describe('several files that kubectl reads as one', () => {
+describe('several files in KUBECONFIG', () => {
   const work = `${other}contexts:\n- name: work\n  context: {cluster: work, user: kim}\ncurrent-context: work\n`;
 
-  it('keep their current context, and a cluster of another file is not hidden', async () => {
+  it('keep their current context, and no entry of another file is shadowed', async () => {
     writeFileSync(at('work'), `${work}users:\n- name: admin@homelab\n  user: {token: old}\n`);
     const { look, result } = await write('config', {}, { listed: [at('config'), at('gone'), at('work')] });
     expect(look?.plan).toMatchObject({ currentBefore: 'work', currentAfter: 'work' });
@@ -152,7 +152,7 @@ describe('several files that kubectl reads as one', () => {
     expect(read('config')).toContain('name: admin@homelab-1');
   });
 
-  it('are each told by name where one blocks or cannot be read', async () => {
+  it('are named in the error if one conflicts or cannot be read', async () => {
     const taken = `contexts:\n- name: admin@homelab\n  context: {cluster: c, user: u}\n`;
     writeFileSync(at('work'), taken);
     const options = { listed: [at('config'), at('work')] };
@@ -174,7 +174,7 @@ it('an empty file gets a current context', async () => {
   expect(read('config')).toContain('current-context: admin@homelab');
 });
 
-describe('what is left alone', () => {
+describe('nothing is written to', () => {
   it.each([
     ['a broken symbolic link', () => symlinkSync(at('gone'), at('config')), 'is a broken symbolic link'],
     ['a folder', () => mkdirSync(at('config')), 'the path is a directory'],
@@ -190,7 +190,7 @@ describe('what is left alone', () => {
     expect(existsSync(at('gone'))).toBe(false);
   });
 
-  it('a file that has changed since it was looked at', async () => {
+  it('a file that has changed since the preview', async () => {
     writeFileSync(at('config'), other);
     const files = filesWith();
     await files.open();
@@ -200,14 +200,14 @@ describe('what is left alone', () => {
     expect(read('config')).toBe(`${other}# later\n`);
   });
 
-  it('a file that kubectl is changing', async () => {
+  it('a file that kubectl has locked', async () => {
     writeFileSync(at('config.lock'), '');
     const { result } = await write('config');
     expect(result).toMatchObject({ problem: expect.stringContaining('another program is changing') });
     expect(readdirSync(folder)).toEqual(['config.lock']);
   });
 
-  it('when the disk is full: it is as it was, and nothing else is left', async () => {
+  it('a full disk, and the old file stays intact', async () => {
     writeFileSync(at('config'), other);
     const full: typeof replaceFileAtomically = (file, fill) =>
       replaceFileAtomically(file, async (handle) => {
@@ -220,7 +220,7 @@ describe('what is left alone', () => {
     expect(readdirSync(folder)).toEqual(['config']);
   });
 
-  it('where nothing may be written', async () => {
+  it('a path without write permission', async () => {
     const denied = () => Promise.reject(Object.assign(new Error('open'), { code: 'EACCES' }));
     const writers = { createFile: denied, replaceFile: denied };
     const { result } = await write('config', {}, { writers });
@@ -228,7 +228,7 @@ describe('what is left alone', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it.skipIf(process.getuid?.() === 0)('in a folder that is only read', async () => {
+  it.skipIf(process.getuid?.() === 0)('a read-only folder', async () => {
     mkdirSync(at('kube'));
     chmodSync(at('kube'), 0o500);
     const { result } = await write('kube/config');
@@ -236,8 +236,8 @@ describe('what is left alone', () => {
   });
 });
 
-describe('what the cluster says', () => {
-  it('is why there is none', async () => {
+describe('fetching the kubeconfig', () => {
+  it("reports the cluster's error and writes nothing", async () => {
     const failure = { kind: 'permission', message: 'not authorized', hint: null } as const;
     const survey = {
       programVersion: async () => 'v1.13.3',
@@ -249,7 +249,7 @@ describe('what the cluster says', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('may be no kubeconfig: nothing of it is told', async () => {
+  it('rejects a response that is not a kubeconfig, without quoting it', async () => {
     const survey = {
       programVersion: async () => 'v1.13.3',
       readKubeconfig: async () => ({ value: `token: ${secret}` }),
@@ -260,7 +260,7 @@ describe('what the cluster says', () => {
     expect(JSON.stringify(files.getState())).not.toContain(secret);
   });
 
-  it('is waited for until it is known who can be asked, and how', async () => {
+  it('reads the talosctl version before calling a control plane', async () => {
     const order: string[] = [];
     const survey = {
       programVersion: vi.fn(async () => {
@@ -276,7 +276,7 @@ describe('what the cluster says', () => {
     expect(order).toEqual(['version', 'kubeconfig of 192.168.1.101']);
   });
 
-  it('comes from a control plane that answers, however the others fail', async () => {
+  it('uses a control plane that responds, even if others fail', async () => {
     const [reset, ...others] = homelabNodes;
     const [intel, m1mac] = others.map((node) => node.address);
     const accessFailure = { kind: 'refused', message: 'no endpoint answers', hint: null } as const;
@@ -303,7 +303,7 @@ describe('what the cluster says', () => {
     expect(asked).toEqual([[reset.address], [intel, m1mac]]);
   });
 
-  it('is forgotten at the end, and what comes later is not kept', async () => {
+  it('discards a response that arrives after close()', async () => {
     const { promise, resolve } = Promise.withResolvers<{ readonly value: string }>();
     const survey = { programVersion: async () => 'v1.13.3', readKubeconfig: () => promise };
     const files = filesWith({ survey });
@@ -316,17 +316,17 @@ describe('what the cluster says', () => {
   });
 });
 
-it('is printed with another context where that is wanted', async () => {
+it('prints the kubeconfig with a custom context name', async () => {
   const { files } = await write('config');
   expect(parseClusterKubeconfig(files.print('lab') ?? '').offered.context).toBe('lab');
 });
 
-it('keeps no secret in what the screen sees', async () => {
+it('keeps secrets out of the state and the preview', async () => {
   const { files, look } = await write('config');
   expect(JSON.stringify([files.getState(), look])).not.toContain(secret);
 });
 
-it('has errors of our own come through', async () => {
+it('rethrows programming errors', async () => {
   const broken = () => {
     throw new TypeError('ours');
   };

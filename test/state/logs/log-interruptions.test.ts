@@ -7,13 +7,13 @@ import { readRecordings } from '../../helpers/recordings.ts';
 const kubelet = createServiceLogSource('192.168.1.101', 'kubelet');
 const versions = ['v1.13.3', 'v1.9.5', 'v1.6.4'];
 
-describe('what an end means', () => {
+describe('explainLogStreamEnd', () => {
   it.each([
     ['healthy', 'nosuch', 'kubelet has no log yet; retrying from time to time'],
     ['endpoint-dead', 'kubelet', 'no response from 127.0.0.9; trying again'],
     ['cert-expired', 'kubelet', 'no response from 192.168.1.101; trying again'],
     ['node-down', 'kubelet', 'no response from 192.168.1.103; trying again'],
-  ])('%s, as recorded with every version', (scenario, service, error) => {
+  ])('explains the error recorded in the scenario %s, for every version', (scenario, service, error) => {
     for (const version of versions) {
       const failed = readRecordings(version, scenario).find(
         ({ argv, exitCode }) => argv[0] === 'logs' && argv[1] === service && exitCode === 1,
@@ -22,7 +22,7 @@ describe('what an end means', () => {
     }
   });
 
-  it('of kernel messages of a node that is down, as recorded', () => {
+  it('explains the recorded dmesg error of a node that is down', () => {
     for (const version of versions) {
       const failed = readRecordings(version, 'node-down').find(({ argv }) => argv[0] === 'dmesg');
       expect(explainLogStreamEnd(ended(failed?.stderr), kubelet)?.error).toBe(
@@ -39,18 +39,18 @@ describe('what an end means', () => {
       'the role of this talosconfig is not allowed to read logs (not authorized)',
       true,
     ],
-  ])('%j is told as it is', (stderr, error, slow) => {
+  ])('explains the stderr %j', (stderr, error, slow) => {
     expect(explainLogStreamEnd(ended(stderr, 0), kubelet)).toEqual({ error, slow });
   });
 
-  it('of events that may not be heard is said so', () => {
+  it('reports that the role is not allowed to receive events', () => {
     const stderr = 'rpc error: code = PermissionDenied desc = not authorized\n';
     expect(explainLogStreamEnd(ended(stderr), createEventLogSource('a'))?.error).toContain(
       'is not allowed to receive events',
     );
   });
 
-  it('says when talosctl itself cannot be started, and nothing when we have ended it', () => {
+  it('reports that talosctl cannot be started, and returns null for a canceled stream', () => {
     const failure = {
       kind: 'talosctl-missing',
       message: 'cannot start talosctl',
@@ -62,10 +62,10 @@ describe('what an end means', () => {
   });
 });
 
-describe('what a child says of one of its nodes', () => {
+describe('parseNodeLogError', () => {
   const sources = [101, 102, 103].map((last) => createServiceLogSource(`192.168.1.${last}`, 'kubelet'));
 
-  it.each(versions)('names it in the dial text only, as recorded with %s', (version) => {
+  it.each(versions)('identifies the node by the address in the dial error, as recorded with %s', (version) => {
     const recording = readRecordings(version, 'node-down').find(({ argv }) => argv.join(' ').includes('-f --tail 1'));
     const line = (recording?.stderr ?? '').split('\n').find((one) => one.startsWith('ERROR')) ?? '';
     const said = parseNodeLogError(line, sources);
@@ -74,7 +74,7 @@ describe('what a child says of one of its nodes', () => {
     expect(said?.toInterruption(sources[2] ?? kubelet).error).toBe('no response from 192.168.1.103; trying again');
   });
 
-  it('may name nobody, or say nothing of a node', () => {
+  it('marks an error without a node as unnamed, and ignores other lines', () => {
     const line = 'ERROR: rpc error: code = NotFound desc = log "etcd" was not registered';
     expect(parseNodeLogError(line, sources)).toMatchObject({ isNamed: false });
     expect(parseNodeLogError('Signal received, aborting, press Ctrl+C once again…', sources)).toBeNull();

@@ -22,7 +22,7 @@ function read(known: string, tail: string, options: Partial<OverlapFinderOptions
 const last = (known: string, tail: string, options: Partial<OverlapFinderOptions> = {}) =>
   read(known, tail, { history: lines(known).length, ...options }).at(-1);
 
-describe('a log that is read again', () => {
+describe('finding the overlap when a log is read again', () => {
   it.each([
     ['the same once more', 'a1 b2 c3', 'a1 b2 c3', { known: 3 }],
     ['its end and a new line', 'a1 b2 c3', 'b2 c3', { known: 2 }],
@@ -35,7 +35,7 @@ describe('a log that is read again', () => {
     expect(last(known, tail)).toEqual(verdict);
   });
 
-  it('decides with the line that reaches the end of what is known', () => {
+  it('decides as soon as the last known line arrives', () => {
     expect(read('a1 b2 c3', 'b2 c3', { history: 3 })).toEqual(['undecided', { known: 2 }]);
   });
 
@@ -44,38 +44,38 @@ describe('a log that is read again', () => {
     expect(last('x a b a b', 'a b a b c')).toEqual({ known: 4 });
   });
 
-  it('does not believe a few lines without a time, unless there are no more', () => {
+  it('rejects a short overlap without timestamps, unless it covers all known lines', () => {
     expect(last('a b c d e f', 'f')).toBe('apart');
     expect(last('a b c d e f', 'c d e f')).toEqual({ known: 4 });
     expect(last('a b', 'a b')).toEqual({ known: 2 });
   });
 
-  it('may begin before what is known, where more was asked for', () => {
+  it('accepts lines older than the known ones if more history was requested', () => {
     expect(read('c3 d4', 'a1 b2 c3 d4 e5', { history: 50 }).map((one) => typeof one)).toEqual(
       ['undecided', 'undecided', 'undecided', 'object', 'object'].map((one) => (one === 'undecided' ? 'string' : one)),
     );
     expect(read('c3 d4', 'a1 b2 c3 d4', { history: 50 }).at(-1)).toEqual({ known: 4 });
   });
 
-  it('is another log when it is silent without having joined up', () => {
+  it('reports no overlap if the stream goes quiet without a match', () => {
     const join = createOverlapFinder({ known: lines('a1 b2'), history: 50, tolerance: null });
     expect(join.silent()).toBe('undecided');
     expect(join.push(line('x3'))).toBe('undecided');
     expect(join.silent()).toBe('apart');
   });
 
-  it('goes on waiting in silence where it is a part of what is known', () => {
+  it('stays undecided if the stream goes quiet during a partial match', () => {
     const join = createOverlapFinder({ known: lines('a1 b2 c3'), history: 3, tolerance: null });
     join.push(line('a1'));
     expect(join.silent()).toBe('undecided');
   });
 });
 
-describe('a log whose times differ from one reading to the next', () => {
+describe('a log whose timestamps shift between reads', () => {
   const message = (key: string, at: number): LogLineKey => ({ key, at });
   const options = { history: Number.POSITIVE_INFINITY, tolerance: 1500 };
 
-  it.each([0, 0.4, 300, -300, 900])('joins up at the line whose time is nearest (%d ms)', (shift) => {
+  it.each([0, 0.4, 300, -300, 900])('is aligned at the line with the nearest timestamp (shift: %d ms)', (shift) => {
     // Two messages in turn, all 2 s: the same text is there again and again.
     const all = Array.from({ length: 30 }, (_, index) => message(index % 2 ? 'up' : 'down', index * 2000));
     const known = all.slice(5, 25);
@@ -88,14 +88,14 @@ describe('a log whose times differ from one reading to the next', () => {
     expect(verdict).toEqual({ known: 25 });
   });
 
-  it('joins up where a message is written every 250 ms', () => {
+  it('is aligned even if a message is written every 250 ms', () => {
     const all = Array.from({ length: 400 }, (_, index) => message(index % 2 ? 'up' : 'down', index * 250));
     const join = createOverlapFinder({ known: all.slice(0, 300), ...options });
     const verdicts = all.slice(100).map((one) => join.push(one));
     expect(verdicts.find((verdict) => verdict !== 'undecided')).toEqual({ known: 200 });
   });
 
-  it('is another one after a reboot', () => {
+  it('has no overlap after a reboot', () => {
     const join = createOverlapFinder({ known: [message('up', 1000)], ...options });
     expect(join.push(message('up', 60_000))).toBe('undecided');
     expect(join.silent()).toBe('apart');

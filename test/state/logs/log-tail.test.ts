@@ -30,7 +30,7 @@ async function openFollowing(lines: readonly string[], changes: Partial<LogTaile
 }
 
 describe('the log tail', () => {
-  it('asks one node for one log, and says where it stands', async () => {
+  it('follows one log of one node, and reports its status', async () => {
     const { store, archive, tail, child, status } = openSpokenTail();
     expect(store.getState()).toEqual({ version: 0, sources: [] });
     tail.show([kubelet]);
@@ -50,14 +50,14 @@ describe('the log tail', () => {
     [createKernelLogSource(ryzen), ['dmesg', '-f']],
     [createEventLogSource(ryzen), ['events', '--tail', '500']],
     [createContainerLogSource(ryzen, 'a/b:c:1'), ['logs', '-k', 'a/b:c:1', '-f', '--tail', '500']],
-  ])('asks for %o', async (source, command) => {
+  ])('runs the right talosctl command for %o', async (source, command) => {
     const { tail, child } = openSpokenTail();
     tail.show([source]);
     await pass(250);
     expect(child().stream.command).toEqual(command);
   });
 
-  it('starts one process for a cursor that passes a hundred services', async () => {
+  it('starts only one process when the cursor scrolls past a hundred services', async () => {
     const { tail, children } = openSpokenTail();
     for (let index = 0; index < 100; index++) {
       tail.show([createServiceLogSource(ryzen, `service-${index}`)]);
@@ -68,7 +68,7 @@ describe('the log tail', () => {
     expect(children.map(({ stream }) => stream.command[1])).toEqual(['service-99']);
   });
 
-  it('ends the child of a log that is not shown any more, and takes no line of it', async () => {
+  it('stops the process of a log that is no longer shown, and ignores its late lines', async () => {
     const { archive, tail, child, status, texts } = await openFollowing(['of the kubelet']);
     tail.show([etcd]);
     expect(child(0).stream.signal.aborted).toBe(true);
@@ -84,7 +84,7 @@ describe('the log tail', () => {
     expect(shownOf(archive, etcd)).toEqual(['of etcd']);
   });
 
-  it('leaves those alone that go on, and keeps their lines', async () => {
+  it('keeps the stream and lines of a log that stays selected', async () => {
     const { tail, child, children, status, texts } = await openFollowing(['one']);
     tail.show([etcd, kubelet]);
     await pass(250);
@@ -98,7 +98,7 @@ describe('the log tail', () => {
     expect(children.map(({ stream }) => stream.signal.aborted)).toEqual([false, true]);
   });
 
-  it('keeps a stream that is in doubt and still brings lines: a new one could miss some of a flood', async () => {
+  it('does not restart a possibly stale stream while it still delivers lines', async () => {
     const { child, children, texts, renew } = await openFollowing(numbered(0, 10));
     for (let from = 10; from < 100; from += 10) {
       renew(ryzen);
@@ -110,7 +110,7 @@ describe('the log tail', () => {
     expect(texts()).toEqual(numbered(0, 100));
   });
 
-  it('starts again when a stream that is in doubt is silent, and joins up', async () => {
+  it('restarts a possibly stale stream that is silent, without duplicating lines', async () => {
     const { child, children, texts, renew, status } = await openFollowing(['one', 'two']);
     renew(ryzen);
     await pass(1000);
@@ -123,7 +123,7 @@ describe('the log tail', () => {
     expect(texts()).toEqual(['one', 'two', 'three']);
   });
 
-  it('waits no longer for its next try when there is reason to begin again', async () => {
+  it('skips the retry delay when a stream restart is requested', async () => {
     const { tail, child, children, renew, renewals } = await openFollowing(['one']);
     for (let time = 0; time < 8; time++) {
       child().end(ended('rpc error: code = Unavailable desc = no'));
@@ -140,7 +140,7 @@ describe('the log tail', () => {
     expect(renewals.get(ryzen)?.size).toBe(0);
   });
 
-  it('changes nothing for what it shows already, and stops for nothing', async () => {
+  it('ignores an unchanged selection, and stops on an empty one', async () => {
     const { store, archive, tail, child, children } = await openFollowing(['one']);
     const before = store.getState();
     tail.show([{ ...kubelet }]);
@@ -153,7 +153,7 @@ describe('the log tail', () => {
     expect(children).toHaveLength(1);
   });
 
-  it('is not started at all when it is not wanted any more before its time', async () => {
+  it('starts no process if it is stopped during the debounce delay', async () => {
     const { tail, children } = openSpokenTail();
     tail.show([kubelet]);
     await pass(249);
@@ -162,7 +162,7 @@ describe('the log tail', () => {
     expect(children).toHaveLength(0);
   });
 
-  it('tells the store ten times a second at most, and nothing without lines', async () => {
+  it('updates the store at most ten times a second, and only for new lines', async () => {
     const { child, states, texts } = await openFollowing(['first']);
     states.length = 0;
     for (let index = 0; index < 1000; index++) {
@@ -178,7 +178,7 @@ describe('the log tail', () => {
     expect(states).toHaveLength(0);
   });
 
-  it('a log that is silent but connected is followed', async () => {
+  it('reports a silent but connected log as following', async () => {
     const { tail, status } = openSpokenTail();
     tail.show([kubelet]);
     await pass(20_000);
@@ -188,11 +188,11 @@ describe('the log tail', () => {
   });
 });
 
-describe('a follower that ends', () => {
+describe('a log stream that ends', () => {
   const noRoute =
     'error fetching logs: rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: dial tcp 192.168.1.101:50000: connect: no route to host"\n';
 
-  it('is started again, with growing pauses up to 30 s, and says what failed meanwhile', async () => {
+  it('is restarted with a backoff of up to 30 s, and shows the error meanwhile', async () => {
     const { status, child, children, texts, archive } = await openFollowing(['one']);
     const starts: number[] = [];
     for (let count = 0; count < 8; count++) {
@@ -217,7 +217,7 @@ describe('a follower that ends', () => {
     expect((mark?.to ?? 0) - (mark?.from ?? 0)).toBeGreaterThan(100_000);
   });
 
-  it('begins again with a short pause after it has followed for long', async () => {
+  it('resets its backoff if it had been running for a long time', async () => {
     const { child, children } = await openFollowing(['one']);
     child().end();
     await pass(1000);
@@ -231,7 +231,7 @@ describe('a follower that ends', () => {
     expect(children).toHaveLength(4);
   });
 
-  it('joins up however its beginning arrives', async () => {
+  it('resumes without duplicates if the history arrives in several chunks', async () => {
     const { child, texts } = await openFollowing(['a', 'b', 'c', 'd', 'e']);
     child().end();
     await pass(1000);
@@ -241,7 +241,7 @@ describe('a follower that ends', () => {
     expect(texts()).toEqual(['a', 'b', 'c', 'd', 'e', '<resumed>', 'f']);
   });
 
-  it('asks for more where what is known is not among the last lines, and misses nothing', async () => {
+  it('requests more history if the tail does not overlap the known lines, and misses nothing', async () => {
     const { child, texts, children } = await openFollowing(numbered(0, 100));
     child().end();
     await pass(1000);
@@ -254,7 +254,7 @@ describe('a follower that ends', () => {
     expect(texts()).toEqual([...numbered(0, 100), '<resumed>', ...numbered(100, 5110)]);
   });
 
-  it('waits for the rest of the past where the link stands still for a while', async () => {
+  it('waits for the rest of the history if the connection stalls briefly', async () => {
     const { child, texts } = await openFollowing(numbered(3000, 3100));
     child().end();
     await pass(1000);
@@ -268,7 +268,7 @@ describe('a follower that ends', () => {
     expect(texts()).toEqual([...numbered(3000, 3100), '<resumed>', ...numbered(3100, 5110)]);
   });
 
-  it('does not wait for ever where the clock of the node went back', async () => {
+  it("marks a gap instead of waiting forever if the node's clock went back", async () => {
     const { child, texts } = await openFollowing(numbered(0, 100));
     child().end();
     await pass(1000);
@@ -295,7 +295,7 @@ describe('a follower that ends', () => {
     expect(marksOf(archive, kubelet)[0]).toEqual({ kind: 'gap', from: since, to: since + 2000 });
   });
 
-  it('names a reboot, also one that is noticed only later', async () => {
+  it('marks a reboot, even one that is detected later', async () => {
     const { child, texts, boots, renew } = await openFollowing(numbered(0, 10));
     const restart = async (from: number) => {
       child().end();
@@ -315,7 +315,7 @@ describe('a follower that ends', () => {
     expect(texts().slice(16)).toEqual(['<reboot>', ...numbered(200, 205)]);
   });
 
-  it('names a reboot though the boot before it was read only while the log was followed', async () => {
+  it('marks a reboot even if the previous boot marker was read after the stream started', async () => {
     let boot: string | null = null;
     const { archive, child, tail } = openSpokenTail({ bootMarker: () => boot });
     tail.show([kubelet]);
@@ -334,7 +334,7 @@ describe('a follower that ends', () => {
   });
 
   it.each([kubelet, createKernelLogSource(ryzen)])(
-    'shows a busy log that has begun again within seconds: %o',
+    'shows a busy log within seconds after a reboot: %o',
     async (source) => {
       const isKernel = source.kind === 'kernel';
       const line = (): string => {
@@ -362,7 +362,7 @@ describe('a follower that ends', () => {
     },
   );
 
-  it('shows a busy log that has begun again and tells no times, after half a minute', async () => {
+  it('shows a busy, restarted log without timestamps after half a minute', async () => {
     const { child, texts } = await openFollowing(Array.from({ length: 100 }, (_, index) => `before ${index}`));
     child().end();
     await pass(1000);
@@ -374,7 +374,7 @@ describe('a follower that ends', () => {
     expect(texts().at(-1)).toBe('after 174');
   });
 
-  it('tells no line that it did not bring to its end: it comes again', async () => {
+  it('drops its partial last line, and shows the full line after resuming', async () => {
     const { child, texts } = await openFollowing(['one']);
     child().stream.onBytes(Buffer.from(`${ryzen}: half a li`));
     child().end();
@@ -383,7 +383,7 @@ describe('a follower that ends', () => {
     expect(texts()).toEqual(['one', '<resumed>', 'half a line']);
   });
 
-  it('joins up wherever it breaks off, twice in a row: within a prefix, a line, or a character', async () => {
+  it('resumes after two cuts in a row at any byte, within a prefix, a line or a character', async () => {
     const written = ['x', 'x', '2026-11-23T05:00:00Z grün', 'x', '日本語 \u{1f680}', '2026-11-23T05:00:01Z x', 'x'];
     const printed = (lines: readonly string[]): Buffer =>
       Buffer.from(lines.map((line) => `${ryzen}: ${line}\n`).join(''));
@@ -407,7 +407,7 @@ describe('a follower that ends', () => {
     }
   });
 
-  it('leaves no child and no timer behind, however quickly others are shown', async () => {
+  it('leaks no process or timer, however quickly the selection changes', async () => {
     const lab = openSpokenTail();
     for (let time = 0; time < 1000; time++) {
       lab.tail.show(time % 3 === 0 ? [] : [createServiceLogSource(ryzen, `service-${time % 40}`), etcd]);
@@ -421,7 +421,7 @@ describe('a follower that ends', () => {
     expect(lab.archive.rings).toEqual([]);
   });
 
-  it('is left alone when we have ended it ourselves', async () => {
+  it('is not restarted if it was canceled', async () => {
     const { child, children, status } = await openFollowing(['one']);
     const failure = { kind: 'cancelled', message: 'canceled before it finished', hint: null } as const;
     child().end({ ...ended('', null), failure });
@@ -430,7 +430,7 @@ describe('a follower that ends', () => {
     expect(status()[0]?.status).toBe('following');
   });
 
-  it('is tried slowly where the service has no log', async () => {
+  it('is retried only after 30 s if the service has no log', async () => {
     const { status, tail, child, children } = openSpokenTail();
     tail.show([kubelet]);
     await pass(250);
@@ -457,14 +457,14 @@ describe('many logs', () => {
     return lab;
   }
 
-  it('share a child where they are of one command', async () => {
+  it('share one process if they use the same command', async () => {
     const { archive, children } = await openShared();
     expect(children).toHaveLength(1);
     expect(children[0]?.nodes).toEqual(nodes);
     for (const source of etcds) expect(shownOf(archive, source)).toEqual([`${source.address} one`]);
   });
 
-  it('go on when a node is lost, which is followed again', async () => {
+  it("continue when a node is lost, and resume that node's log later", async () => {
     const { archive, child, children, status } = await openShared();
     child().stream.onErrors?.(noRoute('10.0.0.2'));
     await pass(200);
@@ -483,7 +483,7 @@ describe('many logs', () => {
     expect(status().every((one) => one.status === 'following')).toBe(true);
   });
 
-  it('go on where a child says what is no error: it is not started again for that', async () => {
+  it('are not restarted for a warning on stderr', async () => {
     const { child, children, status } = await openShared();
     child().stream.onErrors?.(
       'WARNING: 10.0.0.2: server version 1.9.5 is older than client version 1.13.3\n\nSignal received, aborting\n',
@@ -493,7 +493,7 @@ describe('many logs', () => {
     expect(status().every((one) => one.status === 'following')).toBe(true);
   });
 
-  it('are shown though their child floods its standard error', async () => {
+  it('are still shown if their process floods stderr', async () => {
     const { archive, child } = await openShared();
     for (let piece = 0; piece < 100; piece++) child().stream.onErrors?.(noRoute('10.0.0.2').repeat(500));
     expect(vi.getTimerCount()).toBeLessThan(5000);
@@ -501,7 +501,7 @@ describe('many logs', () => {
     expect(shownOf(archive, etcds[0] ?? kubelet)).toEqual(['10.0.0.1 one', 'two']);
   });
 
-  it('that are well get no mark where a node without that log says so before their first lines come', async () => {
+  it('get no marker if another node reports a missing log before their first lines arrive', async () => {
     const { archive, tail, child, children, status } = openSpokenTail();
     tail.show(etcds);
     await pass(250);
@@ -521,7 +521,7 @@ describe('many logs', () => {
     }
   });
 
-  it('come, also of one that was shown, left out and shown again at once', async () => {
+  it('all continue if one is deselected and immediately reselected', async () => {
     const { archive, tail, child, children, status } = await openShared();
     tail.show(etcds.slice(1));
     tail.show(etcds);
@@ -534,7 +534,7 @@ describe('many logs', () => {
     for (const source of etcds) expect(shownOf(archive, source)).toEqual([`${source.address} one`, 'two']);
   });
 
-  it('come whole where all of the past is wanted, and only some have come when the child ends', async () => {
+  it('request the full history again if their process ends partway through it', async () => {
     const lab = openSpokenTail({ tailLines: -1 });
     lab.tail.show(etcds);
     await pass(250);
@@ -544,7 +544,7 @@ describe('many logs', () => {
     expect(lab.child().stream.command).toEqual(['logs', 'etcd', '-f', '--tail', '-1']);
   });
 
-  it('that are too many are refused, with the reason', async () => {
+  it('are refused beyond the limit of 16 processes, with the reason', async () => {
     const { tail, status, children } = openSpokenTail();
     tail.show(Array.from({ length: 17 }, (_, index) => createContainerLogSource(ryzen, `pod:container:${index}`)));
     await pass(400);

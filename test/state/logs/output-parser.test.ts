@@ -33,21 +33,21 @@ describe('a printed line', () => {
     ['192.168.1.101: \u001b[31mred\u001b[0m\u001b]0;title\u0007 \u202ertl', 'red rtl'],
     ['192.168.1.101: one\u2028two\u0000\u0085three', 'one two three'],
     ['192.168.1.101: 日本語 \u{1f680}', '日本語 \u{1f680}'],
-  ])('%j is read as %j, however it is cut', (line, text) => {
+  ])('%j is parsed as %j, for any chunk size', (line, text) => {
     for (const size of [1, 2, 3, 7, 1000]) {
       expect(read(`${line}\n192.168.1.101: next\n`, [ryzen], size).lines).toEqual([text, 'next']);
     }
   });
 
-  it('loses the host name it was asked by', () => {
+  it('has its hostname prefix removed', () => {
     expect(read('ryzen: text\n', ['ryzen']).lines).toEqual(['text']);
   });
 
-  it('keeps an address of its own where prefixes are there', () => {
+  it('keeps a leading address that is not a requested node', () => {
     expect(read(`${ryzen}: a\n10.0.0.1: b\n`).lines).toEqual(['a', '10.0.0.1: b']);
   });
 
-  it('that holds no UTF-8 is readable, and harmless', () => {
+  it('has invalid UTF-8 replaced with U+FFFD', () => {
     const bytes = Buffer.concat([
       Buffer.from(`${ryzen}: `),
       Buffer.of(0xff, 0xfe, 0xc3, 0x28, 0xe2, 0x82),
@@ -56,37 +56,37 @@ describe('a printed line', () => {
     expect(read(bytes).lines).toEqual(['\ufffd\ufffd\ufffd(\ufffd', 'next']);
   });
 
-  it('is told only when it is whole', () => {
+  it('is emitted only once it is complete', () => {
     expect(read(`${ryzen}: whole\n${ryzen}: ha`).lines).toEqual(['whole']);
   });
 
-  it.each([1000, 65_536, 1_000_000])('of any length is cut, and counted (pieces of %i bytes)', (size) => {
+  it.each([1000, 65_536, 1_000_000])('is truncated at 64 KiB and counted as truncated (chunks of %i bytes)', (size) => {
     const text = `${ryzen}: ${'x'.repeat(1_000_000)}\n${ryzen}: ${'y'.repeat(65_536)}\n${ryzen}: next\n`;
     const { lines, cut } = read(text, [ryzen], size);
     expect(lines.map((line) => line.length)).toEqual([65_536, 65_536, 4]);
     expect(cut).toBe(1);
   });
 
-  it('of tabs alone grows no longer than any other', () => {
+  it('stays within the length limit when its tabs are expanded', () => {
     expect(read(`${ryzen}: ${'\t'.repeat(60_000)}x\n`).lines[0]?.length).toBeLessThanOrEqual(65_536);
   });
 });
 
 describe('lines of several nodes', () => {
-  it('are told apart by their prefix; one without is of the node before', () => {
+  it('are assigned by prefix, or to the previous node if they have none', () => {
     const text = `${intel}: a\n${ryzen}: b\nof ryzen, too\n\n${intel}: c\n`;
     for (const size of [1, 5, 1000]) {
       expect(read(text, [ryzen, intel], size).lines).toEqual(['1: a', '0: b', '0: of ryzen, too', '0: ', '1: c']);
     }
   });
 
-  it('are not mixed up where one address begins like another', () => {
+  it('are not mixed up if one address is a prefix of another', () => {
     expect(read('10.0.0.11: a\n10.0.0.1: b\n', ['10.0.0.1', '10.0.0.11']).lines).toEqual(['1: a', '0: b']);
   });
 });
 
-describe.each(recordedVersions())('what talosctl %s printed', (version) => {
-  it('is read whole, whatever is in it, however it is cut', () => {
+describe.each(recordedVersions())('recorded log output of talosctl %s', (version) => {
+  it('is parsed completely and sanitized, for any chunk size', () => {
     const recordings = ['healthy', 'log-garbage'].flatMap((scenario) =>
       readRecordings(version, scenario).filter(({ argv, exitCode }) => argv[0] === 'logs' && exitCode !== 1),
     );
@@ -102,7 +102,7 @@ describe.each(recordedVersions())('what talosctl %s printed', (version) => {
 });
 
 describe('kernel messages', () => {
-  it.each(recordedVersions())('of %s are whole, also where two blocks of what the machine sent meet', (version) => {
+  it.each(recordedVersions())('of %s are reassembled when a node prefix splits a line', (version) => {
     const dmesg = readRecordings(version, 'healthy').find(({ argv }) => argv[0] === 'dmesg' && !argv.includes('-f'));
     const printed = dmesg?.stdout ?? '';
     // A line has its prefix inside: that is what this test is about.

@@ -19,13 +19,13 @@ const sizes = (sources: readonly LogSource[], alone?: readonly LogSource[]) =>
 
 const service = (name: string) => (address: string) => createServiceLogSource(address, name);
 
-describe('who follows what', () => {
-  it('is a child for each log while there are few', () => {
+describe('assigning logs to talosctl processes', () => {
+  it('uses one process per log for up to 16 logs', () => {
     expect(sizes(on(16, service('etcd')))).toEqual(Array.from({ length: 16 }, () => 1));
     expect(plan([])).toEqual({ children: [], refused: [] });
   });
 
-  it('is one child for the same log of many nodes, where there are many; the others stay alone', () => {
+  it('shares one process for the same log of many nodes, and keeps the rest separate', () => {
     expect(sizes([...on(20, service('kubelet')), ...on(3, service('etcd'))])).toEqual([20, 1, 1, 1]);
     expect(sizes([...on(20, service('kubelet')), ...on(16, service('etcd'))])).toEqual([20, 16]);
     expect(sizes([...on(500, createKernelLogSource), ...on(500, service('kubelet'))])).toEqual([500, 500]);
@@ -39,7 +39,7 @@ describe('who follows what', () => {
     for (const child of children) expect(new Set(child.map(({ name }) => name)).size).toBe(1);
   });
 
-  it('gives a container a child of its own, and one that stalls others', () => {
+  it('uses a separate process for each container log and for a log that stalls others', () => {
     const sources = [
       ...on(20, service('kubelet')),
       createContainerLogSource(node(1), 'a'),
@@ -50,7 +50,7 @@ describe('who follows what', () => {
     expect(sizes(sources, second ? [second] : [])).toEqual([19, 1, 1, 1]);
   });
 
-  it('refuses what does not fit, and says so', () => {
+  it('refuses logs beyond the process limit, with the reason', () => {
     const { children, refused } = plan(on(20, (address) => createContainerLogSource(address, 'a')));
     expect(children).toHaveLength(16);
     expect(refused.map(({ source }) => source.address)).toEqual([16, 17, 18, 19].map(node));

@@ -75,9 +75,9 @@ function expectSameEnd(shown: readonly string[], truth: readonly string[]): void
   expect(shown).toEqual(truth.slice(end + 1 - shown.length, end + 1));
 }
 
-describe('logs that break off again and again', () => {
+describe('repeatedly interrupted logs', () => {
   it.each(Array.from({ length: 12 }, (_, seed) => seed))(
-    'come whole, every line once and in order (seed %d)',
+    'deliver every line once and in order (seed %d)',
     async (seed) => {
       let cuts = 0;
       const lab = openLab(() => {
@@ -106,7 +106,7 @@ describe('logs that break off again and again', () => {
     30_000,
   );
 
-  it('come whole with the fault log-cut, a container’s and the kernel’s too', async () => {
+  it('stay complete under the log-cut fault, including container and kernel logs', async () => {
     const lab = openLab();
     const { stdout } = await (async () => {
       const answer = lab.runner.run({
@@ -138,8 +138,8 @@ describe('logs that break off again and again', () => {
   });
 });
 
-describe('events that break off again and again', () => {
-  it('come once each, in order, though many are alike', async () => {
+describe('repeatedly interrupted event streams', () => {
+  it('deliver every event once and in order, even if many look alike', async () => {
     let cuts = 0;
     let isBad = true;
     const cut = openLab((call) => {
@@ -163,8 +163,8 @@ describe('events that break off again and again', () => {
   });
 });
 
-describe('a node that boots', () => {
-  it('is named in its logs, and events and kernel messages go on', async () => {
+describe('a node that reboots', () => {
+  it('gets a reboot marker in its logs, and its events and kernel messages continue', async () => {
     const lab = openLab();
     const sources = [
       createServiceLogSource(m1mac, 'machined'),
@@ -193,7 +193,7 @@ describe('a line of 64 KiB', () => {
   const kubelet = createServiceLogSource(intel, 'kubelet');
   const housekeeping = (lines: readonly string[]) => lines.filter((line) => line.includes('housekeeping'));
 
-  it('stalls talosctl, which is mended within 10 s and marked', async () => {
+  it('stalls talosctl, but the log gets a marker and recovers within 10 s', async () => {
     const lab = openLab();
     lab.tail.show([kubelet]);
     await pass(60 * second);
@@ -209,7 +209,7 @@ describe('a line of 64 KiB', () => {
     expectSameEnd(shown.slice(since + 3), await lab.truth(kubelet, shown.length - since));
   });
 
-  it('stalls no other node for long, where several share a child', async () => {
+  it('only briefly stalls other nodes that share the process', async () => {
     const lab = openLab(undefined, {});
     const kubelets = [ryzen, intel, m1mac].map((node) => createServiceLogSource(node, 'kubelet'));
     const others = [ryzen, intel, m1mac].flatMap((node) =>
@@ -229,7 +229,7 @@ describe('a line of 64 KiB', () => {
     expect(housekeeping(lab.lines(second2)).length).toBeGreaterThan(30);
   });
 
-  it('costs little while logs are idle: no more than a start a second, and less after ten minutes', async () => {
+  it('is probed for at most once a second in idle logs, and less often after ten minutes', async () => {
     const lab = openLab(undefined, { hasVaryingLoad: false });
     lab.tail.show(
       [ryzen, intel, m1mac].flatMap((node) => ['udevd', 'syslogd'].map((name) => createServiceLogSource(node, name))),
@@ -247,8 +247,8 @@ describe('a line of 64 KiB', () => {
   });
 });
 
-describe('services of several nodes', () => {
-  it('come whole while a node goes and comes back', async () => {
+describe('service logs of several nodes', () => {
+  it('stay complete while a node goes down and comes back', async () => {
     const lab = openLab();
     const sources = [ryzen, intel, m1mac].flatMap((node) =>
       ['kubelet', 'etcd', 'apid', 'containerd', 'cri', 'machined'].map((name) => createServiceLogSource(node, name)),

@@ -98,8 +98,8 @@ async function openFollowing(): Promise<Log> {
   return log;
 }
 
-describe('a way to the machine that is lost', () => {
-  it('is no line of 64 KiB: all that was written meanwhile comes', async () => {
+describe('a lost connection to the machine', () => {
+  it('is not mistaken for a stall, and all lines written meanwhile arrive', async () => {
     const log = await openFollowing();
     log.loseWay();
     await writeEvery(log, second, 120);
@@ -110,8 +110,8 @@ describe('a way to the machine that is lost', () => {
   });
 });
 
-describe('a follower that takes long to begin, as on a busy machine or by a jump host', () => {
-  it.each([6, 15, 24])('for %i s, is waited for; until then the last lines are read', async (seconds) => {
+describe('a log stream that is slow to start, as on a busy machine or through a jump host', () => {
+  it.each([6, 15, 24])('is awaited for %i s, while the latest lines are read separately', async (seconds) => {
     const log = openLog(seconds * second);
     for (let line = 0; line < 5; line++) log.write();
     log.tail.show([kubelet]);
@@ -121,7 +121,7 @@ describe('a follower that takes long to begin, as on a busy machine or by a jump
     expect(shown(log)).toEqual(log.written);
   });
 
-  it('delays the search for a line of 64 KiB only until it has begun', async () => {
+  it('delays stall detection only until it has started', async () => {
     const log = openLog(15 * second);
     log.tail.show([kubelet]);
     await writeEvery(log, second, 90);
@@ -135,8 +135,8 @@ describe('a follower that takes long to begin, as on a busy machine or by a jump
   });
 });
 
-describe('a line of 64 KiB', () => {
-  it('in a log that writes every second is mended within 10 s; lines behind it are fetched', async () => {
+describe('a stall caused by a 64 KiB line', () => {
+  it('is resolved within 10 s in a log that writes every second, and later lines are fetched', async () => {
     const log = await openFollowing();
     log.write(giant);
     await writeEvery(log, second, 10);
@@ -149,7 +149,7 @@ describe('a line of 64 KiB', () => {
     expect(lines.length).toBeGreaterThan(62);
   });
 
-  it('in a busy log is mended, too', async () => {
+  it('is also resolved in a busy log', async () => {
     const log = await openFollowing();
     log.write(giant);
     await writeEvery(log, 5, 4000);
@@ -159,7 +159,7 @@ describe('a line of 64 KiB', () => {
     expect(shown(log).filter((line) => line.startsWith('<'))).toEqual(['<stalled>']);
   });
 
-  it('that is the last one is marked once, and the next line comes', async () => {
+  it('at the end of the log is marked once, and the next line arrives', async () => {
     const log = await openFollowing();
     log.write(giant);
     await pass(300 * second);
@@ -169,7 +169,7 @@ describe('a line of 64 KiB', () => {
     expect(shown(log).slice(10)).toEqual(['<stalled>', line]);
   });
 
-  it('that was the last one hides none that is written before the next follower begins', async () => {
+  it('at the end of the log loses no line written before the next stream starts', async () => {
     const log = openLog(2 * second);
     log.tail.show([kubelet]);
     await pass(3 * second);
@@ -184,7 +184,7 @@ describe('a line of 64 KiB', () => {
     expect(log.asked.filter((command) => command.includes('-f'))).toEqual([]);
   });
 
-  it('that came while nobody followed is found at the next start', async () => {
+  it('written while disconnected is detected at the next stream start', async () => {
     const log = await openFollowing();
     log.goDeaf(true);
     const before = log.write();
@@ -202,7 +202,7 @@ describe('a line of 64 KiB', () => {
     expect(lines.length).toBeGreaterThan(20);
   });
 
-  it('misses no line that comes thick and fast once it is mended', async () => {
+  it('loses no line of a burst right after the recovery', async () => {
     const log = await openFollowing();
     log.write(giant);
     while (!shown(log).includes('<stalled>')) await writeEvery(log, second, 1);
@@ -216,7 +216,7 @@ describe('a line of 64 KiB', () => {
     expect(lines.length).toBeGreaterThan(1010);
   });
 
-  it('after another is marked again', async () => {
+  it('is marked each time it happens', async () => {
     const log = await openFollowing();
     for (let time = 0; time < 3; time++) {
       log.write(giant);
@@ -227,8 +227,8 @@ describe('a line of 64 KiB', () => {
   });
 });
 
-describe('a connection that has died without a word', () => {
-  it('is seen by what the log has written since, and nothing is missing', async () => {
+describe('a connection that dies silently', () => {
+  it('is detected from newer lines in the log, and no line is lost', async () => {
     const log = await openFollowing();
     log.goDeaf(true);
     await writeEvery(log, second, 2);
@@ -239,7 +239,7 @@ describe('a connection that has died without a word', () => {
 });
 
 describe('a log that is silent', () => {
-  it('keeps its follower if nothing of its past is wanted, and misses nothing', async () => {
+  it('keeps its stream with tailLines 0, and misses nothing', async () => {
     const log = openLog(2 * second, { tailLines: 0 });
     log.write();
     log.tail.show([kubelet]);
@@ -253,7 +253,7 @@ describe('a log that is silent', () => {
     expect(log.asked.filter((command) => command.includes('-f')).length).toBeLessThanOrEqual(3);
   });
 
-  it('shows what is written after a reboot, though nothing of its past is wanted', async () => {
+  it('shows lines written after a reboot, even with tailLines 0', async () => {
     const log = openLog(2 * second, { tailLines: 0 });
     log.write();
     log.tail.show([kubelet]);
@@ -269,7 +269,7 @@ describe('a log that is silent', () => {
     expect(log.asked.filter((command) => command.includes('-f'))).toEqual([]);
   });
 
-  it('is looked at after 3 s, every 6 s for a minute, then ever more seldom', async () => {
+  it('is probed after 3 s, every 6 s for a minute, then less and less often', async () => {
     const log = await openFollowing();
     log.asked.length = 0;
     await pass(63 * second);
@@ -287,7 +287,7 @@ describe('a log that is silent', () => {
     expect(shown(log)).toEqual(log.written);
   });
 
-  it('is not looked at where it has a line every few seconds', async () => {
+  it('is not probed if a line arrives every few seconds', async () => {
     const log = await openFollowing();
     await writeEvery(log, 4500, 20);
     log.asked.length = 0;

@@ -75,7 +75,7 @@ describe('the first CPU figure', () => {
     expect(lab.callsExceptMounts()).toHaveLength(3);
   });
 
-  it('is the average since boot if the role may read no files, and that is never drawn', async () => {
+  it('falls back to the average since boot if the role cannot read files, and is not graphed', async () => {
     const lab = start({ scenario: { role: 'os:reader' } });
     lab.store.setState({ roles: ['os:reader'] });
     lab.want({ rows: addresses, card: ryzen });
@@ -88,7 +88,7 @@ describe('the first CPU figure', () => {
 });
 
 describe('the series', () => {
-  it('move once a minute without gaps, and are saved every 5 minutes', async () => {
+  it('advance once a minute without gaps, and are saved every 5 minutes', async () => {
     const lab = start();
     await pass(10_000);
     let changes = 0;
@@ -149,7 +149,7 @@ describe('the gauges', () => {
     expect(problems()).toEqual([]);
   });
 
-  it('of three nodes come within seconds, and then cost less than 1.5 starts a minute', async () => {
+  it('of three nodes appear within seconds, and then need fewer than 1.5 calls a minute', async () => {
     const lab = start();
     lab.want({ rows: addresses, card: ryzen });
     await pass(6000);
@@ -162,7 +162,7 @@ describe('the gauges', () => {
     expect(lab.calls(since).length).toBeLessThan(1.5 * 12);
   });
 
-  it('cost less than half a start a minute while nobody is looking', async () => {
+  it('need fewer than 0.5 calls a minute while nobody is looking', async () => {
     const since = Date.now() + minute;
     const lab = start({}, () => Date.now() < since);
     lab.want({ rows: addresses, card: ryzen });

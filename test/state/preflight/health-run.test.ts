@@ -43,15 +43,15 @@ const report = ({ result }: Awaited<ReturnType<typeof run>>): HealthReport => {
   return result.value;
 };
 
-describe('a run of health', () => {
-  it('tells each step as it comes', async () => {
+describe('a run of talosctl health', () => {
+  it('reports each step as it arrives', async () => {
     const { result, reports } = await run(recorded('healthy'), {});
     expect(result).toMatchObject({ value: { isOver: true, problem: null } });
     expect(new Set(reports.map(({ steps }) => steps.length)).size).toBe(17);
     expect(reports.every(({ isOver }) => !isOver)).toBe(true);
   });
 
-  it('that runs out of time has failed at the step it waits for', async () => {
+  it('marks the pending step as failed when talosctl times out', async () => {
     const { steps, problem } = report(await run(recorded('no-quorum'), { exitCode: 1 }));
     expect(problem).toBeNull();
     expect(steps).toMatchObject([{ name: 'etcd to be healthy', state: 'failed' }]);
@@ -67,21 +67,21 @@ describe('a run of health', () => {
     });
   });
 
-  it('whose connection breaks says so', async () => {
+  it('reports a broken connection', async () => {
     const stderr = `${recorded('no-quorum').split('\n\n')[0]}\nhealthcheck error: rpc error: code = Unavailable desc = error reading from server: EOF\n`;
     const { steps, problem } = report(await run(stderr, { exitCode: 1 }));
     expect(problem).toBe('error reading from server: EOF');
     expect(steps.at(-1)?.state).toBe('waiting');
   });
 
-  it('that checked nothing has failed, for the reason it gives', async () => {
+  it('returns the error if it fails before any check', async () => {
     const stderr = 'rpc error: code = PermissionDenied desc = not authorized\n';
     expect((await run(stderr, { exitCode: 1 })).result).toMatchObject({ problem: { kind: 'permission' } });
     const failure = { kind: 'talosctl-missing', message: 'cannot start x', hint: null } as const;
     expect((await run('', { exitCode: null, failure })).result).toEqual({ problem: failure });
   });
 
-  it('that never ends is ended', async () => {
+  it('is stopped after 75 s if it hangs', async () => {
     const open = run('waiting for etcd to be healthy: ...\n', null);
     await vi.advanceTimersByTimeAsync(75_000);
     expect(report(await open)).toMatchObject({ isOver: true, problem: 'no response within 75 s' });
@@ -91,7 +91,7 @@ describe('a run of health', () => {
   });
 });
 
-describe('the command', () => {
+describe('buildHealthCommand', () => {
   const named = (...words: readonly string[]) => ['health', '--wait-timeout', '60s', ...words];
 
   it('names the first address of each machine that discovery lists', () => {
@@ -105,19 +105,19 @@ describe('the command', () => {
     );
   });
 
-  it('names the nodes there are where discovery is off', () => {
+  it('names the known nodes if discovery is off', () => {
     expect(buildHealthCommand(clusterOf(homelabNodes, { members: ok([]) }))).toEqual(
       named('--control-plane-nodes', '192.168.1.101,192.168.1.102,192.168.1.103'),
     );
   });
 
-  it('names none where not each can be named', () => {
+  it('names no nodes if one has only a hostname, or none is known', () => {
     expect(buildHealthCommand(clusterOf([...homelabNodes, makeNode('host.example')]))).toEqual(named());
     expect(buildHealthCommand(clusterOf([]))).toEqual(named());
   });
 });
 
-it('output without a check is shown, and is no success', async () => {
+it('reports output without any check as a parse error, and quotes it', async () => {
   const { result } = await run('all is well\n', { exitCode: 0 });
   expect(result).toMatchObject({
     problem: { kind: 'parse', message: expect.stringContaining('"all is well"') },

@@ -61,7 +61,7 @@ const answering = () =>
     .filter(({ contact }) => contact.state === 'answering')
     .map(({ address }) => address);
 
-it('adds the workers that discovery does not list, and reads the list seldom', async () => {
+it('adds workers that discovery does not list, and rarely rereads the Kubernetes node list', async () => {
   start(() => machines);
   await pass(30);
   expect(answering()).toEqual(scenario.nodes.map(({ address }) => address));
@@ -74,7 +74,7 @@ it('adds the workers that discovery does not list, and reads the list seldom', a
   expect(asked).toBe(first + 1);
 });
 
-it('tries again where the API did not answer, and says meanwhile that nodes may be missing', async () => {
+it('retries if the API did not respond, and warns meanwhile that nodes may be missing', async () => {
   let isThere = false;
   start(() => {
     if (isThere) return machines;
@@ -90,14 +90,14 @@ it('tries again where the API did not answer, and says meanwhile that nodes may 
   expect(selectUncertainListReason(lab.state())).toBeNull();
 });
 
-it('does not ask with a role that may not get a kubeconfig', async () => {
+it('makes no request if the role cannot get a kubeconfig', async () => {
   start(() => machines, ['os:reader']);
   await pass(700);
   expect(asked).toBe(0);
   expect(selectUncertainListReason(lab.state())).toMatch(/lists no workers/);
 });
 
-it('finds a worker that comes back with another address, by the list of Kubernetes', async () => {
+it("finds a worker's new address in the Kubernetes node list", async () => {
   const [before, now] = [workers[0]?.address ?? '', '10.64.9.9'];
   let listed = machines;
   start(() => listed);
@@ -113,11 +113,14 @@ it('finds a worker that comes back with another address, by the list of Kubernet
 it.each([
   ['refused', 3],
   ['timeout', 2],
-] as const)('after a later request that fails as %s, there have been %i a minute after it', async (kind, count) => {
-  start(() => {
-    if (asked === 2) throw new AppError(kind, 'no list');
-    return machines;
-  });
-  await pass(11 * 60 + 10);
-  expect(asked).toBe(count);
-});
+] as const)(
+  'if the second request fails with "%s", has made %i requests in total a minute later',
+  async (kind, count) => {
+    start(() => {
+      if (asked === 2) throw new AppError(kind, 'no list');
+      return machines;
+    });
+    await pass(11 * 60 + 10);
+    expect(asked).toBe(count);
+  },
+);

@@ -9,7 +9,7 @@ import { choices } from '../../helpers/upgrade.ts';
 
 const survey = createEmptySurvey([{ path: 'talosctl', minor: null }]);
 
-it('what a plan follows from is the cluster as it is known', () => {
+it('builds the plan input from the current cluster state', () => {
   const members = ok([{ nodeId: 'a', hostname: 'a', role: 'worker' as const, addresses: ['10.0.0.1'] }]);
   const input = buildPlanInput(clusterOf(homelabNodes, { members }), survey, choices, releases, readAt);
   expect(input).toMatchObject({
@@ -26,7 +26,7 @@ it('what a plan follows from is the cluster as it is known', () => {
   expect(input.etcd.members).toHaveLength(3);
 });
 
-it('what is not known stands for nothing', () => {
+it('falls back to the context name and empty lists if the cluster is unread', () => {
   const accessFailure = { kind: 'no-route', message: 'no endpoint answers', hint: 'look at the network' } as const;
   const cluster = clusterOf([], { clusterName: loadingState, accessFailure, context: 'prod', roles: null });
   expect(buildPlanInput(cluster, survey, choices, releases, readAt)).toMatchObject({
@@ -38,7 +38,7 @@ it('what is not known stands for nothing', () => {
   });
 });
 
-it("a cordon that an interrupted run has left is not an administrator's", () => {
+it('does not attribute a cordon left by an interrupted run to an administrator', () => {
   const kubernetes = { name: 'k8s-intel', ready: true, cordoned: true };
   const nodes = [homelabNode('ryzen'), homelabNode('intel', { kubernetes })];
   const addresses = nodes.map(({ address }) => address);
@@ -53,7 +53,7 @@ it("a cordon that an interrupted run has left is not an administrator's", () => 
   expect(input.survey.ownCordons).toEqual(addresses.slice(1));
 });
 
-it('a machine that hangs counts as silent after 5 seconds, long before its request has timed out', () => {
+it('treats a hanging machine as unresponsive after 5 s, long before its request times out', () => {
   const error = { kind: 'timeout', message: 'no response yet', hint: null } as const;
   const contactAfter = (since: number) => {
     const contact = { state: 'waiting', failures: 0, error, since } as const;

@@ -47,7 +47,7 @@ const statusesOf = (lab: SurveyLab, address: string): readonly string[] =>
 const callsOf = (lab: SurveyLab, text: string): readonly string[] => lab.calls.filter((call) => call.includes(text));
 
 describe('a survey', () => {
-  it('reads nothing while nobody wants it', async () => {
+  it('reads nothing until it is started', async () => {
     const lab = startSurveyLab();
     labs.push(lab);
     setNodes(lab, [homelabNode('ryzen')]);
@@ -61,7 +61,7 @@ describe('a survey', () => {
     expect(await waiting).toBe(false);
   });
 
-  it('reads all nodes with one call a fact, and the cluster', async () => {
+  it('reads all nodes with one call per fact, plus the cluster-wide facts', async () => {
     const lab = begin();
     await complete(lab);
     for (const address of [ryzen, intel, m1mac]) {
@@ -94,7 +94,7 @@ describe('a survey', () => {
     expect(lab.reader.listPending()).toEqual(['intel', 'Kubernetes']);
   });
 
-  it('asks each minor on its own: an older one does not know what a newer one has', async () => {
+  it('queries each Talos minor version separately, because older ones lack newer resources', async () => {
     const old = homelabNode('intel', {
       version: { talosVersion: 'v1.9.5', architecture: 'amd64', platform: 'metal' },
     });
@@ -106,7 +106,7 @@ describe('a survey', () => {
     ]);
   });
 
-  it('leaves out who does not answer, and reads who comes back, is new or has booted', async () => {
+  it('skips unresponsive nodes, and reads nodes that return, are new or have rebooted', async () => {
     const away = { ...homelabNode('m1mac'), contact: failingContact(3) };
     const lab = begin({ cluster: clusterOf([homelabNode('ryzen'), away]) });
     await complete(lab);
@@ -130,7 +130,7 @@ describe('a survey', () => {
     expect(Object.keys(lab.survey.getState().nodes).sort()).toEqual([ryzen, m1mac]);
   });
 
-  it('keeps what is known while it reads again, and notes what fails then', async () => {
+  it('keeps known values during a refresh, and marks them stale if it fails', async () => {
     let isBroken = false;
     const stderr = 'error reading mounts: rpc error: code = PermissionDenied desc = not authorized\n';
     const lab = begin({
@@ -148,7 +148,7 @@ describe('a survey', () => {
     expect(now.ephemeral).toMatchObject({ status: 'stale', error: { kind: 'permission' } });
   });
 
-  it('reads once more, however often it is asked while it is at it', async () => {
+  it('merges refresh requests made during a read into one more read', async () => {
     const lab = begin();
     for (let index = 0; index < 20; index++) lab.reader.refresh();
     await complete(lab);
@@ -175,7 +175,7 @@ describe('a survey', () => {
     expect(callsOf(lab, 'securitystate')).toEqual([`get securitystate -o json -n ${intel} -e 127.0.0.1`]);
   });
 
-  it('of many nodes runs few children at once', async () => {
+  it('limits concurrent processes in a large cluster', async () => {
     const run = async () => {
       await new Promise((resolve) => setTimeout(resolve, 10));
       return answer({ exitCode: 1, stderr: 'rpc error: code = PermissionDenied desc = not authorized\n' });
@@ -186,7 +186,7 @@ describe('a survey', () => {
     expect(Object.keys(lab.survey.getState().nodes)).toHaveLength(300);
   });
 
-  it('of many nodes that hang runs few children at once, and reads each of them in the end', async () => {
+  it('limits concurrent processes when many nodes hang, and still tries every node', async () => {
     const failure = { kind: 'timeout', message: 'no response within 25 s', hint: null } as const;
     const run = async (call: { readonly command: readonly string[] }) => {
       await new Promise((resolve) => setTimeout(resolve, 1));
@@ -200,7 +200,7 @@ describe('a survey', () => {
     expect(all.every(({ security }) => security.status === 'failed')).toBe(true);
   });
 
-  it('does not go on to look for who hangs among those that have gone silent meanwhile', async () => {
+  it('stops searching for the hanging node among nodes that have become unresponsive', async () => {
     const failure = { kind: 'timeout', message: 'no response within 25 s', hint: null } as const;
     const nodes = fleet(20);
     const away = nodes.map((node) => ({ ...node, contact: failingContact(3) }));
@@ -232,7 +232,7 @@ describe('a survey', () => {
     expect(statusesOf(lab, m1mac).every((status) => status === 'loading')).toBe(true);
   });
 
-  it('reads everything also if a machine responds again just when its call was ended', async () => {
+  it('reads everything even if a machine recovers just as its call is canceled', async () => {
     const healthy = [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac')];
     let isHanging = true;
     const lab = begin({
@@ -253,7 +253,7 @@ describe('a survey', () => {
     }
   });
 
-  it('of many nodes with an older Talos runs few children at once, too', async () => {
+  it('limits concurrent processes in a large cluster with an older Talos', async () => {
     const stderr = 'rpc error: code = NotFound desc = resource "cmdline" is not registered\n';
     const run = async (call: { readonly command: readonly string[] }) => {
       await new Promise((resolve) => setTimeout(resolve, 1));
@@ -268,7 +268,7 @@ describe('a survey', () => {
     expect(words).toEqual(words.map(() => ['talos.platform=metal']));
   });
 
-  it('ends every child, and begins again', async () => {
+  it('ends all its processes when stopped, and can be restarted', async () => {
     const lab = begin({ run: () => forever, follow: () => forever });
     await vi.advanceTimersByTimeAsync(1000);
     expect(lab.running.now).toBeGreaterThan(0);
@@ -287,8 +287,8 @@ describe('a survey', () => {
   });
 });
 
-describe('the cluster', () => {
-  it('is told by the next control plane when one cannot', async () => {
+describe('the cluster-wide survey', () => {
+  it('falls back to the next control plane if one fails', async () => {
     const lab = begin({
       run: (call) =>
         call.command.includes('info') && call.nodes.includes(ryzen)
@@ -299,7 +299,7 @@ describe('the cluster', () => {
     expect(getLastValue(lab.survey.getState().cluster.clusterId)).not.toBeNull();
   });
 
-  it('of which no control plane answers is not known, until one does', async () => {
+  it('has no values until a control plane responds', async () => {
     const worker = makeNode('10.0.0.1', {
       machineType: 'worker',
       hostname: 'w1',
@@ -327,14 +327,14 @@ describe('the cluster', () => {
   it.each([
     ['v1.9.5', 'kubeconfig --merge=false --force /dev/fd/3'],
     ['v1.13.0', 'kubeconfig --merge=false --force -'],
-  ])('talosctl %s gives its kubeconfig by `%s`', async (version, command) => {
+  ])('with talosctl %s fetches the kubeconfig using `%s`', async (version, command) => {
     const lab = begin({ readProgramVersion: async () => ({ value: version }) });
     await complete(lab);
     expect(callsOf(lab, 'kubeconfig')).toEqual([`${command} -n ${ryzen} -e 127.0.0.1`]);
     expect(lab.readKubernetes.mock.calls[0]?.[0]).toBe('kubeconfig');
   });
 
-  it('a talosctl whose version is not known is not asked for a kubeconfig', async () => {
+  it('fetches no kubeconfig if the talosctl version is unknown', async () => {
     const error = { kind: 'parse', message: 'it prints no version', hint: null } as const;
     const lab = begin({ readProgramVersion: async () => ({ problem: error }) });
     await complete(lab);
@@ -343,7 +343,7 @@ describe('the cluster', () => {
     expect(lab.survey.getState().cluster.programs[0]?.version).toMatchObject({ status: 'failed', error });
   });
 
-  it('each program is asked once for its version', async () => {
+  it('reads the version of each talosctl binary once', async () => {
     const readProgramVersion = vi.fn(async (path: string) => ({
       value: path === 'old' ? 'v1.12.1' : 'v1.13.3',
     }));
@@ -362,7 +362,7 @@ describe('the cluster', () => {
     ]);
   });
 
-  it('whose Kubernetes cannot be asked says why', async () => {
+  it('reports why Kubernetes cannot be reached', async () => {
     const lab = startSurveyLab();
     labs.push(lab);
     lab.readKubernetes.mockRejectedValue(new AppError('refused', 'nobody listens', 'try again'));
@@ -375,12 +375,12 @@ describe('the cluster', () => {
   });
 });
 
-describe('pulling', () => {
+describe('pulling an image', () => {
   const image = 'factory.talos.dev/metal-installer/376567988ad3:v1.13.9';
   const pullOf = (lab: SurveyLab, address: string) => lab.survey.getState().pulls[address];
   const isPull = (call: { readonly command: readonly string[] }) => call.command[1] === 'pull';
 
-  it('is done on one node a call, few at once, and told as it goes', async () => {
+  it('uses one call per node, limits concurrency, and reports progress', async () => {
     const answers: ((one: CallResult) => void)[] = [];
     const run = (call: { readonly command: readonly string[] }) =>
       isPull(call) ? new Promise<CallResult>((resolve) => answers.push(resolve)) : undefined;
@@ -420,7 +420,7 @@ describe('pulling', () => {
     });
   });
 
-  it('is refused where the cluster is read-only, and for what is no image', async () => {
+  it('is refused in a read-only session, and for an invalid image name', async () => {
     const lab = begin({ cluster: clusterOf(homelabNodes, { readOnly: true }) });
     lab.reader.pull({ [ryzen]: image });
     expect(pullOf(lab, ryzen)?.pull).toEqual({ state: 'failed', message: 'refused: read only' });

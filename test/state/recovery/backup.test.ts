@@ -70,8 +70,8 @@ const backwards: BackupJob['encrypt'] = async (from, to) => {
   return { path: to, bytes: data.length, sha256: sha256(data) };
 };
 
-describe('into a folder', () => {
-  it('a snapshot has its date and revision in its name', async () => {
+describe('a backup into a folder', () => {
+  it('has the date and revision in its file name', async () => {
     const file = path.join(folder, 'etcd-homelab-2026-12-21T02-30-00Z-r1199-3fa91c07.db');
     expect(await take()).toEqual({
       snapshot: { path: file, bytes: 544, sha256: sha256(content) },
@@ -86,13 +86,13 @@ describe('into a folder', () => {
     expect(statSync(file).mode & 0o777).toBe(0o600);
   });
 
-  it('that is not there yet', async () => {
+  it('creates a missing folder with mode 0700', async () => {
     const target = { folder: path.join(top, 'new', 'newer') };
     expect(await take({ target })).toHaveProperty('snapshot');
     expect(statSync(target.folder).mode & 0o777).toBe(0o700);
   });
 
-  it('that cannot be written to', async () => {
+  it('is refused if the folder cannot be written', async () => {
     writeFileSync(path.join(top, 'file'), '');
     const target = { folder: path.join(top, 'file', 'folder') };
     expect(await take({ target })).toEqual({
@@ -101,7 +101,7 @@ describe('into a folder', () => {
     });
   });
 
-  it('what a killed job has left goes away', async () => {
+  it('removes old partial files left by a killed job', async () => {
     const old = buildUnfinishedFileName(cluster, now - day);
     const current = buildUnfinishedFileName(cluster, now - 60_000);
     for (const name of [old, `${old}.unverified.part`, current]) writeFileSync(path.join(folder, name), 'half');
@@ -110,7 +110,7 @@ describe('into a folder', () => {
   });
 });
 
-describe('what this machine cannot write is no fault of the control plane', () => {
+describe('local write errors are not blamed on the control plane', () => {
   /** As talosctl says it, of the file that it writes to. */
   const fails =
     (reason: string): BackupJob['take'] =>
@@ -142,7 +142,7 @@ describe('what this machine cannot write is no fault of the control plane', () =
     expect(await take(changes)).toEqual({ problem: expect.stringMatching(words), isRefused: true });
   });
 
-  it('but a full disk of the control plane is', async () => {
+  it('a full disk on the control plane is still reported as a problem', async () => {
     const message = 'rpc error: code = Unknown desc = write /var/lib/etcd/tmp: no space left on device';
     const errors = new Map([[node, { message }]]);
     const answer = { values: new Map(), errors } as unknown as Reading<SavedSnapshot>;
@@ -180,7 +180,7 @@ describe('--keep', () => {
     if (changes.encrypt) expect(readdirSync(path.join(top, 'private'))).toEqual([]);
   });
 
-  it('never deletes those of a cluster with the same name, nor those that an earlier version named', async () => {
+  it('never deletes snapshots of another cluster with the same name, or with old-style file names', async () => {
     const unproven = ['etcd-homelab-2026-12-01T02-30-00Z-r5.db'];
     const strangers = [
       'etcd-homelab-2026-12-01T02-30-00Z-r5-00000000.db',
@@ -199,14 +199,14 @@ describe('--keep', () => {
     });
   });
 
-  it('keeps what was there before etcd lost its data', async () => {
+  it('keeps snapshots from before etcd lost its data', async () => {
     expect(await take({ keep: 1, take: writes(content, 7) })).toMatchObject({ deleted: [], earlier: old });
     expect(readdirSync(folder)).toHaveLength(7);
   });
 });
 
-describe('encrypted', () => {
-  it('only the encrypted file reaches the folder', async () => {
+describe('an encrypted backup', () => {
+  it('writes only the encrypted file to the target folder', async () => {
     const seen: string[] = [];
     const encrypt: BackupJob['encrypt'] = async (from, to, signal) => {
       seen.push(path.dirname(from), ...readdirSync(folder));
@@ -222,7 +222,7 @@ describe('encrypted', () => {
     expect([readdirSync(folder), readdirSync(path.join(top, 'private'))]).toEqual([[name], []]);
   });
 
-  it('to a path of its own, but never over a file', async () => {
+  it('can be saved to a given path, but never overwrites a file', async () => {
     const target = { file: path.join(folder, 'mine.age') };
     expect(await take({ target, encrypt: backwards })).toHaveProperty('snapshot.path', target.file);
     expect(await take({ target, encrypt: backwards })).toEqual({
@@ -232,7 +232,7 @@ describe('encrypted', () => {
   });
 });
 
-describe('the newest one', () => {
+describe('the newest backup', () => {
   const later = now + 2 * day;
   const job = { privateFolder: '', cluster };
   beforeEach(() => {
@@ -246,14 +246,14 @@ describe('the newest one', () => {
     expect(await findNewestBackup({ ...job, cluster: { ...cluster, key: '0000000000000000' } }, later)).toBeNull();
   });
 
-  it('may be that of a run, but is never one from the future', async () => {
+  it('can be a snapshot taken by a run, but never one dated in the future', async () => {
     const ofRun = path.join(job.privateFolder, 'etcd-homelab-apply-2026-12-21T02-30-00.000Z-3fa91c07.db');
     mkdirSync(job.privateFolder);
     for (const file of [ofRun, path.join(job.privateFolder, nameOf(-400, 1))]) writeFileSync(file, '');
     expect(await findNewestBackup(job, later)).toEqual({ path: ofRun, at: now });
   });
 
-  it('is found by the note of an earlier version', async () => {
+  it('is found through the note file of an earlier talos-tui version', async () => {
     const saved = { path: path.join(folder, 'mine.db'), at: now };
     mkdirSync(job.privateFolder);
     writeFileSync(saved.path, '');

@@ -28,7 +28,7 @@ it.each([0, 100, 300_000])('each recipient can decrypt a file of %i bytes', asyn
   }
 });
 
-it('a recipient with a typing mistake is noticed', () => {
+it('rejects a mistyped or plugin age recipient', () => {
   const recipient = 'age1zvkyg2lqzraa2lnjvqej32nkuu0ues2s82hzrye869xeexvn73equnujwj';
   expect(validateAgeRecipient(recipient)).toBeNull();
   expect(validateAgeRecipient(recipient.replace('zvk', 'zvl'))).toContain('is mistyped');
@@ -36,7 +36,7 @@ it('a recipient with a typing mistake is noticed', () => {
   expect(validateAgeRecipient(`age1yubikey1${recipient.slice(4)}`)).toContain('plugins such as yubikey');
 });
 
-it('an encrypted file is decrypted by its key file alone', async () => {
+it('decrypts a file only with the matching key file', async () => {
   const [plain, locked, keys, out] = ['a', 'a.age', 'keys.txt', 'out'].map((name) => path.join(folder, name)) as [
     string,
     string,

@@ -49,7 +49,7 @@ async function openLab(changes: Record<string, Reply> = {}) {
   return { ...served, clock, file, start, rounds };
 }
 
-it('updates both lists, and remembers them', async () => {
+it('updates the Talos and Kubernetes release lists, and saves them', async () => {
   const { start, asked, host, file, clock } = await openLab();
   const source = start();
   const changed = vi.fn();
@@ -79,7 +79,7 @@ it('updates both lists, and remembers them', async () => {
 });
 
 describe('refreshing in the background', () => {
-  it('sends nothing before the user has asked once, and then every six hours, across starts', async () => {
+  it('starts only after a manual update, then runs every six hours, across restarts', async () => {
     const { start, asked, clock, rounds } = await openLab();
     const first = start();
     expect([await first.refresh(), asked]).toEqual([null, []]);
@@ -94,7 +94,7 @@ describe('refreshing in the background', () => {
     expect(rounds()).toBe(3);
   });
 
-  it('ends when the setting is turned off, the file is deleted or the factory is another one', async () => {
+  it('stops if the setting is turned off, the file is deleted or the factory changes', async () => {
     const { start, clock, file, url, rounds } = await openLab();
     await start({ isAllowed: true }).refresh();
     clock.now += 7 * hour;
@@ -108,7 +108,7 @@ describe('refreshing in the background', () => {
     expect([await source.refresh(), rounds()]).toEqual([null, 2]);
   });
 
-  it('counts a failure, and keeps the last lists', async () => {
+  it('keeps the last lists after a failure, and does not retry immediately', async () => {
     const { start, clock, files, rounds } = await openLab();
     await start().update();
     const before = start().getState();
@@ -118,7 +118,7 @@ describe('refreshing in the background', () => {
     expect([await start().refresh(), rounds(), start().getState()]).toEqual([null, 2, before]);
   });
 
-  it('keeps the lists and the pause if nothing can be saved', async () => {
+  it('keeps the lists and the refresh interval in memory if saving fails', async () => {
     const { start, file, rounds } = await openLab();
     writeFileSync(file, '');
     const source = start({ file: path.join(file, 'releases.json'), isAllowed: true });
@@ -127,7 +127,7 @@ describe('refreshing in the background', () => {
   });
 });
 
-describe('a bad answer', () => {
+describe('a bad response', () => {
   const notTalos = 'the response is not a list of Talos versions';
   it.each<[string, Reply, string]>([
     ['an error', (response) => response.writeHead(503).end('no'), 'HTTP status 503'],
@@ -135,7 +135,7 @@ describe('a bad answer', () => {
     ['a page', '<html>', 'the response is not valid JSON'],
     ['an object', '{"versions":["v1.14.8"]}', notTalos],
     ['no version', JSON.stringify(['\u001b[31mv1', 'v1.14.99999999999999999999', 7]), notTalos],
-  ])('of the factory leaves the Talos list alone: %s', async (_, reply, reason) => {
+  ])('from the factory leaves the Talos list unchanged: %s', async (_, reply, reason) => {
     const { start, host } = await openLab({ '/versions': reply });
     const source = start();
     expect(await source.update()).toBe(
@@ -171,7 +171,7 @@ describe('a bad answer', () => {
 });
 
 describe('the stored file', () => {
-  it('of an earlier version still opens, but is not an agreement to refresh', async () => {
+  it('of an earlier version still loads, but does not count as consent to refresh', async () => {
     const { start, file, url: factory } = await openLab();
     writeFileSync(file, JSON.stringify({ version: 1, factory, date: '2026-12-01', latest: ['v1.14.7'] }));
     const source = start();
@@ -184,7 +184,7 @@ describe('the stored file', () => {
     ['from the future', (text) => text.replaceAll('2026-12-19', '2036-12-19')],
     ['without real dates', (text) => text.replaceAll('2026-12-19', '2026-11-45')],
     ['without versions', (text) => text.replaceAll('"v1.', '"\\u001b')],
-  ])('gives way to the built-in table if it is %s', async (_, damage) => {
+  ])('is ignored in favor of the built-in table if it is %s', async (_, damage) => {
     const { start, file } = await openLab({ [broken]: 'null' });
     await start().update();
     writeFileSync(file, damage(readFileSync(file, 'utf8')));

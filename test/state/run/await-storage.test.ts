@@ -33,7 +33,7 @@ async function afterFirst(then: typeof reported, before = vault()): Promise<RunD
   return runner;
 }
 
-describe('between two nodes', () => {
+describe('the wait for storage between two nodes', () => {
   it('shows the progress of a rebuild, without a journal line for each percent', async () => {
     const runner = await afterFirst(vault({ damages: [degraded('media/photos', 1, ', 10%')] }));
     const [view, { length }] = [runner.getState(), lab.entries()];
@@ -63,7 +63,7 @@ describe('between two nodes', () => {
     await until(runner, 'confirming');
   });
 
-  it('does not wait for what was accepted with the plan, unless it gets worse', async () => {
+  it('ignores damage that was accepted with the plan, unless it gets worse', async () => {
     const before = vault({ damages: [degraded('a')], absentNodes: ['old'] });
     const runner = await afterFirst(vault({ damages: [degraded('a', 2)], absentNodes: ['old'] }), before);
     expect(stateOf(runner).phase).toBe('between');
@@ -110,7 +110,7 @@ describe('an override', () => {
     expect(runOf(runner).report).toContain('- the wait before intel: Vault is rebuilding a');
   });
 
-  it('does not cover what happens during the confirmation', async () => {
+  it('does not cover new hazards that appear during the confirmation', async () => {
     const runner = await afterFirst(vault({ damages: [degraded('a')] }));
     runner.choose('override');
     await until(runner, 'confirming');
@@ -123,7 +123,7 @@ describe('an override', () => {
 });
 
 describe('a plan without storage', () => {
-  it('never reads any', async () => {
+  it('never reads the storage status', async () => {
     const read = vi.spyOn(lab.handlers, 'readStorage');
     const runner = lab.open();
     runner.begin(plan);
@@ -132,7 +132,7 @@ describe('a plan without storage', () => {
     expect(read).not.toHaveBeenCalled();
   });
 
-  it('waits as soon as a check finds some', async () => {
+  it('waits for storage as soon as a check finds a storage system', async () => {
     reported = vault({ damages: [degraded('a')] });
     lab.handlers.hasStorage = () => true;
     const runner = lab.open();

@@ -38,7 +38,7 @@ const crashFor =
   ({ first, second, sinceUpgrade }: Progress) =>
     [first, second].map((name) => podOn(name, (sinceUpgrade(name) ?? seconds) < seconds ? 'CrashLoopBackOff' : null));
 
-it('goes on by itself when a crashing pod recovers within the patience', async () => {
+it('continues automatically if a crashing pod recovers within the grace period', async () => {
   const { state } = await upgrade('DaemonSet shop/agent', crashFor(100));
   expect([hasRunSucceeded(state), state.comparison?.workloads]).toEqual([true, { back: 1, total: 1 }]);
 });

@@ -63,7 +63,7 @@ afterEach(() => {
 const entries = () => readJournal(journal.path)?.entries;
 
 describe('a journal', () => {
-  it('gives back the plan, and every event as it was', () => {
+  it('reads back the plan and every event unchanged', () => {
     for (const entry of all) journal.append(entry);
     const record = readJournal(journal.path);
     expect(record).toEqual({
@@ -74,14 +74,14 @@ describe('a journal', () => {
     });
   });
 
-  it('is one line an event, with a time that people can read', () => {
+  it('has one line per event, with an ISO timestamp', () => {
     journal.append({ at: begunAt, event: examples.paused });
     const lines = readFileSync(journal.path, 'utf8').split('\n');
     expect(lines[1]).toBe('{"at":"2026-11-23T12:00:00.000Z","event":{"type":"paused"}}');
     expect(lines.length).toBe(3);
   });
 
-  it('is for its user only', () => {
+  it('is accessible only to its owner', () => {
     expect(statSync(journal.path).mode & 0o777).toBe(0o600);
     expect(statSync(path.dirname(journal.path)).mode & 0o777).toBe(0o700);
     chmodSync(journal.path, 0o644);
@@ -89,7 +89,7 @@ describe('a journal', () => {
     expect(statSync(journal.path).mode & 0o777).toBe(0o600);
   });
 
-  it('is found again, the newest first', () => {
+  it('is listed with the others, newest first', () => {
     const later = createJournal(folder, plan, begunAt + 1000);
     later.close();
     expect(listJournalFiles(folder)).toEqual([later.path, journal.path]);
@@ -104,8 +104,8 @@ describe('a journal', () => {
   });
 });
 
-describe('cut off at any byte', () => {
-  it('has every whole line before, and goes on behind it', () => {
+describe('a truncated journal', () => {
+  it('keeps every complete line and can be appended to, wherever it was cut', () => {
     journal.append(first);
     journal.append(second);
     const whole = readFileSync(journal.path);
@@ -126,7 +126,7 @@ describe('cut off at any byte', () => {
     }
   });
 
-  it('is not changed by somebody who only reads', () => {
+  it('is not modified by reading', () => {
     journal.append(first);
     truncateSync(journal.path, statSync(journal.path).size - 3);
     const { size } = statSync(journal.path);
@@ -134,14 +134,14 @@ describe('cut off at any byte', () => {
     expect(statSync(journal.path).size).toBe(size);
   });
 
-  it('is read also where a power cut has left zeros', () => {
+  it('is readable even if a power cut left trailing zeros', () => {
     journal.append(first);
     appendFileSync(journal.path, Buffer.alloc(100));
     expect(entries()).toEqual([first]);
   });
 });
 
-it.each(Object.values(tasks))('keeps a step of the kind $kind, beside others', (task) => {
+it.each(Object.values(tasks))('stores a step of kind $kind alongside other steps', (task) => {
   const nodes = [...plan.nodes, ...plan.nodes.map((node) => ({ ...node, task }))];
   const other = createJournal(folder, { ...plan, nodes }, begunAt);
   expect(readJournal(other.path)?.plan.nodes).toEqual(nodes);
@@ -154,7 +154,7 @@ describe('a journal is refused', () => {
     writeFileSync(journal.path, `${JSON.stringify(change(JSON.parse(header)))}\n`);
   };
 
-  it('of another version, with both', () => {
+  it('if it has another version, with both versions in the error', () => {
     withFirstLine((header) => ({ ...header, version: 7, plan: { of: 'the future' } }));
     expect(() => readJournal(journal.path)).toThrow(
       `${journal.path} has journal version 7, but this talos-tui reads version 6`,
@@ -162,13 +162,13 @@ describe('a journal is refused', () => {
     expect(() => reopenJournal(journal.path)).toThrow('version 6');
   });
 
-  it('with a line that is none of ours, which is named', () => {
+  it('if it has an unknown event, with the line number in the error', () => {
     journal.append(first);
     appendFileSync(journal.path, '{"at":"2026-11-23T12:00:00.000Z","event":{"type":"exploded"}}\n');
     expect(() => readJournal(journal.path)).toThrow(`${journal.path}, line 3: not a line of a journal`);
   });
 
-  it('with a damaged line in its middle, and is left as it is', () => {
+  it('and left unchanged if a line in the middle is damaged', () => {
     journal.append(first);
     const text = readFileSync(journal.path, 'utf8').replace('"event"', '"eve');
     writeFileSync(journal.path, `${text}{"at":"2026-11-23T12:00:00.000Z","event":{"type":"paused"}}\n`);
@@ -184,7 +184,7 @@ describe('a journal is refused', () => {
 });
 
 describe('on a full disk', () => {
-  it('an event is refused, with words, and all of before is there', () => {
+  it('appending throws a clear error, and earlier events stay intact', () => {
     journal.append(first);
     for (const free of [0, 1, 20]) {
       disk.free = free;
@@ -196,14 +196,14 @@ describe('on a full disk', () => {
     expect(entries()).toEqual([first, third]);
   });
 
-  it('what could not be made durable did not happen', () => {
+  it('an event that cannot be synced is rolled back', () => {
     disk.isSyncing = false;
     expect(() => journal.append(first)).toThrow('its disk has an error');
     disk.isSyncing = true;
     expect(entries()).toEqual([]);
   });
 
-  it('half a line that could not be removed is never the beginning of the next one', () => {
+  it('nothing is appended until a partial line has been removed', () => {
     journal.append(first);
     Object.assign(disk, { free: 10, isCutting: false });
     expect(() => journal.append(second)).toThrow('the disk is full');

@@ -101,7 +101,7 @@ it.each([
   expect(lab.down.max).toBe(0);
 });
 
-it('ignores a control plane that was cordoned before the question', async () => {
+it('ignores a control plane that was cordoned before the confirmation prompt', async () => {
   const { lab, program } = await askForUpgrade({ cordoned: ['intel'] });
   expect(hasRunSucceeded(await runToEnd(lab, program))).toBe(true);
 });

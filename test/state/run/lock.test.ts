@@ -39,7 +39,7 @@ function rewrite(change: (content: Record<string, unknown>) => unknown): string 
 }
 
 describe('the lock of a cluster', () => {
-  it('is given to one; the second is told whose it is', async () => {
+  it('is granted to one process, and names its holder to the second', async () => {
     const { child, kind } = await another();
     expect(kind).toBe('ours');
     const second = lock();
@@ -49,12 +49,12 @@ describe('the lock of a cluster', () => {
     );
   });
 
-  it('is given to one of many that come at once', async () => {
+  it('is granted to exactly one of many concurrent processes', async () => {
     const kinds = (await Promise.all(Array.from({ length: 6 }, another))).map(({ kind }) => kind);
     expect(kinds.sort()).toEqual(['ours', ...Array.from({ length: 5 }, () => 'taken')]);
   });
 
-  it('is taken over from one that was killed, by one of many', async () => {
+  it('is taken over by exactly one process after its holder is killed', async () => {
     const { child } = await another();
     child.kill('SIGKILL');
     await once(child, 'exit');
@@ -63,7 +63,7 @@ describe('the lock of a cluster', () => {
     expect(lockFiles().length).toBe(1);
   });
 
-  it('is free once it was released, again and again', () => {
+  it('can be released and acquired repeatedly', () => {
     for (const _ of [1, 2, 3]) {
       const held = lock();
       expect(lock().kind).toBe('taken');
@@ -73,7 +73,7 @@ describe('the lock of a cluster', () => {
     expect(lockFiles().length).toBe(1);
   });
 
-  it('is of one cluster, whatever its id looks like', () => {
+  it('is separate for each cluster id, whatever the id contains', () => {
     for (const id of ['one', 'two', '../../etc/passwd', '', 'x'.repeat(10_000)]) {
       expect(lock(id).kind).toBe('ours');
       expect(lock(id).kind).toBe('taken');
@@ -87,7 +87,7 @@ describe('the lock of a cluster', () => {
     expect(lock().kind).toBe('ours');
   });
 
-  it('of another machine is never taken over, and the way out is told', () => {
+  it('is never taken over from another machine, and the message names the file to remove', () => {
     lock();
     const file = rewrite((content) => ({ ...content, table: 'other', host: 'desk\u001b[31m' }));
     const taken = lock();
@@ -96,7 +96,7 @@ describe('the lock of a cluster', () => {
     expect(words).not.toContain('\u001b');
   });
 
-  it('that is damaged is nobody’s to take', () => {
+  it('cannot be acquired if its file is damaged', () => {
     lock();
     const file = rewrite(() => 'garbage');
     expect(lock()).toEqual({
@@ -106,13 +106,13 @@ describe('the lock of a cluster', () => {
     });
   });
 
-  it('is for its user only', () => {
+  it('is accessible only to its owner', () => {
     lock();
     expect(statSync(path.join(folder, 'locks')).mode & 0o777).toBe(0o700);
     for (const file of lockFiles()) expect(statSync(file).mode & 0o777).toBe(0o600);
   });
 
-  it('that cannot be kept is an error with words: nothing may be changed then', () => {
+  it('throws a clear error if it cannot be written', () => {
     writeFileSync(path.join(folder, 'locks'), '');
     expect(() => lock()).toThrow(`cannot write a lock in ${folder}: it already exists`);
   });

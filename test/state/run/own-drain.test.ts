@@ -54,7 +54,7 @@ async function draining(given: RunPlan = plan) {
   return runner;
 }
 
-it('removes its cordon after the reboot, which a Talos that drains itself would not do', async () => {
+it('removes its own cordon after the reboot, because Talos would not', async () => {
   const runner = await draining();
   await pass(31_000);
   change({ ...upgraded, cordoned: true });

@@ -44,7 +44,7 @@ async function confirmed(task: PowerTask): Promise<RunDriver> {
 
 const outcomes = () => lab.audit().map(({ node, outcome }) => `${node} ${outcome}`);
 
-it('begins with a check and a question: nothing is prepared, and nothing started', async () => {
+it('only checks the node, and starts nothing until its exact name is typed', async () => {
   const runner = lab.open();
   expect(runner.begin(powerPlan(reboot))).toBeNull();
   const { ticket } = await until(runner, 'confirming');
@@ -53,7 +53,7 @@ it('begins with a check and a question: nothing is prepared, and nothing started
   expect(lab.world.started).toEqual([]);
 });
 
-it('starts nothing where the check before the node blocks', async () => {
+it("pauses and starts nothing if the node's preflight check blocks", async () => {
   lab.handlers.check = async () => ({ blocked: ['etcd would have no quorum'], found: null, checks: [] });
   const runner = lab.open();
   runner.begin(powerPlan(shutdown));
@@ -62,7 +62,7 @@ it('starts nothing where the check before the node blocks', async () => {
   expect(lab.world.started).toEqual([]);
 });
 
-it('is refused where the session is read-only, or another run is under way', () => {
+it('refuses to begin in a read-only session, or while another run is in progress', () => {
   expect(lab.open(true).begin(powerPlan(reboot))).toContain('read only');
   const runner = lab.open();
   expect(runner.begin(powerPlan(reboot))).toBeNull();
@@ -71,7 +71,7 @@ it('is refused where the session is read-only, or another run is under way', () 
 });
 
 describe('a shutdown', () => {
-  it('is done once the node is away, as talosctl has told; both are noted', async () => {
+  it('is done once talosctl succeeds and the node is down, and is written to the audit log', async () => {
     play((step) => {
       say(step, ...allLines);
       goAway(step);
@@ -83,7 +83,7 @@ describe('a shutdown', () => {
     expect(outcomes()).toEqual([`${first} begun`, `${first} exit code 0`]);
   });
 
-  it('that the server turns down leaves the node untouched', async () => {
+  it('leaves the node untouched if the server rejects it', async () => {
     play((step) => {
       say(step, 'rpc error: code = PermissionDenied desc = not authorized');
       step.state = exited(1);
@@ -95,7 +95,7 @@ describe('a shutdown', () => {
     expect(outcomes()).toEqual([`${first} begun`, `${first} exit code 1`]);
   });
 
-  it('whose talosctl was lost is not called done: nobody has told that the node was to be away', async () => {
+  it('fails if talosctl is lost before reporting completion, even though the node is down', async () => {
     play((step) => {
       say(step, ...begunLines);
       goAway(step);
@@ -108,7 +108,7 @@ describe('a shutdown', () => {
     expect(outcomes().at(-1)).toBe(`${first} its result is unknown`);
   });
 
-  it('whose talosctl was lost after it had told the end is done', async () => {
+  it('is done if talosctl is lost after reporting completion', async () => {
     play((step) => {
       say(step, ...allLines);
       goAway(step);
@@ -121,7 +121,7 @@ describe('a shutdown', () => {
 });
 
 describe('a reset', () => {
-  it('is done though its talosctl waits on for a machine that is not to come back', async () => {
+  it('is done even if talosctl keeps waiting for the wiped machine', async () => {
     play((step) => {
       say(step, ...allLines, 'unavailable, retrying...');
       goAway(step, { member: 'gone' });
@@ -135,7 +135,7 @@ describe('a reset', () => {
     });
   });
 
-  it('waits for its member to leave, and says what is missing', async () => {
+  it('waits for the etcd member to leave, and reports that it is still listed', async () => {
     play((step) => {
       say(step, ...allLines);
       goAway(step, { member: 'behind' });
@@ -149,7 +149,7 @@ describe('a reset', () => {
     expect(stateOf(runner)).toMatchObject({ phase: 'failed' });
   });
 
-  it('is taken up after a crash, and never started twice', async () => {
+  it('is resumed after a crash, and never started twice', async () => {
     play((step) => {
       setTimeout(() => {
         say(step, ...allLines);
@@ -172,7 +172,7 @@ describe('a reset', () => {
 describe.each([
   ['a reset', { ...reset, snapshot: true } as PowerTask, 'reset'],
   ['a shutdown', shutdown, 'shut down'],
-] as const)('kill -9 in the midst of %s', (_, task, condition) => {
+] as const)('kill -9 during %s', (_, task, condition) => {
   /** Drains for 6 s, has told all of it after 10 s, and is away; talosctl ends after 14 s. */
   const course = () => {
     lab.world.play = (step) => {
@@ -203,7 +203,7 @@ describe.each([
     return lab.open();
   }
 
-  it.each([100, 400, 900, 2000])('before the word, after %i ms: it is asked for again', async (ms) => {
+  it.each([100, 400, 900, 2000])('at %i ms, before the confirmation: the resumed run prompts again', async (ms) => {
     const runner = await killedAfter(ms);
     runner.open(clusterId);
     const { ticket } = await until(runner, 'confirming');
@@ -216,7 +216,7 @@ describe.each([
   });
 
   it.each([3100, 3500, 6000, 9500, 12_900, 13_300, 13_900, 17_500, 40_000])(
-    'after the word, after %i ms: it is followed to its end, and started once',
+    'at %i ms, after the confirmation: the resumed run finishes the step without restarting it',
     async (ms) => {
       const runner = await killedAfter(ms);
       await pass(5000);
@@ -231,7 +231,7 @@ describe.each([
   );
 
   it.each(['before', 'after'] as const)(
-    'right %s it is handed over: it is not started by whoever takes it up',
+    'right %s the step is handed over: the resumed run does not start it',
     async (when) => {
       course();
       const killed = lab.open();
@@ -257,7 +257,7 @@ describe.each([
   );
 });
 
-it('a rollback is done once another system runs, and a reboot once the same does', async () => {
+it('a rollback is done if the node boots another version, and fails otherwise', async () => {
   const ends = (now: NodeObservation) =>
     play((step) => {
       lab.world.nodes.set(step.node, now);
@@ -275,7 +275,7 @@ it('a rollback is done once another system runs, and a reboot once the same does
   expect(stateOf(runner).nodes[1]).toMatchObject({ condition: 'not as planned' });
 });
 
-it('reports what was done, in its own words', async () => {
+it('words the report of an aborted reboot run in terms of reboots', async () => {
   play((step) => {
     lab.world.nodes.set(step.node, rolledBack);
     step.state = exited(0);
@@ -311,11 +311,11 @@ describe('a node that is drained for its new kubelet', () => {
     return lab.handlers.calls.filter((call) => /drain|cordon/.test(call));
   }
 
-  it('keeps its pods if another machine answers by then', async () => {
+  it('keeps its pods if its address now points to another machine', async () => {
     expect(await refused('another machine')).toEqual([]);
   });
 
-  it('takes pods again if its step must not start after that', async () => {
+  it('is uncordoned if its step is refused after the drain', async () => {
     expect(await refused(null, 'another machine')).toEqual([`drain ${first}`, `uncordon ${first}`]);
   });
 });

@@ -47,7 +47,7 @@ const untilPhase = (runner: RunDriver, phase: string) =>
 const untilPrinted = (runner: RunDriver) =>
   vi.waitFor(() => expect(runOf(runner).step?.output.join('\n')).toContain('waiting'), patience);
 
-it('a step of a runner that is gone goes on under its supervisor, and another one attaches', async () => {
+it('a step keeps running under its supervisor after its runner closes, and a new runner attaches', async () => {
   const first = opened(steps.command);
   first.begin(plan);
   await untilPhase(first, 'confirming');

@@ -34,11 +34,11 @@ async function confirmed(): Promise<RunDriver> {
 const typesOf = () => lab.entries().map(({ event }) => event.type);
 const looks = () => lab.handlers.calls.filter((call) => call.startsWith('observe')).length;
 
-describe('the quorum of etcd', () => {
+describe('the etcd quorum check', () => {
   const blocker = 'etcd would have no quorum without m1mac';
   const lost = { blocker, hasResponse: true };
 
-  it('is asked for between the word and the start: without it nothing is started', async () => {
+  it('runs after the confirmation, and keeps the step from starting if it fails', async () => {
     lab.handlers.checkQuorum = async () => lost;
     const runner = await confirmed();
     await pass(second);
@@ -52,7 +52,7 @@ describe('the quorum of etcd', () => {
     expect(lab.world.started).toHaveLength(1);
   });
 
-  it.each(['abort', 'end talosctl'] as const)('is no longer waited for after %s', async (choice) => {
+  it.each(['abort', 'end talosctl'] as const)('is canceled by "%s"', async (choice) => {
     lab.handlers.checkQuorum = (_state, _node, signal) =>
       new Promise((resolve) => {
         const answer = () => resolve({ blocker: null, hasResponse: true });
@@ -89,7 +89,7 @@ describe('the quorum of etcd', () => {
     return runner;
   }
 
-  it('ends talosctl before the reboot where it would break', async () => {
+  it('stops talosctl before the reboot if quorum would be lost', async () => {
     const runner = await lostMeanwhile(installed);
     expect(lab.world.ended).toHaveLength(1);
     expect(stateOf(runner)).toMatchObject({
@@ -99,7 +99,7 @@ describe('the quorum of etcd', () => {
     });
   });
 
-  it('waits for the installer to end, and does nothing once the reboot was asked for', async () => {
+  it('does not stop talosctl during the install, or once the reboot has been requested', async () => {
     const runner = await lostMeanwhile(`${node}: pulled image x\n`);
     expect(lab.world.ended).toEqual([]);
     expect(runOf(runner).step?.reported.steps[1]).toMatchObject({ name: 'install', state: 'running' });
@@ -109,7 +109,7 @@ describe('the quorum of etcd', () => {
     expect(lab.world.ended).toEqual([]);
   });
 
-  it('is not judged while nobody answers: that may be the network here', async () => {
+  it('does not stop talosctl if no member responds, as the local network may be down', async () => {
     await lostMeanwhile(installed, { blocker, hasResponse: false });
     expect(lab.world.ended).toEqual([]);
   });
@@ -118,7 +118,7 @@ describe('the quorum of etcd', () => {
 describe('a cordon', () => {
   const address = plan.nodes[0]?.address ?? '';
 
-  it('that an aborted run has left is remembered as its own, until the node is uncordoned', async () => {
+  it('left by an aborted run is remembered as set by talos-tui until the node is uncordoned', async () => {
     lab.world.play = (step) => {
       lab.world.nodes.set(step.node, { ...unchanged, cordoned: true });
     };
@@ -134,7 +134,7 @@ describe('a cordon', () => {
     expect(listOwnCordons(lab.folder, clusterId)).toEqual([]);
   });
 
-  it('of any node of the cluster is in the report, with whose it is', async () => {
+  it('on any node is listed in the report, with its origin', async () => {
     const cordoned = [address, '10.0.0.8', '10.0.0.9'].map((one) => ({ address: one, name: `node-${one}` }));
     lab.handlers.listCordons = async () => cordoned;
     saveOwnCordons(lab.folder, clusterId, { '10.0.0.8': true });
@@ -152,7 +152,7 @@ describe('a cordon', () => {
 });
 
 describe('a run', () => {
-  it('looks for one first, and finds none', () => {
+  it('is not found on open() if there is no journal', () => {
     const runner = lab.open();
     expect(runner.getState()).toEqual({ kind: 'looking' });
     runner.open(clusterId);
@@ -181,7 +181,7 @@ describe('a run', () => {
     expect(statSync(`${stem}.json`).mode & 0o777).toBe(0o600);
   });
 
-  it('starts nothing without its confirmation, to the letter and for this question', async () => {
+  it('starts a step only for the exact node name, typed at the current prompt', async () => {
     const runner = begun();
     const { ticket } = await until(runner, 'confirming');
     expect(runner.confirm(ticket, 'y')).toBe(false);
@@ -196,7 +196,7 @@ describe('a run', () => {
     expect(lab.world.started).toHaveLength(1);
   });
 
-  it('starts nothing where another machine answers by now, and says so', async () => {
+  it('starts nothing and reports it if the address now points to another machine', async () => {
     const runner = begun();
     const { ticket } = await until(runner, 'confirming');
     const moved = '10.0.0.3 now points to intel, not to m1mac';
@@ -208,7 +208,7 @@ describe('a run', () => {
     expect(stateOf(runner).reasons).toEqual([moved]);
   });
 
-  it('has a node checked again whose question has stood too long', async () => {
+  it('requires a new check if the prompt has been open for more than 10 min', async () => {
     const runner = begun();
     const { ticket } = await until(runner, 'confirming');
     await pass(9 * minute);
@@ -223,7 +223,7 @@ describe('a run', () => {
     expect(runner.confirm(again.ticket, 'm1mac')).toBe(true);
   });
 
-  it('takes no word for a question that is too old by the clock: the machine was asleep', async () => {
+  it('rejects a confirmation if the prompt expired while the computer was asleep', async () => {
     const runner = begun();
     const { ticket } = await until(runner, 'confirming');
     vi.setSystemTime(Date.now() + 8 * 60 * minute);
@@ -233,7 +233,7 @@ describe('a run', () => {
     expect(stateOf(runner).phase).toBe('paused');
   });
 
-  it('goes on where how a step stands that was handed over before cannot be read at once', async () => {
+  it('recovers if the state of an already handed-over step is temporarily unreadable', async () => {
     lab.world.onHandOver = () => {
       throw Object.assign(new Error('EEXIST'), { code: 'EEXIST' });
     };
@@ -252,7 +252,7 @@ describe('a run', () => {
     expect(stateOf(runner)).toMatchObject({ phase: 'failed', step: null });
   });
 
-  it('does not begin beside a talosctl that the run before was aborted over', async () => {
+  it('does not begin while the talosctl of an aborted run is still running', async () => {
     const runner = await confirmed();
     await pass(2 * second);
     runner.choose('abort');
@@ -267,7 +267,7 @@ describe('a run', () => {
     expect(third.begin(plan)).toBeNull();
   });
 
-  it('notes each start before it, and its end', async () => {
+  it('writes the start and the exit code of each step to the audit log', async () => {
     const runner = await confirmed();
     await until(runner, 'confirming');
     expect(lab.audit()).toMatchObject([
@@ -280,7 +280,7 @@ describe('a run', () => {
     ]);
   });
 
-  it('shows what talosctl prints, harmless, and what is seen of the node', async () => {
+  it("shows sanitized talosctl output and the node's observed progress", async () => {
     lab.world.play = (step) => {
       step.output = 'one\u001b[2J\rtwo\nhalf';
     };
@@ -298,7 +298,7 @@ describe('a run', () => {
     expect(milestones?.bootedAt).toBeGreaterThan(milestones?.downAt ?? Number.POSITIVE_INFINITY);
   });
 
-  it('tells what is being done until it is done', async () => {
+  it('shows the current activity until it finishes', async () => {
     const runner = begun();
     await pass(200);
     expect(runOf(runner).activity).toMatchObject({ text: 'taking an etcd snapshot', until: null });
@@ -306,7 +306,7 @@ describe('a run', () => {
     expect(runOf(runner).activity).toBeNull();
   });
 
-  it('ends what is no longer waited for', async () => {
+  it('cancels a pending check when it is paused', async () => {
     const runner = begun();
     await until(runner, 'checking');
     runner.pause();
@@ -317,7 +317,7 @@ describe('a run', () => {
     await until(runner, 'confirming');
   });
 
-  it('pauses when the cluster is disturbed, until it has ended', async () => {
+  it('pauses on a cluster disturbance, and ignores disturbances after it has ended', async () => {
     const runner = begun();
     await until(runner, 'confirming');
     lab.disturb(['etcd 1/3']);
@@ -329,7 +329,7 @@ describe('a run', () => {
     expect(typesOf().at(-1)).toBe('chosen');
   });
 
-  it('says what cannot be prepared, though it was a fault of ours', async () => {
+  it('pauses with the error message if preparation throws', async () => {
     lab.handlers.prepare = async () => {
       throw new Error('a bug');
     };
@@ -337,7 +337,7 @@ describe('a run', () => {
     expect(await until(runner, 'paused')).toMatchObject({ reasons: ['a bug'] });
   });
 
-  it('can be put away when it has ended, and another one begun', async () => {
+  it('can be dismissed only after it has ended, and then another can begin', async () => {
     const runner = begun();
     await until(runner, 'confirming');
     expect(runner.begin(plan)).toContain('is already in progress');
@@ -370,7 +370,7 @@ describe('a run', () => {
     expect(existsSync(lab.journal().replace(/\.jsonl$/, '.json'))).toBe(true);
   });
 
-  it('has the node whose turn it is collected for support', async () => {
+  it('collects a support bundle from the current node', async () => {
     const runner = lab.open();
     expect(await runner.collectSupport()).toBe('No run yet.');
     runner.begin(plan);
@@ -379,7 +379,7 @@ describe('a run', () => {
 });
 
 describe('a step', () => {
-  it('that cannot be noted is not started', async () => {
+  it('is not started if the audit log cannot be written', async () => {
     mkdirSync(`${lab.folder}/audit.jsonl`);
     const runner = await confirmed();
     const { reasons } = await until(runner, 'failed');
@@ -387,7 +387,7 @@ describe('a step', () => {
     expect(lab.world.started).toEqual([]);
   });
 
-  it('that could not be written down names the disk: it is not the one of the node', async () => {
+  it('names the local folder in the error if the local disk is full', async () => {
     lab.world.refuse = () => {
       throw Object.assign(new Error('ENOSPC: no space left on device, mkdir'), {
         code: 'ENOSPC',
@@ -398,7 +398,7 @@ describe('a step', () => {
     expect(reasons).toEqual([`${lab.folder}/runs cannot be written: the disk is full`]);
   });
 
-  it('that was not started says why, and wants a new confirmation', async () => {
+  it('reports why it could not start, and needs a new confirmation to retry', async () => {
     lab.world.refuse = () => 'no such program';
     const runner = await confirmed();
     expect(await until(runner, 'failed')).toMatchObject({ reasons: ['no such program'], step: null });
@@ -410,7 +410,7 @@ describe('a step', () => {
     expect(lab.world.started).toHaveLength(1);
   });
 
-  it('is ended on the user’s word only, which is noted', async () => {
+  it("is stopped only at the user's request, which is written to the audit log", async () => {
     lab.world.play = () => undefined;
     const runner = await confirmed();
     await pass(5 * second);
@@ -432,7 +432,7 @@ describe('a step', () => {
   });
 });
 
-describe('the watch of a node', () => {
+describe('watching a node', () => {
   it('observes at once, after 2.5 s, and then every 10 s or on a nudge, and records only changes', async () => {
     lab.world.play = () => undefined;
     const runner = await confirmed();
@@ -447,7 +447,7 @@ describe('the watch of a node', () => {
     expect(looks()).toBe(5);
   });
 
-  it('looks every 15 s at one that has failed', async () => {
+  it('polls a failed node every 15 s', async () => {
     lab.world.play = (step) => {
       step.state = exited(1);
     };
@@ -460,7 +460,7 @@ describe('the watch of a node', () => {
     expect(looks() - before).toBe(2);
   });
 
-  it('never takes what was seen before talosctl ended for what is after it', async () => {
+  it('discards an observation that began before talosctl ended', async () => {
     const answers: (() => void)[] = [];
     const { observe } = lab.handlers;
     let isSlow = false;
@@ -493,7 +493,7 @@ describe('the watch of a node', () => {
     ['a node that is silent for 15 min', silent, null, 15],
     ['a node that stays on its way for an hour', { ...unchanged, stage: 'upgrading' }, null, 60],
     ['a node of which nothing new comes for 10 min', { ...upgraded, ready: false }, 0, 10],
-  ] as const)('gives up %s', async (_name, seen, code, minutes) => {
+  ] as const)('gives up on %s', async (_name, seen, code, minutes) => {
     lab.world.play = (step) => {
       lab.world.nodes.set(step.node, seen);
       if (code !== null) step.state = exited(code);
@@ -523,7 +523,7 @@ describe('the watch of a node', () => {
     };
   }
 
-  it('looks again once the cordon is removed: what it saw meanwhile is older', async () => {
+  it('observes again after an uncordon, instead of using a stale observation', async () => {
     const { observe } = lab.handlers;
     lab.handlers.observe = async (state, node, signal) => {
       const seen = lab.world.observe(node);
@@ -555,7 +555,7 @@ describe('the watch of a node', () => {
     expect(stateOf(runner)).toMatchObject({ phase, nodes: [{ condition }, {}, {}] });
   });
 
-  it('leaves a talosctl behind that hangs though the node is fine', async () => {
+  it('moves on and leaves a hanging talosctl running if the node is healthy', async () => {
     lab.world.play = (step) => void lab.world.nodes.set(step.node, upgraded);
     const runner = await confirmed();
     await pass(25 * second);
@@ -566,7 +566,7 @@ describe('the watch of a node', () => {
     expect(runner.leftRunning()).toEqual(['talosctl of m1mac was left running and may still run']);
   });
 
-  it('does not count the time in which all was well but for a moment', async () => {
+  it('restarts the wait for a hanging talosctl if the node is briefly not ready', async () => {
     lab.world.play = (step) => void lab.world.nodes.set(step.node, upgraded);
     const runner = await confirmed();
     await pass(20 * second);
@@ -581,7 +581,7 @@ describe('the watch of a node', () => {
     expect(stateOf(runner).at).toBe(1);
   });
 
-  it('sets a cordon of an administrator again, and tells when that fails', async () => {
+  it("restores an administrator's cordon, and reports a failure to do so", async () => {
     const { check } = lab.handlers;
     lab.handlers.check = async (...call) => {
       const result = await check(...call);

@@ -104,7 +104,7 @@ describe('a runner that is killed', () => {
     ['before its effects are begun', true],
     ['once its effects are begun', false],
   ])(
-    'at every event, %s, never has a node upgraded twice',
+    'at any event, %s, never upgrades a node twice',
     async (_when, isBefore) => {
       await lab.remove();
       const count = await eventsOfWholeRun();
@@ -133,7 +133,7 @@ describe('a runner that is killed', () => {
     ['before a step is handed over', 'before'],
     ['after a step is handed over', 'after'],
   ] as const)(
-    '%s has it settled, and not started again',
+    '%s completes the run on resume, without starting the step twice',
     async (_name, moment) => {
       for (const nth of [1, 2, 3]) {
         const first = begun();
@@ -158,7 +158,7 @@ describe('a runner that is killed', () => {
     60_000,
   );
 
-  it('says what happened meanwhile, and starts nothing by itself', async () => {
+  it('reports on resume what happened meanwhile, and starts nothing unconfirmed', async () => {
     const first = begun();
     const { ticket } = await until(first, 'confirming');
     first.confirm(ticket, 'm1mac');
@@ -183,7 +183,7 @@ describe('a runner that is killed', () => {
     expect(runOf(next).turns[0]?.startedAt).toBeLessThan(runOf(next).turns[0]?.endedAt ?? 0);
   });
 
-  it('finds a question asked again, and nothing else', async () => {
+  it('at a prompt checks the node and prompts again on resume, starting nothing', async () => {
     const first = begun();
     await until(first, 'confirming');
     kill(first);
@@ -196,7 +196,7 @@ describe('a runner that is killed', () => {
     expect(lab.world.started).toEqual([]);
   });
 
-  it('shows what talosctl has printed before, be it at work or ended', async () => {
+  it('shows the earlier talosctl output on resume', async () => {
     lab.world.play = (step) => {
       step.output = 'said before\n';
     };
@@ -215,7 +215,7 @@ describe('a runner that is killed', () => {
 });
 
 describe('a journal that cannot be written', () => {
-  it('at any event: nothing goes on until it can, and then all of it', async () => {
+  it('halts the run at any event, and lets it complete once writing works again', async () => {
     await lab.remove();
     const count = await eventsOfWholeRun();
     for (let nth = 0; nth < count; nth += 1) {
@@ -244,7 +244,7 @@ describe('a journal that cannot be written', () => {
     }
   }, 120_000);
 
-  it('drops what the user says, says so, and takes it once it can be written', async () => {
+  it('rejects a confirmation with an error, and accepts a new one once writing works again', async () => {
     const runner = begun();
     const { ticket } = await until(runner, 'confirming');
     disk.isFull = true;
@@ -258,7 +258,7 @@ describe('a journal that cannot be written', () => {
     expect(runOf(runner).problem).toBeNull();
   });
 
-  it('keeps what has happened in its order, and passes over what the user says meanwhile', async () => {
+  it('queues events in order, and ignores user input meanwhile', async () => {
     const runner = begun();
     const { ticket } = await until(runner, 'confirming');
     runner.confirm(ticket, 'm1mac');
@@ -277,7 +277,7 @@ describe('a journal that cannot be written', () => {
     expect(steps.slice(2, 5)).toEqual(['confirmed', 'started', 'step ended']);
   });
 
-  it('begins no run', () => {
+  it('keeps a run from starting', () => {
     const runner = lab.open();
     disk.isFull = true;
     expect(runner.begin(plan)).toContain('no space left');

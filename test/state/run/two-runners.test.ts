@@ -29,7 +29,7 @@ function begun(): RunDriver {
 }
 
 describe('the second talos-tui on a run', () => {
-  it('shows it as it goes on, talosctl’s output as well, and changes nothing', async () => {
+  it('shows the live progress and talosctl output, and changes nothing', async () => {
     const first = begun();
     const { ticket } = await until(first, 'confirming');
     const second = opened();
@@ -54,7 +54,7 @@ describe('the second talos-tui on a run', () => {
     expect(lab.world.started).toHaveLength(1);
   });
 
-  it('says what the other one does, and that the run is unfinished once nobody has it', async () => {
+  it('reports what the first is doing, and calls the run unfinished once the first exits', async () => {
     const first = lab.open();
     expect(first.begin(powerPlan(reboot, { clusterId }))).toBeNull();
     const words = () => lab.open().unfinished(plan.clusterName, clusterId);
@@ -74,7 +74,7 @@ describe('the second talos-tui on a run', () => {
     expect(words()).toMatch(/^a reboot of .* is unfinished$/);
   });
 
-  it('only shows it in a read-only session, also when nobody has it any more', async () => {
+  it('never takes over in a read-only session, even after the first exits', async () => {
     const first = begun();
     await until(first, 'confirming');
     const closing = first.close();
@@ -91,7 +91,7 @@ describe('the second talos-tui on a run', () => {
     expect(lab.entries().length).toBe(before);
   });
 
-  it('shows the end with its report, and can be put away then', async () => {
+  it('shows the final report, and can dismiss the run only then', async () => {
     const first = begun();
     await until(first, 'confirming');
     const second = opened();
@@ -120,7 +120,7 @@ describe('the second talos-tui on a run', () => {
     expect(lab.entries().filter(({ event }) => event.type === 'resumed')).toHaveLength(1);
   });
 
-  it('is refused where the first has begun in the meantime, and shows that one', async () => {
+  it('cannot begin if the first has begun meanwhile, and shows that run instead', async () => {
     const second = opened();
     expect(second.getState().kind).toBe('none');
     begun();
@@ -128,7 +128,7 @@ describe('the second talos-tui on a run', () => {
     expect(second.getState().kind).toBe('theirs');
   });
 
-  it('does not mind the run of another cluster', async () => {
+  it('ignores the run of another cluster', async () => {
     const first = begun();
     await until(first, 'confirming');
     const other = lab.open();
@@ -151,7 +151,7 @@ describe('a journal that cannot be read', () => {
     return lab.journal();
   }
 
-  it('stands in the way, by its name, as long as it may be unfinished', async () => {
+  it('blocks new runs while it may be unfinished, and is named in the error', async () => {
     const file = await left();
     appendFileSync(file, 'no line\n');
     const next = opened();
@@ -163,7 +163,7 @@ describe('a journal that cannot be read', () => {
     expect(next.getState()).toEqual({ kind: 'none' });
   });
 
-  it('of a newer version says so', async () => {
+  it('is reported with its version if that is too new', async () => {
     const file = await left();
     writeFileSync(file, `${JSON.stringify({ version: 99, plan: { clusterId } })}\n`);
     expect(opened().getState()).toMatchObject({
@@ -172,7 +172,7 @@ describe('a journal that cannot be read', () => {
     });
   });
 
-  it('of another cluster, or with a report beside it, does not matter', async () => {
+  it('is ignored if it belongs to another cluster or has a report', async () => {
     const file = await left();
     writeFileSync(file, `${JSON.stringify({ version: 99, plan: { clusterId: 'other' } })}\n`);
     expect(opened().getState()).toEqual({ kind: 'none' });
@@ -182,7 +182,7 @@ describe('a journal that cannot be read', () => {
     expect(opened().getState()).toEqual({ kind: 'none' });
   });
 
-  it('does not matter where a newer run of the cluster has ended', async () => {
+  it('is ignored if a newer run of the cluster has ended', async () => {
     const file = await left();
     rmSync(file);
     const next = begun();

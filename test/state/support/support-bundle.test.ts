@@ -58,7 +58,7 @@ function job(changes: Partial<Parameters<typeof collectBundle>[1]> = {}) {
 }
 
 describe('a bundle', () => {
-  it('is a private file, with its progress and what it lacks', async () => {
+  it('is saved as a private file, and reports progress and collection errors', async () => {
     const { calls, options } = talosctl((call) => {
       writeFileSync(fileOf(call), archive, { mode: 0o644 });
       call.onOutput?.('   1s [=>------]   9% 192.168.1.102: collect dme');
@@ -86,7 +86,7 @@ describe('a bundle', () => {
     expect(calls[0]).toMatchObject({ nodes: [intel], timeoutMs: 600_000 });
   });
 
-  it('is never written over a file that is there', async () => {
+  it('never overwrites an existing file', async () => {
     writeFileSync(at('b.zip'), 'mine');
     const { calls, options } = talosctl(() => answer({}));
     expect(await collectBundle(options, job())).toEqual({
@@ -95,7 +95,7 @@ describe('a bundle', () => {
     expect(calls).toEqual([]);
   });
 
-  it('goes through another endpoint where one fails: talosctl finds no file of the first try', async () => {
+  it('is retried through another endpoint, after the partial file is removed', async () => {
     const { calls, options } = talosctl(
       (call) => {
         expect(existsSync(fileOf(call))).toBe(false);
@@ -110,7 +110,7 @@ describe('a bundle', () => {
     expect(calls.map(({ endpoint }) => endpoint)).toEqual(['192.168.1.101', '192.168.1.103']);
   });
 
-  it('is none where talosctl wrote none, or nothing', async () => {
+  it('fails if talosctl wrote no file or an empty one', async () => {
     const failed = talosctl(() => answer({ exitCode: 1, stderr: 'error: full\n' }));
     expect(await collectBundle(failed.options, job())).toEqual({ problem: expect.stringContaining('full') });
     const empty = talosctl((call) => {
@@ -121,7 +121,7 @@ describe('a bundle', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('is none where the archive is without a file, as that of a node which does not answer', async () => {
+  it('fails if the archive has no entries, as for an unresponsive node', async () => {
     const { options } = talosctl((call) => {
       writeFileSync(fileOf(call), createZipArchive([]));
       return answer({ stderr: table.replace(/^ {3}cluster .*\n/m, '$&$&') });
@@ -132,7 +132,7 @@ describe('a bundle', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('says once why a node does not answer, as talosctl 1.14 repeats it', async () => {
+  it('reports a connection error once, although talosctl 1.14 repeats it', async () => {
     const dial = 'dial tcp 10.0.0.4:50000: connect: no route to host';
     const reason = `rpc error: code = Unavailable desc = connection error: desc = "transport: Error while dialing: ${dial}"`;
     const rows = [reason, `failed to create kubernetes client: ${reason}`, `error creating collectors: ${reason}`];
@@ -159,7 +159,7 @@ describe('a bundle', () => {
   it.each([
     ['open', archive],
     ['encrypted', encrypted(archive.length)],
-  ])('is kept where talosctl 1.14 fails for want of Kubernetes alone: %s', async (_, content) => {
+  ])('is kept if talosctl 1.14 fails only because Kubernetes is unavailable: %s', async (_, content) => {
     const { options } = talosctl((call) => {
       writeFileSync(fileOf(call), content);
       return withoutKubernetes;
@@ -172,7 +172,7 @@ describe('a bundle', () => {
   it.each([
     ['encrypted without a file', encrypted(createZipArchive([]).length)],
     ['cut off', archive.subarray(0, -10)],
-  ])('is not kept where it is %s', async (_, content) => {
+  ])('is discarded if it is %s', async (_, content) => {
     const { options } = talosctl((call) => {
       writeFileSync(fileOf(call), content);
       return withoutKubernetes;
@@ -181,7 +181,7 @@ describe('a bundle', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('is none where talosctl failed and what it wrote is no whole archive', async () => {
+  it('is discarded if talosctl failed and left an incomplete archive', async () => {
     const failure = { kind: 'timeout', message: 'no response within 600 s', hint: null } as const;
     const { options } = talosctl((call) => {
       writeFileSync(fileOf(call), 'PK, and then nothing');
@@ -191,7 +191,7 @@ describe('a bundle', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('leaves no half file when it is given up', async () => {
+  it('leaves no partial file when aborted', async () => {
     const ending = new AbortController();
     const { options } = talosctl((call) => {
       writeFileSync(fileOf(call), 'half');
@@ -202,14 +202,14 @@ describe('a bundle', () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it('is told to be plain where that is known to talosctl', async () => {
+  it('can be requested with --no-encryption, which needs talosctl 1.14', async () => {
     expect([null, 'v1.13.9', 'v1.14.0'].map(canEncryptBundles)).toEqual([false, false, true]);
     const { calls, options } = talosctl(() => answer({}));
     await collectBundle(options, job({ isPlain: true }));
     expect(calls[0]?.command).toEqual(['support', '-O', at('b.zip'), '-w', '4', '--no-encryption']);
   });
 
-  it('cannot go where a file is in the place of its folder', async () => {
+  it('fails if its parent path is a file', async () => {
     writeFileSync(at('x'), '');
     const { options } = talosctl(() => answer({}));
     expect(await collectBundle(options, job({ file: at('x/b.zip') }))).toHaveProperty('problem');
@@ -221,7 +221,7 @@ describe('bundles of several nodes', () => {
   const withFiles = () => targets.map((target) => ({ ...target, file: at(`${target.address}.zip`) }));
   const survey = (version: string | null) => ({ programVersion: async () => version });
 
-  it('come one after another, each from its node alone', async () => {
+  it('are collected sequentially, with one call per node', async () => {
     let running = 0;
     const { calls, options } = talosctl(async (call) => {
       running += 1;
@@ -259,14 +259,14 @@ describe('bundles of several nodes', () => {
     expect(files.getState()).toMatchObject({ isRunning: false, version: 'v1.14.0' });
   });
 
-  it('are encrypted as this talosctl does, unless that is asked for otherwise', async () => {
+  it("use talosctl's default encryption if encryption is chosen", async () => {
     const { calls, options } = talosctl(() => answer({}));
     const files = createBundleCollector({ ...options, survey: survey('v1.14.0') });
     await files.start({ targets: withFiles(), encrypts: true });
     expect(calls.some(({ command }) => command.includes('--no-encryption'))).toBe(false);
   });
 
-  it('are ended with the page: nothing more is begun, and no half file is left', async () => {
+  it('are canceled by close(), which starts no more calls and leaves no partial file', async () => {
     const begun = Promise.withResolvers<void>();
     const { calls, options } = talosctl(async (call) => {
       writeFileSync(fileOf(call), 'half');

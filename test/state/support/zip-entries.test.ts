@@ -22,7 +22,7 @@ function entriesOf(bytes: Uint8Array): ReturnType<typeof readZipEntries> {
   return readZipEntries(file);
 }
 
-it('tells the files of an archive, harmlessly', async () => {
+it('lists the entries of an archive, with sanitized names', async () => {
   expect(await entriesOf(archive)).toEqual([
     { name: '192.168.1.102/dmesg.log', size: 21 },
     { name: '192.168.1.102/service-logs/etcd.log', size: 1 },
@@ -30,7 +30,7 @@ it('tells the files of an archive, harmlessly', async () => {
   ]);
 });
 
-it('tells none of an empty one', async () => {
+it('returns an empty list for an empty archive', async () => {
   expect(await entriesOf(Buffer.from(`PK\u0005\u0006${'\0'.repeat(18)}`))).toEqual([]);
 });
 
@@ -39,11 +39,11 @@ it.each([
   ['something encrypted', Buffer.from('age-encryption.org/v1\n-> X25519 abc')],
   ['noise', Buffer.alloc(100_000, 0x50)],
   ['an end without its beginning', archive.subarray(300)],
-])('tells nothing of %s', async (_, bytes) => {
+])('returns null for %s', async (_, bytes) => {
   expect(await entriesOf(bytes)).toBeNull();
 });
 
-it('comes to an end with whatever was changed in it', async () => {
+it('terminates without throwing, whichever byte is corrupted', async () => {
   for (let at = 0; at < archive.length; at += 1) {
     for (const value of [0, 0xff]) {
       const bytes = Buffer.from(archive);

@@ -7,12 +7,12 @@ import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 
 const ryzen = '192.168.1.101';
 
-it('usage is asked for at the depth that tells the same levels everywhere', () => {
+it('adjusts the depth of talosctl usage so that every path shows the same number of levels', () => {
   expect(getPartCommand({ part: 'usage', args: ['/var'] })).toEqual(['usage', '-d', '4', '/var']);
   expect(getPartCommand({ part: 'usage', args: ['/'] })).toEqual(['usage', '-d', '3', '/']);
 });
 
-it('what takes long has its own time limit, and is not read again when one comes back to it', async () => {
+it('a slow read has its own timeout, and is not repeated when its tab is reopened', async () => {
   const asked: string[] = [];
   const answer: Reading<unknown> = {
     values: new Map([[ryzen, {}]]),

@@ -34,7 +34,7 @@ async function linesOf(path: string, ...given: Parameters<typeof reader>): Promi
 }
 
 describe('a file of a node', () => {
-  it('is read as clean lines, a character cut in two being whole again', async () => {
+  it('is read as sanitized lines, even if a character is split across chunks', async () => {
     const text = Buffer.from('one\r\ntwo\t東\x1b[31m!\n');
     const pieces = [text.subarray(0, 10), text.subarray(10)];
     expect(await linesOf('/etc/x', pieces)).toEqual(['one', 'two     東!']);
@@ -43,7 +43,7 @@ describe('a file of a node', () => {
     expect(asked).toEqual(['ryzen read /etc/two  blanks']);
   });
 
-  it('is cut where it is longer than anybody reads, and says so', async () => {
+  it('is truncated at 16 MiB, with a notice', async () => {
     const piece = `${'x'.repeat(1024 * 1024 - 1)}\n`;
     const endless = Array.from({ length: 100 }, () => piece);
     const { files, printed } = reader(endless, { exitCode: null, failure: null });
@@ -54,12 +54,12 @@ describe('a file of a node', () => {
     expect(printed()).toBe(17);
   });
 
-  it('is no text where it has a NUL, but for the lists of the kernel', async () => {
+  it('counts as binary if it has a NUL, except for NUL-separated lists in /proc', async () => {
     expect(await linesOf('/var/lib/db', ['\x7fELF\0\0'])).toContain('/var/lib/db is not text');
     expect(await linesOf('/proc/1/cmdline', ['/sbin/init\0--quiet\0'])).toEqual(['/sbin/init', '--quiet']);
   });
 
-  it('may be empty, gone, or not be allowed', async () => {
+  it('gives a clear message if it is empty, missing or forbidden', async () => {
     expect(await linesOf('/etc/x', [])).toBe('/etc/x is empty');
     const said = (words: string) => linesOf('/etc/x', [], { exitCode: 1, stderr: `error reading: ${words}\n` });
     expect(await said('rpc error: code = Unknown desc = stat /etc/x: no such file or directory')).toBe(
@@ -71,7 +71,7 @@ describe('a file of a node', () => {
   });
 });
 
-it('is given up when another is asked for', async () => {
+it('cancels a read when another file is requested', async () => {
   const first = Promise.withResolvers<StreamResult>();
   const signals: AbortSignal[] = [];
   const files = createNodeFileReader((_, { signal, onBytes }) => {

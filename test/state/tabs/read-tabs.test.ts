@@ -33,7 +33,7 @@ async function callsFor(
   return calls;
 }
 
-it('asks all nodes at once for a table, and each on its own for a text', async () => {
+it('reads a table from all nodes in one call, and a text with one call per node', async () => {
   const all = homelabNodes.map(({ address }) => address);
   const each = all.map((address) => [address]);
   expect(await callsFor({ part: 'resourceTable', args: ['members'] })).toEqual([all]);
@@ -49,14 +49,14 @@ it('reads many nodes with few calls, because each costs a process', async () => 
   expect(await sizes({ part: 'mounts', args: [] })).toEqual([303]);
 });
 
-it('asks those again for which there was no time, as long as others answer', async () => {
+it('retries nodes that a timed-out call did not reach, as long as others respond', async () => {
   const fleet = Array.from({ length: 60 }, (_, at) => makeNode(`10.0.0.${at}`));
   const calls = await callsFor({ part: 'volumes', args: [] }, fleet, 20);
   expect(calls.map(({ length }) => length).toSorted()).toEqual([10, 25, 25, 5, 5]);
   expect(new Set(calls.flat()).size).toBe(60);
 });
 
-it('reads everybody but the one that hangs, wherever it stands in the list', async () => {
+it('reads every node except the hanging one, whatever its position in the list', async () => {
   const fleet = Array.from({ length: 60 }, (_, at) => makeNode(`10.0.0.${at}`));
   for (const part of ['volumes', 'mounts'] as const) {
     for (const hanging of ['10.0.0.0', '10.0.0.17', '10.0.0.59']) {

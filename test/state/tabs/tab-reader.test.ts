@@ -79,8 +79,8 @@ const processes = (address: string = ryzen, everyMs: number | null = 5000): TabR
 
 const pass = (ms: number) => vi.advanceTimersByTimeAsync(ms);
 
-describe('what a tab shows', () => {
-  it('is read at once, and then at its pace', async () => {
+describe("a tab's data", () => {
+  it("is read immediately, and then at the tab's interval", async () => {
     const { reader, calls } = lab(() => ({ value: [] }));
     reader.want(processes());
     await pass(0);
@@ -100,7 +100,7 @@ describe('what a tab shows', () => {
     reader.stop();
   });
 
-  it('is not read when it is not shown, nor twice when it is wanted again', async () => {
+  it('is not read while the tab is hidden, or reread for a duplicate request', async () => {
     const { reader, calls, value } = lab(() => ({ value: ['one'] }));
     reader.want(processes());
     await pass(0);
@@ -120,7 +120,7 @@ describe('what a tab shows', () => {
     expect(calls).toHaveLength(2);
   });
 
-  it('is read only when it is asked for, where it has no pace', async () => {
+  it('is read only on demand if the tab has no interval', async () => {
     const { reader, calls } = lab(() => ({ value: [] }));
     reader.want(processes(ryzen, null));
     await pass(600_000);
@@ -131,7 +131,7 @@ describe('what a tab shows', () => {
     reader.stop();
   });
 
-  it('of another node begins with nothing, and an answer that is late counts for none', async () => {
+  it('is cleared when the node changes, and late responses are ignored', async () => {
     const { promise, resolve } = Promise.withResolvers<Told>();
     const { reader, value } = lab((_, call) => (call === 1 ? promise : { value: ['of intel'] }));
     reader.want(processes());
@@ -144,7 +144,7 @@ describe('what a tab shows', () => {
     reader.stop();
   });
 
-  it('stays when it cannot be read any more, with the error; a silent node is asked less often', async () => {
+  it('is kept as stale after an error, and an unresponsive node is polled less often', async () => {
     const { reader, calls, value } = lab((_, call) => (call === 1 ? { value: ['one'] } : { error: silent }));
     reader.want(processes());
     await pass(5000);
@@ -158,7 +158,7 @@ describe('what a tab shows', () => {
     reader.stop();
   });
 
-  it('keeps the answer before the last one, for rates', async () => {
+  it('keeps the previous response, to calculate rates', async () => {
     const { reader } = lab((_, call) => ({ value: [`answer ${call}`] }));
     reader.want(processes());
     await pass(0);
@@ -170,7 +170,7 @@ describe('what a tab shows', () => {
     reader.stop();
   });
 
-  it('is not read while what it told holds, but by hand, and where it could not be read', async () => {
+  it('is not reread while still fresh, except manually or after an error', async () => {
     const parts: readonly PartRequest[] = [
       { part: 'processes', args: [] },
       { part: 'timeStatus', args: [] },
@@ -197,7 +197,7 @@ describe('what a tab shows', () => {
     reader.stop();
   });
 
-  it('is forgotten with its tab, where it holds secrets', async () => {
+  it('is discarded when the tab closes if it contains secrets', async () => {
     const { reader, value } = lab(() => ({ value: ['secret'] }));
     reader.want({ ...processes(), shouldDiscard: true });
     await pass(0);
@@ -206,7 +206,7 @@ describe('what a tab shows', () => {
     expect(reader.store.getState().readings).toEqual({});
   });
 
-  it('is of no more readings than are kept', async () => {
+  it('is limited to 400 cached readings', async () => {
     const { reader } = lab(() => ({ value: [] }));
     for (let at = 0; at < 1000; at += 100) {
       const parts = Array.from(

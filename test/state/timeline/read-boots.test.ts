@@ -28,14 +28,14 @@ it('reads one file if it was never rotated', async () => {
   });
 });
 
-it('joins the rotated file to it, and does without either of them', async () => {
+it('joins the rotated and the current log file, and works if either is missing', async () => {
   const older = { [`${path}.1`]: bootStart(start) };
   expect(await read({ ...older, [path]: rebooted })).toMatchObject({ boots: [{ startedAt: start }, {}] });
   expect(await read(older)).toMatchObject({ boots: [{ startedAt: start }] });
   expect(await read({ [path]: rebooted })).toMatchObject({ boots: [{ startedAt: null }, {}] });
 });
 
-it('says what is missing', async () => {
+it('reports why there is no boot history: old Talos, insufficient role or no file', async () => {
   const denied = 'error reading: rpc error: code = PermissionDenied desc = not authorized';
   expect(await read({}, 'v1.9.5')).toMatchObject({ kind: 'old-talos', asked: [] });
   expect(await read({}, 'v1.12.0', denied)).toMatchObject({ kind: 'role', asked: [path] });
@@ -43,7 +43,7 @@ it('says what is missing', async () => {
   expect(await read({ [path]: 'something else\n' })).toMatchObject({ kind: 'no-file' });
 });
 
-it('takes no half answer for the whole file', async () => {
+it('fails on a truncated response', async () => {
   expect(await read({ [path]: bootStart(start) }, 'v1.13.3', 'unexpected EOF')).toMatchObject({
     kind: 'failed',
   });

@@ -95,7 +95,7 @@ function live(...given: Parameters<typeof open>) {
 const silent = () => withIntel(homelabNode('intel', {}, { contact: { ...failingContact(2), since: Date.now() } }));
 
 describe('the live view', () => {
-  it('does nothing before the first picture, and asks and publishes nothing at idle', async () => {
+  it('does nothing before the first frame, and makes no calls or updates while idle', async () => {
     const program = live(homelabNodes);
     expect([program.calls, readdirSync(root)]).toEqual([[], []]);
     await program.watch(1);
@@ -106,7 +106,7 @@ describe('the live view', () => {
     expect(program.store.getState()).toBe(timeline);
   });
 
-  it('notes an outage, which survives a program that was killed', async () => {
+  it('records an outage, and keeps it even if the program is killed', async () => {
     const killed = live(homelabNodes);
     await killed.watch(1);
     await killed.watch(4, silent());
@@ -173,7 +173,7 @@ describe('log files', () => {
     expect([first.logs().length, second.logs(), third.logs()]).toEqual([atFirst, [], ['log 192.168.1.102']]);
   });
 
-  it('are read for the doctor only of machines that booted in the time that it asks about', async () => {
+  it('are read for the doctor only from machines that booted in the requested period', async () => {
     const program = open(withIntel(rebootedAt(readAt - 2 * minute)));
     await program.readUnexpectedBoots(readAt - minute, signal);
     expect(program.logs()).toEqual([]);
@@ -187,13 +187,16 @@ describe('log files', () => {
     [['pods'], false, 0],
     [['pods'], true, 3],
     [['kernel.log.1', 'pods'], false, 3],
-  ])('are only skipped if a whole listing lacks them: %j, partial: %s', async (names, mayBeIncomplete, count) => {
-    const list = { entries: names.map((name) => ({ name })), mayBeIncomplete };
-    const program = open(homelabNodes, {}, { list });
-    const { missing } = await program.read(signal);
-    expect(program.logs()).toHaveLength(count);
-    expect(missing.some((line) => line.includes('kernel.log does not exist'))).toBe(count === 0);
-  });
+  ])(
+    'are skipped only if a complete directory listing lacks them: %j, partial: %s',
+    async (names, mayBeIncomplete, count) => {
+      const list = { entries: names.map((name) => ({ name })), mayBeIncomplete };
+      const program = open(homelabNodes, {}, { list });
+      const { missing } = await program.read(signal);
+      expect(program.logs()).toHaveLength(count);
+      expect(missing.some((line) => line.includes('kernel.log does not exist'))).toBe(count === 0);
+    },
+  );
 
   it('are not read before Talos has written the new boot to them', async () => {
     const program = live(homelabNodes);
@@ -205,7 +208,7 @@ describe('log files', () => {
     expect(program.logs()).toHaveLength(4);
   });
 
-  it('that are refused are not requested again, and are named as missing', async () => {
+  it('are reported as missing and not requested again if access is denied', async () => {
     const readBoots = vi.fn(async () => ({ problem: 'needs os:admin', kind: 'role' }) as const);
     const program = live(homelabNodes, { readBoots });
     await program.watch(5);
@@ -214,7 +217,7 @@ describe('log files', () => {
   });
 });
 
-it('names the pod of a memory kill in dmesg, and remembers the name', async () => {
+it('names the pod of an OOM kill in dmesg, and remembers the name', async () => {
   const line = (text: string) => `kern:    info: [${new Date(readAt - minute).toISOString()}]: ${text}`;
   const kernelLog = [
     line(`oom-kill:constraint=CONSTRAINT_MEMCG,task_memcg=/kubepods/burstable/pod${uid}/abc,task=ffmpeg,pid=7`),
@@ -229,7 +232,7 @@ it('names the pod of a memory kill in dmesg, and remembers the name', async () =
   ]);
 });
 
-describe('the files', () => {
+describe('the timeline files', () => {
   const watch = (at: number): TimelineNote => ({ kind: 'watch', at, until: at });
   const file = (name: string): string => path.join(folder, `${name}.jsonl`);
   const read = (now = statSync(folder).mtimeMs) => readNoteFiles(folder, 'own', now).flatMap(({ notes }) => notes);
@@ -239,7 +242,7 @@ describe('the files', () => {
     expect([statSync(folder).mode & 0o777, statSync(file('a')).mode & 0o777]).toEqual([0o700, 0o600]);
   });
 
-  it('lose only what is damaged', () => {
+  it('are read with only the damaged lines skipped', () => {
     writeNotes(folder, 'a', [watch(1), watch(2)]);
     writeFileSync(file('a'), `{"kind":"newer"}\n${readFileSync(file('a'), 'utf8').slice(0, -9)}`);
     writeFileSync(file('b'), Buffer.alloc(300, 0xff));

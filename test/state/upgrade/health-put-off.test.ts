@@ -10,7 +10,7 @@ import { startSurveyLab } from '../../helpers/survey-lab.ts';
 const silent = homelabNode('m1mac', {}, { contact: failingContact(2) });
 const nodes = [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac')] as const;
 
-it('does not run talosctl health while a node is silent, and does so as soon as it is back', async () => {
+it('defers talosctl health while a node is unresponsive, and runs it once the node is back', async () => {
   const lab = startSurveyLab({ cluster: clusterOf([nodes[0], nodes[1], silent]) });
   lab.reader.start();
   await lab.reader.whenComplete();
@@ -29,7 +29,7 @@ it('does not run talosctl health while a node is silent, and does so as soon as 
   lab.reader.stop();
 });
 
-it('ends talosctl health when a node goes silent meanwhile: it would wait for that one', async () => {
+it('cancels talosctl health if a node stops responding, because it would wait for that node', async () => {
   const lab = startSurveyLab({
     cluster: clusterOf(nodes),
     follow: ({ command }) => (command[0] === 'health' ? new Promise<StreamResult>(() => {}) : undefined),
@@ -74,7 +74,7 @@ it('does not wait for a cluster that nobody has bootstrapped, and says so', asyn
   lab.reader.stop();
 });
 
-it('asks nobody else where talosctl health says nothing within its time limit', async () => {
+it('tries no other control plane if talosctl health times out without output', async () => {
   vi.useFakeTimers();
   onTestFinished(() => {
     vi.useRealTimers();

@@ -63,7 +63,7 @@ const names = [
   '',
 ];
 
-describe('an image that the machine configuration of a node names', () => {
+describe("an image from a node's machine configuration", () => {
   const plain = new Map(
     Object.entries(clusters).map(([name, nodes]) => [name, commandsOf(inputWith('', nodes))] as const),
   );
@@ -79,7 +79,7 @@ describe('an image that the machine configuration of a node names', () => {
     expect(read.toString().split('\0').slice(0, -1)).toEqual(words);
   }
 
-  it.each(names)('is never a flag, nor several words: %j', (image) => {
+  it.each(names)('never becomes a flag or several arguments: %j', (image) => {
     for (const [name, nodes] of Object.entries(clusters)) {
       for (const command of commandsOf(inputWith(image, nodes))) {
         const before = plain.get(name)?.find((one) => one.command[0] === command.command[0]);
@@ -88,7 +88,7 @@ describe('an image that the machine configuration of a node names', () => {
     }
   });
 
-  it('of a mirror or a factory of their own is kept', () => {
+  it('keeps its custom registry', () => {
     const mirror = 'harbor.lan:8443/siderolabs/installer:v1.13.1';
     const [command] = commandsOf(inputWith(mirror, clusters['without a schematic'] ?? [])).filter(
       (one) => one.command[0] === 'upgrade',

@@ -26,8 +26,8 @@ function open(options: SurveyLabOptions = {}): SurveyLab {
 const callsOf = (lab: SurveyLab, text: string): number => lab.calls.filter((call) => call.includes(text)).length;
 const second = (): Promise<unknown> => vi.advanceTimersByTimeAsync(1000);
 
-describe('reading again', () => {
-  it('begins where nobody has begun, and reads once', async () => {
+describe('readFresh', () => {
+  it('starts the survey if needed, and reads everything once', async () => {
     const lab = open();
     const work = lab.reader.readFresh();
     await second();
@@ -37,7 +37,7 @@ describe('reading again', () => {
     expect(callsOf(lab, 'health')).toBe(1);
   });
 
-  it('is over only when all was read from then on', async () => {
+  it('resolves only after reads that started after the call have finished', async () => {
     const answers: (() => void)[] = [];
     const lab = open({
       run: ({ command }) =>
@@ -62,7 +62,7 @@ describe('reading again', () => {
     expect(isOver).toBe(true);
   });
 
-  it('waits for what was put off until it is known whether a control plane answers', async () => {
+  it('waits for reads that are deferred until it is known whether a control plane responds', async () => {
     const lab = open();
     lab.reader.start();
     await second();
@@ -82,7 +82,7 @@ describe('reading again', () => {
     expect(callsOf(lab, 'health')).toBe(health + 1);
   });
 
-  it('is over, with an error, where no control plane answers', async () => {
+  it('resolves and stores an error if no control plane responds', async () => {
     const lab = open();
     lab.reader.start();
     await second();
@@ -96,7 +96,7 @@ describe('reading again', () => {
 });
 
 describe('the kubeconfig', () => {
-  it('is given by the first of these that gives it, whether or not a survey was begun', async () => {
+  it('comes from the first given control plane that returns it, even after the survey has stopped', async () => {
     const lab = open();
     const never = new AbortController().signal;
     expect(await lab.reader.readKubeconfig([intel], never)).toMatchObject({
@@ -114,7 +114,7 @@ describe('the kubeconfig', () => {
   });
 });
 
-describe('a pull', () => {
+describe('an image pull', () => {
   const pulls =
     (isDone: () => boolean): NonNullable<SurveyLabOptions['run']> =>
     (call) => {
@@ -122,7 +122,7 @@ describe('a pull', () => {
       return isDone() ? Promise.resolve(answer({})) : new Promise<CallResult>(() => {});
     };
 
-  it('is made again only where that is asked for', async () => {
+  it('is repeated only with isAgain', async () => {
     const lab = open({ run: pulls(() => true) });
     lab.reader.start();
     for (const how of [undefined, undefined, { isAgain: true }]) {
@@ -132,7 +132,7 @@ describe('a pull', () => {
     expect(callsOf(lab, 'image pull')).toBe(2);
   });
 
-  it('is ended by its own signal, has failed then, and can be made again', async () => {
+  it('is marked as failed when aborted, and can be retried', async () => {
     let isDone = false;
     const lab = open({ run: pulls(() => isDone) });
     lab.reader.start();

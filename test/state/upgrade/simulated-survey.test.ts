@@ -24,7 +24,7 @@ const facts = Object.keys(emptyNodeSurvey).filter(
   (fact) => !['links', 'cards'].includes(fact),
 ) as (keyof typeof emptyNodeSurvey)[];
 
-it('the whole survey of the practice cluster, one node of which goes down and comes back', async () => {
+it('surveys the practice cluster, and rereads a node that goes down and comes back', async () => {
   lab = startLab();
   await vi.advanceTimersByTimeAsync(5000);
   const survey = createSurveyStore([{ path: 'talosctl', minor: null }]);
@@ -62,7 +62,7 @@ it('the whole survey of the practice cluster, one node of which goes down and co
   expect(callsOf()).toBe(before + 1);
 });
 
-it('reads nothing again while nothing changes, and has few plans made', async () => {
+it('rereads nothing and rarely triggers replanning while the cluster is unchanged', async () => {
   lab = startLab({ poll: standardPoll });
   await vi.advanceTimersByTimeAsync(60_000);
   const survey = createSurveyStore([{ path: 'talosctl', minor: null }]);

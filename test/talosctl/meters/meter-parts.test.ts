@@ -19,7 +19,7 @@ it('reads the CPU times of the kernel in seconds, and refuses a line that is cut
 it.each([
   ['refused', 'none'],
   ['failed', 'failed'],
-] as const)('takes a list of sensors that is %s for %s', async (answer, result) => {
+] as const)('if listing the sensors gives "%s", findCpuSensor returns "%s"', async (answer, result) => {
   const read: NodePartReader = async () => answer;
   expect(await findCpuSensor(read)).toBe(result);
 });

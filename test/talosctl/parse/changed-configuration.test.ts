@@ -31,7 +31,7 @@ const host = 'apiVersion: v1alpha1\nkind: HostnameConfig\nhostname: a # its name
 const link = (name: string) => `apiVersion: v1alpha1\nkind: LinkConfig\nname: ${name}\nmtu: 1500\n`;
 
 describe('a changed configuration', () => {
-  it('differs from the text of the node in the changed line only', () => {
+  it("differs from the node's original text only in the changed line", () => {
     const path = ['machine', 'sysctls', 'vm.swappiness'];
     expect(applyConfigurationChanges(node, [{ ...set('', '10'), path }])).toBe(
       node.replace('"60" # as before', '"10" # as before'),
@@ -84,7 +84,7 @@ describe('a changed configuration', () => {
     expect(applyConfigurationChanges(text, changes)).toBe(wanted);
   });
 
-  it('keeps documents without a change to the letter', () => {
+  it('keeps unchanged documents byte for byte', () => {
     const odd = "# odd\nkind: Odd\nlist: [ 'a',   b ]\n";
     const changed = applyConfigurationChanges(`---\n${odd}---\n${host}`, [set('hostname', 'b', 'HostnameConfig')]);
     expect(changed).toBe(`${odd}---\n${host.replace('hostname: a', 'hostname: b')}`);

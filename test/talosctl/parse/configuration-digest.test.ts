@@ -8,7 +8,7 @@ const written = 'machine: {type: worker, network: {}, pods: [], kubelet: {extraA
 const byTalos = 'machine: {type: worker, kubelet: {image: a}}';
 
 describe('the digest of a configuration', () => {
-  it('is the same once Talos has dropped what is empty', () => {
+  it('stays the same after Talos drops empty fields', () => {
     expect(computeConfigDigest(documentsOf(written))).toBe(computeConfigDigest(documentsOf(byTalos)));
     expect(computeConfigDigest(documentsOf(written))).not.toBe(
       computeConfigDigest(documentsOf(written.replace('a}', 'b}'))),
@@ -20,7 +20,7 @@ describe('the digest of a configuration', () => {
     expect(computeConfigDigest(all ?? [])).not.toBe(computeConfigDigest(none ?? []));
   });
 
-  it('is that of a journal of an older version, if that stands for the same configuration', () => {
+  it("matches the digest that an older version's journal has for the same configuration", () => {
     // As versions before wrote it: everything counted.
     const text = '{"machine":{"kubelet":{"extraArgs":{},"image":"a"},"network":{},"pods":[],"type":"worker"}}';
     const to = createHash('sha256').update(text).digest('hex');

@@ -22,7 +22,7 @@ describe('a machine configuration', () => {
     expect(whole.join('\n')).toContain('token: nrflhz.c2xarb1yyb5cdc9w');
   });
 
-  it('has no secret, and no comment, where it is hidden', () => {
+  it('has no secrets or comments in its redacted form', () => {
     const text = hidden?.join('\n') ?? '';
     expect(text).toMatchSnapshot();
     const secrets = whole.flatMap((line) => /^\s*(?:token|secret|key|\w*Secret): (\S+)/.exec(line)?.[1] ?? []);
@@ -31,7 +31,7 @@ describe('a machine configuration', () => {
     expect(text).not.toContain(' # ');
   });
 
-  it('of an older version is the mapping itself', () => {
+  it('is parsed if an older version prints the spec as a mapping', () => {
     const { whole: lines, hidden: safe } = parseConfigurationText(
       'node: n\nspec:\n    version: v1alpha1\n    machine:\n        type: worker\n        token: abc.def\n',
     );
@@ -39,17 +39,17 @@ describe('a machine configuration', () => {
     expect(safe?.at(-1)).toBe(`  token: ${hiddenSecretText}`);
   });
 
-  it('that talosctl up to 1.11 quotes twice reads like any other, and hides its secrets', () => {
+  it('is parsed and redacted if talosctl up to 1.11 quotes it twice', () => {
     const text = 'machine:\n  type: worker\n  token: abc.def\n';
     expect(parseConfigurationText(printed(`${JSON.stringify(text)}\n`))).toEqual(parseConfigurationText(printed(text)));
   });
 
-  it('is not shown without its secrets where it is one text', () => {
+  it('has no redacted form if it is a single YAML string', () => {
     expect(withoutConfigurationSecrets('version: &a x\n')).toBe('version: x\n');
     expect(withoutConfigurationSecrets('"machine: {token: abc.def}\\n"')).toBeNull();
   });
 
-  it('has the rights of a file as they were written, not as the number they are', () => {
+  it('keeps file permissions in octal notation', () => {
     const files = 'machine:\n  files:\n    - permissions: 0o600\n      path: /var/x\n  sysctls:\n    a: "1"\n';
     expect(hiddenOf(files)).toBe(files.trimEnd());
     const mapping = `spec:\n${files.replace(/^(?=.)/gm, '    ')}`;
@@ -67,25 +67,25 @@ describe('a machine configuration', () => {
     );
   });
 
-  it('that is no YAML is hidden whole, and quoted in no error', () => {
+  it('is hidden entirely and never quoted in errors if it is invalid YAML', () => {
     expect(parseConfigurationText(printed('a: [secret\nb: }')).hidden).toBeNull();
     for (const bad of ['', 'spec:', 'a: [secret', 'node: n\n']) {
       expect(() => parseConfigurationText(bad)).toThrow(/^(no YAML|no machine configuration)$/);
     }
   });
 
-  it('is clean of control characters, hidden or not', () => {
+  it('has control characters stripped, whether redacted or not', () => {
     const { whole: lines, hidden: safe } = parseConfigurationText(printed('a: "x\\e[31mred"\nb: \u001b[2Jy\n'));
     expect([...lines, ...(safe ?? [])].join('\n')).not.toMatch(/[\u0000-\u0009\u000b-\u001f]/);
   });
 });
 
-describe('the configuration of Talos 1.14', () => {
+describe('a redacted Talos 1.14 configuration', () => {
   const recording = readRecordings('v1.14.0-rc.1', 'healthy').find(({ argv }) => argv.includes('machineconfig'));
   const { whole, hidden } = parseConfigurationText(recording?.stdout ?? '');
   const text = hidden?.join('\n') ?? '';
 
-  it('has no field that is not known', () => {
+  it('has no unknown fields', () => {
     expect(text.match(/^kind: /gm)?.length).toBeGreaterThan(20);
     expect(text).not.toContain('unknown field');
   });
@@ -98,7 +98,7 @@ describe('the configuration of Talos 1.14', () => {
     for (const secret of secrets) expect(text).not.toContain(secret);
   });
 
-  it('shows no Secret of Kubernetes in its manifests', () => {
+  it('hides Kubernetes Secrets in inline manifests', () => {
     const secret = 'apiVersion: v1\nkind: Secret\nstringData:\n  user: SECRET\n';
     const documents = [
       { apiVersion: 'v1alpha1', kind: 'KubeInlineManifestConfig', name: 'db', manifest: secret },
@@ -110,7 +110,7 @@ describe('the configuration of Talos 1.14', () => {
     ]);
   });
 
-  it('shows of a kind or a field that is not known only what it is called', () => {
+  it('shows the field names but hides strings and numbers of unknown kinds and fields', () => {
     expect(hiddenOf('kind: NewConfig\nname: a\nis: true\nlist:\n  - port: 17\n    x: SECRET')).toBe(
       `kind: NewConfig\nname: a\nis: true\nlist:\n  - port: "${hiddenSecretText}: unknown field"\n    x: "${hiddenSecretText}: unknown field"`,
     );
@@ -120,7 +120,7 @@ describe('the configuration of Talos 1.14', () => {
   });
 });
 
-describe('what is hidden', () => {
+describe('redaction', () => {
   it.each([
     ['files', 'machine:\n  files:\n    - path: /a\n      content: SECRET'],
     ['manifests', 'cluster:\n  inlineManifests:\n    - name: a\n      contents: SECRET'],
@@ -154,12 +154,12 @@ describe('what is hidden', () => {
     ['the word behind a flag', 'pods:\n  - command: [cloudflared, tunnel, run, --token, SECRET]'],
     ['a token by its look', `note: eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiIxMjM0In0.${'SECRET'.repeat(3)}`],
     ['a virtual machine', 'guest:\n  cloudInit:\n    userData: |\n      #cloud-config\n      SECRET'],
-  ])('of %s', (_, text) => {
+  ])('hides secrets in %s', (_, text) => {
     expect(hiddenOf(text)).not.toContain('SECRET');
     expect(parseConfigurationText(printed(text)).whole.join('\n')).toContain('SECRET');
   });
 
-  it('is a key behind a certificate, in base64, too', () => {
+  it('hides a private key that follows a certificate in base64', () => {
     const certificate = '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n';
     const ca = 'machine:\n  ca:\n    crt: ';
     for (const gap of ['', ' ', '  ']) {
@@ -169,7 +169,7 @@ describe('what is hidden', () => {
     expect(hiddenOf(`${ca}${btoa(certificate)}`)).toBe(`${ca}${btoa(certificate)}`);
   });
 
-  it('is not the name of an environment variable', () => {
+  it('hides the value of an environment variable, but not its name', () => {
     const extension = 'kind: ExtensionServiceConfig\nname: nut\nenvironment:\n  - NUT_UPS=';
     expect(hiddenOf(`${extension}SECRET`)).toBe(`${extension}${hiddenSecretText}`);
     const pod =
@@ -177,7 +177,7 @@ describe('what is hidden', () => {
     expect(hiddenOf(`${pod}SECRET`)).toBe(`${pod}${hiddenSecretText}`);
   });
 
-  it('is nothing that one wants to read', () => {
+  it('leaves ordinary settings visible', () => {
     const text = [
       'machine:',
       '  type: controlplane',
@@ -200,7 +200,7 @@ describe('what is hidden', () => {
     expect(hiddenOf(text)).toBe(text);
   });
 
-  it('is every secret, wherever and however it is written', () => {
+  it('hides every secret, at any depth and in any YAML style', () => {
     const random = createRandom();
     const names = [
       'token',
@@ -241,7 +241,7 @@ describe('what is hidden', () => {
   });
 });
 
-it('one that is too long to be taken apart is hidden whole, and there for who asks for its secrets', () => {
+it('a configuration that is too long to parse is available only unredacted', () => {
   const { whole, hidden } = parseConfigurationText(printed(`a: ${'b'.repeat(2_000_001)}`));
   expect(hidden).toBeNull();
   expect(whole.length).toBeGreaterThan(1);

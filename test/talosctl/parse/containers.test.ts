@@ -9,7 +9,7 @@ const row = (id: string, status = 'CONTAINER_RUNNING') =>
   `192.168.1.101   k8s.io      ${id.padEnd(15)}   image   3085   ${status}\n`;
 
 describe('containers -k', () => {
-  it.each(recordedVersions())('as recorded with %s: without the sandboxes', (version) => {
+  it.each(recordedVersions())('is parsed as recorded with %s, without the pod sandboxes', (version) => {
     const recording = readRecordings(version, 'healthy').find(({ argv }) => argv.join(' ').startsWith('containers -k'));
     const containers = read(recording?.stdout ?? '').values.get(ryzen) ?? [];
     const first = isOfNewerLab(version) ? 'qf8gb:web:33fbd5024ea5' : '00000:web:202d70e72101';
@@ -21,17 +21,17 @@ describe('containers -k', () => {
     });
   });
 
-  it('of a node that has none is an empty list', () => {
+  it('gives an empty list for a node without containers', () => {
     expect(read(header).values.get(ryzen)).toEqual([]);
   });
 
-  it('that have ended are told so', () => {
+  it('marks exited containers as not running', () => {
     expect(read(header + row('└─ a/b:c:1', 'CONTAINER_EXITED')).values.get(ryzen)).toMatchObject([
       { isRunning: false },
     ]);
   });
 
-  it.each(['└─ a/\u001b[31mb', '└─ -n=other', '└─ a\u202eb', '└─ zähler'])('%j cannot be asked for', (id) => {
+  it.each(['└─ a/\u001b[31mb', '└─ -n=other', '└─ a\u202eb', '└─ zähler'])('skips the unsafe container id %j', (id) => {
     expect(read(header + row(id)).values.get(ryzen)).toEqual([]);
   });
 });

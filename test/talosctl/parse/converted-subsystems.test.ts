@@ -30,7 +30,7 @@ function converted(text: string, more: Partial<MachineToConvert> = {}, only: rea
 const pem = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
 const base64 = btoa(pem);
 
-describe('settings of a patch in the new form', () => {
+describe('converting the settings of a patch to new documents', () => {
   it.each<readonly [name: string, old: string, now: string]>([
     [
       'name servers and search domains, of which an empty list has a meaning',
@@ -102,7 +102,7 @@ describe('settings of a patch in the new form', () => {
     expect(converted(old)).toBe(now);
   });
 
-  it('has interfaces only if they are asked for, with the same name for the DHCP server', () => {
+  it('converts interfaces only on request, and keeps the DHCP client identity', () => {
     const old =
       'machine:\n  network:\n    interfaces:\n      - interface: eth0\n        dhcp: true\n        vip:\n          ip: 10.0.0.9\n        vlans:\n          - vlanId: 5\n            addresses: [10.5.0.2/24]\n            routes:\n              - network: 0.0.0.0/0\n                gateway: 10.5.0.1';
     expect(converted(old)).toContain('interfaces: only converted with --only interfaces: afterwards');
@@ -117,7 +117,7 @@ describe('settings of a patch in the new form', () => {
   });
 });
 
-describe('settings that stay', () => {
+describe('settings that are left unconverted, with a reason', () => {
   it.each<readonly [old: string, reason: string]>([
     [
       'machine:\n  kubelet:\n    image: x\n    extraMounts:\n      - source: /var/lib/longhorn',

@@ -162,7 +162,7 @@ hostDNS:
     ['machine:\n  install:\n    image: "{{ image }}"\n    disk: /dev/{{ disk }}', null],
     ['machine:\n  kernel: {modules: [{name: zfs}]}', null],
     [whole, null],
-  ])('does not touch %j', (text, reason) => {
+  ])('returns the reason, if any, why %j cannot be rewritten', (text, reason) => {
     expect(findRewriteBlocker(text)).toBe(reason);
   });
 });
@@ -175,7 +175,7 @@ describe('any part of a configuration', () => {
   const names = convertibleSubsystems.map(({ name }) => name);
   const comments = (of: string): readonly string[] => (of.match(/# note \d+\./g) ?? []).toSorted();
 
-  it('is converted once, with all comments, and without a change to any other line', () => {
+  it('is converted idempotently, keeping all comments and all other lines', () => {
     fc.assert(
       fc.property(fc.subarray(names), (only) => {
         const after = converted(text, 'controlplane', only);
@@ -210,7 +210,7 @@ it.each<readonly [NodeRole, readonly string[]]>([
     ],
   ],
   ['worker', ['VolumeConfig EPHEMERAL', 'FilesystemTrimConfig', 'SecurityProfileConfig', 'KubeNodeConfig']],
-])('what talosctl 1.13 generates for a %s becomes what 1.14 does, but for its new defaults', (role, places) => {
+])('converts a %s configuration from talosctl 1.13 to that of 1.14, except for new defaults', (role, places) => {
   const [after, generated] = [
     converted(recorded('v1.13.3', `${role}.yaml`), role),
     recorded('v1.14.0-rc.1', `${role}.yaml`),

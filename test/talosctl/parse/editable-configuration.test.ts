@@ -37,7 +37,7 @@ machine:
 `;
 
 describe('the text for the editor', () => {
-  it('has a name for each secret, and keeps all else', () => {
+  it('replaces each secret with a named placeholder, and keeps everything else', () => {
     const { text } = edit(small);
     expect(text).toBe(`version: v1alpha1 # keep me
 machine:
@@ -58,7 +58,7 @@ machine:
     ['v1.14.0-rc.1', 'controlplane.yaml'],
     ['v1.9.5', 'controlplane.yaml'],
     ['v1.9.5', 'patched.yaml'],
-  ])('hides the keys of a recorded one, and gives them back to the letter: %s %s', (version, file) => {
+  ])('hides the keys of a recorded configuration, and restores them exactly: %s %s', (version, file) => {
     const whole = recorded(version, file);
     const { text, secrets } = edit(whole);
     const found = [...whole.matchAll(/^\s*(?:token|secret|key|\w*Secret): ["']?([^\s"'#]{8,})/gm)];
@@ -68,7 +68,7 @@ machine:
     expect(restore(text, secrets)).toBe(whole);
   });
 
-  it('names documents by kind and name, list entries by name, and variables', () => {
+  it('names placeholders after the document, the list entry or the environment variable', () => {
     const text = `kind: ExtensionServiceConfig
 name: tailscale
 environment:
@@ -97,7 +97,7 @@ port: 17
     ['the lines of a commented field', '# secrets:\n#   - SECRET2\n#   - SECRET3\n# - plain'],
     ['a login', '# see https://anna:SECRET@example.com'],
     ['a text like a placeholder', '# <secret machine.token>'],
-  ])('has no secret in a comment, and gives the comment back: %s', (_, comment) => {
+  ])('hides secrets in a comment, and restores the comment: %s', (_, comment) => {
     const text = `${small}${comment}\n`;
     const { text: shown, secrets } = edit(text);
     expect(shown.replace(/<secret [^>]*>/g, '')).not.toMatch(/SECRET/);
@@ -111,12 +111,12 @@ port: 17
     expect(restore(shown, secrets)).toBe(text);
   });
 
-  it('is not made of what is not YAML', () => {
+  it('is refused for invalid YAML, without quoting it', () => {
     expect(toEditableConfiguration('a: [SECRET\n')).toEqual({ reason: expect.not.stringContaining('SECRET'), line: 2 });
   });
 });
 
-describe('putting the secrets back', () => {
+describe('restoring the secrets', () => {
   const { text, secrets } = edit(small);
   const valuesOf = (edited: string) => {
     const read = parseConfigDocuments(restore(edited, secrets));
@@ -134,7 +134,7 @@ describe('putting the secrets back', () => {
     expect([valuesOf(edited)].map((one) => [Object.values(one ?? {})].flat(2))).toEqual([['SECRET.a']]);
   });
 
-  it('works within a text, and further in', () => {
+  it('works inside a longer string and at a deeper indentation', () => {
     const content = '#!/bin/sh\necho SECRET\n\nexit 0';
     expect(valuesOf('a: x-<secret machine.token>-y')).toEqual({ a: 'x-SECRET.a-y' });
     expect(valuesOf('a:\n    b: |\n              first\n              <secret machine.files.0.content>\n')).toEqual({
@@ -143,11 +143,11 @@ describe('putting the secrets back', () => {
     expect(valuesOf('a: "<secret machine.files.0.content>"')).toEqual({ a: content });
   });
 
-  it('gives the same for files of other systems', () => {
+  it('accepts a BOM and CRLF line endings', () => {
     expect(restore(`\uFEFF${text.replaceAll('\n', '\r\n')}`, secrets)).toBe(small);
   });
 
-  it('puts a field that was commented out back, too', () => {
+  it('also works in a commented-out field', () => {
     expect(restore('a: 1\n# token: <secret machine.token>\n', secrets)).toBe('a: 1\n# token: "SECRET.a"\n');
   });
 
@@ -163,7 +163,7 @@ describe('putting the secrets back', () => {
     expect(restoreSecrets(edited, secrets)).toEqual({ reason: expect.stringContaining(reason), line });
   });
 
-  it('knows the line of the edited text for each line of the whole one', () => {
+  it('maps each restored line to its line in the edited text', () => {
     const edited = `${text}\nlast: 1\n`;
     const result = restoreSecrets(edited, secrets);
     if ('reason' in result) throw new Error(result.reason);
@@ -208,7 +208,7 @@ describe('an unedited configuration', () => {
     other: value,
   });
 
-  it('has the same documents again', async () => {
+  it('has the same documents after its secrets are hidden and restored', async () => {
     const { stringify } = await import('yaml');
     const styles = fc.record({
       defaultStringType: fc.constantFrom(

@@ -19,7 +19,7 @@ describe.each(Object.entries(lists))('an empty list of `%s`', (_, [parse, header
   it.each([
     ['a header', `${header}\n`],
     ['nothing', ''],
-  ])('is told by %s', (_, printed) => {
+  ])('is recognized if talosctl prints %s', (_, printed) => {
     const { values, garbage } = parse(printed, [node, 'other'], (one) => one === node, 0);
     expect(garbage).toBe(false);
     const value = values.get(node);
@@ -28,7 +28,7 @@ describe.each(Object.entries(lists))('an empty list of `%s`', (_, [parse, header
     expect(values.has('other')).toBe(false);
   });
 
-  it('is not what stands there without its last line end, or something else', () => {
+  it('is not assumed for truncated or unknown output', () => {
     expect(parse(`${header}\n${node}   `, [node], () => true, 0).garbage).toBe(true);
     expect(parse('something else\n', [node], () => true, 0)).toMatchObject({
       values: new Map(),

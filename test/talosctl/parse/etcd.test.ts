@@ -22,7 +22,7 @@ const row = {
 };
 
 describe('etcd status', () => {
-  it('has decimal member ids in its errors: they are the hexadecimal ones of the tables', () => {
+  it('converts decimal member ids in errors to the hexadecimal form of the tables', () => {
     expect(parseEtcdStatusRow(row)).toEqual({
       memberId: 'f5739d62b6377bf0',
       leaderId: 'f629db32dffa6e3a',
@@ -51,7 +51,7 @@ describe('etcd status', () => {
     });
   });
 
-  it('keeps words beside alarms', () => {
+  it('keeps error messages that appear between alarms', () => {
     expect(parseErrorsCell('memberID:1 alarm:CORRUPT etcdserver: no leader memberID:2 alarm:NOSPACE ')).toEqual({
       alarms: [
         { memberId: normalizeMemberId('1'), alarm: 'CORRUPT' },
@@ -61,12 +61,12 @@ describe('etcd status', () => {
     });
   });
 
-  it.each([{ MEMBER: 'no id' }, { LEADER: '' }, { 'RAFT TERM': 'x' }])('is no row with %j', (wrong) => {
+  it.each([{ MEMBER: 'no id' }, { LEADER: '' }, { 'RAFT TERM': 'x' }])('rejects a row with %j', (wrong) => {
     expect(parseEtcdStatusRow({ ...row, ...wrong })).toBeNull();
   });
 });
 
-describe('sizes as etcd status has them', () => {
+describe('parsing sizes in etcd status', () => {
   it.each([
     ['0 B', 0],
     ['999 B', 999],
@@ -78,7 +78,7 @@ describe('sizes as etcd status has them', () => {
     expect(parseHumanSize(cell)).toBe(bytes);
   });
 
-  it.each(['', '59', 'MB', '59 MiB', '-5 MB', '1e3 MB', '59  MB', '5 9 MB', 'B 59'])('not %j', (cell) => {
+  it.each(['', '59', 'MB', '59 MiB', '-5 MB', '1e3 MB', '59  MB', '5 9 MB', 'B 59'])('rejects %j', (cell) => {
     expect(parseHumanSize(cell)).toBeNull();
   });
 
@@ -92,7 +92,7 @@ describe('sizes as etcd status has them', () => {
     expect(parseEtcdStatusRow({ ...row, 'DB SIZE': size, 'IN USE': inUse })?.inUseBytes).toBe(bytes);
   });
 
-  it('are not known where there is no such column', () => {
+  it('returns null for missing columns', () => {
     const { 'DB SIZE': _, 'IN USE': __, 'RAFT INDEX': ___, ...rest } = row;
     expect(parseEtcdStatusRow(rest)).toMatchObject({ dbBytes: null, inUseBytes: null, raftIndex: null });
   });

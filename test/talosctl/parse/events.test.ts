@@ -13,8 +13,8 @@ const recorded = (version: string, scenario: string) => {
   return recording.stdout.split('\n');
 };
 
-describe.each(recordedVersions())('the events recorded of %s', (version) => {
-  it('are told with node, kind, subject and message', () => {
+describe.each(recordedVersions())('the events recorded with %s', (version) => {
+  it('are parsed into node, kind, subject and message', () => {
     const events = createEventLineParser().push(recorded(version, 'healthy'));
     expect(events).toHaveLength(15);
     expect(new Set(events.map(({ node }) => node))).toEqual(
@@ -36,7 +36,7 @@ describe.each(recordedVersions())('the events recorded of %s', (version) => {
     ]);
   });
 
-  it('are those of the nodes that answer', () => {
+  it('come only from the responding nodes if one is down', () => {
     const events = createEventLineParser().push(recorded(version, 'node-down'));
     expect(new Set(events.map(({ node }) => node))).toEqual(new Set(['192.168.1.101', '192.168.1.102']));
   });
@@ -62,17 +62,17 @@ describe('the lines of an event', () => {
       '                kube\u001b[31mlet                \u001b]0;x\u0007FAILED: no',
       { subject: 'kubelet', message: 'FAILED: no' },
     ],
-  ])('%s are an event', (_, one, two, event) => {
+  ])('%s are parsed as an event', (_, one, two, event) => {
     expect(createEventLineParser().push([one, two])).toMatchObject([event]);
   });
 
-  it('begin with an ID, which tells when it was', () => {
+  it('include an ID that encodes the time', () => {
     const [event] = createEventLineParser().push([first, second]);
     expect(event?.id).toBe('dc0epd1ksduesmerp3sg');
     expect(new Date(parseEventTime('dc0epd1ksduesmerp3sg')).toISOString()).toBe('2026-11-21T00:58:28.000Z');
   });
 
-  it('that make no sense are none, and spoil none', () => {
+  it('are still parsed when surrounded by garbage', () => {
     const garbage = ['NODE   ID   EVENT', second, '', '{"x": 1}', first, first, second, second];
     expect(createEventLineParser().push(garbage)).toHaveLength(1);
   });
@@ -82,7 +82,7 @@ describe.each(recordedVersions())('the events of talosctl %s', (version) => {
   const stdout =
     readRecordings(version, 'healthy').find(({ argv }) => argv.join(' ').startsWith('events --tail 5'))?.stdout ?? '';
 
-  it('are each read with its time', () => {
+  it('are each parsed with a timestamp', () => {
     const { events, rest } = parseEventsChunk(initialEventsParserState, stdout);
     expect(events).toHaveLength(15);
     expect(rest).toBe('');
@@ -92,7 +92,7 @@ describe.each(recordedVersions())('the events of talosctl %s', (version) => {
     expect(new Date(last?.at ?? 0).toISOString()).toMatch(/^2026-1[12]-\d\dT/);
   });
 
-  it('are the same however the output is cut', () => {
+  it('are the same for any chunk size', () => {
     const whole = parseEventsChunk(initialEventsParserState, stdout).events;
     for (const size of [1, 3, 50, 97]) {
       let read = initialEventsParserState;
@@ -106,19 +106,19 @@ describe('hostile events', () => {
   const id = 'dc0epd1ksduesmerp3sg';
   const first = `192.168.1.101   ${id}   talos/runtime/machine.ServiceStateEvent\n`;
 
-  it('are cleaned, and told once', () => {
+  it('are sanitized and deduplicated', () => {
     const event = `${first}                kubelet                FAILED: \u001b[2J\u0007x\n`;
     const { events } = parseEventsChunk(parseEventsChunk(initialEventsParserState, event), event);
     expect(events.map(({ message }) => message)).toEqual(['FAILED: x']);
   });
 
-  it('what is no event is passed over', () => {
+  it('are skipped if they are malformed', () => {
     const noise = 'NODE   ID\n\u0000\u001b]0;x\u0007\n   \nno event\n';
     expect(parseEventsChunk(initialEventsParserState, noise).events).toEqual([]);
     expect(parseEventsChunk(initialEventsParserState, `${first}${noise}${first}`).events).toEqual([]);
   });
 
-  it('a line without an end is not kept for ever', () => {
+  it('are not buffered without limit if a line never ends', () => {
     expect(parseEventsChunk(initialEventsParserState, 'x'.repeat(100_000)).rest).toBe('');
   });
 });

@@ -31,8 +31,8 @@ const newer = [
   '192.168.1.101   -rw-r--r--   0     0     12        Dec 18 01:33:30                                       no label',
 ];
 
-describe('what a folder holds', () => {
-  it('is read without its labels, as of talosctl 1.6', () => {
+describe('a folder listing', () => {
+  it('is parsed without labels, as talosctl 1.6 prints it', () => {
     const read = folder(older);
     expect(read).toMatchObject({ isFolder: true, mayBeIncomplete: false });
     expect(read?.entries.map(({ name, kind, target }) => [name, kind, target])).toEqual([
@@ -56,14 +56,14 @@ describe('what a folder holds', () => {
     });
   });
 
-  it('is read with its labels', () => {
+  it('is parsed with SELinux labels', () => {
     expect(folder(newer)?.entries).toMatchObject([
       { name: ' begins with a blank', label: 'system_u:object_r:ephemeral_t:s0' },
       { name: 'no label', label: null },
     ]);
   });
 
-  it('has the year that talosctl leaves out', () => {
+  it('infers the year that talosctl omits', () => {
     const at = (moment: string, when: string): string | undefined => {
       const lines = [older[0] ?? '', `${node}   -rw-r--r--    0     0     1         ${moment}     a`];
       const { values } = parseFolderListing(`${lines.join('\n')}\n`, [node], () => true, Date.parse(when));
@@ -75,7 +75,7 @@ describe('what a folder holds', () => {
     expect(at('Jul  1 00:00:10', '2026-12-18T00:00:00Z')).toBe('2026-07-01');
   });
 
-  it('may be one file, or nothing', () => {
+  it('can be a single file or an empty folder', () => {
     const [header = '', own = ''] = older;
     expect(folder([header, own])).toEqual({ isFolder: true, entries: [], mayBeIncomplete: false });
     expect(folder([header, `${node}   -rw-r--r--    0     0     1         Dec 18 01:33:30     hosts`])).toMatchObject({
@@ -84,18 +84,18 @@ describe('what a folder holds', () => {
     });
   });
 
-  it('says that something may lack where talosctl told of an error, too', () => {
+  it('is marked as possibly incomplete if talosctl also reported an error', () => {
     expect(folder(older, false)?.mayBeIncomplete).toBe(true);
   });
 });
 
-describe('a name', () => {
+describe('a file name', () => {
   const named = (...names: readonly string[]) => {
     const rows = names.map((name) => `${node}   -rw-r--r--    0     0     1         Dec 18 01:33:30     ${name}`);
     return folder([...older.slice(0, 2), ...rows])?.entries.map(({ name, isWhole }) => [name, isWhole]);
   };
 
-  it('that cannot be shown is cleaned, and known as such', () => {
+  it('with unprintable characters is sanitized and flagged', () => {
     expect(named('\x1b[31mred\x1b[0m', 'bell\x07', 'bad \ufffd', 'plain')).toEqual([
       ['red', false],
       ['bell', false],
@@ -104,7 +104,7 @@ describe('a name', () => {
     ]);
   });
 
-  it('with a line break takes nothing from those behind it', () => {
+  it('with a line break does not affect the following entries', () => {
     expect(named('one\ntwo', 'three')).toEqual([
       ['one two', false],
       ['three', true],
@@ -119,7 +119,7 @@ describe('a name', () => {
   });
 });
 
-describe('what takes how much room', () => {
+describe('disk usage', () => {
   const folders = [
     { name: 'lib/containerd', bytes: 9_000_000_000 },
     { name: 'lib', bytes: 9_100_000_000 },
@@ -127,13 +127,13 @@ describe('what takes how much room', () => {
   ];
   const rows = folders.map(({ name, bytes }) => `${bytes}   ${name}`);
 
-  it('is read with the node, and without it', () => {
+  it('is parsed with or without the NODE column', () => {
     const named = rows.map((row) => `${node}   ${row}`);
     expect(usage(['NODE            SIZE         NAME', ...named])).toEqual({ folders, mayBeIncomplete: false });
     expect(usage(['SIZE         NAME', ...rows])).toEqual({ folders, mayBeIncomplete: false });
   });
 
-  it('is told of each node that was asked', () => {
+  it('is returned for each requested node', () => {
     const text = `NODE   SIZE   NAME\na      1      .\nb      2      .\n`;
     const { values } = parseDiskUsage(text, ['a', 'b'], () => true, now);
     expect([...values].map(([name, { folders: reported }]) => [name, reported[0]?.bytes])).toEqual([
@@ -146,8 +146,8 @@ describe('what takes how much room', () => {
 describe.each([
   ['a folder', parseFolderListing, older],
   ['usage', parseDiskUsage, ['SIZE   NAME', '1      .']],
-] as const)('%s', (_, parse, lines) => {
-  it('that is cut off, garbage or nothing is no answer', () => {
+] as const)('the output for %s', (_, parse, lines) => {
+  it('gives no value if it is truncated, garbage or empty', () => {
     const read = (text: string) => parse(text, [node], () => true, now);
     expect(read(lines.join('\n'))).toMatchObject({ values: new Map(), garbage: true });
     expect(read('\u0000\u0001 what?\n')).toMatchObject({ values: new Map(), garbage: true });

@@ -23,8 +23,8 @@ function recorded(version: string, start: string): string {
 const resource = (id: string, spec: unknown): string =>
   JSON.stringify({ node: ryzen, metadata: { id, version: 1 }, spec });
 
-describe.each(recordedVersions())('of talosctl %s', (version) => {
-  it('the machine and its memory', () => {
+describe.each(recordedVersions())('with talosctl %s', (version) => {
+  it('parses the system information and memory modules', () => {
     expect(oneValue('systemInformation', recorded(version, 'get systeminformation'))).toMatchObject({
       manufacturer: 'ASUS',
       product: 'System Product Name',
@@ -41,7 +41,7 @@ describe.each(recordedVersions())('of talosctl %s', (version) => {
     ]);
   });
 
-  it('the time and the load', () => {
+  it('parses the time status, time check and load average', () => {
     expect(oneValue('timeStatus', recorded(version, 'get timestatus'))).toEqual({
       synced: true,
       syncDisabled: false,
@@ -57,7 +57,7 @@ describe.each(recordedVersions())('of talosctl %s', (version) => {
     }
   });
 
-  it('why the short name of the processors is not asked for', () => {
+  it('requests processors by their full type name, because `cpus` is ambiguous', () => {
     const { argv, stderr } = readRecordings(version, 'healthy').find((one) => one.argv[1] === 'cpus') ?? {
       argv: [],
       stderr: '',
@@ -76,11 +76,11 @@ describe('the time check', () => {
     ['2026-11-23 05:02:59.5 +0000 UTC', '2026-11-23 05:02:59 +0000 UTC', 500],
     ['2026-11-23 05:02:59.000000001 +0000 UTC', '2026-11-23 05:03:00 +0000 UTC', -999.999999],
     ['2026-11-23 07:02:59.25 +0200 CEST', '2026-11-23 05:02:58.25 +0000 UTC', 1000],
-  ])('of %s and %s', (own, server, aheadMs) => {
+  ])('computes the offset between %s and %s', (own, server, aheadMs) => {
     expect(oneValue('timeCheck', row(own, server))).toEqual({ server: 'a.server', aheadMs });
   });
 
-  it('passes over what is no time', () => {
+  it('skips invalid timestamps', () => {
     for (const own of ['yesterday', '2026-13-45 99:99:99 +0000 UTC', '\u001b[31m', '-'.repeat(70_000)]) {
       expect(oneValue('timeCheck', row(own, '2026-11-23 05:03:00 +0000 UTC'))).toBeUndefined();
     }
@@ -88,8 +88,8 @@ describe('the time check', () => {
   });
 });
 
-describe('what firmware says', () => {
-  it('may be nothing, in many words', () => {
+describe('hardware values', () => {
+  it('are null if the firmware reports nothing or a placeholder', () => {
     const spec = { manufacturer: 'To Be Filled By O.E.M.', productName: '', version: 'Default string' };
     expect(oneValue('systemInformation', resource('systeminformation', spec))).toEqual({
       manufacturer: null,
@@ -104,7 +104,7 @@ describe('what firmware says', () => {
     expect(oneValue('systemInformation', '')).toBeNull();
   });
 
-  it('may be anything, and is clean', () => {
+  it('are sanitized, and reported as unreadable if they have the wrong type', () => {
     const evil = '\u001b]0;title\u0007\u202Ered\nline';
     const reported = oneValue('processors', resource('CPU-0', { socket: evil, productName: evil, coreCount: 4 }));
     expect(JSON.stringify(reported)).not.toMatch(/\\u001b|\\u0007|\u202e|\\n/);
@@ -113,7 +113,10 @@ describe('what firmware says', () => {
     expect(unreadable.get(ryzen)).toContain('coreCount');
   });
 
-  it.each(['', '\n', 'no load\n', '1 2\n', 'NaN NaN NaN 1/2 3\n', '<html>'])('is no load average: %j', (text) => {
-    expect(oneValue('loadAverage', text)).toBeUndefined();
-  });
+  it.each(['', '\n', 'no load\n', '1 2\n', 'NaN NaN NaN 1/2 3\n', '<html>'])(
+    'omit the load average for the invalid output %j',
+    (text) => {
+      expect(oneValue('loadAverage', text)).toBeUndefined();
+    },
+  );
 });

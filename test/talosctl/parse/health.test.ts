@@ -19,7 +19,7 @@ describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('health as recorded with %s', (ve
     expect(steps.at(-1)?.name).toBe('all k8s nodes to report schedulable');
   });
 
-  it('tells what it waits for', () => {
+  it('reports what a pending step is waiting for', () => {
     expect(stepsOf(recorded(version, 'degraded')).at(-1)).toEqual({
       name: 'kubelet to be healthy',
       state: 'waiting',
@@ -31,7 +31,7 @@ describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('health as recorded with %s', (ve
     );
   });
 
-  it('is the same in pieces of any length', () => {
+  it('gives the same steps for any chunk size', () => {
     const text = recorded(version, 'no-quorum');
     const whole = stepsOf(text);
     fc.assert(
@@ -46,12 +46,12 @@ describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('health as recorded with %s', (ve
 });
 
 describe('health', () => {
-  it('skips what is not there', () => {
+  it('counts a skipped step as passed', () => {
     const text = 'waiting for kube-proxy to report ready: ...\nwaiting for kube-proxy to report ready: SKIP\n';
     expect(stepsOf(text)).toEqual([{ name: 'kube-proxy to report ready', state: 'passed', message: null }]);
   });
 
-  it('shows the newest words of a step only', () => {
+  it('keeps only the latest message of a step', () => {
     const text = 'waiting for a: first\nwaiting for a: 1 error occurred:\n\t* n: second\n\nwaiting for a: third\n';
     expect(stepsOf(text)).toEqual([{ name: 'a', state: 'waiting', message: 'third' }]);
   });

@@ -5,8 +5,8 @@ import degraded from '../../fixtures/talosctl/v1.13.3/degraded/get-machinestatus
   type: 'json',
 };
 
-describe('a run of JSON objects', () => {
-  it('may be pretty-printed or one a line', () => {
+describe('parseJsonStream', () => {
+  it('accepts pretty-printed and single-line objects', () => {
     expect(parseJsonStream('{\n  "a": 1\n}\n{"b":{"c":"}"}}\n')).toEqual({
       objects: [{ a: 1 }, { b: { c: '}' } }],
       broken: false,
@@ -27,7 +27,7 @@ describe('a run of JSON objects', () => {
     expect(parseJsonStream(text)).toEqual({ objects, broken });
   });
 
-  it('gives back what was printed, whatever stands in it', () => {
+  it('round-trips arbitrary objects', () => {
     fc.assert(
       fc.property(fc.array(fc.dictionary(fc.string(), fc.jsonValue())), fc.constantFrom(0, 4), (list, indent) => {
         const printed = list.map((object) => JSON.stringify(object, null, indent)).join('\n');
@@ -37,7 +37,7 @@ describe('a run of JSON objects', () => {
     );
   });
 
-  it('never throws, and keeps what was whole before the cut', () => {
+  it('never throws, and keeps the complete objects before trailing garbage', () => {
     fc.assert(
       fc.property(fc.string(), fc.nat(40), (text, cut) => {
         const whole = '{"whole": true}';
@@ -48,7 +48,7 @@ describe('a run of JSON objects', () => {
   });
 });
 
-it('reads what each machine says of itself', () => {
+it("parseInitialNodeStates returns each node's stage and readiness", () => {
   expect([...parseInitialNodeStates(degraded.stdout)]).toEqual([
     ['192.168.1.101', { stage: 'running', ready: false }],
     ['192.168.1.102', { stage: 'running', ready: true }],
@@ -56,14 +56,14 @@ it('reads what each machine says of itself', () => {
   ]);
 });
 
-it('leaves out what is cut off, or not as expected', () => {
+it('parseInitialNodeStates skips truncated or malformed objects', () => {
   expect(parseInitialNodeStates(degraded.stdout.slice(0, -30)).size).toBe(2);
   expect(parseInitialNodeStates('').size).toBe(0);
   const odd = ['{}', '{"spec":null}', '{"node":"a","spec":{"stage":1,"status":{"ready":true}}}', '{"node":"a"}'];
   expect(parseInitialNodeStates(odd.join('\n')).size).toBe(0);
 });
 
-it('cannot talk to the terminal', () => {
+it('parseInitialNodeStates strips control sequences', () => {
   const text = '{"node":"a","spec":{"stage":"\\u001b[31mrun\\nning","status":{"ready":true}}}';
   expect(parseInitialNodeStates(text).get('a')?.stage).toBe('run ning');
 });

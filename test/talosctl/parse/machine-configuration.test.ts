@@ -40,7 +40,7 @@ const expected = {
 const quotedTwice = (text: string) => printed(JSON.stringify(`${JSON.stringify(text)}\n`));
 
 describe('a machine configuration', () => {
-  it('as recorded: of several documents in one text', () => {
+  it('is parsed from a recording with several documents in one string', () => {
     const recording = readRecordings('v1.13.3', 'healthy').find(({ argv }) => argv.includes('machineconfig'));
     expect(parseMachineConfigurations(recording?.stdout ?? '')).toEqual([
       {
@@ -58,14 +58,14 @@ describe('a machine configuration', () => {
     ]);
   });
 
-  it('as recorded of Talos 1.14: one in use, and one on the disk', () => {
+  it('is parsed from a Talos 1.14 recording with an active and a persistent copy', () => {
     const { stdout } = JSON.parse(recorded('v1.14.0-rc.1', 'configuration.json')) as { stdout: string };
     const both = parseMachineConfigurations(stdout);
     expect(both.map(({ isOnDisk }) => isOnDisk)).toEqual([true, false]);
     for (const { value } of both) expect(value?.documents).toContain('KubeletConfig');
   });
 
-  it('is read as a text, as a block and as a mapping', () => {
+  it('is parsed from a quoted string, a block scalar or a mapping', () => {
     const indented = old.replaceAll(/^/gm, '    ');
     expect(one(quoted(old))).toEqual(expected);
     expect(one(printed(`|\n${indented}`))).toEqual(expected);
@@ -124,7 +124,7 @@ name: not-an-address
     });
   });
 
-  it('in use and another on the disk: the documents are those that the next boot finds', async () => {
+  it('lists the documents of the on-disk copy, which the next boot will use', async () => {
     const node = '192.168.1.101';
     const main = 'machine: {install: {image: a/b:v1}}\n';
     const disk = printed(JSON.stringify(`${main}---\nkind: KubeletConfig\n`)).replace('v1alpha1', 'persistent');
@@ -157,7 +157,7 @@ name: not-an-address
     }
   });
 
-  it('names the services of extensions that have a configuration, and keeps none of it', () => {
+  it('lists the configured extension services, but not their settings', () => {
     const read = one(quoted('kind: ExtensionServiceConfig\nname: tailscale\nenvironment: [TS_AUTHKEY=private]'));
     expect(read).toMatchObject({ serviceConfigs: ['tailscale'] });
     expect(JSON.stringify(read)).not.toContain('private');
@@ -188,7 +188,7 @@ name: not-an-address
     expect(one(quoted(text))).toMatchObject({ installImage: 'a/b:v1', extraKernelArguments: ['quiet', '1'] });
   });
 
-  it('of several nodes is told apart, though one cannot be read', () => {
+  it('is parsed per node, even if that of another node is invalid', () => {
     const stdout = [quoted(old), printed('"a: [b"', 'b'), printed('"machine: {install: 3}"', 'c')].join('---\n');
     expect(parseMachineConfigurations(stdout).map(({ node, value }) => [node, value !== null])).toEqual([
       ['192.168.1.101', true],
@@ -197,7 +197,7 @@ name: not-an-address
     ]);
   });
 
-  it('may have the line ends of Windows, within and without', () => {
+  it('may have CRLF line endings, both in the spec and around it', () => {
     const text = 'machine:\r\n  install:\r\n    image: a/b:v1\r\n---\r\nkind: Layer2VIPConfig\r\nname: 10.0.0.9\r\n';
     const printedOf = (node: string) => quoted(text).replace('192.168.1.101', node).replaceAll('\n', '\r\n');
     const value = {
@@ -212,7 +212,7 @@ name: not-an-address
     ]);
   });
 
-  it('has no secret in the kernel arguments, which a plan quotes', () => {
+  it('has secrets redacted in its kernel arguments, because plans show them', () => {
     const text = 'machine: {install: {extraKernelArgs: ["siderolink.api=https://o?jointoken=hunter"]}}';
     expect(one(quoted(text))?.extraKernelArguments).toEqual(['siderolink.api=https://o?jointoken=[hidden]']);
   });
@@ -234,7 +234,7 @@ name: not-an-address
     ['that is not there', 'node: 192.168.1.101\nmetadata: {}\n'],
     ['that is nested without an end', quoted('['.repeat(100_000))],
     ['with tags of its own', quoted('machine: !!js/function x')],
-  ])('%s is not read', (_, stdout) => {
+  ])('%s is rejected', (_, stdout) => {
     expect(parseMachineConfigurations(stdout).every(({ value }) => value === null)).toBe(true);
   });
 

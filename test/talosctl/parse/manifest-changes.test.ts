@@ -6,8 +6,8 @@ import { simulate } from '../../helpers/simulate.ts';
 const none = { created: [], changed: [], deleted: [], unknown: [] };
 const read = (...lines: readonly string[]) => parseManifestChanges(['updating manifests', ...lines].join('\r\n'));
 
-describe('the changes of upgrade-k8s to manifests', () => {
-  it('have the deletions of a real dry run', () => {
+describe('the manifest changes of upgrade-k8s', () => {
+  it('include the deletions of a real dry run', () => {
     const [recording] = readRecordings('v1.13.3', 'real-manifests-pruned');
     expect(parseManifestChanges(recording?.stdout ?? '')).toEqual({
       ...none,
@@ -28,7 +28,7 @@ describe('the changes of upgrade-k8s to manifests', () => {
     expect(parseManifestChanges(preview?.stdout ?? '')?.unknown).toEqual([]);
   });
 
-  it('have no line of a diff, which may hold secrets', () => {
+  it('exclude diff lines, which may contain secrets', () => {
     const diff = ['--- a/v1.Secret/a/b', '@@ -1,4 +1,4 @@', ' data:', '   id: YQ==', '-  key: b2xk', ' type: Opaque'];
     expect(read(' < configured Secret/a/b', ...diff, ' < created ClusterRole/system:a b')).toEqual({
       ...none,
@@ -37,7 +37,7 @@ describe('the changes of upgrade-k8s to manifests', () => {
     });
   });
 
-  it('have each line that is not understood, also right after a diff', () => {
+  it('list every unrecognized line, even right after a diff', () => {
     const lines = ['-a: b', ' < Removed Job/a/b', '-a: b', ' Pruned Job/a/c', '   key: b2xk', 'would delete 3 objects'];
     expect(read(...lines)?.unknown).toEqual(['< Removed Job/a/b', 'Pruned Job/a/c', 'would delete 3 objects']);
   });
@@ -50,7 +50,7 @@ describe('the changes of upgrade-k8s to manifests', () => {
     });
   });
 
-  it('are printed by the practice cluster as by talosctl', async () => {
+  it("are printed by the practice cluster in talosctl's format", async () => {
     const run = async (flags: string) =>
       (await simulate(`upgrade-k8s -n 192.168.1.101 --to 1.34.1 ${flags}`.trim())).stdout;
     const preview = await run('--dry-run');

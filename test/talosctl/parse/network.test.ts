@@ -30,7 +30,7 @@ describe.each(recordedVersions())('netstat of talosctl %s', (version) => {
 describe('netstat', () => {
   const header = 'NODE   Proto   Recv-Q   Send-Q   Local Address   Foreign Address   State    PID/Program name\n';
 
-  it('also tells programs, IPv6, and what has no state', () => {
+  it('parses programs, IPv6 addresses and sockets without a state', () => {
     const { values } = connectionsOf(
       `${header}x      tcp6    0        0        :::6443         :::*              LISTEN   3018/kube api\nx      udp     0        12       0.0.0.0:68      0.0.0.0:*                  -\n`,
     );
@@ -40,7 +40,7 @@ describe('netstat', () => {
     ]);
   });
 
-  it('without a connection is none, and garbage is no connection', () => {
+  it('returns an empty list for a bare header, and no value for garbage', () => {
     expect(connectionsOf(header).values.get(node)).toEqual([]);
     const { values, garbage } = connectionsOf(`${header}x      \u001b[2Jtcp   no     0        a   b\n`);
     expect(garbage).toBe(true);
@@ -50,8 +50,8 @@ describe('netstat', () => {
 
 const resource = (spec: unknown) => JSON.stringify({ node, metadata: { id: 'an\u001b[31m id', version: 1 }, spec });
 
-describe('resources of the network', () => {
-  it('may tell little, and what they tell is clean', () => {
+describe('parsing network resources', () => {
+  it('returns null for missing link fields, and sanitizes the name', () => {
     const read = createResourceParser(readLinks, 'null-when-none');
     const [link] =
       read(resource({ speedMbit: 4_294_967_295, hardwareAddr: '' }), [node], () => true, 0).values.get(node) ?? [];
@@ -65,7 +65,7 @@ describe('resources of the network', () => {
     expect(link?.name).not.toContain('\u001b');
   });
 
-  it('a route to everywhere is the default route, of either family', () => {
+  it('recognizes IPv4 and IPv6 default routes', () => {
     const read = createResourceParser(readRoutes, 'null-when-none');
     for (const dst of ['', '0.0.0.0/0', '::/0', null]) {
       const [route] = read(resource({ dst, table: 7 }), [node], () => true, 0).values.get(node) ?? [];
@@ -73,7 +73,7 @@ describe('resources of the network', () => {
     }
   });
 
-  it('time servers are those of all resources', () => {
+  it('collects time servers from all resources', () => {
     const read = createResourceParser(readTimeServers, 'null-when-none');
     const text = resource({ timeServers: ['a.example', '\u0007b.example'] }) + resource({ timeServers: null });
     expect(read(text, [node], () => true, 0).values.get(node)).toEqual(['a.example', 'b.example']);
@@ -81,7 +81,7 @@ describe('resources of the network', () => {
 });
 
 describe('/proc/net/dev', () => {
-  it('is read line by line, whatever stands close to the colon', () => {
+  it('is parsed per device, with or without a space after the colon', () => {
     const text =
       'Inter-|   Receive  |  Transmit\n face |bytes packets errs\n    lo: 1 2 3 4 0 0 0 0 5 6 7 8 0 0 0 0\neth0.7:10 2 0 0 0 0 0 0 5 6 0 0 0 0 0 0\n';
     expect(parseDeviceCounters(text)).toEqual([
@@ -94,7 +94,7 @@ describe('/proc/net/dev', () => {
     ]);
   });
 
-  it('another text is refused', () => {
+  it('is rejected if it lists no device', () => {
     expect(() => parseDeviceCounters('no such file')).toThrow('no device');
   });
 });

@@ -25,10 +25,10 @@ describe.each(recordedVersions())('processes of talosctl %s', (version) => {
   });
 });
 
-describe('a row', () => {
+describe('a process row', () => {
   const row = { PID: '7', STATE: 'S', THREADS: '2', 'CPU-TIME': '1.50', RESMEM: '', VIRTMEM: '1 PB' };
 
-  it('may lack what is not told', () => {
+  it('may lack optional values', () => {
     expect(parseProcessRow(row)).toMatchObject({
       residentBytes: null,
       virtualBytes: 1e15,
@@ -40,7 +40,7 @@ describe('a row', () => {
     );
   });
 
-  it('is none without numbers, and is clean whatever it holds', () => {
+  it('is rejected without a valid PID, and has its command sanitized', () => {
     expect(parseProcessRow({ ...row, PID: 'x' })).toBeNull();
     expect(parseProcessRow({ ...row, PID: '-1' })).toBeNull();
     expect(parseProcessRow({})).toBeNull();
@@ -48,13 +48,13 @@ describe('a row', () => {
   });
 });
 
-describe('the parent of a process', () => {
-  it('stands behind a name that may hold anything', () => {
+describe('the parent PID', () => {
+  it('is parsed even if the process name contains spaces or parentheses', () => {
     expect(parseParentPid('42 (kubelet) S 17 42 42 0 -1')).toBe(17);
     expect(parseParentPid('42 (a) S 9) (b c) R 18 42')).toBe(18);
   });
 
-  it('is none of the first process, nor of what is no such line', () => {
+  it('is null for PID 1 and for invalid input', () => {
     expect(parseParentPid('1 (init) S 0 1 1')).toBeNull();
     expect(parseParentPid('')).toBeNull();
     expect(parseParentPid('garbage ) x y z')).toBeNull();

@@ -15,7 +15,7 @@ talos03   udevd      Running   OK   2m41s ago   Health check successful
 talos04   apid       Running   OK   2m41s ago   Health check successful
 `;
 
-it('a message of several lines is one, and takes nothing from the services and nodes behind it', () => {
+it('joins a multi-line message without losing the services and nodes after it', () => {
   const { values, garbage } = parseServices(broken, ['talos03', 'talos04'], () => true, 1_000_000);
   const reported = values.get('talos03')?.map(({ id, state, health, message }) => [id, state, health, message]);
   expect(reported).toEqual([
@@ -33,13 +33,13 @@ it('a message of several lines is one, and takes nothing from the services and n
   expect(garbage).toBe(false);
 });
 
-it('what is cut off within a line costs only the node that stands there', () => {
+it('drops only the node whose line is truncated', () => {
   const cut = broken.slice(0, broken.indexOf('talos04') + 12);
   const { values } = parseServices(cut, ['talos03', 'talos04'], () => true, 1_000_000);
   expect([...values.keys()]).toEqual(['talos03']);
 });
 
-it('a service that Talos never checks cannot fail its check, though Talos 1.8.3 says so', () => {
+it('ignores the "Fail" that Talos 1.8.3 reports for a service without a health check', () => {
   const listed = `NODE        SERVICE      STATE     HEALTH   LAST CHANGE   LAST EVENT
 worker-01   ext-iscsid   Running   Fail     20h0m0s ago   Started task ext-iscsid (PID 1834) for container ext-iscsid
 worker-01   kubelet      Running   Fail     20h0m0s ago   Started task kubelet (PID 1901) for container kubelet
@@ -71,14 +71,14 @@ describe.each(recordedVersions())('events of a service by talosctl %s', (version
   });
 });
 
-describe('what is printed', () => {
-  it('is no answer without its events', () => {
+describe('the output of talosctl service', () => {
+  it('gives no value if it is empty, garbage or truncated', () => {
     expect(parse('', [node], () => true, now).values.size).toBe(0);
     expect(parse('garbage\n', [node], () => true, now)).toMatchObject({ garbage: true });
     expect(parse('EVENTS   ', [node], () => false, now).values.size).toBe(0);
   });
 
-  it('is cleaned, and lines that are none are passed over', () => {
+  it('is sanitized, and lines that are not events are skipped', () => {
     const stdout =
       'NODE  n\nEVENTS   [Failed]: bad \x1b[31mred (with) brackets (3s ago)\nmore of it\n         [Waiting]: no age\n';
     expect(parse(stdout, [node], () => true, now).values.get(node)).toEqual([

@@ -20,7 +20,7 @@ after
   ]);
 });
 
-it('reads the table of talosctl 1.6, whose heading stands on standard output', () => {
+it('reads the table of talosctl 1.6, whose heading goes to stdout', () => {
   const stderr = `   SOURCE          ERROR
    192.168.1.103   rpc error: code = Unavailable desc = connection error
 `;
@@ -29,7 +29,7 @@ it('reads the table of talosctl 1.6, whose heading stands on standard output', (
   ]);
 });
 
-it('reads what talosctl 1.14 says of Kubernetes at its end; a worker has none to tell of', () => {
+it('reads the trailing Kubernetes error of talosctl 1.14, but ignores it for a worker', () => {
   const below = (words: string) =>
     parseSupportProblems(`Support bundle is written to x\nfailed to create kubernetes client: ${words}\n`);
   const dial = 'Get "https://192.168.1.101:6443/api/v1": dial tcp: connect: connection refused';
@@ -39,19 +39,19 @@ it('reads what talosctl 1.14 says of Kubernetes at its end; a worker has none to
   );
 });
 
-it('finds none where there is no table', () => {
+it('returns no problems if there is no table', () => {
   expect(parseSupportProblems('')).toEqual([]);
   expect(parseSupportProblems('error: no\nSupport bundle is written to x\n')).toEqual([]);
 });
 
-it('takes neither escapes nor more than is worth reading', () => {
+it('strips escape sequences, and returns at most 200 problems', () => {
   const rows = Array.from({ length: 5000 }, (_, index) => `   n${index}   \u001b[31mbad\u001b[0m`).join('\n');
   const problems = parseSupportProblems(`Processed with errors:\n${rows}`);
   expect(problems).toHaveLength(200);
   expect(problems[0]).toEqual({ source: 'n0', message: 'bad' });
 });
 
-it('shows output that is neither the table nor the last line', () => {
+it('reports unrecognized output as a problem', () => {
   expect(parseSupportProblems('3 things went wrong\n')).toEqual([
     { source: 'talosctl', message: expect.stringContaining('"3 things went wrong"') },
   ]);

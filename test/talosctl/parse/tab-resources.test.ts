@@ -24,9 +24,9 @@ const types = (stdout: string) =>
 const table = (stdout: string, asked: readonly string[] = [ryzen], answered = all) =>
   parseResourceTable(stdout, asked, answered, 0);
 
-describe.each(recordedVersions())('of talosctl %s', (version) => {
+describe.each(recordedVersions())('with talosctl %s', (version) => {
   const isNewer = isOfNewerLab(version);
-  it('the types, with what their columns show', () => {
+  it('parses resource types and the paths of their columns', () => {
     const list = types(recorded(version, `get rd -n ${ryzen} -o json`));
     expect(list).toHaveLength(isNewer ? 167 : 48);
     const sensitive = list.filter(({ isSensitive }) => isSensitive).map(({ name }) => name);
@@ -57,7 +57,7 @@ describe.each(recordedVersions())('of talosctl %s', (version) => {
     expect(paths.get('machinestatuses.runtime.talos.dev')).toEqual(['stage', 'status.ready']);
   });
 
-  it('the same types in the table', () => {
+  it('parses the table of resource types', () => {
     const { values, garbage } = table(recorded(version, `get rd -n ${ryzen}`));
     const { columns, rows } = values.get(ryzen) ?? { columns: [], rows: [] };
     expect(columns).toEqual(['NAMESPACE', 'TYPE', 'ID', 'VERSION', 'ALIASES']);
@@ -72,7 +72,7 @@ describe.each(recordedVersions())('of talosctl %s', (version) => {
     expect(garbage).toBe(false);
   });
 
-  it('a table with cells that hold spaces, of one node and of three', () => {
+  it('parses tables with spaces in cells, for one node and for three', () => {
     const members = table(recorded(version, `get members -n ${ryzen}`)).values.get(ryzen);
     expect(members?.columns).toEqual([
       'NAMESPACE',
@@ -90,7 +90,7 @@ describe.each(recordedVersions())('of talosctl %s', (version) => {
     expect([...values].map(([node, { rows }]) => [node, rows[0]?.at(-1)])).toEqual(three.map((one) => [one, 'true']));
   });
 
-  it('what is watched, however its output is cut', () => {
+  it('parses --watch output for any chunk size', () => {
     const stdout = recorded(version, `get services -n ${ryzen} -o json --watch`);
     const whole = parseWatchChunk(initialWatchParserState, stdout);
     expect([...whole.watch.resources.keys()].map((key) => key.split('/')[1])).toContain('kubelet');
@@ -109,7 +109,7 @@ describe.each(recordedVersions())('of talosctl %s', (version) => {
   });
 
   // Of the other two no machine configuration was recorded.
-  it.runIf(version === 'v1.13.3')('a machine configuration, whose spec is one text', () => {
+  it.runIf(version === 'v1.13.3')('parses a machine configuration whose spec is a string', () => {
     const text = parseResourceText(recorded(version, `get machineconfig v1alpha1 -n ${ryzen} -o yaml`));
     expect(text.type).toBe('machineconfigs.config.talos.dev');
     expect(text.specText?.split('\n')[0]).toMatch(/^version: v1alpha1/);
@@ -120,8 +120,8 @@ describe.each(recordedVersions())('of talosctl %s', (version) => {
   });
 });
 
-describe('a table that is none', () => {
-  it('of a type that the node has none of is empty', () => {
+describe('unusual table output', () => {
+  it('gives an empty table if the node has no resources of the type', () => {
     expect(table('').values.get(ryzen)).toEqual({ columns: [], rows: [] });
   });
 
@@ -130,17 +130,17 @@ describe('a table that is none', () => {
     ['other words', 'something else\n', all],
     ['a table that ends within a line', 'NODE   NAMESPACE   TYPE\n192.168.1.101   run', all],
     ['bytes of all kinds', '\u0000\u001b[2J\u009b31m\n\ud800\n', all],
-  ])('%s', (_, stdout, answered) => {
+  ])('gives no value for %s', (_, stdout, answered) => {
     expect(table(stdout, [ryzen], answered).values.size).toBe(0);
   });
 
-  it('two columns of one name keep both cells', () => {
+  it('keeps both cells if two columns have the same name', () => {
     const stdout =
       'NODE            NAMESPACE   TYPE          ID             VERSION   TYPE\n192.168.1.101   config      MachineType   machine-type   1         worker\n';
     expect(table(stdout).values.get(ryzen)?.rows).toEqual([['config', 'MachineType', 'machine-type', '1', 'worker']]);
   });
 
-  it('cells that would talk to the terminal are cleaned', () => {
+  it('has control sequences stripped from its cells', () => {
     const stdout = `NODE            NAMESPACE   TYPE   ID\n192.168.1.101   \u001b[31mx\u001b[0m   T      id\n`;
     expect(table(stdout).values.get(ryzen)?.rows[0]?.join('')).not.toMatch(/[\u0000-\u001f]/);
   });
@@ -149,13 +149,13 @@ describe('a table that is none', () => {
 describe('hostile resources', () => {
   const envelope = (id: string, spec: unknown) => JSON.stringify({ node: ryzen, metadata: { id, version: 1 }, spec });
 
-  it('a type whose name is no word cannot be picked', () => {
+  it('a type whose name is not a safe argument is skipped', () => {
     const spec = { displayType: 'X\u001b[2J', aliases: ['a\u0007'], printColumns: null };
     const list = types([envelope('-n', spec), envelope('a b', spec), envelope('x.y', spec)].join('\n'));
     expect(list.map(({ name, title, aliases }) => [name, title, aliases])).toEqual([['x.y', 'X', ['a']]]);
   });
 
-  it('YAML that cannot be read has no type, and is clean', () => {
+  it('invalid YAML has no type, and is sanitized', () => {
     for (const text of ['a: [', ': : :', '&a [*a', '\t- x', '['.repeat(5000), '']) {
       expect(parseResourceText(text).specText).toBeNull();
     }
@@ -167,20 +167,20 @@ describe('hostile resources', () => {
     expect(parseResourceText(bomb.join('\n')).type).toBeNull();
   });
 
-  it('warns of nothing on standard error, where a warning would quote it', () => {
+  it('odd YAML emits no process warning, which could quote secrets', () => {
     const warnings = vi.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
     parseResourceText('metadata:\n  id: x\nspec:\n  ? {token: s3cret}\n  : a\n  b: !odd s3cret\n');
     expect(warnings).not.toHaveBeenCalled();
   });
 
-  it('what is no event of a watch is passed over, and never kept for ever', () => {
+  it('invalid watch events are skipped, and the buffer is bounded', () => {
     const garbage = ['{}\n', '{\n"event": "created"\n}\n', 'noise\n}\n', '{\n  "event": "exploded"\n}\n'];
     const read = garbage.reduce(parseWatchChunk, initialWatchParserState);
     expect(read.watch).toBe(initialWatchParserState.watch);
     expect(parseWatchChunk(initialWatchParserState, 'x'.repeat(5_000_000)).rest).toBe('');
   });
 
-  it('a spec that is deep, or wide, is cut', () => {
+  it('a very deep or wide spec is truncated', () => {
     let deep: unknown = 'end';
     for (let at = 0; at < 200; at++) deep = { deeper: deep };
     const wide = Object.fromEntries(Array.from({ length: 5000 }, (_, at) => [`k${at}\u001b[2J`, 'x'.repeat(9000)]));

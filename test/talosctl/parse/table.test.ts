@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { parseTalosctlTable } from '../../../source/talosctl/parse/table.ts';
 
 describe('a table of talosctl', () => {
-  it('has cells below their headings, with blanks inside', () => {
+  it('is split at the heading positions, so cells may contain spaces', () => {
     const text = [
       'NODE            DB SIZE   IN USE           ERRORS',
       '192.168.1.101   59 MB     21 MB (36.16%)   ',
@@ -30,7 +30,7 @@ describe('a table of talosctl', () => {
     ]);
   });
 
-  it.each(['', 'garbage', 'NODES\nx'])('is none: %j', (text) => {
+  it.each(['', 'garbage', 'NODES\nx'])('is not found in %j', (text) => {
     expect(parseTalosctlTable(text, ['NODE'])).toBeNull();
   });
 });

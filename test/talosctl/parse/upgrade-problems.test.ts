@@ -54,14 +54,14 @@ describe('an error of talosctl', () => {
     expect(problemOf(text)).toMatchObject({ kind, message });
   });
 
-  it('is a refusal only before something was begun, and when the server turned it down', () => {
+  it('counts as a refusal only if the server rejected the request before anything started', () => {
     const etcd = 'rpc error: code = Unknown desc = error validating etcd for upgrade: no';
     expect(problemOf(etcd)?.isRefusal).toBe(true);
     expect(problemOf(etcd, true)?.isRefusal).toBe(false);
     expect(problemOf('dial tcp 10.0.0.1:50000: connect: connection refused')?.isRefusal).toBe(false);
   });
 
-  it('has a hint where there is one, by its kind or by its words', () => {
+  it('gets a hint if its kind or message is recognized', () => {
     expect(problemOf('x: no space left on device')?.hint).toContain('boot partition');
     expect(problemOf('rpc error: code = PermissionDenied desc = no')?.hint).toContain('os:admin');
     expect(problemOf('locked')?.hint).toBeNull();
@@ -75,7 +75,7 @@ describe('an error of talosctl', () => {
     expect(problem?.hint).toContain('left cordoned');
   });
 
-  it('is told once, is short, and goes on in the next line', () => {
+  it('is deduplicated, truncated, and joined with its continuation line', () => {
     const problems = createProblemCollector();
     problems.appendContinuation('of nothing');
     problems.add('other', 'a', false);
@@ -94,7 +94,7 @@ describe('an error of talosctl', () => {
     'image "',
     '"x": service: a message: ',
   ])(
-    'of a line as long as there can be costs next to nothing: %j again and again',
+    'is parsed quickly and truncated for a very long line of repeated %j',
     (word) => {
       expect(problemOf(word.repeat(1000))?.message.length).toBeLessThanOrEqual(300);
     },
@@ -103,7 +103,7 @@ describe('an error of talosctl', () => {
 });
 
 describe('the error that ends a drain', () => {
-  it('names the pods, be they evicted, deleted or waited for', () => {
+  it('names the pods that were being evicted, deleted or waited for', () => {
     const evictions = createEvictionTracker();
     evictions.recordRequest('default', 'web', 1);
     evictions.readError(
@@ -117,15 +117,15 @@ describe('the error that ends a drain', () => {
     ]);
   });
 
-  it('may name nobody', () => {
+  it('may name no pod', () => {
     const evictions = createEvictionTracker();
     evictions.readError('error draining node "m1": context canceled', 1);
     expect(evictions.left()).toEqual([]);
   });
 });
 
-describe('pods that were asked to go', () => {
-  it('are in the way until they are gone; the reason stays when they are asked again', () => {
+describe('pods being evicted', () => {
+  it('stay listed until they are gone, and keep their refusal reason across retries', () => {
     const evictions = createEvictionTracker();
     evictions.recordRequest('a', 'one', 1);
     evictions.refuse('a', 'two', 'budget', 2);
@@ -136,7 +136,7 @@ describe('pods that were asked to go', () => {
     expect(evictions.left()).toEqual([]);
   });
 
-  it('have names that Kubernetes would take', () => {
+  it('are ignored if their name is too long for Kubernetes', () => {
     const evictions = createEvictionTracker();
     evictions.recordRequest('a', 'x'.repeat(600), 1);
     expect(evictions.left()).toEqual([]);

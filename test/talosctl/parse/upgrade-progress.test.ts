@@ -77,31 +77,34 @@ describe.each([
   ['v1.6.4', 'power', 'reboot', back],
   ['v1.9.5', 'power', 'reboot', back],
 ] as const)('%s, %s, %s', (version, scenario, flag, states) => {
-  it('went through every step, without a problem', () => {
+  it('reports every step as completed, without problems', () => {
     const progress = toldBy(version, scenario, flag);
     expect(statesOf(progress)).toBe(states);
     expect(progress).toMatchObject({ problems: [], evictions: [], isPostCheckPassed: true });
   });
 });
 
-describe('what ends with the node away', () => {
-  it.each(['v1.6.4', 'v1.9.5'])('a reset of %s, whose talosctl waits on until it is ended', (version) => {
-    const progress = toldBy(version, 'power', 'reset');
-    expect(statesOf(progress)).toBe('drain done, leave done, stop done, wipe done, down not seen');
-    expect(progress).toMatchObject({
-      isSequenceDone: true,
-      isPostCheckPassed: false,
-      problems: [{ kind: 'aborted', isRefusal: false }],
-    });
-  });
+describe('commands that leave the node down', () => {
+  it.each(['v1.6.4', 'v1.9.5'])(
+    'a reset with %s completes, although talosctl keeps waiting until it is stopped',
+    (version) => {
+      const progress = toldBy(version, 'power', 'reset');
+      expect(statesOf(progress)).toBe('drain done, leave done, stop done, wipe done, down not seen');
+      expect(progress).toMatchObject({
+        isSequenceDone: true,
+        isPostCheckPassed: false,
+        problems: [{ kind: 'aborted', isRefusal: false }],
+      });
+    },
+  );
 
-  it('a shutdown of v1.13.3, which ends by itself', () => {
+  it('a shutdown with v1.13.3 completes, and talosctl exits by itself', () => {
     const progress = toldBy('v1.13.3', 'power', 'shutdown');
     expect(statesOf(progress)).toBe('drain done, stop done, down not seen');
     expect(progress).toMatchObject({ isSequenceDone: true, isPostCheckPassed: false, problems: [] });
   });
 
-  it('a reset of v1.13.3 that finds another authority: it printed nothing, and is no refusal', () => {
+  it('a reset with v1.13.3 that hits an unknown CA is a connection problem, not a refusal', () => {
     const progress = toldBy('v1.13.3', 'power', 'reset');
     expect(progress).toMatchObject({
       isSequenceDone: false,
@@ -111,7 +114,7 @@ describe('what ends with the node away', () => {
   });
 
   it.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])(
-    'cut anywhere, a recording of %s never tells its end before it was said',
+    'a chunked recording of %s is not reported as done before its completion line',
     (version) => {
       for (const { recording } of all.filter((one) => one.version === version && one.scenario === 'power')) {
         if (!['reset', 'shutdown'].includes(recording.argv[0] ?? '')) continue;
@@ -240,7 +243,7 @@ describe.each([
       ] as const,
   ),
 ] as const)('%s, %s', (version, scenario, states, problems) => {
-  it('tells how far it came, and why no further', () => {
+  it('reports the steps reached and the cause of the failure', () => {
     const progress = toldBy(version, scenario, 'upgrade');
     expect(statesOf(progress)).toBe(states);
     expect(progress.problems).toMatchObject(problems);
@@ -263,7 +266,7 @@ describe('a drain that does not end', () => {
     ]);
   });
 
-  it('shows who is still there while it runs, and since when', () => {
+  it('lists the remaining pods while it runs, with the time their eviction began', () => {
     const begun = lines(`${node}: pulled image i`, `${node}: upgrade completed`, 'm1: draining node');
     const asked = lines('m1: evicting pod a/one', 'm1: evicting pod b/two', 'm1: evicting pod b/two');
     const refused = 'm1: failed to evict pod b/two: Cannot evict pod: disruption budget\n';
@@ -274,7 +277,7 @@ describe('a drain that does not end', () => {
     expect(stepOf(progress, 'drain')).toMatchObject({ state: 'running', startedAt: 2000 });
   });
 
-  it('may be followed by an uncordon, which proves nothing of the reboot', () => {
+  it('may be followed by an uncordon, which does not mark the reboot as done', () => {
     const progress = reported(
       upgrade,
       ...lines(`${node}: pulled image i`, `${node}: upgrade completed`, 'm1: cordoning node'),
@@ -302,7 +305,7 @@ describe('the times of the steps', () => {
   });
 });
 
-describe('what the node reports', () => {
+describe('parsing node events', () => {
   const down = lines(
     `"${node}": actor ID: 1`,
     `"${node}": phase: drain action: START`,
@@ -313,19 +316,19 @@ describe('what the node reports', () => {
   );
   const away = `"${node}": unavailable, retrying...\n`;
 
-  it('is no boot before the node was away', () => {
+  it('does not start the boot step before the node has gone down', () => {
     const progress = reported(legacy, ...down, `"${node}": phase: reboot action: START\n`);
     expect(stepOf(progress, 'boot')?.state).toBe('waiting');
   });
 
-  it('is still the drain when a shutdown stores its intent', () => {
+  it('counts the storeShutdown phase as part of the drain step', () => {
     const first = lines(`"${node}": phase: storeShutdown action: START`, `"${node}": phase: drain action: START`);
     expect(statesOf(reported(getCommandTraits('shutdown', ['shutdown']), ...first))).toBe(
       'drain running, stop waiting, down waiting',
     );
   });
 
-  it('may look like an error and be none', () => {
+  it('ignores messages that only look like errors', () => {
     const progress = reported(legacy, ...down);
     expect(progress.problems).toEqual([]);
     expect(stepOf(progress, 'down')).toMatchObject({
@@ -334,7 +337,7 @@ describe('what the node reports', () => {
     });
   });
 
-  it('is no boot, and no end, as long as the node was not asked to go down', () => {
+  it('ignores boot and completion events before the reboot has been requested', () => {
     const again = lines(
       `"${node}": unavailable, retrying...`,
       `"${node}": sequence: boot action: START`,
@@ -347,7 +350,7 @@ describe('what the node reports', () => {
     );
   });
 
-  it('is short: what the machine still waits for', () => {
+  it('summarizes the unmet conditions of a booting machine', () => {
     const stage = `"${node}": stage: BOOTING ready: false unmetCond: [name:"services"  reason:"etcd not running" name:"nodeReady" reason:"node \\"m1mac\\" is not ready"]\n`;
     expect(stepOf(reported(legacy, ...down, away, stage), 'boot')).toMatchObject({
       state: 'running',
@@ -355,14 +358,14 @@ describe('what the node reports', () => {
     });
   });
 
-  it('may be that a sequence has failed, which fails the step', () => {
+  it('fails the current step if a sequence fails', () => {
     const failed = `"${node}": sequence: upgrade action: NOOP error: [code: task 1/1: failed to unmount message: INTERNAL]\n`;
     const progress = reported(legacy, ...down.slice(0, 3), failed);
     expect(stepOf(progress, 'stop')?.state).toBe('failed');
     expect(progress.problems).toMatchObject([{ kind: 'other', message: 'task 1/1: failed to unmount' }]);
   });
 
-  it('may be that the installer has failed, after the node has told the end of its phase', () => {
+  it('detects an installer failure reported after the upgrade phase has ended', () => {
     const ended = `"${node}": phase: upgrade action: STOP\n`;
     const error =
       'sequence failed: error running phase 9 in upgrade sequence: task 1/1: failed, task "upgrade" failed: exit code 1';
@@ -382,7 +385,7 @@ describe('what the node reports', () => {
   it.each([
     ['with words behind its exit code', 'upgrade failed with exit code 7 (installation error)'],
     ['without', 'upgrade failed with exit code 1'],
-  ])('is why the installer failed, %s', (_, end) => {
+  ])('extracts why the installer failed (%s)', (_, end) => {
     const reason = 'failed to install to /dev/vda: no such device';
     const progress = reported(
       upgrade,
@@ -395,27 +398,27 @@ describe('what the node reports', () => {
     expect(progress.problems).toMatchObject([{ kind: 'install', message: reason }]);
   });
 
-  it('has steps before the ones that were seen', () => {
+  it('marks skipped earlier steps as "not seen"', () => {
     const progress = reported(legacy, ...down.slice(0, 1), ...down.slice(3));
     expect(statesOf(progress)).toMatch(/^pull done, drain not seen, stop not seen, install done, reboot done/);
   });
 });
 
-describe('an older node', () => {
+describe('the legacy fallback message for an older node', () => {
   const fallback = 'New upgrade API is not available, falling back to legacy\n';
 
-  it('leads by itself, also when talosctl could', () => {
+  it('switches to the node-driven upgrade steps', () => {
     const progress = reported(upgrade, fallback);
     expect(progress.generation).toBe('legacy');
     expect(statesOf(progress)).toMatch(/^pull running, drain waiting, stop waiting, install waiting/);
   });
 
-  it('is not one because an installer says so', () => {
+  it('is ignored once a client-driven install has begun', () => {
     expect(reported(upgrade, `${node}: pulled image i\n`, fallback).generation).toBe('client-driven');
   });
 });
 
-describe.each(recordedVersions())('a role that may not do it, in %s', (version) => {
+describe.each(recordedVersions())('a permission error in %s', (version) => {
   it.each(['upgrade', 'reboot'])('is a refusal: %s', (command) => {
     expect(toldBy(version, 'role-reader', command).problems).toMatchObject([
       { kind: 'permission', hint: expect.stringContaining('os:admin'), isRefusal: true },
@@ -423,15 +426,15 @@ describe.each(recordedVersions())('a role that may not do it, in %s', (version) 
   });
 });
 
-describe('an upgrade that nobody waits for', () => {
+describe('an upgrade with --wait=false', () => {
   it.each(['v1.6.4', 'v1.9.5'])('is acknowledged on standard output, in %s', (version) => {
     const progress = toldBy(version, 'upgrade-ok', '--wait=false');
     expect(statesOf(progress)).toMatch(/^pull done, drain waiting/);
   });
 });
 
-describe('an installer', () => {
-  it('may print what talosctl prints: it is only taken for its words', () => {
+describe('installer output', () => {
+  it("does not advance the steps, even if it looks like talosctl's own messages", () => {
     const progress = reported(
       upgrade,
       ...lines(
@@ -447,7 +450,7 @@ describe('an installer', () => {
 });
 
 describe('control sequences', () => {
-  it('are in no words, no names and no message', () => {
+  it('are stripped from step texts, pod names and error messages', () => {
     const dirty = '\u001b[31m\u202e\u001b]0;x\u0007';
     const progress = reported(
       upgrade,
@@ -476,7 +479,7 @@ function atOnce(command: CommandTraits, pieces: readonly string[]): ReportedProg
 const nameOf = ({ version, scenario, recording }: (typeof all)[number]) =>
   `${version} ${scenario} ${recording.argv.slice(0, 3).join(' ')} ${recording.argv.slice(4).join(' ').length}`;
 
-it('there are all the recordings', () => {
+it('finds at least 31 recordings', () => {
   expect(all.length).toBeGreaterThanOrEqual(31);
 });
 
@@ -484,7 +487,7 @@ describe.each(all.map((one) => ({ ...one, name: nameOf(one) })))('$name', ({ ver
   const command = commandOf(version, recording);
   const text = recording.stderr;
 
-  it('is the same, wherever it is cut', () => {
+  it('gives the same progress however it is chunked', () => {
     const whole = atOnce(command, [text]);
     fc.assert(
       fc.property(fc.array(fc.nat(text.length), { maxLength: 40 }), (cuts) => {
@@ -494,7 +497,7 @@ describe.each(all.map((one) => ({ ...one, name: nameOf(one) })))('$name', ({ ver
     );
   });
 
-  it('tells nothing that the rest takes back, wherever it ends', () => {
+  it('never reports progress that later output reverts, wherever it is split', () => {
     fc.assert(
       fc.property(fc.nat(text.length), (end) => {
         expectForward(command, [text.slice(0, end), text.slice(end)]);
@@ -541,7 +544,7 @@ describe('lines in any order, with garbage among them', () => {
     isDrained: fc.boolean(),
   });
 
-  it('never take a step back', () => {
+  it('never move a step backward', () => {
     fc.assert(
       fc.property(commands, fc.array(line, { maxLength: 60 }), (command, some) => {
         expectForward(command, lines(...some));
@@ -552,7 +555,7 @@ describe('lines in any order, with garbage among them', () => {
 });
 
 describe('endless output', () => {
-  it('costs no more memory than a line, and a few words', () => {
+  it('keeps the number of evictions and problems and the total size bounded', () => {
     const following = createUpgradeProgressParser(upgrade, 0);
     const begun = lines(`${node}: pulled image i`, `${node}: upgrade completed`, 'm1: draining node');
     for (const one of begun) following.push('stderr', one, 0);
@@ -568,8 +571,8 @@ describe('endless output', () => {
   });
 });
 
-describe('output that breaks off', () => {
-  it('still tells the error it had begun, but no half of a name', () => {
+describe('truncated output', () => {
+  it('reports a partial error, but not a partial pod name', () => {
     const following = createUpgradeProgressParser(upgrade, 0);
     const begun = lines(`${node}: pulled image i`, `${node}: upgrade completed`, 'm1: draining node');
     for (const one of begun) following.push('stderr', one, 0);
@@ -580,7 +583,7 @@ describe('output that breaks off', () => {
   });
 });
 
-it('a drain without the eviction API deletes pods, in the words of talosctl 1.14', () => {
+it('tracks the pod deletions that talosctl 1.14 prints for a drain without the eviction API', () => {
   const said = [
     'pulled image a',
     'upgrade completed',
@@ -593,7 +596,7 @@ it('a drain without the eviction API deletes pods, in the words of talosctl 1.14
   expect(evictions).toMatchObject([{ name: 'c', reason: 'no' }]);
 });
 
-it('output that is not understood proves no step', () => {
+it('unrecognized output marks no step as done', () => {
   const progress = reported(upgrade, ...lines('something new', `${node}: something new`, `"${node}": something new`));
   expect(progress.steps.filter(({ state }) => state === 'done')).toEqual([]);
   expect(progress.isPostCheckPassed).toBe(false);

@@ -26,17 +26,17 @@ describe('boot volumes', () => {
     ]);
   });
 
-  it('are all there are where that disk cannot be told', () => {
+  it('come from all disks if the system disk cannot be identified', () => {
     expect(readBootVolumes(of(volume('sda', 'EFI', 1)))).toEqual([{ label: 'EFI', bytes: 1 }]);
     expect(readBootVolumes([])).toEqual([]);
   });
 });
 
-it('a security state that says nothing of UKI is not known to have one', () => {
+it('bootedWithUki is null if the security state does not mention UKI', () => {
   expect(readBootSecurity(of({ secureBoot: false }))).toEqual({ secureBoot: false, bootedWithUki: null });
 });
 
-it('a schematic of the factory, with what it tells', () => {
+it('reads the id, flavor and API URL of an Image Factory schematic', () => {
   expect(
     readFactorySchematic(of({ schematicId: 'ab', flavor: 'metal-installer', apiUrl: 'https://factory.talos.dev' })),
   ).toEqual({ id: 'ab', flavor: 'metal-installer', apiUrl: 'https://factory.talos.dev' });
@@ -48,6 +48,6 @@ it('a schematic of the factory, with what it tells', () => {
   expect(() => readFactorySchematic(of({ flavor: 'x' }))).toThrow('schematicId');
 });
 
-it('a cluster without an id has none', () => {
+it('throws on an empty cluster id', () => {
   expect(() => readClusterId(of({ clusterId: '' }))).toThrow('no id');
 });

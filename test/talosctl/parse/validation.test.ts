@@ -31,12 +31,12 @@ const read = (version: string, name: string) => {
   ]);
 };
 
-describe('what talosctl says against a configuration', () => {
-  it.each(['v1.13.3', 'v1.14.0-rc.1'])('has the line that it means, and no secret: %s', (version) => {
+describe('a talosctl validation error', () => {
+  it.each(['v1.13.3', 'v1.14.0-rc.1'])('has the offending line number, and no secrets: %s', (version) => {
     expect(Object.fromEntries(Object.keys(mistakes).map((name) => [name, read(version, name)]))).toMatchSnapshot();
   });
 
-  it('is not its warning, which comes first', () => {
+  it('excludes the warning printed before it', () => {
     const stderr = `WARNING: installer.image is not set, if Talos is not booted from asset built by Image Factory, installation will fail
 1 error occurred:
 \t* kubelet config is already set in v1alpha1 config (.machine.kubelet)
@@ -49,7 +49,7 @@ describe('what talosctl says against a configuration', () => {
   });
 });
 
-it('talosctl before 1.12.3 does not name the document, and means the same', () => {
+it('parses errors of talosctl before 1.12.3, which do not name the document', () => {
   const text = 'machine:\n  type: worker\n  sysctl:\n    a: b\n---\napiVersion: v1alpha1\nkind: NewConfig\n';
   const field = 'unknown keys found during decoding:\nmachine:\n    sysctl:\n        a: b\n';
   expect(parseValidationErrors(field, text, [])).toEqual([

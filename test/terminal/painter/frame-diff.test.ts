@@ -71,8 +71,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
     }),
 );
 
-describe('the difference of two frames', () => {
-  it('leaves the screen that a whole repaint would, for never more bytes', async () => {
+describe('diffFrames', () => {
+  it('produces the same screen as a full repaint, and never uses more bytes', async () => {
     const run = async (steps: readonly Step[]): Promise<void> => {
       const [painted, plain] = [new Screen(columns, rows), new Screen(columns, rows)];
       try {
@@ -93,7 +93,7 @@ describe('the difference of two frames', () => {
     await fc.assert(fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 8 }), run), { numRuns: 60 });
   });
 
-  it('keeps columns where the terminal takes a character for narrower', async () => {
+  it('keeps columns aligned when the terminal draws a wide character as narrow', async () => {
     const screen = new Screen(columns, rows);
     let before = frameOf([]);
     // To xterm without newer tables an emoji has one column.

@@ -41,8 +41,8 @@ const lines: Draw = (output) => {
   output.write(6, 1, '日本語 text', { transformers: [red] });
 };
 
-describe('a frame with kept rows', () => {
-  it('is that of Ink, whatever is drawn', () => {
+describe('a frame with cached rows', () => {
+  it('matches Ink’s own output for any content', () => {
     const text = constantFrom(
       'a',
       'text',
@@ -88,7 +88,7 @@ describe('a frame with kept rows', () => {
     );
   });
 
-  it('leaves to Ink only new rows with wide characters', () => {
+  it('falls back to Ink only for new rows with wide characters', () => {
     drawn(Kept, lines);
     made = 0;
     const other: Draw = (output) => {
@@ -102,7 +102,7 @@ describe('a frame with kept rows', () => {
     expect(made).toBe(1);
   });
 
-  it('is made anew for another width', () => {
+  it('is rebuilt when the width changes', () => {
     for (const width of [12, 7, 12]) {
       const wanted = { ...size, width };
       expect(drawn(Kept, lines, wanted)).toEqual(drawn(Plain, lines, wanted));

@@ -64,20 +64,20 @@ function setUpAtRest() {
 }
 
 describe('a frame', () => {
-  it('is painted whole at first, then what has changed of it', () => {
+  it('is painted in full the first time, then only where it changed', () => {
     const { draw, taken } = setUpAtRest();
     draw('fIrst\n\n\nlast');
     expect(taken()).toEqual(['\x1b[;2HI\x1b[4Hlast']);
   });
 
-  it('that says the same writes nothing', () => {
+  it('writes nothing if it is unchanged', () => {
     const { draw, taken } = setUpAtRest();
     draw('first');
     vi.advanceTimersByTime(10_000);
     expect(taken()).toEqual([]);
   });
 
-  it('is painted twice a second at most, the newest one', () => {
+  it('is painted at most twice a second, skipping to the newest', () => {
     const { draw, taken } = setUpAtRest();
     for (let count = 0; count < 100; count++) {
       draw(`${count % 10}`);
@@ -89,7 +89,7 @@ describe('a frame', () => {
     expect(paints.at(-1)).toBe('\x1b[H9');
   });
 
-  it('that a key has drawn is painted at once, with what waited', () => {
+  it('is painted immediately after a key press, including pending changes', () => {
     const { draw, taken, painter } = setUpAtRest();
     draw('a\nb');
     draw('a\nB');
@@ -99,7 +99,7 @@ describe('a frame', () => {
     expect(taken()).toEqual(['\x1b[HA\x1bEB']);
   });
 
-  it('that waits is painted after a key that draws nothing', async () => {
+  it('that is pending is painted after a key press that causes no redraw', async () => {
     const { draw, taken, painter } = setUpAtRest();
     draw('one');
     draw('two');
@@ -109,7 +109,7 @@ describe('a frame', () => {
     expect(taken()).toEqual(['\x1b[Htwo']);
   });
 
-  it('is dropped while the terminal takes nothing, but for the newest', () => {
+  it('is dropped while the terminal is stalled, unless it is the newest', () => {
     const { draw, taken, stall, drain, painter } = setUpAtRest();
     stall();
     for (const text of ['one', 'two', 'three']) {
@@ -122,7 +122,7 @@ describe('a frame', () => {
     expect(taken()).toEqual(['\x1b[Hthree']);
   });
 
-  it('of many bytes is shown at once where the terminal can', () => {
+  it('uses synchronized output if it is large and the terminal supports that', () => {
     const { painter, stdout, taken } = setUp({ isSynchronized: true });
     Object.assign(stdout, { columns: 100, rows: 40 });
     painter.stdout.write(frame(Array(40).fill('x'.repeat(99)).join('\n')));
@@ -132,7 +132,7 @@ describe('a frame', () => {
   });
 });
 
-describe('another theme', () => {
+describe('changing the theme', () => {
   it('writes the cells that look different, and scrolls nothing', () => {
     const { draw, taken, painter } = setUp();
     draw('a \x1b[31mred\x1b[39m\nb\nc\nd');
@@ -155,7 +155,7 @@ describe('another theme', () => {
 });
 
 describe('the terminal', () => {
-  it('is painted whole when its size has changed, and when it is not known what it shows', () => {
+  it('is fully repainted after a resize, or when its contents are unknown', () => {
     const { draw, taken, painter, stdout } = setUpAtRest();
     stdout.columns = 30;
     draw('first');
@@ -167,21 +167,21 @@ describe('the terminal', () => {
     expect(taken()).toEqual([`${whole}first`]);
   });
 
-  it('gets what is no frame as it is, and is painted whole after it', () => {
+  it('receives non-frame output unchanged, and is fully repainted afterwards', () => {
     const { draw, taken, painter } = setUpAtRest();
     painter.stdout.write('\x1b]0;title\x07');
     draw('first');
     expect(taken()).toEqual(['\x1b]0;title\x07', `${whole}first`]);
   });
 
-  it('is not painted again for a mode that changes nothing of the screen', () => {
+  it('is not repainted after a mode change that does not affect the screen', () => {
     const { draw, taken, painter } = setUpAtRest();
     painter.stdout.write('\x1b[?2004h');
     draw('first');
     expect(taken()).toEqual(['\x1b[?2004h']);
   });
 
-  it('is left empty, and a frame that still waits does not come after it', () => {
+  it('is cleared on leaving the alternate screen, and a pending frame is discarded', () => {
     const { draw, taken, painter } = setUpAtRest();
     draw('one');
     draw('two');
@@ -191,7 +191,7 @@ describe('the terminal', () => {
     expect(taken()).toEqual([`${erased}\x1b[?1049l`]);
   });
 
-  it('tells when it has taken what was written before', () => {
+  it('calls the write callback once earlier output is flushed', () => {
     const { painter } = setUpAtRest();
     const callback = vi.fn();
     painter.stdout.write('', callback);

@@ -54,7 +54,7 @@ const row = ({ lastFrame }: AppFrame, name: string) =>
 const begun = ({ asked }: FakeActions): readonly ActionRequest[] =>
   asked.filter((one) => one.startsWith('begin ')).map((one) => JSON.parse(one.slice(6)));
 
-it('lists no key for an action whose key the user has given to another', async () => {
+it('lists an action without a key if the user rebound that key to another action', async () => {
   const { app } = await open(fakeActions(), homelab, { keys: { reboot: 'b' }, rows: 40 });
   await app.press('a');
   expect(row(app, 'b  ')).toContain('reboot');
@@ -87,8 +87,8 @@ it('edits the configuration of the node that the page names', async () => {
   expect(edited).toHaveLength(3);
 });
 
-describe('marks of nodes', () => {
-  it('are set with Space, which goes to the next row, and taken away the same way', async () => {
+describe('node marks', () => {
+  it('are toggled with Space, which also moves to the next row', async () => {
     const { app } = await open();
     await app.press('  ');
     expect(marked(app)).toEqual([ryzen, intel]);
@@ -101,7 +101,7 @@ describe('marks of nodes', () => {
     expect(marked(app)).toEqual([ryzen]);
   });
 
-  it.each(['*', '\u0001'])('are set on all that are shown with %j', async (key) => {
+  it.each(['*', '\u0001'])('are set on all visible nodes with %j', async (key) => {
     const { app } = await open();
     await app.press('/m1mac');
     await app.press('\r');
@@ -112,7 +112,7 @@ describe('marks of nodes', () => {
     expect(marked(app)).toEqual([m1mac, ryzen, intel]);
   });
 
-  it('end with Escape before the filter does', async () => {
+  it('are cleared by Escape before the filter is', async () => {
     const { app } = await open();
     await app.press('/m1');
     await app.press('\r');
@@ -124,7 +124,7 @@ describe('marks of nodes', () => {
     expect(app.screen.view.getState().filter).toBe('');
   });
 
-  it('are dropped with their node, and do not come back with it', async () => {
+  it('are dropped when their node disappears, and not restored when it returns', async () => {
     const { app } = await open();
     await app.press('  ');
     app.show(clusterOf([homelabNode('intel')]));
@@ -136,7 +136,7 @@ describe('marks of nodes', () => {
     expect(row(app, 'ryzen').slice(0, 3)).toBe('   ');
   });
 
-  it('cannot be set where no node is', async () => {
+  it('cannot be set when there are no nodes', async () => {
     const { app } = await open(fakeActions(), states.empty);
     await app.press(' ');
     expect(marked(app)).toEqual([]);
@@ -160,7 +160,7 @@ const extended = clusterOf([
 
 const beginning = (): FakeActions => fakeActions(null, { onBegin: () => requests.confirming ?? 'no such request' });
 
-describe('the keys of the services', () => {
+describe('service keys', () => {
   it.each([
     ['R', 'restart'],
     ['U', 'start'],
@@ -172,7 +172,7 @@ describe('the keys of the services', () => {
     expect(focus(app)).toBe('action');
   });
 
-  it('act on marked services of marked nodes, as far as these have them', async () => {
+  it('act on the marked services of each marked node that has them', async () => {
     const { app, actions } = await open(beginning(), extended);
     await app.press('*\t');
     await app.press('k  ');
@@ -194,7 +194,7 @@ describe('the keys of the services', () => {
     ]);
   });
 
-  it('Escape ends their marks before it goes back to the nodes', async () => {
+  it('Escape clears service marks before returning to the node table', async () => {
     const { app } = await open(fakeActions(), extended);
     await app.press('\t ');
     await app.press(escapeKey);
@@ -221,13 +221,13 @@ describe('the keys of the services', () => {
     expect(actions.asked).toEqual([]);
   });
 
-  it('what Talos refuses is refused with its reason for apid, too', async () => {
+  it('R is refused for apid, which Talos cannot restart through its API', async () => {
     const { app } = await open();
     await app.press('\tgR');
     expect(note(app)).toMatch(/^R: Talos does not let you restart apid through its API: only the kubelet/);
   });
 
-  it('begin nothing while another request is not over, and say why the engine does not', async () => {
+  it('start nothing while another action runs or the engine refuses, and show why', async () => {
     const { app, actions } = await open(fakeActions(requests.watching));
     await app.press('\tR');
     expect(note(app)).toBe('R: restart kubelet is in progress; press a to see it');
@@ -238,7 +238,7 @@ describe('the keys of the services', () => {
     expect(focus(refusing.app)).toBe('services');
   });
 
-  it('put away one that is over before', async () => {
+  it('dismiss a finished action before starting a new one', async () => {
     const actions = fakeActions(requests.done, { onBegin: () => requests.checking ?? '' });
     const { app } = await open(actions);
     await app.press('\tR');
@@ -247,28 +247,28 @@ describe('the keys of the services', () => {
   });
 });
 
-describe('P', () => {
-  it('says why nothing is to be replaced', async () => {
+describe('P (replace node)', () => {
+  it('is refused for a responding, healthy etcd member', async () => {
     const { app } = await open();
     await app.press('P');
     expect(note(app)).toBe('P: ryzen responds, and is a healthy member of etcd');
   });
 });
 
-describe('D', () => {
-  it('is for nobody while nothing can be read', async () => {
+describe('D (delete node)', () => {
+  it('is refused while the cluster cannot be read', async () => {
     const { app } = await open(fakeActions(), states['the view lost']);
     await app.press('D');
     expect(note(app)).toBe('D: the cluster cannot be read now');
   });
 
-  it('is for a machine that does not answer alone', async () => {
+  it('is refused for a node that still responds', async () => {
     const { app } = await open();
     await app.press('D');
     expect(note(app)).toBe('D: ryzen is not gone; it responds');
   });
 
-  it('begins with the name that Kubernetes knows', async () => {
+  it('starts the deletion using the Kubernetes node name', async () => {
     const gone = homelabNode(
       'm1mac',
       { kubernetes: { name: 'm1mac.lan', ready: false, cordoned: false } },
@@ -280,15 +280,15 @@ describe('D', () => {
     expect(focus(app)).toBe('action');
   });
 
-  it('takes one at a time', async () => {
+  it('is refused when several nodes are marked', async () => {
     const { app } = await open();
     await app.press('  D');
     expect(note(app)).toBe('D: several nodes are marked; delete one at a time');
   });
 });
 
-describe('the page of the actions', () => {
-  it('does what is under the cursor with the binding of its key', async () => {
+describe('the actions page', () => {
+  it('runs the selected action on Enter', async () => {
     const { app, actions } = await open(beginning());
     await app.press('a');
     expect(focus(app)).toBe('actions');
@@ -299,7 +299,7 @@ describe('the page of the actions', () => {
     expect(focus(app)).toBe('action');
   });
 
-  it('does what stands behind a key that is pressed there, and no key stands there twice', async () => {
+  it('runs an action when its key is pressed, and lists no key twice', async () => {
     const { app } = await open();
     await app.press('a');
     const keys = [...app.lastFrame().matchAll(/^ [▸ ] (\S) +(?:service|etcd|cluster|node) /gm)].map(([, key]) => key);
@@ -309,7 +309,7 @@ describe('the page of the actions', () => {
     expect(focus(app)).toBe('etcd');
   });
 
-  it('says why something cannot be done, and stays', async () => {
+  it('shows why an action is unavailable, and stays open', async () => {
     const { app, actions } = await open();
     await app.press('agjj\r');
     expect(note(app)).toMatch(/^↵: Talos does not let you stop kubelet through its API/);
@@ -317,7 +317,7 @@ describe('the page of the actions', () => {
     expect(actions.asked).toEqual([]);
   });
 
-  it('leads to other parts of the program, and leaves nothing over them', async () => {
+  it('closes when an action opens another view', async () => {
     const { app } = await open();
     await app.press('a');
     const keys = Array.from({ length: 20 }, () => 'j');
@@ -330,15 +330,15 @@ describe('the page of the actions', () => {
     expect(app.screen.view.getState()).toMatchObject({ dialog: 'sources', pages: [] });
   });
 
-  it('is not there without a node', async () => {
+  it('does not open when there are no nodes', async () => {
     const { app } = await open(fakeActions(), states.empty);
     await app.press('a');
     expect(note(app)).toBe('a: no nodes found yet');
   });
 });
 
-describe('a question', () => {
-  it('is answered with its word, to the letter', async () => {
+describe('the confirmation prompt', () => {
+  it('accepts the exact confirmation word', async () => {
     const { app, actions } = await openRequest('confirming');
     expect(field(app)?.kind).toBe('confirm');
     await app.press('intel');
@@ -353,7 +353,7 @@ describe('a question', () => {
     ['Intel', '"Intel" does not match'],
     ['intel ', '"intel " does not match'],
     ['y', '"y" does not match'],
-  ])('%j does not', async (typed, problem) => {
+  ])('rejects %j', async (typed, problem) => {
     const { app } = await openRequest('confirming');
     await app.press(typed);
     await app.press('\r');
@@ -361,7 +361,7 @@ describe('a question', () => {
     expect(app.lastFrame()).not.toContain('in progress');
   });
 
-  it('is looked at again where what was found before does not hold any more', async () => {
+  it('reruns the checks if their earlier result is out of date', async () => {
     const { app, actions } = await openRequest('confirming');
     await app.press('intel');
     actions.refuse();
@@ -372,7 +372,7 @@ describe('a question', () => {
     expect(field(app)).toBeNull();
   });
 
-  it('is not answered by a paste, in brackets or not', async () => {
+  it('is not confirmed by a paste, bracketed or not', async () => {
     const { app, actions } = await openRequest('confirming');
     await app.paste('intel');
     expect(field(app)).toMatchObject({ problem: 'pasting does not work; type it', state: { text: '' } });
@@ -381,7 +381,7 @@ describe('a question', () => {
     expect(confirms(actions)).toEqual([]);
   });
 
-  it('takes no key before it has stood for 400 ms without any', async () => {
+  it('ignores input until it has been shown for 400 ms without a key press', async () => {
     const { app, actions } = await open(fakeActions(requests.checking));
     await app.press('a');
     actions.set(requests.confirming ?? null);
@@ -398,7 +398,7 @@ describe('a question', () => {
     expect(field(app)?.ticket).toBe(1);
   });
 
-  it('gives the other keys way with Escape, and comes back with Enter', async () => {
+  it('closes on Escape so that other keys work, and reopens on Enter', async () => {
     const { app, actions } = await openRequest('confirming');
     await app.press('s');
     expect(field(app)?.state.text).toBe('s');
@@ -411,7 +411,7 @@ describe('a question', () => {
     expect(actions.asked).toEqual(['skip']);
   });
 
-  it('is held again after another page lay over it', async () => {
+  it('restarts its input delay after another page has covered it', async () => {
     const { app } = await openRequest('confirming');
     await app.press(escapeKey);
     await app.press('?');
@@ -423,7 +423,7 @@ describe('a question', () => {
     expect(field(app)).not.toBeNull();
   });
 
-  it('takes away what was typed for the one before, and the keys that come with it', async () => {
+  it('discards typed text and the keys that follow when a new prompt replaces it', async () => {
     const { app, actions } = await openRequest('confirming');
     await app.press('int');
     actions.set({ ...(requests.confirming ?? requestAt(0, progress('confirming'))), ticket: 7 });
@@ -434,7 +434,7 @@ describe('a question', () => {
     expect(field(app)).toBeNull();
   });
 
-  it('brings the cursor back to what is asked for', async () => {
+  it('moves the cursor back to the step being confirmed', async () => {
     const { app, actions } = await openRequest('working');
     await app.press('j');
     expect(app.lastFrame()).toMatch(/^ ▸ · kubelet on m1mac/m);
@@ -448,14 +448,14 @@ describe('a question', () => {
     expect(app.lastFrame()).toMatch(/^─ kubelet on m1mac/m);
   });
 
-  it('is not asked of who may change nothing', async () => {
+  it('does not open in a read-only context', async () => {
     const { app } = await openRequest('confirming', clusterOf(homelabNodes, { readOnly: true }));
     await app.press('c');
     expect(note(app)).toBe('c: this context is read-only');
     expect(field(app)).toBeNull();
   });
 
-  it('of a worker is answered with y', async () => {
+  it('accepts y for a worker', async () => {
     const { app, actions } = await openRequest('confirming a worker');
     expect(footer(app)).toContain('Type y to ');
     await app.press('y');
@@ -464,8 +464,8 @@ describe('a question', () => {
   });
 });
 
-describe('what has failed, or was refused', () => {
-  it.each(['failed', 'refused'])('can be tried again and left: %s', async (name) => {
+describe('a failed or refused step', () => {
+  it.each(['failed', 'refused'])('can be retried or skipped: %s', async (name) => {
     const { app, actions } = await openRequest(name);
     await app.press('j');
     await app.press('r');
@@ -483,7 +483,7 @@ describe('what has failed, or was refused', () => {
     ['done', 'c', 'c: nothing to confirm'],
     ['done', 's', 's: nothing left to do'],
     ['done', 'r', 'r: nothing left to do'],
-  ])('%s: %s is told why it does nothing', async (name, key, words) => {
+  ])('in state %s, pressing %s shows why the key is unavailable', async (name, key, words) => {
     const { app, actions } = await openRequest(name);
     await app.press(key);
     expect(note(app)).toBe(words);
@@ -500,7 +500,7 @@ describe('leaving the page', () => {
     ['refused', ['close'], 'restart kubelet: canceled, 1 of 2 not started'],
     ['failed', ['close'], 'restart kubelet: canceled, 1 of 2 not started'],
     ['done', ['close'], null],
-  ])('%s', async (name, asked, words) => {
+  ])('in state %s returns to the node table', async (name, asked, words) => {
     const { app, actions } = await openRequest(name);
     if (field(app)) await app.press(escapeKey);
     await app.press(escapeKey);
@@ -509,7 +509,7 @@ describe('leaving the page', () => {
     expect(focus(app)).toBe('table');
   });
 
-  it('a shows again what goes on, and the header tells of it meanwhile', async () => {
+  it('shows progress in the header, and the a key reopens the action', async () => {
     const { app, actions } = await openRequest('watching');
     await app.press('q');
     expect(app.lastFrame().split('\n')[0]).toContain('restart kubelet 2/2: kubelet on m1mac · watching');
@@ -525,14 +525,14 @@ describe('leaving the page', () => {
   });
 });
 
-describe('what is told of a step', () => {
-  it('is copied as the command, to the letter', async () => {
+describe('step details', () => {
+  it('y copies the exact command', async () => {
     const { app } = await openRequest('failed');
     await app.press('y');
     expect(app.asked).toContain('copy talosctl -e 192.168.1.101 -n 192.168.1.102 service kubelet restart\n');
   });
 
-  it('is copied as what is done instead, where there is no talosctl', async () => {
+  it('y copies the kubectl equivalent for a step without a talosctl command', async () => {
     const step = restartOn('intel', { command: null, instead: 'kubectl delete node intel' });
     const { app } = await open(fakeActions(requestAt(0, progress('confirming'), [step])));
     await app.press('a');
@@ -545,7 +545,7 @@ describe('what is told of a step', () => {
     expect(app.logs.at(-1)).toBe('192.168.1.102 kubelet');
   });
 
-  it.each(['l', 'L'])('%s leads to the log of the service, and Escape back to the request', async (key) => {
+  it.each(['l', 'L'])('%s opens the service log, and Escape returns to the action', async (key) => {
     const { app, actions } = await open(fakeActions(requests.failed), homelab);
     await app.press('/ryzen');
     await app.press('\r');
@@ -559,7 +559,7 @@ describe('what is told of a step', () => {
     expect(focus(app)).toBe('action');
   });
 
-  it('ticks only while something is under way', async () => {
+  it('the elapsed time advances only while a step is running', async () => {
     const { app, actions } = await openRequest('working');
     expect(app.lastFrame()).toContain('in progress  12 s');
     await app.elapse(3000);

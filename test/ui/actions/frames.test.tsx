@@ -23,18 +23,18 @@ async function openAction(
   return app;
 }
 
-it.each(Object.entries(requests))('the page of one action: %s', async (_, state) => {
+it.each(Object.entries(requests))('renders the action page: %s', async (_, state) => {
   await expectAtEverySize(async (size) => (await openAction(state, size)).lastFrame());
 });
 
-describe('the page of one action', () => {
-  it('with names of any width', async () => {
+describe('the action page', () => {
+  it('renders names with wide and combining characters', async () => {
     const steps = [restartOn('节点一号'), restartOn('e\u0301toile')];
     const state = requestAt(0, progress('confirming'), steps);
     await expectAtEverySize(async (size) => (await openAction(state, size, states['wide characters'])).lastFrame());
   });
 
-  it('asks nothing while the context is read-only', async () => {
+  it('shows no confirmation prompt in a read-only context', async () => {
     const state = requestAt(0, progress('confirming'));
     const size = { columns: 120, rows: 24 };
     const app = await openAction(state, size, clusterOf(homelabNodes, { readOnly: true }));
@@ -49,7 +49,7 @@ describe('the page of one action', () => {
     expectPicture(app.lastFrame(), size);
   });
 
-  it('says what is under way on other pages, too', async () => {
+  it('has its progress shown in the header of other pages too', async () => {
     const watching = requests.watching;
     if (!watching) throw new Error('no such request');
     for (const [columns, rows] of sizes) {
@@ -74,7 +74,7 @@ const clusters: Readonly<Record<string, ClusterState>> = {
   'of wide names': states['wide characters'] ?? clusterOf([]),
 };
 
-it.each(Object.entries(clusters))('the actions %s', async (_, cluster) => {
+it.each(Object.entries(clusters))('renders the actions page %s', async (_, cluster) => {
   await expectAtEverySize(async (size) => {
     const app = await renderApp(cluster, { ...size, sources: { actions: fakeActions() } });
     await app.press('a');
@@ -83,7 +83,7 @@ it.each(Object.entries(clusters))('the actions %s', async (_, cluster) => {
 });
 
 describe('marks', () => {
-  it('stand before the names, and the actions are of the marked nodes', async () => {
+  it('appear before the names, and the actions page targets the marked nodes', async () => {
     await expectAtEverySize(async (size) => {
       const app = await renderApp(clusterOf(fleet(8)), { ...size, sources: { actions: fakeActions() } });
       await app.press('  j ');

@@ -69,14 +69,14 @@ async function open(options: Options = {}) {
 const footer = ({ lastFrame }: AppFrame): string => lastFrame().split('\n').at(-1) ?? '';
 
 describe('the client certificate', () => {
-  it('has a warning with its key from 30 days before it expires, whole at 80 columns', async () => {
+  it('shows a renewal hint from 30 days before expiry, untruncated at 80 columns', async () => {
     const { app } = await open({ columns: 80, rows: 24 });
     expect(app.lastFrame()).toContain(' ! the client certificate expires in 12 days → press N to renew it');
     const { app: later } = await open({ daysLeft: 31 });
     expect(later.lastFrame()).not.toContain('press N');
   });
 
-  it('shows the command, and asks', async () => {
+  it('shows the renewal command and asks for confirmation', async () => {
     await expectAtEverySize(async ({ columns, rows }) => {
       const { app } = await open({ columns, rows });
       await app.press('N');
@@ -97,7 +97,7 @@ describe('the client certificate', () => {
     expect(app.lastFrame()).toContain('The old file is /home/kim/.talos/config.bak-1.');
   });
 
-  it('needs the name of the cluster in production', async () => {
+  it('is renewed in production only after the cluster name is typed', async () => {
     const { app, told: reported } = await open({ production: true });
     await app.press('N');
     await app.press('y');
@@ -122,7 +122,7 @@ describe('the client certificate', () => {
     expect(footer(app)).not.toContain('Type y');
   });
 
-  it('comes from the secrets once it has expired', async () => {
+  it('shows the command to recreate it from the secrets once it has expired', async () => {
     const { app, copied } = await open({ daysLeft: -1 });
     await app.press('N');
     expect(app.lastFrame()).toContain('talos-tui talosconfig --context homelab');

@@ -13,7 +13,7 @@ function Broken(): ReactElement {
   throw new Error('no \u001b[31msuch row');
 }
 
-it('a pane that throws takes only itself away, and says why without control sequences', async () => {
+it('a pane that throws shows a sanitized error while the other panes keep rendering', async () => {
   // React tells of the caught error on the console, too.
   vi.spyOn(console, 'error').mockImplementation(() => {});
   const { lastFrame } = await renderFrame(

@@ -19,7 +19,7 @@ import { fakeSources } from '../../helpers/sources.ts';
 
 afterEach(unmountAllFrames);
 
-it('lines of a log draw the log again, and neither the table nor the services', async () => {
+it('new log lines re-render only the log, not the table or the services', async () => {
   const drawn: string[] = [];
   const watched = (id: string, element: ReactElement): ReactElement => (
     <Profiler id={id} onRender={(name) => drawn.push(name)}>

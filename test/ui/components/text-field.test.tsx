@@ -46,7 +46,7 @@ describe('without colours the cursor is a bar', () => {
   });
 });
 
-it('moves with the state', async () => {
+it('moves the cursor when the state changes', async () => {
   const render = (state: TextFieldState) => <TextField label=":" state={state} columns={10} colours={false} />;
   const state = createTextField('ab');
   const frame = await renderFrame(render(state), { columns: 20, rows: 2 });

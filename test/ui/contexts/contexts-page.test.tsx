@@ -77,7 +77,7 @@ async function openContexts(
   return { ...app, told: reported };
 }
 
-describe('the page of the contexts', () => {
+describe('the contexts page', () => {
   it('shows each cluster, with the one in use selected', async () => {
     await expectAtEverySize(async ({ columns, rows }) => {
       const app = await openContexts({ columns, rows });
@@ -105,7 +105,7 @@ describe('the page of the contexts', () => {
     expect(app.told).toEqual(['start', 'stop', 'open shop']);
   });
 
-  it('says what becomes of a run in progress, before the switch', async () => {
+  it('warns what happens to a run in progress before switching', async () => {
     const run = fakeRun();
     run.begin(choices);
     const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen), choices, null, run);
@@ -113,7 +113,7 @@ describe('the page of the contexts', () => {
     expect(app.lastFrame()).toContain('▲ A run is in progress here. If you switch:');
   });
 
-  it('only goes back for the cluster in use', async () => {
+  it('just closes when the current cluster is chosen', async () => {
     const app = await openContexts();
     await app.press('\r');
     expect(app.told).toEqual(['start', 'stop']);
@@ -127,14 +127,14 @@ describe('the page of the contexts', () => {
     expect(app.told).toEqual(['start']);
   });
 
-  it('shows why the talosconfig cannot be read, above what was read before', async () => {
+  it('shows a talosconfig read error above the previously loaded contexts', async () => {
     const failure = 'The talosconfig is not valid YAML.';
     const app = await openContexts({}, { entries, failure });
     expect(app.lastFrame()).toContain(`✖ ${failure}`);
     expect(app.lastFrame()).toContain('shop');
   });
 
-  it.each(['ctx', 'context', 'contexts', 'clusters', 'use-context'])('is found by :%s', async (typed) => {
+  it.each(['ctx', 'context', 'contexts', 'clusters', 'use-context'])('opens with :%s', async (typed) => {
     const app = await openContexts();
     await app.press('\u001b');
     await app.press(':');

@@ -109,8 +109,8 @@ async function openPages(opened: Opened = {}) {
   };
 }
 
-describe('the keys of a deployment', () => {
-  it('show the whole details of a row, and scroll them', async () => {
+describe('the deploy pages', () => {
+  it('show a row’s full details on d, and return to the list on q', async () => {
     const row = 'ready for a configuration';
     const { press, page, text } = await openPages();
     expect(text()).toContain(row);
@@ -123,7 +123,7 @@ describe('the keys of a deployment', () => {
     expect(page()).toBe('deploy-machines');
   });
 
-  it('lead to no choices before it is known whether there is a cluster to join', async () => {
+  it('do not open the choices while still looking for a cluster to join', async () => {
     const { press, page, text, source } = await openPages({ source: { running: undefined } });
     await press('c');
     expect(text()).toContain('c: still looking for a cluster to join');
@@ -136,7 +136,7 @@ describe('the keys of a deployment', () => {
     expect(page()).toBe('deploy-machines');
   });
 
-  it('remove the last row, and show those that are left', async () => {
+  it('select the previous machine when the last row is removed, and need one to continue', async () => {
     const others = ['192.168.1.102', '192.168.1.103'];
     const { press, text, source, page } = await openPages({ state: { addresses: [address, ...others] } });
     await press(end, 'x');
@@ -147,7 +147,7 @@ describe('the keys of a deployment', () => {
     expect(page()).toBe('deploy-machines');
   });
 
-  it('say what the image of a machine lacks, and what a new one would lose', async () => {
+  it('show which extensions a machine’s image lacks, and what a new image would lose', async () => {
     const image = imageOf({ schematic: 'ID', extensions: ['siderolabs/zfs'], isSigned: true });
     const { press, text } = await openPages({ state: { machines: { [address]: machineOf({ image }) } } });
     await press('c');
@@ -156,7 +156,7 @@ describe('the keys of a deployment', () => {
     expect(text()).toContain('x; the rest of its image is lost');
   });
 
-  it('leave the guest agent to the user, and warn if it is chosen', async () => {
+  it('do not add qemu-guest-agent automatically, and warn if it is chosen', async () => {
     const system = { manufacturer: 'QEMU', product: 'Standard PC', version: null, serial: null };
     const { press, text } = await openPages({ state: { machines: { [address]: machineOf({ system }) } } });
     await press('c', end);
@@ -175,7 +175,7 @@ describe('the keys of a deployment', () => {
       'cannot read its disks: no response',
     ],
     ['occupied', {}, 'no Talos here', 'Something other than Talos uses port 50000'],
-  ] as const)('stand below what is wrong with a machine: %s', async (situation, known, row, remedy) => {
+  ] as const)('show a machine’s problem and its remedy: %s', async (situation, known, row, remedy) => {
     const observations = { [address]: { situation, member: null } };
     const { text } = await openPages({ state: { observations, machines: { [address]: machineOf(known) } } });
     expect(text()).toMatch(new RegExp(`${address} +${row}`));
@@ -183,7 +183,7 @@ describe('the keys of a deployment', () => {
     expect(text()).toContain(remedy);
   });
 
-  it('lead to the choices that have to be changed, and name the addresses that are not included', async () => {
+  it('jump to invalid choices, and list the excluded addresses', async () => {
     const other = '192.168.1.105';
     const observations = {
       [address]: { situation: 'waiting', member: null },
@@ -198,7 +198,7 @@ describe('the keys of a deployment', () => {
     expect(text()).toContain('not an address or host name');
   });
 
-  it('take pasted addresses, but no pasted confirmation', async () => {
+  it('accept pasted addresses', async () => {
     const { app, press, source } = await openPages();
     await press('a');
     await app.paste('10.0.0.1');
@@ -206,7 +206,7 @@ describe('the keys of a deployment', () => {
     expect(source.store.getState().addresses).toEqual(['10.0.0.1']);
   });
 
-  it('are named in the texts as the user has set them', async () => {
+  it('show the user’s custom keys in their hints', async () => {
     const keys: CustomKeysByAction = { add: 'n', continue: 'w' };
     const empty = await openPages({ keys, state: { addresses: [] } });
     expect(empty.text()).toContain('Then press n and type the addresses');
@@ -215,7 +215,7 @@ describe('the keys of a deployment', () => {
     expect(text()).toContain('press w to continue');
   });
 
-  it('are in the help and the palette, with those of the user', async () => {
+  it('list their keys, including custom ones, in the help and the palette', async () => {
     const { press, text, page } = await openPages({ keys: { add: 'n', help: 'H' } });
     expect(text()).toMatch(/n add addresses .* H help/);
     await press('H');
@@ -243,8 +243,8 @@ const asked: Partial<DeployState> = {
   record: { ...record, machines: record.machines.map((one) => ({ ...one, configuredAt: null })) },
 };
 
-describe('the run of a deployment', () => {
-  it('shows the command that it asks about on a small screen with many machines', async () => {
+describe('a deployment run', () => {
+  it('keeps the command to confirm visible on a small screen with many machines', async () => {
     const [first] = asked.record?.machines ?? [];
     const others = Array.from({ length: 11 }, (_, at) => ({ address: `10.0.0.${at}`, hostname: `w${at}` }));
     const machines = first ? [first, ...others.map((one) => ({ ...first, ...one }))] : [];
@@ -280,7 +280,7 @@ describe('the run of a deployment', () => {
     expect(events).toEqual([`configure ${address}`]);
   });
 
-  it('takes the first key after a question is gone by itself', async () => {
+  it('handles the first key press after a prompt has closed on its own', async () => {
     const { app, press, text, source } = await openPages({ state: asked });
     await app.elapse(readMs);
     await press('ryz');
@@ -291,7 +291,7 @@ describe('the run of a deployment', () => {
     expect(text()).toContain('Type give up to end the deployment:');
   });
 
-  it('has other keys while the question is closed', async () => {
+  it('offers other keys while the prompt is closed', async () => {
     const hint = 'To exclude a machine, press Esc';
     const { app, press, text, events } = await openPages({ state: asked });
     await app.elapse(readMs);
@@ -307,7 +307,7 @@ describe('the run of a deployment', () => {
     expect(events).toEqual([]);
   });
 
-  it('is given up only after these words were typed, and tells how to reset its machines', async () => {
+  it('is abandoned only after “give up” is typed, and shows how to reset its machines', async () => {
     const { app, press, events, text } = await openPages({
       state: { ...seenAs('installing'), record: { ...record } },
     });
@@ -323,7 +323,7 @@ describe('the run of a deployment', () => {
   it.each([
     ['installing', []],
     ['returned', [`again ${address}`]],
-  ] as const)('tries a machine again that is %s: %j', async (situation, expected) => {
+  ] as const)('retries a machine only if it has returned (state %s: %j)', async (situation, expected) => {
     const { press, events } = await openPages({ state: seenAs(situation) });
     await press('a');
     expect(events).toEqual(expected);
@@ -346,7 +346,7 @@ describe('the run of a deployment', () => {
     expect(text()).toContain('ryzen was told to start etcd before');
   });
 
-  it('says that the disk is gone on which Talos could not be installed', async () => {
+  it('reports that the install disk is missing after a failed installation', async () => {
     const { text } = await openPages({ state: seenAs('returned') });
     expect(text()).toContain('no longer has the disk');
   });
@@ -361,7 +361,7 @@ describe('the run of a deployment', () => {
   });
 });
 
-it('says after the screen that an unfinished deployment can be continued', () => {
+it('says on exit that an unfinished deployment can be resumed', () => {
   const wordsFor = (isFinished: boolean): string | null =>
     deployExitMessage(sourceOf({ record: { ...record, isFinished } }, { isPractice: false }, []));
   expect([wordsFor(false), wordsFor(true)]).toEqual([expect.stringContaining('`talos-tui deploy`'), null]);

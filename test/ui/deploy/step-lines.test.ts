@@ -4,7 +4,7 @@ import { deployStepLines } from '../../../source/ui/deploy/step-lines.ts';
 
 const address = '192.168.1.101';
 
-it('shows the reboot that makes etcd try to join again', () => {
+it('shows the reboot command that retries a timed-out etcd join', () => {
   const state = {
     ...createInitialDeployState({
       version: 1,

@@ -28,8 +28,8 @@ const waiting = {
   changedAt: readAt - 3_600_000,
 } as const;
 
-describe('f on a trouble', () => {
-  it('begins the short command for the machines that have it, which asks first', async () => {
+describe('pressing f on a problem', () => {
+  it('starts the matching action for the affected nodes', async () => {
     const status = etcdStatusOf('m1mac');
     const etcdStatus = { ...status, alarms: [{ memberId: status.memberId, alarm: 'NOSPACE' }] };
     const { begun } = await fix({
@@ -42,7 +42,7 @@ describe('f on a trouble', () => {
     ]);
   });
 
-  it('opens the wizard for a machine alone whose image misses an extension', async () => {
+  it('opens the upgrade wizard for just the node whose image lacks an extension', async () => {
     const cluster = clusterOf([homelabNode('ryzen', { services: [waiting] }), ...homelabNodes.slice(1)]);
     const { app, begun } = await fix({ cluster });
     expect(begun).toEqual([]);
@@ -50,7 +50,7 @@ describe('f on a trouble', () => {
     expect([pages, upgrade.choices.leftOut]).toEqual([['target'], [addresses.intel, addresses.m1mac]]);
   });
 
-  it('says so where only the user can help', async () => {
+  it('reports when the problem can only be fixed manually', async () => {
     const servers = [{ address: '192.168.1.1:53', isHealthy: false }];
     const { app, begun } = await fix({ read: { ryzen: { nameServers: servers } } });
     expect(begun).toEqual([]);

@@ -7,7 +7,7 @@ import { unmountAllFrames } from '../../helpers/render.tsx';
 
 afterEach(unmountAllFrames);
 
-it('converts the folder from the page of differences, after it has shown what moves', async () => {
+it('converts the folder from the drift page after previewing what will move', async () => {
   const asked: string[] = [];
   const drift = fakeDrift({
     folder: folderRead,

@@ -81,7 +81,7 @@ const ofTool: Partial<DriftState> = {
   ),
 };
 
-describe('the page of differences', () => {
+describe('the drift page', () => {
   it.each(Object.entries({ differing, troubled, 'in step': inStep, 'of a tool': ofTool }))('%s', async (_, state) => {
     await expectAtEverySize(async (size) => (await openDrift(state, size)).lastFrame());
   });
@@ -109,7 +109,7 @@ describe('the page of differences', () => {
     expect(app.lastFrame()).toMatchSnapshot();
   });
 
-  it('of another cluster is one sentence, and no column', async () => {
+  it('shows one message and no DRIFT column if the folder belongs to another cluster', async () => {
     const other = {
       kind: 'compared',
       file: 'a.yaml',
@@ -121,7 +121,7 @@ describe('the page of differences', () => {
     expect(app.lastFrame()).not.toContain('DRIFT');
   });
 
-  it('has one row for what 200 nodes share', async () => {
+  it('shows one row for a difference shared by 200 nodes', async () => {
     const nodes = fleet(200);
     const state = {
       nodes: Object.fromEntries(nodes.map(({ address }) => [address, compared(folder, onNode)])),
@@ -135,7 +135,7 @@ describe('the page of differences', () => {
     expect(rows[0]).toMatch(/▸ machine\.sysctls.*262144 +65536/);
   });
 
-  it('begins at the selected node, and is about the marked ones', async () => {
+  it('opens at the selected node, and is limited to the marked nodes if there are any', async () => {
     const drift = fakeDrift(differing);
     const app = await renderApp(clusterOf(homelabNodes), { sources: { drift: drift.source } });
     await app.press('G');
@@ -150,8 +150,8 @@ describe('the page of differences', () => {
   });
 });
 
-describe('a key on it', () => {
-  it('d shows both values whole, and they scroll', async () => {
+describe('drift page keys', () => {
+  it('d shows both values in full, with scrolling', async () => {
     const list = Array.from({ length: 60 }, (_, at) => `      - host-${at}.example`).join('\n');
     const text = `machine:\n  type: worker\n  certSANs:\n${list}\n`;
     const app = await openDrift({ nodes: { [ryzen]: compared(text, 'machine: {type: worker}') } });
@@ -164,7 +164,7 @@ describe('a key on it', () => {
     expect(app.lastFrame()).toContain('60 lines: d');
   });
 
-  it('y copies the patch with its command; a secret has none', async () => {
+  it('y copies the patch with its command, but refuses for a secret', async () => {
     const app = await openDrift(differing);
     await app.press('y');
     expect(app.asked.at(-1)).toBe(
@@ -208,7 +208,7 @@ describe('a key on it', () => {
     expect(other.lastFrame()).toContain('in the old form: apply the folder (A)');
   });
 
-  it('names what is missing of a folder that was read in part, and y gives no patch', async () => {
+  it('y copies no patch for a partly read folder, and the page shows what is missing', async () => {
     const missing = { reason: 'the folder has no value for machine.token', next: 'Set the key.' };
     const one = { ...compared(folder, onNode), isPart: true, missing };
     const app = await openDrift({ nodes: { [ryzen]: one } });
@@ -230,7 +230,7 @@ describe('a key on it', () => {
     expect(app.lastFrame()).toContain('/ ryzen');
   });
 
-  it('/ keeps the rows of a node', async () => {
+  it('/ filters the rows by node', async () => {
     const otherRow = 'on trial: it';
     const app = await openDrift(differing);
     await app.press('/');
@@ -242,7 +242,7 @@ describe('a key on it', () => {
     expect(app.lastFrame()).toContain(otherRow);
   });
 
-  it('v shows the lines that an upgrade has left behind, and writes them after a yes', async () => {
+  it('v shows version lines outdated by an upgrade, and updates them after confirmation', async () => {
     const app = await openDrift(ofTool);
     await app.press('v');
     expect(app.lastFrame()).toMatchSnapshot();
@@ -257,14 +257,14 @@ describe('a key on it', () => {
     expect(current.lastFrame()).toContain('v: the folder has no older version than the nodes');
   });
 
-  it('Y copies what the node has as a patch for the folder, with its file', async () => {
+  it('Y copies the node’s value as a patch for the folder, naming the target file', async () => {
     const app = await openDrift(differing);
     await app.press('Y');
     expect(app.asked.at(-1)).toBe('copy # patches/all.yaml, merged into what is there\nmachine: {}\n');
     expect(app.lastFrame()).toContain('it belongs in patches/all.yaml');
   });
 
-  it('t shows the program of a folder that was compared in part before it is allowed', async () => {
+  it('t shows a partly compared folder’s render command before trusting it', async () => {
     const app = await openDrift(ofTool);
     await app.press('t');
     expect(app.lastFrame()).toContain('This runs code from that folder');
@@ -273,7 +273,7 @@ describe('a key on it', () => {
     expect(app.drift.asked).toEqual(['trust']);
   });
 
-  it('w writes what the folder lacks of its cluster, if it lacks something', async () => {
+  it('w writes missing cluster values to the folder, or reports that none are missing', async () => {
     const lacking = await openDrift({ folder: { ...folderRead, lacksValues: true } });
     await lacking.press('w');
     expect(lacking.drift.asked).toEqual(['write down']);
@@ -300,7 +300,7 @@ describe('a key on it', () => {
     await expect.poll(() => app.drift.asked).toEqual(['assign {"gpu.yaml":["intel"]}']);
   });
 
-  it('t allows a program only for the word, and only the one that was shown', async () => {
+  it('t trusts a command only after “allow” is typed, and only if it has not changed', async () => {
     const untrusted = { kind: 'untrusted', path, command: ['just', 'render'] } as const;
     const app = await openDrift({ folder: untrusted });
     expect(app.lastFrame()).toContain('Press t');
@@ -323,7 +323,7 @@ describe('a key on it', () => {
   });
 });
 
-describe('the table of nodes', () => {
+describe('the node table', () => {
   const table = async (columns: number) => {
     const app = await renderApp(clusterOf(homelabNodes), {
       columns,
@@ -333,7 +333,7 @@ describe('the table of nodes', () => {
     return app.lastFrame();
   };
 
-  it('has a column for it where there is room, else a line', async () => {
+  it('shows a DRIFT column if there is room, otherwise a notice line', async () => {
     const wide = await table(200);
     expect(wide).toMatch(/DRIFT/);
     expect(wide).toMatch(/ryzen .* 1 difference\b/);
@@ -348,7 +348,7 @@ describe('the table of nodes', () => {
   it.each<[string, Partial<DriftState>]>([
     ['without a folder', { folder: { kind: 'none' } }],
     ['for a role that may not read configurations', { nodes: { [ryzen]: { kind: 'unread', reason: 'os:admin' } } }],
-  ])('is as it was %s', async (_, state) => {
+  ])('is unchanged %s', async (_, state) => {
     const drift = fakeDrift(state);
     for (const columns of [80, 200]) {
       const size = { columns, rows: 24 };

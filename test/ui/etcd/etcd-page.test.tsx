@@ -43,7 +43,7 @@ async function openPage(state: ClusterState, { actions = fakeActions(), files, r
 }
 
 describe('opening the page', () => {
-  it('reads everything again, with the cursor on the selected node', async () => {
+  it('refreshes the data, with the cursor on the selected node', async () => {
     const app = await renderApp(etcdStates.healthy, { sources: { actions: fakeActions() } });
     await app.press('je');
     expect(app.asked).toEqual(['refresh']);
@@ -54,7 +54,7 @@ describe('opening the page', () => {
     expect(app.lastFrame()).not.toContain('etcd · homelab');
   });
 
-  it('follows what comes in, and keeps the cursor on its member', async () => {
+  it('shows live updates, keeping the cursor on the same member', async () => {
     const app = await openPage(etcdStates.healthy);
     await app.press('jj');
     app.show(etcdStates.degraded);
@@ -64,7 +64,7 @@ describe('opening the page', () => {
   });
 });
 
-it('says the name of a node once where it is asked by that name', async () => {
+it('shows a node’s name only once when the name is also its address', async () => {
   const named = homelabNodes.map((node, index) => ({
     ...node,
     address: homelabMembers[index]?.hostname ?? '',
@@ -73,14 +73,14 @@ it('says the name of a node once where it is asked by that name', async () => {
   expect(app.lastFrame()).toContain('─ ryzen · leader ─');
 });
 
-describe('orders', () => {
+describe('etcd actions', () => {
   it.each([
     ['f', 'jf', { kind: 'defragment', addresses: [intel] }],
     ['A', 'A', { kind: 'defragment', addresses: [ryzen, intel, m1mac] }],
     ['o', 'o', { kind: 'forfeit leadership', address: ryzen }],
     ['m', 'jjm', { kind: 'disarm', address: m1mac }],
     ['x', 'jx', { kind: 'remove member', memberId: memberId('intel') }],
-  ])('%s asks for it, and goes to its page', async (_, keys, request) => {
+  ])('%s starts its action and opens the action page', async (_, keys, request) => {
     const actions = fakeActions();
     const app = await openPage(etcdStates.healthy, { actions });
     await app.press(keys);
@@ -88,7 +88,7 @@ describe('orders', () => {
     expect(app.screen.view.getState().pages).toEqual(['etcd', 'action']);
   });
 
-  it('an order that is not begun says why', async () => {
+  it('an action that cannot start shows why', async () => {
     const app = await openPage(etcdStates.healthy, {
       actions: fakeActions({}, 'an upgrade is at work on ryzen'),
     });
@@ -97,7 +97,7 @@ describe('orders', () => {
     expect(app.screen.view.getState().pages).toEqual(['etcd']);
   });
 
-  it('what is blocked is not asked for, and says why', async () => {
+  it('a blocked action is not requested, and shows why', async () => {
     const actions = fakeActions({ 'remove member': 'intel lives: reset its node instead' });
     const app = await openPage(etcdStates.healthy, { actions });
     await app.press('jx');
@@ -105,7 +105,7 @@ describe('orders', () => {
     expect(actions.begun).toEqual([]);
   });
 
-  it('only the leader hands over', async () => {
+  it('only the leader can hand over leadership', async () => {
     const actions = fakeActions();
     const app = await openPage(etcdStates.healthy, { actions });
     await app.press('jo');
@@ -113,7 +113,7 @@ describe('orders', () => {
     expect(actions.begun).toEqual([]);
   });
 
-  it('a member that no node runs is not defragmented, but may be removed', async () => {
+  it('a member without a known node can be removed but not defragmented', async () => {
     const actions = fakeActions();
     const app = await openPage(etcdStates['a member that no node runs'], { actions });
     await app.press('Gf');
@@ -122,7 +122,7 @@ describe('orders', () => {
     expect(actions.begun).toEqual([{ kind: 'remove member', memberId: memberId('m1mac') }]);
   });
 
-  it('all are the members there are: a dead machine whose member was removed is not among them', async () => {
+  it('defragmenting all members skips a dead node whose member was removed', async () => {
     const actions = fakeActions();
     const left = homelabMembers.filter(({ hostname }) => hostname !== 'm1mac');
     const app = await openPage({ ...etcdStates.degraded, etcdMembers: ok(left) }, { actions });
@@ -130,36 +130,39 @@ describe('orders', () => {
     expect(actions.begun).toEqual([{ kind: 'defragment', addresses: [ryzen, intel] }]);
   });
 
-  it('a learner is not among them either', async () => {
+  it('defragmenting all members skips a learner', async () => {
     const actions = fakeActions();
     const app = await openPage(etcdStates.learner, { actions });
     await app.press('A');
     expect(actions.begun).toEqual([{ kind: 'defragment', addresses: [ryzen, intel] }]);
   });
 
-  it('alarms are taken back by a member that is well', async () => {
+  it('alarms are disarmed through a healthy member', async () => {
     const actions = fakeActions();
     const app = await openPage(etcdStates.degraded, { actions });
     await app.press('jjm');
     expect(actions.begun).toEqual([{ kind: 'disarm', address: ryzen }]);
   });
 
-  it.each(['f', 'A', 'o', 'm', 'x'])('%s is taken away with the reason: read-only, or a reader', async (key) => {
-    const actions = fakeActions();
-    const app = await openPage(etcdStates['read-only'], { actions });
-    await app.press(key);
-    expect(app.lastFrame()).toContain(`${key}: this context is read-only`);
-    app.show(etcdStates.reader);
-    await app.press(key);
-    expect(app.lastFrame()).toMatch(/: the talosconfig has os:reader, .* needs os:/);
-    expect(actions.begun).toEqual([]);
-  });
+  it.each(['f', 'A', 'o', 'm', 'x'])(
+    '%s is refused with a reason in a read-only context and for os:reader',
+    async (key) => {
+      const actions = fakeActions();
+      const app = await openPage(etcdStates['read-only'], { actions });
+      await app.press(key);
+      expect(app.lastFrame()).toContain(`${key}: this context is read-only`);
+      app.show(etcdStates.reader);
+      await app.press(key);
+      expect(app.lastFrame()).toMatch(/: the talosconfig has os:reader, .* needs os:/);
+      expect(actions.begun).toEqual([]);
+    },
+  );
 });
 
 describe('a snapshot', () => {
   const sentences = ['The snapshot of etcd is in /backup/it.db.', 'It is whole: 65568 bytes.', 'SHA-256 c0ffee'];
 
-  it('goes to the path that is suggested, or typed; what came of it stands on the page', async () => {
+  it('suggests a path, saves to the typed one, and shows the result', async () => {
     const { files, asked } = fakeFiles(() => ({ sentences }));
     const app = await openPage(etcdStates.healthy, { files });
     await app.press('js');
@@ -170,7 +173,7 @@ describe('a snapshot', () => {
     for (const sentence of sentences) expect(app.lastFrame()).toContain(sentence);
   });
 
-  it('is taken from a member that is well', async () => {
+  it('is taken from a healthy member', async () => {
     const { files, asked } = fakeFiles(() => ({ sentences }));
     const app = await openPage(etcdStates.degraded, { files });
     await app.press('jjs');
@@ -178,7 +181,7 @@ describe('a snapshot', () => {
     expect(asked).toEqual([`${ryzen} /backup/etcd-homelab.db`]);
   });
 
-  it('is told while it is taken, and one at a time', async () => {
+  it('is shown as in progress, and blocks a second one meanwhile', async () => {
     const { promise, resolve } = Promise.withResolvers<FileWriteResult>();
     const { files, asked } = fakeFiles(() => promise);
     const app = await openPage(etcdStates.healthy, { files });
@@ -192,7 +195,7 @@ describe('a snapshot', () => {
     await app.waitFor('✖ snapshot failed: the etcd snapshot /backup/etcd-homelab.db is empty');
   });
 
-  it('asks for another path where that one cannot be used', async () => {
+  it('asks for another path if the given one is rejected', async () => {
     const { files, asked } = fakeFiles((path) =>
       path === '/backup/new.db' ? { sentences } : { problem: `the file already exists: ${path}`, isRefused: true },
     );
@@ -206,7 +209,7 @@ describe('a snapshot', () => {
     expect(app.lastFrame()).toContain('The snapshot of etcd is in /backup/it.db.');
   });
 
-  it('does not open the line again on another page', async () => {
+  it('does not reopen the path prompt if it fails after the user left the page', async () => {
     const { promise, resolve } = Promise.withResolvers<FileWriteResult>();
     const { files } = fakeFiles(() => promise as Promise<FileWriteResult>);
     const app = await openPage(etcdStates.healthy, { files });
@@ -220,7 +223,7 @@ describe('a snapshot', () => {
     expect(app.lastFrame()).not.toContain('to:');
   });
 
-  it('may be taken with a context that is read-only, and not by a reader', async () => {
+  it('is allowed in a read-only context, but not for os:reader', async () => {
     const { files } = fakeFiles(() => ({ sentences }));
     const app = await openPage(etcdStates['read-only'], { files });
     await app.press('s');
@@ -231,14 +234,14 @@ describe('a snapshot', () => {
     expect(app.lastFrame()).toMatch(/s: the talosconfig has os:reader, an etcd snapshot needs os:etcd:backup/);
   });
 
-  it('is taken from nobody where nobody answers', async () => {
+  it('is refused when no etcd member responds', async () => {
     const app = await openPage(etcdStates.stale);
     await app.press('s');
     expect(app.lastFrame()).toContain('s: no snapshot, because no etcd member responds');
   });
 });
 
-describe('what else there is', () => {
+describe('other keys and details', () => {
   it('L shows the log of etcd on that node', async () => {
     const app = await openPage(etcdStates.healthy);
     await app.press('jL');
@@ -261,7 +264,7 @@ describe('what else there is', () => {
     expect(app.lastFrame()).toContain('Defragment every member');
   });
 
-  it('nothing is asked of members that are not there', async () => {
+  it('member keys are refused while no members are known', async () => {
     const app = await openPage(etcdStates.empty);
     for (const key of ['f', 'A', 'x', 'y', 'L']) {
       await app.press(key);

@@ -11,7 +11,7 @@ const blocked = {
   disarm: 'there is no alarm',
 };
 
-it.each(Object.entries(etcdStates))('the page of etcd: %s', async (_, state) => {
+it.each(Object.entries(etcdStates))('renders the etcd page: %s', async (_, state) => {
   await expectAtEverySize(async (size) => {
     const app = await renderApp(state, { ...size, sources: { actions: fakeActions(blocked) } });
     await app.press('e');
@@ -25,7 +25,7 @@ const smallest = [
   [40, 10],
 ] as const;
 
-it.each(smallest)('it has the right size at %i×%i', async (columns, rows) => {
+it.each(smallest)('the etcd page fits at %i×%i', async (columns, rows) => {
   const app = await renderApp(etcdStates.degraded, {
     columns,
     rows,

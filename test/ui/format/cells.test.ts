@@ -14,12 +14,12 @@ const machineStatus = (bootMarker: string | null) =>
   ({ stage: 'running', ready: true, unmetConditions: [], bootMarker }) as const;
 
 describe('the uptime', () => {
-  it('is counted from the boot marker, by the one clock', () => {
+  it('is measured from the boot marker to the shared clock', () => {
     expect(cellsOf(homelabNode('ryzen')).uptime).toBe('2 d');
     expect(cellsOf(homelabNode('ryzen'), {}, readAt + 86_400_000).uptime).toBe('3 d');
   });
 
-  it('of a machine that does not answer is not known, nor that of a boot to come', () => {
+  it('is unknown for an unresponsive node, or if the boot time is missing or in the future', () => {
     expect(cellsOf(homelabNode('ryzen', {}, { contact: failingContact(1) })).uptime).toBe('2 d');
     expect(cellsOf(homelabNode('ryzen', {}, { contact: failingContact(2) })).uptime).toBe('–');
     expect(cellsOf(homelabNode('ryzen', { machineStatus: machineStatus('2026-11-23T06:00:00Z') })).uptime).toBe('–');
@@ -27,7 +27,7 @@ describe('the uptime', () => {
   });
 });
 
-describe('the image', () => {
+describe('the image cell', () => {
   const list = [
     { name: 'amd-ucode', version: '1' },
     { name: 'gvisor', version: '2' },
@@ -38,25 +38,25 @@ describe('the image', () => {
     ['nothing added', { schematic: null, list: [] }, 'stock'],
     ['nothing read', loadingState, '–'],
     ['nothing allowed', denied, 'not allowed'],
-  ])('is told by %s', (_, extensions, text) => {
+  ])('shows the right text given %s', (_, extensions, text) => {
     expect(cellsOf(makeNode('a', { extensions })).image).toBe(text);
   });
 });
 
 describe('a row', () => {
-  it('shows the loads that are held back, not those just read', () => {
+  it('shows the stabilized CPU and memory values, not the latest readings', () => {
     const shown = { cpuPercent: 10, memory: { usedBytes: 25, totalBytes: 100 } };
     const memory = { usedBytes: 27, totalBytes: 100 };
     const cells = cellsOf(makeNode('a', { memory }, { cpuPercent: 12, shown }));
     expect([cells.cpu, cells.memory]).toEqual(['10 %', '25 %']);
   });
 
-  it('has an age where its data is late', () => {
+  it('shows the age of its data when it is stale', () => {
     expect(cellsOf(makeNode('a')).age).toBe('');
     expect(cellsOf(makeNode('a'), { a: '5 min', b: '1 h' }).age).toBe('5 min');
   });
 
-  it('keeps its object while no text of it changes', () => {
+  it('stays the same object while its text is unchanged', () => {
     const node = homelabNode('ryzen');
     const before = cellsOf(node);
     expect(cellsOf(node, { b: '1 h' }, readAt + 60_000)).toBe(before);

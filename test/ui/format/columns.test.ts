@@ -26,11 +26,11 @@ describe('columns', () => {
     expect(titles({ nodes: 50 })).toContain('ADDRESS');
   });
 
-  it('keep the sort column longest', () => {
+  it('drop the sort column last', () => {
     expect(titles({ columns: 48, urgent: ['uptime'] })).toBe('NODE HEALTH UP');
   });
 
-  it('never take more than there is, and a wider terminal loses none', () => {
+  it('never exceed the terminal width, and never become fewer as it widens', () => {
     const shapes = fc.record({
       columns: fc.integer({ min: 16, max: 300 }),
       nodes: fc.integer({ min: 0, max: 60 }),

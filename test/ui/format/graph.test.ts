@@ -10,7 +10,7 @@ import {
 const term = 'xterm-256color';
 
 describe('graphs', () => {
-  it('leave a gap blank, and show 0 %', () => {
+  it('leave missing samples blank, but draw zero values', () => {
     expect(renderSparkline([0, 12, 13, null, 50, 100, 140], { term })).toBe('▁▁▂ ▄██');
   });
 
@@ -23,13 +23,13 @@ describe('graphs', () => {
     expect(new Set(renderGraphRows(all, 3, { term: 'linux' }).join(''))).toEqual(new Set(' _▄█'));
   });
 
-  it('can be scaled for a quiet machine', () => {
+  it('use a smaller scale for a lightly loaded machine', () => {
     expect([[], [3, null, 25], [26], [51]].map(chooseGraphMaximum)).toEqual([25, 25, 50, 100]);
     expect(renderSparkline([3, 12, 25], { term, top: 25 })).toBe('▁▄█');
   });
 });
 
-it('fills a bar completely only if little is left', () => {
+it('fills a bar completely only from 95 percent', () => {
   const bars = [0, 1, 48, 94, 95].map((percent) => Object.values(renderMeterBar(percent, 6)).join(''));
   expect(bars).toEqual(['······', '■·····', '■■■···', '■■■■■·', '■■■■■■']);
 });

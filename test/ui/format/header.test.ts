@@ -17,7 +17,7 @@ function textOf(state: ClusterState, columns: number): string {
 }
 
 describe('the header', () => {
-  it('always has the health, and never takes more than there is', () => {
+  it('always shows the health, and never exceeds the terminal width', () => {
     const state = fc.constantFrom(...Object.values(states));
     fc.assert(
       fc.property(state, fc.integer({ min: 16, max: 220 }), (one, columns) => {
@@ -32,7 +32,7 @@ describe('the header', () => {
     );
   });
 
-  it('counts the degraded nodes beside the unhealthy ones before it counts all nodes', () => {
+  it('prefers the unhealthy and degraded counts to the total node count when narrow', () => {
     const state = clusterOf([
       homelabNode('ryzen'),
       homelabNode('intel', {}, { contact: failingContact(2) }),
@@ -49,7 +49,7 @@ describe('the header', () => {
     expect(textOf(state, 40)).toBe('PRODUCTION | homelab | ● healthy');
   });
 
-  it('is asking the nodes only before they have ever answered, and while they can be asked', () => {
+  it('shows “connecting” only until a node responds, and not while the jump host is lost', () => {
     const waiting = homelabNodes.map((node) => ({
       ...node,
       contact: { state: 'waiting', failures: 0, error: null, since: readAt } as const,
@@ -64,19 +64,19 @@ describe('the header', () => {
     expect(selectHeader(clusterOf(waiting, { answeredAt: {}, jump })).isConnecting).toBe(false);
   });
 
-  it('gives a long name what room is left', () => {
+  it('truncates a long cluster name to the remaining width', () => {
     const name = 'a-cluster-with-quite-a-long-name-of-its-own';
     const state = clusterOf(homelabNodes, { clusterName: ok(name), context: name });
     expect(textOf(state, 60)).toBe('a-cluster-with-quite-a-… | etcd 3/3, can lose 1 | ● healthy');
     expect(textOf(state, 200)).toContain(`${name} | 3 nodes`);
   });
 
-  it('names the context where it is called otherwise', () => {
+  it('shows the context name if it differs from the cluster name', () => {
     expect(textOf(clusterOf(homelabNodes, { context: 'admin@homelab' }), 200)).toContain('context admin@homelab');
     expect(textOf(states.healthy as ClusterState, 200)).not.toContain('context');
   });
 
-  it('says what a narrow terminal must not hide, before anything else', () => {
+  it('gives warnings priority on a narrow terminal', () => {
     const { late } = states;
     expect(textOf(late as ClusterState, 80)).toBe(
       'homelab | read-only | cert expires in 12 days | data 5 min old | ● healthy',
@@ -91,12 +91,12 @@ describe('the header', () => {
     [['os:reader', 'os:admin'], null],
     [[], 'no role'],
     [null, null],
-  ])('tells the role of %j as %s', (roles, text) => {
+  ])('shows the roles %j as %s', (roles, text) => {
     const parts = selectHeader(clusterOf(homelabNodes, { roles })).parts;
     expect(parts.find(({ kind }) => kind === 'role')?.text ?? null).toBe(text);
   });
 
-  it('says the worst health with its count, and for etcd’s sake also where all nodes are well', () => {
+  it('shows the worst health with its count, and “degraded” for an etcd alarm alone', () => {
     const parts = (state: ClusterState) => selectHeader(state).parts.map(({ text }) => text);
     expect(parts(states['a dead node'] as ClusterState)).toContain('✖ 1 unhealthy');
     const etcdStatus = {
@@ -107,7 +107,7 @@ describe('the header', () => {
     expect(parts(alarm).slice(-2)).toEqual(['etcd 3/3, can lose 1, alarm NOSPACE', '▲ degraded']);
   });
 
-  it('is the same object while nothing it says changes', () => {
+  it('stays the same object while its text is unchanged', () => {
     const before = selectHeader(clusterOf(homelabNodes));
     const answeredAt = Object.fromEntries(homelabNodes.map(({ address }) => [address, readAt - 1]));
     expect(selectHeader(clusterOf(homelabNodes, { answeredAt }))).toBe(before);
@@ -118,7 +118,7 @@ describe('the header', () => {
 describe('a virtual endpoint', () => {
   const virtual = states.late as ClusterState;
 
-  it('is marked, and the notice says why it matters, after everything else', () => {
+  it('is marked in the header, and explained in a lowest-priority notice', () => {
     expect(textOf(virtual, 200)).toContain('via 192.168.1.100 (virtual)');
     expect(pickClusterNotice(virtual, [], null)).toMatch(
       /endpoint 192\.168\.1\.100 .* set the control planes as endpoints$/,

@@ -21,7 +21,7 @@ const needs: ScreenLayoutInput = {
 };
 
 describe('the layout', () => {
-  it('fills the terminal, whatever there is', () => {
+  it('always fills the terminal and keeps the focused pane visible', () => {
     fc.assert(
       fc.property(
         fc.record({
@@ -66,7 +66,7 @@ describe('the layout', () => {
     expect(layoutScreen({ ...needs, nodes: 500, tableShare: 10 })).toMatchObject({ table: 4, log: 18 });
   });
 
-  it('unfolds the services of a small card over the log', () => {
+  it('expands a small card into the log area when the services have focus', () => {
     expect(layoutScreen({ ...needs, columns: 80, rows: 24, pane: 'services' })).toMatchObject({
       card: 13,
       log: 4,
@@ -74,7 +74,7 @@ describe('the layout', () => {
   });
 });
 
-describe('the texts of a service', () => {
+describe('service labels', () => {
   it.each([
     [null, '–'],
     [0, '<1 min'],
@@ -98,13 +98,13 @@ describe('the texts of a service', () => {
     ['Failed', '?', 'exit code 1', '▲ failed · exit code 1'],
     ['Waiting', '?', 'Waiting for etcd', '▲ waiting · Waiting for etcd'],
     ['Finished', '?', 'Service finished', '○ finished'],
-  ] as const)('%s %s', (state, health, message, text) => {
+  ] as const)('format state %s with health %s', (state, health, message, text) => {
     expect(lineToText(serviceStateLine({ id: 'kubelet', state, health, message, changedAt: null }, 40)).trimEnd()).toBe(
       text,
     );
   });
 
-  it('say what happened last if there is room, unless they are running', () => {
+  it('include the last event if there is room, unless the service is running', () => {
     const up = { id: 'kubelet', state: 'Running', health: 'OK', message: 'fine', changedAt: null } as const;
     expect(lineToText(serviceStateLine(up, 44)).trimEnd()).toBe('● running, healthy');
     expect(lineToText(serviceStateLine({ ...up, health: '?' }, 44)).trimEnd()).toBe('● running');
@@ -112,7 +112,7 @@ describe('the texts of a service', () => {
   });
 });
 
-it('spare room shows the details of the following rows, but never a part of them', () => {
+it('fills spare room with the details of following rows, but only those that fit in full', () => {
   const lines = (count: number) => Array.from({ length: count }, () => []);
   const describeRow = (index: number) => (index === 2 ? null : { title: `row ${index}`, details: lines(3) });
   const content = { head: [], rows: lines(500), cursor: 0, title: '', details: [], describeRow };

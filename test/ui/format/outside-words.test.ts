@@ -6,7 +6,7 @@ it.each([
   ['dial tcp 10.0.0.1:50000: connect: no route to host', '10.0.0.1', 'no route to host'],
   ['dial tcp [fd00::1]:50000: i/o timeout', 'fd00::1', 'i/o timeout'],
   ['dial tcp 10.0.0.11:50000: i/o timeout', '10.0.0.1', 'dial tcp 10.0.0.11:50000: i/o timeout'],
-])('shortens “%s” only if it is about %s', (message, address, short) => {
+])('strips the dial prefix from “%s” only if the address is %s', (message, address, short) => {
   expect(withoutDialPrefix(message, address)).toBe(short);
 });
 

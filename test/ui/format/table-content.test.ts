@@ -11,8 +11,8 @@ const nodes = [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac')]
 const state = clusterOf(nodes);
 const choice = { filter: '', sort: inventoryOrderSort };
 
-describe('what the table draws', () => {
-  it('is the same object for a key press, and for a minute that changes no text', () => {
+describe('the table content', () => {
+  it('stays the same object after a key press or a clock tick that changes no text', () => {
     const before = buildTableContent(state, choice, 120, noDrift);
     expect(buildTableContent(state, { ...choice }, 120, noDrift)).toBe(before);
     expect(buildTableContent({ ...state, clock: readAt + 60_000 }, choice, 120, noDrift)).toBe(before);
@@ -21,7 +21,7 @@ describe('what the table draws', () => {
     expect(tomorrow.cells.map(({ uptime }) => uptime)).toEqual(['3 d', '3 d', '3 d']);
   });
 
-  it('is the same object when the configurations were compared again, and say the same', () => {
+  it('stays the same object when a new drift comparison gives the same result', () => {
     const compare = () => ({
       folder: folderRead,
       nodes: Object.fromEntries(nodes.map(({ address }) => [address, compared('a: 1', 'a: 2')])),
@@ -31,7 +31,7 @@ describe('what the table draws', () => {
     expect(buildTableContent(state, choice, 200, compare())).toBe(before);
   });
 
-  it('has the same columns after an answer that changes no width', () => {
+  it('reuses its column layout after an update that changes no width', () => {
     const before = buildTableContent(state, choice, 120, noDrift);
     const kubernetes = { name: 'm1mac', ready: true, cordoned: false };
     const changed = homelabNode('m1mac', { kubernetes }, { cpuPercent: 9 });
@@ -41,7 +41,7 @@ describe('what the table draws', () => {
     expect(after.cells[0]).toBe(before.cells[0]);
   });
 
-  it('has the same columns at the start, and whatever happens to the nodes', () => {
+  it('has the same columns while loading and when nodes fail', () => {
     const away = homelabNode('intel', {}, { contact: failingContact(2) });
     const cordoned = homelabNode('m1mac', { kubernetes: { name: 'm1mac', ready: false, cordoned: true } });
     const broken = clusterOf([homelabNode('ryzen'), away, cordoned]);
@@ -54,7 +54,7 @@ describe('what the table draws', () => {
     }
   });
 
-  it('tells nodes apart whose names are long, or the same', () => {
+  it('distinguishes nodes with long or identical names', () => {
     const seen = (names: readonly string[], columns: number) => {
       const named = names.map((hostname, index) => makeNode(`10.0.0.${index + 1}`, { hostname, identity: hostname }));
       const { cells, placed } = buildTableContent(clusterOf(named), choice, columns, noDrift);
@@ -71,7 +71,7 @@ describe('what the table draws', () => {
     ]);
   });
 
-  it('is another at another width, and in another order', () => {
+  it('changes with the width and the sort order', () => {
     const before = buildTableContent(state, choice, 120, noDrift);
     expect(buildTableContent(state, choice, 60, noDrift).placed.length).toBeLessThan(before.placed.length);
     const byName = buildTableContent(state, { filter: '', sort: { column: 'name', reversed: false } }, 120, noDrift);

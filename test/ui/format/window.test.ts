@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { getRowsAroundCursor } from '../../../source/ui/format/layout.ts';
 
-describe('the window of a list', () => {
+describe('the visible range of a list', () => {
   it.each([
     // heights, cursor, previous top, height → top, end
     [[1, 1, 1, 1, 1], 0, 0, 3, 0, 3],
@@ -14,11 +14,11 @@ describe('the window of a list', () => {
     [[2, 2, 2], 1, 0, 3, 1, 2],
     [[1, 1], 9, 9, 5, 0, 2],
     [[], 0, 0, 5, 0, 0],
-  ])('%j with the cursor at %i', (heights, cursor, previous, height, top, end) => {
+  ])('for row heights %j with the cursor at %i', (heights, cursor, previous, height, top, end) => {
     expect(getRowsAroundCursor(heights, cursor, previous, height)).toEqual({ top, end });
   });
 
-  it('always has the cursor’s row in it, whole, and never more lines than there are', () => {
+  it('always includes the entire cursor row, and never exceeds the height', () => {
     const heights = fc.array(fc.constantFrom(1, 2), { minLength: 1, maxLength: 60 });
     fc.assert(
       fc.property(

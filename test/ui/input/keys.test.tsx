@@ -99,12 +99,12 @@ describe('modifiers', () => {
     expect(await keysOf(bytes)).toEqual(keys);
   });
 
-  it('has no key for a release or for Super, where the terminal tells them', async () => {
+  it('ignores key releases and Super combinations reported by the terminal', async () => {
     expect(await keysOf('\x1b[97;1:3u', '\x1b[97;9u', '\x1b[97u')).toEqual(['a']);
   });
 });
 
-describe('answers of the terminal', () => {
+describe('terminal responses', () => {
   it.each<[string, string]>([
     ['device status', '\x1b[0n'],
     ['cursor position', '\x1b[12;40R'],
@@ -118,12 +118,12 @@ describe('answers of the terminal', () => {
     ['mouse press and release', '\x1b[<0;10;5M\x1b[<0;10;5m'],
     ['function keys', '\x1bOP\x1b[15~'],
     ['C1 controls', '\x9b\x90'],
-  ])('%s give no key', async (_name, bytes) => {
+  ])('produce no key press: %s', async (_name, bytes) => {
     expect(await keysOf(bytes, 'x')).toEqual(['x']);
   });
 });
 
-describe('late answers to questions of the program before us', () => {
+describe('late responses to a previous program’s terminal queries', () => {
   it.each<[string, string, KeyName[]]>([
     ['background colour', '\x1b]11;rgb:1e1e/1e1e/2e2e\x07', ['alt+]']],
     ['background colour, ended by ST', '\x1b]11;rgb:1e1e/1e1e/2e2e\x1b\\', ['alt+]', 'alt+\\']],
@@ -131,13 +131,13 @@ describe('late answers to questions of the program before us', () => {
     ['terminal version', '\x1bP>|XTerm(388)\x1b\\', ['alt+P', 'alt+\\']],
     ['terminal setting', '\x1bP1$r0m\x1b\\', ['alt+P', 'alt+\\']],
     ['terminal capability', '\x1bP1+r544e=787465\x1b\\', ['alt+P', 'alt+\\']],
-  ])('%s: no letter of it is a key', async (_name, bytes, keys) => {
+  ])('%s: the payload is not treated as key presses', async (_name, bytes, keys) => {
     expect(await keysOf(bytes)).toEqual(keys);
   });
 });
 
 describe('a paste', () => {
-  it('is no key, not even with line ends in it', async () => {
+  it('produces no key presses, even if it contains line breaks', async () => {
     expect(await received('\x1b[200~intel\ry\r\x1b[201~', 'x')).toEqual({
       keys: ['x'],
       pastes: ['intel\ry\r'],
@@ -149,12 +149,12 @@ describe('a paste', () => {
   });
 });
 
-describe('isText', () => {
+describe('isTextKey', () => {
   it.each(['j', ' ', 'é', 'e\u0301', '👍', '👨‍👩‍👧'])('%j is text', (key) => {
     expect(isTextKey(key)).toBe(true);
   });
 
-  it.each(['enter', 'up', 'ctrl+a', 'ctrl+ ', 'alt+b'])('%s is not', (key) => {
+  it.each(['enter', 'up', 'ctrl+a', 'ctrl+ ', 'alt+b'])('%s is not text', (key) => {
     expect(isTextKey(key)).toBe(false);
   });
 });

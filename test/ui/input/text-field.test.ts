@@ -17,7 +17,7 @@ function marked(state: TextFieldState | 'submit' | 'cancel'): string {
   return `${characters.slice(0, state.cursor).join('')}|${characters.slice(state.cursor).join('')}`;
 }
 
-describe('editText', () => {
+describe('applyKeyToField', () => {
   it.each<[string, KeyName, string]>([
     ['intel|', '2', 'intel2|'],
     ['in|el', 't', 'int|el'],
@@ -57,7 +57,7 @@ describe('editText', () => {
     ['one| two', 'ctrl+k', 'one|'],
     ['one', 'enter', 'submit'],
     ['one', 'escape', 'cancel'],
-  ])('%s, %s: %s', (before, key, after) => {
+  ])('on %s with key %s gives %s', (before, key, after) => {
     expect(marked(applyKeyToField(field(before), key))).toBe(after);
   });
 
@@ -70,12 +70,12 @@ describe('editText', () => {
     ['one|', '\u202e'],
     ['|one', 'backspace'],
     ['one|', 'right'],
-  ])('keeps the very same state: %s, %s', (before, key) => {
+  ])('returns the same state object for %s with key %s', (before, key) => {
     const state = field(before);
     expect(applyKeyToField(state, key)).toBe(state);
   });
 
-  it('counts the cursor again when two sides join up to one character', () => {
+  it('recomputes the cursor when a deletion merges its neighbours into one grapheme', () => {
     expect(applyKeyToField({ text: 'ax\u0301', cursor: 1 }, 'delete')).toEqual({ text: 'a', cursor: 1 });
     expect(applyKeyToField({ text: '🇩-🇪', cursor: 2 }, 'backspace')).toEqual({ text: '🇩🇪', cursor: 1 });
   });
@@ -87,7 +87,7 @@ describe('editText', () => {
   });
 });
 
-describe('pasteText', () => {
+describe('pasteIntoField', () => {
   it.each([
     ['in|', 'tel', 'intel|'],
     ['|tel', 'in', 'in|tel'],
@@ -99,13 +99,13 @@ describe('pasteText', () => {
     expect(marked(pasteIntoField(field(before), pasted))).toBe(after);
   });
 
-  it('of nothing visible keeps the very same state', () => {
+  it('returns the same state object if the paste has no visible characters', () => {
     const state = field('a|');
     expect(pasteIntoField(state, '\r\n\x1b[0m\u200b')).toBe(state);
   });
 });
 
-it('never leaves the text, whatever is typed', () => {
+it('keeps the cursor within the text for any key sequence', () => {
   const key = fc.constantFrom<KeyName>(
     ...['left', 'right', 'home', 'end', 'backspace', 'delete', 'ctrl+w', 'alt+d', 'ctrl+u', 'ctrl+k', 'alt+b'],
     ...['a', ' ', '节', '👍', '\u0301', '🇩', '🇪', 'é', '\u1161', '\u11a8', '각'],

@@ -72,8 +72,8 @@ async function toRow(frame: AppFrame, down: number): Promise<void> {
   for (let step = 0; step < down; step += 1) await frame.press('j');
 }
 
-describe('the page', () => {
-  it('writes what is new without a question, and says what it wrote', async () => {
+describe('the kubeconfig page', () => {
+  it('writes a new entry without confirmation, and reports what it wrote', async () => {
     const lab = kubeconfigLab(null);
     const frame = await open(lab);
     await frame.press('w');
@@ -82,7 +82,7 @@ describe('the page', () => {
     expect(shown(frame)).toContain('~/.kube/config has the context admin@homelab');
   });
 
-  it('keeps what is there, and offers another name', async () => {
+  it('keeps an existing entry, and suggests another name', async () => {
     const lab = kubeconfigLab(known);
     const frame = await open(lab);
     expect(shown(frame)).toContain('admin@homelab-1');
@@ -96,7 +96,7 @@ describe('the page', () => {
     expect(lab.asked).toContain('write');
   });
 
-  it('renews it when it may, after y alone', async () => {
+  it('renews an existing entry only when that is chosen and confirmed with y', async () => {
     const lab = kubeconfigLab(known);
     const frame = await open(lab);
     await toRow(frame, 4);
@@ -125,7 +125,7 @@ describe('the page', () => {
     expect(shown(frame)).toContain('the current context becomes admin@homelab, instead of work');
   });
 
-  it('goes to a file of its own, under a path that is typed', async () => {
+  it('can target a separate file at a typed path', async () => {
     const lab = kubeconfigLab(known);
     const frame = await open(lab);
     await frame.press('\r');
@@ -137,7 +137,7 @@ describe('the page', () => {
     expect(lab.asked.at(-1)).toContain('look ~/kubeconfig-homelab.new');
   });
 
-  it('tells why it was not written, and a name that is none', async () => {
+  it('reports a write failure, and rejects an invalid name', async () => {
     const lab = kubeconfigLab(null);
     lab.result = { problem: 'not written: the disk is full. Free some space, or choose another disk.' };
     const frame = await open(lab);
@@ -150,7 +150,7 @@ describe('the page', () => {
     expect(shown(frame)).toContain('names cannot contain spaces');
   });
 
-  it('shows names of others harmlessly, and the other contexts that change', async () => {
+  it('sanitizes untrusted names, and lists the other affected contexts', async () => {
     const frame = await open(kubeconfigLab(wide), { columns: 80, rows: 24 });
     await toRow(frame, 4);
     await frame.press('\r');
@@ -160,7 +160,7 @@ describe('the page', () => {
     expect(shown(other)).not.toMatch(/[\u0007\u202e]|\u001b\[31m/);
   });
 
-  it('is forgotten when it is left', async () => {
+  it('discards its state when closed', async () => {
     const lab = kubeconfigLab(null);
     const frame = await open(lab);
     await frame.press('q');
@@ -168,7 +168,7 @@ describe('the page', () => {
     expect(shown(frame)).not.toContain('Kubeconfig ·');
   });
 
-  it('is not for a reader: the key says why', async () => {
+  it('does not open for os:reader, and shows why', async () => {
     const lab = kubeconfigLab(null);
     const files = { ...fakeSources().files, kubeconfig: lab };
     const frame = await renderApp({ ...state, roles: ['os:reader'] }, { sources: { files } });
@@ -177,7 +177,7 @@ describe('the page', () => {
     expect(lab.asked).toEqual([]);
   });
 
-  it('is there in a read-only session: it changes nothing of the cluster', async () => {
+  it('is available in a read-only session, as it does not change the cluster', async () => {
     const files = { ...fakeSources().files, kubeconfig: kubeconfigLab(null) };
     const frame = await renderApp({ ...state, readOnly: true, roles: ['os:admin'] }, { sources: { files } });
     await frame.press('K');

@@ -28,8 +28,8 @@ const textOf = (drawn: RenderedLogEntry | undefined): string =>
         .join('')
     : (drawn?.mark ?? '');
 
-describe('lines as they are drawn', () => {
-  it('are the same objects as long as nothing about them changes', () => {
+describe('rendered log lines', () => {
+  it('are cached while they stay visible and unchanged', () => {
     const { add, draw, format, place } = setUp();
     add(numbered(1, 5));
     const [first, second] = draw([place(kubelet, 0), place(kubelet, 1)], format());
@@ -40,7 +40,7 @@ describe('lines as they are drawn', () => {
     expect(draw([place(kubelet, 0)], format({ search: 'line' }))[0]).not.toBe(before);
   });
 
-  it('are those of the log that is open now, not of one of its name before', () => {
+  it('are not reused after a log is closed and reopened', () => {
     const { archive, add, draw, format, place } = setUp();
     add(['2026-11-23T04:00:00Z old']);
     expect(textOf(draw([place(kubelet, 0)], format())[0])).toBe('old');
@@ -49,7 +49,7 @@ describe('lines as they are drawn', () => {
     expect(textOf(draw([place(kubelet, 0)], format())[0])).toBe('new');
   });
 
-  it('tell whose mark it is among several logs, and what it has become', () => {
+  it('name a marker’s source among several logs, and update when it is replaced', () => {
     const { archive, draw, format, place } = setUp();
     const ring = archive.open(etcd);
     const span = { from: readAt - 60_000, to: readAt };
@@ -61,7 +61,7 @@ describe('lines as they are drawn', () => {
     expect(textOf(draw([place(etcd, 0)], both)[0])).toMatch(/^etcd: ryzen rebooted/);
   });
 
-  it('are marked where what is searched for stands in what is not shown of them', () => {
+  it('count as hits when the search matches a hidden part of the line', () => {
     const { add, draw, format, place } = setUp();
     add(['{"level":"info","ts":"2026-11-23T04:00:00Z","msg":"up"}']);
     const [drawn] = draw([place(kubelet, 0)], format({ search: '"level"' }));
@@ -69,7 +69,7 @@ describe('lines as they are drawn', () => {
     expect(textOf(drawn)).toBe('up');
   });
 
-  it('have names that keep their ends, each in its columns', () => {
+  it('truncate long source names in the middle, to the same width', () => {
     const long = ['a', 'b'].map((end) => createServiceLogSource(`${'节点'.repeat(20)}-${end}`, 'etcd'));
     const { add, draw, format, place } = setUp();
     for (const source of long) add(numbered(1, 1), source);
@@ -93,7 +93,7 @@ describe('lines as they are drawn', () => {
     '[99999999999.999999] x',
     'kern: nonsense: [garbage]: x',
     '\u{1f468}\u200d'.repeat(200),
-  ])('never fail, whatever a line has for a time: %s', (line) => {
+  ])('tolerate malformed timestamps: %s', (line) => {
     const { add, draw, format, place } = setUp();
     add([line]);
     for (const times of ['local', 'utc', 'relative'] as const) {

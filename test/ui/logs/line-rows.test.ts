@@ -45,7 +45,7 @@ const columns = fc.integer({ min: 1, max: 40 });
 
 describe('the text of a line', () => {
   const line = { time: null, level: 0, message: 'says', rest: 'a=1' } as const;
-  it('is its message and, behind two blanks, the rest; raw as it was written', () => {
+  it('is the message, two spaces and the remaining fields, or the original in raw mode', () => {
     expect(buildLineBody('raw', line, false)).toEqual({ text: 'says  a=1', messageEnd: 6 });
     expect(buildLineBody('raw', { ...line, rest: '' }, false)).toEqual({ text: 'says', messageEnd: 4 });
     expect(buildLineBody('raw', { ...line, message: '' }, false)).toEqual({ text: 'a=1', messageEnd: 0 });
@@ -53,7 +53,7 @@ describe('the text of a line', () => {
   });
 });
 
-describe('a line that is cut', () => {
+describe('a truncated line', () => {
   it.each([
     ['etcd is up', 0, 20, 'etcd is up'],
     ['etcd is up', 0, 10, 'etcd is up'],
@@ -73,7 +73,7 @@ describe('a line that is cut', () => {
     expect(shown(buildTruncatedRow(plain(all), [], shift, width))).toBe(row);
   });
 
-  it('is never wider than its columns, and whole where it fits', () => {
+  it('never exceeds its width, and is complete if it fits', () => {
     fc.assert(
       fc.property(bodies, hitPlaces, fc.nat(80), columns, (body, places, shift, width) => {
         const row = buildTruncatedRow(body, hitsIn(body.text, places), shift, width);
@@ -84,31 +84,31 @@ describe('a line that is cut', () => {
     );
   });
 
-  it('a megabyte is not looked at whole', () => {
+  it('shows just the visible slice of a one-megabyte line', () => {
     const row = buildTruncatedRow(plain(`${'x'.repeat(500_000)}节${'y'.repeat(500_000)}`), [], 20, 10);
     expect(textOf(row)).toBe('…xxxxxxxx…');
   });
 });
 
-describe('a line that is wrapped', () => {
+describe('a wrapped line', () => {
   it('fills its rows one after the other', () => {
     const body = { text: 'message  rest', messageEnd: 9 };
     const hits = [{ from: 4, to: 11 }];
     expect(buildWrappedRows(body, hits, 5, 9).map(shown)).toEqual(['mess<hit a>', '<hit ge  r>', '<hit e><rest st>']);
   });
 
-  it('says where there is more than has room', () => {
+  it('ends with an ellipsis if it exceeds the row limit', () => {
     expect(buildWrappedRows(plain('abcdefghij'), [], 4, 2).map(shown)).toEqual(['abcd', 'efg<sign …>']);
     expect(buildWrappedRows(plain('abcdefgh'), [], 4, 2).map(shown)).toEqual(['abcd', 'efgh']);
     expect(buildWrappedRows(plain('节点节点节'), [], 4, 2).map(shown)).toEqual(['节点', '节<sign …>']);
   });
 
-  it('an empty one takes a row', () => {
+  it('takes one row if it is empty', () => {
     expect(buildWrappedRows(plain(''), [], 10, 5)).toEqual([[]]);
     expect(countWrappedRows(plain(''), 10, 5)).toBe(1);
   });
 
-  it('loses nothing, is never wider than its columns, and as high as said', () => {
+  it('keeps all its text, fits the width, and has the height that countWrappedRows returns', () => {
     fc.assert(
       fc.property(bodies, hitPlaces, columns, (body, places, width) => {
         const rows = buildWrappedRows(body, hitsIn(body.text, places), width, 200);
@@ -119,7 +119,7 @@ describe('a line that is wrapped', () => {
     );
   });
 
-  it('takes no more rows than it may', () => {
+  it('never exceeds the row limit', () => {
     fc.assert(
       fc.property(bodies, columns, fc.integer({ min: 1, max: 4 }), (body, width, max) => {
         const rows = buildWrappedRows(body, [], width, max);
@@ -132,14 +132,14 @@ describe('a line that is wrapped', () => {
     );
   });
 
-  it('goes on behind a letter with a thousand marks', () => {
+  it('keeps the text after a letter with a thousand combining marks', () => {
     const rows = buildWrappedRows(plain(`a${'\u0301'.repeat(1000)}b`), [], 5, 50);
     expect(rows.map(textOf).join('')).toBe(`a${'\u0301'.repeat(1000)}b`);
   });
 });
 
-describe('what was found', () => {
-  it('stands out across rows', () => {
+describe('a search match', () => {
+  it('is highlighted across rows', () => {
     expect(buildWrappedRows(plain('abcdefgh'), [{ from: 2, to: 6 }], 4, 9).map(shown)).toEqual([
       'ab<hit cd>',
       '<hit ef>gh',
@@ -147,7 +147,7 @@ describe('what was found', () => {
     expect(shown(buildTruncatedRow(plain('abcdefgh'), [{ from: 2, to: 6 }], 3, 3))).toBe('<sign …><hit e><sign …>');
   });
 
-  it('never tears a character apart', () => {
+  it('never splits a grapheme', () => {
     expect(shown(buildTruncatedRow(plain('e\u0301e'), [{ from: 0, to: 1 }], 0, 9))).toBe('<hit e\u0301>e');
     fc.assert(
       fc.property(text, hitPlaces, columns, (all, places, width) => {

@@ -5,8 +5,11 @@ import { homelabNode } from '../../helpers/nodes.ts';
 const nodes = [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac')];
 const addresses = nodes.map(({ address }) => address);
 
-it.each([0, 1, 2, 3])('with %i marked nodes, the first kubelet log is theirs, or else that of all', (count) => {
-  const marked = addresses.slice(3 - count);
-  const [first] = filterLogChoices(listLogChoices(nodes, addresses[0] ?? null, {}, marked), 'kubelet');
-  expect(first?.sources.map(({ address }) => address)).toEqual(count === 0 ? addresses : marked);
-});
+it.each([0, 1, 2, 3])(
+  'with %i marked nodes, the first kubelet choice covers them, or all if none are marked',
+  (count) => {
+    const marked = addresses.slice(3 - count);
+    const [first] = filterLogChoices(listLogChoices(nodes, addresses[0] ?? null, {}, marked), 'kubelet');
+    expect(first?.sources.map(({ address }) => address)).toEqual(count === 0 ? addresses : marked);
+  },
+);

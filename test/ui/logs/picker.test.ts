@@ -28,8 +28,8 @@ const named = (all: readonly LogPickerEntry[], label: string): LogPickerEntry =>
   return found;
 };
 
-describe('the logs that can be chosen', () => {
-  it('are those across nodes, then those of each node, the selected one first', () => {
+describe('log choices', () => {
+  it('list multi-node logs first, then each node’s logs, starting with the selected node', () => {
     const all = labels(choices(homelabNodes, { selected: '192.168.1.102' }));
     expect(all.slice(0, 10)).toEqual([
       'the service under the cursor',
@@ -53,11 +53,11 @@ describe('the logs that can be chosen', () => {
     ]);
   });
 
-  it('are those of one node, where there is one', () => {
+  it('omit multi-node logs in a single-node cluster', () => {
     expect(labels(choices([homelabNode('ryzen')]))[1]).toBe('all logs · ryzen');
   });
 
-  it('are kernel and events of workers of which no service is known', () => {
+  it('include kernel and events for workers whose services are not loaded yet', () => {
     const workers = ['10.0.0.1', '10.0.0.2'].map((address) =>
       makeNode(address, { machineType: 'worker', services: loadingState, hostname: `worker-${address.at(-1)}` }),
     );
@@ -89,7 +89,7 @@ describe('the logs that can be chosen', () => {
       } as const,
       ['container kube-system/a:b:1 · ryzen', 'container kube-system/a:b:2 · ryzen, not running'],
     ],
-  ])('are the containers as far as they are known: %j', (containers, expected) => {
+  ])('list the containers or their loading state: %j', (containers, expected) => {
     const all = choices([homelabNode('ryzen')], { containers: { '192.168.1.101': containers } });
     expect(labels(all).slice(-expected.length)).toEqual(expected);
     if (containers.state === 'read' && containers.containers.length > 0) {
@@ -97,14 +97,14 @@ describe('the logs that can be chosen', () => {
     }
   });
 
-  it('are found by words of any order and case', () => {
+  it('are filtered by words, ignoring order and case', () => {
     const all = choices(homelabNodes);
     expect(labels(filterLogChoices(all, 'RYZEN etcd'))).toEqual(['etcd · ryzen']);
     expect(filterLogChoices(all, '  ')).toHaveLength(all.length);
     expect(filterLogChoices(all, 'nothing')).toEqual([]);
   });
 
-  it('of five hundred nodes are as many as they are', () => {
+  it('are complete for 500 nodes', () => {
     const nodes = Array.from({ length: 500 }, (_, index) =>
       makeNode(`10.0.${index >> 8}.${index & 255}`, { machineType: 'worker', hostname: `worker-${index}` }),
     );
@@ -120,7 +120,7 @@ describe('choosing', () => {
   const everywhere = named(all, 'etcd · all control planes');
   const one = named(all, 'etcd · intel');
 
-  it('takes all of a choice in, or out', () => {
+  it('toggles all sources of a choice together', () => {
     const chosen = toggleLogChoice([], one);
     expect(chosen).toEqual([createServiceLogSource('192.168.1.102', 'etcd')]);
     const more = toggleLogChoice(chosen, everywhere);
@@ -129,7 +129,7 @@ describe('choosing', () => {
     expect(toggleLogChoice(more, everywhere)).toEqual([]);
   });
 
-  it('tells whether all of a choice is in, some, or none', () => {
+  it('reports whether all, some or none of a choice’s sources are selected', () => {
     const keys = new Set([getLogSourceKey(createServiceLogSource('192.168.1.102', 'etcd'))]);
     expect(getChoiceCheckState(everywhere, keys)).toBe('some');
     expect(getChoiceCheckState(one, keys)).toBe('all');

@@ -23,8 +23,8 @@ function setUp(count = 10, memoryBytes?: number) {
 
 const ends = (lines: readonly string[]) => lines.map((line) => line.slice(line.indexOf('line')));
 
-describe('the lines that are taken', () => {
-  it('are those that are chosen, from either end, of those that pass the filter', () => {
+describe('the lines to export', () => {
+  it('are the selected lines that match the filter, selected in either direction', () => {
     const { taken, at, pausedAt } = setUp();
     expect(ends(taken({ pause: pausedAt(5), selectionStart: at(3) }))).toEqual(['line 3', 'line 4', 'line 5']);
     expect(ends(taken({ pause: pausedAt(3), selectionStart: at(5) }))).toEqual(['line 3', 'line 4', 'line 5']);
@@ -32,7 +32,7 @@ describe('the lines that are taken', () => {
     expect(ends(taken(filtered))).toEqual(['line 4', 'line 5']);
   });
 
-  it('are else those that are marked, in their order, as far as they are kept', () => {
+  it('fall back to the marked lines that are still buffered, in log order', () => {
     const { taken, at, pausedAt, add, reader, view } = setUp(10, 40_000);
     expect(ends(taken({ pause: pausedAt(5), marks: [at(7), at(2)] }))).toEqual(['line 2', 'line 7']);
     expect(taken({ marks: [at(7)] })).toHaveLength(1);
@@ -41,14 +41,14 @@ describe('the lines that are taken', () => {
     expect(findNextMark(reader, view({ marks: [at(7)] }))).toBeNull();
   });
 
-  it('are else the one under the cursor, as it is shown', () => {
+  it('fall back to the visible cursor line if none are selected or marked', () => {
     const { taken, pausedAt } = setUp();
     expect(ends(taken({ pause: pausedAt(5) }))).toEqual(['line 5']);
     expect(ends(taken({ pause: pausedAt(5), filter: '-/ 5$/' }))).toEqual(['line 6']);
     expect(taken({})).toEqual([]);
   });
 
-  it('are asked for a thousand at a time, however many', () => {
+  it('are fetched in batches of 1000', () => {
     const { taken, at, pausedAt, reader } = setUp(5000);
     expect(taken({ pause: pausedAt(4998), selectionStart: at(1) })).toHaveLength(4998);
     let walks = 0;
@@ -63,7 +63,7 @@ describe('the lines that are taken', () => {
     expect(walks).toBe(6);
   });
 
-  it('of several logs go by time', () => {
+  it('are ordered by time across several logs', () => {
     const { archive, add, reader, view, at, pausedAt } = setUp(3);
     add(
       numbered(0, 2).map((line) => line.replace('line', 'etcd')),
@@ -77,13 +77,13 @@ describe('the lines that are taken', () => {
 });
 
 describe('marks', () => {
-  it('come and go', () => {
+  it('toggle on and off', () => {
     const { at } = setUp();
     expect(withMarkToggled(withMarkToggled([], at(1)), at(2))).toEqual([at(1), at(2)]);
     expect(withMarkToggled([at(1), at(2)], at(1))).toEqual([at(2)]);
   });
 
-  it('are gone to one after the other, behind the last one the first', () => {
+  it('are visited in order, wrapping from the last to the first', () => {
     const { at, pausedAt, reader, view } = setUp();
     const marks = [at(7), at(2)];
     expect(findNextMark(reader, view({ marks }))).toEqual(at(2));
@@ -92,7 +92,7 @@ describe('marks', () => {
     expect(findNextMark(reader, view())).toBeNull();
   });
 
-  it('of a log that is closed are none', () => {
+  it('are discarded when their log is closed', () => {
     const { archive, at, view } = setUp();
     archive.close(kubelet);
     archive.open(kubelet);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import type { LogView, LogWindowSize, PausedLogPosition } from '../../../source/ui/core/log-view.ts';
-import { windowSize, kubelet, numbered, numberOf, type ReaderLab, readerLab } from './lab.ts';
+import { kubelet, numbered, numberOf, type ReaderLab, readerLab, windowSize } from './lab.ts';
 
 const rows = windowSize(10);
 
@@ -19,8 +19,8 @@ function paused(lab: ReaderLab, steps: number, change: Partial<LogView> = {}): P
 const range = (from: number, to: number): readonly number[] =>
   Array.from({ length: to - from + 1 }, (_, index) => from + index);
 
-describe('a log that follows', () => {
-  it('shows the newest lines, and none below them', () => {
+describe('a followed log', () => {
+  it('shows the newest lines, and cannot scroll further down', () => {
     const lab = readerLab();
     lab.add(numbered(1, 50));
     expect(shown(lab, lab.view())).toEqual({ lines: range(41, 50), cursor: null, unseen: 0 });
@@ -28,7 +28,7 @@ describe('a log that follows', () => {
     expect(lab.reader.cursor(lab.view())).toBeNull();
   });
 
-  it('is full again after it was paused', () => {
+  it('fills the page again after a pause', () => {
     const lab = readerLab();
     lab.add(numbered(1, 50));
     const pause = paused(lab, -1);
@@ -37,7 +37,7 @@ describe('a log that follows', () => {
     expect(shown(lab, lab.view()).lines).toEqual(range(44, 53));
   });
 
-  it('has nothing to move in while it is empty', () => {
+  it('has no scroll, search or time target while it is empty', () => {
     const lab = readerLab();
     expect(shown(lab, lab.view())).toEqual({ lines: [], cursor: null, unseen: 0 });
     expect(lab.reader.moved(lab.view(), rows, -3)).toBeNull();
@@ -49,7 +49,7 @@ describe('a log that follows', () => {
 });
 
 describe('a paused log', () => {
-  it('stays where it is while lines come, and counts them', () => {
+  it('keeps its position as new lines arrive, and counts them', () => {
     const lab = readerLab();
     lab.add(numbered(1, 50));
     const pause = paused(lab, -2);
@@ -59,7 +59,7 @@ describe('a paused log', () => {
     expect(shown(lab, lab.view({ pause })).unseen).toBe(2950);
   });
 
-  it('moves with its cursor, to the first line and off the last one', () => {
+  it('scrolls with the cursor, stops at the first line, and resumes past the last', () => {
     const lab = readerLab();
     lab.add(numbered(1, 50));
     const pause = paused(lab, -20);
@@ -71,7 +71,7 @@ describe('a paused log', () => {
     expect(lab.reader.moved(lab.view({ pause }), rows, 21)).toBeNull();
   });
 
-  it('goes to the first lines that are kept, where its own are dropped', () => {
+  it('moves to the oldest buffered lines when the visible ones are dropped', () => {
     const lab = readerLab({ memoryBytes: 40_000 });
     lab.add(numbered(1, 50));
     const pause = paused(lab, -20);
@@ -82,7 +82,7 @@ describe('a paused log', () => {
     expect(page.unseen).toBe(2950);
   });
 
-  it('has its cursor on the screen, whatever filter, heights and size become', () => {
+  it('keeps the cursor visible when the filter, line heights or size change', () => {
     const lab = readerLab();
     lab.add(numbered(1, 900));
     const filter = '/[15]00$/';
@@ -110,7 +110,7 @@ describe('a paused log', () => {
     expect(shown(lab, lab.view({ pause: up }))).toMatchObject({ lines: range(496, 505), cursor: 498 });
   });
 
-  it('shows the nearest line where the filter leaves its own out: that is the one keys act upon', () => {
+  it('moves the cursor to the nearest matching line when its line is filtered out', () => {
     const lab = readerLab();
     lab.add(numbered(1, 50));
     const pause = paused(lab, -5);
@@ -122,7 +122,7 @@ describe('a paused log', () => {
     expect(lab.reader.cursor(lab.view({ pause, filter: 'nothing' }))).toBeNull();
   });
 
-  it('counts on sensibly when a filter comes or goes', () => {
+  it('keeps counting new lines when a filter is set or cleared', () => {
     const lab = readerLab();
     lab.add(numbered(1, 50));
     const pause = paused(lab, -1);
@@ -141,7 +141,7 @@ describe('a paused log', () => {
     expect(shown(lab, lab.view({ pause: filtered }), windowSize(1)).unseen).toBe(10);
   });
 
-  it('goes to a line in the middle of the page, unless it is on the page', () => {
+  it('centres the target line of a jump unless it is already visible', () => {
     const lab = readerLab();
     lab.add(numbered(1, 50));
     const ring = lab.archive.open(kubelet);
@@ -151,7 +151,7 @@ describe('a paused log', () => {
     expect(shown(lab, lab.view({ pause: far }))).toMatchObject({ lines: range(16, 25), cursor: 20 });
   });
 
-  it('goes to a time', () => {
+  it('finds the first line at or after a given time', () => {
     const lab = readerLab();
     lab.add(numbered(1, 50));
     const time = lab.archive.open(kubelet).time(30);
@@ -161,8 +161,8 @@ describe('a paused log', () => {
   });
 });
 
-describe('a search that takes long', () => {
-  it('looks on later, the newest lines first, and tells when it is through', () => {
+describe('a slow search', () => {
+  it('continues in the background, newest lines first, and signals completion', () => {
     const lab = readerLab({ msPerLook: 5 });
     lab.add(numbered(1, 60_000));
     const view = lab.view({ search: '/[05]0$/' });
@@ -180,7 +180,7 @@ describe('a search that takes long', () => {
     expect(lab.scanRevision()).toBe(reported);
   });
 
-  it('is given up with its reader, and for another one', () => {
+  it('is canceled when the search changes or the reader stops', () => {
     const lab = readerLab({ msPerLook: 5 });
     lab.add(numbered(1, 60_000));
     lab.reader.page(lab.view({ search: '1' }), rows);
@@ -194,7 +194,7 @@ describe('a search that takes long', () => {
     expect(lab.isWaiting()).toBe(false);
   });
 
-  it('has all lines of a filter where they are taken away, looked at in slices', async () => {
+  it('collects all filtered lines for an export in several time slices', async () => {
     const lab = readerLab({ msPerLook: 5 });
     lab.add(numbered(1, 60_000));
     const view = lab.view({ filter: '/[05]0$/' });
@@ -221,7 +221,7 @@ describe('a search that takes long', () => {
     expect(lab.reader.passed(lab.view())).toBeNull();
   });
 
-  it('finds in what comes after it, too', () => {
+  it('also matches lines that arrive later', () => {
     const lab = readerLab();
     lab.add(numbered(1, 50));
     const view = lab.view({ search: 'line 6' });
@@ -233,7 +233,7 @@ describe('a search that takes long', () => {
   });
 });
 
-describe('requests that machined has served', () => {
+describe('API request lines in the machined log', () => {
   const machined = createServiceLogSource('192.168.1.101', 'machined');
   const lines = [
     '2026/12/21 03:43:57 machined 2026/12/21 03:43:57 OK [/cosi.resource.State/List] 26.7ms stream Success (a=b)',
@@ -257,7 +257,7 @@ describe('requests that machined has served', () => {
     expect(numbersOf(change)).toEqual(expected);
   });
 
-  it('are shown in the logs of other services, which have nothing else', () => {
+  it('are not hidden when they appear in another service’s log', () => {
     expect(numbersOf({}, createServiceLogSource('192.168.1.101', 'apid'))).toEqual([0, 1, 2, 3]);
   });
 });

@@ -61,7 +61,7 @@ describe('the names of logs', () => {
     expect(named(...sources)).toEqual(names);
   });
 
-  it('have colours that tell them apart and stay, whatever order they were chosen in', () => {
+  it('have distinct, stable colours regardless of selection order', () => {
     const coloursOf = (sources: readonly LogSource[]) =>
       sources.map((source) => buildSourceLabels(sources, nodeNames).get(getLogSourceKey(source))?.colour);
     const eight = Array.from({ length: 8 }, (_, index) => createServiceLogSource('a', `service-${index}`));
@@ -74,7 +74,7 @@ describe('the names of logs', () => {
   });
 });
 
-describe('the logs in words', () => {
+describe('describeSources', () => {
   it.each([
     [[], 'log'],
     [[createServiceLogSource('a', 'etcd')], 'ryzen · etcd log'],

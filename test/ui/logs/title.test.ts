@@ -11,7 +11,7 @@ import {
   formatLogTitle,
 } from '../../../source/ui/logs/title.ts';
 import { denied, homelabNode, silentMember } from '../../helpers/nodes.ts';
-import { windowSize, etcd, kubelet, numbered, readerLab } from './lab.ts';
+import { etcd, kubelet, numbered, readerLab, windowSize } from './lab.ts';
 
 const names = (address: string): string => (address === '192.168.1.101' ? 'ryzen' : address);
 const followed = (source = kubelet, status: FollowedLog['status'] = 'following', error: string | null = null) => ({
@@ -28,7 +28,7 @@ function titleOf(sources: readonly FollowedLog[], change: Partial<LogView> = {},
   return formatLogTitle({ version: 1, sources }, view, lab.reader, page, { nodeNames: names, columns });
 }
 
-describe('the title of the logs', () => {
+describe('the log title', () => {
   it.each([
     [[followed()], {}, 'ryzen · kubelet log · following'],
     [[followed(kubelet, 'starting')], {}, 'ryzen · kubelet log · opening'],
@@ -40,21 +40,21 @@ describe('the title of the logs', () => {
     [[followed()], { filter: '/[05]$/' }, 'ryzen · kubelet log · following · & /[05]$/: 10 lines'],
     [[followed()], { search: 'line 50' }, 'ryzen · kubelet log · following · / line 50: 1 line'],
     [[followed()], { level: 3 }, 'ryzen · kubelet log · following · & warning and worse: 0 lines'],
-  ] as const)('%j, %j', (sources, change, title) => {
+  ] as const)('for sources %j and view %j', (sources, change, title) => {
     expect(titleOf(sources, change)).toBe(title);
   });
 
-  it('says how much is not kept any more', () => {
+  it('shows how many old lines were dropped', () => {
     expect(titleOf([followed()], {}, 200, 5000)).toMatch(/ · [0-9,]+ oldest dropped$/);
   });
 
-  it('counts what is missing of many logs', () => {
+  it('shows which of several logs are still opening or retrying', () => {
     const status = ['following', 'starting', 'starting', 'waiting'] as const;
     const some = status.map((one, index) => followed(createServiceLogSource(`10.0.0.${index}`, 'etcd'), one));
     expect(titleOf(some)).toMatch(/ · following, opening 2 of 4, retrying 10\.0\.0\.3$/);
   });
 
-  it('shortens the names of the logs before anything else, and what was typed', () => {
+  it('truncates the log names first, and also a long search text', () => {
     const some = Array.from({ length: 4 }, (_, index) => followed(createServiceLogSource(`10.0.0.${index}`, 'etcd')));
     const title = titleOf(some, { search: 'line 5' }, 60);
     expect(title).toMatch(/^4 logs: etcd of .*… · following · \/ line 5: 2 lines$/);
@@ -62,13 +62,13 @@ describe('the title of the logs', () => {
     expect(titleOf([followed()], { search: 'x'.repeat(500) })).toMatch(/x{23}…: 0 lines$/);
   });
 
-  it('says the whole number of matches on a narrow screen', () => {
+  it('keeps the match counts visible on a narrow screen', () => {
     const title = titleOf([followed()], { filter: 'line -/no such words/', level: 2, search: 'line 5' }, 74);
     expect(title).toMatch(/ · \/ line 5: \d+ lines? · & line -\/…, info and worse: \d+ lines?$/);
   });
 });
 
-it('says that requests to machined are hidden, and what shows them', () => {
+it('says that machined API requests are hidden, and which key shows them', () => {
   const machined = createServiceLogSource('192.168.1.101', 'machined');
   const lab = readerLab();
   lab.add(['2026/12/21 03:43:59 OK [/cosi.resource.State/List] 26.7ms stream Success (a=b)'], machined);
@@ -81,7 +81,7 @@ it('says that requests to machined are hidden, and what shows them', () => {
   expect(explainEmptyLog(state, null, lab.reader.hidesRequests(view))).toBe('Only API requests; o shows them.');
 });
 
-describe('what stands against the logs', () => {
+describe('describeLogErrors', () => {
   it.each([
     [[followed()], null],
     [[followed(kubelet, 'waiting', 'no response')], 'no response'],
@@ -109,7 +109,7 @@ it('says why there is no log to follow', () => {
   ]);
 });
 
-describe('an empty log', () => {
+describe('explainEmptyLog', () => {
   it.each([
     [[followed(kubelet, 'starting')], null, 'Waiting for the first line …'],
     [[followed(kubelet, 'waiting', 'gone')], null, ''],

@@ -11,7 +11,7 @@ import {
   scrollToCursor,
 } from '../../../source/ui/logs/window.ts';
 import { appendLines } from '../../helpers/log-lines.ts';
-import { windowSize, kubelet, numbered, numberOf } from './lab.ts';
+import { kubelet, numbered, numberOf, windowSize } from './lab.ts';
 
 function logOf(count: number, memoryBytes = 1_000_000) {
   const archive = createLogArchive(memoryBytes);
@@ -50,7 +50,7 @@ function naiveFill(list: readonly number[], line: number, rows: number): readonl
 }
 
 describe('the lines of a window', () => {
-  it('are those from its top on that have room, the last one cut where it has not', () => {
+  it('fill the available rows from the top, clipping the last line if needed', () => {
     fc.assert(
       fc.property(sizes, ({ heights: list, rows, line }) => {
         const window = fillWindowFromTop(log.order, log.at(line), rows, heightsBy(list));
@@ -62,7 +62,7 @@ describe('the lines of a window', () => {
     );
   });
 
-  it('end with a line, and begin with the first that has room then, or with that line', () => {
+  it('start as early as fits when they must end at a given line', () => {
     fc.assert(
       fc.property(sizes, ({ heights: list, rows, line }) => {
         const top = findTopLine(log.order, log.at(line), rows, heightsBy(list));
@@ -74,14 +74,14 @@ describe('the lines of a window', () => {
     );
   });
 
-  it('are none of an empty log', () => {
+  it('are empty for an empty log', () => {
     const empty = createFullSequence(createLogArchive(1000));
     expect(fillWindowFromTop(empty, null, 5, () => 1).places).toEqual([]);
     expect(findTopLine(empty, null, 5, () => 1)).toBeNull();
     expect(findNearestLine(empty, log.at(3))).toBeNull();
   });
 
-  it('begin with the next one that is kept, where its own was dropped', () => {
+  it('start at the oldest buffered line when the top line was dropped', () => {
     const small = logOf(2000, 40_000);
     const first = small.at(0).ring.first;
     expect(first).toBeGreaterThan(0);
@@ -90,8 +90,8 @@ describe('the lines of a window', () => {
   });
 });
 
-describe('the window that goes with the cursor', () => {
-  it('has it whole, and moves only where it must', () => {
+describe('scrollToCursor', () => {
+  it('makes the cursor line fully visible, scrolling only when needed', () => {
     fc.assert(
       fc.property(sizes, fc.boolean(), ({ heights: list, rows, line, cursor }, isUpwards) => {
         const size = { rows, heightOf: heightsBy(list) };
@@ -112,8 +112,8 @@ describe('the window that goes with the cursor', () => {
   });
 });
 
-describe('the window of a log that is followed', () => {
-  it('fills from above, turns some rows when it is full, and the newest line is always on it', () => {
+describe('the window of a followed log', () => {
+  it('fills from the top, scrolls several rows when full, and always shows the newest line', () => {
     const { archive, order } = logOf(1);
     const follow = createFollowWindow(archive);
     const turns: number[] = [];
@@ -129,7 +129,7 @@ describe('the window of a log that is followed', () => {
     expect(turns).toEqual(Array.from({ length: 17 }, (_, turn) => 11 + 3 * turn));
   });
 
-  it('begins full, is full again after it was left, at another size, and for another order', () => {
+  it('starts full, and refills after a pause, a resize or a change of line sequence', () => {
     const { archive, order } = logOf(100);
     const follow = createFollowWindow(archive);
     expect(numbers(follow.places(order, windowSize(10)))[0]).toBe(90);
@@ -141,7 +141,7 @@ describe('the window of a log that is followed', () => {
     expect(numbers(follow.places(createFullSequence(archive), windowSize(20)))[0]).toBe(81);
   });
 
-  it('is full where more has come than a turn makes room for', () => {
+  it('is full when more lines arrive than one scroll step makes room for', () => {
     const { archive, order } = logOf(10);
     const follow = createFollowWindow(archive);
     follow.places(order, windowSize(12));
@@ -149,7 +149,7 @@ describe('the window of a log that is followed', () => {
     expect(numbers(follow.places(order, windowSize(12)))).toHaveLength(12);
   });
 
-  it('goes with the lines when the oldest are dropped', () => {
+  it('keeps following when the oldest lines are dropped', () => {
     const { archive, order } = logOf(10, 40_000);
     const follow = createFollowWindow(archive);
     expect(numbers(follow.places(order, windowSize(50)))[0]).toBe(0);
@@ -160,7 +160,7 @@ describe('the window of a log that is followed', () => {
     expect(places.length).toBeGreaterThanOrEqual(26);
   });
 
-  it('always has the newest lines, whatever their heights, and no more than have room', () => {
+  it('always shows the newest lines without overflowing, whatever their heights', () => {
     fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 40 }),

@@ -48,7 +48,7 @@ it.each([
   expect(frame()).toEqual(before);
 });
 
-it('folds the healthy services into a line, and gives each other one its own', async () => {
+it('collapses healthy services into one line, and gives each unhealthy one its own', async () => {
   const { lastFrame } = await renderApp(homelab(failed('ryzen', 'etcd', 'kubelet')), {
     columns: 80,
     rows: 24,
@@ -72,7 +72,7 @@ describe('a node that a run has taken down', () => {
     return app.lastFrame();
   };
 
-  it('is no alarm', async () => {
+  it('is shown as upgrading, not as unhealthy', async () => {
     const frame = await open(homelab(away('intel')), runViews.working);
     expect(frame).toMatch(/ ◆ upgrading intel, 2 of 3 *$/m);
     expect(frame).toMatch(/intel +◆ upgrading /);
@@ -80,7 +80,7 @@ describe('a node that a run has taken down', () => {
     expect(frame).not.toContain(inSource('is not responding'));
   });
 
-  it('includes the reboot that a staged configuration needs', () => {
+  it('is shown as rebooting during the reboot for a staged configuration', () => {
     const view = runViews.working as Extract<RunView, { kind: 'ours' }>;
     const { state } = view.run;
     const plan = { ...state.plan, task: { ...defaultApplyTask, overrides: [] } };
@@ -93,13 +93,13 @@ describe('a node that a run has taken down', () => {
     expect(frame).toMatch(/✖ 1 unhealthy/);
   });
 
-  it('is unhealthy while no step is at work', async () => {
+  it('is shown as not responding while no step is running', async () => {
     expect(await open(homelab(away('intel')), runViews.confirming)).toMatch(/intel +✖ not responding/);
   });
 });
 
 describe('when something breaks', () => {
-  it('the worst node is selected with the log of its failed service, and stays so afterwards', async () => {
+  it('the worst node and its failed service’s log are selected, and stay after recovery', async () => {
     const app = await renderApp(homelab());
     app.show(homelab(failed('intel', 'etcd')));
     await app.waitFor('─ intel · etcd log');
@@ -109,13 +109,13 @@ describe('when something breaks', () => {
     expect(app.logs).toEqual(['192.168.1.101 kubelet', '192.168.1.102 etcd']);
   });
 
-  it('on the selected node, the log changes to that of the service', async () => {
+  it('on the selected node, the log switches to the failed service', async () => {
     const app = await renderApp(homelab());
     app.show(homelab(failed('ryzen', 'etcd')));
     await app.waitFor('─ ryzen · etcd log');
   });
 
-  it('a control plane that is away has its error on the card, above the etcd log of another', async () => {
+  it('an unresponsive control plane’s error is shown above another member’s etcd log', async () => {
     const app = await renderApp(homelab());
     app.show(homelab(away('m1mac')));
     await app.waitFor(/─ m1mac ─.*✖ not responding since .*─ ryzen · etcd log/s);

@@ -48,7 +48,7 @@ it('says why an action is not available, and stays open', async () => {
   expect(app.lastFrame()).toMatch(/: plan an upgrade.* no nodes found yet/);
 });
 
-it('goes back to where it was opened, and its arrow keys select', async () => {
+it('moves the selection with the arrow keys, and returns to the previous page on Escape', async () => {
   const app = await renderApp(clusterOf(homelabNodes), { columns: 120, rows: 40 });
   await app.press('a');
   await app.press('\u0010');
@@ -67,7 +67,7 @@ it.each([
   ['svc', 'node-services'],
   ['defrag', 'etcd'],
   ['iscsi', 'extensions'],
-])('leads from :%s to the page', async (typed, page) => {
+])('opens the matching page for :%s', async (typed, page) => {
   const app = await renderApp(clusterOf(homelabNodes), { columns: 120, rows: 40 });
   await app.press(':');
   await app.press(typed);
@@ -75,7 +75,7 @@ it.each([
   expect(focus(app)).toBe(page);
 });
 
-it('leads from one tab of a node to another that has no key', async () => {
+it('switches to a node tab that has no shortcut key', async () => {
   const app = await renderApp(clusterOf(homelabNodes), { columns: 120, rows: 40 });
   await app.press('\r');
   await app.press(':');
@@ -85,7 +85,7 @@ it('leads from one tab of a node to another that has no key', async () => {
   expect(focus(app)).toBe('node-security');
 });
 
-it('stays with the open node, also if the filter hides it from the table', async () => {
+it('keeps the open node, even if the filter hides it from the table', async () => {
   const app = await renderApp(clusterOf(homelabNodes), { columns: 120, rows: 40 });
   await app.press('j');
   await app.press('\r');
@@ -98,7 +98,7 @@ it('stays with the open node, also if the filter hides it from the table', async
   expect(app.screen.view.getState().node).toMatchObject({ address, tab: 'security' });
 });
 
-it('leaves the upgrade for an action of the nodes', async () => {
+it('closes the upgrade wizard to run a node table action', async () => {
   const app = await renderApp(clusterOf(homelabNodes), {
     columns: 120,
     rows: 40,
@@ -132,7 +132,7 @@ it.each([
   ['cordon', false, { kind: 'cordon', address: '192.168.1.101' }],
   ['uncordon', true, { kind: 'uncordon', addresses: ['192.168.1.101'], includesManualCordons: true }],
   ['drain', false, { kind: 'drain', address: '192.168.1.101' }],
-])('begins to %s the selected node, and asks first', async (typed, isCordoned, request) => {
+])('starts the %s action for the selected node', async (typed, isCordoned, request) => {
   const begun: unknown[] = [];
   const actions = {
     ...fakeSources().actions,
@@ -218,7 +218,7 @@ const typedText = [
   ['preflight', 'preflight'],
 ] as const;
 
-it('leads from the nodes to the page where it is done, by the words of talosctl and k9s', async () => {
+it('opens the matching page for talosctl and k9s terms typed from the node table', async () => {
   const { screen } = await renderApp(clusterOf(homelabNodes), { sources: openPages() });
   const nodes = screen.view.getState();
   const led = typedText.map(([typed]) => {
@@ -230,7 +230,7 @@ it('leads from the nodes to the page where it is done, by the words of talosctl 
   expect(led).toEqual(typedText);
 });
 
-it('reaches every command by its name: its page, the action on the selected row, or its command line', async () => {
+it('resolves every CLI command name to a page, a row action or a command line', async () => {
   const { screen } = await renderApp(clusterOf(homelabNodes), { sources: openPages() });
   const nodes = screen.view.getState();
   const reached = allCommands.flatMap(withSubcommands).map(({ name }) => {
@@ -311,7 +311,7 @@ it('lists the keys of other pages only once something is typed', async () => {
   expect(names).not.toContain('defragment');
 });
 
-it('leaves a log that was opened from a node for good', async () => {
+it('fully closes a log opened from a node tab when navigating away', async () => {
   const { screen, press } = await renderApp(clusterOf(homelabNodes));
   openNodeScreen(screen, '192.168.1.101', 'services');
   showTabLog(screen, createServiceLogSource('192.168.1.101', 'kubelet'));
@@ -323,7 +323,7 @@ it('leaves a log that was opened from a node for good', async () => {
   expect(getFocus(screen.view.getState())).toBe('log');
 });
 
-it('names the list of actions for a key that the user has given to something else', async () => {
+it('points to the actions page when an action’s key was rebound to something else', async () => {
   const { screen } = await renderApp(clusterOf(homelabNodes), { keys: { sort: 'o' } });
   lead(screen, 'etcd');
   lead(screen, 'cordon');
@@ -343,7 +343,7 @@ const chosenAt: Readonly<Record<string, string>> = {
   recovery: 'recovery-plan',
 };
 
-it('finds every action from every page, and does none of another page', async () => {
+it('finds every action from every page, but never runs one that belongs to another page', async () => {
   const { screen, asked } = await renderApp(clusterOf(homelabNodes), { sources: openPages() });
   const nodes = screen.view.getState();
   const all = screen.bindings.filter(

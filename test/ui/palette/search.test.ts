@@ -34,6 +34,6 @@ it.each([
   expect(namesFor(filter)).toEqual(expected);
 });
 
-it('puts the action of a typed key first, with its letter case', () => {
+it('ranks the action bound to the typed key first, case-sensitively', () => {
   expect([namesFor('S')[0], namesFor('s')[0]]).toEqual(['reverse sort', 'sort']);
 });

@@ -140,7 +140,7 @@ describe('80×24', () => {
   });
 });
 
-it('fifty nodes at 100×30, and its end', async () => {
+it('renders the middle and end of a 50-node plan at 100×30', async () => {
   const nodes = fleet(50);
   const marked = nodes.map(({ address }) => address);
   const size = { columns: 100, rows: 30 };
@@ -152,7 +152,7 @@ it.each([
   [20, 5],
   [30, 8],
   [40, 10],
-] as const)('has its size at %i×%i, whatever is done', async (columns, rows) => {
+] as const)('fits %i×%i after every key press', async (columns, rows) => {
   const size = { columns, rows };
   const app = await open(size, { marked: [intel, ryzen], parts: withoutQuorum });
   for (const key of ['W', ...type('jjjjdd jjnoGkg')]) {

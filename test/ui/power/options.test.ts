@@ -37,14 +37,14 @@ function expectSound(task: PowerTask, abilities: PowerCapabilities): void {
   expect(task.wipeMode === 'user-disks' && task.labels.length > 0).toBe(false);
 }
 
-it('asks for Kubernetes versions only where the folder names them: an edit is applied whole', () => {
+it('offers the removal and Kubernetes options when applying a folder, but not an edit', () => {
   const namesOf = (task: PowerTask) => listPowerOptions(task, able).map(({ key }) => key);
   expect(namesOf(defaultApplyTask)).toEqual(['trial', 'removes', 'kubernetes']);
   expect(namesOf({ ...defaultApplyTask, source: 'edit' })).toEqual(['trial']);
 });
 
 it.each(Object.entries(defaultTasksByKind))(
-  'the options of a %s have one value each, and none that Talos refuses beside another',
+  'the options of a %s each have one value, and never form a combination Talos rejects',
   (_, first) => {
     const property = fc.property(presses, (keys) => {
       let task: PowerTask = first;
@@ -58,7 +58,7 @@ it.each(Object.entries(defaultTasksByKind))(
   },
 );
 
-it('what cannot be done is left out, in both directions', () => {
+it('skips unavailable values when cycling backwards, and disables blocked options', () => {
   const task: PowerTask = { kind: 'reboot', mode: 'default', drain: false };
   const [mode, drain] = listPowerOptions(task, { ...able, forceBlocker: 'too old', drainBlocker: 'too old' });
   expect(mode?.next?.(-1)).toMatchObject({ mode: 'powercycle' });
@@ -89,7 +89,7 @@ it.each([
     /in the list, dead/,
   ],
   [{ reboot: false }, 'wipes the whole system disk; cannot be undone', /powers off. It cannot be started from here/],
-])('a reset with %j says so', (change, short, sentence) => {
+])('describes the effect of a reset with %j', (change, short, sentence) => {
   const story = explainPowerTask({ ...defaultTasksByKind.reset, ...change } as PowerTask, able);
   expect(story.short).toBe(short);
   expect(story.sentences.join(' ')).toMatch(sentence);
@@ -101,13 +101,13 @@ it.each([
   // What etcd has there stays: its member comes back with it, as its Node does.
   [{ graceful: false, wipeMode: 'user-disks', userDisks: ['/dev/sdb'] }, /rejoins the cluster/, /dead|Node object/],
   [{ graceful: false, labels: ['EPHEMERAL'] }, /dead/, /Node object/],
-])('a reset with %j says what is left of it elsewhere', (change, said, unsaid) => {
+])('describes what a reset with %j leaves behind in etcd and Kubernetes', (change, said, unsaid) => {
   const story = explainPowerTask({ ...defaultTasksByKind.reset, ...change } as PowerTask, able).sentences.join(' ');
   expect(story).toMatch(said);
   expect(story).not.toMatch(unsaid);
 });
 
-it('disks are read with commas and blanks between', () => {
+it('parses disks separated by commas and spaces, and rejects invalid device paths', () => {
   const disks = listPowerOptions(defaultTasksByKind.reset, able).find(({ key }) => key === 'userDisks')?.typed;
   expect(disks?.take(' /dev/sdb ,/dev/disk/by-id/nvme-X_1.2:3 ')).toMatchObject({
     userDisks: ['/dev/sdb', '/dev/disk/by-id/nvme-X_1.2:3'],
@@ -118,7 +118,7 @@ it('disks are read with commas and blanks between', () => {
   }
 });
 
-it('a reset says that talosctl by itself powers off', () => {
+it('a reset explains that talosctl powers off unless --reboot is given', () => {
   const words = explainPowerTask(defaultTasksByKind.reset, able).sentences.join(' ');
   expect(words).toContain('powers off unless you add --reboot');
 });

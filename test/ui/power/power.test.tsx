@@ -70,7 +70,7 @@ async function at(key: string, rows: number, options: Options = {}): Promise<Ope
   return open(key + 'j'.repeat(rows), options);
 }
 
-describe('opening', () => {
+describe('the power page', () => {
   it.each([
     ['R', 'Reboot', { kind: 'reboot', mode: 'default', drain: true }],
     ['X', 'Shut down', { kind: 'shutdown', force: false }],
@@ -88,7 +88,7 @@ describe('opening', () => {
         snapshot: true,
       },
     ],
-  ])('%s opens it: %s', async (key, title, task) => {
+  ])('opens with %s for %s', async (key, title, task) => {
     const opened = await open(key);
     expect(opened.app.lastFrame()).toContain(` ${title} ryzen · homelab · ✔ ready`);
     expect(opened.power.planned).toEqual([{ task, addresses: [ryzen], overrides: [] }]);
@@ -101,7 +101,7 @@ describe('opening', () => {
     expect(opened.power.begun).toEqual([]);
   });
 
-  it('is for the marked nodes, as far as they are there', async () => {
+  it('targets the marked nodes that still exist', async () => {
     const { power, app } = await open('R', { marked: [intel, '10.9.9.9', ryzen] });
     expect(power.planned.at(-1)?.addresses).toEqual([intel, ryzen]);
     expect(app.lastFrame()).toContain('Reboot · homelab · 2 nodes');
@@ -110,20 +110,20 @@ describe('opening', () => {
   it.each([
     ['\raR', 'the list of actions'],
     ['\r:reboot\r', 'the list of all actions'],
-  ])('on the screen of a node is for this node, whatever is marked: %j', async (keys) => {
+  ])('targets only the open node when opened from its screen, ignoring marks: %j', async (keys) => {
     const { power, app } = await open(keys, { marked: [intel, '192.168.1.103'] });
     expect(power.planned.map(({ addresses }) => addresses)).toEqual([[ryzen]]);
     await app.press(escapeKey);
     expect(getFocus(app.screen.view.getState())).toBe('node-overview');
   });
 
-  it('from a page with other rows, only goes to the nodes', async () => {
+  it('is not opened by :reboot on the etcd page, which shows a key hint instead', async () => {
     const { power, app } = await open('e:reboot\r');
     expect(power.planned).toEqual([]);
     expect(footer(app)).toContain('press R to reboot');
   });
 
-  it('makes the plan again only when something has changed', async () => {
+  it('replans only when something has changed', async () => {
     const { power, app } = await open('RjjkkG');
     expect(power.planned).toHaveLength(1);
     app.show(clusterOf(homelabNodes, { readOnly: false }));
@@ -131,7 +131,7 @@ describe('opening', () => {
     expect(power.planned).toHaveLength(2);
   });
 
-  it('is refused where nothing may be changed', async () => {
+  it('does not open in a read-only context', async () => {
     const { app, power } = await open('W', { changes: { readOnly: true } });
     expect(footer(app)).toBe(' W: this context is read-only');
     expect(power.planned).toEqual([]);
@@ -142,17 +142,17 @@ describe('opening', () => {
     ['X', 'a shutdown needs os:operator or os:admin'],
     ['Z', 'a rollback needs os:admin'],
     ['W', 'a reset needs os:admin'],
-  ])('%s is refused to a reader', async (key, words) => {
+  ])('does not open with %s for os:reader', async (key, words) => {
     const { app } = await open(key, { changes: { roles: ['os:reader'] } });
     expect(footer(app)).toContain(`${key}: the talosconfig has os:reader, ${words}`);
   });
 
-  it('is refused where there is no node', async () => {
+  it('does not open when there are no nodes', async () => {
     const { app } = await open('R', { nodes: [] });
     expect(footer(app)).toContain('R: no nodes to show');
   });
 
-  it('is refused while a run is under way, here or elsewhere', async () => {
+  it('does not open while a run is in progress, here or in another session', async () => {
     const run = progressOf(underWay);
     const ours = await open('R', { run: { kind: 'ours', run } });
     expect(footer(ours.app)).toBe(' R: a run is in progress; press u to see it');
@@ -163,7 +163,7 @@ describe('opening', () => {
     expect(footer(broken.app)).toBe(' R: the journal cannot be read');
   });
 
-  it('opens while an unfinished run is looked for, and begins once there is none', async () => {
+  it('opens during the check for an unfinished run, but starts only once none is found', async () => {
     const { app, run, power } = await open('RR', { run: { kind: 'looking' } });
     expect(footer(app)).toBe(' R: still looking for an unfinished run of this cluster');
     run.store.setState({ kind: 'none' }, true);
@@ -172,8 +172,8 @@ describe('opening', () => {
   });
 });
 
-describe('a reboot drains', () => {
-  it('not where the only control plane goes: no other control plane could uncordon it', async () => {
+describe('draining before a reboot', () => {
+  it('is disabled for the only control plane, as no other could uncordon it', async () => {
     const changes = { etcdMembers: ok(homelabMembers.slice(0, 1)) };
     const opened = await at('R', 2, { nodes: [homelabNode('ryzen')], changes });
     expect(taskOf(opened)).toEqual({ kind: 'reboot', mode: 'default', drain: false });
@@ -187,7 +187,7 @@ describe('a reboot drains', () => {
     }),
   );
 
-  it('not where Kubernetes knows none of the nodes', async () => {
+  it('is disabled when none of the nodes is in Kubernetes', async () => {
     const opened = await open('Rjj', { nodes: unknown });
     expect(taskOf(opened)).toEqual({ kind: 'reboot', mode: 'default', drain: false });
     expect(opened.app.lastFrame()).toContain('not now: none of the nodes is in Kubernetes');
@@ -195,7 +195,7 @@ describe('a reboot drains', () => {
     expect(footer(opened.app)).toBe(' Space: none of the nodes is in Kubernetes');
   });
 
-  it('not with a talosctl that cannot: as soon as that is known', async () => {
+  it('is disabled as soon as talosctl is found not to support it', async () => {
     const opened = await open('R');
     expect(taskOf(opened)).toMatchObject({ drain: true });
     const old = { ...opened.upgrade.survey.getState().cluster, programs: [talosctl('v1.11.6')] };
@@ -210,7 +210,7 @@ describe('a reboot drains', () => {
     expect(taskOf(opened)).toMatchObject({ mode: 'default' });
   });
 
-  it('no more once it was chosen so, whatever is read later', async () => {
+  it('stays off once the user turns it off, even when new data arrives', async () => {
     const opened = await at('R', 2);
     await opened.app.press(' ');
     expect(taskOf(opened)).toMatchObject({ drain: false });
@@ -235,7 +235,7 @@ describe('options', () => {
     expect(cursorLine(opened.app)).toContain('mode         powercycle · clean stop, through the firmware');
   });
 
-  it('of applying make new configurations only where these depend on them', async () => {
+  it('of an apply regenerate the configurations only if they affect them', async () => {
     const opened = await open('Akkk');
     await opened.app.press(' ');
     expect(taskOf(opened)).toMatchObject({ trial: 300, kubernetes: false });
@@ -250,13 +250,13 @@ describe('options', () => {
     expect(opened.power.prepared).toHaveLength(3);
   });
 
-  it('of a shutdown is one', async () => {
+  it('of a shutdown consist of a force toggle', async () => {
     const opened = await at('X', 1);
     await opened.app.press(' ');
     expect(taskOf(opened)).toEqual({ kind: 'shutdown', force: true });
   });
 
-  it('of a reset change what it tells of itself', async () => {
+  it('of a reset update its description', async () => {
     const opened = await open('W');
     const { app } = opened;
     expect(app.lastFrame()).toContain('Wipes the whole system disk. This cannot be undone.');
@@ -292,13 +292,13 @@ describe('options', () => {
     expect(footer(opened.app)).toBe(' Space: only the system disk is wiped, so user disks cannot be chosen');
   });
 
-  it('of a worker say nothing of etcd, and take no snapshot', async () => {
+  it('of a worker reset mention neither etcd nor a snapshot', async () => {
     const { app } = await open('W', { nodes: workers(2) });
     expect(app.lastFrame()).not.toMatch(/etcd leader|leaves etcd ·|snapshot/);
     expect(app.lastFrame()).not.toContain(inSource('two are left'));
   });
 
-  it('are no rows of nodes and checks', async () => {
+  it('cannot be changed from a node or check row, or from the details view', async () => {
     const { app } = await at('X', 2);
     await app.press(' ');
     expect(footer(app)).toBe(' Space: nothing to change in this row');
@@ -309,7 +309,7 @@ describe('options', () => {
 });
 
 describe('user disks', () => {
-  it('are typed or pasted, each once', async () => {
+  it('can be typed or pasted, and are deduplicated', async () => {
     const opened = await at('W', 5);
     await opened.app.press('\r');
     expect(footer(opened.app)).toContain('user disks to wipe:');
@@ -325,14 +325,17 @@ describe('user disks', () => {
     expect(taskOf(opened)).toMatchObject({ userDisks: [] });
   });
 
-  it.each(['sdb', '/dev/', '/dev/../etc', '/dev/sdb;reboot', '--reboot', '/dev/sd b'])('%s is none', async (text) => {
-    const opened = await at('W', 5);
-    await opened.app.press('\r');
-    for (const key of text) await opened.app.press(key);
-    await opened.app.press('\r');
-    expect(footer(opened.app)).toContain('is not a device path, e.g. /dev/sdb');
-    expect(taskOf(opened)).toMatchObject({ userDisks: [] });
-  });
+  it.each(['sdb', '/dev/', '/dev/../etc', '/dev/sdb;reboot', '--reboot', '/dev/sd b'])(
+    'reject %s as a device path',
+    async (text) => {
+      const opened = await at('W', 5);
+      await opened.app.press('\r');
+      for (const key of text) await opened.app.press(key);
+      await opened.app.press('\r');
+      expect(footer(opened.app)).toContain('is not a device path, e.g. /dev/sdb');
+      expect(taskOf(opened)).toMatchObject({ userDisks: [] });
+    },
+  );
 });
 
 const outOfQuorum = finding('blocked', 'etcd 2/3: without intel it has no quorum', {
@@ -355,7 +358,7 @@ const refused = (request: PowerRequest): PlanParts => ({
 });
 
 describe('overriding', () => {
-  it('takes the words of the quorum and the name of the node, to the letter', async () => {
+  it('requires exactly “break quorum” for the quorum check, and the node name for others', async () => {
     const { app, power } = await open('Rno', { parts: refused, marked: [intel] });
     expect(app.lastFrame()).toContain('✖ 2 blocked');
     expect(footer(app)).toContain('Type break quorum to override it:');
@@ -376,7 +379,7 @@ describe('overriding', () => {
     expect(footer(app)).toBe(' O: no override to undo in this row');
   });
 
-  it('is not done by what is pasted, nor by an Enter that came with other keys', async () => {
+  it('is not confirmed by a paste, or by an Enter that arrives with other keys', async () => {
     const { app, power } = await open('Rno', { parts: refused, marked: [intel] });
     await app.press(paste('break quorum'));
     expect(footer(app)).toContain('pasting does not work; type it');
@@ -385,7 +388,7 @@ describe('overriding', () => {
     expect(footer(app)).toContain('press Enter again to confirm');
   });
 
-  it('is over with another option', async () => {
+  it('is undone when an option changes', async () => {
     const { app, power } = await open('Rno', { parts: refused, marked: [intel] });
     for (const key of 'break quorum\r') await app.press(key);
     for (const key of 'gj ') await app.press(key);
@@ -393,7 +396,7 @@ describe('overriding', () => {
     expect(footer(app)).toContain('the override is undone; the check blocks again');
   });
 
-  it('is led to before the warnings', async () => {
+  it('n jumps to an overridable blocker before the warnings', async () => {
     const parts = (): PlanParts => ({
       checks: [
         powerCheck('endpoint', [finding('warning', 'the endpoint may go down', { address: ryzen })]),
@@ -406,7 +409,7 @@ describe('overriding', () => {
     expect(cursorLine(app)).toContain('an endpoint leads there');
   });
 
-  it('is only there for what can be', async () => {
+  it('is refused unless an overridable check is selected', async () => {
     const fixed = finding('blocked', 'ryzen does not answer', { address: ryzen });
     const { app } = await open('Ro', { parts: () => ({ checks: [powerCheck('nodes', [fixed])] }) });
     expect(footer(app)).toBe(' o: no check selected; press n for the next blocker or warning');
@@ -415,7 +418,7 @@ describe('overriding', () => {
     expect(footer(app)).toBe(' o: this check cannot be overridden');
   });
 
-  it('asks for the address where two nodes have one name, and for the cluster’s name where none is meant', async () => {
+  it('asks for the address if node names clash, and the cluster name if no node is involved', async () => {
     const twins = [homelabNode('ryzen'), homelabNode('intel', { hostname: 'ryzen' })];
     const parts = (): PlanParts => ({
       checks: [
@@ -432,8 +435,8 @@ describe('overriding', () => {
   });
 });
 
-describe('beginning', () => {
-  it('closes the page and shows the run; what a plan needs is read on', async () => {
+describe('starting the run', () => {
+  it('replaces the page with the run page, and keeps polling the plan data', async () => {
     const { app, power, upgrade } = await open('R', { marked: [intel, ryzen] });
     await app.press('R');
     expect(power.begun).toEqual([
@@ -454,7 +457,7 @@ describe('beginning', () => {
     expect([...blocked.power.begun, ...reading.power.begun]).toEqual([]);
   });
 
-  it('gives way to a run that has come up, to which u leads', async () => {
+  it('u opens a run that has started in the meantime', async () => {
     const { app, run } = await open('R');
     await app.press('u');
     expect(footer(app)).toBe(' u: no run in progress');
@@ -463,7 +466,7 @@ describe('beginning', () => {
     expect(app.screen.view.getState()).toMatchObject({ pages: ['run'] });
   });
 
-  it('is refused once the session may not, or a run has come up', async () => {
+  it('is refused if another run has started or the context has become read-only', async () => {
     const { app, run, power } = await open('R');
     run.store.setState({ kind: 'ours', run: progressOf(underWay) }, true);
     await app.press('R');
@@ -475,13 +478,13 @@ describe('beginning', () => {
     expect(power.begun).toEqual([]);
   });
 
-  it('stays on the page, and says why, where it does not begin', async () => {
+  it('stays on the page and shows the reason if it fails', async () => {
     const { app } = await open('RR', { problem: 'the disk is full: nothing can be written down' });
     expect(footer(app)).toBe(' R: the disk is full: nothing can be written down');
     expect(app.screen.view.getState().pages).toEqual(['power']);
   });
 
-  it('is not stopped being read for while a run goes on', async () => {
+  it('polling continues when the page is closed during a run', async () => {
     const { app, run, upgrade } = await open('R');
     run.store.setState({ kind: 'ours', run: progressOf(underWay) }, true);
     await app.press('q');
@@ -489,7 +492,7 @@ describe('beginning', () => {
   });
 });
 
-it('copies the commands, reads again, and goes round the findings', async () => {
+it('copies the commands, refreshes, and cycles through the findings', async () => {
   const { app, upgrade } = await open('R', { parts: refused, marked: [ryzen, intel] });
   await app.press('y');
   expect(app.asked.at(-1)).toBe(
@@ -509,7 +512,7 @@ it('copies the commands, reads again, and goes round the findings', async () => 
   expect(seen).toEqual(['quorum', 'kubernetes', 'quorum']);
 });
 
-it('u leads from what only an upgrade brings to the wizard, with the image that the folder names', async () => {
+it('u opens the wizard with the folder’s image when a change requires an upgrade', async () => {
   const { app, upgrade } = await open('A');
   expect(footer(app)).not.toContain('u upgrade');
   const image = 'ghcr.io/siderolabs/installer:v1.13.3';
@@ -524,7 +527,7 @@ it('u leads from what only an upgrade brings to the wizard, with the image that 
   expect(app.lastFrame()).toContain('▸1 target');
 });
 
-it('says that a command follows from a configuration that is still being read', async () => {
+it('shows the command as unknown while the configuration is still loading', async () => {
   const checks = [powerCheck('configuration', [], 'the configuration of ryzen')];
   const { app } = await open('A', { parts: () => ({ checks }) });
   expect(app.lastFrame()).toMatch(/command +unknown until the new configuration is ready/);

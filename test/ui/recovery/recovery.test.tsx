@@ -66,7 +66,7 @@ async function open(cluster: ClusterState = clusterOf(homelabNodes), options: Ap
 }
 
 describe('the plan', () => {
-  it('of a backup has all options of the command', async () => {
+  it('for a backup offers all options of the CLI command', async () => {
     const { type, lastFrame, begun } = await open();
     await type('b', 'j', '\r', '0', '\r');
     expect(lastFrame()).toContain('type a number from 1 to 9999');
@@ -77,7 +77,7 @@ describe('the plan', () => {
     expect(begun).toEqual([{ task: 'backup', path: '/state/snapshots/', keep: 7, recipients: ['age1abc'] }]);
   });
 
-  it('of a restore opens while nothing responds, and needs a snapshot and no secret key', async () => {
+  it('for a restore opens with the cluster down, requires a snapshot, and rejects a secret key', async () => {
     const { type, note, recovery, begun, lastFrame } = await open(states['the view lost']);
     await type(':', 'restore', '\r', 'c');
     expect([note(), begun]).toEqual(['c: choose a snapshot first', []]);
@@ -104,15 +104,15 @@ it.each([['jjP'], ['ejjP']])('%s replaces the selected dead machine', async (key
   expect(begun).toEqual([{ task: 'replace', address: '192.168.1.103', name: 'm1mac' }]);
 });
 
-it('the etcd page offers the restore without quorum', async () => {
+it('the etcd page offers a restore when quorum is lost', async () => {
   const gone = (name: 'intel' | 'm1mac') => homelabNode(name, {}, { contact: failingContact(3) });
   const { type, lastFrame } = await open(clusterOf([homelabNode('ryzen'), gone('intel'), gone('m1mac')]));
   await type('e');
   expect(lastFrame()).toContain('V restore');
 });
 
-describe('a change', () => {
-  it('shows its command and warnings, and takes only its typed word with a lone Enter', async () => {
+describe('a recovery step', () => {
+  it('shows its command and warnings, and requires the typed word and a separate Enter', async () => {
     const { start, type, screen, done, lastFrame } = await open();
     await start();
     expect(lastFrame()).toContain(wipe.command);
@@ -127,7 +127,7 @@ describe('a change', () => {
     expect(done).toEqual(['first']);
   });
 
-  it('drops keys that were typed ahead, and answers for an earlier question', async () => {
+  it('ignores type-ahead and responses to an earlier prompt', async () => {
     const { start, type, finish, done, elapse, recovery, lastFrame, screen } = await open();
     await start();
     const ticket = recovery.getState().session?.question?.ticket ?? 0;
@@ -158,7 +158,7 @@ describe('a change', () => {
 });
 
 describe('leaving', () => {
-  it('before the first change cancels for good', async () => {
+  it('before the first change cancels the restore permanently', async () => {
     const { start, type, recovery, done, note } = await open();
     await start();
     const ticket = recovery.getState().session?.question?.ticket ?? 0;
@@ -169,7 +169,7 @@ describe('leaving', () => {
     expect([done, recovery.getState().session]).toEqual([[], null]);
   });
 
-  it('after it says what is unfinished, and the key leads back', async () => {
+  it('after the first change reports the restore as unfinished, and V returns to it', async () => {
     const { start, type, note, focus, asked, lastFrame, screen, recovery, finish, elapse } = await open();
     await start();
     await type('ryzen', '\r', 'x');

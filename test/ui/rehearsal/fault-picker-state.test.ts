@@ -24,8 +24,8 @@ function placeAtCursor(view: FaultPickerState, usual: string | null = 'b'): stri
   return row && getFaultTarget(view, row, usual);
 }
 
-describe('what can go wrong in a rehearsal', () => {
-  it('is nothing, the faults of upgrades, and what else an upgrade meets', () => {
+describe('the rehearsal fault picker', () => {
+  it('lists “no fault”, the upgrade faults, and other faults that affect an upgrade', () => {
     expect(rows.map(({ fault, isOfNode }) => [fault, isOfNode])).toEqual([
       [null, false],
       ['upgrade-hangs', true],
@@ -34,7 +34,7 @@ describe('what can go wrong in a rehearsal', () => {
     ]);
   });
 
-  it('happens on the usual node until another was chosen, round and round', () => {
+  it('targets the default node until another is chosen, wrapping around the nodes', () => {
     const view = at('upgrade-hangs');
     expect(placeAtCursor(view)).toBe('b');
     const next = cycleFaultTarget(view, nodes, 'b', 1);
@@ -44,7 +44,7 @@ describe('what can go wrong in a rehearsal', () => {
     expect(placeAtCursor({ ...next, cursor: at('etcd-lost').cursor })).toBe('b');
   });
 
-  it('has no node where it is of the whole cluster, or nothing', () => {
+  it('has no target node for a cluster-wide fault or for “no fault”', () => {
     for (const view of [opened, at('api-down')]) {
       expect(placeAtCursor(view)).toBeNull();
       expect(cycleFaultTarget(view, nodes, 'b', 1)).toBe(view);
@@ -52,24 +52,24 @@ describe('what can go wrong in a rehearsal', () => {
     expect(cycleFaultTarget(at('upgrade-hangs'), [], null, 1).places).toEqual({});
   });
 
-  it('keeps its place once it is marked, though the order of the nodes changes', () => {
+  it('keeps a marked fault’s target when the node order changes', () => {
     const marked = toggleFaultMark(at('upgrade-hangs'), 'b');
     expect(placeAtCursor(marked, 'c')).toBe('b');
     expect(toggleFaultMark(marked, 'c').marked).toEqual([]);
   });
 
-  it('can be several things, or nothing again', () => {
+  it('marks several faults, and clears them when “no fault” is chosen', () => {
     const both = toggleFaultMark(at('api-down', toggleFaultMark(at('upgrade-hangs'), 'b')), 'b');
     expect(both.marked).toEqual(['upgrade-hangs', 'api-down']);
     expect(toggleFaultMark({ ...both, cursor: 0 }, 'b').marked).toEqual([]);
   });
 
-  it('cannot be marked where there is no node yet', () => {
+  it('cannot mark a node fault while no node is known', () => {
     expect(toggleFaultMark(at('upgrade-hangs'), null).marked).toEqual([]);
     expect(toggleFaultMark(at('api-down'), null).marked).toEqual(['api-down']);
   });
 
-  it('has a cursor that stops at the ends', () => {
+  it('stops the cursor at the first and last row', () => {
     expect([withFaultCursorMoved(opened, -1).cursor, withFaultCursorMoved(opened, 99).cursor]).toEqual([
       0,
       rows.length - 1,

@@ -33,8 +33,8 @@ const rowOf = ({ lastFrame }: AppFrame, words: string): string =>
     ?.trimEnd() ?? '';
 const title = 'what should go wrong in this upgrade?';
 
-describe('a rehearsal of an upgrade', () => {
-  it('begins with what is to go wrong: nothing, as long as nothing is marked', async () => {
+describe('an upgrade rehearsal', () => {
+  it('opens the fault picker with no fault selected', async () => {
     const { app } = await open();
     expect(app.lastFrame()).toContain(title);
     const order = app.screen
@@ -47,7 +47,7 @@ describe('a rehearsal of an upgrade', () => {
     expect(app.lastFrame().split('\n').at(-1)).toMatch(/↵ start .*Space mark/);
   });
 
-  it('marks faults on the nodes that were chosen, and Enter has them hold and shows the wizard', async () => {
+  it('injects the marked faults on the chosen nodes on Enter, then shows the wizard', async () => {
     const { app, practice, upgrade } = await open();
     await app.press(`${down} `);
     await app.press(`${down}${right} `);
@@ -64,7 +64,7 @@ describe('a rehearsal of an upgrade', () => {
     expect(upgrade.asked).toContain('refresh');
   });
 
-  it('has one of the whole cluster hold everywhere', async () => {
+  it('injects a cluster-wide fault without a target node', async () => {
     const { app, practice } = await open();
     await app.press(`G${left}`);
     expect(app.lastFrame()).toContain('this fault affects the whole cluster');
@@ -72,14 +72,14 @@ describe('a rehearsal of an upgrade', () => {
     expect(practice.activeFaults()).toEqual([{ name: 'api-down', node: null }]);
   });
 
-  it('leaves a fault that holds already as it is', async () => {
+  it('leaves an already active fault unchanged', async () => {
     const { app, practice } = await open();
     practice.applyFault({ name: 'api-down', node: null });
     await app.press(`G ${enter}`);
     expect(practice.activeFaults()).toEqual([{ name: 'api-down', node: null }]);
   });
 
-  it.each([escapeKey, 'q'])('is left with %j, and nothing goes wrong', async (key) => {
+  it.each([escapeKey, 'q'])('closes the fault picker on %j without injecting faults', async (key) => {
     const { app, practice } = await open();
     await app.press(`${down} `);
     await app.press(key);
@@ -87,12 +87,12 @@ describe('a rehearsal of an upgrade', () => {
     expect(practice.activeFaults()).toEqual([]);
   });
 
-  it('asks nothing if the command line names a fault', async () => {
+  it('skips the fault picker if the command line names a fault', async () => {
     const { app } = await open({ hasFault: true });
     expect(app.lastFrame()).toContain('▸2 nodes');
   });
 
-  it('is none with a real cluster', async () => {
+  it('is not offered for a real cluster', async () => {
     const { app } = await open({ isPractice: false });
     expect(app.lastFrame()).not.toContain(title);
   });

@@ -7,7 +7,7 @@ import { ranTo, runViews, toQuestion } from './phases.ts';
 
 const said = (view: RunView): readonly string[] => formatRunExitSummary(view)?.split('\n') ?? [];
 
-it('says of a run that has ended what is left to be done, and where its report is', () => {
+it('lists the remaining clean-up and the report path for an ended run', () => {
   const state = ranTo((run) => {
     toQuestion(run);
     run.confirm();
@@ -27,7 +27,7 @@ it('says of a run that has ended what is left to be done, and where its report i
   ]);
 });
 
-it('says of a run that is not over which nodes are left, and how it goes on', () => {
+it('lists the remaining nodes of an unfinished run, and how to resume it', () => {
   const between = ranTo((run) => {
     toQuestion(run);
     run.confirm();
@@ -42,6 +42,6 @@ it('says of a run that is not over which nodes are left, and how it goes on', ()
   expect(said(runViews.working)[0]).toMatch(/^talosctl upgrade of intel/);
 });
 
-it('says nothing where no run is ours', () => {
+it('prints nothing if this session owns no run', () => {
   expect([runViews.none, runViews.theirs, runViews.looking].map(formatRunExitSummary)).toEqual([null, null, null]);
 });

@@ -74,8 +74,8 @@ async function type(app: AppFrame, text: string): Promise<void> {
   for (const key of text) await app.press(key);
 }
 
-describe('the wait for the storage', () => {
-  it('says what it waits for, and is overridden with the name of the node', async () => {
+describe('waiting for storage', () => {
+  it('shows the reason, and is overridden by typing the node name', async () => {
     const state = ranTo(
       (run) => {
         run.send({ type: 'prepared', problems: [], snapshot: null, ticket: run.state().ticket });
@@ -93,7 +93,7 @@ describe('the wait for the storage', () => {
   });
 });
 
-it('names the keys that the user has chosen', async () => {
+it('shows the user’s custom keys', async () => {
   const { app } = await open(runViews.paused);
   setCustomKeys({ 'run-skip': 'k', pause: 'z' });
   onTestFinished(() => setCustomKeys({}));
@@ -106,13 +106,13 @@ it.each([
   [0, ['a', 'b', 'c', '… 4 more below']],
   [3, ['… 2 more above', 'c', 'd', '… 3 more below']],
   [6, ['… 4 more above', 'e', 'f', 'g']],
-])('fills its room with the nodes around number %i', (at, shown) => {
+])('fills the available rows with the nodes around index %i', (at, shown) => {
   const rows = [...'abcdefg'].map((name) => toLine(name));
   expect(sliceAroundCurrentNode(rows, at, 4).map((line) => lineToText(line).trim())).toEqual(shown);
 });
 
-describe('the question', () => {
-  it('is answered by its word and Enter: no letter of it is another key', async () => {
+describe('the confirmation prompt', () => {
+  it('accepts its word and Enter, without treating the letters as shortcuts', async () => {
     const { app, run } = await open(runViews.confirming);
     expect(footer(app)).toContain('Type intel to upgrade it: ▏');
     await type(app, 'intel\r');
@@ -121,12 +121,12 @@ describe('the question', () => {
     expect(footer(app)).not.toContain(inSource('the run has moved on'));
   });
 
-  it('says whole at 80 columns how it is answered', async () => {
+  it('shows its instructions untruncated at 80 columns', async () => {
     const { app } = await open(runViews.confirming, '', { columns: 80 });
     expect(app.lastFrame()).toContain('Confirm below. To skip, pause or abort, press Esc first.');
   });
 
-  it('is not said to be asked just now by the keys that lie over it', async () => {
+  it('is reported as not shown yet while the help covers it', async () => {
     const { app } = await open(runViews.confirming, '?');
     expect(app.lastFrame()).toContain('not now: the question is not shown yet');
   });
@@ -138,7 +138,7 @@ describe('the question', () => {
     expect(footer(app)).toContain('nothing typed');
   });
 
-  it('takes nothing but the word, to the letter', async () => {
+  it('accepts only the exact word', async () => {
     const { app, run } = await open(runViews.confirming);
     for (const wrong of ['Intel', 'y', 'intel ', 'm1mac']) {
       await type(app, `${wrong}\r`);
@@ -149,7 +149,7 @@ describe('the question', () => {
     expect(phase(run)).toBe('working');
   });
 
-  it('drops every key that comes before it has stood there for a while, and waits again', async () => {
+  it('ignores keys for its first 400 ms, and restarts that delay on each key', async () => {
     const { app, run } = await start(runViews.confirming);
     await app.press('u');
     expect(app.lastFrame()).toContain('… preparing the question');
@@ -165,14 +165,14 @@ describe('the question', () => {
     expect(footer(app)).toContain('Type intel to upgrade it: ▏');
   });
 
-  it('lets Ctrl+C through meanwhile', async () => {
+  it('lets Ctrl+C through during the input delay', async () => {
     const { app } = await start(runViews.confirming);
     await app.press('u');
     await app.press(ctrlC);
     expect(app.lastFrame()).toContain('A run is in progress');
   });
 
-  it('waits again after something lay over it', async () => {
+  it('restarts the input delay after another page has covered it', async () => {
     const { app } = await open(runViews.confirming, '?');
     await app.press('q');
     expect(app.lastFrame()).toContain('… preparing the question');
@@ -180,7 +180,7 @@ describe('the question', () => {
     expect(app.screen.view.getState().pageViews.run?.field).toBeNull();
   });
 
-  it('is confirmed by nothing that is pasted', async () => {
+  it('is not confirmed by pasted text', async () => {
     const { app, run } = await open(runViews.confirming);
     await app.paste('intel\r');
     expect(footer(app)).toContain('pasting does not work; type it');
@@ -192,7 +192,7 @@ describe('the question', () => {
     expect(phase(run)).toBe('confirming');
   });
 
-  it('gives the other keys way with Escape, and comes back with Enter', async () => {
+  it('closes on Escape so that other keys work, and reopens on Enter', async () => {
     const { app, run } = await open(runViews.confirming);
     await type(app, 'int');
     await app.press(escapeKey);
@@ -203,7 +203,7 @@ describe('the question', () => {
     expect(confirms(run)).toEqual([]);
   });
 
-  it('takes its field away when it is over, and the keys that were meant for it', async () => {
+  it('closes when the run moves on, and discards keys that were meant for it', async () => {
     const { app, run } = await open(runViews.confirming);
     await type(app, 'int');
     run.send({ type: 'disturbed', reasons: ['ryzen does not answer'] });
@@ -217,7 +217,7 @@ describe('the question', () => {
     expect(reported(run)).toEqual(['resume']);
   });
 
-  it('asks for y where the node is a worker', async () => {
+  it('asks for y if the node is a worker', async () => {
     const [first, ...others] = homelabPlan.nodes;
     if (!first) throw new Error('no node');
     const plan = {
@@ -230,7 +230,7 @@ describe('the question', () => {
     expect(phase(run)).toBe('working');
   });
 
-  it('is not answered in a read-only context', async () => {
+  it('cannot be answered in a read-only context', async () => {
     const { app, run } = await open(runViews.confirming, 'c', { readOnly: true });
     expect(footer(app)).toContain('c: this context is read-only');
     for (const key of ['s', 'p', 'x']) {
@@ -242,7 +242,7 @@ describe('the question', () => {
 });
 
 describe('the run', () => {
-  it('begins from the commands, and its page is shown then', async () => {
+  it('starts with R on the commands page, and opens the run page', async () => {
     const { app, run } = await open({ kind: 'none' }, '4');
     expect(app.lastFrame()).toContain('R starts the run');
     await app.press('\r');
@@ -288,7 +288,7 @@ describe('the run', () => {
     expect(app.lastFrame()).toContain('… preparing the question');
   });
 
-  it('that is unfinished is told at the start, until it is shown', async () => {
+  it('is announced at startup if it is unfinished, until it is loaded', async () => {
     const { app, run } = await start({ kind: 'looking' }, { unfinished: 'an upgrade of homelab is unfinished' });
     expect(app.lastFrame()).toContain(`▲ an upgrade of homelab is unfinished; ${showHint}`);
     run.store.setState(runViews.confirming, true);
@@ -300,7 +300,7 @@ describe('the run', () => {
     expect(app.lastFrame()).not.toContain('is unfinished');
   });
 
-  it('says of the only node that it is rebooting, in place of what fails meanwhile', async () => {
+  it('reports that the only node is rebooting, instead of the resulting connection errors', async () => {
     const plan = { ...homelabPlan, nodes: homelabPlan.nodes.filter(({ name }) => name === 'ryzen') };
     const question = ranTo(toQuestion, plan);
     const run = fakeRun({ kind: 'ours', run: progressOf(question) });
@@ -327,7 +327,7 @@ describe('the run', () => {
     ['s', 'skip', 'skip', runViews.confirming],
     ['x', 'abort', 'abort', runViews.working],
     ['E', 'end talosctl', 'end', runViews.working],
-  ] as const)('%s says what it does, and wants its word', async (key, choice, word, view) => {
+  ] as const)('explains what %s does, and requires a confirmation word', async (key, choice, word, view) => {
     const { app, run } = await open(view, key);
     expect(footer(app)).toContain(`Type ${word} to `);
     expect(app.lastFrame()).toContain('Escape cancels.');
@@ -341,7 +341,7 @@ describe('the run', () => {
     expect(reported(run)).toEqual([`choose ${choice}`]);
   });
 
-  it('offers only what makes sense, and says why not', async () => {
+  it('refuses choices that do not apply, and shows why', async () => {
     const { app, run } = await open(runViews['rolled back'], 'b');
     expect(footer(app)).toContain('b: no node is waiting to boot its new system');
     await app.press('c');
@@ -353,7 +353,7 @@ describe('the run', () => {
     expect(phase(run)).toBe('checking');
   });
 
-  it('reboots to finish only after its own question', async () => {
+  it('asks for a separate confirmation before rebooting into the installed version', async () => {
     const { app, run } = await open(runViews['installed, not rebooted'], 'b');
     const view = run.getState();
     if (view.kind !== 'ours') throw new Error('not ours');
@@ -364,7 +364,7 @@ describe('the run', () => {
     expect(confirms(run)).toEqual([]);
   });
 
-  it('of another talos-tui is only looked at', async () => {
+  it('is view-only if another talos-tui owns it', async () => {
     const { app, run } = await open(runViews.theirs);
     for (const key of ['c', 's', 'p', 'x', 'E', 'S']) {
       await app.press(key);
@@ -373,7 +373,7 @@ describe('the run', () => {
     expect(reported(run)).toEqual([]);
   });
 
-  it('changes nothing while nothing can be written down', async () => {
+  it('refuses changes while it cannot be recorded', async () => {
     const { app, run } = await open(runViews.problem, 'c');
     expect(footer(app)).toContain('c: the run cannot be recorded: no space left on device');
     expect(reported(run)).toEqual([]);
@@ -393,7 +393,7 @@ describe('the run', () => {
     expect(reported(run)).toEqual(['support']);
   });
 
-  it('counts the seconds of the step that runs, and of none else', async () => {
+  it('advances the elapsed time only for the running step', async () => {
     const { app } = await open(runViews.working);
     expect(app.lastFrame()).toMatch(/⠋ down .* 27 s {2}usually 1 min/);
     await app.elapse(1000);
@@ -401,7 +401,7 @@ describe('the run', () => {
     expect(app.lastFrame()).toMatch(/✔ pull +━+ +8 s/);
   });
 
-  it('has the faults of its node in the practice cluster', async () => {
+  it('opens the practice faults of the current node with F', async () => {
     const listed: string[] = [];
     const faults: PracticeFaults = {
       list: (address) => {
@@ -415,7 +415,7 @@ describe('the run', () => {
     expect(app.lastFrame()).toContain('Practice faults of intel');
   });
 
-  it('tells what became of a node, and ends when that is chosen', async () => {
+  it('shows a failed node’s outcome, and opens the report when aborted', async () => {
     const { app, run } = await open(runViews.confirming);
     await type(app, 'intel\r');
     const view = run.getState();
@@ -434,7 +434,7 @@ describe('the run', () => {
 });
 
 describe('the logs of the run', () => {
-  it('are those of the kernel of the node whose turn it is, while its page is open', async () => {
+  it('follow the current node’s kernel log while the run page is open', async () => {
     const { app } = await open(runViews.working);
     expect(app.logs.at(-1)).toBe(`${intel} kernel`);
     expect(app.lastFrame()).not.toContain('talosctl says');
@@ -453,14 +453,14 @@ describe('the logs of the run', () => {
     expect(app.logs.at(-1)).toBe('192.168.1.101 kubelet');
   });
 
-  it('stand beside what talosctl says where there is room', async () => {
+  it('appear beside the talosctl output if there is room', async () => {
     const { app } = await open(runViews.working, 'l', { columns: 200 });
     expect(app.lastFrame()).toMatch(/talosctl says ─+.*kernel log · intel/);
   });
 });
 
 describe('the report', () => {
-  it('is behind its summary, scrolls, is copied, is written, and put away', async () => {
+  it('opens from its summary, and can be scrolled, copied, saved and dismissed', async () => {
     const last = 'line 40 of the report';
     const { app, run } = await open(runViews.ended);
     const first = 'line 1 of the report';
@@ -486,7 +486,7 @@ describe('the report', () => {
 });
 
 describe('a node that has failed', () => {
-  it('is not blamed if nothing was ever started on it', async () => {
+  it('is shown as not started, rather than failed, if its step never began', async () => {
     const state = ranTo((run) => {
       toQuestion(run);
       run.confirm();
@@ -499,7 +499,7 @@ describe('a node that has failed', () => {
     expect(app.lastFrame()).not.toContain('has failed');
   });
 
-  it('says what has disturbed the run, then what talosctl complained of', async () => {
+  it('shows what disrupted the run before the talosctl errors', async () => {
     const view = runViews['installed, not rebooted'];
     if (view.kind !== 'ours' || view.run.step === null) throw new Error('no step of ours');
     const { run } = view;
@@ -522,7 +522,7 @@ describe('a node that has failed', () => {
 });
 
 describe('a check', () => {
-  it('shows nothing of the one before', async () => {
+  it('does not show the results of the previous check', async () => {
     const { app } = await open(runViews.checking);
     expect(app.lastFrame()).toContain('checking intel before its upgrade');
     expect(app.lastFrame()).not.toContain('quorum stays');
@@ -530,14 +530,14 @@ describe('a check', () => {
 });
 
 describe('quitting', () => {
-  it('says that a practice cluster ends with it, and promises no way back', async () => {
+  it('warns that the practice cluster is discarded, and does not offer to resume', async () => {
     const faults: PracticeFaults = { list: () => [], toggle: () => {} };
     const { app } = await open(runViews.confirming, ctrlC, { faults });
     expect(app.lastFrame()).toContain('the practice cluster and its run are discarded');
     expect(app.lastFrame()).not.toContain('talos-tui upgrade');
   });
 
-  it('says what goes on, while a run is under way', async () => {
+  it('during a run warns what will keep running', async () => {
     const { app } = await open(runViews.working, ctrlC);
     expect(app.lastFrame()).toContain('talosctl upgrade of intel may be running and continues on its own');
     await app.press(escapeKey);
@@ -550,7 +550,7 @@ describe('quitting', () => {
     expect(app.asked.at(-1)).toBe('quit');
   });
 
-  it('takes a second Ctrl+C, also out of a field', async () => {
+  it('requires a second Ctrl+C, even from a text field', async () => {
     const { app, run } = await open(runViews.confirming);
     await type(app, 'inte');
     await app.press(ctrlC);
@@ -560,7 +560,7 @@ describe('quitting', () => {
     expect(confirms(run)).toEqual([]);
   });
 
-  it('asks nothing where the run is over, or not ours', async () => {
+  it('needs no confirmation if the run has ended or is not owned by this session', async () => {
     for (const view of [runViews.ended, runViews.theirs, runViews.none]) {
       const { app } = await open(view, ctrlC);
       expect(app.asked.at(-1)).toBe('quit');

@@ -19,7 +19,7 @@ const frameAt = async (columns: number): Promise<string> => {
   return frame.lastFrame();
 };
 
-it('shows where it was looked for as a table', async () => {
+it('shows the searched talosconfig locations as a table', async () => {
   expect(await frameAt(80)).toMatchInlineSnapshot(`
     " talos-tui · watch and maintain Talos clusters
 
@@ -36,7 +36,7 @@ it('shows where it was looked for as a table', async () => {
   `);
 });
 
-it('cuts no path where the table has no room', async () => {
+it('lists the paths untruncated when the table does not fit', async () => {
   expect(await frameAt(34)).toMatchInlineSnapshot(`
     " talos-tui · watch and maintain T…
 

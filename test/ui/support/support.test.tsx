@@ -123,8 +123,8 @@ it.each(Object.entries(cases))('%s', async (_, { canEncrypt = false, state }) =>
   });
 });
 
-describe('the page', () => {
-  it('is about the node under the cursor where none is marked, whatever its name', async () => {
+describe('the support bundle page', () => {
+  it('targets the selected node if none is marked, even with a long, wide name', async () => {
     const own = lab();
     const files = { ...fakeSources().files, support: own };
     const node = homelabNode('ryzen', { hostname: '制御プレーン'.repeat(9) });
@@ -135,13 +135,13 @@ describe('the page', () => {
     expect(shown(frame)).toMatchSnapshot();
   });
 
-  it('says what it holds, and what to think of', async () => {
+  it('describes the bundle’s contents, and advises checking it before sharing', async () => {
     const frame = await open(lab());
     expect(shown(frame)).toContain('with secrets removed');
     expect(shown(frame)).toContain('Check it before you share it');
   });
 
-  it('is not encrypted where that is chosen', async () => {
+  it('lets the user turn off encryption', async () => {
     const own = lab(true);
     const frame = await open(own);
     await frame.press('j');
@@ -153,7 +153,7 @@ describe('the page', () => {
     expect(shown(frame)).toContain('--no-encryption');
   });
 
-  it('goes to another folder', async () => {
+  it('lets the user choose another folder', async () => {
     const own = lab();
     const frame = await open(own);
     await frame.press('\r');
@@ -163,7 +163,7 @@ describe('the page', () => {
     expect(shown(frame)).toContain(`${folder}/x/support-${ryzen}.zip`);
   });
 
-  it('is ended when it is left, which is said', async () => {
+  it('cancels collection when closed, and reports that the unfinished bundle is deleted', async () => {
     const own = lab();
     const frame = await open(own);
     own.set({ isRunning: true, parts: [part(ryzen, { state: 'collecting' })] });
@@ -175,7 +175,7 @@ describe('the page', () => {
     expect(shown(frame)).toContain('the unfinished bundle is deleted');
   });
 
-  it('is for a reader, too, and in a read-only session', async () => {
+  it('is available to os:reader and in a read-only session', async () => {
     const files = { ...fakeSources().files, support: lab() };
     const state = { ...clusterOf(homelabNodes), readOnly: true, roles: ['os:reader'] };
     const frame = await renderApp(state, { sources: { files } });
@@ -183,7 +183,7 @@ describe('the page', () => {
     expect(shown(frame)).toContain('Support bundle · homelab · 1 node');
   });
 
-  it('is for nobody without a role: the key says why', async () => {
+  it('does not open if the talosconfig has no role, and shows why', async () => {
     const files = { ...fakeSources().files, support: lab() };
     const frame = await renderApp({ ...clusterOf(homelabNodes), roles: [] }, { sources: { files } });
     await frame.press('B');

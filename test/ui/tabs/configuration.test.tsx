@@ -16,7 +16,7 @@ it('the configuration fits at every size', async () => {
 });
 
 describe('secrets', () => {
-  it('are hidden until they are asked for, and again when the tab is left', async () => {
+  it('are hidden until v is pressed, and hidden again on leaving the tab', async () => {
     const app = await renderTab('configuration', readings);
     expect(app.lastFrame()).toContain('token: ●●● hidden');
     expect(app.lastFrame()).not.toContain(secret);
@@ -36,7 +36,7 @@ describe('secrets', () => {
     expect(app.lastFrame()).not.toContain(secret);
   });
 
-  it('go into no pager', async () => {
+  it('are never sent to the pager', async () => {
     const app = await renderTab('configuration', readings);
     await app.press('p');
     expect(app.asked.at(-1)).toMatch(/^pager ryzen machine configuration: version: v1alpha1\|/);
@@ -47,7 +47,7 @@ describe('secrets', () => {
     expect(app.asked.join()).not.toContain(secret);
   });
 
-  it('of what cannot be read are not told from the rest', async () => {
+  it('in invalid YAML are protected by hiding the entire text', async () => {
     const app = await renderTab('configuration', { [key]: reported({ whole: ['a: [b'], hidden: null }) });
     expect(app.lastFrame()).toContain('this is not valid YAML');
     expect(app.lastFrame()).not.toContain('a: [b');
@@ -56,7 +56,7 @@ describe('secrets', () => {
   });
 });
 
-describe('the folder', () => {
+describe('drift from the folder', () => {
   const differences = [
     ['machine.kubelet.image', 'ghcr.io/siderolabs/kubelet:v1.30.0', 'newer'],
     ['machine.sysctls', undefined, undefined],
@@ -76,20 +76,20 @@ describe('the folder', () => {
     return renderTab('configuration', readings, { columns, rows: 60, sources: { drift } });
   }
 
-  it('is told in the title, and at the lines that it has otherwise', async () => {
+  it('is shown in the title and next to the differing lines', async () => {
     const frame = (await renderDiffering(null)).lastFrame();
     expect(frame).toContain('2 differences from the folder: c lists them');
     expect(frame).toMatch(/ image: ghcr\.io\/siderolabs\/kubelet:\S+ +▲ folder: ghcr\.io/);
   });
 
-  it('marks nothing while another configuration is on trial', async () => {
+  it('is not marked while a configuration is on trial', async () => {
     const frame = (await renderDiffering('trial')).lastFrame();
     expect(frame).toContain('lines, on trial');
     expect(frame).not.toContain('▲ folder');
   });
 });
 
-it('a filter keeps what a line belongs to', async () => {
+it('a filter keeps the parent keys of matching lines', async () => {
   const app = await renderTab('configuration', readings);
   await app.press('/');
   await app.press('kubePrism');
@@ -100,7 +100,7 @@ it('a filter keeps what a line belongs to', async () => {
   expect(app.lastFrame()).toContain('─ machine.features.kubePrism ─');
 });
 
-it('says why it is not there, or of what age it is', async () => {
+it('shows why the configuration could not be read, or that it is stale', async () => {
   const frame = async (reading: (typeof readings)[string]) =>
     (await renderTab('configuration', { [key]: reading })).lastFrame();
   expect(await frame(notTold('permission', 'not authorized'))).toContain('– not allowed: not authorized');
@@ -108,7 +108,7 @@ it('says why it is not there, or of what age it is', async () => {
   expect(await frame(stale(readings[key] ?? notTold('other', ''), 'no response'))).toContain('▲ stale, as of');
 });
 
-it('tells all of a long reason, and what to do, below the line that is cut', async () => {
+it('shows a long error in full, with advice, below the truncated line', async () => {
   const message = `${'a long way round '.repeat(8)}to the end`;
   const readings = { [key]: notTold('no-route', message) };
   const frame = (await renderTab('configuration', readings, { columns: 80, rows: 24 })).lastFrame();

@@ -12,7 +12,7 @@ it('containers fit at every size', async () => {
   await expectAtEverySize(async (size) => (await renderTab('containers', readings, size)).lastFrame());
 });
 
-it('say of each part why it is not there', async () => {
+it('shows for each section why its data is missing or stale', async () => {
   const app = await renderTab('containers', {
     ...readings,
     [getPartRequestKey('pods')]: notTold('permission', 'not authorized'),
@@ -27,7 +27,7 @@ it('say of each part why it is not there', async () => {
   expect(app.lastFrame()).toMatch(/▲ stale, as of .*: stats: no response/);
 });
 
-it('lead to the log of a pod or a container, and back', async () => {
+it('opens the log of a pod or container, and returns to the tab', async () => {
   const app = await renderTab('containers', readings);
   await app.press('\r');
   expect(app.logs.at(-1)).toBe('192.168.1.101 default/web-6d4cf56db6-00000:web:202d70e72101');

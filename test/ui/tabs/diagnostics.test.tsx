@@ -24,7 +24,7 @@ const readings: Readings = {
 
 const state = clusterOf([homelabNode('ryzen', failedKubelet), homelabNode('intel'), homelabNode('m1mac')]);
 
-it('what is wrong fits at every size', async () => {
+it('the diagnostics tab fits at every size', async () => {
   await expectAtEverySize(async (size) => (await renderTab('diagnostics', readings, { ...size, state })).lastFrame());
 });
 
@@ -37,13 +37,13 @@ describe('Enter opens', () => {
     expect(app.lastFrame()).toMatch(/▸ ▲ kubelet failed/);
   });
 
-  it('the tab that tells more', async () => {
+  it('the tab with more details', async () => {
     const app = await renderTab('diagnostics', readings, { state });
     await app.press('j\r');
     expect(app.lastFrame()).toContain('▸3 disks');
   });
 
-  it('what Talos has found, whole', async () => {
+  it('the full resource of a Talos diagnostic', async () => {
     const app = await renderTab('diagnostics', readings, { state });
     await app.press('jj\r');
     expect(app.tabs.asked.at(-1)).toBe('resource');
@@ -51,31 +51,31 @@ describe('Enter opens', () => {
     expect(app.asked.at(-1)).toContain('get diagnostics.runtime.talos.dev some-new');
   });
 
-  it('nothing of what is well', async () => {
+  it('nothing for a passing check', async () => {
     const app = await renderTab('diagnostics', readings, { state });
     await app.press('G\r');
     expect(app.lastFrame()).toContain('only problems can be opened');
   });
 });
 
-describe('while not all is there', () => {
+describe('with incomplete data', () => {
   const frameOf = async (more: Readings, node = homelabNode('ryzen')) =>
     (await renderTab('diagnostics', more, { rows: 40, state: clusterOf([node]) })).lastFrame();
 
-  it('it is said of each check', async () => {
+  it('shows which checks are still running or not allowed', async () => {
     expect(await frameOf({})).toMatch(/no problems found in the available data; \d of 12 checks still running/);
     const denied = { ...readings, [getPartRequestKey('mounts')]: notTold('permission', 'not authorized') };
     expect(await frameOf(denied)).toMatch(/file systems +– not allowed: not authorized/);
   });
 
-  it('what was read before stays, with its age', async () => {
+  it('keeps the previous data, marked as stale', async () => {
     const mounts = stale(readings[getPartRequestKey('mounts')] ?? notTold('other', ''), 'no response within 25 s');
     const frame = await frameOf({ ...readings, [getPartRequestKey('mounts')]: mounts });
     expect(frame).toMatch(/▲ stale, as of .*: mounts: no response within 25 s/);
     expect(frame).toContain('▲ /var is nearly full');
   });
 
-  it('a silent node has one problem', async () => {
+  it('shows a single problem for an unresponsive node', async () => {
     const silent = homelabNode('ryzen', {}, { contact: failingContact(3) });
     expect(await frameOf(readings, silent)).toMatchSnapshot();
   });

@@ -22,16 +22,16 @@ const filling: readonly Mount[] = [
   { device: '/dev/rbd0', place: '/var/mnt/数据库', totalBytes: 1e11, availableBytes: 1e10, usedPercent: 90 },
 ];
 
-it('what fills up is named on a small screen too, and wide names align', async () => {
+it('names nearly full file systems even on a small screen, and aligns wide names', async () => {
   const app = await renderTab('disks', { ...readings, [mounts]: reported(filling) }, { columns: 80, rows: 24 });
   expect(app.lastFrame()).toMatchSnapshot();
 });
 
-describe('what is not there', () => {
+describe('unavailable data', () => {
   const shown = async (more: typeof readings) =>
     (await renderTab('disks', more, { columns: 100, rows: 50 })).lastFrame();
 
-  it('is told apart from what is', async () => {
+  it('is shown as denied, failed, loading or empty, beside the available data', async () => {
     const frame = await shown({
       ...readings,
       [mounts]: notTold('permission', 'not authorized'),
@@ -44,7 +44,7 @@ describe('what is not there', () => {
     expect(await shown({ ...readings, [mounts]: reported([]) })).toContain('nothing is mounted');
   });
 
-  it('is said once if the node is not responding', async () => {
+  it('is reported only once if the node is not responding', async () => {
     const state = clusterOf([homelabNode('ryzen', {}, { contact: failingContact(3) })]);
     const failed = Object.keys(readings).map((key) => [key, notTold('no-route', 'no route to host')]);
     const frame = (await renderTab('disks', Object.fromEntries(failed), { state })).lastFrame();
@@ -53,7 +53,7 @@ describe('what is not there', () => {
     expect(frame).not.toContain(inSource('could not be read'));
   });
 
-  it('stays from before, with its age', async () => {
+  it('falls back to the previous reading, marked as stale', async () => {
     const before = readings[mounts] ?? notTold('other', '');
     const frame = await shown({ ...readings, [mounts]: stale(before, 'no response within 25 s') });
     expect(frame).toMatch(/▲ stale, as of \d\d:\d\d:?\d*: mounts: no response within 25 s/);
@@ -61,7 +61,7 @@ describe('what is not there', () => {
   });
 });
 
-it('a partition is named without its branch of the tree above what is told of it', async () => {
+it('the details title shows a partition’s name without the tree prefix', async () => {
   const app = await renderTab('disks', readings);
   await app.press('j');
   expect(app.lastFrame()).toContain('▸ ├─ nvme0n1p1');
@@ -69,7 +69,7 @@ it('a partition is named without its branch of the tree above what is told of it
   expect(app.lastFrame()).not.toContain('─ ├─');
 });
 
-it('↵ leads to what takes the room', async () => {
+it('↵ opens the disk usage in the files tab', async () => {
   const app = await renderTab('disks', readings);
   await app.press('j');
   await app.press('\r');

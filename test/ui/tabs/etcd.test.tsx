@@ -15,14 +15,14 @@ it('etcd fits at every size', async () => {
 });
 
 describe('the members', () => {
-  it('are those of the cluster, the node’s own first', async () => {
+  it('are listed with the open node’s own member first', async () => {
     const app = await renderTab('etcd', {}, { state: etcdStates.healthy, sources: { actions: fakeActions() } });
     expect(app.lastFrame()).toMatch(/▸ ryzen \(this node\)/);
     await app.press(']');
     expect(app.lastFrame()).toMatch(/▸ intel \(this node\)/);
   });
 
-  it('are nobody while nothing is known', async () => {
+  it('are replaced by an explanation on a worker', async () => {
     const app = await renderTab('etcd', {}, { state: clusterOf([homelabNode('ryzen', { machineType: 'worker' })]) });
     expect(app.lastFrame()).toContain('workers do not run etcd');
   });
@@ -39,7 +39,7 @@ describe('keys', () => {
     expect(actions.begun).toEqual([{ kind: 'defragment', addresses: [address] }]);
   });
 
-  it('show the log of its etcd, and come back', async () => {
+  it('open the member’s etcd log, and return to the tab', async () => {
     const app = await renderTab('etcd', {}, { state: etcdStates.healthy, sources: { actions: fakeActions() } });
     await app.press('L');
     expect(app.logs.at(-1)).toBe('192.168.1.101 etcd');

@@ -19,7 +19,7 @@ describe('events', () => {
     await expectAtEverySize(async (size) => (await renderTab('events', events, size)).lastFrame());
   });
 
-  it('are read from a stream: being read, none, not allowed, could not be read', async () => {
+  it('show the stream’s loading, empty, denied and failed states', async () => {
     const app = await renderTab('events', {}, { columns: 80, rows: 16 });
     expect(app.lastFrame()).toContain('loading');
     expect(app.lastFrame()).toContain('talosctl events --tail 100 · live');
@@ -34,14 +34,14 @@ describe('events', () => {
     expect(app.lastFrame()).toMatchSnapshot();
   });
 
-  it('stay when the event stream has ended, and it is said', async () => {
+  it('stay visible, with a notice, when the stream ends', async () => {
     const app = await renderTab('events', events, { columns: 80, rows: 16 });
     app.tabs.notify({ [getPartRequestKey('events')]: stale(read(stdout), 'the connection broke') });
     await app.waitFor('the event stream has ended');
     expect(app.lastFrame()).toMatchSnapshot();
   });
 
-  it('the newest is under the cursor until it was moved, then it stays where it is', async () => {
+  it('keep the cursor on the newest event until the user moves it', async () => {
     const app = await renderTab('events', events, { columns: 80, rows: 16 });
     const more = stdout + event('v0', 'ServiceStateEvent', 'etcd', 'FAILED: 東京 全角 exit code 1');
     app.tabs.notify({ [getPartRequestKey('events')]: read(more) });

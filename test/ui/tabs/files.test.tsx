@@ -36,13 +36,13 @@ it('a folder and its usage fit at every size', async () => {
   });
 });
 
-describe('while they are not there', () => {
+describe('when no files can be listed', () => {
   const frame = async (list: Readings[string] | null) => {
     const app = await renderTab('files', list ? { [printed.list('/var')]: list } : {}, wide);
     return app.lastFrame();
   };
 
-  it('it is said why', async () => {
+  it('shows the reason', async () => {
     expect(await frame(null)).toContain('… loading');
     expect(await frame(notTold('other', 'lstat /var: no such file or directory'))).toContain(
       '✖ could not be read: lstat /var: no such file or directory',
@@ -53,7 +53,7 @@ describe('while they are not there', () => {
     );
   });
 
-  it('what was read before stays, with its age', async () => {
+  it('keeps the previous listing, marked as stale', async () => {
     const before = (await readings())[printed.list('/var')];
     const text = await frame(stale(before ?? notTold('other', ''), 'no response within 25 s'));
     expect(text).toMatch(/▲ stale, as of \d\d:\d\d: list -l \/var: no response within 25 s/);
@@ -62,7 +62,7 @@ describe('while they are not there', () => {
 });
 
 describe('keys', () => {
-  it('open a folder, and go up to where one came from', async () => {
+  it('open a folder, and go up with the cursor on the folder just left', async () => {
     const app = await open(wide);
     await press(app, 'G', 'k', 'k', 'k', '\r');
     expect(app.lastFrame()).toContain('/var/lib, 4 entries');
@@ -81,7 +81,7 @@ describe('keys', () => {
     expect(app.lastFrame()).toContain('talosctl list -l /var/mnt/nowhere');
   });
 
-  it('tell what fills the folder, once for all folders below', async () => {
+  it('show disk usage, reusing one measurement for subfolders', async () => {
     const app = await open(wide);
     await app.press('u');
     expect(app.lastFrame()).toMatch(/▸ lib\/ +\d+ GB +66\.0 %/);
@@ -95,7 +95,7 @@ describe('keys', () => {
     expect(app.lastFrame()).toContain('/var/lib, 4 entries, by name');
   });
 
-  it('show the command as a shell reads it', async () => {
+  it('show the command with shell quoting', async () => {
     const app = await open(wide);
     await goTo(app, '/var/mnt/data/Photos of 2026');
     expect(app.lastFrame()).toContain("talosctl list -l '/var/mnt/data/Photos of 2026'");
@@ -112,7 +112,7 @@ describe('a file', () => {
     expect(app.asked.at(-1)).toBe('pager ryzen /etc/hosts: this stands in /etc/hosts');
   });
 
-  it('that may hold secrets is opened when it is asked for again, and after that is asked for again', async () => {
+  it('that may hold secrets needs a second Enter each time it is opened', async () => {
     const app = await open({ columns: 120, rows: 40 });
     await goTo(app, '/system/state');
     await app.press('\r');
@@ -132,7 +132,7 @@ describe('a file', () => {
     expect(app.tabs.asked.filter((one) => one.startsWith('read'))).toEqual(['read /system/state/node-identity.yaml']);
   });
 
-  it('that is none, or has a name that cannot be shown, is not', async () => {
+  it('is not opened if it is a device or its name cannot be displayed', async () => {
     const common = {
       mode: '-rw-r--r--',
       userId: 0,

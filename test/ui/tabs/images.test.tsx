@@ -23,7 +23,7 @@ it('images fit at every size', async () => {
   await expectAtEverySize(async (size) => (await renderTab('images', readings, size)).lastFrame());
 });
 
-it('say why they are not there', async () => {
+it('shows why the image list is empty, unavailable or stale', async () => {
   const shown = async (reading: ReturnType<typeof reported>) =>
     (await renderTab('images', { [key]: reading })).lastFrame();
   expect(await shown(reported([]))).toContain('no image');
@@ -34,7 +34,7 @@ it('say why they are not there', async () => {
   expect(frame).toContain('nginx');
 });
 
-it('keys sort them, and show those of Talos', async () => {
+it('s sorts the images, and n switches between Kubernetes and Talos images', async () => {
   const app = await renderTab('images', readings);
   expect(app.lastFrame()).toContain('▸ registry.example.com');
   await app.press('s');

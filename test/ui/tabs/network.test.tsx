@@ -51,10 +51,10 @@ it('the network fits at every size', async () => {
   await expectAtEverySize(async (size) => (await renderTab('network', readings, size)).lastFrame());
 });
 
-describe('while it is not there', () => {
+describe('when data is unavailable', () => {
   const frameOf = async (more: Readings) => (await renderTab('network', more, { rows: 40 })).lastFrame();
 
-  it('it is said why, of each part', async () => {
+  it('shows the reason for each section', async () => {
     expect(await frameOf({})).toMatchSnapshot();
     const frame = await frameOf({
       ...readings,
@@ -73,7 +73,7 @@ describe('while it is not there', () => {
 });
 
 describe('keys', () => {
-  it('go to the connections: by port, by machine, one by one', async () => {
+  it('cycle the connections view: by port, by machine, ungrouped', async () => {
     const app = await renderTab('network', readings, { columns: 80, rows: 24 });
     await app.press('c');
     expect(app.lastFrame()).toMatch(/▸ tcp 6443 +in +3000 +Kubernetes API/);
@@ -95,7 +95,7 @@ describe('keys', () => {
     expect(app.lastFrame()).toContain('Connections · 10');
   });
 
-  it('ask for the programs, and show all links', async () => {
+  it('toggle program names (p) and show all links (v)', async () => {
     const app = await renderTab('network', readings);
     expect(app.lastFrame()).not.toContain('flannel.1');
     await app.press('v');
@@ -116,7 +116,7 @@ it('names in wide characters stay in their columns', async () => {
   expect(app.lastFrame()).toMatchSnapshot();
 });
 
-it('that a filter has no link for is not called forbidden, where only the rates are', async () => {
+it('reports that no links match the filter, not a denial, when only the rates are denied', async () => {
   const counters = notTold('permission', 'not authorized');
   const readings = { ...recordedReadings('v1.13.3', 'network'), [getPartRequestKey('deviceCounters')]: counters };
   const app = await renderTab('network', readings);

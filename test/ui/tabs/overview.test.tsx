@@ -73,7 +73,7 @@ it('the overview and its end fit at every size', async () => {
   });
 });
 
-it('has the last minutes whole below, where there is no room in the row', async () => {
+it('shows the full history graph in the details when it does not fit in the row', async () => {
   const app = await renderTab('overview', readings, { columns: 60, rows: 30, state, sources: tabs() });
   await app.press('/');
   await app.press('CPU');
@@ -81,12 +81,12 @@ it('has the last minutes whole below, where there is no room in the row', async 
   expect(app.lastFrame()).toMatch(/before +[▁-█]{15} {3}\d % to 7\d % in 30 min/);
 });
 
-it('while nothing was told yet says so', async () => {
+it('shows a loading state before any data arrives', async () => {
   const app = await renderTab('overview', {}, { columns: 80, rows: 50 });
   expect(app.lastFrame()).toMatchSnapshot();
 });
 
-it('of a silent node has all that is known of it', async () => {
+it('shows the last known data of an unresponsive node', async () => {
   const [first, ...others] = [homelabNode('ryzen', {}, { contact: failingContact(3) }), homelabNode('intel')];
   const away = notTold('no-route', 'dial tcp 192.168.1.101:50000: connect: no route to host');
   const silent = Object.fromEntries(
@@ -100,7 +100,7 @@ it('of a silent node has all that is known of it', async () => {
   expect(app.lastFrame()).toMatchSnapshot();
 });
 
-it('says of each part why it is not there, and of what age the rest is', async () => {
+it('shows for each section why its data is missing or stale', async () => {
   const app = await renderTab('overview', {
     ...readings,
     [getPartRequestKey('links')]: notTold('timeout', 'no response within 25 s'),
@@ -113,13 +113,13 @@ it('says of each part why it is not there, and of what age the rest is', async (
   expect(app.lastFrame()).toMatch(/▲ stale, as of .*: get timestatus: no response/);
 });
 
-it('of a name in wide characters stays in its columns', async () => {
+it('keeps columns aligned for a name with wide characters', async () => {
   const node = homelabNode('ryzen', { hostname: '名前の長いノード' }, { contact: failingContact(3) });
   const app = await renderTab('overview', {}, { state: clusterOf([node]), columns: 60, rows: 20 });
   expect(app.lastFrame()).toMatchSnapshot();
 });
 
-it('goes on to the next node on the same tab, and keeps the table on it', async () => {
+it('switches nodes with [ and ] on the same tab, and moves the table selection too', async () => {
   const app = await renderTab('overview', readings);
   expect(app.lastFrame()).toContain('192.168.1.101, healthy');
   await app.press(']');
@@ -130,7 +130,7 @@ it('goes on to the next node on the same tab, and keeps the table on it', async 
   expect(app.lastFrame()).toMatch(/▸ m1mac/);
 });
 
-it('goes from tab to tab, each with its own place and filter', async () => {
+it('keeps a separate cursor and filter for each tab', async () => {
   const app = await renderTab('overview', readings);
   await app.press('jjjjj');
   expect(app.lastFrame()).toMatch(/▸ Talos +v1\.13/);

@@ -13,21 +13,21 @@ it('processes fit at every size', async () => {
   await expectAtEverySize(async (size) => (await renderTab('processes', readings, size)).lastFrame());
 });
 
-describe('while they are not there', () => {
-  const reported = async (more: typeof readings) => (await renderTab('processes', more, { rows: 30 })).lastFrame();
+describe('when processes are unavailable', () => {
+  const frameOf = async (more: typeof readings) => (await renderTab('processes', more, { rows: 30 })).lastFrame();
 
-  it('it is said why', async () => {
-    expect(await reported({})).toContain('… loading');
-    expect(await reported({ [key]: notTold('timeout', 'no response within 25 s') })).toContain(
+  it('shows the reason', async () => {
+    expect(await frameOf({})).toContain('… loading');
+    expect(await frameOf({ [key]: notTold('timeout', 'no response within 25 s') })).toContain(
       '✖ could not be read: no response within 25 s',
     );
-    expect(await reported({ [key]: notTold('permission', 'not authorized') })).toContain(
+    expect(await frameOf({ [key]: notTold('permission', 'not authorized') })).toContain(
       '– not allowed: not authorized',
     );
   });
 
-  it('what was read before stays, with its age', async () => {
-    const frame = await reported({
+  it('keeps the previous list, marked as stale', async () => {
+    const frame = await frameOf({
       [key]: stale(readings[key] ?? notTold('other', ''), 'no response within 25 s'),
     });
     expect(frame).toMatch(/▲ stale, as of \d\d:\d\d:?\d*: processes: no response within 25 s/);
@@ -48,7 +48,7 @@ describe('keys', () => {
     expect(app.tabs.asked.at(-1)).toBe('processes');
   });
 
-  it('filter, copy the command, read again, and leave', async () => {
+  it('filter, copy the command, refresh, and leave', async () => {
     const app = await renderTab('processes', readings);
     await app.press('/');
     await app.press('kube');

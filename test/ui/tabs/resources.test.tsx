@@ -47,7 +47,7 @@ async function press(app: { press(keys: string): Promise<void> }, keys: readonly
 
 afterEach(unmountAllFrames);
 
-describe('the types', () => {
+describe('resource types', () => {
   it('fit at every size', async () => {
     await expectAtEverySize(async (size) => (await renderTab('resources', types, size)).lastFrame());
   });
@@ -59,7 +59,7 @@ describe('the types', () => {
     expect(app.lastFrame()).not.toContain('members.cluster.talos.dev');
   });
 
-  it('are being read, cannot be read, or may not be', async () => {
+  it('show loading, failed and denied states', async () => {
     const app = await renderTab('resources', {}, { columns: 80, rows: 16 });
     expect(app.lastFrame()).toContain('loading');
     app.tabs.notify({ [getPartRequestKey('resourceTypes')]: notTold('no-route', 'no route to 192.168.1.101') });
@@ -71,7 +71,7 @@ describe('the types', () => {
   });
 });
 
-describe('a type', () => {
+describe('a resource table', () => {
   it('fits at every size', async () => {
     await expectAtEverySize(async (size) => {
       const app = await renderTab('resources', whole, size);
@@ -80,7 +80,7 @@ describe('a type', () => {
     });
   });
 
-  it('that may not be read says so; one that is stale keeps its rows', async () => {
+  it('reports denied access, and keeps its rows when stale', async () => {
     const app = await renderTab('resources', types, { columns: 100, rows: 20 });
     await press(app, toMembers);
     app.tabs.notify({ [getPartRequestKey('resourceTable', members)]: notTold('permission', 'not authorized') });
@@ -93,7 +93,7 @@ describe('a type', () => {
     expect(app.lastFrame()).toMatchSnapshot('stale');
   });
 
-  it('that is not there any more is told in the words of talosctl', async () => {
+  it('shows the talosctl error if the type no longer exists', async () => {
     const { stderr } = readRecordings('v1.13.3', 'healthy').find(({ argv }) => argv[1] === 'nosuch') ?? {
       stderr: '',
     };
@@ -107,7 +107,7 @@ describe('a type', () => {
     expect(app.lastFrame()).toContain('could not be read: resource "nosuch" is not registered');
   });
 
-  it('with wide characters stays in line', async () => {
+  it('keeps columns aligned with wide characters', async () => {
     const columns = ['NAMESPACE', 'TYPE', 'ID', 'VERSION', 'HOSTNAME', 'ADDRESSES'];
     const rows = [
       ['cluster', 'Member', '機械', '1', '東京のノード', '[]'],
@@ -123,8 +123,8 @@ describe('a type', () => {
   });
 });
 
-describe('one resource', () => {
-  it('opens with Enter, hides its secrets, and v shows them for once', async () => {
+describe('a single resource', () => {
+  it('opens on Enter with secrets hidden, and v reveals them temporarily', async () => {
     const app = await renderTab('resources', whole, { columns: 100, rows: 24 });
     await press(app, [...toMembers, '\r']);
     expect(app.lastFrame()).toMatchSnapshot();
@@ -145,7 +145,7 @@ describe('one resource', () => {
     expect(app.screen.view.getState().node.choices.resources.showsSecrets).toBe(false);
   });
 
-  it('back goes to the row it was, then to the type', async () => {
+  it('goes back to its table row, then to its type in the list', async () => {
     const app = await renderTab('resources', whole, { columns: 100, rows: 24 });
     await press(app, [...toMembers, '\r', '\u007f']);
     expect(app.lastFrame()).toContain('▸ intel');
@@ -156,8 +156,8 @@ describe('one resource', () => {
   });
 });
 
-describe('a type that is watched', () => {
-  it('tells what changes, and w ends it', async () => {
+describe('watching a resource type', () => {
+  it('shows changes until w is pressed again', async () => {
     const app = await renderTab('resources', whole, { columns: 100, rows: 24 });
     await press(app, [...toMembers, 'w']);
     expect(app.lastFrame()).toContain('loading');
@@ -176,7 +176,7 @@ describe('a type that is watched', () => {
     expect(app.tabs.asked.at(-1)).toBe('resourceTable');
   });
 
-  it('that ends says so, and keeps what it told', async () => {
+  it('keeps the received data, marked as stale, when the stream ends', async () => {
     const app = await renderTab('resources', whole, { columns: 100, rows: 20 });
     await press(app, [...toMembers, 'w']);
     const [reading] = Object.values(watchOf(event('created', 'intel', 1, { hostname: 'intel' })));

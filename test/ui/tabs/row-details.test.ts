@@ -4,15 +4,15 @@ import { withoutRepeatedTitle } from '../../../source/ui/tabs/row-details.ts';
 const id = { label: 'id', text: 'intel' };
 const hostname = { label: 'hostname', text: 'intel' };
 
-it('details do not begin with their title, but keep a later value that equals it', () => {
+it('details omit a first value that repeats the title, but keep a later one', () => {
   expect(withoutRepeatedTitle([id, hostname], 'intel', 80)).toEqual([hostname]);
 });
 
-it('a single detail stays, without a label that the title has', () => {
+it('a single detail is kept, minus its label if that repeats the title', () => {
   expect(withoutRepeatedTitle([id], 'intel', 80)).toEqual([id]);
   expect(withoutRepeatedTitle([id], 'id', 80)).toEqual([{ label: null, text: 'intel' }]);
 });
 
-it('details say the name if the title may be cut', () => {
+it('details repeat the name if the title may be truncated', () => {
   expect(withoutRepeatedTitle([id, hostname], 'intel', 30)).toEqual([id, hostname]);
 });

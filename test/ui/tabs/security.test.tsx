@@ -21,17 +21,17 @@ it('says what the line under the cursor means, and what to do about it', async (
   expect(app.lastFrame()).toMatch(/to do +renew it while it is valid, as os:admin: talosctl -n/);
 });
 
-it('warns above all of what needs a look', async () => {
+it('shows a warning at the top for an expiring client certificate', async () => {
   const state = clusterOf([homelabNode('ryzen')], { certificateNotAfter: readAt + 3.5 * 86_400_000 });
   const app = await renderTab('security', readings, { state, columns: 80, rows: 24 });
   expect(app.lastFrame()).toContain('▲ client certificate: expires in 3 days: valid until');
 });
 
-describe('while something is not there', () => {
+describe('when some data is unavailable', () => {
   const frame = async (more: typeof readings) =>
     (await renderTab('security', more, { columns: 120, rows: 40 })).lastFrame();
 
-  it('says so of each part, and tells the rest', async () => {
+  it('shows the reason for each section, and still shows the rest', async () => {
     expect(await frame({})).toMatch(/security state +… loading/);
     const denied = await frame({
       ...readings,
@@ -45,7 +45,7 @@ describe('while something is not there', () => {
     );
   });
 
-  it('keeps what was read before, with its age', async () => {
+  it('keeps the previous data, marked as stale', async () => {
     const key = getPartRequestKey('securityState');
     const old = stale(readings[key] ?? notTold('other', ''), 'no response');
     const text = await frame({ ...readings, [key]: old });

@@ -19,11 +19,11 @@ it('services fit at every size', async () => {
   await expectAtEverySize(async (size) => (await renderTab('services', {}, { state: degraded, ...size })).lastFrame());
 });
 
-describe('what is not known', () => {
+describe('unavailable service data', () => {
   const frame = async (node: Parameters<typeof clusterOf>[0][number]) =>
     (await renderTab('services', {}, { state: clusterOf([node]) })).lastFrame();
 
-  it('is said, with why', async () => {
+  it('is reported with the reason', async () => {
     expect(await frame(homelabNode('ryzen', { services: denied }))).toContain(
       '– not allowed: this talosconfig’s role cannot read services',
     );
@@ -32,7 +32,7 @@ describe('what is not known', () => {
     expect(silent).toContain('kubelet');
   });
 
-  it('is not being read for ever of a node that does not answer', async () => {
+  it('is shown as not responding, rather than loading, for an unresponsive node', async () => {
     const nothing = { services: { status: 'loading' } } as const;
     const silent = await frame(homelabNode('ryzen', nothing, { contact: failingContact(3) }));
     expect(silent).toContain('▸ – the node is not responding');
@@ -45,7 +45,7 @@ describe('events of a service', () => {
   const key = getPartRequestKey('serviceEvents', 'kubelet');
   const events = reported(partValue({ part: 'serviceEvents', args: ['etcd'] }, recording?.stdout ?? ''));
 
-  it('are read once they are asked for', async () => {
+  it('are loaded on demand with Enter', async () => {
     const app = await renderTab('services', {}, { state: degraded });
     expect(app.lastFrame()).toContain('↵ shows all its events');
     await app.press('\r');
@@ -59,7 +59,7 @@ describe('events of a service', () => {
     expect(app.lastFrame()).toContain('SERVICE ');
   });
 
-  it('may not be there', async () => {
+  it('show an error if they cannot be read', async () => {
     const app = await renderTab('services', {}, { state: degraded });
     await app.press('\r');
     app.tabs.notify({ [key]: notTold('timeout', 'no response') });
@@ -79,7 +79,7 @@ describe('keys', () => {
     ]);
   });
 
-  it('do not stop what Talos does not let be stopped, and say so; nor anything read-only', async () => {
+  it('refuse to stop a service that Talos protects, or to act in a read-only context', async () => {
     const app = await renderTab('services', {}, { state: degraded });
     await app.press('x');
     expect(app.lastFrame()).toMatch(/x: .*(cannot be stopped|not|only)/);
@@ -96,7 +96,7 @@ describe('keys', () => {
     expect(app.lastFrame()).toContain('▸2 services');
   });
 
-  it('stand in the help with those of all tabs behind them, and none that does something else here', async () => {
+  it('are listed in the help before the shared tab keys, omitting shadowed bindings', async () => {
     const app = await renderTab('services', {}, { state: degraded, rows: 400 });
     await app.press('?a');
     const lines = app.lastFrame().split('\n');

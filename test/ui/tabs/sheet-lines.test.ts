@@ -30,7 +30,7 @@ const processes = section(
 );
 
 describe('the lines of a section', () => {
-  it('are as wide as they need to be, numbers to the right', () => {
+  it('size columns to their content, and right-align numbers', () => {
     expect(shown(processes, 80)).toEqual([
       ' PID  STATE  THREADS  COMMAND',
       '   1  S      4        /sbin/init with arguments',
@@ -38,12 +38,12 @@ describe('the lines of a section', () => {
     ]);
   });
 
-  it('lose what is worth least first, and cut what grows last', () => {
+  it('drop the least important columns first, and truncate the flexible column last', () => {
     expect(shown(processes, 32)[1]).toBe('   1  S      /sbin/init with ar…');
     expect(shown(processes, 24)).toEqual([' PID  COMMAND', '   1  /sbin/init with a…', '4312  kubelet']);
   });
 
-  it('never are wider than there is room, whatever stands in them', () => {
+  it('never exceed the available width, whatever they contain', () => {
     const wide = section(
       [{ title: 'NAME' }, { title: 'MORE', dropOrder: 1, max: 6 }, { title: 'REST', grows: true }],
       ['名前', 'more than six', '日本語のテキスト'],
@@ -59,7 +59,7 @@ describe('the lines of a section', () => {
     }
   });
 
-  it('cut the last column where none grows', () => {
+  it('truncate the last column if none is flexible', () => {
     const plain = section([{ title: 'A' }, { title: 'B' }], ['one', 'a long text that does not fit']);
     expect(shown(plain, 20)[1]).toBe('one  a long text th…');
   });

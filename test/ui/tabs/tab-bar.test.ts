@@ -7,24 +7,24 @@ import { tabNames } from '../../../source/views/tabs/tabs.ts';
 const bar = (open: (typeof tabNames)[number], columns: number, name = 'ryzen'): string =>
   lineToText(tabBarLine(name, open, columns)).trimEnd();
 
-describe('the bar of tabs', () => {
-  it('shows all of them where there is room', () => {
+describe('the tab bar', () => {
+  it('shows all tabs if there is room', () => {
     expect(bar('etcd', 200)).toBe(
       ' ryzen    1 overview  2 services  3 disks  4 processes  5 containers ▸6 etcd  7 network  8 config  9 files  0 images  diagnostics  resources  events  security',
     );
   });
 
-  it('shows the open one and the next, and that there are more', () => {
+  it('shows the active and next tab when narrow, with arrows for hidden ones', () => {
     expect(bar('overview', 60)).toBe(' ryzen   ▸1 overview  2 services  3 disks  4 processes ›');
     expect(bar('files', 60)).toBe(' ryzen ‹  7 network  8 config ▸9 files  0 images ›');
     expect(bar('security', 60)).toBe(' ryzen ‹  diagnostics  resources  events ▸security');
   });
 
-  it('stays in place while the next tab is in sight', () => {
+  it('does not scroll while the next tab is visible', () => {
     expect(bar('network', 120).replace('▸', ' ')).toBe(bar('overview', 120).replace('▸', ' '));
   });
 
-  it('has the open one always, and is never wider than the screen', () => {
+  it('always shows the active tab, and never exceeds the screen width', () => {
     for (const open of tabNames) {
       for (let columns = 30; columns < 220; columns++) {
         const text = bar(open, columns);
@@ -34,7 +34,7 @@ describe('the bar of tabs', () => {
     }
   });
 
-  it('has a key for ten of them', () => {
+  it('assigns number keys to ten tabs', () => {
     expect(
       tabNames
         .map(getTabKey)

@@ -14,7 +14,7 @@ it.each([40, 80, 120, 200])('an exact command loses no character at %i columns',
   expect(lines.filter((line) => line.length > columns)).toEqual([]);
 });
 
-it('a plan says shared flags and hashes once', () => {
+it('a plan lists shared flags and hashes only once', () => {
   const steps = ['10.0.0.1', '10.0.0.2'].map((node) => ({ title: node, commands: [upgrade(node)] }));
   expect(plannedStepLines(steps, 120).map(lineToText).slice(3)).toEqual([
     ' 10.0.0.2',
@@ -45,7 +45,7 @@ it('a bar is never full before its phase is done, and a slow phase says so', () 
   expect(at(600_000)).toMatch(/━─ +10 min {2}slower than the usual 1 min/);
 });
 
-it('a plan lists many commands that differ only in their node by their nodes', () => {
+it('a plan collapses many commands that differ only by node into one with a node list', () => {
   const commands = ['a -n n1', 'a -n n2', 'a -n n3', 'a -n n4', 'b -n n1', 'b -n n2'];
   expect(plannedStepLines([{ title: 'pull', commands }], 80).map(lineToText)).toEqual([
     ' pull',

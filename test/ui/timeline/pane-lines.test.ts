@@ -27,7 +27,7 @@ const shown = (timeline: Partial<Timeline>, rows = 10): readonly string[] =>
     rows,
   ).map(lineToText);
 
-it('separates what is new from what is older, and marks a time that is not exact', () => {
+it('separates new events from earlier ones, and marks approximate times', () => {
   const entries = [entry(30, 'upgraded'), entry(5, 'stopped', { gravity: 'bad', notBefore: now - 9 * hour })];
   expect(shown({ entries })).toEqual([
     'since you last looked, Mon 22:00',
@@ -52,7 +52,7 @@ it('gives each event one line, newest first, and does not repeat the time of the
   ]);
 });
 
-it('keeps the gravest events if there is too little room, and counts the others', () => {
+it('keeps the most severe events when short of room, and counts the rest', () => {
   const entries = [entry(7, 'stopped', { gravity: 'bad' }), ...[3, 2, 1].map((ago) => entry(ago, `boot ${ago}`))];
   expect(shown({ entries }, 4).slice(1)).toEqual([
     '07:00 ● intel  boot 1',
@@ -61,7 +61,7 @@ it('keeps the gravest events if there is too little room, and counts the others'
   ]);
 });
 
-it('does not report a quiet night while it is reading, or without saying what is missing', () => {
+it('does not report “no events” while loading, or without naming missing data', () => {
   expect(shown({ isReading: true })).toEqual(['asking the nodes …']);
   expect(shown({ missing: ['needs os:admin'] }).slice(1)).toEqual(['no events recorded', 'needs os:admin']);
 });

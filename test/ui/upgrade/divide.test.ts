@@ -19,7 +19,7 @@ it.each([
   expect(allocatePageHeights(lines, wish)).toMatchObject({ head, rows, details });
 });
 
-it('gives away every line once, and always some to what is decided', () => {
+it('allocates exactly the available lines, always some to the rows or else the details', () => {
   for (let lines = 1; lines < 60; lines++) {
     for (const head of [0, 1, 4, 12]) {
       for (const rows of [0, 1, 7, 80]) {

@@ -91,7 +91,7 @@ it.each(smallest)('every page has the right size at %i×%i', async (columns, row
   expect(app.screen.view.getState().pageViews.target?.field?.kind).toBe('target');
 });
 
-it('has names of any width in columns', async () => {
+it('keeps columns aligned for names with wide or combining characters', async () => {
   const nodes = [
     homelabNode('ryzen', { hostname: '节点一号' }),
     homelabNode('intel'),

@@ -6,7 +6,7 @@ import { createPlanReader } from '../../../source/ui/pages/upgrade-view.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { choices, fakeUpgrade, planFor } from '../../helpers/upgrade.ts';
 
-it('makes a plan again when the cluster, the survey or a choice has changed, and only then', () => {
+it('replans only when the cluster, the survey or a choice changes', () => {
   const cluster = createStore(() => clusterOf(homelabNodes));
   let made = 0;
   const upgrade = fakeUpgrade((chosen) => {

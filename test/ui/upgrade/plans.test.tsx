@@ -33,7 +33,7 @@ async function openWizard(nodes: readonly NodeRecord[], version: string | null, 
   return app;
 }
 
-it('shows the way from an old release, with Kubernetes in between', async () => {
+it('shows the upgrade path from an old release, including Kubernetes upgrades', async () => {
   const app = await openWizard(aged, 'v1.13.9');
   expect(app.lastFrame()).toMatch(/▸ ● Talos v1\.13\.9 +10 steps/);
   expect(app.lastFrame()).toMatch(/^ +7 {2}Kubernetes v1\.29\.1 → v1\.30\.5/m);
@@ -45,7 +45,7 @@ it('shows the way from an old release, with Kubernetes in between', async () => 
   expect(app.lastFrame()).toContain('(1 of 10; 9 steps after it');
 });
 
-it('says what is not known yet, and invents no command', async () => {
+it('shows what is still loading, and no commands until it has loaded', async () => {
   const app = await openWizard(aged, 'v1.13.9', '2');
   expect(app.lastFrame()).toMatch(/^ image +loading/m);
   await app.press('3');
@@ -58,7 +58,7 @@ it('says what is not known yet, and invents no command', async () => {
   expect(app.lastFrame()).not.toContain(' upgrade --image');
 });
 
-it('has an empty plan, which says so, as long as no target is chosen', async () => {
+it('shows an empty plan with an explanation until a target is chosen', async () => {
   const app = await openWizard(homelabNodes, null, '2');
   expect(app.lastFrame()).toContain('no target yet');
   expect(app.lastFrame()).toMatch(/^ path +none: the target version is unknown/m);
@@ -70,7 +70,7 @@ it('has an empty plan, which says so, as long as no target is chosen', async () 
   expect(app.lastFrame()).toContain('y: no commands');
 });
 
-it('has nothing to do at the target', async () => {
+it('has nothing to do when all nodes already run the target version', async () => {
   const app = await openWizard(homelabNodes, 'v1.13.1', '2');
   expect(app.lastFrame()).toContain('✔ nothing to do');
   expect(app.lastFrame()).toContain('0 of 3 nodes');
@@ -79,7 +79,7 @@ it('has nothing to do at the target', async () => {
   expect(app.lastFrame()).toMatch(/^ – Space: no node to upgrade$/m);
 });
 
-it('refuses the way back to an older minor', async () => {
+it('blocks a downgrade to an older minor version', async () => {
   const app = await openWizard(homelabNodes, 'v1.12.11');
   expect(app.lastFrame()).toMatch(/● Talos v1\.12\.11 +no path/);
   expect(app.lastFrame()).toContain('✖ blocked: v1.12.11 is older than the running Talos 1.13');

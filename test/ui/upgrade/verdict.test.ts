@@ -6,7 +6,7 @@ import { makeInput } from '../../helpers/plans.ts';
 
 const planTo = (version: string) => buildUpgradePlan(makeInput({ choices: { target: { version, image: null } } }));
 
-it('calls a downgrade one', () => {
+it('labels a plan to an older version as a downgrade', () => {
   const plan = planTo('v1.13.0');
   expect(shortVerdictLabel(plan).text).toBe('✔ ready to downgrade 3 nodes');
   expect(upgradePathLines(plan.path, 80).map(lineToText)).toEqual([' 1  Talos v1.13.1 → v1.13.0: a downgrade']);

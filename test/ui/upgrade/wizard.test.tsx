@@ -59,7 +59,7 @@ function nodeRows({ lastFrame }: AppFrame): readonly string[] {
   return [...found].map(([, mark, order, name]) => `${mark === '▸' ? '>' : ''}${order} ${name}`);
 }
 
-it('opens again on the page of the plan, not on that of a run that is not there', async () => {
+it('reopens on the last plan page, not the run page, when there is no run', async () => {
   const { app } = await open(`35${escapeKey}`);
   await app.press('u');
   expect(stepsLine(app)).toContain('▸3 preflight');
@@ -68,7 +68,7 @@ it('opens again on the page of the plan, not on that of a run that is not there'
   expect(stepsLine(other)).toContain('▸1 target');
 });
 
-it('where Kubernetes comes first, its command is copied as it is typed, and R opens its plan', async () => {
+it('when Kubernetes must be upgraded first, copies that command, and R opens its plan', async () => {
   const command = {
     program: 'talos-tui',
     command: ['upgrade-k8s', '--to', '1.35.8'],
@@ -139,14 +139,14 @@ describe('the releases', () => {
     expect(app.lastFrame()).toContain('v1.13.14');
   });
 
-  it('are not asked for in the practice cluster', async () => {
+  it('are not fetched in the practice cluster', async () => {
     const { app } = await open('r');
     expect(app.lastFrame()).toContain('the practice cluster has no Image Factory');
   });
 });
 
-describe('the way through', () => {
-  it('starts with the target, and reads only while it is open', async () => {
+describe('the wizard', () => {
+  it('starts on the target page, and polls only while open', async () => {
     const { app, upgrade } = await open();
     expect(upgrade.asked).toEqual(['start']);
     expect(stepsLine(app)).toContain('▸1 target   2 nodes   3 preflight   4 commands');
@@ -158,7 +158,7 @@ describe('the way through', () => {
     expect(app.asked).toEqual(['refresh']);
   });
 
-  it('goes on with Tab, right and Enter, back with Shift+Tab and left, and anywhere with its number', async () => {
+  it('moves forward with Tab, right or Enter, back with Shift+Tab or left, and jumps by number', async () => {
     const { app } = await open('\t');
     expect(stepsLine(app)).toContain('▸2 nodes');
     await app.press('\u001b[C');
@@ -180,7 +180,7 @@ describe('the way through', () => {
     expect(stepsLine(app)).toContain('▸4 commands');
   });
 
-  it('is as it was left when it is opened again', async () => {
+  it('keeps its page and choices when reopened', async () => {
     const { app, chosen } = await open('2jx');
     await app.press(escapeKey);
     expect(app.lastFrame()).toContain('SERVICES');
@@ -190,7 +190,7 @@ describe('the way through', () => {
     expect(nodeRows(app)).toEqual(['1 ryzen', '2 m1mac', '>– intel']);
   });
 
-  it('comes back from the help', async () => {
+  it('returns to the same page after the help', async () => {
     const { app, upgrade } = await open('3?');
     expect(app.lastFrame()).toMatch(/^ upgrade: preflight$/m);
     await app.press('q');
@@ -198,7 +198,7 @@ describe('the way through', () => {
     expect(upgrade.asked).toEqual(['start']);
   });
 
-  it('is what is shown first where the program was asked for it, with what was typed about nodes', async () => {
+  it('opens at startup if requested on the command line, applying the node flags', async () => {
     const typed = Promise.withResolvers<UpgradeChoices>();
     const upgrade = fakeUpgrade(
       (chosen) => planFor(homelabNodes, chosen),
@@ -227,7 +227,7 @@ describe('the way through', () => {
     });
   });
 
-  it('says which node of the command line is not there', async () => {
+  it('reports an unknown node given on the command line', async () => {
     const upgrade = fakeUpgrade(
       (chosen) => planFor(homelabNodes, chosen),
       choices,
@@ -250,8 +250,8 @@ describe('the way through', () => {
   });
 });
 
-describe('the rows of the nodes', () => {
-  it('bear what blocks several of them, and no warning that is the same for all', async () => {
+describe('node rows', () => {
+  it('show blockers shared by several nodes, but not warnings common to all', async () => {
     const concerns = [ryzen, intel];
     const { app } = await open('2', {
       checks: () =>
@@ -272,7 +272,7 @@ describe('the rows of the nodes', () => {
 });
 
 describe('the target', () => {
-  it('is not chosen before a version is known: the only row would be the one that asks for another', async () => {
+  it('cannot be chosen while the node versions are still loading', async () => {
     const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen), {
       ...choices,
       target: { version: null, image: null },
@@ -285,7 +285,7 @@ describe('the target', () => {
 
   const none: Options = { defaults: { ...choices, target: { version: null, image: null } } };
 
-  it('is chosen with Enter, which goes on, or with Space', async () => {
+  it('is chosen with Space, or with Enter, which also opens the next page', async () => {
     const { app, chosen } = await open('', none);
     expect(stepsLine(app)).toContain('no target yet');
     expect(app.lastFrame()).toContain('   Talos v1.13.9');
@@ -313,7 +313,7 @@ describe('the target', () => {
     expect(app.lastFrame()).toMatch(/▸ ●/);
   });
 
-  it.each(['soon', '1.99', ''])('%j is told to be none', async (typed) => {
+  it.each(['soon', '1.99', ''])('%j is rejected as invalid', async (typed) => {
     const { app, chosen } = await open(`G\r${typed}\r`, none);
     expect(footer(app)).toContain('✖');
     expect(chosen().target.version).toBeNull();
@@ -328,7 +328,7 @@ describe('the target', () => {
     expect(chosen().target).toEqual({ version: 'v1.13.9', image });
   });
 
-  it('ends what was let through for another one', async () => {
+  it('clears the overrides when it changes', async () => {
     const override = { check: 'images', address: intel } as const;
     const { app, chosen } = await open('\r', { defaults: { ...choices, overrides: [override] } });
     expect(chosen().overrides).toEqual([override]);
@@ -338,7 +338,7 @@ describe('the target', () => {
 });
 
 describe('the nodes', () => {
-  it('are moved by hand, the cursor with them', async () => {
+  it('can be reordered with J and K, and the cursor follows', async () => {
     const { app, chosen } = await open('2');
     expect(nodeRows(app)).toEqual(['>1 ryzen', '2 intel', '3 m1mac']);
     await app.press('K');
@@ -357,7 +357,7 @@ describe('the nodes', () => {
     expect(footer(app)).toContain('o: all nodes to upgrade have the same role');
   });
 
-  it('are left out and taken in again', async () => {
+  it('can be excluded and included again', async () => {
     const { app, chosen } = await open('2x');
     expect(nodeRows(app)).toEqual(['1 intel', '2 m1mac', '>– ryzen']);
     expect(app.lastFrame()).toContain('excluded');
@@ -382,7 +382,7 @@ describe('the nodes', () => {
     expect(chosen()).toMatchObject({ canary: null, leftOut: [m1mac] });
   });
 
-  it('tell everything of themselves', async () => {
+  it('show their address, image, extensions and etcd impact in the details', async () => {
     const { app } = await open('2j');
     const frame = app.lastFrame();
     expect(frame).toContain('intel · 192.168.1.102');
@@ -391,7 +391,7 @@ describe('the nodes', () => {
     expect(frame).toContain('etcd 2/3, can lose 0');
   });
 
-  it('show all details on a page of its own where there is no room', async () => {
+  it('show their details on a separate page when space is short', async () => {
     const { app } = await open('2', { columns: 80, rows: 16 });
     expect(app.lastFrame()).toContain('d: the rest');
     await app.press('d');
@@ -416,7 +416,7 @@ function refusals({ overrides }: UpgradeChoices): readonly Check[] {
 }
 
 describe('the preflight', () => {
-  it('counts how the checks stand, and begins with what blocks', async () => {
+  it('counts the checks by result, and lists blockers first', async () => {
     const { app } = await open('3', { checks: refusals });
     expect(app.lastFrame()).toContain('22 passed, 1 blocked');
     expect(app.lastFrame()).toMatch(/^ ▸ ✖ blocked +images/m);
@@ -425,7 +425,7 @@ describe('the preflight', () => {
     expect(app.lastFrame()).toMatch(/^ ▸ ✔ passed +image on the nodes/m);
   });
 
-  it('lets a refusal pass when the name is typed, to the letter, and takes it back', async () => {
+  it('overrides a blocker when the exact node name is typed, and x undoes that', async () => {
     const { app, chosen } = await open('3!', { checks: refusals });
     expect(footer(app)).toContain('Type intel or m1mac to override it:');
     await app.press('Intel\r');
@@ -444,7 +444,7 @@ describe('the preflight', () => {
     expect(chosen().overrides).toEqual([]);
   });
 
-  it('takes no pasted name', async () => {
+  it('rejects a pasted node name', async () => {
     const { app, chosen } = await open('3!', { checks: refusals });
     await app.paste('intel');
     expect(footer(app)).toContain('✖ pasting does not work; type it');
@@ -453,7 +453,7 @@ describe('the preflight', () => {
     expect(footer(app)).toContain('✖ nothing typed');
   });
 
-  it('pulls the images after a y, and nothing after any other key', async () => {
+  it('pulls the images only after confirmation with y', async () => {
     const { app, upgrade } = await open('3P');
     const question = 'pull the image';
     expect(app.lastFrame()).toContain(`${question} on 3 nodes?`);
@@ -486,7 +486,7 @@ describe('the preflight', () => {
     expect(upgrade.asked).toEqual(['start', `pull ${ryzen} ${intel} ${m1mac}`]);
   });
 
-  it('shows the pulls as they are run: through the endpoint in use, with the talosctl that asks', async () => {
+  it('shows the pull commands with the endpoint and talosctl binary actually used', async () => {
     const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen));
     upgrade.survey.setState(createEmptySurvey([{ path: '/opt/talosctl', minor: null }]));
     const app = await renderApp(clusterOf(homelabNodes, { endpoint: '192.168.1.103' }), { upgrade });
@@ -494,7 +494,7 @@ describe('the preflight', () => {
     expect(app.lastFrame()).toContain('/opt/talosctl -e 192.168.1.103 -n 192.168.1.102 image pull');
   });
 
-  it('tells how pulling goes, node by node, and pulls what has failed again', async () => {
+  it('shows pull progress per node, and can retry failed pulls', async () => {
     const { app, upgrade } = await open('3Py');
     upgrade.survey.setState({
       pulls: {
@@ -513,12 +513,12 @@ describe('the preflight', () => {
     expect(upgrade.asked.at(-1)).toBe(`pull ${intel} ${m1mac}`);
   });
 
-  it('says that leaving ends pulling', async () => {
+  it('reports that pulling has stopped when the wizard is closed', async () => {
     const { app } = await open('3Pyq');
     expect(footer(app)).toContain('stopped pulling the images');
   });
 
-  it('goes to what is not passed, one after another', async () => {
+  it('cycles through blockers and warnings with n', async () => {
     const { app } = await open('3', {
       checks: () =>
         checksWith(
@@ -536,18 +536,18 @@ describe('the preflight', () => {
     expect(app.lastFrame()).toMatch(/▸ ✖ blocked +space/);
   });
 
-  it('has no finding to go to where there is none', async () => {
+  it('reports on n that there are no blockers or warnings', async () => {
     const { app } = await open('3n');
     expect(footer(app)).toContain('n: no other blockers or warnings');
   });
 
-  it('reads again', async () => {
+  it('refreshes on r', async () => {
     const { app, upgrade } = await open('3r');
     expect(upgrade.asked).toEqual(['start', 'refresh']);
     expect(app.asked).toEqual(['refresh', 'refresh']);
   });
 
-  it('reads again by itself, ever more slowly, only while a check blocks and the page is open', async () => {
+  it('refreshes automatically with backoff, only while a check blocks and the page is open', async () => {
     const { app, upgrade } = await open('3', { checks: refusals });
     const refreshes = () => upgrade.asked.filter((call) => call === 'refresh').length;
     for (const [ms, count] of [
@@ -566,7 +566,7 @@ describe('the preflight', () => {
     expect(ready.upgrade.asked).toEqual(['start']);
   });
 
-  it('changes nothing where the context is read-only, and says so', async () => {
+  it('refuses pulls and overrides in a read-only context', async () => {
     const { app, upgrade } = await open('3P', { checks: refusals, readOnly: true });
     expect(footer(app)).toContain('P: this context is read-only');
     await app.press('!');
@@ -574,7 +574,7 @@ describe('the preflight', () => {
     expect(upgrade.asked).toEqual(['start']);
   });
 
-  it('is drawn again when something was read', async () => {
+  it('re-renders when new data arrives', async () => {
     const { app, upgrade } = await open('3', {
       checks: (_, { pulls }) => (pulls.done ? checksWith() : checksWith(check('health', [], 'the health'))),
     });
@@ -588,7 +588,7 @@ describe('the preflight', () => {
 });
 
 describe('the commands', () => {
-  it('stand in order, with what stays up', async () => {
+  it('are listed in order, with what stays available while each node is down', async () => {
     const { app } = await open('4', { rows: 60, columns: 200 });
     const frame = app.lastFrame();
     expect(frame).toContain('✔ ready: 23 passed');
@@ -608,12 +608,12 @@ describe('the commands', () => {
     expect(app.lastFrame()).toContain('Before the first node');
   });
 
-  it('say what blocks', async () => {
+  it('name the blocking checks', async () => {
     const { app } = await open('4', { checks: refusals });
     expect(app.lastFrame()).toContain('✖ blocked by: images');
   });
 
-  it('are copied whole, a line each', async () => {
+  it('are copied in full, one per line', async () => {
     const { app } = await open('4y', { columns: 60, rows: 20 });
     const copied = app.asked.at(-1) ?? '';
     const lines = copied
@@ -628,7 +628,7 @@ describe('the commands', () => {
     expect(footer(app)).toContain('copied');
   });
 
-  it('are comments while something stands against them', async () => {
+  it('are copied commented out while a check blocks', async () => {
     const { app } = await open('4y', { checks: refusals, columns: 60, rows: 20 });
     const lines = (app.asked.at(-1) ?? '')
       .replace(/^copy /, '')
@@ -639,7 +639,7 @@ describe('the commands', () => {
     expect(lines.filter((line) => line.startsWith('# talosctl '))).toHaveLength(7);
   });
 
-  it('name what was overridden', async () => {
+  it('list the overrides in a comment when copied', async () => {
     const { app } = await open('3!intel\r!m1mac\r4y', { checks: refusals });
     expect(app.asked.at(-1)).toContain('# overridden: ');
     expect(app.asked.at(-1)).toMatch(/^talosctl /m);
@@ -654,7 +654,7 @@ describe('the commands', () => {
   });
 });
 
-describe('the Kubernetes versions', () => {
+describe('Kubernetes upgrades', () => {
   it('are planned, checked and started on the pages of the wizard', async () => {
     const blocker = { ...finding('blocked', 'an old flag'), address: intel, canOverride: true };
     const power = fakePower(homelabNodes, ({ overrides }) => ({
@@ -688,7 +688,7 @@ describe('the Kubernetes versions', () => {
     expect(stepsLine(app)).toContain('▸5 run');
   });
 
-  it('give way to a Talos target, and to the target page once the wizard was closed', async () => {
+  it('reopen on the target page after closing, and are replaced by choosing a Talos target', async () => {
     const sources = { power: fakePower(homelabNodes) };
     const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen));
     const app = await renderApp(clusterOf(homelabNodes), { columns: 80, rows: 24, upgrade, sources });
@@ -700,7 +700,7 @@ describe('the Kubernetes versions', () => {
     expect(app.lastFrame()).toMatch(/upgrade +Talos/);
   });
 
-  it('open nothing in a read-only context, and refuse what is no version', async () => {
+  it('do not open in a read-only context, and reject an invalid version', async () => {
     const { app } = await open('K\r', { readOnly: true });
     expect(app.screen.view.getState().pages).toEqual(['target']);
     await app.press('Gk\r');

@@ -9,12 +9,12 @@ import { homelabNode, ok } from '../../helpers/nodes.ts';
 import { isOfNewerLab, recordedVersions } from '../../helpers/recordings.ts';
 import { recordedReadings, reported, ryzen, sheetOf, sheetText } from '../../helpers/tabs.tsx';
 
-describe.each(recordedVersions())('containers of talosctl %s', (version) => {
-  it('are tables: of Kubernetes, static pods, of Talos', () => {
+describe.each(recordedVersions())('containers with talosctl %s', (version) => {
+  it('are shown in three tables: Kubernetes, static pods and Talos', () => {
     expect(sheetText(sheetOf('containers', recordedReadings(version, 'containers')))).toMatchSnapshot();
   });
 
-  it('tell what each uses now', () => {
+  it('show their current CPU usage', () => {
     const readings = recordedReadings(version, 'containers');
     const key = getPartRequestKey('podStats');
     const before = (readings[key] && (getLastValue(readings[key].loaded) as readonly ContainerUsage[])) ?? [];
@@ -58,12 +58,12 @@ describe('the pods of a node', () => {
       .filter(({ depth }) => !depth)
       .map(({ cells }) => cells.slice(0, -2).join(' | '));
 
-  it('add up their containers, and can be sorted', () => {
+  it('sum the usage of their containers, and can be sorted', () => {
     const choices = { ...initialTabChoices, containers: { sort: 'memory' } };
     expect(podsOf({ choices })).toEqual(['a/web | ready | – | 268 MB', 'a/db | ready | – | 105 MB']);
   });
 
-  it('show limits, restarts, memory kills, and those that never started', () => {
+  it('show limits, restarts and OOM kills, and include pods that never started', () => {
     expect(podsOf({ state: { ...clusterOf([homelabNode('ryzen')]), podReports } })).toEqual([
       'a/new | ▲ ContainerCreating | – | – | 134 MB | 0',
       'a/db | ready | – | 105 MB | 134 MB | ▲ OOMKilled 4',
@@ -83,7 +83,7 @@ describe('a container', () => {
     status: 'CONTAINER_EXITED',
   };
 
-  it('that has ended says so, and how many have', () => {
+  it('that has exited is marked as ended and counted in the summary', () => {
     const pod = {
       ...container,
       id: 'default/web',
@@ -100,7 +100,7 @@ describe('a container', () => {
     ]);
   });
 
-  it('that cannot start leaves its pod without any, though the sandbox is ready', () => {
+  it('that cannot start flags its pod as running no container, even with a ready sandbox', () => {
     const pod = (name: string) => ({ ...container, id: name, name, isInPod: false, status: 'SANDBOX_READY' });
     const running = { ...container, id: 'a/b:b:1', name: 'a/b:b:1', status: 'CONTAINER_RUNNING' };
     const pods = [pod('a/b'), running, pod('default/web'), container, pod('kube-system/kube-apiserver-ryzen')];
@@ -112,7 +112,7 @@ describe('a container', () => {
     ]);
   });
 
-  it('of Talos’ own pods is expected on a control plane only', () => {
+  it('for a static pod is expected only on a control plane', () => {
     const none = (role: 'controlplane' | 'worker') => {
       const node = { ...homelabNode('ryzen'), address: ryzen };
       const state = clusterOf([{ ...node, facts: { ...node.facts, machineType: ok(role) } }]);

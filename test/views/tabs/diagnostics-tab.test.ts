@@ -54,13 +54,13 @@ function detailsOf(readings: Readings, key: string, node: NodeRecord = homelabNo
 }
 
 describe.each(recordedVersions())('diagnostics with talosctl %s', (version) => {
-  it('have what was recorded', () => {
+  it('render the recorded output', () => {
     const state = clusterOf([homelabNode('ryzen'), ...others]);
     expect(sheetText(sheetOf('diagnostics', recordedReadings(version, 'diagnostics'), { state }))).toMatchSnapshot();
   });
 });
 
-it('several commands are a line each, to copy', () => {
+it('shows each of several commands on its own line for copying', () => {
   const finding = {
     name: 'etcd-alarm',
     key: 'alarm',
@@ -78,15 +78,15 @@ it('several commands are a line each, to copy', () => {
   ]);
 });
 
-describe('when no problems found', () => {
-  it('it is said plainly, with what was looked at', () => {
+describe('when no problems are found', () => {
+  it('says so, and lists what was checked', () => {
     const text = sheetText(sheetOf('diagnostics', fine, withNode(homelabNode('ryzen'))));
     expect(text).toMatch(/^no problems found\n/);
     expect(text).toContain('(✔ no problems found)');
     expect(text).toContain('Talos’ own checks | ✔ nothing found | talosctl get diagnostics');
   });
 
-  it('and not all could be read, that is said, too', () => {
+  it('notes any checks that could not run or are still running', () => {
     const some = {
       ...fine,
       [getPartRequestKey('diagnostics')]: notTold(
@@ -105,7 +105,7 @@ describe('when no problems found', () => {
 });
 
 describe('a problem', () => {
-  it('that Talos finds has its details, and leads to its documentation', () => {
+  it('reported by Talos shows its details and a documentation link', () => {
     const found = [
       { id: 'kubelet-csr', message: 'CSR is not approved', details: ['pending CSRs: csr-1'] },
       { id: 'some-new', message: 'something new', details: [] },
@@ -124,13 +124,13 @@ describe('a problem', () => {
     expect(detailsOf(readings, 'problem:diagnostic:../bad id')).not.toContain('https');
   });
 
-  it('of a service is said once, with its last event', () => {
+  it('with a service is reported once, with its last event', () => {
     const node = homelabNode('ryzen', failedKubelet);
     expect(problemsOf(fine, node)).toEqual(['▲ kubelet failed: exit code 1 | kubelet log']);
     expect(detailsOf(fine, 'problem:service:kubelet', node)).toContain('last event: exit code 1');
   });
 
-  it('is what the machine waits for, each thing once', () => {
+  it('is reported once for each unmet machine condition', () => {
     const unmetConditions = [
       { name: 'time', reason: 'time is not synced' },
       { name: 'network', reason: 'waiting on: address' },
@@ -154,14 +154,14 @@ describe('a problem', () => {
     expect(problemsOf(fine, node).join()).toContain('waiting for time');
   });
 
-  it('is a machine that is not ready and does not say why', () => {
+  it('is reported for a machine that is not ready without a reason', () => {
     const machineStatus = { stage: 'running', ready: false, unmetConditions: [], bootMarker: null };
     expect(problemsOf(fine, homelabNode('ryzen', { machineStatus }))).toEqual([
       '▲ not ready; Talos gives no reason | events',
     ]);
   });
 
-  it('of the worst comes first: what is full, alarms of etcd, then the rest', () => {
+  it('is ranked by severity: full resources, then etcd alarms, then the rest', () => {
     const status = { ...etcdStatusOf('ryzen'), learner: true };
     const alarms = [{ memberId: memberId('ryzen'), alarm: 'NOSPACE' }];
     const node = homelabNode('ryzen', {
@@ -187,7 +187,7 @@ describe('a problem', () => {
     expect(detailsOf(readings, 'problem:etcd:alarm:NOSPACE', node)).toContain('Defragment every member');
   });
 
-  it('is a port of a bond without a cable, and no other port', () => {
+  it('is reported for a link without carrier only if it belongs to a bond', () => {
     const link = {
       type: 'ether',
       kind: '',
@@ -208,7 +208,7 @@ describe('a problem', () => {
 });
 
 describe('a node that', () => {
-  it('does not answer has that problem alone: what it said before may not hold', () => {
+  it('is not responding shows only that problem, as its earlier data may be outdated', () => {
     const node = homelabNode('ryzen', failedKubelet, { contact: failingContact(3) });
     const sheet = sheetOf('diagnostics', fine, withNode(node));
     expect(sheet.sections[0]?.rows).toHaveLength(1);
@@ -216,13 +216,13 @@ describe('a node that', () => {
     expect(sheet.summary).toMatch(/^1 problem; \d+ of \d+ checks could not run$/);
   });
 
-  it('was never asked has nothing that is claimed', () => {
+  it('has not been queried yet shows no data and no problems', () => {
     const { summary, sections } = sheetOf('diagnostics', {}, withNode(createNodeRecord(ryzen, ['talosconfig'])));
     expect(summary).toMatch(/^no data; 12 of 12 checks still running$/);
     expect(sections[0]?.rows).toEqual([]);
   });
 
-  it('runs no etcd has no such check', () => {
+  it('does not run etcd has no etcd check', () => {
     const worker = homelabNode('ryzen', { machineType: 'worker', etcdMemberId: null, etcdStatus: denied });
     const state = { ...clusterOf([worker, ...others]), etcdMembers: ok([]) };
     const names = sheetOf('diagnostics', fine, { state }).sections[1]?.rows.map(({ cells }) => cells[0]);
@@ -230,14 +230,14 @@ describe('a node that', () => {
     expect(names).not.toContain('etcd');
   });
 
-  it('may not be asked for all says what', () => {
+  it('denies some requests shows which checks are not allowed', () => {
     const node = homelabNode('ryzen', { services: denied, etcdStatus: denied });
     const text = sheetText(sheetOf('diagnostics', fine, withNode(node)));
     expect(text).toMatch(/services \| – not allowed: /);
     expect(text).toMatch(/etcd \| – not allowed: /);
   });
 
-  it('has stopped to tell something has what it told before, and it is said', () => {
+  it('fails to refresh a reading shows it as the last known state', () => {
     const readings = { ...fine, [getPartRequestKey('mounts')]: stale(reported([mount]), 'no response within 25 s') };
     const text = sheetText(sheetOf('diagnostics', readings, withNode(homelabNode('ryzen'))));
     expect(text).toContain('1 file system with free space, last known state: no response within 25 s');
@@ -245,7 +245,7 @@ describe('a node that', () => {
   });
 });
 
-it('as JSON has the problems and the checks', () => {
+it('the JSON output contains the problems and the checks', () => {
   const node = homelabNode('ryzen', failedKubelet);
   const json = tabsByName.diagnostics.json?.(tabInput(fine, withNode(node))) as {
     problems: readonly unknown[];
@@ -269,7 +269,7 @@ it('as JSON has the problems and the checks', () => {
   });
 });
 
-it('without time sync, a time server that cannot be reached is no failure', () => {
+it('an unreachable time server is not a failure when time sync is disabled', () => {
   const readings = {
     ...fine,
     [getPartRequestKey('timeStatus')]: reported({ synced: true, syncDisabled: true }),

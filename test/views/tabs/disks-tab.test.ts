@@ -21,15 +21,15 @@ import {
 const stateOf = (talosVersion: string) =>
   clusterOf([homelabNode('ryzen', { version: { talosVersion, architecture: 'amd64', platform: 'metal' } })]);
 
-describe.each(recordedVersions())('disks of talosctl %s', (version) => {
+describe.each(recordedVersions())('disks with talosctl %s', (version) => {
   const state = stateOf(version);
   const readings = recordedReadings(version, 'disks', { state });
 
-  it('are a tree, with what is mounted', () => {
+  it('are shown as a tree, with their mounts', () => {
     expect(sheetText(sheetOf('disks', readings, { state }))).toMatchSnapshot();
   });
 
-  it('are whole as JSON', () => {
+  it('are output as JSON with their volumes and mounts', () => {
     const json = disksTab.json?.(tabInput(readings, { state }));
     const isOld = version === 'v1.6.4';
     expect(json).toMatchObject({
@@ -40,20 +40,20 @@ describe.each(recordedVersions())('disks of talosctl %s', (version) => {
   });
 });
 
-describe('what is read', () => {
+describe('the requested disk data', () => {
   const partsOf = (talosVersion: string) =>
     disksTab
       .parts(tabInput({}).choices, stateOf(talosVersion).nodes.byId['192.168.1.101'] ?? null)
       .map(({ part }) => part);
 
-  it('is what this Talos knows; both where nobody knows', () => {
+  it('depends on the Talos version, and covers both variants if the version is unknown', () => {
     expect(partsOf('v1.7.9')).toEqual(['mounts', 'diskTable']);
     expect(partsOf('v1.8.0')).toEqual(['mounts', 'disks', 'systemDisk', 'partitions', 'volumes']);
     expect(disksTab.parts(tabInput({}).choices, null)).toHaveLength(6);
   });
 });
 
-describe('what needs a look', () => {
+describe('disk problems', () => {
   const mounts: readonly Mount[] = [
     { device: '/dev/sda4', place: '/var', totalBytes: 1e11, availableBytes: 1.3e10, usedPercent: 87.2 },
     { device: 'tmpfs', place: '/tmp', totalBytes: 1e9, availableBytes: 1e7, usedPercent: 99 },
@@ -69,7 +69,7 @@ describe('what needs a look', () => {
     [getPartRequestKey('volumes')]: reported(volumes),
   });
 
-  it('stands above all, the worst first', () => {
+  it('are shown at the top: full file systems, then volumes, each worst first', () => {
     expect(sheet.notes.map(({ text, tone }) => [text, tone])).toEqual([
       ['✖ /tmp is nearly full: 99 % used, 10 MB of 1.0 GB free', 'bad'],
       ['▲ /var is filling up: 87 % used, 13 GB of 100 GB free', 'warning'],
@@ -79,7 +79,7 @@ describe('what needs a look', () => {
     expect(sheet.summary).toBe('/var 87 % used, 13 GB of 100 GB free');
   });
 
-  it('comes first among the volumes', () => {
+  it('sort the affected volumes first', () => {
     const rows = sheet.sections.find(({ key }) => key === 'volumes')?.rows ?? [];
     expect(rows.map(({ cells }) => cells.join(' '))).toEqual([
       'u-data ✖ failed – – partition no disk matches',
@@ -89,7 +89,7 @@ describe('what needs a look', () => {
   });
 });
 
-it('the health of disks is shown from Talos 1.15 on, a failing one above all', () => {
+it('shows disk health from Talos 1.15 on, with a failing disk flagged at the top', () => {
   const state = stateOf('v1.15.0');
   const [node = null] = Object.values(state.nodes.byId);
   expect(disksTab.parts(tabInput({}).choices, node)).toContainEqual(partRequest('diskHealth'));
@@ -135,12 +135,12 @@ it('the health of disks is shown from Talos 1.15 on, a failing one above all', (
   ]);
 });
 
-it('of what was not told nothing is said', () => {
+it('shows no counts or notes when the disks cannot be read', () => {
   const sheet = sheetOf('disks', { [getPartRequestKey('disks')]: notTold('permission', 'not authorized') });
   expect(sheet).toMatchObject({ summary: 'disks', notes: [] });
 });
 
-it('what is on a disk is being read, not allowed, or unknown to an old Talos: each in its words', () => {
+it('distinguishes disk contents that are loading, denied, or unsupported by an old Talos', () => {
   const onDisk = (talosVersion: string, more: Readings = {}) => {
     const spec = { dev_path: '/dev/sda', size: 5 };
     const disk = JSON.stringify({ node: '192.168.1.101', metadata: { id: 'sda', version: 1 }, spec });
@@ -155,7 +155,7 @@ it('what is on a disk is being read, not allowed, or unknown to an old Talos: ea
   expect(onDisk('v1.7.9')).toContain('before Talos 1.8');
 });
 
-it('hostile text is one clean line', () => {
+it('sanitizes hostile text to a single line', () => {
   const stdout = JSON.stringify({
     node: '192.168.1.101',
     metadata: { id: 'sd\u0007b', version: 1 },
@@ -166,7 +166,7 @@ it('hostile text is one clean line', () => {
   expect(partValue(partRequest('mounts'), table)).toMatchObject([{ totalBytes: null, usedPercent: null }]);
 });
 
-it('counts no room twice: a RAID is on disks that are there, too', () => {
+it('excludes a RAID device from the total size, as its member disks are already counted', () => {
   const disk = (id: string, more: object) => ({
     ...{ id, path: `/dev/${id}`, model: null, serial: null, wwid: null, busPath: null, bytes: 4e12 },
     ...{ transport: 'sata', rotational: true, readOnly: false, madeOf: [], ...more },

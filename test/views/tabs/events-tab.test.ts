@@ -13,13 +13,13 @@ function recorded(version: string): string {
   return [header, ...own, ''].join('\n');
 }
 
-describe.each(recordedVersions())('the events of talosctl %s', (version) => {
-  it('are told, the newest first', () => {
+describe.each(recordedVersions())('events with talosctl %s', (version) => {
+  it('are listed newest first', () => {
     expect(sheetText(sheetOf('events', { [getPartRequestKey('events')]: read(recorded(version)) }))).toMatchSnapshot();
   });
 });
 
-it('what is long ago has its year: a machine may run for years', () => {
+it('includes the year in the timestamp of an old event', () => {
   const id = `${(Date.parse('2025-03-04T12:00:00Z') / 1000).toString(2).padStart(32, '0')}${'0'.repeat(68)}`;
   const letters = (id.match(/.{5}/g) ?? []).map((bits) => Number.parseInt(bits, 2).toString(32)).join('');
   const stdout = `192.168.1.101   ${letters}   talos/runtime/machine.SequenceEvent\n                boot                   START\n`;
@@ -27,7 +27,7 @@ it('what is long ago has its year: a machine may run for years', () => {
   expect(section?.rows[0]?.cells[0]).toMatch(/^2025-03-04 \d\d:00$/);
 });
 
-describe('events that are not well', () => {
+describe('error and warning events', () => {
   const event = (id: string, kind: string, second: string) =>
     `192.168.1.101   dc0epd1ksduesmerp3${id}   talos/runtime/machine.${kind}\n                ${second}\n`;
   const stdout =
@@ -35,7 +35,7 @@ describe('events that are not well', () => {
     event('s1', 'MachineStatusEvent', 'RUNNING                ready: false, unmet conditions: [services]') +
     event('s2', 'ConfigValidationErrorEvent', 'error                  machine.type: unknown');
 
-  it('carry a glyph', () => {
+  it('are marked with a severity symbol', () => {
     const [section] = sheetOf('events', { [getPartRequestKey('events')]: read(stdout) }).sections;
     expect(section?.rows.map(({ cells, tone }) => `${tone} ${cells[1]}: ${cells[3]}`)).toEqual([
       'bad config error: ✖ machine.type: unknown',
@@ -44,7 +44,7 @@ describe('events that are not well', () => {
     ]);
   });
 
-  it('a stream that has ended says that it is begun again, and keeps what it told', () => {
+  it('are kept when the stream ends, with a note that it is being retried', () => {
     const sheet = sheetOf('events', { [getPartRequestKey('events')]: stale(read(stdout), 'the node went away') });
     expect(sheet.notes.map(({ text }) => text)).toEqual(['▲ the event stream has ended; retrying every few seconds']);
     expect(sheet.sections[0]?.rows).toHaveLength(3);

@@ -6,7 +6,7 @@ import { notTold, reported, sheetOf, sheetText, tabInput } from '../../helpers/t
 const usage = fileChoices({ mode: 'usage', sort: 'size' });
 
 describe('a folder', () => {
-  it('is a table, in the order that was chosen', async () => {
+  it('is listed as a table in the chosen sort order', async () => {
     const readings = await fileReadings('/var/mnt/data');
     const text = (sort: 'name' | 'size' | 'time') =>
       sheetText(sheetOf('files', readings, { choices: fileChoices({ path: '/var/mnt/data', sort }) }));
@@ -15,7 +15,7 @@ describe('a folder', () => {
     expect(text('time')).toContain('newest first');
   });
 
-  it('tells all of what is in it, and what Enter does', async () => {
+  it('shows each entry’s details and what Enter does', async () => {
     const readings = await fileReadings('/var/mnt/data');
     const { sections } = sheetOf('files', readings, { choices: fileChoices({ path: '/var/mnt/data' }) });
     const details = sections[0]?.rows.map((row) => row.details?.().map(({ text }) => text));
@@ -36,7 +36,7 @@ describe('a folder', () => {
     ]);
   });
 
-  it('may be a file, lack something, or ask again', async () => {
+  it('view also handles a single file, an incomplete listing and a secrets warning', async () => {
     const file = await fileReadings('/etc/hosts');
     const hosts = sheetOf('files', file, { choices: fileChoices({ path: '/etc/hosts' }) });
     expect(hosts.summary).toBe('/etc/hosts, file');
@@ -48,8 +48,8 @@ describe('a folder', () => {
   });
 });
 
-describe('what fills a folder', () => {
-  it('is told with shares of the folder and of the disk, largest first', async () => {
+describe('the disk usage of a folder', () => {
+  it('is listed largest first, as shares of the folder and of the disk', async () => {
     const readings = await fileReadings('/var');
     expect(sheetText(sheetOf('files', readings, { choices: usage }))).toMatchSnapshot();
     const [lib] = sheetOf('files', readings, { choices: usage }).sections[0]?.rows ?? [];
@@ -60,7 +60,7 @@ describe('what fills a folder', () => {
     ]);
   });
 
-  it('is known of the folders below, too', async () => {
+  it('is reused for its subfolders', async () => {
     const readings = { ...(await fileReadings('/var')), ...(await fileReadings('/var/lib', ['list'])) };
     const choices = fileChoices({ path: '/var/lib', mode: 'usage', sort: 'size', measured: '/var' });
     const { sections, summary } = sheetOf('files', readings, { choices });
@@ -74,7 +74,7 @@ describe('what fills a folder', () => {
     ]);
   });
 
-  it('takes long, and may fail: what is in the folder is there meanwhile', async () => {
+  it('shows the plain listing while it is calculated, and reports a failure', async () => {
     const list = await fileReadings('/var', ['list']);
     const waiting = sheetOf('files', list, { choices: usage });
     expect(waiting.notes[0]?.text).toContain('Talos is adding up all files below /var');
@@ -96,7 +96,7 @@ describe('what fills a folder', () => {
   });
 });
 
-it('has its own JSON: times as elsewhere, and what is not known is null', async () => {
+it('outputs JSON with standard timestamps, and null for unknown values', async () => {
   const readings = await fileReadings('/var');
   const json = (more = {}) => filesTab.json?.(tabInput(readings, { choices: fileChoices(more) }));
   expect(json()).toMatchObject({
@@ -116,6 +116,6 @@ it('has its own JSON: times as elsewhere, and what is not known is null', async 
   expect(json({ path: '/nope' })).toEqual({ path: '/nope', entries: null });
 });
 
-it('is never read again by itself', () => {
+it('never refreshes automatically', () => {
   expect(filesTab.everyMs).toBeNull();
 });

@@ -18,23 +18,23 @@ const left = (rows: readonly SheetRow[], filter: string): readonly string[] =>
   filterSheet(sheetWith(rows), filter).sections.flatMap((section) => section.rows.map(({ key }) => key));
 
 describe('a filter', () => {
-  it('leaves the rows that have all of its words, whatever their letters', () => {
+  it('keeps the rows that contain all of its words, ignoring case', () => {
     const rows = [row('kubelet Running'), row('etcd Running'), row('Kubelet stopped')];
     expect(left(rows, 'kubelet')).toEqual(['kubelet Running', 'Kubelet stopped']);
     expect(left(rows, '  RUNNING kube ')).toEqual(['kubelet Running']);
     expect(left(rows, 'nothing')).toEqual([]);
   });
 
-  it('leaves everything, the same sheet, where it is empty', () => {
+  it('returns the same sheet object if it is blank', () => {
     const sheet = sheetWith([row('a')]);
     expect(filterSheet(sheet, '  ')).toBe(sheet);
   });
 
-  it('looks at words that are not shown, too', () => {
+  it('also matches hidden keywords', () => {
     expect(left([row('a', 0, 'hidden'), row('b')], 'hidden')).toEqual(['a']);
   });
 
-  it('keeps what a row belongs to, and nothing beside it', () => {
+  it('keeps a matching row’s ancestors, but not its siblings', () => {
     const rows = [
       row('machine:'),
       row('type: worker', 1),
@@ -51,7 +51,7 @@ describe('a filter', () => {
     expect(left(rows, 'homelab')).toEqual(['cluster:', 'name: homelab']);
   });
 
-  it('keeps every row that has the words, and every row above it that is less deep', () => {
+  it('keeps exactly the matching rows and their ancestors in random trees', () => {
     const random = createRandom();
     for (let round = 0; round < 200; round++) {
       const rows = Array.from({ length: 30 }, (_, at) => row(`${at} ${'xyz'[random(3)]}`, random(5)));

@@ -8,7 +8,7 @@ const resource = (spec: string): string =>
   `node: 192.168.1.101\nmetadata:\n    id: a\n    type: Configs.talos.dev\n${spec}`;
 
 describe('secrets in the YAML of a resource', () => {
-  it('are hidden by their names, whatever their form; the rest stays as it is', () => {
+  it('are hidden by key name in any YAML style, leaving other values unchanged', () => {
     const text = resource(
       `spec:
     hostname: ryzen
@@ -40,14 +40,14 @@ describe('secrets in the YAML of a resource', () => {
     });
   });
 
-  it('are hidden by their look', () => {
+  it('are hidden if the value looks like a private key, even in base64', () => {
     const pem = '-----BEGIN EC PRIVATE KEY-----\nAAAA\n-----END EC PRIVATE KEY-----\n';
     const text = resource(stringify({ spec: { a: pem, b: btoa(pem), c: 'open' } }));
     const hidden = maskYamlValues(text, shouldHideSecret);
     expect(parse(hidden).spec).toEqual({ a: hiddenSecretText, b: hiddenSecretText, c: 'open' });
   });
 
-  it('of a sensitive type every value of the spec is hidden but a switch', () => {
+  it('include every non-empty spec value except booleans for a sensitive type', () => {
     const text = resource('spec:\n    a: x\n    b: 17\n    c: true\n    d: [y, {e: z}]\n    f: ""');
     expect(parse(maskYamlValues(text, shouldHideSpecValue)).spec).toEqual({
       a: hiddenSecretText,
@@ -65,12 +65,12 @@ describe('secrets in the YAML of a resource', () => {
     ['with a comment', 'spec:\n    # token: s3cret\n    a: b'],
     ['with a comment behind a value', 'spec:\n    a: b # s3cret'],
     ['of several documents', 'spec:\n    a: b\n---\ntoken: s3cret'],
-  ])('YAML %s is hidden whole from its spec on', (_, spec) => {
+  ])('are protected by hiding the entire spec in YAML %s', (_, spec) => {
     expect(maskYamlValues(resource(spec), shouldHideSecret)).toBe(resource(`spec: ${hiddenSecretText}`));
     expect(maskYamlValues('- [', shouldHideSecret)).toBe(hiddenSecretText);
   });
 
-  it('never stand in what is shown, whatever they are', () => {
+  it('never appear in the output for randomly generated documents', () => {
     const random = createRandom();
     const pick = <T>(list: readonly T[]): T => list[random(list.length)] as T;
     const names = ['token', 'clientSecret', 'password', 'private_key', 'key', 'encryptionSalt'];

@@ -19,25 +19,25 @@ function imagesOf(version: string): Readings {
   return { ...recordedReadings(version, 'images'), [getPartRequestKey('images', 'cri')]: reported(value) };
 }
 
-describe.each(recordedVersions())('images of talosctl %s', (version) => {
-  it('are a table, with their containers', () => {
+describe.each(recordedVersions())('images with talosctl %s', (version) => {
+  it('are shown as a table, with their containers', () => {
     expect(sheetText(sheetOf('images', imagesOf(version)))).toMatchSnapshot();
   });
 
-  it('tell their digests', () => {
+  it('show their digests in the details', () => {
     const [row] = sheetOf('images', imagesOf(version)).sections[0]?.rows ?? [];
     expect(row?.details?.().find(({ label }) => label === 'digest')?.text).toMatch(/^sha256:[0-9a-f]{64}$/);
   });
 });
 
-it('those of Talos are asked for with the containers of Talos', () => {
+it('requests the Talos containers along with the images of the system namespace', () => {
   const images = { namespace: 'system', sort: 'name' } as const;
   const { choices } = tabInput({}, { choices: { images } });
   expect(imagesTab.parts(choices, null)).toEqual([partRequest('images', 'system'), partRequest('talosContainers')]);
   expect(sheetOf('images', imagesOf('v1.13.3'), { choices: { images } }).summary).toBe('images of Talos, by name');
 });
 
-it('labels and long names', () => {
+it('parses output with labels, and shortens a long schematic ID except in the details', () => {
   const hash = 'b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d176';
   const line = (...cells: readonly string[]) => cells.map((cell) => cell.padEnd(130)).join('');
   const stdout = [

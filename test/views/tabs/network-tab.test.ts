@@ -35,7 +35,7 @@ describe.each(recordedVersions())('the network with talosctl %s', (version) => {
     expect(textOf(readings, { isWhole: true, connections: 'each' })).toMatchSnapshot();
   });
 
-  it('hides what Kubernetes and the kernel make, and says so', () => {
+  it('hides links created by Kubernetes and the kernel, and shows how many', () => {
     const text = textOf(readings);
     expect(text).toContain('v shows 3 more links made by Kubernetes and the kernel');
     expect(text).not.toContain('flannel.1');
@@ -80,7 +80,7 @@ const links = {
 };
 
 describe('links', () => {
-  it('stand below their bond, with what goes through them and what is lost again', () => {
+  it('are nested under their bond, with traffic rates, errors and drops', () => {
     expect(textOf(links)).toContain(
       [
         'bond0 | ✔ up | – | 200 kB/s | 200 kB/s | 0 | 0 | 1500 | b4:98:70:15:f7:6c | bond',
@@ -108,7 +108,7 @@ describe('links', () => {
     expect(row?.details?.()).toContainEqual({ label: 'switch', text: 'sw-1, port Ethernet12, VLANs 30, 40' });
   });
 
-  it('tell all about one', () => {
+  it('show bond membership, counters and carrier state in the details', () => {
     const rows = sheetOf('network', links).sections[0]?.rows ?? [];
     const details = rows.map((row) => (row.details?.() ?? []).map(({ label, text }) => `${label}: ${text}`));
     expect(details[0]).toContain('made of: eno1, eno2');
@@ -117,7 +117,7 @@ describe('links', () => {
     expect(details[2]).toContain('state: lowerLayerDown, no carrier');
   });
 
-  it('are there without rates where those are not allowed, and it is said why', () => {
+  it('are listed without rates, and with the reason, if the counters cannot be read', () => {
     const text = textOf({ ...links, [getPartRequestKey('deviceCounters')]: notTold('permission', 'not authorized') });
     expect(text).toContain('! rates – need the role os:admin');
     expect(text).toContain('bond0 | ✔ up | – | – | – | – | –');
@@ -151,7 +151,7 @@ const sockets: readonly Connection[] = [
 const connections = { [getPartRequestKey('connections')]: reported(sockets) };
 
 describe('connections', () => {
-  it('are told by port, with the names of the nodes', () => {
+  it('are grouped by port, with node names', () => {
     expect(textOf(connections)).toContain(
       [
         'PORT | WAY | COUNT | FOR | WITH',
@@ -163,7 +163,7 @@ describe('connections', () => {
     expect(sheetOf('network', connections).summary).toBe('network, 5 sockets: 2 ESTABLISHED, 2 LISTEN, 1 SYN_SENT');
   });
 
-  it('are told by machine', () => {
+  it('can be grouped by machine', () => {
     expect(textOf(connections, { connections: 'machine' })).toContain(
       [
         'MACHINE | COUNT | FOR | STATES',
@@ -173,7 +173,7 @@ describe('connections', () => {
     );
   });
 
-  it('are told with their programs once these are there, and without until then', () => {
+  it('are listed without program names until those have loaded', () => {
     const asked = { connections: 'each', hasPrograms: true } as const;
     expect(textOf(connections, asked)).toContain(':::6443 | :::* | LISTEN | Kubernetes API | –');
     const named = { [getPartRequestKey('connections', '--programs')]: reported([{ ...api, program }]) };
@@ -184,7 +184,7 @@ describe('connections', () => {
     expect(nameless).toContain('! programs ✖ could not be read: unknown flag');
   });
 
-  it('have a key of their own each, also where two listen on the same', () => {
+  it('have unique row keys, even if two sockets listen on the same address', () => {
     const twice = { [getPartRequestKey('connections')]: reported([api, api, ...sockets]) };
     for (const kind of ['each', 'port', 'machine'] as const) {
       const rows = sheetOf('network', twice, chosen({ connections: kind })).sections.flatMap(({ rows: own }) => own);

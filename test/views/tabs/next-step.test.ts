@@ -12,11 +12,11 @@ it.each([
   ['timeout', '', silent, /port 50000/],
   ['name', 'lookup m1mac on 10.0.0.1:53: no such host', silent, /^The endpoint cannot resolve/],
   ['name', 'lookup cp.example.com: no such host', silent, /^This is an endpoint name/],
-] as const)('%s %s: what to do is said', (kind, message, node, next) => {
+] as const)('gives advice for the failure %s %s', (kind, message, node, next) => {
   expect(getFailureAdvice(failure(kind, message), node)).toMatch(next);
 });
 
-it('one that answers otherwise has only taken long; talosctl’s own hint is better than ours', () => {
+it('gives no advice for a timeout on a responsive node, and prefers talosctl’s own hint', () => {
   expect(getFailureAdvice(failure('timeout'), answering)).toBeNull();
   expect(getFailureAdvice({ ...failure('timeout'), hint: 'wait' }, silent)).toBe('wait');
 });

@@ -8,6 +8,6 @@ it.each<[TabName, string]>([
   ['images', 'images of Kubernetes, largest first'],
   ['resources', 'resource types'],
   ['events', 'events, newest first'],
-])('%s that were not told are not counted', (tab, summary) => {
+])('the %s summary shows no count before the data is loaded', (tab, summary) => {
   expect(sheetOf(tab, {}).summary).toBe(summary);
 });

@@ -51,14 +51,14 @@ function detailsOf(readings: Readings, row: string): string {
 }
 
 describe('the state in the overview', () => {
-  it('tells first what is wrong', () => {
+  it('lists problems first', () => {
     const state = states.degraded as ClusterState;
     const rows = sheetOf('overview', {}, { state }).sections[0]?.rows ?? [];
     expect(rows[0]?.cells[1]).toMatch(/^▲ kubelet failed: exit code 1/);
     expect(rows.some(({ cells }) => cells.join(' ').includes('1 of 2 up: kubelet Failed'))).toBe(true);
   });
 
-  it('tells of a node that does not answer all that is known, and how old it is', () => {
+  it('shows the last known values and their age for an unresponsive node', () => {
     const silent = homelabNode('ryzen', {}, { contact: failingContact(3) });
     const answered = { ...clusterOf([silent]), answeredAt: { [ryzen]: readAt - 7_200_000 }, clock: readAt };
     const text = textOf({}, { state: answered });
@@ -68,7 +68,7 @@ describe('the state in the overview', () => {
     expect(text).toContain('leader · database 59 MB · ID 00000000000000a1');
   });
 
-  it('tells of a node that has never answered what others say of it, and makes up nothing', () => {
+  it('shows only what other nodes report about a node that has never responded', () => {
     const unread = createNodeRecord(ryzen, ['members', 'etcd']);
     const node = {
       ...unread,
@@ -87,7 +87,7 @@ describe('the state in the overview', () => {
     }
   });
 
-  it('tells of a worker that it has no etcd, of a leader that is not there, and of alarms', () => {
+  it('reports a missing etcd member, a missing leader, and the node’s own alarms', () => {
     const id = memberId('ryzen');
     expect(textOfNode(homelabNode('ryzen', { etcdMemberId: null }))).toContain('etcd | no member on this node');
     const alone = { ...etcdStatusOf('ryzen'), leaderId: null, alarms: [{ memberId: id, alarm: 'NOSPACE' }] };
@@ -100,7 +100,7 @@ describe('the state in the overview', () => {
     expect(textOfNode(homelabNode('ryzen', { etcdStatus: isOther }))).not.toContain('alarm');
   });
 
-  it('tells of a cordon, of no schematic, and of what may not be read', () => {
+  it('shows a cordon, a missing schematic, and denied reads', () => {
     const denied = {
       status: 'failed',
       at: readAt,
@@ -119,7 +119,7 @@ describe('the state in the overview', () => {
     expect(text).toContain('kubelet | – not allowed');
   });
 
-  it('does not believe a boot from before there was a time', () => {
+  it('shows no uptime for a 1970 boot time, recorded before the clock was set', () => {
     const machineStatus = {
       stage: 'running',
       ready: true,
@@ -129,7 +129,7 @@ describe('the state in the overview', () => {
     expect(textOfNode(homelabNode('ryzen', { machineStatus }))).toContain('uptime | –');
   });
 
-  it('has a key of its own for every row, the same whatever is told', () => {
+  it('gives each row a unique key that is stable when health changes', () => {
     const keys = (state: ClusterState) =>
       sheetOf('overview', {}, { state }).sections.flatMap(({ rows }) => rows.map(({ key }) => key));
     const healthy = keys(states.healthy as ClusterState);
@@ -139,7 +139,7 @@ describe('the state in the overview', () => {
 });
 
 describe('the load in the overview', () => {
-  it('has the last minutes, once there are some', () => {
+  it('shows a history graph once there are enough samples', () => {
     const state = clusterOf([homelabNode('ryzen', {}, { cpuPercent: 12 })]);
     const meters = metersEnding(ryzen, [50], { memory: [2, 40, outageMark, 12] });
     const text = textOf({}, { state: { ...state, meters } });
@@ -147,7 +147,7 @@ describe('the load in the overview', () => {
     expect(text).toContain('CPU | 12 % |  | ');
   });
 
-  it('says how many threads it is spread over', () => {
+  it('shows the total CPU thread count next to the load average', () => {
     const one = { socket: 'CPU-0', product: 'a processor', cores: 4, threads: 8, maxMegahertz: 3600 };
     const readings = {
       [getPartRequestKey('loadAverage')]: reported({ one: 1.5, five: 2, fifteen: 0.25 }),
@@ -163,7 +163,7 @@ describe('the load in the overview', () => {
     ['permission', 'not authorized', '– not allowed: not authorized |  |    [dim]'],
     ['timeout', 'no response', '✖ could not be read: no response |  |    [bad]'],
     ['unimplemented', 'came with 1.8', '– came with 1.8 |  |    [dim]'],
-  ] as const)('says of %s what it is', (kind, message, words) => {
+  ] as const)('explains a read failure of kind %s', (kind, message, words) => {
     expect(textOf({ [getPartRequestKey('loadAverage')]: notTold(kind, message) })).toContain(`load | ${words}`);
   });
 });
@@ -220,7 +220,7 @@ describe('the links in the overview', () => {
     },
   };
 
-  it('are those of the machine, with rates of two readings', () => {
+  it('list the machine’s own interfaces, with rates computed from two readings', () => {
     const text = textOf(readings);
     expect(text).toContain(
       [
@@ -235,7 +235,7 @@ describe('the links in the overview', () => {
     );
   });
 
-  it('have no rates that may not be read, and say why', () => {
+  it('explain why rates are missing: access denied, or only one reading so far', () => {
     const denied = { ...readings, [getPartRequestKey('deviceCounters')]: notTold('permission', 'not authorized') };
     expect(textOf(denied)).toContain('eth0 | ✔ up | – | – |');
     expect(detailsOf(denied, 'link:eth0')).toContain('rates: – not allowed: not authorized');
@@ -244,10 +244,10 @@ describe('the links in the overview', () => {
   });
 });
 
-describe('the hardware and the time in the overview', () => {
+describe('the hardware and time section of the overview', () => {
   const check = (aheadMs: number) => ({ [getPartRequestKey('timeCheck')]: reported({ server: 'a.server', aheadMs }) });
 
-  it('points at a clock that is not synchronised, or far off', () => {
+  it('warns of a clock that is not synchronised or has a large offset', () => {
     const sync = (synced: boolean, syncDisabled: boolean) =>
       textOf({ [getPartRequestKey('timeStatus')]: reported({ synced, syncDisabled }) });
     expect(sync(false, false)).toContain('time | ▲ not synchronised   [warning]');
@@ -258,7 +258,7 @@ describe('the hardware and the time in the overview', () => {
     expect(textOf(check(-0.4))).toContain('clock | less than 1 ms off a.server');
   });
 
-  it('tells the same memory once, and slots that are empty', () => {
+  it('groups identical memory modules, and shows empty slots', () => {
     const dimm = { bytes: 16 * 1024 ** 3, product: 'A', manufacturer: 'B', megatransfers: 4800 };
     const empty = { bytes: null, product: null, manufacturer: null, megatransfers: null };
     const modules = ['A1', 'A2', 'B1', 'B2'].map((slot, at) => ({ slot, ...(at % 2 === 0 ? dimm : empty) }));
@@ -267,7 +267,7 @@ describe('the hardware and the time in the overview', () => {
     expect(detailsOf(readings, 'fact:memory:empty')).toContain('in: A2, B2');
   });
 
-  it('says where a machine tells nothing of itself', () => {
+  it('shows when hardware information is not reported or cannot be read', () => {
     const readings = {
       [getPartRequestKey('systemInformation')]: reported(null),
       [getPartRequestKey('processors')]: reported([]),

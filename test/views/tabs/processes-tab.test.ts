@@ -19,14 +19,14 @@ function twice(version: string): Readings {
   return { [key]: { ...reported(now, at + 2000), previous: { value: before, at } } };
 }
 
-describe.each(recordedVersions())('processes of talosctl %s', (version) => {
-  it('are a table', () => {
+describe.each(recordedVersions())('processes with talosctl %s', (version) => {
+  it('are shown as a table', () => {
     expect(
       sheetText(sheetOf('processes', recordedReadings(version, 'processes'), { choices: list })),
     ).toMatchSnapshot();
   });
 
-  it('tell what each uses now, the busiest first', () => {
+  it('show their current CPU usage, busiest first', () => {
     const [first, second] = sheetOf('processes', twice(version)).sections[0]?.rows ?? [];
     expect(first?.cells).toContain('50.0 %');
     expect(first?.cells.at(-1)).toContain('etcd');
@@ -34,11 +34,11 @@ describe.each(recordedVersions())('processes of talosctl %s', (version) => {
   });
 });
 
-describe('the tree', () => {
+describe('the process tree', () => {
   const readings = recordedReadings('v1.13.3', 'processes');
   const summary = (more: Readings): string => sheetOf('processes', { ...readings, ...more }, { choices: tree }).summary;
 
-  it('says how far it is known', () => {
+  it('shows how many processes have a known parent', () => {
     expect(summary({})).toBe('13 processes, by PID, tree: parents known for 0 of –');
     const some = reported({ byPid: { 1: null, 432: 1 }, all: 13 });
     expect(summary({ [getPartRequestKey('processParents')]: some })).toContain('tree: parents known for 2 of 13');
@@ -53,13 +53,13 @@ describe('the tree', () => {
     ]);
   });
 
-  it('says who may see it', () => {
+  it('names the required role when access is denied', () => {
     const denied = notTold('permission', 'not authorized');
     expect(summary({ [getPartRequestKey('processParents')]: denied })).toContain('the tree needs the role os:admin');
   });
 });
 
-it('points at what hangs', () => {
+it('flags a process that is waiting for I/O (state D)', () => {
   const hanging = { pid: 9, state: 'D', threads: 1, cpuSeconds: 1, command: 'dd' };
   const value = [{ ...hanging, virtualBytes: null, residentBytes: null, label: 'a:b' }];
   const [row] = sheetOf('processes', { [key]: reported(value) }).sections[0]?.rows ?? [];

@@ -28,23 +28,23 @@ const textOf = (readings: Readings, choice: Partial<Choice>): string =>
 
 const yaml = (text: string): unknown => partValue({ part: 'resource', args: ['x', 'y'] }, text);
 
-describe.each(recordedVersions())('the resources of talosctl %s', (version) => {
-  it('all types', () => {
+describe.each(recordedVersions())('resources with talosctl %s', (version) => {
+  it('lists all types', () => {
     expect(textOf(recorded(version, {}), {})).toMatchSnapshot();
   });
 
-  it('one as a table', () => {
+  it('shows one type as a table', () => {
     const choice = { type: 'members' };
     expect(textOf(recorded(version, choice), choice)).toMatchSnapshot();
   });
 
-  it('one watched', () => {
+  it('shows a watched type', () => {
     const choice = { type: 'services', isWatched: true };
     expect(textOf(recorded(version, choice), choice)).toMatchSnapshot();
   });
 });
 
-it('a resource that Talos 1.15 gives os:reader without its secrets shows all but them', () => {
+it('shows a resource redacted by Talos 1.15 for os:reader with only its secrets hidden', () => {
   const choice = { type: 'linkspecs.net.talos.dev', id: 'wg0' };
   const text = `node: 192.168.1.101
 metadata:
@@ -71,7 +71,7 @@ describe('a resource as YAML', () => {
   const choice = { type: 'members.cluster.talos.dev', id: 'ryzen' };
   const readings = { [getPartRequestKey('resource', choice.type, choice.id)]: reported(yaml(text)) };
 
-  it('is a row a line, as deep as it is indented', () => {
+  it('has one row per line, nested by indentation', () => {
     const [section] = sheetOf('resources', readings, { choices: choose(choice) }).sections;
     expect(section?.rows.map(({ cells, depth }) => [depth, cells[0]])).toEqual(
       text
@@ -81,11 +81,11 @@ describe('a resource as YAML', () => {
     );
   });
 
-  it('says nothing of secrets where there is none', () => {
+  it('has no note about secrets if it contains none', () => {
     expect(sheetOf('resources', readings, { choices: choose(choice) }).notes).toEqual([]);
   });
 
-  it('of a sensitive type hides its values, by the name that it has itself', () => {
+  it('hides the values of a sensitive type, even when requested by an alias', () => {
     const secret = 'metadata:\n    type: OSRootSecrets.secrets.talos.dev\nspec:\n    issuingCA: s3cret\n';
     const asked = { type: 'osroot', id: 'os' };
     const own = { [getPartRequestKey('resource', 'osroot', 'os')]: reported(yaml(secret)) };
@@ -95,7 +95,7 @@ describe('a resource as YAML', () => {
     expect(JSON.stringify(resourcesTab.json?.(tabInput(own, { choices: choose(asked) })))).not.toContain('s3cret');
   });
 
-  it('is the machine configuration without its secrets', () => {
+  it('hides the secrets of the machine configuration until they are revealed', () => {
     const choice = { type: 'machineconfig', id: 'v1alpha1' };
     const readings = recorded('v1.13.3', choice);
     const stdout =
@@ -108,7 +108,7 @@ describe('a resource as YAML', () => {
     expect(secrets.filter((one) => !shown.includes(one))).toEqual([]);
   });
 
-  it('is a machine configuration without what may be secret, with comments or without', () => {
+  it('hides files and variables in a machine configuration, with or without comments', () => {
     const spec = [
       'machine:',
       '  type: worker',
@@ -140,7 +140,7 @@ describe('a resource as YAML', () => {
     ['kernelcmdlines', 'cmdline: talos.platform=metal siderolink.api=grpc://a.b?jointoken=s3cret'],
     ['staticpods', 'command:\n        - cloudflared\n        - --token\n        - s3cret'],
     ['staticpods', 'env:\n        - name: A\n          value: s3cret'],
-  ])('hides what %s may hold, though Talos does not call them sensitive', (type, spec) => {
+  ])('hides possible secrets in %s, although Talos does not mark them sensitive', (type, spec) => {
     const asked = { type, id: 'x' };
     const own = {
       [getPartRequestKey('resource', type, 'x')]: reported(yaml(`metadata:\n    id: x\nspec:\n    ${spec}\n`)),
@@ -157,7 +157,7 @@ describe('a table with secrets', () => {
       rows: [['runtime', 'T', 'x', '1', ...cells]],
     });
 
-  it('hides the columns that are called so', () => {
+  it('hides columns whose names suggest a secret', () => {
     const readings = {
       [getPartRequestKey('resourceTable', 'things')]: table(['NAME', 'JOIN TOKEN'], ['open', 's3cret']),
     };
@@ -169,7 +169,7 @@ describe('a table with secrets', () => {
     expect(JSON.stringify(json)).not.toContain('s3cret');
   });
 
-  it('hides a cell that looks like one', () => {
+  it('hides a cell that looks like a secret', () => {
     const cmdline = 'talos.platform=metal siderolink.api=grpc://a.b?jointoken=s3cret';
     const readings = { [getPartRequestKey('resourceTable', 'cmdline')]: table(['CMDLINE'], [cmdline]) };
     expect(textOf(readings, { type: 'cmdline' })).not.toContain('s3cret');
@@ -177,7 +177,7 @@ describe('a table with secrets', () => {
     expect(textOf(readings, { type: 'cmdline', showsSecrets: true })).toContain('s3cret');
   });
 
-  it('hides the values of META by any name of the type', () => {
+  it('hides META values under every alias of the type', () => {
     for (const type of ['meta', 'mk', 'metakeys.runtime.talos.dev']) {
       const readings = { [getPartRequestKey('resourceTable', type)]: table(['VALUE'], ['s3cret']) };
       expect(textOf(readings, { type })).not.toContain('s3cret');
@@ -201,7 +201,7 @@ describe('a table with secrets', () => {
   });
 });
 
-describe('what is watched', () => {
+describe('a resource watch', () => {
   const piece = (event: string, id: string, spec: unknown) =>
     `${JSON.stringify({ event, metadata: { id, version: 2, updated: '2026-11-23T05:00:00Z' }, spec }, null, 4)}\n`;
   const watched = (stdout: string): Readings => ({
@@ -211,7 +211,7 @@ describe('what is watched', () => {
   });
   const choice = { type: 'things', isWatched: true };
 
-  it('tells what has changed, and marks it', () => {
+  it('lists changes, and marks the changed resources', () => {
     const stdout = piece('created', 'a', { on: true }) + piece('updated', 'a', { on: false });
     expect(textOf(watched(stdout), choice)).toMatchInlineSnapshot(`
       "things: 1, watched
@@ -246,11 +246,11 @@ describe('what is watched', () => {
   });
 });
 
-describe('what is asked for', () => {
+describe('a resource request', () => {
   const commands = (choice: Partial<Choice>) =>
     resourcesTab.parts(choose(choice), null).map((part) => getPartCommand(part).join(' '));
 
-  it('is the type by the name it has, and nothing that is a flag', () => {
+  it('passes the type and ID to talosctl get, rejecting flag-like or invalid names', () => {
     expect(commands({})).toEqual(['get rd -o json']);
     expect(commands({ type: 'members.cluster.talos.dev' })).toEqual(['get members.cluster.talos.dev']);
     expect(commands({ type: 'a.b', id: 'eth0/10.0.0.1/24' })).toEqual(['get a.b eth0/10.0.0.1/24 -o yaml']);
@@ -262,7 +262,7 @@ describe('what is asked for', () => {
     }
   });
 
-  it('is forgotten where it may hold secrets', () => {
+  it('has its result discarded if it may contain secrets', () => {
     const forgets = (choice: Partial<Choice>): boolean =>
       typeof resourcesTab.shouldDiscard === 'function' && resourcesTab.shouldDiscard(choose(choice));
     expect(forgets({})).toBe(false);

@@ -54,16 +54,16 @@ function detailsOf(what: string, readings: Readings, state: ClusterState = onTal
   return details.map(({ label, text }) => `${label ?? ''}: ${text}`).join('\n');
 }
 
-describe.each(recordedVersions())('the security of a machine with talosctl %s', (version) => {
-  it('is told, each line with where it was read', () => {
+describe.each(recordedVersions())('the security tab with talosctl %s', (version) => {
+  it('shows each line with its data source', () => {
     const state = onTalos(version);
     const readings = recordedReadings(version, 'security', { state });
     expect(sheetText(sheetOf('security', readings, { state }))).toMatchSnapshot();
   });
 });
 
-describe('what Talos tells of the boot', () => {
-  it('is false where it is left out by a Talos that knows it, and not told by an older one', () => {
+describe('the boot security state', () => {
+  it('treats an omitted field as false, or as not reported if Talos is too old to have it', () => {
     expect(lineOf('kernel modules', stateOf({}), onTalos('v1.12.0'))).toBe(
       '▲ unsigned ones can be loaded too [warning]',
     );
@@ -77,7 +77,7 @@ describe('what Talos tells of the boot', () => {
     expect(lineOf('FIPS 140-3', stateOf({}), onTalos('main'))).toBe('– unknown [dim]');
   });
 
-  it('is told as it stands there, whatever the version', () => {
+  it('shows every reported field regardless of the Talos version', () => {
     const all = {
       secureBoot: true,
       bootedWithUKI: true,
@@ -99,7 +99,7 @@ describe('what Talos tells of the boot', () => {
     expect(lineOf('UKI signing key', stateOf({}))).toBe('none');
   });
 
-  it('is said to lack where it may not be read, and nothing is claimed', () => {
+  it('shows “not allowed” and no values when access is denied', () => {
     const denied = { [getPartRequestKey('securityState')]: notTold('permission', 'not authorized') };
     expect(lineOf('security state', denied)).toBe('– not allowed: not authorized [dim]');
     expect(lineOf('secure boot', denied)).toBe('none');
@@ -107,11 +107,11 @@ describe('what Talos tells of the boot', () => {
   });
 });
 
-describe('the arguments of the kernel', () => {
+describe('kernel arguments', () => {
   const cmdline = (text: string): Readings =>
     read(partRequest('kernelProtection'), resources(['cmdline', { cmdline: text }]));
 
-  it('are named where they weaken it, the last of two', () => {
+  it('are flagged if they weaken security, with the last duplicate taking effect', () => {
     const weak = cmdline('pti=on mitigations=off nokaslr module.sig_enforce=0 module.sig_enforce=1');
     expect(lineOf('kernel arguments', weak)).toBe('▲ mitigations=off nokaslr [warning]');
     expect(detailsOf('kernel arguments', weak)).toContain(
@@ -125,13 +125,13 @@ describe('the arguments of the kernel', () => {
     );
   });
 
-  it('are not kept: there may be a token in them', () => {
+  it('are not stored verbatim, as they may contain a token', () => {
     const readings = cmdline('siderolink.api=grpc://a.b?jointoken=s3cret lockdown=s3cret toString constructor');
     expect(JSON.stringify(readings)).not.toContain('s3cret');
     expect(lineOf('kernel arguments', readings)).toContain('none that weaken security');
   });
 
-  it('stand in a file before Talos 1.11, for os:admin only', () => {
+  it('are read from /proc/cmdline before Talos 1.11, which requires os:admin', () => {
     const state = onTalos('v1.10.9');
     const commands = (node: ClusterState) =>
       securityTab
@@ -147,11 +147,11 @@ describe('the arguments of the kernel', () => {
   });
 });
 
-describe('the encryption of disks', () => {
+describe('disk encryption', () => {
   const volume = (spec: object) => ({ type: 'partition', phase: 'ready', ...spec });
   const volumes = (...list: readonly Listed[]): Readings => read(partRequest('encryption'), resources(...list));
 
-  it('is told of each volume, STATE first, and not of what never is encrypted', () => {
+  it('is shown per volume, STATE first, omitting volumes that are never encrypted', () => {
     const readings = volumes(
       ['EFI', volume({})],
       ['/var/log', { type: 'directory', phase: 'ready' }],
@@ -172,14 +172,14 @@ describe('the encryption of disks', () => {
     expect(sheetOf('security', readings).notes).toEqual([]);
   });
 
-  it('warns of a key that is not in place', () => {
+  it('warns of a key that could not be added', () => {
     const failed = { encryptionProvider: 'luks2', encryptionFailedSyncs: ['error updating slot 1'] };
     const readings = volumes(['STATE', volume(failed)]);
     expect(lineOf('STATE', readings)).toMatch(/^▲ encrypted: luks2; a key could not be added/);
     expect(detailsOf('STATE', readings)).toContain('key: error updating slot 1');
   });
 
-  it('is told by the mounts before Talos 1.8', () => {
+  it('is read from the mounts before Talos 1.8', () => {
     const mount = { source: '/dev/dm-1', target: '/var', filesystemType: 'xfs', options: [] };
     const readings = read(
       partRequest('mountEncryption'),
@@ -198,7 +198,7 @@ describe('access', () => {
   const certificate = (notAfter: number | null): string =>
     lineOf('client certificate', {}, onTalos('v1.13.1', { certificateNotAfter: notAfter }));
 
-  it('tells how long the client certificate holds, and how it is renewed', () => {
+  it('shows when the client certificate expires, and how to renew it', () => {
     expect(certificate(readAt + 300 * day)).toMatch(/^✔ valid until 20\d\d-\d\d-\d\d \d\d:\d\d UTC \[good\]$/);
     expect(certificate(readAt + 12.5 * day)).toMatch(/^▲ expires in 12 days: valid until .* \[warning\]$/);
     expect(certificate(readAt - day)).toMatch(/^✖ expired on .* \[bad\]$/);
@@ -210,7 +210,7 @@ describe('access', () => {
     expect(detailsOf('client certificate', {}, expired)).toContain('talos-tui talosconfig');
   });
 
-  it('claims no certificate where there is none', () => {
+  it('reports a missing client certificate, and shows the role as unknown', () => {
     const without = onTalos('v1.13.1', { roles: null, certificateNotAfter: null });
     expect(lineOf('connection', {}, without)).toBe('– no readable client certificate in the talosconfig [dim]');
     expect(lineOf('role', {}, without)).toBe('– unknown [dim]');
@@ -218,7 +218,7 @@ describe('access', () => {
     expect(lineOf('role', {}, onTalos('v1.13.1', { roles: [] }))).toContain('▲ none');
   });
 
-  it('says of the certificates of the machine that they were not read, and how to see when they end', () => {
+  it('explains why node certificates are not read, and how to check their expiry', () => {
     expect(lineOf('node’s certificates', {})).toBe('– not read, because the private keys are stored with them [dim]');
     expect(detailsOf('node’s certificates', {})).toContain(
       `openssl s_client -connect ${ryzen}:50000 </dev/null | openssl x509 -noout -enddate`,
@@ -226,8 +226,8 @@ describe('access', () => {
   });
 });
 
-describe('what a role may do', () => {
-  it('is marked for ours, without what a read-only context takes away', () => {
+describe('the role permissions table', () => {
+  it('marks the current role, and excludes actions that a read-only context forbids', () => {
     const reader = onTalos('v1.13.1', { roles: ['os:reader'] });
     const section = sheetOf('security', {}, { state: reader }).sections.at(-1);
     expect(section?.columns.map(({ title }) => title)).toContain('OS:READER (YOU)');
@@ -241,8 +241,8 @@ describe('what a role may do', () => {
   });
 });
 
-describe('without the screen', () => {
-  it('has JSON with what is told, and null for what is not', () => {
+describe('non-interactive output', () => {
+  it('has the reported values in JSON, and null for unknown ones', () => {
     const input = tabInput({ ...stateOf({}) }, { state: onTalos('v1.10.0') });
     expect(securityTab.json?.(input)).toMatchObject({
       talosconfig: { roles: ['os:admin'], may: { reboot: true } },
@@ -252,7 +252,7 @@ describe('without the screen', () => {
     });
   });
 
-  it('prints once what is the same of every node', () => {
+  it('prints rows common to all nodes only once', () => {
     const nodes = [homelabNode('ryzen'), homelabNode('intel')];
     const cluster = clusterOf(nodes);
     const { text } = buildTabTextOutput(

@@ -22,14 +22,14 @@ function openLab(settings: Partial<NotifierOptions['settings']>, exitCode = 0) {
   return { notify, written, calls, failures };
 }
 
-it('rings the bell and has the terminal show the text', () => {
+it('rings the bell and sends a desktop notification through the terminal', () => {
   const { notify, written, calls } = openLab({ bell: true, desktop: 'osc9' });
   notify('Talos homelab: unhealthy: intel');
   expect(written).toEqual(['\x1b]9;Talos homelab: unhealthy: intel\x07\x07']);
   expect(calls).toEqual([]);
 });
 
-it('gives the text to the command, as it is', () => {
+it('passes the text to the command verbatim', () => {
   const { notify, written, calls } = openLab({ command: ['notify-send', '-a', 'talos', 'now: {text}'] });
   notify("Talos a: $& $(id) 'x'");
   expect(written).toEqual([]);
@@ -43,7 +43,7 @@ it('gives the text to the command, as it is', () => {
   ]);
 });
 
-it('tells once that the command fails, and nothing of its output', async () => {
+it('reports a failing command once, without its output', async () => {
   const { notify, failures } = openLab({ command: ['false'] }, 1);
   notify('Talos a: x');
   notify('Talos a: y');

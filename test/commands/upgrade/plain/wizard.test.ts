@@ -68,8 +68,8 @@ function start(options: Options = {}) {
 const nodesPrompt = 'Type "continue", "exclude", "reorder", "canary" or "quit".';
 const preflightPrompt = 'Type "continue", "refresh", "override", "quit" or "back".';
 
-describe('the plan in lines', () => {
-  it('leads from the connection to the run', async () => {
+describe('the upgrade wizard in plain mode', () => {
+  it('guides the user from connecting to starting the run', async () => {
     const { type, lines, news, run, planned } = start();
     await vi.advanceTimersByTimeAsync(aMoment);
     expect(run.asked).toEqual(['open']);
@@ -93,7 +93,7 @@ describe('the plan in lines', () => {
     for (const line of lines()) expect(line).toMatch(/^[\x20-\x7e]*$/);
   });
 
-  it('asks for the target where none is given, and takes one that is typed', async () => {
+  it('asks for the target version if none is given, and validates it', async () => {
     const { type, lines, last } = start({ choices: { ...given, target: { version: null, image: null } } });
     await vi.advanceTimersByTimeAsync(aMoment);
     expect(lines()).toContain('v1.13.9: latest patch of 1.13, 1 step');
@@ -104,7 +104,7 @@ describe('the plan in lines', () => {
     expect(last()?.target).toEqual({ version: 'v1.13.3', image: null });
   });
 
-  it('leaves a node out, takes it in again, and changes the order', async () => {
+  it('lets the user exclude, re-include and reorder nodes', async () => {
     const { type, lines, last } = start();
     await type('2');
     expect(lines().at(-1)).toBe('Type "ryzen", "intel", "m1mac" or "back".');
@@ -130,7 +130,7 @@ describe('the plan in lines', () => {
     expect(lines().at(-1)).toBe(nodesPrompt);
   });
 
-  it('takes a word for every choice', async () => {
+  it('accepts a word instead of a number for every choice', async () => {
     const { type, last, run } = start({ choices: { ...given, target: { version: null, image: null } } });
     for (const word of ['v1.13.9', 'exclude', 'intel', 'exclude', 'ryzen', 'include', 'intel']) await type(word);
     for (const word of ['reorder', 'move', 'intel', 'after m1mac', 'canary', 'back', 'none']) await type(word);
@@ -142,7 +142,7 @@ describe('the plan in lines', () => {
     expect(run.asked).toEqual(['open', 'begin']);
   });
 
-  it('tells each check once it is known, and asks when all are', async () => {
+  it('prints each check as it finishes, and prompts when all are done', async () => {
     const { type, lines, news, find } = start();
     find(checksWith(check('quorum', [], 'etcd')));
     await type('1');
@@ -161,7 +161,7 @@ describe('the plan in lines', () => {
     expect(known.at(-1)).toBe(preflightPrompt);
   });
 
-  it('does not go on where something stands against it, and reads again', async () => {
+  it('does not continue past a blocker, and can rerun the checks', async () => {
     const { type, lines, news, find, planned, refresh, run } = start();
     const problem = finding('blocked', 'etcd has lost its quorum', { remedy: 'mend it first' });
     find(checksWith(check('quorum', [problem])));
@@ -185,7 +185,7 @@ describe('the plan in lines', () => {
     expect(run.asked).not.toContain('begin');
   });
 
-  it('lets a refusal pass only for the name of its node', async () => {
+  it("overrides a blocker only when the node's name is typed", async () => {
     const { type, lines, find, last } = start();
     const problem = finding('blocked', 'no schematic', {
       address: '192.168.1.103',
@@ -204,7 +204,7 @@ describe('the plan in lines', () => {
     expect(lines().at(-1)).toBe(preflightPrompt);
   });
 
-  it('says why the run does not begin, and can be left', async () => {
+  it('says why the run did not start, and lets the user quit', async () => {
     const { type, lines, ended } = start({ refusal: 'another talos-tui is already changing this cluster' });
     for (const number of ['1', '1', '1']) await type(number);
     expect(lines()).toContain('the run was not started: another talos-tui is already changing this cluster');
@@ -213,8 +213,8 @@ describe('the plan in lines', () => {
   });
 });
 
-describe('before the plan', () => {
-  it('an unfinished run is taken up, and nothing is planned', async () => {
+describe('before planning', () => {
+  it('resumes an unfinished run instead of planning a new one', async () => {
     const { lines, planned, run } = start({ view: ours(working().state()) });
     await vi.advanceTimersByTimeAsync(aMoment);
     expect(planned.asked).toEqual([]);
@@ -225,7 +225,7 @@ describe('before the plan', () => {
   it.each([
     ['follows it if other nodes were named', true, 'that run is over; now the nodes that you named'],
     ['does not if none was named', false, null],
-  ])('an unfinished run is finished; the plan %s', async (_, isNamed, words) => {
+  ])('completes an unfinished run first; a new plan %s', async (_, isNamed, words) => {
     const { lines, run, ended } = start({ view: ours(working().state()), isNamed });
     await vi.advanceTimersByTimeAsync(aMoment);
     const { plan } = run.state();
@@ -245,7 +245,7 @@ describe('before the plan', () => {
     else expect(lines()).toContain(words);
   });
 
-  it('a run is waited for until the cluster tells who it is', async () => {
+  it('waits for the cluster to be identified, then shows its unfinished run', async () => {
     const { run, lines, type, news } = start({
       view: { kind: 'looking' },
       commandLine: () => new Promise(() => {}),
@@ -258,7 +258,7 @@ describe('before the plan', () => {
     expect(news()).toContain('node 1 of 3: m1mac is being upgraded');
   });
 
-  it('lists the nodes once, also if it takes a while to find out that there is no run', async () => {
+  it('lists the nodes once, even if the search for an unfinished run is slow', async () => {
     const { run, lines } = start({ view: { kind: 'looking' } });
     await vi.advanceTimersByTimeAsync(aMoment);
     expect(lines()).toContain('ryzen: v1.13.1');
@@ -268,7 +268,7 @@ describe('before the plan', () => {
     expect(lines().filter((line) => line === 'ryzen: v1.13.1')).toHaveLength(1);
   });
 
-  it('a cluster that does not answer ends it, with why', async () => {
+  it('fails with a reason when no node responds', async () => {
     const [ryzen] = homelabNodes;
     const silent = { ...ryzen, contact: failingContact(2) };
     const nodes = [silent, silent, silent] as const;
@@ -277,7 +277,7 @@ describe('before the plan', () => {
     expect(failed.mock.calls[0]?.[0]).toMatchObject({ message: 'no node responds' });
   });
 
-  it.each(['looking', 'none'] as const)('a node that is still silent is waited for: %s', async (kind) => {
+  it.each(['looking', 'none'] as const)('waits for nodes that have not responded yet (run: %s)', async (kind) => {
     const unasked = homelabNodes.map((node) => ({
       ...node,
       contact: { ...node.contact, state: 'unasked' as const },
@@ -294,7 +294,7 @@ describe('before the plan', () => {
     expect(ended).not.toHaveBeenCalled();
   });
 
-  it('a node that is listed only later is waited for, too', async () => {
+  it('also waits for a node that is discovered later', async () => {
     const [ryzen, intel, m1mac] = homelabNodes;
     const unasked = { ...intel, facts: { ...intel.facts, version: loadingState } };
     const listed = Promise.withResolvers<UpgradeChoices>();
@@ -309,7 +309,7 @@ describe('before the plan', () => {
     expect(lines()).toContain('intel: v1.13.1');
   });
 
-  it('a node that is not there ends it', async () => {
+  it('fails when a named node does not exist', async () => {
     const commandLine = () => Promise.reject(new Error('no node "x"'));
     const { failed } = start({ commandLine });
     await vi.advanceTimersByTimeAsync(aMoment);

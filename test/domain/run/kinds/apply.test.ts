@@ -19,7 +19,7 @@ const notRebooted: ApplyCommandStatus = { ...rebooted, end: exit(1) };
 const verdict = (now: NodeObservation, step: ApplyCommandStatus, before: StateBeforeStep) =>
   assessApply({ before, now, isMember: true, step });
 
-describe('what a node has active and on its disk', () => {
+describe('the node condition by active and on-disk configuration', () => {
   it.each([
     ['trial', 'new', 'old', applying, 'on its way', false],
     ['trial', 'new', 'old', applied, 'on trial', false],
@@ -46,17 +46,20 @@ describe('what a node has active and on its disk', () => {
     ['staged', 'old', null, applied, 'staged', true],
     ['written', 'old', null, refused, 'untouched', true],
     ['trial', null, null, applied, 'on its way', false],
-  ] as const)('%s: %s, %s after %o: %s', (method, active, disk, step, condition, isFinal) => {
-    expect(verdict(has(active, disk), step, beforeApply(method))).toMatchObject({ condition, isFinal });
-  });
+  ] as const)(
+    'method %s, active %s, on disk %s, after step %o is "%s"',
+    (method, active, disk, step, condition, isFinal) => {
+      expect(verdict(has(active, disk), step, beforeApply(method))).toMatchObject({ condition, isFinal });
+    },
+  );
 });
 
-describe('the health of a node', () => {
+describe('the node condition by health', () => {
   it.each([
     ['is away', { ...silent, configuration: { active: 'new', disk: 'new' } }, 'does not answer'],
     ['a service is down', { ...has('new', 'new'), servicesDown: ['kubelet'] }, 'not well'],
     ['is cordoned by somebody', { ...has('new', 'new'), cordoned: true }, 'configured'],
-  ] as const)('on trial: %s', (_, now, condition) => {
+  ] as const)('is assessed after a kept trial when the node %s', (_, now, condition) => {
     expect(verdict(now as NodeObservation, kept, beforeApply('trial')).condition).toBe(condition);
   });
 
@@ -64,19 +67,19 @@ describe('the health of a node', () => {
     ['well', {}, 'configured'],
     ['still cordoned by the drain', { cordoned: true }, 'left cordoned'],
     ['still booting', { stage: 'booting' }, 'not well'],
-  ] as const)('after the reboot of a staged one: %s', (_, patch, condition) => {
+  ] as const)('is assessed after rebooting into a staged configuration: %s', (_, patch, condition) => {
     const now = { ...bootedWith('new', 'new'), ...patch };
     expect(verdict(now, rebooted, beforeApply('staged')).condition).toBe(condition);
   });
 
-  it('is not as before if the drain has removed somebody’s cordon', () => {
+  it('is unhealthy if the drain removed an existing cordon', () => {
     const was = (method: ApplyMethod) => ({ ...beforeApply(method), cordoned: true });
     expect(verdict(bootedWith('new', 'new'), rebooted, was('staged')).condition).toBe('not well');
     expect(verdict(has('new', 'new'), kept, was('trial')).condition).toBe('configured');
   });
 });
 
-it('a reboot that does not bring the staged configuration is not as planned', () => {
+it('a reboot that does not activate the staged configuration is "not as planned"', () => {
   expect(verdict(bootedWith('old', 'new'), rebooted, beforeApply('staged'))).toEqual({
     condition: 'not as planned',
     reasons: ['it has rebooted, but not with the new configuration'],

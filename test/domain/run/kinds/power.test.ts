@@ -23,7 +23,7 @@ function verdict(task: PowerTask, now: NodeObservation, step: PowerCommandStatus
   );
 }
 
-describe('a reboot', () => {
+describe('assessing a reboot', () => {
   it.each([
     ['back and well', back, ended, 'rebooted', true],
     ['back, while talosctl hangs', back, running, 'rebooted', true],
@@ -43,7 +43,7 @@ describe('a reboot', () => {
   });
 });
 
-describe('a shutdown', () => {
+describe('assessing a shutdown', () => {
   it.each([
     ['away, as talosctl has told', silent, reported, 'shut down', true],
     ['away, talosctl has ended well', silent, ended, 'shut down', true],
@@ -56,21 +56,21 @@ describe('a shutdown', () => {
     expect(verdict(shutdown, now, step)).toMatchObject({ condition, isFinal });
   });
 
-  it('that was one is called so, also where the machine was switched on again before anybody looked', () => {
+  it('reports that the node did shut down, even if it was powered on again before the check', () => {
     const words = 'was shut down, but has booted since: someone powered it on, or it starts on its own';
     for (const step of [ended, reported]) expect(verdict(shutdown, back, step).reasons).toEqual([words]);
     expect(verdict(shutdown, back, lost).reasons).toEqual(['has rebooted and is still a node of this cluster']);
   });
 });
 
-describe('a rollback', () => {
-  it('is one where another version runs, or another schematic of the same', () => {
+describe('assessing a rollback', () => {
+  it('succeeds if the node runs a different version or schematic', () => {
     expect(verdict(rollback, upgraded, ended)).toMatchObject({ condition: 'rolled back', isFinal: true });
     const other = { ...back, schematic: 'bbbb' };
     expect(verdict(rollback, other, ended)).toMatchObject({ condition: 'rolled back', isFinal: true });
   });
 
-  it('is none where the same runs again', () => {
+  it('fails if the node boots the same system again', () => {
     expect(verdict(rollback, back, ended)).toEqual({
       condition: 'not as planned',
       reasons: [`still runs ${before.version}: the other installation did not boot, or has the same version`],
@@ -78,7 +78,7 @@ describe('a rollback', () => {
     });
   });
 
-  it('is told by its schematic only where both are known', () => {
+  it('compares schematics only if both are known', () => {
     const unread = { ...before, schematic: null };
     expect(verdict(rollback, back, ended, unread)).toEqual({
       condition: 'not as planned',
@@ -91,13 +91,13 @@ describe('a rollback', () => {
     expect(verdict(rollback, stock, ended)).toMatchObject({ condition: 'rolled back', isFinal: true });
   });
 
-  it('is not well while its member is not back', () => {
+  it('reports the node as unhealthy until its etcd member is back', () => {
     const ill: NodeObservation = { ...upgraded, member: 'gone' };
     expect(verdict(rollback, ill, ended)).toMatchObject({ condition: 'not well', isFinal: false });
   });
 });
 
-describe('a reset', () => {
+describe('assessing a reset', () => {
   it.each([
     ['away, and its member left', gone, reported, 'reset', true],
     ['away, its member still listed', { ...silent, member: 'behind' }, reported, 'not well', false],
@@ -110,13 +110,13 @@ describe('a reset', () => {
     expect(verdict(reset, now as NodeObservation, step)).toMatchObject({ condition, isFinal });
   });
 
-  it('that is not graceful leaves its member in the list', () => {
+  it('accepts a leftover etcd member if the reset was not graceful', () => {
     const task: PowerTask = { ...reset, kind: 'reset', graceful: false } as PowerTask;
     const listed: NodeObservation = { ...silent, member: 'behind' };
     expect(verdict(task, listed, reported)).toMatchObject({ condition: 'reset', isFinal: true });
   });
 
-  it('that keeps the configuration is one once the node is back and well', () => {
+  it('waits for the node to come back healthy if the configuration is kept', () => {
     expect(verdict(resetVar, back, reported)).toMatchObject({ condition: 'reset', isFinal: true });
     expect(verdict(resetVar, { ...back, member: 'gone' }, reported)).toMatchObject({ condition: 'not well' });
     expect(verdict(resetVar, back, running)).toMatchObject({ condition: 'on its way' });
@@ -125,7 +125,7 @@ describe('a reset', () => {
   });
 });
 
-it('waits where nothing tells whether it has booted', () => {
+it('keeps waiting when it is unknown whether the node rebooted', () => {
   const blind = { ...before, bootId: null, bootMarker: null };
   expect(verdict(reboot, { ...unchanged, bootId: null, bootMarker: null }, ended, blind)).toMatchObject({
     condition: 'not as planned',
@@ -134,20 +134,20 @@ it('waits where nothing tells whether it has booted', () => {
   });
 });
 
-describe('one that has come half the way', () => {
+describe('a node whose command failed partway', () => {
   const failed: PowerCommandStatus = { ...ended, end: exit(1) };
 
   it.each([
     ['its member has left', { ...unchanged, member: 'gone' }, reset, 'its etcd member is gone'],
     ['its services were stopped', { ...unchanged, servicesDown: ['kubelet'] }, shutdown, 'kubelet'],
     ['it is not ready', { ...unchanged, ready: false }, reboot, 'not ready'],
-  ] as const)('is not untouched: %s', (_, now, task, words) => {
+  ] as const)('is reported as unhealthy, not untouched, if %s', (_, now, task, words) => {
     const reported = verdict(task, now as NodeObservation, failed);
     expect(reported).toMatchObject({ condition: 'not well', isFinal: false });
     expect(reported.reasons.join()).toContain(words);
   });
 
-  it('is untouched where nothing is wrong with it, or the server turned it down', () => {
+  it('is reported as untouched if it is healthy or the request was rejected', () => {
     expect(verdict(reset, unchanged, failed)).toMatchObject({ condition: 'untouched', isFinal: true });
     const ill: NodeObservation = { ...unchanged, servicesDown: ['kubelet'] };
     expect(verdict(reboot, ill, refused)).toMatchObject({ condition: 'untouched', isFinal: true });

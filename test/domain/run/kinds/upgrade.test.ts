@@ -328,7 +328,7 @@ const withoutBoot: readonly Row[] = [
   },
 ];
 
-describe('verdictOf', () => {
+describe('assessUpgrade', () => {
   it.each([...afterBoot, ...withoutBoot])('$title → $condition', (row) => {
     const { now, was, wanted, step = ended('yes'), condition, isFinal, reason } = row;
     const verdict = assessUpgrade({ ...before, ...was }, { ...expected, ...wanted }, now, step);

@@ -41,25 +41,25 @@ it.each<[string, string, string, number | undefined]>([
   ['PG_NOT_DEEP_SCRUBBED', '3 pgs not deep-scrubbed in time', 'notice', 3],
   ['SLOW_OPS', '607 slow ops', 'notice', 607],
   ['OSDMAP_FLAGS', 'noout flag(s) set', 'notice', undefined],
-])('the check %s', (code, summary, gravity, extent) => {
+])('classifies the Ceph health check %s', (code, summary, gravity, extent) => {
   const { damages } = stateOf(cephCluster({ checks: { [code]: summary } }));
   expect(damages).toMatchObject([{ gravity, message: `Ceph reports ${code}: ${summary}` }]);
   expect(damages[0]?.extent).toBe(extent);
   expect(damages[0]?.isUrgent === true).toBe(code === 'SLOW_OPS');
 });
 
-it('an unknown error, or a warning without details, is waited for', () => {
+it('an unknown error, or a warning without details, counts as degraded', () => {
   const details = { NEW: { severity: 'HEALTH_ERR', message: 'bad' } };
   expect(damagesIn(stateOf(cephCluster({ ceph: { health: 'HEALTH_ERR', details } })))).toEqual(['NEW degraded']);
   expect(damagesIn(stateOf(cephCluster({ ceph: { health: 'HEALTH_WARN' } })))).toEqual(['HEALTH_WARN degraded']);
 });
 
-it('HEALTH_OK is not enough while Rook protects the OSDs of a host', () => {
+it('counts as recovering despite HEALTH_OK while Rook has a per-host OSD disruption budget', () => {
   const state = stateOf(cephCluster(), kubeBudget('rook-ceph/rook-ceph-osd-host-intel'));
   expect(damagesIn(state)).toEqual(['recovering degraded']);
 });
 
-it('an external Ceph is not waited for', () => {
+it('a problem in an external Ceph cluster is only a notice', () => {
   const spec = { external: { enable: true } };
   const state = stateOf(cephCluster({ spec, osds: [], monitors: [], checks: { OSD_DOWN: '1 osds down' } }));
   expect([damagesIn(state), state.checkedAt]).toEqual([['OSD_DOWN notice'], null]);
@@ -84,7 +84,7 @@ it('a pool whose copies can all be on one node is a warning', () => {
   expect(state.copies.map(({ elsewhere }) => elsewhere)).toEqual([0, 0, 0]);
 });
 
-it('the loss of the monitor quorum blocks, unless the cluster is built that way', () => {
+it('losing monitor quorum blocks, but is only a warning with a single monitor', () => {
   const down = kubePod('rook-ceph/rook-ceph-mon-2', 'm1mac', { app: 'rook-ceph-mon' }, false);
   expect(hazardsIn(stateOf(cephCluster(), down))).toEqual(['ryzen quorum blocked down', 'intel quorum blocked down']);
   expect(hazardsIn(stateOf(cephCluster({ monitors: ['ryzen'] })))).toEqual(['ryzen monitors warning down']);
@@ -93,19 +93,19 @@ it('the loss of the monitor quorum blocks, unless the cluster is built that way'
 const minutesAgo = (minutes: number) => new Date(Date.now() - minutes * 60_000).toISOString();
 const stoppedOsd = kubePod('rook-ceph/rook-ceph-osd-1', 'intel', { app: 'rook-ceph-osd', 'ceph-osd-id': '1' }, false);
 
-describe('the age of a status', () => {
+describe('the freshness of a Ceph status', () => {
   it.each([
     [4, '', []],
     [-60, '', []],
     [6, '', ['unknown degraded']],
     [20, '10m0s', []],
     [25, '10m0s', ['unknown degraded']],
-  ])('%i minutes with the interval "%s"', (minutes, interval, damages) => {
+  ])('is assessed at an age of %i minutes with the check interval "%s"', (minutes, interval, damages) => {
     const spec = { healthCheck: { daemonHealth: { status: { interval } } } };
     expect(damagesIn(stateOf(cephCluster({ spec, ceph: { lastChecked: minutesAgo(minutes) } })))).toEqual(damages);
   });
 
-  it('voids what the status says, but not what the pods say', () => {
+  it('affects the reported health, but not findings from pods', () => {
     const old = cephCluster({ checks: { PG_AVAILABILITY: '4 pgs' }, ceph: { lastChecked: minutesAgo(60) } });
     const state = stateOf(old, stoppedOsd, pool(3));
     expect(damagesIn(state)).toEqual(['unknown degraded', 'osd degraded']);
@@ -125,7 +125,7 @@ describe('the age of a status', () => {
     ]);
   });
 
-  it('must be refreshed by each cluster after a node was down', () => {
+  it('requires a new status from each cluster after a node was down', () => {
     const first = cephCluster();
     const { marks } = findOutdatedStatuses(storageOf([...first, second(minutesAgo(1))]), new Map());
     const { blockers } = findOutdatedStatuses(storageOf([...first, second(minutesAgo(0))]), marks);
@@ -136,13 +136,13 @@ describe('the age of a status', () => {
 });
 
 describe('an OSD pod that is not ready', () => {
-  it('is damage, although Ceph reports none', () => {
+  it('counts as degraded even if Ceph reports no problem', () => {
     expect(stateOf(cephCluster(), stoppedOsd).damages).toMatchObject([
       { gravity: 'degraded', message: 'Ceph OSD 1 on intel is not ready' },
     ]);
   });
 
-  it('is no damage if another pod runs the same OSD', () => {
+  it('is ignored if another pod runs the same OSD', () => {
     const next = kubePod('rook-ceph/next', 'intel', { app: 'rook-ceph-osd', 'ceph-osd-id': '1' });
     expect(damagesIn(stateOf(cephCluster(), stoppedOsd, next))).toEqual([]);
   });
@@ -157,7 +157,7 @@ describe('an OSD pod that is not ready', () => {
 });
 
 it.each(['AUTH_INSECURE_SERVICE_KEY_TYPE', 'MGR_MODULE_ERROR', 'DAEMON_OLD_VERSION'])(
-  'the error %s is no degraded data',
+  'the error %s is an urgent notice, not degraded data',
   (code) => {
     const details = { [code]: { severity: 'HEALTH_ERR', message: 'bad' } };
     const { damages } = stateOf(cephCluster({ ceph: { health: 'HEALTH_ERR', details } }));
@@ -165,17 +165,17 @@ it.each(['AUTH_INSECURE_SERVICE_KEY_TYPE', 'MGR_MODULE_ERROR', 'DAEMON_OLD_VERSI
   },
 );
 
-describe('the budget of a failure domain', () => {
+describe('the disruption budget of a failure domain', () => {
   const budget = kubeBudget('rook-ceph/rook-ceph-osd-host-gone', { 'topology-location-host': 'gone' });
   const withoutDefault = (parts: CephParts) => cephCluster(parts).filter(({ kind }) => kind !== 'PodDisruptionBudget');
 
-  it('is a leftover if it has no OSD, and the default budget is back or Rook manages none', () => {
+  it('is ignored if it has no OSD and the default budget is back or Rook manages none', () => {
     expect(damagesIn(stateOf(cephCluster(), budget))).toEqual([]);
     const spec = { disruptionManagement: { managePodBudgets: false } };
     expect(damagesIn(stateOf(withoutDefault({ spec }), budget))).toEqual([]);
   });
 
-  it('means recovery without the default budget, also next to other damage', () => {
+  it('indicates recovery while the default budget is missing, even alongside other damage', () => {
     const state = stateOf(withoutDefault({ checks: { MGR_DOWN: 'no active mgr' } }), budget);
     expect(damagesIn(state)).toEqual(['MGR_DOWN degraded', 'recovering degraded']);
   });

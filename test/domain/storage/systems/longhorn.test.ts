@@ -47,7 +47,7 @@ it('the drain of a single node also lifts the budgets of the CSI sidecars', () =
   });
 });
 
-describe('the damage of a volume', () => {
+describe('volume damage', () => {
   const twoOfThree = { good: ['ryzen', 'intel'], failed: ['m1mac'] };
 
   it.each<[string, VolumeParts, string[]]>([
@@ -65,7 +65,7 @@ describe('the damage of a volume', () => {
     ['degraded and detached', { ...twoOfThree, attachedTo: null }, ['detached notice']],
     ['attached to a lost engine', { status: { robustness: 'unknown' } }, ['unknown degraded']],
     ['faulted', { good: [], failed: ['ryzen'] }, ['faulted unavailable']],
-  ])('that is %s', (_, parts, expected) => {
+  ])('is assessed for a volume that is %s', (_, parts, expected) => {
     expect(damagesIn(stateOf(installed, longhornVolume(parts)))).toEqual(expected);
   });
 
@@ -117,11 +117,11 @@ describe('the hazards of a node', () => {
       {},
       ['ryzen', 'intel', 'm1mac'].map((node) => `${node} no-target blocked drain`),
     ],
-  ])('with %s and %s', (policy, _, parts, expected) => {
+  ])('are determined for the drain policy %s and %s', (policy, _, parts, expected) => {
     expect(hazardsIn(stateOf(longhornInstall({ policy }), longhornVolume(parts)))).toEqual(expected);
   });
 
-  it('name the volume, the budget and the cure', () => {
+  it('name the volume, the disruption budget and the remedy', () => {
     expect(stateOf(installed, longhornVolume(one)).hazards[0]).toMatchObject({
       budget: 'longhorn-system/instance-manager-ryzen',
       message: 'Longhorn will block the drain of ryzen: media/photos has no replica on another node',
@@ -139,7 +139,7 @@ describe('the hazards of a node', () => {
     expect(state.hazards).toMatchObject([{ node: 'ryzen', remedy: 'run: kubectl uncordon intel' }]);
   });
 
-  it('include a volume that no drain detaches', () => {
+  it('include a volume that stays attached after a drain', () => {
     const attachmentTickets = { ui: { type: 'longhorn-api' } };
     const manual = longhornObject('VolumeAttachment', 'pvc-photos', {
       spec: { volume: 'pvc-photos', attachmentTickets },
@@ -152,7 +152,7 @@ describe('the hazards of a node', () => {
   });
 });
 
-it('backups and restores are busy, but a standby volume is not', () => {
+it('running backups and restores count as busy, but a standby volume does not', () => {
   const backup = (state: string) =>
     longhornObject('Backup', state, { status: { state, progress: 40, volumeName: 'pvc-photos' } });
   const { busy } = stateOf(
@@ -175,7 +175,7 @@ it('a node is absent until Longhorn calls it Ready', () => {
   expect(stateOf(installed, intel).absentNodes).toEqual(['intel']);
 });
 
-it('each of thousands of volumes has hazards with keys of their own', () => {
+it('hazard keys stay unique across thousands of volumes', () => {
   const volumes = Array.from({ length: 3000 }, (_, index) => longhornVolume({ name: `${index}`, good: ['ryzen'] }));
   expect(new Set(stateOf(installed, volumes.flat()).hazards.map(({ key }) => key)).size).toBe(6000);
 });
@@ -187,13 +187,13 @@ describe('the replica of a detached volume', () => {
     ['its disk is not ready', { diskReady: false }],
     ['its disk was replaced', { disk: 'new' }],
     ['Longhorn does not see its node', { ready: false }],
-  ])('is not good if %s', (_, fault) => {
+  ])('is unhealthy if %s', (_, fault) => {
     const state = stateOf(installed, detached, longhornNode('ryzen', fault), longhornNode('intel', fault));
     expect(hazardsIn(state)).toEqual(['m1mac last-replica blocked down']);
     expect(state.copies).toContainEqual({ node: 'm1mac', subject: 'media/photos', elsewhere: 0 });
   });
 
-  it('is not good if its node lists no disk, but good if the node does not report on disks', () => {
+  it("is unhealthy if its node's disk list is empty, but not if the list is missing", () => {
     const node = (more: object) =>
       longhornObject('Node', 'intel', {
         status: { conditions: [{ type: 'Ready', status: 'True' }], ...more },
@@ -207,7 +207,7 @@ describe('the replica of a detached volume', () => {
     expect(damages).toMatchObject([{ gravity: 'notice', isUrgent: true }]);
   });
 
-  it('is not good if its node was removed from Longhorn', () => {
+  it('is unhealthy if its node was removed from Longhorn', () => {
     expect(hazardsIn(stateOf(longhornInstall({ nodes: ['m1mac'] }), detached))).toEqual([
       'm1mac last-replica blocked down',
     ]);
@@ -223,7 +223,7 @@ describe('the replica of a detached volume', () => {
   });
 });
 
-it('a standby volume holds the drain of the node that it is attached to', () => {
+it('a standby volume blocks the drain of the node that it is attached to', () => {
   const state = stateOf(installed, longhornVolume({ status: { isStandby: true, restoreRequired: true } }));
   expect([hazardsIn(state), state.busy]).toEqual([['ryzen attached blocked drain'], []]);
 });

@@ -70,12 +70,12 @@ it.each<[string, DatabaseParts, string[], string[]]>([
   ['one instance and reusePVC off', { ...one, spec: window(false) }, [], ['ryzen one-instance blocked drain', single]],
   ['all instances on one node', { nodes: ['ryzen', 'ryzen'] }, [], ['ryzen same-node blocked drain', single]],
   ['two replicas on one node', { nodes: ['ryzen', 'intel', 'intel'] }, [], ['intel same-node blocked drain']],
-])('a database with %s', (_, parts, damages, hazards) => {
+])('assesses damage and hazards of a database with %s', (_, parts, damages, hazards) => {
   const state = stateOf(postgresCluster(parts));
   expect([damagesIn(state), hazardsIn(state)]).toEqual([damages, hazards]);
 });
 
-it('one instance has a cure that works', () => {
+it('a single-instance database blocks the drain, and a remedy is suggested', () => {
   expect(stateOf(postgresCluster(one)).hazards[0]).toMatchObject({
     budget: 'data/shop-primary',
     message: 'CloudNativePG will block the drain of ryzen: the database data/shop has only one instance',

@@ -39,6 +39,6 @@ it.each([
       'blocked: the talosconfig has os:reader, but an upgrade needs os:admin',
     ],
   },
-])('roles $roles, read-only $readOnly', ({ roles, readOnly, expected }) => {
+])('checks upgrade permission for roles $roles with read-only $readOnly', ({ roles, readOnly, expected }) => {
   expect(check({ roles, readOnly })).toEqual(expected);
 });

@@ -48,7 +48,7 @@ describe('extraKernelArgs together with grubUseUKICmdline', () => {
     ['with a UKI', ok({ secureBoot: false, bootedWithUki: true }), 'v1.13.9'],
     ['of Talos 1.12', grub, 'v1.12.0'],
     ['of Talos 1.14', grub, 'v1.14.7'],
-  ])('block %s', (_, security, to) => {
+  ])('block an upgrade %s', (_, security, to) => {
     const { status, findings } = check({ configuration: both, security }, { from: 'v1.12.0', to });
     expect({ status, findings }).toMatchObject({
       status: 'blocked',
@@ -57,7 +57,7 @@ describe('extraKernelArgs together with grubUseUKICmdline', () => {
     expect(findings[0]?.remedy).toContain('set grubUseUKICmdline to false');
   });
 
-  it('pass where the installer does not look: older than 1.12, or in a cloud', () => {
+  it('pass if the installer does not check them: before 1.12, or on a cloud platform', () => {
     expect(check({ configuration: both }, { from: 'v1.11.1', to: 'v1.11.6' }).status).toBe('passed');
     const version = { talosVersion: 'v1.13.1', architecture: 'amd64', platform: 'aws' } as const;
     const input = makeInput({
@@ -68,7 +68,7 @@ describe('extraKernelArgs together with grubUseUKICmdline', () => {
   });
 });
 
-it('has nothing to look at on a node that stays', () => {
+it('is skipped if the node is already at the target', () => {
   expect(check({ configuration: extra, security: grub }, { part: 'at target' })).toMatchObject({
     status: 'skipped',
     summary: 'no node to upgrade',
@@ -105,14 +105,14 @@ it.each([
     words: 'boots with GRUB',
     how: 'the upgrade removes them',
   },
-])('warns of what becomes of the arguments: $name', ({ security, plan, words, how }) => {
+])('warns how the upgrade affects extraKernelArgs: $name', ({ security, plan, words, how }) => {
   expect(said(check({ configuration: extra, security }, plan))).toEqual([
     'warning',
     `warning: ryzen ${words} and has extraKernelArgs (net.ifnames=0 console=ttyS1): ${how} [192.168.1.101]`,
   ]);
 });
 
-it('warns for a board of Talos 1.6 that gets a given image of 1.7 or newer', () => {
+it('warns when a single-board computer on Talos 1.6 gets a user-specified 1.7 image', () => {
   const kernelArguments = ok(['talos.platform=metal', 'talos.board=rpi_generic']);
   const plan = { from: 'v1.6.8', to: 'v1.7.7', image: imageWith({ how: 'given' }) };
   expect(said(check({ kernelArguments }, plan))).toEqual([
@@ -126,7 +126,7 @@ it('warns for a board of Talos 1.6 that gets a given image of 1.7 or newer', () 
   expect(check({ kernelArguments }, { ...plan, image: imageWith({}) }).status).toBe('passed');
 });
 
-it('waits for the readings, and warns once where they fail', () => {
+it('waits while data is loading, and warns once if loading fails', () => {
   expect(check({ security: loadingState })).toMatchObject({
     status: 'reading',
     summary: 'reading the boot loader of ryzen',
@@ -138,14 +138,14 @@ it('waits for the readings, and warns once where they fail', () => {
   ]);
 });
 
-it('does not ask for what decides nothing', () => {
+it('does not wait for data that is irrelevant to the version step', () => {
   const unasked = { security: loadingState, configuration: loadingState } as const;
   expect(check(unasked, { from: 'v1.11.1', to: 'v1.11.6' }).status).toBe('passed');
   expect(check({ kernelArguments: loadingState }).status).toBe('passed');
   expect(check({ kernelArguments: loadingState }, { from: 'v1.6.8', to: 'v1.7.7' }).status).toBe('reading');
 });
 
-it('warns that Talos 1.15 does not load the modules of IPVS, unless the node does', () => {
+it('warns that Talos 1.15 does not load the IPVS modules, unless they are configured', () => {
   const ipvs = { ...extraArguments, extraKernelArguments: [], usesIpvs: true };
   const step = { from: 'v1.14.8', to: 'v1.15.0' };
   expect(check({ configuration: ok(ipvs) }, step).summary).toBe(
@@ -172,7 +172,7 @@ it('warns of settings for containerd and of GPU pods that fail with Talos 1.15',
   expect(findings('v1.13.9', 'v1.14.8')).toEqual([]);
 });
 
-it('takes an omitted bootedWithUKI for GRUB if there is a BOOT partition', () => {
+it('assumes GRUB if bootedWithUKI is missing and there is a BOOT partition', () => {
   const security = ok({ secureBoot: false, bootedWithUki: null });
   const withVolume = (label: 'BOOT' | 'EFI') =>
     getRunningImage(homelabNode('ryzen'), { ...emptyNodeSurvey, security, bootVolumes: ok([{ label, bytes: 2e9 }]) });

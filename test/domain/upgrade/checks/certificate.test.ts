@@ -12,7 +12,7 @@ const at = (certificateNotAfter: number | null, targets = 3) => {
   return certificateCheck(input, draft);
 };
 
-it('passes when it ends in 30 days or later, and says when', () => {
+it('passes with 30 or more days left, and shows the expiry date', () => {
   expect(at(readAt + 30 * day)).toMatchObject({
     status: 'passed',
     summary: 'the client certificate is valid until 2026-12-23 05:00 UTC',
@@ -28,7 +28,7 @@ it('warns below 30 days, with the command that renews it', () => {
   );
 });
 
-it('blocks when it ends within 15 minutes a node, an hour at least', () => {
+it('blocks with less than 15 minutes left per node, or less than an hour overall', () => {
   expect(said(at(readAt + 59 * minute, 1))).toEqual([
     'blocked',
     'blocked: the client certificate expires on 2026-11-23 05:59 UTC, too soon to upgrade 1 node',
@@ -38,17 +38,17 @@ it('blocks when it ends within 15 minutes a node, an hour at least', () => {
   expect(at(readAt + 150 * minute, 10).status).toBe('warning');
 });
 
-it('blocks when it has expired: it cannot renew itself', () => {
+it('blocks if the certificate has expired, and suggests talos-tui talosconfig', () => {
   const check = at(readAt);
   expect(said(check)).toEqual(['blocked', 'blocked: the talosconfig’s certificate has expired']);
   expect(check.findings[0]?.remedy).toContain('talos-tui talosconfig');
 });
 
-it('warns where the end cannot be told', () => {
+it('warns if the expiry date is unknown', () => {
   expect(said(at(null))).toEqual(['warning', 'warning: could not check when the client certificate expires']);
 });
 
-it('reckons with a drain that may take longer', () => {
+it('requires more remaining validity for a longer drain timeout', () => {
   const input = makeInput({ certificateNotAfter: readAt + 100 * minute });
   const draft = makeDraft(input);
   const within = (drainTimeout: number) =>

@@ -15,15 +15,15 @@ function statusWith(canOverride: boolean, ...overrides: readonly UpgradeOverride
   return upgradeCheck({ id: 'images', title: 'Images', passed: 'fine', findings }, input).status;
 }
 
-it('lets a refusal pass that was typed for this check and this node', () => {
+it('turns a blocker into a warning if it is overridden for this check and node', () => {
   expect(statusWith(true, { check: 'images', address, key: 'platform' })).toBe('warning');
 });
 
-it('lets the override of an older journal cover the whole check', () => {
+it('applies an override without a key, from an older journal, to the whole check', () => {
   expect(statusWith(true, { check: 'images', address })).toBe('warning');
 });
 
-it('is skipped where there is nothing to look at, unless something was found, or is still being read', () => {
+it('skips an unneeded check, unless it has findings or is still loading', () => {
   const found = { id: 'space', title: 'Space', passed: 'room', isNeeded: false } as const;
   const input = makeInput();
   expect(upgradeCheck({ ...found, findings: [] }, input)).toMatchObject({
@@ -41,6 +41,6 @@ it.each<[string, boolean, UpgradeOverride]>([
   ['for another finding of the check', true, { check: 'images', address, key: 'extensions' }],
   ['for another node', true, { check: 'images', address: '192.168.1.102' }],
   ['for what cannot be overridden', false, { check: 'images', address }],
-])('but not one that was typed %s', (_, canOverride, override) => {
+])('stays blocked with an override %s', (_, canOverride, override) => {
   expect(statusWith(canOverride, override)).toBe('blocked');
 });

@@ -23,7 +23,7 @@ it('passes for an address that is not one of the nodes being upgraded', () => {
 });
 
 it.each(['https://192.168.1.101:6443', 'https://10.9.9.1:6443', 'https://RYZEN:6443'])(
-  'warns for %s, one of ryzen',
+  'warns if the endpoint %s points to a node being upgraded',
   (endpoint) => {
     const memberAddresses = [['192.168.1.101', '10.9.9.1'], ['192.168.1.102']];
     expect(said(with_(endpoint, { memberAddresses }))).toEqual([
@@ -33,13 +33,13 @@ it.each(['https://192.168.1.101:6443', 'https://10.9.9.1:6443', 'https://RYZEN:6
   },
 );
 
-it('passes where that node is not upgraded', () => {
+it("passes if the endpoint's node is not being upgraded", () => {
   const input = makeInput({ survey: surveyWith({ configuration: at('https://192.168.1.101:6443') }) });
   const draft = makeDraft(input, ({ address }) => (address.endsWith('101') ? { part: 'at target' } : {}));
   expect(clusterEndpointCheck(input, draft).status).toBe('passed');
 });
 
-it('has nothing to look at where no node goes down, and does not wait for what it would look at', () => {
+it('is skipped without waiting for data if no node is upgraded', () => {
   const input = makeInput({ survey: surveyWith({ configuration: loadingState }) });
   const draft = makeDraft(input, () => ({ part: 'at target' }));
   expect(clusterEndpointCheck(input, draft)).toMatchObject({
@@ -48,14 +48,14 @@ it('has nothing to look at where no node goes down, and does not wait for what i
   });
 });
 
-it('warns for a name, which is not looked up', () => {
+it('warns for a host name, without resolving it', () => {
   expect(said(with_('https://k8s.example.com:6443'))).toEqual([
     'warning',
     'warning: could not check the cluster endpoint k8s.example.com, a host name: if it points to only one node, kubectl fails while that node is down',
   ]);
 });
 
-it('is told by any node, and is being read until one has', () => {
+it("waits until any one node's configuration has been read", () => {
   const one = {
     '192.168.1.101': {},
     '192.168.1.102': { configuration: loadingState },
@@ -65,7 +65,7 @@ it('is told by any node, and is being read until one has', () => {
   expect(check({ survey: surveyWith({ configuration: loadingState }) }).status).toBe('reading');
 });
 
-it('warns where it cannot be read, or is not written', () => {
+it('warns if the endpoint is unreadable or not configured', () => {
   expect(said(check({ survey: surveyWith({ configuration: failedWith('not authorized', 'permission') }) }))).toEqual([
     'warning',
     'warning: could not check the cluster endpoint in the machine configuration of ryzen, intel, m1mac: not authorized',

@@ -61,7 +61,7 @@ it.each<{ name: string; rest: Partial<NodePlan>; reason: string; remedy: string 
   expect(result.findings[0]?.remedy).toBe(remedy);
 });
 
-it('finds a cordon that only the Kubernetes API tells of', () => {
+it('finds a cordon that only the Kubernetes API reports', () => {
   const nodes = [{ name: 'intel', cordoned: true, ready: true }];
   const input = makeInput({
     nodes: [homelabNode('intel', { kubernetes: failedWith('no response') })],
@@ -70,7 +70,7 @@ it('finds a cordon that only the Kubernetes API tells of', () => {
   expect(cordonsCheck(input, makeDraft(input)).findings).toHaveLength(2);
 });
 
-it('waits for the reading, and warns where it fails', () => {
+it('waits while the cordon state is loading, and warns if loading fails', () => {
   const of = (kubernetes: typeof loadingState) => {
     const input = makeInput({ nodes: [homelabNode('intel', { kubernetes })] });
     return said(cordonsCheck(input, makeDraft(input)));
@@ -82,7 +82,7 @@ it('waits for the reading, and warns where it fails', () => {
   ]);
 });
 
-it('tells of a cordon that an interrupted run has left, which counts as none', () => {
+it('warns that a node left cordoned by an interrupted run will be drained again', () => {
   const input = makeInput();
   const { survey } = input;
   const [first] = input.nodes;

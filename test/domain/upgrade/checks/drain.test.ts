@@ -17,7 +17,7 @@ function check(kubernetes: Parameters<typeof surveyWith>[1], rest: Partial<NodeP
   );
 }
 
-it('says how many pods move', () => {
+it('reports how many pods will be evicted', () => {
   expect(check({ kubernetes: ok(report) })).toMatchObject({
     status: 'passed',
     summary: 'nothing blocks it: 12 pods to evict, one node at a time',
@@ -40,7 +40,7 @@ const blocked = [
 ];
 const budgeted = { kubernetes: ok({ ...report, blocked }) };
 
-it('blocks for each pod that may not be evicted from a node that talosctl drains, with its budget', () => {
+it("blocks if a disruption budget would stall talosctl's drain, and names pod and budget", () => {
   expect(said(check(budgeted))).toEqual([
     'blocked',
     'blocked (overridable): default/web-1 on intel cannot be evicted now because of disruption budget default/web; the drain would time out after 300 s, with the new Talos installed but not booted [192.168.1.102]',
@@ -48,14 +48,14 @@ it('blocks for each pod that may not be evicted from a node that talosctl drains
   expect(check(budgeted, { part: 'at target' }).status).toBe('passed');
 });
 
-it('says what helps a pod with two budgets, which Kubernetes never evicts', () => {
+it('suggests a remedy for a pod with two budgets, which Kubernetes never evicts', () => {
   const both = [{ node: 'intel', pod: 'default/web-1', budget: 'default/a and default/b', isIrreversible: true }];
   expect(check({ kubernetes: ok({ ...report, blocked: both }) }).findings[0]?.remedy).toBe(
     'delete all but one of these budgets: Kubernetes never evicts a pod with several',
   );
 });
 
-it('says when the drain would end as it is configured, and lets it pass once the name was typed', () => {
+it('shows the configured drain timeout, and only warns once overridden', () => {
   const { choices } = makeInput();
   const overrides = [{ check: 'drain', address: '192.168.1.102' }] as const;
   const typed = check(budgeted, {}, makeInput({ choices: { ...choices, drainTimeout: 900, overrides } }));
@@ -63,7 +63,7 @@ it('says when the drain would end as it is configured, and lets it pass once the
   expect(typed.findings[0]?.reason).toContain('the drain would time out after 900 s,');
 });
 
-it('warns for such a pod on a node that drains itself: it goes on without it, and there is nothing to override', () => {
+it('only warns of a blocked eviction on a node that drains itself', () => {
   const own = { command: commandWith('--wait'), from: 'v1.12.11' };
   expect(said(check(budgeted, own))).toEqual([
     'warning',
@@ -71,7 +71,7 @@ it('warns for such a pod on a node that drains itself: it goes on without it, an
   ]);
 });
 
-it('warns for the pods of a node that nobody drains', () => {
+it('warns that pods stop with a node upgraded with --drain=false', () => {
   const undrained = { command: commandWith('--drain=false') };
   expect(said(check({ kubernetes: ok(report) }, undrained))).toEqual([
     'warning',
@@ -83,7 +83,7 @@ it('warns for the pods of a node that nobody drains', () => {
   expect(check({ kubernetes: ok({ ...report, evictable: {} }) }, undrained).status).toBe('passed');
 });
 
-it('says what it means, by version, that the Kubernetes API cannot be reached', () => {
+it('explains the effect of an unreachable Kubernetes API for each Talos version', () => {
   const own = { command: commandWith('--wait'), from: 'v1.12.11' };
   expect(said(check({ kubernetes: failedWith('connection refused', 'refused') }, own))).toEqual([
     'warning',
@@ -105,7 +105,7 @@ it('passes for a single node: there is nothing to drain to', () => {
   });
 });
 
-it('has nothing to check without a node to upgrade', () => {
+it('is skipped if there is no node to upgrade', () => {
   const input = makeInput({ survey: surveyWith({}, { kubernetes: loadingState }) });
   expect(
     drainCheck(
@@ -115,7 +115,7 @@ it('has nothing to check without a node to upgrade', () => {
   ).toMatchObject({ status: 'skipped', summary: 'no node to upgrade' });
 });
 
-it('is being read until the API has answered, unless nothing can be read at all', () => {
+it('waits for the Kubernetes API, but warns if the cluster cannot be accessed at all', () => {
   expect(check({ kubernetes: loadingState })).toMatchObject({
     status: 'reading',
     summary: 'reading pods and disruption budgets',
@@ -129,7 +129,7 @@ it('is being read until the API has answered, unless nothing can be read at all'
   ).toBe('warning');
 });
 
-it('never passes for a node that Kubernetes does not list', () => {
+it('does not pass if a registered node is missing from the Kubernetes node list', () => {
   const kubernetes = ok({
     nodes: [{ name: 'ryzen', cordoned: false, ready: true }],
     evictable: {},

@@ -32,7 +32,7 @@ it('blocks where a node is its own only endpoint, with the remedy', () => {
   expect(result.findings[0]?.remedy).toBe(addEndpointRemedy);
 });
 
-it('does not block while another endpoint has not told its role: it may be the way', () => {
+it("waits instead of blocking while another endpoint's role is unknown", () => {
   const withIntel = (failures: number) => {
     const { facts, announced, contact, ...rest } = homelabNode('intel');
     const intel = {
@@ -52,14 +52,14 @@ it('does not block while another endpoint has not told its role: it may be the w
   expect(withIntel(3).status).toBe('blocked');
 });
 
-it('warns for the only control plane: there is no other', () => {
+it('only warns if the only control plane is its own endpoint', () => {
   expect(said(check({ nodes: [homelabNode('ryzen'), workerNode], ...through('192.168.1.101') }))).toEqual([
     'warning',
     'warning: ryzen is the only control plane and the only endpoint, so the cluster is not visible while it is down [192.168.1.101]',
   ]);
 });
 
-it('blocks a control plane behind a virtual IP of the configuration, and can be overridden', () => {
+it('blocks a control plane reached through a configured virtual IP, unless overridden', () => {
   const rest = { survey: surveyWith({ configuration: withVip }), ...through('192.168.1.50') };
   const reason = (name: string, address: string) =>
     `blocked (overridable): the endpoint 192.168.1.50 is a virtual IP that ${name} may hold; it will move to another node [${address}]`;
@@ -75,7 +75,7 @@ it('blocks a control plane behind a virtual IP of the configuration, and can be 
   expect(endpointCheck(typed, makeDraft(typed)).status).toBe('warning');
 });
 
-it('only warns a worker behind it', () => {
+it('only warns for a worker reached through a virtual IP', () => {
   const input = makeInput({
     nodes: [homelabNode('ryzen'), workerNode],
     survey: surveyWith({ configuration: withVip }),
@@ -88,14 +88,14 @@ it('only warns a worker behind it', () => {
   ]);
 });
 
-it('warns for an address that no machine has', () => {
+it('warns if the endpoint address belongs to no known node', () => {
   expect(said(check(through('10.0.0.9')))).toEqual([
     'warning',
     'warning: ryzen, intel, m1mac: the endpoint 10.0.0.9 is a virtual IP, a load balancer or an unknown node: the connection may drop',
   ]);
 });
 
-it('reads the machine configurations before it takes an address for a load balancer', () => {
+it('waits for the machine configurations before assuming that an address is a load balancer', () => {
   const survey = surveyWith({ configuration: loadingState });
   expect(check({ survey, ...through('10.0.0.9') })).toMatchObject({
     status: 'reading',
@@ -105,7 +105,7 @@ it('reads the machine configurations before it takes an address for a load balan
   expect(check({ survey }).status).toBe('passed');
 });
 
-it('does not believe an announced address before the configurations were read: its holder announces a virtual IP', () => {
+it('waits for the configurations before trusting a discovered address, which may be a virtual IP', () => {
   const memberAddresses = [['192.168.1.101', '192.168.1.50'], ['192.168.1.102'], ['192.168.1.103']];
   const rest = { memberAddresses, ...through('192.168.1.50', '192.168.1.101') };
   expect(check({ ...rest, survey: surveyWith({ configuration: loadingState }) }).status).toBe('blocked');
@@ -123,7 +123,7 @@ it('does not believe an announced address before the configurations were read: i
   ]);
 });
 
-it('warns for a name, and for a tunnel', () => {
+it('warns if the endpoint is a host name or a tunnel', () => {
   expect(said(check(through('talos.example.com')))).toEqual([
     'warning',
     'warning: ryzen, intel, m1mac: the endpoint talos.example.com is a host name; unknown whether it points to the node itself',
@@ -138,7 +138,7 @@ it('blocks without any endpoint', () => {
   expect(said(check(through()))).toEqual(['blocked', 'blocked: no endpoint reaches ryzen, intel, m1mac']);
 });
 
-it('has another way out for the only control plane behind a virtual IP', () => {
+it("suggests the node's own address for a single control plane behind a virtual IP", () => {
   const result = check({
     nodes: [homelabNode('ryzen'), workerNode],
     survey: surveyWith({ configuration: withVip }),
@@ -150,7 +150,7 @@ it('has another way out for the only control plane behind a virtual IP', () => {
   });
 });
 
-it('takes a node for a control plane behind a virtual IP as long as its role is not known', () => {
+it('treats a node of unknown role behind a virtual IP as a control plane', () => {
   const input = makeInput({ survey: surveyWith({ configuration: withVip }), ...through('192.168.1.50') });
   const draft = makeDraft(input, () => ({ role: null }));
   expect(endpointCheck(input, draft).status).toBe('blocked');

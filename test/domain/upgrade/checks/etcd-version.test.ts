@@ -31,16 +31,16 @@ describe('etcd-version', () => {
     });
   });
 
-  it('goes from the latest patch of 1.10 only', () => {
+  it('passes from an older 1.10 patch, because the first step stays within 1.10', () => {
     expect(versionCheck('v1.10.3', 'v1.11.6').status).toBe('passed');
   });
 
-  it('says who keeps the way back open', () => {
+  it('names the excluded control plane that keeps a rollback possible', () => {
     const check = versionCheck('v1.10.9', 'v1.11.6', { choices: { leftOut: ['10.0.0.2'] } });
     expect(check.summary).toBe('etcd goes from 3.5 to 3.6: you can go back only while cp-2 runs the old version');
   });
 
-  it('does not count on one that is left out and has the new etcd already', () => {
+  it('does not rely for a rollback on an excluded node that already runs the new etcd', () => {
     const facts = (from: string) => ({
       version: { talosVersion: from, architecture: 'amd64', platform: 'metal' },
       kubernetesVersion: 'v1.33.6',
@@ -54,7 +54,7 @@ describe('etcd-version', () => {
     );
   });
 
-  it('does not count workers: the control planes run the new etcd already', () => {
+  it('passes if only workers still run the old Talos', () => {
     const version = (talosVersion: string) => ({ talosVersion, architecture: 'amd64', platform: 'metal' });
     const nodes = [
       ...controlPlanes(3, { version: version('v1.14.0'), kubernetesVersion: 'v1.33.6' }),
@@ -66,14 +66,14 @@ describe('etcd-version', () => {
     expect(checkOf(plan, 'etcd-version')).toMatchObject({ status: 'passed' });
   });
 
-  it('has nothing to look at without a step', () => {
+  it('is skipped if there is no node to upgrade', () => {
     expect(versionCheck('v1.13.9', 'v1.13.9')).toMatchObject({
       status: 'skipped',
       summary: 'no node to upgrade',
     });
   });
 
-  it('says nothing where only workers are upgraded', () => {
+  it('passes if all control planes are excluded', () => {
     const leftOut = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
     expect(versionCheck('v1.10.9', 'v1.11.6', { choices: { leftOut } }).status).toBe('passed');
     expect(versionCheck('v1.14.9', 'v1.15.0', { choices: { leftOut } })).toMatchObject({
@@ -82,7 +82,7 @@ describe('etcd-version', () => {
     });
   });
 
-  it('never passes where the etcd of a release is not known', () => {
+  it("warns if a release's etcd version is unknown", () => {
     expect(versionCheck('v1.14.9', 'v1.15.0')).toMatchObject({
       status: 'warning',
       summary: 'could not check: unknown which etcd comes with v1.14.9 and v1.15.0',

@@ -23,7 +23,7 @@ const homelab = [homelabNode('ryzen'), homelabNode('intel')];
 const onlyWorkers = { leftOut: ['192.168.1.101', '192.168.1.102', '192.168.1.103'] };
 
 describe('etcd', () => {
-  it.each([1, 2, 3, 5])('passes with %i members that are well', (count) => {
+  it.each([1, 2, 3, 5])('passes with %i healthy members', (count) => {
     expect(etcdCheck({ nodes: controlPlanes(count) })).toMatchObject({
       status: 'passed',
       summary: `etcd ${count}/${count} started, healthy and in sync; no alarms or learners`,
@@ -75,16 +75,13 @@ describe('etcd', () => {
       homelabMembers,
       'it becomes a voting member on its own once it has caught up',
     ],
-  ] as const)(
-    'names the command that removes a member only where nothing is heard of it: one that %s',
-    (_, node, members, remedy) => {
-      const nodes = [...homelab, node];
-      const etcd = summarizeEtcd(nodes, ok(members));
-      expect(etcdCheck({ nodes, etcd }).findings).toMatchObject([{ address: '192.168.1.103', remedy }]);
-    },
-  );
+  ] as const)('suggests removing a member only if it is unreachable: one that %s', (_, node, members, remedy) => {
+    const nodes = [...homelab, node];
+    const etcd = summarizeEtcd(nodes, ok(members));
+    expect(etcdCheck({ nodes, etcd }).findings).toMatchObject([{ address: '192.168.1.103', remedy }]);
+  });
 
-  it('blocks where the list of members cannot be read, whoever is upgraded: others may have a vote', () => {
+  it('blocks if the member list is unreadable, even when only workers are upgraded', () => {
     const nodes = [homelabNode('ryzen'), ...workers(2)];
     const etcd = summarizeEtcd(nodes, denied);
     expect(etcd.members).toHaveLength(1);
@@ -102,7 +99,7 @@ describe('etcd', () => {
     }
   });
 
-  it('reads while the list of members is read', () => {
+  it('waits while the member list is loading', () => {
     const nodes = controlPlanes(3);
     expect(etcdCheck({ nodes, etcd: summarizeEtcd(nodes, loadingState) })).toMatchObject({
       status: 'reading',
@@ -110,7 +107,7 @@ describe('etcd', () => {
     });
   });
 
-  it('does not wait for a list that nobody is left to tell', () => {
+  it('blocks instead of waiting if no control plane can provide the member list', () => {
     const nodes = workers(3);
     expect(etcdCheck({ nodes, etcd: summarizeEtcd(nodes, loadingState) })).toMatchObject({
       status: 'blocked',
@@ -118,7 +115,7 @@ describe('etcd', () => {
     });
   });
 
-  it('blocks for an alarm, whoever is upgraded', () => {
+  it('blocks on an alarm, even when only workers are upgraded', () => {
     const alarms = [{ memberId: memberId('m1mac'), alarm: 'NOSPACE' }];
     const nodes = [...homelab, member('m1mac', { alarms }), ...workers(2)];
     for (const choices of [{}, onlyWorkers]) {
@@ -135,7 +132,7 @@ describe('etcd', () => {
     }
   });
 
-  it('has another remedy for a corrupt member', () => {
+  it('suggests wiping a corrupt member', () => {
     const alarms = [{ memberId: 'ffffffffffffffff', alarm: 'CORRUPT' }];
     const nodes = [...homelab, member('m1mac', { alarms })];
     expect(etcdCheck({ nodes })).toMatchObject({
@@ -145,7 +142,7 @@ describe('etcd', () => {
     });
   });
 
-  it('blocks for a member without a machine', () => {
+  it('blocks if a member matches no known node', () => {
     const nodes = [...homelab, homelabNode('m1mac')];
     const ghost = {
       id: 'f'.repeat(16),
@@ -182,13 +179,13 @@ describe('etcd', () => {
       /^the etcd status is unknown: not up$/,
     ],
     ['has no control plane to ask', { nodes: workers(3) }, /^the etcd status is unknown/],
-  ] satisfies readonly (readonly [string, InputOptions, RegExp])[])('blocks where it %s', (_, options, summary) => {
+  ] satisfies readonly (readonly [string, InputOptions, RegExp])[])('blocks if etcd %s', (_, options, summary) => {
     const check = etcdCheck(options);
     expect(check.status).toBe('blocked');
     expect(check.summary).toMatch(summary);
   });
 
-  it('reads while a member may still tell its status', () => {
+  it("waits while a member's status is loading", () => {
     const nodes = [...homelab, homelabNode('m1mac', { etcdStatus: loadingState })];
     expect(etcdCheck({ nodes })).toMatchObject({
       status: 'reading',

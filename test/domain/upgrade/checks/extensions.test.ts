@@ -39,20 +39,20 @@ function check(
   return [status, ...findings.flatMap(({ key }) => key ?? [])];
 }
 
-describe('what an extension needs', () => {
-  it('is its own ExtensionServiceConfig', () => {
+describe('the extension requirements check', () => {
+  it("blocks if the extension's ExtensionServiceConfig is missing", () => {
     const edits = [addExtension('tailscale')];
     expect(check(edits, configured({ serviceConfigs: ['nut-client'] }))).toEqual(['blocked', 'tailscale/config']);
     expect(check(edits, configured({ serviceConfigs: ['tailscale'] }))).toEqual(['passed']);
   });
 
-  it('is a kernel module, which only blocks if the boot would wait for it', () => {
+  it('blocks on a missing kernel module only if the boot would wait for it', () => {
     expect(check([addExtension('zfs')])).toEqual(['blocked', 'zfs/modules']);
     expect(check([addExtension('btrfs')])).toEqual(['warning']);
     expect(check([addExtension('binfmt-misc')], configured({ kernelModules: ['binfmt-misc'] }))).toEqual(['passed']);
   });
 
-  it('is its driver, also when that is removed', () => {
+  it('blocks if a required driver extension is missing or being removed', () => {
     const [toolkit, driver] = ['nvidia-container-toolkit-lts', 'nonfree-kmod-nvidia-lts'] as const;
     const node = configured({ kernelModules: ['nvidia', 'nvidia_uvm', 'nvidia_drm', 'nvidia_modeset'] });
     expect(check([addExtension(toolkit)], node)).toEqual(['blocked', `${toolkit}/driver`]);
@@ -64,12 +64,12 @@ describe('what an extension needs', () => {
   });
 });
 
-describe('the needs in the target version', () => {
+describe('extension requirements in the target version', () => {
   const kernelModules = ['dm_multipath', 'cachefiles'];
   const add = (name: string, more: Partial<MachineConfigSummary>, version = 'v1.14.1') =>
     check([addExtension(name)], configured({ kernelModules, ...more }), {}, [], { from: version, to: version });
 
-  it('block an upgrade if a kept extension starts to wait', () => {
+  it('block the upgrade if an installed extension gains an unmet one', () => {
     const upgrade = (to: string) => check([], {}, {}, ['multipath-tools 1'], { to });
     expect(upgrade('v1.14.0')).toEqual(['blocked', 'multipath-tools/file']);
     expect(upgrade('v1.13.9')).toEqual(['skipped']);
@@ -79,7 +79,7 @@ describe('the needs in the target version', () => {
     ]);
   });
 
-  it('only warn if the node has booted with the same need', () => {
+  it('only warn if they are already unmet in the running version', () => {
     expect(check([], {}, {}, ['tailscale 1'])).toEqual(['warning']);
     expect(check([], configured({ serviceConfigs: ['tailscale'] }), {}, ['tailscale 1'])).toEqual(['skipped']);
   });
@@ -103,7 +103,7 @@ it.each([
   ['v1.10.9', 'v1.10.9', null, 'passed'],
   ['v1.10.8', 'v1.10.9', true, 'passed'],
   ['v1.11.0', 'v1.11.0', true, 'passed'],
-])('checks that an image to fall back to remains from %s to %s with UKI %s: %s', (from, to, bootedWithUki, status) => {
+])('checks for a fallback image when going from %s to %s with UKI %s: %s', (from, to, bootedWithUki, status) => {
   const input = makeInput({ survey: surveyWith({ security: ok({ secureBoot: false, bootedWithUki }) }) });
   expect(
     bootLoaderCheck(
@@ -137,7 +137,7 @@ describe('removing a driver or firmware', () => {
   });
 });
 
-it('blocks the removal of what the storage needs, and while that is unknown', () => {
+it('blocks removing an extension that storage needs, or might need', () => {
   const removal = (cluster: Partial<ClusterSurvey>) => check([removed(addExtension('iscsi-tools'))], {}, cluster);
   const storage = [{ id: 'longhorn', title: 'Longhorn', problem: 'forbidden' }];
   expect(removal(kubernetes({ storage }))).toEqual(['blocked', 'iscsi-tools/storage']);
@@ -163,14 +163,17 @@ describe('a plan with a changed schematic', () => {
     return { input, plan: buildUpgradePlan(input) };
   }
 
-  it.each(['v1.13.1', 'v1.13.9'])('goes to %s, and its run verifies the extension', (version) => {
-    const { input, plan } = planned(schematic, next, version);
-    expect(buildUpgradeRunPlan(plan, input, { soak: 0, gateCommand: null, gateRetries: 0 })?.nodes[0]).toMatchObject({
-      image: `factory.talos.dev/metal-installer/${next}:${version}`,
-      schematic: next,
-      extensions: ['amd-ucode', 'iscsi-tools'],
-    });
-  });
+  it.each(['v1.13.1', 'v1.13.9'])(
+    "uses the new schematic's image for %s, and verifies the added extension",
+    (version) => {
+      const { input, plan } = planned(schematic, next, version);
+      expect(buildUpgradeRunPlan(plan, input, { soak: 0, gateCommand: null, gateRetries: 0 })?.nodes[0]).toMatchObject({
+        image: `factory.talos.dev/metal-installer/${next}:${version}`,
+        schematic: next,
+        extensions: ['amd-ucode', 'iscsi-tools'],
+      });
+    },
+  );
 
   it('keeps the registry and Secure Boot', () => {
     const node = {
@@ -182,7 +185,7 @@ describe('a plan with a changed schematic', () => {
     );
   });
 
-  it('has nothing to do for nodes that run the result', () => {
+  it('has nothing to do for nodes that already run the new schematic', () => {
     expect(planned(next, schematic).plan.verdict).toBe('nothing to do');
   });
 

@@ -22,12 +22,12 @@ function check(health: Partial<HealthReport>, rest: Parameters<typeof makeInput>
   return healthCheck(input, makeDraft(input));
 }
 
-describe('talosctl health is evidence', () => {
-  it('passes with every step', () => {
+describe('the talosctl health check', () => {
+  it('passes if every step passes', () => {
     expect(check({})).toMatchObject({ status: 'passed', summary: 'every step passed' });
   });
 
-  it('warns with the step and its words, and never blocks', () => {
+  it('warns with the failed step and its message instead of blocking', () => {
     const kubelet: HealthStep = {
       name: 'kubelet to be healthy',
       state: 'failed',
@@ -39,7 +39,7 @@ describe('talosctl health is evidence', () => {
     ]);
   });
 
-  it('takes a step that was waited for until the end as failed', () => {
+  it('reports a step that is still waiting at the end as timed out', () => {
     const waiting: HealthStep = { name: 'apid to be ready', state: 'waiting', message: null };
     expect(said(check({ steps: [passed, waiting], problem: 'no response within 75 s' }))).toEqual([
       'warning',
@@ -48,7 +48,7 @@ describe('talosctl health is evidence', () => {
     ]);
   });
 
-  it('names the step it waits for while it goes on', () => {
+  it('shows the pending step while it is running', () => {
     const waiting: HealthStep = { name: 'apid to be ready', state: 'waiting', message: null };
     expect(check({ steps: [passed, waiting], isOver: false })).toMatchObject({
       status: 'reading',
@@ -58,7 +58,7 @@ describe('talosctl health is evidence', () => {
 });
 
 describe('the schedulable step', () => {
-  it.each(['failed', 'waiting'] as const)('is left out with a cordon: %s', (state) => {
+  it.each(['failed', 'waiting'] as const)('is ignored if a node is cordoned: %s', (state) => {
     const steps = [passed, { ...schedulable, state }];
     expect(check({ steps, problem: 'no response within 75 s' }, { nodes: cordoned })).toMatchObject({
       status: 'passed',
@@ -66,11 +66,11 @@ describe('the schedulable step', () => {
     });
   });
 
-  it('counts without one', () => {
+  it('causes a warning if it fails and no node is cordoned', () => {
     expect(check({ steps: [passed, schedulable] }).status).toBe('warning');
   });
 
-  it('hides no other step', () => {
+  it('does not hide other failed steps when it is ignored', () => {
     const apid: HealthStep = { name: 'apid to be ready', state: 'failed', message: null };
     expect(said(check({ steps: [apid, schedulable] }, { nodes: cordoned }))).toEqual([
       'warning',
@@ -78,7 +78,7 @@ describe('the schedulable step', () => {
     ]);
   });
 
-  it('is left out with a cordon that only the Kubernetes API tells of', () => {
+  it('is ignored for a cordon that only the Kubernetes API reports', () => {
     const nodes = [{ name: 'intel', cordoned: true, ready: true }];
     const survey = surveyWith(
       {},
@@ -92,7 +92,7 @@ describe('the schedulable step', () => {
   });
 });
 
-describe('unknown is never passed', () => {
+describe('without a talosctl health result, the check', () => {
   it.each([
     {
       health: failedWith('exit 1'),
@@ -109,12 +109,12 @@ describe('unknown is never passed', () => {
       accessFailure: null,
       expected: 'talosctl health: it printed nothing',
     },
-  ])('$expected', ({ health, accessFailure, expected }) => {
+  ])('warns: $expected', ({ health, accessFailure, expected }) => {
     const input = makeInput({ survey: surveyWith({}, { health }), accessFailure });
     expect(said(healthCheck(input, makeDraft(input)))).toEqual(['warning', `warning: ${expected}`]);
   });
 
-  it('is being read before it has begun', () => {
+  it('waits if the command has not started yet', () => {
     const input = makeInput({ survey: surveyWith({}, { health: loadingState }) });
     expect(healthCheck(input, makeDraft(input))).toMatchObject({
       status: 'reading',

@@ -24,16 +24,16 @@ it('passes where every node lists the image, or has pulled it', () => {
 
 const later = { status: 'passed', summary: 'the run pulls it on all 3 nodes before the first one goes down' };
 
-it('does not warn of a pull that the run does itself', () => {
+it('does not warn about an image that the run will pull itself', () => {
   expect(check(none, { '192.168.1.101': pulled })).toMatchObject(later);
 });
 
-it('does not take the pull of another image for it', () => {
+it('does not count the pull of a different image', () => {
   const pulls = { '192.168.1.101': { ...pulled, image: 'factory.talos.dev/other:v1.13.9' } };
   expect(check({ '192.168.1.101': none }, pulls)).toMatchObject(later);
 });
 
-it('blocks where the pull failed, with its words, though others go on', () => {
+it('blocks with the error of a failed pull, even while other pulls are running', () => {
   const pulls = {
     '192.168.1.101': { image, pull: { state: 'failed', message: 'not found' } },
     '192.168.1.102': { image, pull: { state: 'pulling' } },
@@ -44,7 +44,7 @@ it('blocks where the pull failed, with its words, though others go on', () => {
   ]);
 });
 
-it('is being read while it is pulled, and while images are listed', () => {
+it('waits while the image is being pulled or the image lists are loading', () => {
   const pulls = { '192.168.1.102': { image, pull: { state: 'pulling' } } } as const;
   expect(check({}, pulls)).toMatchObject({
     status: 'reading',
@@ -65,7 +65,7 @@ it('warns where the images cannot be listed', () => {
 
 const imageless = imageWith({ image: null, how: 'none' });
 
-it('leaves out nodes without an image', () => {
+it('skips nodes without a target image', () => {
   const input = makeInput({ survey: surveyWith({ systemImages: loadingState }) });
   const draft = makeDraft(input, () => ({ image: imageless }));
   expect(imagePulledCheck(input, draft)).toMatchObject({
@@ -74,7 +74,7 @@ it('leaves out nodes without an image', () => {
   });
 });
 
-it('is being read while images are still being worked out', () => {
+it('waits while the target images are being determined', () => {
   const input = makeInput({ survey: surveyWith({ '192.168.1.102': { security: loadingState } }) });
   const draft = makeDraft(input, ({ address }) => (address === '192.168.1.102' ? { image: imageless } : {}));
   expect(imagePulledCheck(input, draft)).toMatchObject({
@@ -83,7 +83,7 @@ it('is being read while images are still being worked out', () => {
   });
 });
 
-it('does not wait for the image of a node that is silent', () => {
+it('does not wait for the image of an unresponsive node', () => {
   const silent = homelabNode('intel', {}, { contact: failingContact(2) });
   const input = makeInput({
     nodes: [homelabNode('ryzen'), silent],

@@ -15,14 +15,14 @@ function check(choice: Partial<ImageChoice>, rest: Partial<PlanInput> = {}) {
 }
 const empty = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
 
-it('passes where schematic and registry stay, whatever is noted', () => {
+it('passes if schematic and registry are unchanged, even with notes', () => {
   expect(check({ notes: ['factory.talos.dev is kept'] })).toMatchObject({
     status: 'passed',
     summary: '3 nodes: schematic and extensions are kept',
   });
 });
 
-it('blocks for each refusal, overridable where it says so', () => {
+it('blocks for each image problem, and marks those that can be overridden', () => {
   const refusals = [
     {
       reason: 'the image drops iscsi-tools',
@@ -39,7 +39,7 @@ it('blocks for each refusal, overridable where it says so', () => {
   ]);
 });
 
-it('takes an override for the node that was typed only', () => {
+it('applies an override only to its own node', () => {
   const refusals = [
     {
       reason: 'the image drops iscsi-tools',
@@ -88,7 +88,7 @@ it.each<{ name: string; choice: Partial<ImageChoice>; expected: readonly string[
   ]);
 });
 
-it('says once what holds for many nodes', () => {
+it('merges identical warnings for several nodes', () => {
   const input = makeInput();
   const image = imageWith({ schematicBefore: null, schematicAfter: empty });
   expect(
@@ -101,14 +101,14 @@ it('says once what holds for many nodes', () => {
   ).toEqual(['warning', 'warning: ryzen, intel, m1mac: its schematic changes: none → 376567988ad3']);
 });
 
-it('blocks where no image can be named', () => {
+it('blocks if no image can be determined', () => {
   expect(said(check({ image: null, how: 'none' }))).toEqual([
     'blocked',
     'blocked: intel: no image can be determined [192.168.1.102]',
   ]);
 });
 
-it('is being read while something that the image follows from is, without a refusal', () => {
+it('waits instead of blocking while the data that determines the image is loading', () => {
   const survey = surveyWith({ '192.168.1.102': { security: loadingState } });
   const refusals = [{ reason: 'secure boot is not known', remedy: 'wait', canOverride: false }];
   expect(check({ image: null, refusals }, { survey })).toMatchObject({
@@ -118,14 +118,14 @@ it('is being read while something that the image follows from is, without a refu
   });
 });
 
-it('does not wait for a node that is silent', () => {
+it('warns instead of waiting for an unresponsive node', () => {
   const intel = homelabNode('intel', { extensions: loadingState }, { contact: failingContact(2) });
   const result = check({ image: null }, { nodes: [homelabNode('ryzen'), intel] });
   expect(result.status).toBe('warning');
   expect(result.summary).toContain('could not check the data that determines the image of intel');
 });
 
-it('has nothing to check without an image to pull: Kubernetes comes first', () => {
+it('is skipped if there is no image because Kubernetes must be upgraded first', () => {
   const input = makeInput();
   expect(
     imagesCheck(

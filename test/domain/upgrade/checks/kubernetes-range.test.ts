@@ -19,7 +19,7 @@ describe('kubernetes-range', () => {
 
   const old = { version: version('v1.11.6'), kubernetesVersion: 'v1.29.7' };
 
-  it('blocks where Kubernetes comes first, and names the command in short: the exact one is among the plan’s', () => {
+  it('blocks if Kubernetes must be upgraded first, and suggests upgrade-k8s', () => {
     const options = { nodes: controlPlanes(3, old), cluster: { programs: [talosctl('v1.11.2')] } };
     const check = rangeCheck(options);
     expect(check.status).toBe('blocked');
@@ -27,7 +27,7 @@ describe('kubernetes-range', () => {
     expect(check.findings[0]?.remedy).toMatch(/^run talos-tui upgrade-k8s --to v1\.30\.\d+, then plan again$/);
   });
 
-  it('names the command where no control plane answers', () => {
+  it('suggests upgrade-k8s even if no control plane responds', () => {
     const nodes = controlPlanes(3, old).map((node) => ({ ...node, contact: failingContact(4) }));
     const [first] = rangeCheck({ nodes }).findings;
     expect(first?.remedy).toMatch(/^run talos-tui upgrade-k8s --to v1\.30\.\d+, then plan again$/);
@@ -46,7 +46,7 @@ describe('kubernetes-range', () => {
   it.each([
     ['tells none', null],
     ['may not tell', denied],
-  ])('warns of a node that %s', (_, kubernetesVersion) => {
+  ])('warns of an unknown Kubernetes version when a node %s', (_, kubernetesVersion) => {
     const nodes = [...controlPlanes(3), ...workers(1, { kubernetesVersion })];
     expect(rangeCheck({ nodes })).toMatchObject({
       status: 'warning',
@@ -55,7 +55,7 @@ describe('kubernetes-range', () => {
     });
   });
 
-  it('reads while one is read', () => {
+  it("waits while a node's Kubernetes version is loading", () => {
     const nodes = [...controlPlanes(3), ...workers(1, { kubernetesVersion: loadingState })];
     expect(rangeCheck({ nodes }).status).toBe('reading');
   });
@@ -70,7 +70,7 @@ describe('kubernetes-range', () => {
   });
 });
 
-it('lets the latest patch of the minor that runs come first, with a Kubernetes that is too new for it', () => {
+it('only warns if Kubernetes is too new for a patch upgrade within the running Talos minor', () => {
   const nodes = controlPlanes(3, { version: version('v1.12.3'), kubernetesVersion: 'v1.36.1' });
   const plan = buildUpgradePlan(makeInput({ nodes }));
   expect(plan.step).toMatchObject({ from: 'v1.12.3', to: 'v1.12.11' });
@@ -81,7 +81,7 @@ it('lets the latest patch of the minor that runs come first, with a Kubernetes t
   expect(plan.verdict).toBe('ready');
 });
 
-it('but not another minor', () => {
+it('blocks if Kubernetes is too new for the next Talos minor', () => {
   const nodes = controlPlanes(3, { version: version('v1.12.11'), kubernetesVersion: 'v1.37.1' });
   expect(buildUpgradePlan(makeInput({ nodes })).verdict).toBe('blocked');
 });

@@ -32,7 +32,7 @@ it('passes with every node Ready', () => {
   });
 });
 
-it('blocks for a node that is not Ready, by its Kubernetes name, be it upgraded or not', () => {
+it('blocks on any NotReady node, upgraded or not, and uses its Kubernetes name in the remedy', () => {
   const nodes = [ryzen, homelabNode('intel', { kubernetes: { name: 'k8s-intel', ready: false, cordoned: false } })];
   const input = makeInput({ nodes, survey: report(['ryzen', true], ['k8s-intel', false]) });
   const result = kubernetesCheck(
@@ -45,7 +45,7 @@ it('blocks for a node that is not Ready, by its Kubernetes name, be it upgraded 
   );
 });
 
-it('warns of a node that is not registered, unless none is', () => {
+it('warns of an unregistered node, unless no node is registered', () => {
   expect(said(check(ryzen, homelabNode('intel', { kubernetes: null })))).toEqual([
     'warning',
     'warning: not registered in Kubernetes: intel [192.168.1.102]',
@@ -56,7 +56,7 @@ it('warns of a node that is not registered, unless none is', () => {
   });
 });
 
-it('warns for what cannot be read, and names many nodes once', () => {
+it('gives one warning for all nodes whose Kubernetes state is unreadable', () => {
   const kubernetes = failedWith('not authorized', 'permission');
   expect(said(check(homelabNode('ryzen', { kubernetes }), homelabNode('intel', { kubernetes })))).toEqual([
     'warning',
@@ -64,12 +64,12 @@ it('warns for what cannot be read, and names many nodes once', () => {
   ]);
 });
 
-it('does not rely on what a silent node told before', () => {
+it('does not trust the last known state of an unresponsive node', () => {
   const silent = homelabNode('intel', {}, { contact: failingContact(2) });
   expect(check(ryzen, silent).status).toBe('warning');
 });
 
-it('is being read, but not for ever: a node that never answers is a warning', () => {
+it("waits while a node's state is loading, but warns if the node does not respond", () => {
   expect(check(homelabNode('intel', { kubernetes: loadingState }))).toMatchObject({
     status: 'reading',
     summary: 'reading the Kubernetes state of intel',
@@ -81,7 +81,7 @@ it('is being read, but not for ever: a node that never answers is a warning', ()
   ]);
 });
 
-it('lets a cluster without a CNI go on, once the names were typed', () => {
+it('allows overriding NotReady nodes, as in a cluster without a CNI', () => {
   const nodes = [homelabNode('ryzen', { kubernetes: { name: 'ryzen', ready: false, cordoned: false } })];
   const { choices } = makeInput();
   const typed = makeInput({
@@ -92,7 +92,7 @@ it('lets a cluster without a CNI go on, once the names were typed', () => {
   expect(kubernetesCheck(typed, makeDraft(typed)).status).toBe('warning');
 });
 
-it('believes the Kubernetes API where it knows more than the node', () => {
+it('blocks if the Kubernetes API reports NotReady although the node reports Ready', () => {
   const input = makeInput({
     nodes: [ryzen, homelabNode('intel')],
     survey: report(['ryzen', true], ['intel', false]),
@@ -103,7 +103,7 @@ it('believes the Kubernetes API where it knows more than the node', () => {
   ]);
 });
 
-it('names the nodes that only Kubernetes knows: nothing of them was looked at', () => {
+it('warns that nodes known only to Kubernetes are not checked or upgraded', () => {
   const input = makeInput({
     nodes: [ryzen],
     survey: report(['ryzen', true], ['w-7', true], ['w-8', false]),
@@ -114,7 +114,7 @@ it('names the nodes that only Kubernetes knows: nothing of them was looked at', 
   ]);
 });
 
-it('says of an earlier name of a machine what the doctor says, not that a node is missing', () => {
+it("reports a renamed machine's old Node object as a duplicate, not as an unknown node", () => {
   const old = { name: 'old-ryzen', ready: false, cordoned: false, addresses: ['192.168.1.101'] };
   const nodes = [{ name: 'ryzen', ready: true, cordoned: false, addresses: ['192.168.1.101'] }, old];
   const survey = surveyWith({}, { kubernetes: ok({ nodes, evictable: {}, blocked: [] }) });

@@ -16,11 +16,11 @@ describe('nodes', () => {
   it.each([
     [3, 'all 3 nodes respond'],
     [1, 'the only node responds'],
-  ])('passes with %i that answer', (count, summary) => {
+  ])('passes with %i responding nodes', (count, summary) => {
     expect(nodesCheck({ nodes: controlPlanes(count) })).toMatchObject({ status: 'passed', summary });
   });
 
-  it('blocks for one that does not answer, with for how long and why', () => {
+  it('blocks on an unresponsive node, with the duration and the error', () => {
     const nodes = [...others, homelabNode('m1mac', {}, { contact: failingContact(2) })];
     const check = nodesCheck({ nodes, now: readAt + 6 * 60_000 });
     expect(check.status).toBe('blocked');
@@ -37,7 +37,7 @@ describe('nodes', () => {
     ]);
   });
 
-  it('blocks once for all whose requests are only pending', () => {
+  it('reports one blocker for all nodes whose requests are still pending', () => {
     const contact = { ...failingContact(2), isPending: true } as const;
     const nodes = [homelabNode('ryzen'), homelabNode('intel', {}, { contact }), homelabNode('m1mac', {}, { contact })];
     expect(nodesCheck({ nodes })).toMatchObject({
@@ -46,7 +46,7 @@ describe('nodes', () => {
     });
   });
 
-  it('lets a worker stay down that is left out, once its name was typed', () => {
+  it('allows an override for an unresponsive worker only if it is excluded', () => {
     const lost = makeNode('10.0.1.9', worker, { contact: failingContact(5) });
     const options = { nodes: [...others, lost] };
     expect(nodesCheck(options).findings[0]?.canOverride).toBe(false);
@@ -63,12 +63,12 @@ describe('nodes', () => {
     ['was not asked yet', initialContact],
     ['keeps us waiting', { ...initialContact, state: 'waiting', since: readAt }],
     ['failed once', failingContact(1)],
-  ] as const)('reads while one %s', (_, contact) => {
+  ] as const)('waits if a node %s', (_, contact) => {
     const nodes = [...others, homelabNode('m1mac', {}, { contact })];
     expect(nodesCheck({ nodes })).toMatchObject({ status: 'reading', summary: 'reading m1mac' });
   });
 
-  it('tells how many are read where there are many', () => {
+  it('shows a count instead of names when many nodes are loading', () => {
     const nodes = controlPlanes(5).map((node) => ({ ...node, contact: initialContact }));
     expect(nodesCheck({ nodes }).summary).toBe('reading 5 nodes');
   });
@@ -76,19 +76,19 @@ describe('nodes', () => {
   it.each([
     ['is not readable', denied, 'the Talos version of m1mac is unknown: not authorized'],
     ['is none', garbled, 'the Talos version of m1mac is unknown: it reports latest'],
-  ])('blocks for a version that %s', (_, version, summary) => {
+  ])('blocks, or warns for an excluded node, if the Talos version %s', (_, version, summary) => {
     const nodes = [...others, homelabNode('m1mac', { version })];
     expect(nodesCheck({ nodes })).toMatchObject({ status: 'blocked', summary });
     const leftOut = ['192.168.1.103'];
     expect(nodesCheck({ nodes, choices: { leftOut } })).toMatchObject({ status: 'warning', summary });
   });
 
-  it('reads while a version is read', () => {
+  it("waits while a node's version is loading", () => {
     const nodes = [...others, homelabNode('m1mac', { version: loadingState })];
     expect(nodesCheck({ nodes }).status).toBe('reading');
   });
 
-  it('blocks where it is not known whether one is a control plane', () => {
+  it("blocks if a node's role is unknown", () => {
     expect(
       nodesCheck({ nodes: [...others, makeNode('10.0.2.1', { machineType: denied, identity: 'x' })] }),
     ).toMatchObject({
@@ -99,7 +99,7 @@ describe('nodes', () => {
     expect(nodesCheck({ nodes }).status).toBe('reading');
   });
 
-  it('tells what keeps everything from being read once, not once a node', () => {
+  it('reports a cluster-wide access failure once, not per node', () => {
     const nodes = controlPlanes(3).map((node) => ({ ...node, contact: failingContact(4) }));
     const check = nodesCheck({
       nodes,
@@ -120,8 +120,8 @@ describe('nodes', () => {
   });
 });
 
-describe('one machine, one name', () => {
-  it('blocks for two names of one machine: it would be upgraded twice', () => {
+describe('ambiguous node addresses', () => {
+  it('block if a machine is listed twice, because it would be upgraded twice', () => {
     const [first, second, third] = controlPlanes(3);
     if (!first || !second || !third) throw new Error('three were made');
     const again = { ...first, address: 'cp-1.lan' };
@@ -133,14 +133,14 @@ describe('one machine, one name', () => {
     });
   });
 
-  it('does so for the only control plane as well, which would be drained and pass for its own neighbour', () => {
+  it('block if the only control plane is listed twice and would look like two', () => {
     const [only] = controlPlanes(1);
     if (!only) throw new Error('one was made');
     const plan = buildUpgradePlan(makeInput({ nodes: [only, { ...only, address: 'cp-1.lan' }] }));
     expect(plan.verdict).toBe('blocked');
   });
 
-  it('blocks for a node that is named by a virtual IP: in the middle it would be another machine', () => {
+  it('block if a node is listed by a virtual IP, which would move during the upgrade', () => {
     const nodes = controlPlanes(3);
     const configuration = ok({
       installImage: null,
@@ -157,7 +157,7 @@ describe('one machine, one name', () => {
   });
 });
 
-it('warns of a version that was told once, but not any more', () => {
+it("warns if a node's version was read earlier but cannot be read now", () => {
   const error = { kind: 'timeout', message: 'timed out', hint: null } as const;
   const value = { talosVersion: 'v1.13.1', architecture: 'amd64', platform: 'metal' };
   const version = { status: 'stale', value, at: readAt, error } as const;
@@ -167,14 +167,14 @@ it('warns of a version that was told once, but not any more', () => {
   });
 });
 
-it('tells how a plan is made without a worker that is gone', () => {
+it('suggests excluding an unresponsive worker', () => {
   const lost = makeNode('10.0.1.9', worker, { contact: failingContact(5) });
   expect(nodesCheck({ nodes: [...others, lost] }).findings[0]?.remedy).toBe(
     'bring it back, remove it from the cluster, or exclude it',
   );
 });
 
-it('never lets a silent node pass that may be a control plane', () => {
+it('allows no override for an unresponsive node that may be a control plane', () => {
   const lost = makeNode('10.0.1.9', { ...worker, machineType: denied }, { contact: failingContact(5) });
   const overrides = [{ check: 'nodes', address: '10.0.1.9' }] as const;
   expect(nodesCheck({ nodes: [...others, lost], choices: { leftOut: ['10.0.1.9'], overrides } })).toMatchObject({

@@ -25,12 +25,12 @@ const schematic = 'b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d
 const installer = (version: string, id = schematic) => `factory.talos.dev/metal-installer/${id}:${version}`;
 
 describe('other-upgrade', () => {
-  it('passes with nobody at it', () => {
+  it('passes if there is no sign of another upgrade', () => {
     expect(otherCheck({})).toMatchObject({ status: 'passed', summary: 'no sign of another upgrade' });
   });
 
   it.each(['upgrading', 'rebooting', 'installing', 'booting', 'shutting down', 'resetting'])(
-    'blocks while one is %s',
+    'blocks while a node is %s',
     (stage) => {
       const check = otherCheck(booted(30, stage));
       expect(check).toMatchObject({
@@ -47,15 +47,15 @@ describe('other-upgrade', () => {
     [299, 'm1mac rebooted 2 min ago: somebody else may be upgrading'],
     // The clock of the node is a little ahead.
     [-20, 'm1mac rebooted <1 min ago: somebody else may be upgrading'],
-  ])('warns of one that booted %i s ago', (ago, summary) => {
+  ])('warns of a node that booted %i s ago', (ago, summary) => {
     expect(otherCheck(booted(ago))).toMatchObject({ status: 'warning', summary });
   });
 
-  it.each([300, 86_400, -7200])('says nothing of one that booted %i s ago', (ago) => {
+  it.each([300, 86_400, -7200])('ignores a node that booted %i s ago', (ago) => {
     expect(otherCheck(booted(ago)).status).toBe('passed');
   });
 
-  it('warns of one that has just booted and whose clock is off', () => {
+  it("detects a recent boot even if the node's clock is off", () => {
     const hours = 2 * 3_600_000;
     const m1mac = homelabNode('m1mac', booted(30 - hours / 1000), { clockDifferenceMs: hours });
     const nodes = [homelabNode('ryzen'), homelabNode('intel'), m1mac];
@@ -65,7 +65,7 @@ describe('other-upgrade', () => {
     });
   });
 
-  it('warns of an installer that is of another upgrade', () => {
+  it('warns of a pulled installer image that is not part of this plan', () => {
     const foreign = installer('v1.13.8');
     expect(otherCheck({}, [foreign])).toMatchObject({
       status: 'warning',
@@ -73,7 +73,7 @@ describe('other-upgrade', () => {
     });
   });
 
-  it('says nothing of an installer that was pulled from here, for a target that is another now', () => {
+  it('ignores an installer image that talos-tui pulled for an earlier target', () => {
     const image = installer('v1.13.8');
     const nodes = [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac')];
     const surveys = { '192.168.1.103': readSurvey({ systemImages: ok([image]) }) };
@@ -90,11 +90,11 @@ describe('other-upgrade', () => {
     ['no upgrade', 'registry.k8s.io/etcd:v3.6.12'],
     ['no version', 'ghcr.io/siderolabs/installer:latest'],
     ['no reference', 'Not A Reference'],
-  ])('says nothing of the image of %s', (_, image) => {
+  ])('ignores a pulled image that suggests no other upgrade: %s', (_, image) => {
     expect(otherCheck({}, [image]).status).toBe('passed');
   });
 
-  it('never passes without the stage', () => {
+  it("does not pass while a node's stage is unreadable or loading", () => {
     expect(otherCheck({ machineStatus: denied }).status).toBe('warning');
     expect(otherCheck({ machineStatus: loadingState }).status).toBe('reading');
   });

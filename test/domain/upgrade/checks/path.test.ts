@@ -11,11 +11,11 @@ const version = (talosVersion: string) => ({ talosVersion, architecture: 'amd64'
 const to = (target: string | null) => ({ target: { version: target, image: null } });
 
 describe('path', () => {
-  it('passes with the only step', () => {
+  it('passes for a single-step path', () => {
     expect(pathCheck({})).toMatchObject({ status: 'passed', summary: 'v1.13.1 → v1.13.9' });
   });
 
-  it('tells which of several steps it is', () => {
+  it('shows the step number for a multi-step path', () => {
     const nodes = controlPlanes(3, { version: version('v1.6.4'), kubernetesVersion: 'v1.29.7' });
     const check = pathCheck({ nodes });
     expect(check.status).toBe('passed');
@@ -36,19 +36,19 @@ describe('path', () => {
     ['v1.13.0', 'warning'],
     ['v1.13.99', 'warning'],
     ['v1.14.0-rc.1', 'warning'],
-  ] as const)('takes over what is wrong with the way to %s', (target, status) => {
+  ] as const)('reports the problems of the upgrade path to %s', (target, status) => {
     const check = pathCheck({ choices: to(target) });
     expect(check.status).toBe(status);
     expect(check.findings.length).toBeGreaterThan(0);
   });
 
-  it('says nothing of a path of which the beginning is still read', () => {
+  it("waits without findings while a node's version is loading", () => {
     const nodes = [homelabNode('ryzen', { version: loadingState }), homelabNode('intel')];
     const check = pathCheck({ nodes, choices: to('v1.13.1') });
     expect(check).toMatchObject({ status: 'reading', summary: 'reading the version of ryzen', findings: [] });
   });
 
-  it('warns of one that is left out and falls behind', () => {
+  it('warns if an excluded node would fall two minors behind', () => {
     const behind = homelabNode('ryzen', { version: version('v1.11.6') });
     const nodes = [behind, homelabNode('intel'), homelabNode('m1mac')];
     expect(pathCheck({ nodes, choices: { leftOut: [behind.address] } })).toMatchObject({
@@ -57,7 +57,7 @@ describe('path', () => {
     });
   });
 
-  it('lets one be left out that is one minor behind', () => {
+  it('allows excluding a node that is one minor behind', () => {
     const behind = homelabNode('ryzen', { version: version('v1.12.11') });
     const nodes = [behind, homelabNode('intel'), homelabNode('m1mac')];
     expect(pathCheck({ nodes, choices: { leftOut: [behind.address] } }).status).toBe('passed');

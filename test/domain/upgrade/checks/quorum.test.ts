@@ -25,11 +25,11 @@ describe('quorum', () => {
     [3, 'passed', 'quorum is kept: 2 of 3 members stay up while a control plane is down'],
     [4, 'passed', 'quorum is kept: 3 of 4 members stay up while a control plane is down'],
     [5, 'passed', 'quorum is kept: 4 of 5 members stay up while a control plane is down'],
-  ] as const)('%i control planes', (count, status, summary) => {
+  ] as const)('is assessed for %i control planes', (count, status, summary) => {
     expect(quorumCheck({ nodes: controlPlanes(count) })).toMatchObject({ status, summary });
   });
 
-  it('tells what to do about one and two', () => {
+  it('gives advice for clusters with one or two control planes', () => {
     expect(quorumCheck({ nodes: controlPlanes(1) }).findings[0]?.remedy).toBe(
       'an etcd snapshot is taken first, nothing is drained, and you confirm by typing its name',
     );
@@ -43,7 +43,7 @@ describe('quorum', () => {
     );
   });
 
-  it('waits where two have a vote and a learner has none yet', () => {
+  it('blocks with two voters and a learner', () => {
     const learner = member('m1mac', { learner: true });
     const { status, findings } = quorumCheck({
       nodes: [homelabNode('ryzen'), homelabNode('intel'), learner],
@@ -59,11 +59,11 @@ describe('quorum', () => {
     ]);
   });
 
-  it('does not advise for two what is wrong where one is lost', () => {
+  it('advises bringing the member back if one of two is down', () => {
     expect(quorumCheck({ nodes: withLost(2, 1) }).findings[0]?.remedy).toContain('bring etcd on cp-2 back');
   });
 
-  it.each([1, 2])('of %i members that tell of themselves without a list, others may have a vote', (count) => {
+  it.each([1, 2])('blocks if %i members respond but the member list is unreadable', (count) => {
     const reason = 'the etcd member list is unknown, so there may be more voting members';
     const nodes = [...controlPlanes(count), ...workers(2)];
     const etcd = summarizeEtcd(nodes, denied);
@@ -78,7 +78,7 @@ describe('quorum', () => {
     });
   });
 
-  it('reads while the list of members is read', () => {
+  it('waits while the member list is loading', () => {
     const nodes = controlPlanes(3);
     expect(quorumCheck({ nodes, etcd: summarizeEtcd(nodes, loadingState) })).toMatchObject({
       status: 'reading',
@@ -92,11 +92,14 @@ describe('quorum', () => {
     [5, 1, 'passed', 'passed'],
     [5, 2, 'blocked', 'passed'],
     [5, 3, 'blocked', 'blocked'],
-  ] as const)('of %i members %i lost', (count, lost, forControlPlanes, forWorkers) => {
-    const nodes = [...withLost(count, lost), ...workers(2)];
-    expect(quorumCheck({ nodes }).status).toBe(forControlPlanes);
-    expect(quorumCheck({ nodes, choices: { leftOut: addresses(count) } }).status).toBe(forWorkers);
-  });
+  ] as const)(
+    'is assessed for control planes and workers with %i members, %i of them down',
+    (count, lost, forControlPlanes, forWorkers) => {
+      const nodes = [...withLost(count, lost), ...workers(2)];
+      expect(quorumCheck({ nodes }).status).toBe(forControlPlanes);
+      expect(quorumCheck({ nodes, choices: { leftOut: addresses(count) } }).status).toBe(forWorkers);
+    },
+  );
 
   it('has a remedy for a control plane without a member', () => {
     const others = controlPlanes(3);
@@ -111,7 +114,7 @@ describe('quorum', () => {
     });
   });
 
-  it('lets no control plane go, with the check of etcd, unless all are healthy and the others keep the quorum', () => {
+  it('passes together with the etcd check only for three or more members, all healthy', () => {
     const fault = fc.constantFrom('none', 'none', 'none', 'lost', 'learner');
     fc.assert(
       fc.property(fc.array(fault, { minLength: 1, maxLength: 7 }), (faults) => {
@@ -131,12 +134,12 @@ describe('quorum', () => {
     );
   });
 
-  it('says once what stands against all workers', () => {
+  it('reports one blocker for all workers', () => {
     const nodes = [...withLost(3, 2), ...workers(9)];
     expect(quorumCheck({ nodes, choices: { leftOut: addresses(3) } }).findings).toHaveLength(1);
   });
 
-  it('passes where only workers are upgraded, be there one control plane or two', () => {
+  it('passes if only workers are upgraded, even with one or two control planes', () => {
     for (const count of [1, 2]) {
       const nodes = [...controlPlanes(count), ...workers(2)];
       expect(quorumCheck({ nodes, choices: { leftOut: addresses(count) } })).toMatchObject({
@@ -146,7 +149,7 @@ describe('quorum', () => {
     }
   });
 
-  it('warns of a leader that does not go last of the control planes', () => {
+  it('warns if the etcd leader is not the last control plane to be upgraded', () => {
     const nodes = [...controlPlanes(3), ...workers(1)];
     expect(quorumCheck({ nodes, choices: { canary: '10.0.0.1' } })).toMatchObject({
       status: 'warning',
@@ -161,7 +164,7 @@ describe('quorum', () => {
     expect(quorumCheck({ nodes, choices: { canary: '10.0.1.1' } }).status).toBe('passed');
   });
 
-  it('warns where the leader is not known, and does not where it stays up', () => {
+  it('warns if the leader is unknown, but not if it is excluded', () => {
     const nodes = controlPlanes(3);
     const { etcd } = makeInput({ nodes });
     expect(quorumCheck({ nodes, etcd: { ...etcd, leaderId: null } })).toMatchObject({ status: 'warning' });
@@ -171,7 +174,7 @@ describe('quorum', () => {
   it.each([
     ['cannot be told', { etcdStatus: denied }, 'blocked'],
     ['is still read', { etcdStatus: loadingState }, 'reading'],
-  ] as const)('never passes where it %s', (_, facts, status) => {
+  ] as const)('does not pass if the etcd status %s', (_, facts, status) => {
     expect(quorumCheck({ nodes: controlPlanes(3, facts) }).status).toBe(status);
   });
 });

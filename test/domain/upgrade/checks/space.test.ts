@@ -18,7 +18,7 @@ function check(node: Partial<NodeSurvey>, plan: Partial<NodePlan> = {}) {
 }
 const room = (availableBytes: number, totalBytes: number) => check({ ephemeral: ok({ availableBytes, totalBytes }) });
 
-describe('EPHEMERAL', () => {
+describe('the EPHEMERAL space check', () => {
   it.each([
     // The doctor's limit: 85 % used.
     [3.1 * GB, 20 * GB, 'passed'],
@@ -29,11 +29,11 @@ describe('EPHEMERAL', () => {
     [1 * GB, 20 * GB, 'warning'],
     [0.99 * GB, 20 * GB, 'blocked'],
     [0, 20 * GB, 'blocked'],
-  ])('%d bytes of %d: %s', (free, total, status) => {
+  ])('with %d of %d bytes free has status %s', (free, total, status) => {
     expect(room(free, total).status).toBe(status);
   });
 
-  it('says how much there is', () => {
+  it('reports the free and total space', () => {
     expect(said(room(1.5 * GB, 20 * GB))[1]).toBe(
       'warning: 1.5 GB of 20.0 GB free on EPHEMERAL of ryzen: the kubelet evicts pods and removes images [192.168.1.101]',
     );
@@ -42,7 +42,7 @@ describe('EPHEMERAL', () => {
     );
   });
 
-  it('counts the volumes of their own that Talos 1.14 may have', () => {
+  it('accounts for the dedicated volumes of Talos 1.14', () => {
     const large = { availableBytes: 50 * GB, totalBytes: 100 * GB };
     const withVolumes = (own: Partial<Record<DedicatedVolumeName, number>>, ephemeral = large) => {
       const volumes = Object.entries(own).map(([name, free]) => ({
@@ -64,7 +64,7 @@ describe('EPHEMERAL', () => {
     expect(withVolumes({ LOG: 5 * GB }, full)[0]).toBe('blocked');
   });
 
-  it('warns where it is not mounted', () => {
+  it('warns if the volume is not mounted', () => {
     expect(said(check({ ephemeral: ok(null) }))).toEqual([
       'warning',
       'warning: could not check the free space of ryzen: EPHEMERAL is not mounted [192.168.1.101]',
@@ -72,14 +72,14 @@ describe('EPHEMERAL', () => {
   });
 });
 
-describe('the boot volume', () => {
+describe('the boot volume check', () => {
   const efi = (bytes: number): BootVolume => ({ label: 'EFI', bytes });
   const boot = (bytes: number): BootVolume => ({ label: 'BOOT', bytes });
   const grub = ok({ secureBoot: false, bootedWithUki: false });
   const uki = ok({ secureBoot: false, bootedWithUki: true });
   const untold = ok({ secureBoot: false, bootedWithUki: null });
 
-  it('warns if 1000 MiB have to hold large extensions twice', () => {
+  it('warns if 1000 MiB must hold two versions with large extensions', () => {
     const withExtension = (bytes: number, extension: string) =>
       said(
         check({ security: grub, bootVolumes: ok([boot(bytes)]) }, { image: imageWith({ extensions: [extension] }) }),
@@ -115,18 +115,18 @@ describe('the boot volume', () => {
       label: 'EFI',
       size: '105 MB',
     },
-  ])('warns when it is small: $name', ({ security, volumes, label, size }) => {
+  ])('warns of a small volume: $name', ({ security, volumes, label, size }) => {
     expect(said(check({ security, bootVolumes: ok(volumes) }))).toEqual([
       'warning',
       `warning: ${label} of ryzen is only ${size}: kernel and initramfs of two versions may not fit [192.168.1.101]`,
     ]);
   });
 
-  it('looks at no other one', () => {
+  it('ignores a small EFI partition if the node boots with GRUB', () => {
     expect(check({ security: grub, bootVolumes: ok([efi(105 * MB), boot(1000 * MB)]) }).status).toBe('passed');
   });
 
-  it('never passes where it is not told, as below 1.8', () => {
+  it('warns if no boot volume is reported, as before Talos 1.8', () => {
     expect(said(check({ bootVolumes: ok([]) }, { from: 'v1.7.7' }))).toEqual([
       'warning',
       'warning: could not check the boot volume of ryzen: not reported by Talos before 1.8 [192.168.1.101]',
@@ -138,7 +138,7 @@ describe('the boot volume', () => {
   });
 });
 
-it('waits for both readings, and warns where they fail', () => {
+it('waits while free space or boot volumes are loading, and warns if loading fails', () => {
   expect(check({ ephemeral: loadingState }).summary).toBe('reading the free space of ryzen');
   expect(check({ bootVolumes: loadingState }).summary).toBe('reading the boot volume of ryzen');
   expect(said(check({ ephemeral: failedWith('a'), bootVolumes: failedWith('b') }))).toEqual([
@@ -148,7 +148,7 @@ it('waits for both readings, and warns where they fail', () => {
   ]);
 });
 
-it('says once of several nodes that their Talos does not tell the boot volume', () => {
+it('gives one warning for all nodes whose Talos does not report the boot volume', () => {
   const input = makeInput({ survey: surveyWith({ bootVolumes: ok([]) }) });
   const draft = makeDraft(input, () => ({ from: 'v1.6.4' }));
   expect(said(spaceCheck(input, draft))).toEqual([

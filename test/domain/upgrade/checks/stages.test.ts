@@ -30,7 +30,7 @@ const service = (id: string, rest: Partial<TalosService> = {}): TalosService => 
 });
 
 describe('stages', () => {
-  it('passes with all running, ready and up', () => {
+  it('passes if all nodes are running and ready with healthy services', () => {
     expect(stagesCheck({})).toMatchObject({
       status: 'passed',
       summary: 'all nodes are running and ready, and all services are healthy',
@@ -38,7 +38,7 @@ describe('stages', () => {
   });
 
   it.each(['booting', 'maintenance', 'upgrading', 'shutting down', 'unknown'])(
-    'blocks for the stage %s, whatever is typed',
+    'blocks on the stage %s, with no override',
     (stage) => {
       const bootMarker = new Date(readAt - 60_000).toISOString();
       const check = stagesCheck({ machineStatus: status({ stage, ready: false, bootMarker }) });
@@ -50,7 +50,7 @@ describe('stages', () => {
     },
   );
 
-  it('lets a machine be upgraded that has been booting for an hour, and says what it waits for', () => {
+  it('allows upgrading a node stuck booting for an hour, and says what it waits for', () => {
     const machineStatus = status({
       stage: 'booting',
       ready: false,
@@ -81,7 +81,7 @@ describe('stages', () => {
 
   const unmetConditions = [{ name: 'staticPods', reason: 'kube-scheduler is not ready' }];
 
-  it('blocks for one that is not ready, until its name is typed', () => {
+  it('blocks on a node that is not ready, unless overridden', () => {
     const facts = { machineStatus: status({ ready: false, unmetConditions }) };
     expect(stagesCheck(facts)).toMatchObject({
       status: 'blocked',
@@ -91,7 +91,7 @@ describe('stages', () => {
     expect(stagesCheck(facts, { choices: { overrides } }).status).toBe('warning');
   });
 
-  it('blocks for one that is not ready and does not tell why', () => {
+  it('blocks on a node that is not ready and gives no reason', () => {
     expect(stagesCheck({ machineStatus: status({ ready: false }) })).toMatchObject({
       status: 'blocked',
       summary: 'm1mac: not ready; Talos gives no reason',
@@ -113,7 +113,7 @@ describe('stages', () => {
     expect(findings.map(({ reason }) => reason)).toEqual(['m1mac: kubelet not healthy', 'm1mac: ext-iscsid failed']);
   });
 
-  it('warns of a clock that is off, which etcd does not survive for long', () => {
+  it('warns of clock skew, which endangers etcd', () => {
     const nodes = [
       homelabNode('ryzen'),
       homelabNode('intel'),
@@ -125,7 +125,7 @@ describe('stages', () => {
     });
   });
 
-  it('does not tell the same service as unready, too', () => {
+  it('does not report an unhealthy service again as an unmet condition', () => {
     const machineStatus = status({
       ready: false,
       unmetConditions: [{ name: 'services', reason: 'kubelet not healthy, ext-iscsid not running' }],
@@ -139,7 +139,7 @@ describe('stages', () => {
   it.each([
     ['machineStatus', 'the stage'],
     ['services', 'the services'],
-  ] as const)('never passes without %s', (fact, what) => {
+  ] as const)('does not pass while %s is unreadable or loading', (fact, what) => {
     expect(stagesCheck({ [fact]: denied })).toMatchObject({
       status: 'warning',
       summary: `could not check ${what} of m1mac: not authorized`,
@@ -151,7 +151,7 @@ describe('stages', () => {
   });
 });
 
-it('does not hold the last stage of a worker against the others that is switched off for good', () => {
+it('ignores the last known stage of an excluded worker that is powered off', () => {
   const off = makeNode(
     '10.0.1.9',
     {

@@ -19,7 +19,7 @@ describe('talosctl', () => {
     ['v1.14.0', 'passed', 'talosctl v1.14.0: at most one minor apart'],
     ['v1.11.2', 'blocked', 'talosctl v1.11.2 and Talos v1.13.1 on intel are more than one minor apart'],
     ['v1.15.0', 'blocked', 'talosctl v1.15.0 and Talos v1.13.1 on intel are more than one minor apart'],
-  ] as const)('%s', (client, status, summary) => {
+  ] as const)('checks the version skew of client %s', (client, status, summary) => {
     expect(talosctlCheck([talosctl(client)])).toMatchObject({ status, summary });
   });
 
@@ -32,13 +32,13 @@ describe('talosctl', () => {
     expect(talosctlCheck(programs, { nodes, choices: { overrides: of([1, 2, 3]) } }).status).toBe('warning');
   });
 
-  it('goes by the one for the minor, and only by nodes that are upgraded', () => {
+  it("checks the binary configured for the node's minor, and only for nodes being upgraded", () => {
     const nodes = [...controlPlanes(3), ...workers(1, { version: version('v1.12.3') })];
     const one = talosctl('v1.12.5', '1.12', '/opt/1.12');
     expect(talosctlCheck([talosctl('v1.10.0'), one], { nodes }).status).toBe('passed');
   });
 
-  it('warns where it is too far from what the step brings', () => {
+  it('warns if it is more than one minor away from the target version', () => {
     const nodes = controlPlanes(3, { version: version('v1.12.11') });
     expect(talosctlCheck([talosctl('v1.11.2')], { nodes })).toMatchObject({
       status: 'warning',
@@ -46,7 +46,7 @@ describe('talosctl', () => {
     });
   });
 
-  it('reads while its version is read', () => {
+  it('waits while its version is loading', () => {
     const program = { path: '/usr/bin/talosctl', minor: null, version: loadingState };
     expect(talosctlCheck([program])).toMatchObject({
       status: 'reading',
@@ -70,7 +70,7 @@ describe('talosctl', () => {
     expect(talosctlCheck([{ ...program, version: denied }]).findings[0]?.remedy).toBe('check that it can be started');
   });
 
-  it('has nothing to look at where nothing is upgraded', () => {
+  it('is skipped if there is no node to upgrade', () => {
     const choices = { target: { version: 'v1.13.1', image: null } };
     expect(talosctlCheck([talosctl('v1.6.4')], { choices })).toMatchObject({
       status: 'skipped',
@@ -79,7 +79,7 @@ describe('talosctl', () => {
   });
 });
 
-it('blocks where what it tells is no version', () => {
+it('blocks if talosctl reports an invalid version', () => {
   expect(talosctlCheck([talosctl('master')])).toMatchObject({
     status: 'blocked',
     summary: 'the version of talosctl, for intel, m1mac, ryzen, is unknown: it reports master',

@@ -16,8 +16,8 @@ function ask(lab: HandlerLab, task: RunTask = { kind: 'upgrade' }) {
   return passUntil(lab.handlers.checkQuorum(state, nodeNamed(state, 'intel'), never));
 }
 
-describe('the other etcd members', () => {
-  it('are read in one call, through one of them, and let a node go while they hold the quorum', async () => {
+describe('the quorum check', () => {
+  it('reads the other etcd members in one call through one of them, and passes if they have quorum', async () => {
     const lab = await startHandlerLab();
     expect(await ask(lab)).toEqual({ blocker: null, hasResponse: true });
     expect(lab.calls.map(({ text }) => text).sort()).toEqual([
@@ -25,7 +25,7 @@ describe('the other etcd members', () => {
     ]);
   });
 
-  it('refuse it where one has died without anybody noticing', async () => {
+  it('blocks if another member has died unnoticed', async () => {
     const lab = await startHandlerLab();
     lab.runner.fault({ name: 'node-down', node: m1mac });
     expect(lab.node(m1mac).contact.state).toBe('answering');
@@ -37,7 +37,7 @@ describe('the other etcd members', () => {
     expect(Date.now() - startedAt).toBeLessThan(20_000);
   });
 
-  it('let the only member go, for there is nobody to ask', async () => {
+  it('passes without any call for a single-member etcd', async () => {
     const lab = await startHandlerLab();
     const run = lab.begin();
     updateStore(lab.store, (state) => {
@@ -49,7 +49,7 @@ describe('the other etcd members', () => {
     expect(lab.calls).toEqual([]);
   });
 
-  it('are not asked where the user has overridden the quorum', async () => {
+  it('is skipped if the user has overridden it', async () => {
     const lab = await startHandlerLab();
     const overrides = [{ check: 'quorum' as const, address: '192.168.1.102' }];
     lab.runner.fault({ name: 'node-down', node: m1mac });

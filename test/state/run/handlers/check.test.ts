@@ -58,7 +58,7 @@ describe('a plan that names a node by a virtual IP', () => {
 });
 
 describe('the preflight of one node', () => {
-  it('is made from values that were read after it was begun', async () => {
+  it('uses only values read after it started', async () => {
     const { lab, state } = await prepared();
     const at = Date.now();
     const { blocked, found, checks } = await check(lab, state);
@@ -90,7 +90,7 @@ describe('the preflight of one node', () => {
     expect(since(lab, at, 'image pull')).toEqual([]);
   });
 
-  it('reads all once more where a survey was under way', async () => {
+  it('reads everything again if a survey was already running', async () => {
     const { lab, state } = await prepared();
     lab.survey.refresh();
     await vi.advanceTimersByTimeAsync(10);
@@ -109,26 +109,23 @@ describe('the preflight of one node', () => {
     expect(blocked.join()).toContain('m1mac');
   });
 
-  it.each(['upgrade', 'reboot'] as const)(
-    'does not allow reading a list of the etcd members of before pass where it cannot now: %s',
-    async (action) => {
-      const { lab, state } = await prepared();
-      lab.intercept = ({ command }) => {
-        const error: Failure = { kind: 'timeout', message: 'no response within 10 s', hint: null };
-        if (command[0] === 'read') {
-          updateStore(lab.store, (cluster) => ({
-            ...cluster,
-            etcdMembers: withError(cluster.etcdMembers, error, Date.now()),
-          }));
-        }
-        return undefined;
-      };
-      const { blocked } = await check(lab, state, action);
-      expect(blocked).toEqual(['the etcd member list cannot be read: no response within 10 s']);
-    },
-  );
+  it.each(['upgrade', 'reboot'] as const)('blocks instead of using a stale etcd member list: %s', async (action) => {
+    const { lab, state } = await prepared();
+    lab.intercept = ({ command }) => {
+      const error: Failure = { kind: 'timeout', message: 'no response within 10 s', hint: null };
+      if (command[0] === 'read') {
+        updateStore(lab.store, (cluster) => ({
+          ...cluster,
+          etcdMembers: withError(cluster.etcdMembers, error, Date.now()),
+        }));
+      }
+      return undefined;
+    };
+    const { blocked } = await check(lab, state, action);
+    expect(blocked).toEqual(['the etcd member list cannot be read: no response within 10 s']);
+  });
 
-  it('pulls the image again where Talos has removed it', async () => {
+  it('pulls the image again if Talos has removed it', async () => {
     const { lab, state } = await prepared();
     lab.intercept = ({ command, nodes }) =>
       command[0] === 'image' && command[1] === 'list' && nodes.length > 0
@@ -141,7 +138,7 @@ describe('the preflight of one node', () => {
     expect(lab.told).toContain('pulling the image on intel');
   });
 
-  it('waits for a pull that has failed before', async () => {
+  it('is not blocked by an earlier failed pull', async () => {
     const { lab, state } = await prepared();
     updateSurvey(lab.surveyStore, (survey) => {
       const image = nodeNamed(state, 'intel').image ?? '';
@@ -151,7 +148,7 @@ describe('the preflight of one node', () => {
     expect((await check(lab, state)).blocked).toEqual([]);
   });
 
-  it('goes on without a boot id, and says so', async () => {
+  it('continues with a warning if the boot id cannot be read', async () => {
     const { lab, state } = await prepared();
     lab.intercept = ({ command }) =>
       command[0] === 'read'
@@ -163,7 +160,7 @@ describe('the preflight of one node', () => {
     expect(found?.warnings).toContainEqual(expect.stringMatching(/^the boot id of intel cannot be read: /));
   });
 
-  it('of a read-only session pulls nothing, and blocks', async () => {
+  it('blocks and pulls nothing in a read-only session', async () => {
     const { lab, state } = await prepared();
     updateStore(lab.store, (cluster) => ({ ...cluster, readOnly: true }));
     const at = Date.now();
@@ -210,23 +207,26 @@ describe('without a list of etcd members', () => {
   }
   const reason = 'the etcd member list cannot be read: no leader';
 
-  it('nothing is taken down', async () => {
+  it('the check blocks', async () => {
     const { blocked } = await unlisted([]);
     expect(blocked).toEqual([reason]);
   });
 
-  it.each(['etcd', 'quorum'] as const)('but for those who have typed so of this node: %s', async (id) => {
-    const { blocked, found } = await unlisted([{ check: id, address: intel }]);
-    expect(blocked).toEqual([]);
-    expect(found?.warnings).toContain(reason);
-    expect((await unlisted([{ check: id, address: '192.168.1.103' }])).blocked).toEqual([reason]);
-  });
+  it.each(['etcd', 'quorum'] as const)(
+    'the check only warns if the user has overridden "%s" for this node',
+    async (id) => {
+      const { blocked, found } = await unlisted([{ check: id, address: intel }]);
+      expect(blocked).toEqual([]);
+      expect(found?.warnings).toContain(reason);
+      expect((await unlisted([{ check: id, address: '192.168.1.103' }])).blocked).toEqual([reason]);
+    },
+  );
 });
 
-describe('what is not answered in time', () => {
+describe('a check with slow reads', () => {
   const hangs = new Promise<CallResult>(() => {});
 
-  it('blocks, of the plan', async () => {
+  it('blocks after the timeout, and names the pending nodes', async () => {
     const { lab, state } = await prepared();
     lab.intercept = ({ command }) => (command[1] === 'securitystate' ? hangs : undefined);
     const { blocked, found } = await check(lab, state);
@@ -234,13 +234,13 @@ describe('what is not answered in time', () => {
     expect(found).toBeNull();
   });
 
-  it('is read again, and does not block if it is answered then', async () => {
+  it('retries, and passes if the second read succeeds', async () => {
     const { lab, state } = await prepared();
     vi.spyOn(lab.survey, 'readFresh').mockReturnValueOnce(new Promise(() => {}));
     expect((await check(lab, state)).blocked).toEqual([]);
   });
 
-  it('settles at once where nobody waits for it', async () => {
+  it('returns immediately when aborted', async () => {
     const { lab, state } = await prepared();
     const abort = new AbortController();
     const work = lab.handlers.check(state, nodeNamed(state, 'intel'), 'upgrade', lab.notify, abort.signal);

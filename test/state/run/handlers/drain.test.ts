@@ -42,12 +42,12 @@ it('a node stays cordoned for its step once its pods are gone', async () => {
   expect(await drain(async () => left.shift() ?? [])).toEqual({ reason: null, cordons: [true] });
 });
 
-it('a pod that may not go keeps the step from starting', async () => {
+it('a pod that cannot be evicted keeps the step from starting', async () => {
   const { reason, cordons } = await drain(async () => [{ pod: 'default/db-0', refusal: 'its budget' }]);
   expect(reason).toMatch(/not drained after 5 min: .*default\/db-0 cannot be evicted: its budget$/);
   expect(cordons).toEqual([true]);
 });
 
-it('a node that somebody has cordoned is left as it is', async () => {
+it('an already cordoned node is not cordoned again', async () => {
   expect(await drain(async () => [], true)).toEqual({ reason: null, cordons: [] });
 });

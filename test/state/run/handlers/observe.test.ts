@@ -33,8 +33,8 @@ const silent = {
   member: 'not known',
 };
 
-describe('one look', () => {
-  it('tells all of a node that is well, and never through itself', async () => {
+describe('observing a node', () => {
+  it('returns the full state of a healthy node, never using it as the endpoint', async () => {
     const lab = await startHandlerLab();
     const state = lab.begin();
     for (const name of ['ryzen', 'intel', 'm1mac']) {
@@ -60,7 +60,7 @@ describe('one look', () => {
     }
   });
 
-  it('is one call where the node does not answer', async () => {
+  it('makes only one call if the node does not respond', async () => {
     const lab = await startHandlerLab();
     const state = lab.begin();
     lab.runner.fault({ name: 'node-down', node: intel });
@@ -68,7 +68,7 @@ describe('one look', () => {
     expect(lab.calls).toHaveLength(1);
   });
 
-  it('goes through another endpoint where the first is down as well', async () => {
+  it('uses another endpoint if the first one is down', async () => {
     const lab = await startHandlerLab();
     const state = lab.begin();
     await observe(lab, state, 'm1mac');
@@ -80,7 +80,7 @@ describe('one look', () => {
     expect(lab.calls.some(({ text }) => text.endsWith(`-e ${m1mac}`))).toBe(false);
   });
 
-  it('is in the store afterwards', async () => {
+  it('updates the cluster store', async () => {
     const lab = await startHandlerLab();
     const state = lab.begin();
     lab.intercept = ({ command }) =>
@@ -118,7 +118,7 @@ it('a service that Talos 1.8.3 lists as "Fail" without ever checking it does not
 });
 
 describe('a machine that comes back with another address', () => {
-  it('is found there, however long it was away, and its member is in sync', async () => {
+  it('is found at the new address even after a long outage, with its etcd member in sync', async () => {
     const odd = createAddresses();
     const lab = await startHandlerLab({}, odd);
     const state = lab.begin();
@@ -144,7 +144,7 @@ describe('a machine that comes back with another address', () => {
   });
 });
 
-describe('the member of etcd', () => {
+describe("the node's etcd member", () => {
   async function memberWith(status: string, members?: string) {
     const lab = await startHandlerLab();
     const state = lab.begin();
@@ -157,11 +157,11 @@ describe('the member of etcd', () => {
     return (await observe(lab, state)).member;
   }
 
-  it('that tells no status is behind', async () => {
+  it('is "behind" if it returns no status', async () => {
     expect(await memberWith('rpc error: code = Unknown desc = error getting status\n')).toBe('behind');
   });
 
-  it('that stands in no list is gone', async () => {
+  it('is "gone" if it is not in the member list', async () => {
     const members = [
       'NODE            ID                 HOSTNAME   PEER URLS                    CLIENT URLS                  LEARNER',
       `${ryzen}   00000000000000f1   ryzen      https://${ryzen}:2380   https://${ryzen}:2379   false`,
@@ -171,12 +171,12 @@ describe('the member of etcd', () => {
     expect(await memberWith('error\n', members)).toBe('gone');
   });
 
-  it('is not known where nobody tells the list', async () => {
+  it('is "not known" if the member list cannot be read', async () => {
     expect(await memberWith('error\n', 'nothing of use')).toBe('not known');
   });
 });
 
-describe('the member of a machine that was wiped', () => {
+describe('the etcd member of a wiped machine', () => {
   const reset = {
     kind: 'reset',
     graceful: true,
@@ -221,7 +221,7 @@ describe('the member of a machine that was wiped', () => {
     return (await observe(lab, state)).member;
   }
 
-  it('is the one that it had before: gone only once that is not listed', async () => {
+  it('is "gone" only once its previous ID is no longer listed', async () => {
     const [own, other] = ['aaaaaaaaaaaaaaa1', 'aaaaaaaaaaaaaaa2'];
     expect(await memberOf(own, [own, other])).not.toBe('gone');
     expect(await memberOf(own, [other])).toBe('gone');

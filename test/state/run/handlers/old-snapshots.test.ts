@@ -28,18 +28,18 @@ function saved(day: number, revision = day, below = ''): RunSnapshot {
 
 const daysLeft = (): readonly number[] => readdirSync(folder).map((file) => Number(/-(\d\d)T/.exec(file)?.[1]));
 
-it('the newest three stay, and every file that no ended run of this cluster names', async () => {
+it('keeps the newest three snapshots, and any file not from a finished run of this cluster', async () => {
   saved(1);
   expect(await removeOldSnapshots(saved(6), [saved(5), saved(4), saved(3), saved(2)])).toBe(2);
   expect(daysLeft()).toEqual([1, 4, 5, 6]);
 });
 
-it('the snapshot from before the cluster was reset and created again stays', async () => {
+it('keeps the snapshot from before the cluster was reset and recreated', async () => {
   await removeOldSnapshots(saved(5), [saved(1, 9000), saved(2), saved(3), saved(4)]);
   expect(daysLeft()).toEqual([1, 3, 4, 5]);
 });
 
-it('a file that was changed or lies elsewhere stays, and a missing one takes no place', async () => {
+it('keeps modified files and files in other folders, and does not count missing ones', async () => {
   const [changed, elsewhere, missing] = [saved(1), saved(2, 2, 'other'), saved(5)];
   writeFileSync(changed.path, 'mine');
   rmSync(missing.path);

@@ -81,7 +81,7 @@ describe('before the first node', () => {
     expect(lab.told).toContain('deleted 1 etcd snapshot of earlier runs');
   });
 
-  it('what is done already is not done again', async () => {
+  it('an intact snapshot and finished pulls are not repeated', async () => {
     const lab = await startHandlerLab();
     writesSnapshots(lab);
     const state = lab.begin();
@@ -109,7 +109,7 @@ describe('before the first node', () => {
     expect(lab.told.at(-1)).toBe('image pulled on 2 of 2 nodes');
   });
 
-  it('an image that cannot be pulled is told with its node, and tried again the next time', async () => {
+  it('a failed pull is reported with its node, and retried the next time', async () => {
     const lab = await startHandlerLab();
     writesSnapshots(lab);
     const writing = lab.intercept;
@@ -129,7 +129,7 @@ describe('before the first node', () => {
   });
 });
 
-describe('no snapshot', () => {
+describe('preparation fails on a snapshot', () => {
   const refused = answer({
     exitCode: 1,
     stderr: 'error reading: rpc error: code = PermissionDenied desc = not authorized\n',
@@ -155,7 +155,7 @@ describe('no snapshot', () => {
     expect(callsOf(lab, 'image pull')).toEqual([]);
   });
 
-  it('where its folder cannot be made', async () => {
+  it('whose folder cannot be created', async () => {
     const lab = await startHandlerLab();
     writeFileSync(path.join(lab.folder, 'snapshots'), 'a file');
     const { problems } = await prepare(lab, lab.begin());
@@ -163,7 +163,7 @@ describe('no snapshot', () => {
     expect(callsOf(lab, 'etcd snapshot')).toEqual([]);
   });
 
-  it('where nothing may be changed', async () => {
+  it('in a read-only session', async () => {
     const lab = await startHandlerLab();
     const state = lab.begin();
     updateStore(lab.store, (cluster) => ({ ...cluster, readOnly: true }));
@@ -172,7 +172,7 @@ describe('no snapshot', () => {
     expect(lab.calls).toEqual([]);
   });
 
-  it('where no member is well', async () => {
+  it('when no healthy etcd member responds', async () => {
     const lab = await startHandlerLab();
     const state = lab.begin();
     for (const node of ['192.168.1.101', '192.168.1.102', '192.168.1.103'])
@@ -182,7 +182,7 @@ describe('no snapshot', () => {
   });
 });
 
-it('an abort ends the pulls, and nothing is begun after it', async () => {
+it('an abort cancels the pulls, and nothing starts after it', async () => {
   const lab = await startHandlerLab();
   writesSnapshots(lab);
   const writing = lab.intercept;

@@ -21,7 +21,7 @@ describe('a cordon', () => {
   const setCordon = (lab: HandlerLab, cordoned: boolean) =>
     passUntil(lab.handlers.setCordon(nodeNamed(lab.begin(), 'intel'), cordoned, never));
 
-  it('is set and lifted by the name in Kubernetes, and noted', async () => {
+  it('is set and removed using the Kubernetes node name, and written to the audit log', async () => {
     const lab = await startHandlerLab();
     expect(await setCordon(lab, true)).toBeNull();
     expect(await setCordon(lab, false)).toBeNull();
@@ -37,14 +37,14 @@ describe('a cordon', () => {
     expect(lab.calls.filter(({ text }) => text.startsWith('kubeconfig'))).toEqual([]);
   });
 
-  it('is found on every node that has one, asked now', async () => {
+  it('is listed from a fresh read of the nodes', async () => {
     const lab = await startHandlerLab();
     expect(await passUntil(lab.handlers.listCordons(never))).toEqual([]);
     lab.runner.fault({ name: 'cordoned', node: intel });
     expect(await passUntil(lab.handlers.listCordons(never))).toEqual([{ address: intel, name: 'intel' }]);
   });
 
-  it('that is not taken is told with the command to do it by hand', async () => {
+  it('reports a rejected change with the kubectl command to run manually', async () => {
     const lab = await startHandlerLab();
     lab.setCordon.mockRejectedValueOnce(new AppError('permission', 'the API does not allow changes to it'));
     expect(await setCordon(lab, false)).toBe(
@@ -53,7 +53,7 @@ describe('a cordon', () => {
     expect(lab.notes.at(-1)?.outcome).toBe('the API does not allow changes to it');
   });
 
-  it('is not asked for when it cannot be noted', async () => {
+  it('is not attempted if the audit log cannot be written', async () => {
     const note = () => {
       throw new AppError('other', 'the audit log cannot be written');
     };
@@ -62,7 +62,7 @@ describe('a cordon', () => {
     expect(lab.setCordon).not.toHaveBeenCalled();
   });
 
-  it('is not asked for without a kubeconfig, a name, or the right to change anything', async () => {
+  it('is not attempted without a kubeconfig, a node name, or permission to make changes', async () => {
     const lab = await startHandlerLab();
     const state = lab.begin();
     const node = nodeNamed(state, 'intel');
@@ -96,7 +96,7 @@ describe('a cordon', () => {
   });
 });
 
-it('the configuration is compared on the machine that the command goes to, wherever its address leads now', async () => {
+it('compares the configuration at the address that the command will be sent to', async () => {
   const digests = vi.fn(async () => ({ active: 'theirs', disk: 'theirs' }));
   const configurations = { digests } as unknown as HandlerOptions['configurations'];
   const lab = await startHandlerLab({ configurations });
@@ -123,7 +123,7 @@ it('the configuration is compared on the machine that the command goes to, where
   expect(digests.mock.calls[0]).toEqual(['192.168.1.202', configuration, never]);
 });
 
-it('what runs in an older version than Talos brings is found on any node', async () => {
+it('reports components on any node that are older than the manifests bundled with Talos', async () => {
   const lab = await startHandlerLab();
   const image = 'registry.k8s.io/coredns/coredns';
   lab.intercept = ({ command, nodes }) => {
@@ -155,7 +155,7 @@ describe('the gate', () => {
     return { reason, seconds: (Date.now() - at) / 1000 };
   }
 
-  it('is a time to wait', async () => {
+  it('waits for the soak time', async () => {
     const lab = await startHandlerLab();
     const { reason, seconds } = await gate(lab, { soak: 120 });
     expect(reason).toBeNull();
@@ -164,7 +164,7 @@ describe('the gate', () => {
     expect(lab.gateCalls).toEqual([]);
   });
 
-  it('is a command that has passed', async () => {
+  it('runs its command with the next node in the environment, and passes on success', async () => {
     const lab = await startHandlerLab();
     expect((await gate(lab, { gateCommand: command })).reason).toBeNull();
     expect(lab.gateCalls).toMatchObject([
@@ -182,7 +182,7 @@ describe('the gate', () => {
     ]);
   });
 
-  it('is tried again, and then it is over', async () => {
+  it('fails after three attempts, 15 s apart', async () => {
     const lab = await startHandlerLab();
     const failed = { kind: 'code', code: 1, signal: null, lastOutput: 'one\n\u001b[31mnot yet\n' } as const;
     lab.gateEnds.push(failed, { kind: 'too long', lastOutput: '' }, { ...failed, code: null, signal: 'SIGKILL' });
@@ -197,14 +197,14 @@ describe('the gate', () => {
     expect([(second ?? 0) - (first ?? 0), (third ?? 0) - (second ?? 0)]).toEqual([15_000, 15_000]);
   });
 
-  it('is passed at a later try', async () => {
+  it('passes if a retry succeeds', async () => {
     const lab = await startHandlerLab();
     lab.gateEnds.push({ kind: 'code', code: 7, signal: null, lastOutput: '' });
     expect((await gate(lab, { gateCommand: command })).reason).toBeNull();
     expect(lab.gateCalls).toHaveLength(2);
   });
 
-  it('that cannot be started is not tried again', async () => {
+  it('does not retry a command that cannot be started', async () => {
     const lab = await startHandlerLab();
     lab.gateEnds.push({ kind: 'not started', reason: 'spawn make ENOENT' });
     expect((await gate(lab, { gateCommand: command })).reason).toBe(
@@ -213,7 +213,7 @@ describe('the gate', () => {
     expect(lab.gateCalls).toHaveLength(1);
   });
 
-  it('has never passed when it was aborted', async () => {
+  it('does not pass if it is aborted', async () => {
     const lab = await startHandlerLab();
     const state = lab.begin({ soak: 3600, gateCommand: command });
     const abort = new AbortController();
@@ -248,7 +248,7 @@ describe('a support bundle', () => {
     expect(lab.calls.find(({ text }) => text.startsWith('support'))?.timeoutMs).toBe(600_000);
   });
 
-  it('is encrypted for nobody, and told where something may be missing', async () => {
+  it('is unencrypted with talosctl 1.14, and comes with a warning if it may be incomplete', async () => {
     const lab = await startHandlerLab();
     updateSurvey(lab.surveyStore, (survey) => ({
       ...survey,
@@ -268,7 +268,7 @@ describe('a support bundle', () => {
     expect(words).toMatch(/is in .*; it may be incomplete: .*one of them is away/);
   });
 
-  it('is none where nothing was written', async () => {
+  it('is reported as failed if talosctl wrote no file', async () => {
     const lab = await startHandlerLab();
     lab.intercept = ({ command }) =>
       command[0] === 'support' ? Promise.resolve(answer({ exitCode: 1, stderr: 'error: full\n' })) : undefined;
@@ -277,8 +277,8 @@ describe('a support bundle', () => {
   });
 });
 
-describe('the images of the configurations', () => {
-  it('are read again, of the nodes that answer', async () => {
+describe('the configured install images', () => {
+  it('are reread from the responding nodes in one call', async () => {
     const lab = await startHandlerLab();
     const { plan } = lab.begin();
     lab.runner.fault({ name: 'node-down', node: intel });

@@ -79,8 +79,8 @@ function startWatch(phase: RunPhase = 'checking', task: RunTask = { kind: 'upgra
   };
 }
 
-describe('where the one endpoint is the node at work', () => {
-  it('nobody can be asked, which says nothing of the others until they are asked again', () => {
+describe('losing contact with all nodes', () => {
+  it('is not reported while the run is working on the only endpoint', () => {
     const watch = startWatch('working');
     for (const name of names) watch.set(name, {}, { contact: failingContact(3) });
     vi.advanceTimersByTime(60_000);
@@ -93,7 +93,7 @@ describe('where the one endpoint is the node at work', () => {
     watch.stop();
   });
 
-  it('one that stays away is told of all the same', () => {
+  it('reports a node that stays unresponsive after the endpoint is back', () => {
     const watch = startWatch('working');
     for (const name of names) watch.set(name, {}, { contact: failingContact(3) });
     vi.advanceTimersByTime(10_000);
@@ -103,7 +103,7 @@ describe('where the one endpoint is the node at work', () => {
     watch.stop();
   });
 
-  it('before a node goes down it pauses the run', () => {
+  it('pauses the run if it has not yet taken a node down', () => {
     const watch = startWatch('confirming');
     for (const name of names) watch.set(name, {}, { contact: failingContact(3) });
     watch.pass();
@@ -112,8 +112,8 @@ describe('where the one endpoint is the node at work', () => {
   });
 });
 
-describe('what disturbs a run', () => {
-  it('is not a node that its configuration on trial has cut off', () => {
+describe('the cluster watch during a run', () => {
+  it('ignores a node that is cut off by its trial configuration', () => {
     const watch = startWatch();
     watch.onTrial();
     watch.set('intel', {}, { contact: failingContact(3) });
@@ -125,7 +125,7 @@ describe('what disturbs a run', () => {
     watch.stop();
   });
 
-  it('is told once, until it has gone away', () => {
+  it('reports a disturbance once, and again only if it clears and returns', () => {
     const { told: reported, set, pass } = startWatch();
     set('ryzen', cordoned('ryzen'));
     expect(reported).toEqual([]);
@@ -141,7 +141,7 @@ describe('what disturbs a run', () => {
     expect(reported).toHaveLength(2);
   });
 
-  it('is looked at once for many changes', () => {
+  it('evaluates a burst of changes only once', () => {
     const { told: reported, set, pass } = startWatch();
     set('ryzen', cordoned('ryzen'));
     set('ryzen');
@@ -149,7 +149,7 @@ describe('what disturbs a run', () => {
     expect(reported).toEqual([]);
   });
 
-  it('is nothing that happens to the node at work', () => {
+  it('ignores changes to the node being worked on', () => {
     const { told: reported, set, pass, go } = startWatch('working');
     set('intel', cordoned('intel'));
     pass();
@@ -166,7 +166,7 @@ describe('what disturbs a run', () => {
     expect(reported).toEqual([expect.stringContaining('m1mac has rebooted')]);
   });
 
-  it('is nothing that has happened to it before it was done, and all after that', () => {
+  it('ignores changes to a node until it is done, and reports later ones', () => {
     const { told: reported, set, pass, go } = startWatch('working');
     // Its last news comes together with its verdict.
     set('intel', { ...booted('after'), ...cordoned('intel') });
@@ -179,7 +179,7 @@ describe('what disturbs a run', () => {
     expect(reported).toEqual([expect.stringContaining('intel has rebooted')]);
   });
 
-  it('is no reboot by the run, also where its whole turn has passed before anybody looked', () => {
+  it('ignores a reboot caused by the run, even if the step finished between two checks', () => {
     const { told: reported, set, pass, go, rebooted } = startWatch('working');
     set('intel', booted('first'));
     go('checking', 1);
@@ -193,7 +193,7 @@ describe('what disturbs a run', () => {
     expect(reported).toEqual([expect.stringContaining('intel has rebooted')]);
   });
 
-  it('is still seen where it came together with the verdict of the node at work', () => {
+  it('reports a change on another node that coincides with the end of a step', () => {
     const { told: reported, set, pass, go } = startWatch('working');
     set('intel', booted('after'));
     set('ryzen', cordoned('ryzen'));
@@ -202,7 +202,7 @@ describe('what disturbs a run', () => {
     expect(reported).toEqual([expect.stringContaining('ryzen was cordoned')]);
   });
 
-  it('is nothing that was there when a pause was continued', () => {
+  it('does not report existing disturbances again when a paused run resumes', () => {
     const { told: reported, set, pass, go } = startWatch();
     set('ryzen', cordoned('ryzen'));
     pass();
@@ -219,7 +219,7 @@ describe('what disturbs a run', () => {
     expect(reported.at(-1)).toContain('ryzen has rebooted');
   });
 
-  it('is a node that was silent in the beginning, came back, and is silent again', () => {
+  it('reports a node that was unresponsive, came back, and stops responding again', () => {
     const { told: reported, set, pass } = startWatch('paused');
     set('ryzen', {}, { contact: failingContact(4) });
     pass();
@@ -231,7 +231,7 @@ describe('what disturbs a run', () => {
     expect(reported.join()).toContain('ryzen stopped responding');
   });
 
-  it('is a cordon of a node whose cordon was not known in the beginning', () => {
+  it('reports a cordon on a node whose cordon state was unknown at first', () => {
     const { told: reported, set, pass } = startWatch();
     set('ryzen', { kubernetes: { status: 'loading' } });
     pass();
@@ -242,7 +242,7 @@ describe('what disturbs a run', () => {
     expect(reported).toEqual([expect.stringContaining('ryzen was cordoned')]);
   });
 
-  it('is the quorum, when members beside the node at work are lost', () => {
+  it('reports quorum loss if another member is lost besides the node being worked on', () => {
     const { told: reported, set, pass } = startWatch('working');
     const lost = { contact: failingContact(4) };
     set('intel', {}, lost);
@@ -259,7 +259,7 @@ describe('what disturbs a run', () => {
   });
 });
 
-it('nothing is told any more after the end', () => {
+it('reports nothing after the watch is stopped', () => {
   const { told: reported, set, stop, pass } = startWatch();
   set('ryzen', cordoned('ryzen'));
   stop();
@@ -273,7 +273,7 @@ describe('a run that switches nodes off', () => {
   const off = { contact: failingContact(3) };
   const task = (overrides: readonly PowerOverride[] = []) => ({ kind: 'shutdown', force: false, overrides }) as const;
 
-  it('misses nothing that it has taken away, and all else', () => {
+  it('ignores the nodes it has shut down, but reports other disturbances', () => {
     const watch = startWatch('working', task());
     watch.started(0);
     watch.set('intel', {}, off);
@@ -288,7 +288,7 @@ describe('a run that switches nodes off', () => {
     expect(watch.told).toEqual(['ryzen was cordoned: somebody else may be about to upgrade it']);
   });
 
-  it('is told of a node that it is still to take away', () => {
+  it('reports a node that goes down before its turn', () => {
     const watch = startWatch('working', task());
     watch.started(0);
     watch.set('intel', {}, off);
@@ -299,7 +299,7 @@ describe('a run that switches nodes off', () => {
     expect(watch.told.join()).toContain('m1mac');
   });
 
-  it('is told of a quorum that is lost otherwise, but where that was typed', () => {
+  it('reports an unexpected quorum loss, unless the quorum check was overridden', () => {
     for (const [overrides, count] of [
       [[], 1],
       [[{ check: 'quorum', address: addressOf('m1mac') }], 0],
