@@ -81,16 +81,25 @@ export function createReadPace(minTimeoutMs: number): ReadPace {
     return Math.max(minTimeoutMs, Math.min(maxPatienceMs, Math.round((4 * latency) / 1000) * 1000));
   }
 
+  function getRetryTimeoutMs(call: PacedCall): number {
+    const doublings = call.command[0] === 'get' ? (misses.get(getKey(call)) ?? 0) % (maxDoublings + 1) : 0;
+    return Math.min(maxPatienceMs, minTimeoutMs * 2 ** doublings);
+  }
+
+  function recordTimeout(call: PacedCall, durationMs: number): void {
+    const count = misses.get(getKey(call)) ?? 0;
+    // The same attempt through two endpoints counts once.
+    if (count === 0 || durationMs > 0.75 * getRetryTimeoutMs(call)) misses.set(getKey(call), count + 1);
+    responding.delete(String(call.nodes));
+  }
+
   return {
     latencyMs,
     patienceMs,
     record(call, { exitCode, failure, durationMs }) {
       const { nodes } = call;
       if (failure === null) misses.delete(getKey(call));
-      else if (failure.kind === 'timeout' && nodes.length === 1) {
-        misses.set(getKey(call), (misses.get(getKey(call)) ?? 0) + 1);
-        responding.delete(String(nodes));
-      }
+      else if (failure.kind === 'timeout' && nodes.length === 1) recordTimeout(call, durationMs);
       // A failed call may have spent its time dialling a dead node.
       if (exitCode !== 0 || call.timeoutMs > Math.max(minTimeoutMs, maxMeasuredTimeoutMs)) return;
       const ms = durationMs / getWeight(call);
@@ -102,10 +111,7 @@ export function createReadPace(minTimeoutMs: number): ReadPace {
       }
     },
     overdueMs: (call) => Math.max(minOverdueMs, 3 * (latencyMs(call.nodes) ?? 0) * getWeight(call)),
-    timeoutMs(call) {
-      const doublings = call.command[0] === 'get' ? (misses.get(getKey(call)) ?? 0) % (maxDoublings + 1) : 0;
-      return Math.max(call.timeoutMs, patienceMs(call.nodes), Math.min(maxPatienceMs, minTimeoutMs * 2 ** doublings));
-    },
+    timeoutMs: (call) => Math.max(call.timeoutMs, patienceMs(call.nodes), getRetryTimeoutMs(call)),
     hasTimedOut: (call) => misses.has(getKey(call)),
     isResponding: (nodes) => nodes.every((node) => responding.has(node)),
     maxCalls() {

@@ -45,6 +45,7 @@ it('no message hard-codes a command without its cluster options', () => {
 });
 
 it('no module formats a command at import time, before a cluster is open', async () => {
+  await import('../helpers/ink-for-commonjs.ts');
   const made: string[] = [];
   const note = (words: readonly string[]): string => String(made.push(words.join(' ')));
   setCommandFormatters({ talosctl: note, talosTui: note, kubectl: note });

@@ -50,7 +50,7 @@ it('`--demo upgrade` asks which fault to simulate, and injects it on the chosen 
   await terminal.waitFor('what should go wrong in this upgrade?');
   await terminal.waitFor('[ ] m1mac');
   terminal.write('\x1b[B \r');
-  await terminal.waitFor(/1 +intel .*v1\.13\.1 +→ +v1\.13\.3/);
+  await terminal.waitFor(/1 +intel .*v1\.13\.2 +→ +v1\.13\.3/);
   terminal.write('qG');
   await terminal.waitFor(/^ ▸ m1mac /m);
   terminal.write('F');

@@ -134,8 +134,8 @@ describe.each([
 
   it('the node is unhealthy after two attempts, and healthy again when it comes back', async () => {
     lab = startLab({ faults: [on(fault, m1mac)] });
-    // The second attempt waits twice as long as the first.
-    await pass(17 * second);
+    // The second attempt waits twice as long as the first, and ends after 17.2 s.
+    await pass(18 * second);
     expect(contact(m1mac).failures).toBeGreaterThanOrEqual(2);
     expect(contact(m1mac).error?.kind).toBe(kind);
     expect(selectNodeVerdict(lab.node(m1mac)).health).toBe('unhealthy');

@@ -59,7 +59,11 @@ it('a step keeps running under its supervisor after its runner closes, and a new
   await untilPrinted(next);
   expect(stateOf(next).step).toMatchObject({ isStarted: true, end: null });
   await vi.waitFor(
-    () => expect(runOf(next).meanwhile).toEqual(['talosctl upgrade of m1mac was still running']),
+    () =>
+      expect(runOf(next).meanwhile).toEqual([
+        'talosctl upgrade of m1mac was still running',
+        expect.stringContaining('without a baseline'),
+      ]),
     patience,
   );
   steps.letGo();

@@ -176,6 +176,7 @@ describe('a runner that is killed', () => {
       'talosctl upgrade of m1mac has exited',
       'm1mac has rebooted and runs v1.13.3',
       'm1mac is done and verified',
+      expect.stringContaining('without a baseline'),
       'nothing was started: the wait before intel starts again',
     ]);
     expect(stateOf(next)).toMatchObject({ phase: 'confirming', at: 1 });
@@ -210,7 +211,10 @@ describe('a runner that is killed', () => {
     next.open(clusterId);
     await pass(3000);
     expect(runOf(next).step?.output).toEqual(['said before']);
-    expect(runOf(next).meanwhile).toEqual(['talosctl upgrade of m1mac was still running']);
+    expect(runOf(next).meanwhile).toEqual([
+      'talosctl upgrade of m1mac was still running',
+      expect.stringContaining('without a baseline'),
+    ]);
   });
 });
 
