@@ -323,7 +323,8 @@ describe('endpoints and nodes', () => {
   it('asks for endpoints only when none are configured', async () => {
     const { root, resolve } = await setUp();
     const context = 'without-endpoints';
-    expect(await errorOf(root, () => resolve({ context }))).toMatchInlineSnapshot(`
+    // The path is quoted if the temporary folder has a space.
+    expect((await errorOf(root, () => resolve({ context }))).replaceAll("'", '')).toMatchInlineSnapshot(`
       "There are no endpoints in the context without-endpoints in /home/.talos/config.
       → Set the control planes with --endpoints, or permanently: talosctl --talosconfig /home/.talos/config --context without-endpoints config endpoint ADDRESS…"
     `);

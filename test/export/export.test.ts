@@ -66,7 +66,7 @@ describe('copy', () => {
     environment.XDG_STATE_HOME = join(root, 'state');
     await exporter.copy('one');
     const path = join(root, 'state/talos-tui/copied.txt');
-    expect(await exporter.copy('two\n')).toMatch(/^copied 1 line to .*; also in \S+copied\.txt$/);
+    expect(await exporter.copy('two\n')).toMatch(/^copied 1 line to .*; also in .+copied\.txt$/);
     expect(await readFile(path, 'utf8')).toBe('two\n');
   });
 
@@ -370,7 +370,7 @@ describe('a real pager or editor process', () => {
     environment.EDITOR = 'no-such-editor -w';
     expect(await exporter.open('editor', ['one'], 'log', () => 1)).toBe('program not found: no-such-editor ($EDITOR)');
     await chmod(await put(join(root, 'data'), 'no program'), 0o600);
-    environment.EDITOR = join(root, 'data');
+    environment.EDITOR = `'${join(root, 'data')}'`;
     expect(await exporter.open('editor', ['one'], 'log', () => 1)).toBe(
       `${join(root, 'data')} ($EDITOR) could not be started: EACCES`,
     );
