@@ -32,9 +32,22 @@ export const isHeldByOther = (holder: LeaseHolder, { identity, takeFrom }: Lease
 export const describeLeaseHolder = ({ identity, node }: LeaseHolder): string =>
   `${identity.replace(/_[^_]+$/, '')} holds the cluster's lease for ${node}`;
 
-export function describeLeaseWait(holder: LeaseHolder, now: number): string {
+function describeLeaseWait(holder: LeaseHolder, now: number): string {
   const format = (ms: number): string => formatCoarseDuration(Math.max(1, Math.ceil(ms / minuteMs)) * minuteMs);
   return `waiting: ${describeLeaseHolder(holder)} (taken ${format(now - holder.since)} ago; it expires in ${format(holder.until - now)} unless it is renewed)`;
+}
+
+/** Null if the run may go on. A holder's own step may take the API down, so it counts until its lease must have expired. */
+export function getLeaseWait(
+  response: LeaseResponse | { readonly problem: string },
+  last: LeaseHolder | undefined,
+  unreadMs: number,
+): { readonly holder: LeaseHolder; readonly text: string } | null {
+  if ('holder' in response)
+    return response.holder && { holder: response.holder, text: describeLeaseWait(response.holder, response.now) };
+  return last && unreadMs < leaseDurationMs
+    ? { holder: last, text: `waiting: ${describeLeaseHolder(last)}, and Kubernetes does not respond` }
+    : null;
 }
 
 /** Whether the current node may still go down, or is expected back. After any other failure, anybody may repair it. */

@@ -1,5 +1,5 @@
 import { infoByAction } from '../../domain/run/kinds.ts';
-import { describeLeaseHolder, describeLeaseWait, isLeaseNeeded, isSameHolder } from '../../domain/run/lease.ts';
+import { describeLeaseHolder, getLeaseWait, isLeaseNeeded, isSameHolder } from '../../domain/run/lease.ts';
 import type { LeaseHolder, RunState } from '../../domain/run/types.ts';
 import { abortableDelay, runWithTimeout } from '../pause.ts';
 import type { EffectContext } from './effect-context.ts';
@@ -32,17 +32,16 @@ export class LeaseKeeper {
   /** Waits while another run holds the lease. Returns a warning for the question if it cannot be read. */
   async awaitFree(report: StatusReporter, signal: AbortSignal): Promise<readonly string[]> {
     const { tools, state } = this.#context;
-    for (; infoByAction[state().action].takesDown; await abortableDelay(tools.limits.members, signal)) {
-      const response = signal.aborted ? null : await tools.handlers.requestLease(state(), 'read', signal);
-      if (!response || signal.aborted) break;
-      if ('problem' in response) {
-        // The holder's own step may have taken the API down.
-        if (state().awaitedLease) continue;
-        return [describeMissingLease(response.problem)];
-      }
-      this.#noteHolder(response.holder);
-      if (!response.holder) break;
-      report(describeLeaseWait(response.holder, response.now));
+    let readAt = tools.now();
+    while (infoByAction[state().action].takesDown && !signal.aborted) {
+      const response = await tools.handlers.requestLease(state(), 'read', signal);
+      if (signal.aborted) break;
+      if ('holder' in response) readAt = tools.now();
+      const wait = getLeaseWait(response, state().awaitedLease, tools.now() - readAt);
+      this.#noteHolder(wait?.holder ?? null);
+      if (!wait) return 'problem' in response ? [describeMissingLease(response.problem)] : [];
+      report(wait.text);
+      await abortableDelay(tools.limits.members, signal);
     }
     return [];
   }

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import type { WorkloadPod } from '../../../source/domain/compare/types.ts';
 import { describeAccepted } from '../../../source/domain/run/comparison.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
+import { listChangeRows } from '../../../source/ui/run/comparison-lines.ts';
 import { passUntil } from '../../helpers/handler-lab.ts';
 import { openWholeLab, runToEnd, stateIn, talosRun } from '../../helpers/whole-lab.ts';
 import { podOn, workloadReading } from '../../helpers/workloads.ts';
@@ -41,6 +42,10 @@ const crashFor =
 it('continues automatically if a crashing pod recovers within the grace period', async () => {
   const { state } = await upgrade('DaemonSet shop/agent', crashFor(100));
   expect([hasRunSucceeded(state), state.comparison?.workloads]).toEqual([true, { back: 1, total: 1 }]);
+  expect(listChangeRows(state).map((row) => row.slice(0, 2))).toEqual([
+    ['intel', '1 of 1 back'],
+    ['m1mac', '1 of 1 back'],
+  ]);
 });
 
 it('stops before the next reboot when an evicted pod does not start on the upgraded node', async () => {

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { isHeldByOther, type LeaseRequest, leaseDurationMs } from '../../../source/domain/run/lease.ts';
+import { getLeaseWait, isHeldByOther, type LeaseRequest, leaseDurationMs } from '../../../source/domain/run/lease.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
 import type { LeaseHolder } from '../../../source/domain/run/types.ts';
 import { passUntil } from '../../helpers/handler-lab.ts';
@@ -104,4 +104,11 @@ it.each([
 it('ignores a control plane that was cordoned before the confirmation prompt', async () => {
   const { lab, program } = await askForUpgrade({ cordoned: ['intel'] });
   expect(hasRunSucceeded(await runToEnd(lab, program))).toBe(true);
+});
+
+it('stops waiting for a lease that has been unreadable for its whole duration', () => {
+  const waits = [leaseDurationMs - 1, leaseDurationMs].map((ms) =>
+    getLeaseWait({ problem: 'refused' }, otherRun(), ms),
+  );
+  expect(waits).toMatchObject([{ holder: { node: 'intel' } }, null]);
 });
