@@ -25,11 +25,10 @@ import type { CallResult, RunnerCall } from '../../source/talosctl/runner.ts';
 import { createAddresses } from './addresses.ts';
 import { callText } from './fake-runner.ts';
 import { type FeedLab, startLab } from './feed-lab.ts';
+import { finishFileWork } from './finish-file-work.ts';
 import { releases } from './releases.ts';
 import { choices } from './upgrade.ts';
 import { workloadReading } from './workloads.ts';
-
-const realImmediate = setImmediate;
 
 /** The clock of the test goes on, and files are read and written meanwhile, until it has settled. */
 export async function passUntil<T>(work: Promise<T>, stepMs = 100, longestMs = 1_200_000): Promise<T> {
@@ -41,7 +40,7 @@ export async function passUntil<T>(work: Promise<T>, stepMs = 100, longestMs = 1
   for (let passed = 0; !isOver; passed += stepMs) {
     if (passed > longestMs) throw new Error('it never ends');
     await vi.advanceTimersByTimeAsync(stepMs);
-    await new Promise((resolve) => realImmediate(resolve));
+    await finishFileWork();
   }
   return work;
 }

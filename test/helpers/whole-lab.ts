@@ -22,9 +22,9 @@ import type { RunTimings } from '../../source/state/run/run-tools.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
 import { createWorld, exited, type World } from '../state/run/step-world.ts';
 import { type FeedLab, standardPoll, startLab } from './feed-lab.ts';
+import { finishFileWork } from './finish-file-work.ts';
 import { type OpenHandlers, openHandlers, passUntil } from './handler-lab.ts';
 
-const realImmediate = setImmediate;
 /** How far the clock goes before the user looks again, in ms. */
 const stepMs = 500;
 const options = { soak: 0, gateCommand: null, gateRetries: 0 };
@@ -156,8 +156,7 @@ export async function openWholeLab(
       for (let past = 0; !isSo(); past += stepMs) {
         if (past > maxMs) throw new Error(`never ${what}`);
         await vi.advanceTimersByTimeAsync(stepMs);
-        // Files are read and written meanwhile.
-        await new Promise((resolve) => realImmediate(resolve));
+        await finishFileWork();
       }
     },
   };

@@ -17,8 +17,8 @@ import { createSurveyStore } from '../../../source/state/preflight/survey-store.
 import { createAuditedRunner } from '../../../source/talosctl/audited-runner.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { type FeedLab, type FeedLabOptions, standardPoll, startLab } from '../../helpers/feed-lab.ts';
+import { finishFileWork } from '../../helpers/finish-file-work.ts';
 
-const realImmediate = setImmediate;
 const hour = 3_600_000;
 /** How far the clock goes before files are read and written, in ms. */
 const stepMs = 1000;
@@ -89,8 +89,7 @@ export async function openRestoreLab(
     for (let past = 0; !isOver(); past += stepMs) {
       if (past > 4 * 3_600_000) throw new Error(`never ${what}`);
       await vi.advanceTimersByTimeAsync(stepMs);
-      // Files are read and written meanwhile.
-      await new Promise((resolve) => realImmediate(resolve));
+      await finishFileWork();
     }
   }
 
