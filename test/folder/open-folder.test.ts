@@ -389,7 +389,7 @@ describe('a file that is not recognised as a patch', () => {
     ['nodes/intel.yaml', sysctls],
     ['a.patch', sysctls],
     ['a.yaml', 'apiversion: v1alpha1\nkind: HostnameConfig\n'],
-  ])('is an error if %s has %j', async (file, text) => {
+  ])('is an error if its path or content suggests a patch: %s with %j', async (file, text) => {
     expect(await readBeside(file, text)).toEqual({ errors: [`${file}:1`], notes: [] });
   });
 

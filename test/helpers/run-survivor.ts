@@ -122,8 +122,9 @@ async function openSurvivor(): Promise<Survivor> {
   /** What is to be done: a blow, a word to be said, or nothing any more; null while it has to be waited for. */
   function due(blow: Blow | undefined): Due | null {
     if (blow) hold(blow);
-    if (blow && isNow(blow)) return 'blow';
+    // Read first: if the run advances between the two reads, a blow for its new phase must not be missed.
     const state = stateOf(lab);
+    if (blow && isNow(blow)) return 'blow';
     switch (state?.phase) {
       case 'ended':
         return 'over';

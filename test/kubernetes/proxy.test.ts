@@ -49,7 +49,7 @@ describe('getProxyFromEnvironment', () => {
     [{ HTTPS_PROXY: '', https_proxy: 'https://lower' }, 'https://lower/'],
     [{ https_proxy: 'lower', no_proxy: '10.5.0.2' }, undefined],
     [{ HTTP_PROXY: 'proxy:3128' }, undefined],
-  ])('%j: %s', (environment, expected) => {
+  ])('given %j, returns %s', (environment, expected) => {
     expect(getProxyFromEnvironment(server, environment)?.href).toBe(expected);
   });
 

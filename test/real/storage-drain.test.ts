@@ -9,6 +9,7 @@ import { createSurveyStore } from '../../source/state/preflight/survey-store.ts'
 import type { HandlerOptions } from '../../source/state/run/effect-handlers.ts';
 import { drainRunNode } from '../../source/state/run/handlers/drain.ts';
 import { createClusterStore } from '../../source/state/store.ts';
+import { createReadPace } from '../../source/talosctl/read-pace.ts';
 import { foundAt, runNode, runPlan } from '../domain/run/run-lab.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { homelabNode } from '../helpers/nodes.ts';
@@ -52,6 +53,7 @@ async function startDrain(command = byTalosctl) {
   let skipped = 0;
   const survey = {
     start() {},
+    doubtKubeconfig() {},
     programVersion: async () => null,
     readKubeconfig: async () => ({ value: kubeconfig }),
   };
@@ -63,6 +65,7 @@ async function startDrain(command = byTalosctl) {
       readStorage: readStorageSystems,
       setCordon: cordonNode,
     },
+    client: { pace: createReadPace(5000) } as HandlerOptions['client'],
     survey: survey as unknown as HandlerOptions['survey'],
     cluster: createClusterStore(clusterOf(homelabNodes)),
     note: ({ what, outcome }) => audit.push(`${what[0]} ${what[1]}: ${outcome}`),

@@ -91,7 +91,7 @@ describe('the maintenance mode client', () => {
     expect(unread).toEqual([{ part: 'disks', problem: expect.stringContaining(problem) }]);
   });
 
-  it('does not take unreadable partitions for an empty disk', async () => {
+  it('reports the contents of a disk as unknown if its partitions cannot be read', async () => {
     const { disks, unread } = await readWith(/^discoveredvolumes/, () => ({ stdout: 'what?' }));
     expect(unread.map(({ part }) => part)).toEqual(['partitions']);
     expect(disks.map(describeDiskContents)).toEqual(['contents unknown']);

@@ -154,7 +154,7 @@ describe('disarm', () => {
     expect(stepOf(disarm).blocked).toEqual(['etcd has no alarms']);
   });
 
-  it('advises on defragmenting first for NOSPACE, based on the database size', () => {
+  it('advises defragmenting first for NOSPACE, unless that frees little space', () => {
     const step = stepOf(disarm, alarmed('NOSPACE'));
     expect(step.command).toMatchObject({ command: ['etcd', 'alarm', 'disarm'], node: ryzen });
     expect(step.blocked).toEqual([]);

@@ -102,7 +102,7 @@ describe('a configuration on trial', () => {
     expect(run.state()).toMatchObject({ phase: 'failed', nodes: [{ condition: 'reverted' }] });
   });
 
-  it('stays on trial while a check blocks keeping it', () => {
+  it('is not made permanent while a check fails', () => {
     const run = open('trial');
     step(run, 0, onTrial);
     const { ticket } = run.state();

@@ -55,7 +55,7 @@ it.each<{ name: string; rest: Partial<NodePlan>; reason: string; remedy: string 
     reason: 'cordoned, and stays cordoned: intel; evicted pods cannot move there [192.168.1.102]',
     remedy: null,
   },
-])('warns: $name', ({ rest, reason, remedy }) => {
+])('warns about a cordoned node: $name', ({ rest, reason, remedy }) => {
   const result = check(rest);
   expect(said(result)).toEqual(['warning', `warning: ${reason}`]);
   expect(result.findings[0]?.remedy).toBe(remedy);
