@@ -38,9 +38,11 @@ const marks: readonly (readonly [string, Stage])[] = [
   ['sequence: initialize action: START', 'boot'],
   ['unavailable, retrying', 'down'],
   ['actor ID: ', 'reboot'],
-  ['cordoning node', 'drain'],
+  ['draining node', 'drain'],
   ['running Talos installer', 'install'],
 ];
+
+export const markOf = (stage: Stage): string | undefined => marks.find(([, one]) => one === stage)?.[0];
 
 const states = new WeakMap<RunRecord, RunState>();
 

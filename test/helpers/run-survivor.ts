@@ -1,15 +1,14 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, vi } from 'vitest';
 import { getCurrentStep } from '../../source/domain/run/transitions.ts';
 import type { NodeCondition, RunState } from '../../source/domain/run/types.ts';
-import { type Fault, parseFault } from '../../source/simulator/practice.ts';
 import type { JsonSnapshot } from '../../source/state/json-snapshot.ts';
 import { isRunning } from './program.ts';
 import type { Terminal } from './pty.ts';
 import { drive, expectNothingRuns, type RunDriver } from './run-driver.ts';
 import { killAll, openRunPractice, type RunPractice } from './run-practice.ts';
-import { type Stage, stageOf, stateOf } from './run-stage.ts';
+import { markOf, type Stage, stageOf, stateOf } from './run-stage.ts';
 
 /** `terminal` is closed; the others get kill -9. */
 export type Victim = 'talos-tui' | 'terminal' | 'supervisor' | 'talosctl';
@@ -40,7 +39,13 @@ export const working = (at: Stage, node: string, ...kills: readonly Victim[]): B
   wording: new RegExp(`talosctl (upgrade|reboot) of ${node} |${node}: `),
 });
 
-/** What is over in a moment on a quick machine waits until it was hit. */
+const addresses: Readonly<Record<string, string>> = {
+  ryzen: '192.168.1.101',
+  intel: '192.168.1.102',
+  m1mac: '192.168.1.103',
+};
+
+/** These commands wait until they were hit. hold-step.cjs does the same for the stages of a node's step. */
 const brief: Partial<Record<Stage, string>> = { snapshot: 'etcd snapshot', images: 'image pull' };
 
 type Due = 'blow' | 'confirm' | 'choose' | 'abort' | 'over';
@@ -58,22 +63,28 @@ interface Survivor {
 /** One who sits before the wizard of a three-node upgrade that is hit again and again, and goes on each time. */
 async function openSurvivor(): Promise<Survivor> {
   const lab = await openRunPractice({ pace: 0.2, config: { upgrade: { soak: 3 }, poll } });
-  let terminal = lab.open(upgrade);
+  const holdFile = lab.sandbox.put('hold', {});
+  const environment = {
+    NODE_OPTIONS: `--require "${join(import.meta.dirname, 'hold-step.cjs')}"`,
+    TEST_HOLD_FILE: holdFile,
+  };
+  // The executable loads no scripts.
+  const open = (): Terminal => lab.open(upgrade, process.env.TALOS_TUI_COMMAND ? {} : { environment });
+  let terminal = open();
   let user = drive(lab, terminal);
   const answered = new Set<number>();
-  let held: Fault | null = null;
   let letGo = (): void => {};
 
   function holdFor(blow: Blow | undefined): void {
-    letGo();
+    const letPreviousGo = letGo;
     const command = blow && brief[blow.at];
     letGo = command === undefined ? () => {} : lab.talosctl.hold(command);
+    letPreviousGo();
+    const hold = blow ? { at: blow.at, mark: markOf(blow.at), address: addresses[blow.node ?? ''] } : {};
+    renameSync(lab.sandbox.put('hold.new', hold), holdFile);
   }
 
-  /** @param next - a talos-tui takes seconds to start: where the same node is hit again, its talosctl waits for that */
-  async function strike({ at, node, kills, wording }: Blow, next: Blow | undefined): Promise<void> {
-    const waits = isLeft(kills) && node !== undefined && next?.node === node ? lab.mutating() : [];
-    killAll(waits, 'SIGSTOP');
+  async function strike({ at, kills, wording }: Blow, next: Blow | undefined): Promise<void> {
     if (kills.includes('supervisor')) killAll(lab.supervisors());
     if (kills.includes('talosctl')) killAll(lab.mutating());
     if (kills.includes('talos-tui')) {
@@ -81,14 +92,14 @@ async function openSurvivor(): Promise<Survivor> {
       await terminal.waitForExit();
     }
     if (kills.includes('terminal')) await hangUp(terminal);
-    if (at === 'uncordon') release();
-    holdFor(next);
+    // The checks follow the images at once, and must not be over before the new screen has been read.
+    if (at !== 'images') holdFor(next);
     if (isLeft(kills)) await again(wording);
-    killAll(waits, 'SIGCONT');
+    if (at === 'images') holdFor(next);
   }
 
   async function again(says: RegExp | null): Promise<void> {
-    terminal = lab.open(upgrade);
+    terminal = open();
     user = drive(lab, terminal);
     if (says === null) return;
     // Where it has ended meanwhile, the report tells all of it.
@@ -97,31 +108,16 @@ async function openSurvivor(): Promise<Survivor> {
     if (!shown.includes('─ summary')) expect(shown).toMatch(says);
   }
 
-  /** Uncordoning takes no time, but that talosctl waits for Kubernetes to call the node Ready. */
-  function hold({ at, node }: Blow): void {
-    if (at !== 'uncordon' || held !== null || nodeOf(lab) !== node) return;
-    // The practice cluster's reboot clears what was wrong with the node before.
-    if (!['boot', 'services'].includes(stageOf(lab))) return;
-    held = parseFault(`not-ready:${node}`);
-    lab.practice.toggle(held);
-  }
-
   /** @returns the blows that are left */
   async function strikeFirst([blow, ...rest]: readonly Blow[]): Promise<readonly Blow[]> {
     if (blow) await strike(blow, rest[0]);
     return rest;
   }
 
-  function release(): void {
-    if (held) lab.practice.toggle(held);
-    held = null;
-  }
-
   const isNow = ({ at, node }: Blow): boolean => stageOf(lab) === at && (node === undefined || nodeOf(lab) === node);
 
   /** What is to be done: a blow, a word to be said, or nothing any more; null while it has to be waited for. */
   function due(blow: Blow | undefined): Due | null {
-    if (blow) hold(blow);
     // Read first: if the run advances between the two reads, a blow for its new phase must not be missed.
     const state = stateOf(lab);
     if (blow && isNow(blow)) return 'blow';
@@ -154,7 +150,7 @@ async function openSurvivor(): Promise<Survivor> {
     // Once it is written, nothing is left to be taken up.
     await user.sees('read the full report');
     await user.quit();
-    terminal = lab.open(upgrade);
+    terminal = open();
     user = drive(lab, terminal);
     answered.clear();
     await user.begin();
@@ -245,8 +241,7 @@ export async function endsWell(blows: readonly Blow[]): Promise<void> {
   expect(nodes.map((node) => [node.talosVersion, node.kubernetes?.cordoned])).toEqual(
     Array.from({ length: 3 }, () => ['v1.13.3', false]),
   );
-  const addresses = ['192.168.1.101', '192.168.1.102', '192.168.1.103'];
-  expect(lab.installs()).toEqual(Object.fromEntries(addresses.map((address) => [address, 1])));
+  expect(lab.installs()).toEqual(Object.fromEntries(Object.values(addresses).map((address) => [address, 1])));
   // Each start was confirmed for itself.
   const folder = join(lab.stateFolder, 'runs');
   const journals = lab.journals().map((name) => readFileSync(join(folder, name), 'utf8'));
