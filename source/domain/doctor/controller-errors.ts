@@ -2,7 +2,7 @@ import { kubectlLine } from '../command-line.ts';
 import { minuteMs, secondMs } from '../duration.ts';
 import { hasServiceFailed, listSymptoms } from '../health.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
-import { getPatternPrefix } from '../logs/pattern-key.ts';
+import { getMessageSignature } from '../logs/pattern-key.ts';
 import type { NodeRecord } from '../node.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
 import type { Findings, NodeFinding } from './finding.ts';
@@ -90,7 +90,7 @@ function buildControllerFinding(
   return {
     name: isLinkController && explains ? 'link' : 'controller',
     key: `controller:${last.controller}`,
-    subject: getPatternPrefix(quote),
+    subject: getMessageSignature(quote),
     // If a controller that prepares Kubernetes crashes, the node is left with old settings and certificates.
     severity: explains && last.text === 'controller failed' ? 'warning' : 'notice',
     text: `${last.controller} ${verb}${isShort ? `: ${quote}` : verb === 'reports' ? ' an error' : ''}`,

@@ -1,7 +1,7 @@
 import { minuteMs } from '../duration.ts';
 import { hasTrait } from '../finding-kinds.ts';
 import { getLastList } from '../loaded.ts';
-import { getPatternPrefix } from '../logs/pattern-key.ts';
+import { getMessageSignature, getPatternPrefix } from '../logs/pattern-key.ts';
 import { isSafeLogName, parseContainerId } from '../logs/source.ts';
 import { getNodeRole } from '../node.ts';
 import { isContainerRunning } from '../tabs/containers.ts';
@@ -130,7 +130,7 @@ function findStormInLog(
         // Other pods fail when the network pods do, so their findings are listed under this one.
         ...(isNetworkWorkload(id) ? { name: 'network-pod' } : { name: 'log-errors', isAlone: true }),
         key: `log-errors:${id}`,
-        subject: getPatternPrefix(quote),
+        subject: getMessageSignature(quote),
         node: node.address,
         severity: 'notice',
         text: `${id} is running, but keeps logging the same error`,

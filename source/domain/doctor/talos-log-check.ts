@@ -2,7 +2,7 @@ import { getEtcdService } from '../bootstrap.ts';
 import { hourMs, minuteMs } from '../duration.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import { decodeEscapes } from '../logs/format-fields.ts';
-import { getPatternPrefix } from '../logs/pattern-key.ts';
+import { getMessageSignature } from '../logs/pattern-key.ts';
 import { isContainerNode } from '../node.ts';
 import { errorKeywordPattern, findControllerProblems } from './controller-errors.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
@@ -166,7 +166,7 @@ function findRepeatedErrors(messages: TalosMessages, diagnosed: DiagnosedNode): 
       !one.text.startsWith('service[') &&
       parsePulledImage(one) === undefined,
   );
-  const kinds = Map.groupBy(errors, ({ text }) => getPatternPrefix(text));
+  const kinds = Map.groupBy(errors, ({ text }) => getMessageSignature(text));
   return [...kinds].map(([kind, all]): Findings => {
     const streak = findCurrentStreak(all, diagnosed.now, 5, 5 * minuteMs);
     if (!streak) return [];

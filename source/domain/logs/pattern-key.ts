@@ -73,3 +73,6 @@ export function getPatternKey(message: string): string {
 /** A coarser key, for counting a message together with all its endings. */
 export const getPatternPrefix = (message: string, length = 40): string =>
   getPatternKey(message).replaceAll(placeholder, '0').slice(0, length);
+
+/** Names a message in the ID of a muted finding. Users have these on disk, so the result must never change. */
+export const getMessageSignature = (text: string): string => text.replace(/[\da-f]*\d[\da-f]*/g, '0').slice(0, 40);

@@ -107,6 +107,13 @@ describe('tasks', () => {
     expect(textsOf([], withService('etcd', 'Failed', event))[0]).toBe('the etcd restore failed: bad URL');
   });
 
+  it('identifies a repeating error as earlier releases did, so its saved mute still applies', () => {
+    const [retry] = findingsIn(repeated(10, 0, 'failed to reach 10.0.0.1 for "web"'));
+    expect(retry?.cause.key).toBe('retry:failed to reach 0.0.0.0 for "web"');
+    const [controller] = findingsIn(repeated(10, 0, says('runtime.OtherController', 'cannot open /var/x1')));
+    expect(controller?.cause.subject).toContain('cannot open /var/x0');
+  });
+
   it('reports any other error that keeps repeating', () => {
     expect(textsOf(repeated(10, 0, 'failed promoting member: not in sync'))).toEqual([
       'Talos keeps logging an error: failed promoting member: not in sync',
