@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { parse } from 'yaml';
 import { toCanonicalHost } from '../domain/address.ts';
+import { parseYamlDocument } from '../text/yaml.ts';
 import { expandPath, getEnvVariable, type HostEnv } from './paths.ts';
 
 /** Returns the absolute paths that kubectl reads, which are those in $KUBECONFIG or else ~/.kube/config. */
@@ -28,7 +28,7 @@ function readKubeContexts(file: string): readonly KubeContext[] {
   try {
     // Reading a named pipe would block until something writes to it.
     if (!statSync(file).isFile()) return [];
-    const { clusters, contexts }: KubeconfigEntries = parse(readFileSync(file, 'utf8'), { logLevel: 'silent' });
+    const { clusters, contexts }: KubeconfigEntries = parseYamlDocument(readFileSync(file, 'utf8')).toJS();
     return contexts.map(({ name, context }) => {
       const server = clusters.find((one) => one.name === context.cluster)?.cluster.server ?? '';
       return { name: String(name), host: URL.parse(server)?.hostname.replace(/^\[|\]$/g, '') ?? null };

@@ -1,10 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Document, parseDocument } from 'yaml';
+import type { Document } from 'yaml';
 import * as z from 'zod';
 import type { AdminKubeconfigInfo, KubeconfigSummary } from '../domain/kubeconfig/types.ts';
 import type { PlainObject } from '../domain/plain-object.ts';
 import { describeYamlError } from '../text/decode.ts';
 import { AppError } from '../text/errors.ts';
+import { parseYamlDocument } from '../text/yaml.ts';
 import { parseApiConnection } from './kubeconfig.ts';
 
 /** Only `offered` may be shown to the user. The other fields contain secrets. */
@@ -52,7 +53,7 @@ export function unusableKubeconfigError(problem: string): AppError {
 /** Reads the kubeconfig that the cluster issued. Throws an AppError `configuration` that never quotes its content. */
 export function readClusterKubeconfig(text: string): ClusterKubeconfig {
   const { certificateNotAfter } = parseApiConnection(text);
-  const file = clusterKubeconfigSchema.parse(parseDocument(text, { prettyErrors: false, logLevel: 'silent' }).toJS());
+  const file = clusterKubeconfigSchema.parse(parseYamlDocument(text).toJS());
   const current = file.contexts.find(({ name }) => name === file['current-context']);
   const cluster = file.clusters.find(({ name }) => name === current?.context.cluster);
   const user = file.users.find(({ name }) => name === current?.context.user);
@@ -79,7 +80,7 @@ export function readClusterKubeconfig(text: string): ClusterKubeconfig {
 export function parseKubeconfigYaml(text: string): Document {
   if (text.length > maxKubeconfigLength) throw unusableKubeconfigError('is larger than 4 MiB');
   // At log level `silent`, the library would ignore every document but the first.
-  const document = parseDocument(text, { prettyErrors: false, logLevel: 'error' });
+  const document = parseYamlDocument(text, { logLevel: 'error' });
   const [error] = document.errors;
   if (!error) return document;
   if (error.code === 'MULTIPLE_DOCS') throw unusableKubeconfigError('has several YAML documents');

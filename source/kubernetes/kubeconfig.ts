@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { parseDocument } from 'yaml';
 import * as z from 'zod';
 import { AppError } from '../text/errors.ts';
+import { parseYamlDocument } from '../text/yaml.ts';
 import { parseProxy } from './proxy.ts';
 
 /** Holds the API server's address and credentials, which are kept only in memory. */
@@ -107,7 +107,7 @@ function parseKubeconfigText(text: string): z.output<typeof kubeconfigSchema> {
 /** The yaml library's own error messages quote the text, so they are not passed on. */
 function parseYamlSafely(text: string): unknown {
   try {
-    const document = parseDocument(text, { prettyErrors: false, logLevel: 'silent' });
+    const document = parseYamlDocument(text);
     if (document.errors.length === 0) return document.toJS();
   } catch {
     // A document with too many aliases is also reported as invalid.

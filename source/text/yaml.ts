@@ -23,8 +23,8 @@ function withDuplicateKeyErrors<T extends Document>(document: T): T {
   return document;
 }
 
-export const parseYamlDocument = (text: string): Document.Parsed =>
-  withDuplicateKeyErrors(parseDocument(replaceLoneCarriageReturns(text), baseOptions));
+export const parseYamlDocument = (text: string, options?: YamlOptions): Document.Parsed =>
+  withDuplicateKeyErrors(parseDocument(replaceLoneCarriageReturns(text), { ...baseOptions, ...options }));
 
 export const parseYamlDocuments = (text: string, options: YamlOptions): readonly Document.Parsed[] =>
   [...parseAllDocuments(replaceLoneCarriageReturns(text), { ...options, ...baseOptions })].map(withDuplicateKeyErrors);
