@@ -28,7 +28,7 @@ async function upgrade(
   await terminal.waitFor(new RegExp(`complete: ${steps} of ${steps} steps done`), { timeoutMs: 200_000 });
 }
 
-it('Kubernetes is upgraded from the first API server to the last kubelet', async () => {
+it.concurrent('Kubernetes is upgraded from the first API server to the last kubelet', async () => {
   const lab = await openRunPractice({ pace: 0.05 });
   await upgrade(lab.open(['upgrade-k8s', '--to', '1.35']), 12, [
     [1, 'intel'],
@@ -43,7 +43,7 @@ it('Kubernetes is upgraded from the first API server to the last kubelet', async
   );
 });
 
-it('upgrades the only control plane first, then drains the worker for its kubelet upgrade', async () => {
+it.concurrent('upgrades the only control plane first, then drains the worker for its kubelet upgrade', async () => {
   const fleet = createFleetScenario(4, Date.now());
   const nodes = fleet.nodes.filter(({ hostname }) => ['control-1', 'worker-001'].includes(hostname));
   const endpoints = fleet.endpoints.slice(0, 1);
