@@ -87,6 +87,12 @@ it('there are no import cycles between files, even for types', () => {
   expect(inCircles(new Map(files.map((file) => [file, staticImports(file)])))).toEqual([]);
 });
 
+it('the feed has one entry point, except for the two files that read before or without a feed', () => {
+  const isInner = (file: string): boolean => dirname(file) === 'state/feed' && file !== 'state/feed/feed.ts';
+  const users = files.filter((file) => dirname(file) !== 'state/feed' && staticImports(file).some(isInner));
+  expect(users.sort()).toEqual(['commands/logs/cluster.ts', 'program/first-calls.ts']);
+});
+
 /** These list or parse all commands. */
 const wiring = /^commands\/(?:(?:all|arguments|help|main|options)\.ts|completion\/)/;
 

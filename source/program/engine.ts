@@ -5,7 +5,7 @@ import { getBootMarker } from '../domain/node.ts';
 import type { LinkState, SshLink } from '../jump/link.ts';
 import { type AuditLog, openAuditLog, withAuditIds } from '../state/audit.ts';
 import { type ClusterState, createInitialClusterState } from '../state/cluster.ts';
-import { type ClusterFeed, createClusterFeed } from '../state/feed.ts';
+import { type ClusterFeed, createClusterFeed } from '../state/feed/feed.ts';
 import { isClusterFullyRead, stretchDeadline, waitUntilFullyRead } from '../state/fully-read.ts';
 import { type ApiServerWatch, watchApiServers } from '../state/health/api-servers.ts';
 import { createApiServerProber } from '../state/health/probe-api-servers.ts';
@@ -19,7 +19,6 @@ import {
 } from '../state/preflight/kubernetes-nodes.ts';
 import { fetchAdminKubeconfig, type SurveyReader } from '../state/preflight/survey.ts';
 import type { ReadResult, SurveyStore } from '../state/preflight/survey-store.ts';
-import { failSilentNodesEarly } from '../state/silence-limit.ts';
 import { type StorageWatch, watchStorage } from '../state/storage/storage-watch.ts';
 import { type ClusterStore, createClusterStore, updateStore } from '../state/store.ts';
 import { applyReloadedTalosconfig, onStreamRestartNeeded } from '../state/talosconfig-reload.ts';
@@ -243,7 +242,7 @@ export function startEngine(options: EngineOptions): Engine {
   });
   feed.start();
   if (keepUpdated) feed.keepUpdated();
-  const silence = keepUpdated ? null : failSilentNodesEarly(store, client.pace, getMaxCpuWaitMs);
+  const silence = keepUpdated ? null : feed.failSilentNodesEarly(getMaxCpuWaitMs);
   const { log, archive, logTail } = openLogs(settings, store, feed, client);
   const { survey, surveyStore } = openSurvey({ ...options, opened, cluster: store, channel: feed });
   const readKubeconfig = (signal: AbortSignal) => fetchAdminKubeconfig(survey, store, signal);

@@ -8,14 +8,12 @@ import { findFallbackEndpoints } from '../domain/own-endpoint.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
 import type { TalosClient } from '../talosctl/client.ts';
 import type { PartName, PartValue } from '../talosctl/tabs/parts.ts';
-import { selectMemberLists } from './address-finder.ts';
-import type { ClusterFeed } from './feed.ts';
-import { selectNodes } from './selectors.ts';
+import { selectMemberLists, selectNodes } from './selectors.ts';
 import type { ClusterStore } from './store.ts';
 
 export interface VerifyMachineOptions {
   readonly cluster: ClusterStore;
-  readonly feed: Pick<ClusterFeed, 'note'>;
+  readonly feed: { note(fact: 'identity', values: ReadonlyMap<string, string>): void };
   readonly client: Pick<TalosClient, 'readFact' | 'readPart'>;
 }
 

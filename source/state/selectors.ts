@@ -8,6 +8,7 @@ import { assessCluster } from '../domain/health/cluster.ts';
 import type { HealthVerdict } from '../domain/health.ts';
 import { assessNode } from '../domain/health.ts';
 import { explainIncompleteList, explainUncertainList } from '../domain/incomplete-list.ts';
+import type { MembershipLists } from '../domain/kubernetes-nodes.ts';
 import { getLastList, getLastValue, getLoadError, type Loaded, loadingState, withError } from '../domain/loaded.ts';
 import { type DiskMeter, emptyMeters, getNodeMeters } from '../domain/meters/meters.ts';
 import { type NodeRecord, nodeName } from '../domain/node.ts';
@@ -168,3 +169,9 @@ export function selectFullDisk({ meters = emptyMeters }: ClusterState, address: 
   const { disk } = getNodeMeters(meters, address);
   return disk?.fullness ? disk : null;
 }
+
+export const selectMemberLists = ({ members, etcdMembers, kubernetesNodes }: ClusterState): MembershipLists => ({
+  members: getLastValue(members),
+  etcdMembers: getLastValue(etcdMembers),
+  kubernetes: getLastValue(kubernetesNodes),
+});

@@ -171,3 +171,5 @@ export function applyAddressChange(state: ClusterState, from: string, to: string
     moved: Object.fromEntries([...before.map(([old, now]) => [old, now === from ? to : now]), [from, to]]),
   };
 }
+
+export const respondingContact: ContactStatus = { state: 'answering', failures: 0, error: null, since: null };

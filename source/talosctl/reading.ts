@@ -82,3 +82,15 @@ export interface ClientOptions {
 export function isConnectionTimeout(error: NodeFailure): boolean {
   return error.kind === 'timeout' && error.connection;
 }
+
+export function isUnreachableError(error: NodeFailure): boolean {
+  return error.connection || error.kind === 'talosctl-missing' || error.kind === 'jump-host';
+}
+
+/**
+ * Returns whether this error from a machine status read means that the node did not respond. A permission error
+ * or an unparsable reply counts as a response.
+ */
+export function isNoResponseError(error: NodeFailure): boolean {
+  return !error.isFromNode && error.kind !== 'parse';
+}

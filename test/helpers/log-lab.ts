@@ -1,7 +1,8 @@
 import { createLogArchive, type LogArchive } from '../../source/domain/logs/archive.ts';
 import type { LogMark } from '../../source/domain/logs/ring.ts';
 import type { LogSource } from '../../source/domain/logs/source.ts';
-import type { FailoverChannel, StreamRequest } from '../../source/state/channel.ts';
+import type { StreamRequest } from '../../source/state/feed/channel.ts';
+import type { FailoverChannel } from '../../source/state/feed/feed.ts';
 import {
   createLogStore,
   createLogTailer,

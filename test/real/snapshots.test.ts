@@ -1,8 +1,8 @@
 import { copyFileSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { listSnapshotNodeNames } from '../../source/state/etcd-database.ts';
-import { checkRestorable } from '../../source/state/etcd-snapshot-file.ts';
+import { listSnapshotNodeNames } from '../../source/state/recovery/etcd-database.ts';
+import { checkRestorable } from '../../source/state/recovery/etcd-snapshot-file.ts';
 import { type RealEtcd, startEtcd } from './helpers/etcd.ts';
 import { lacksEtcd } from './helpers/programs.ts';
 

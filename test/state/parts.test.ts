@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createArrivalBatcher } from '../../source/state/arrivals.ts';
 import { maxNodesPerCall, planBatches } from '../../source/state/batches.ts';
-import { createEndpointSelector } from '../../source/state/endpoints.ts';
-import { createLatencyTracker } from '../../source/state/latency-tracker.ts';
-import { createPollScheduler } from '../../source/state/poll-scheduler.ts';
-import { getRetryDelayMs, toFailingContact, toWaitingContact } from '../../source/state/retry-scheduler.ts';
+import { createArrivalBatcher } from '../../source/state/feed/arrivals.ts';
+import { createLatencyTracker } from '../../source/state/feed/batch-pace.ts';
+import { createEndpointSelector } from '../../source/state/feed/endpoints.ts';
+import { createPollScheduler } from '../../source/state/feed/polls.ts';
+import { getRetryDelayMs, toFailingContact, toWaitingContact } from '../../source/state/feed/probes.ts';
 import { answeringContact } from '../helpers/nodes.ts';
 
 beforeEach(() => vi.useFakeTimers());

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { loadingState } from '../../source/domain/loaded.ts';
 import { isNonNodeEndpoint } from '../../source/domain/own-endpoint.ts';
-import { startCoarseClock } from '../../source/state/clock.ts';
-import { createEndpointSelector } from '../../source/state/endpoints.ts';
+import { createEndpointSelector } from '../../source/state/feed/endpoints.ts';
+import { startCoarseClock } from '../../source/state/feed/polls.ts';
+import { pollTransitioningNodes } from '../../source/state/feed/probes.ts';
 import { createClusterStore, updateStore } from '../../source/state/store.ts';
 import { applyReloadedTalosconfig, onStreamRestartNeeded } from '../../source/state/talosconfig-reload.ts';
-import { pollTransitioningNodes } from '../../source/state/transition-poller.ts';
 import { applyContactStatuses, applyReading } from '../../source/state/updates.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
 import { failingContact, homelabNode, makeNode } from '../helpers/nodes.ts';

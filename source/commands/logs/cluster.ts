@@ -3,8 +3,8 @@ import { explainEndpointFailure } from '../../domain/endpoint-failure.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { openTalosClient } from '../../program/client.ts';
 import type { Transport } from '../../program/transport.ts';
-import { createFailoverChannel, type FailoverChannel } from '../../state/channel.ts';
-import { createEndpointSelector } from '../../state/endpoints.ts';
+import { createFailoverChannel, type FailoverChannel } from '../../state/feed/channel.ts';
+import { createEndpointSelector } from '../../state/feed/endpoints.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 

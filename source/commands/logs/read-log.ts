@@ -1,6 +1,6 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
 import type { LogKind, LogSource } from '../../domain/logs/source.ts';
-import { defaultCallTimeoutMs } from '../../state/channel.ts';
+import { defaultCallTimeoutMs } from '../../state/call-limits.ts';
 import { buildLogCommand } from '../../state/logs/commands.ts';
 import { readEarlierBootLog } from '../../state/logs/earlier-boot.ts';
 import { createLogDispatcher } from '../../state/logs/output-parser.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterMeters } from '../../domain/meters/meters.ts';
-import { startAttentionTracker } from '../../state/attention.ts';
+import { startAttentionTracker } from '../../state/meters/attention.ts';
 import { GaugeReader } from '../../state/meters/gauge-reader.ts';
 import { startLoadSampler } from '../../state/meters/load-sampler.ts';
 import { startMeterRecorder } from '../../state/meters/meter-recorder.ts';

@@ -16,8 +16,6 @@ import {
 } from '../../domain/snapshot-names.ts';
 import { getProcessIdentity } from '../../run-step/process-identity.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { listSnapshotNodeNames } from '../../state/etcd-database.ts';
-import { checkRestorable, type SnapshotFailure } from '../../state/etcd-snapshot-file.ts';
 import { detectAgeFormat } from '../../state/recovery/age-format.ts';
 import {
   type BackupJob,
@@ -28,6 +26,8 @@ import {
   takeBackup,
 } from '../../state/recovery/backup.ts';
 import { chooseSnapshotToRestore } from '../../state/recovery/choose-snapshot.ts';
+import { listSnapshotNodeNames } from '../../state/recovery/etcd-database.ts';
+import { checkRestorable, type SnapshotFailure } from '../../state/recovery/etcd-snapshot-file.ts';
 import { explainError, toFileNamePart } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';

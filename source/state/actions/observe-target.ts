@@ -7,9 +7,8 @@ import { type EtcdStatus, getNodeRole } from '../../domain/node.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import type { ClusterState } from '../cluster.ts';
 import { abortableDelay } from '../pause.ts';
-import { respondingContact } from '../retry-scheduler.ts';
 import { selectNodes } from '../selectors.ts';
-import { applyContactStatuses, applyReading } from '../updates.ts';
+import { applyContactStatuses, applyReading, respondingContact } from '../updates.ts';
 import { isNodeObjectAction, readNodeObjects } from './node-objects.ts';
 import type { ActionDependencies } from './options.ts';
 

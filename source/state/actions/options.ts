@@ -5,7 +5,7 @@ import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { AuditEntry } from '../audit.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
-import type { ClusterFeed } from '../feed.ts';
+import type { ClusterFeed } from '../feed/feed.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
 import type { SurveyStore } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';

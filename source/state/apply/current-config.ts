@@ -2,7 +2,7 @@ import { type ActiveAndDiskConfigs, inferPendingKind, type PendingConfigKind } f
 import type { ConfigReplacement, NodeObservation } from '../../domain/run/types.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { computeConfigDigest } from '../../talosctl/parse/configuration-digest.ts';
-import type { FailoverChannel } from '../channel.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import type { CurrentNodeConfig, UnreadyStatus } from './from-folder.ts';
 
 export interface ConfigReadOptions {

@@ -8,7 +8,7 @@ import { loadingState, withError } from '../../domain/loaded.ts';
 import type { InsecureProbeResult } from '../../domain/machine.ts';
 import { isUnresponsive } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import type { FailoverChannel } from '../channel.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import { isClusterFullyRead, waitUntilFullyRead } from '../fully-read.ts';
 import { abortableDelay } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';

@@ -24,8 +24,8 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { splitIntoChunks } from '../batches.ts';
-import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 

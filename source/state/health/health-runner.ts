@@ -1,7 +1,7 @@
 import type { Failure } from '../../domain/failure.ts';
 import type { HealthReport } from '../../domain/health/types.ts';
-import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import { waitForState } from '../pause.ts';
 import { selectControlPlanesToTry } from '../preflight/cluster-sources.ts';
 import { runHealthWithFallback } from '../preflight/health-attempts.ts';

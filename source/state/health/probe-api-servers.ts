@@ -1,7 +1,7 @@
 import { toCanonicalHost } from '../../domain/address.ts';
 import type { ReadyzResult } from '../../domain/upgrade-k8s/serving.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import type { FailoverChannel } from '../channel.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import { defaultApiServerPort, readApiServerPorts } from '../preflight/api-ports.ts';
 import type { ReadResult } from '../preflight/survey-store.ts';
 

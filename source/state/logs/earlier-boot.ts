@@ -1,6 +1,6 @@
 import type { LogSource } from '../../domain/logs/source.ts';
 import { findBootLogAt, splitKernelLogByBoot } from '../../domain/timeline/boot-log.ts';
-import type { FailoverChannel } from '../channel.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import { abortableDelay } from '../pause.ts';
 import { sanitizeLogLine } from './output-parser.ts';
 import { readSavedKernelLog, type SavedLogProblem } from './saved-kernel-log.ts';

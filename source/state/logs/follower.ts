@@ -1,6 +1,7 @@
 import type { LogSource } from '../../domain/logs/source.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
-import { defaultCallTimeoutMs, type FailoverChannel } from '../channel.ts';
+import { defaultCallTimeoutMs } from '../call-limits.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import { abortableDelay } from '../pause.ts';
 import { explainLogStreamEnd, parseNodeLogError } from './log-interruptions.ts';
 import { runFollowProcess } from './log-process.ts';

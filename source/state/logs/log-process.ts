@@ -1,6 +1,7 @@
 import { createLineSplitter } from '../../talosctl/line-splitter.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
-import { defaultCallTimeoutMs, type FailoverChannel } from '../channel.ts';
+import { defaultCallTimeoutMs } from '../call-limits.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import { raceWithAbort } from '../pause.ts';
 import { buildLogCommand } from './commands.ts';
 import { getLongTailPerLog } from './log-resumer.ts';

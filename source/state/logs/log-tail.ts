@@ -1,7 +1,7 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { LogArchive } from '../../domain/logs/archive.ts';
 import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
-import type { FailoverChannel } from '../channel.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import { type LogProcessGroup, planLogProcesses } from './commands.ts';
 import { loadEarlierBootLog } from './earlier-boot.ts';
 import { followLogs } from './follower.ts';

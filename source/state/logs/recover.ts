@@ -1,5 +1,5 @@
 import type { LogSource } from '../../domain/logs/source.ts';
-import type { FailoverChannel } from '../channel.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import { raceWithAbort } from '../pause.ts';
 import { buildLogCommand } from './commands.ts';
 import { createOverlapFinder, type LogLineKey, type OverlapResult, toLogLineKey } from './log-overlap.ts';

@@ -1,7 +1,7 @@
 import { splitKernelLogByBoot } from '../../domain/timeline/boot-log.ts';
 import { classifyFailure } from '../../talosctl/failures.ts';
-import type { FailoverChannel } from '../channel.ts';
-import { downloadNodeFile } from '../download-node-file.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
+import { downloadNodeFile } from '../tabs/download-node-file.ts';
 
 export const savedKernelLogFile = { directory: '/var/log', name: 'kernel.log' } as const;
 const kernelLogPath = `${savedKernelLogFile.directory}/${savedKernelLogFile.name}`;

@@ -1,4 +1,4 @@
-import type { FailoverChannel } from '../channel.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import { abortableDelay } from '../pause.ts';
 import { readLogTail } from './recover.ts';
 import type { LogTrack } from './track.ts';

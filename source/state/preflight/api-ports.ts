@@ -1,6 +1,6 @@
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
-import type { FailoverChannel } from '../channel.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 
 export const defaultApiServerPort = 6443;
 

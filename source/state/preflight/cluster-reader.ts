@@ -2,8 +2,8 @@ import { awaitingBootstrapMessage, formatBootstrapHint, isAwaitingBootstrap } fr
 import type { Failure } from '../../domain/failure.ts';
 import { getNodeRole } from '../../domain/node.ts';
 import type { ApiServerStatus, ClusterSurvey } from '../../domain/preflight/survey.ts';
-import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import {

@@ -1,5 +1,5 @@
 import type { HealthReport } from '../../domain/health/types.ts';
-import type { FailoverChannel } from '../channel.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import { runTalosctlHealth } from './health-run.ts';
 import type { ReadResult } from './survey-store.ts';
 

@@ -10,8 +10,8 @@ import { classifyFailure, stripErrorPrefixes } from '../../talosctl/failures.ts'
 import { createHealthProgressParser } from '../../talosctl/parse/health.ts';
 import { quoteOutput } from '../../talosctl/parse/quote-output.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
-import type { FailoverChannel } from '../channel.ts';
 import type { ClusterState } from '../cluster.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ReadResult } from './survey-store.ts';
 

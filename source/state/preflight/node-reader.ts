@@ -6,7 +6,7 @@ import type { TalosClient } from '../../talosctl/client.ts';
 import { isConnectionTimeout, type Reading, type RequestOptions } from '../../talosctl/reading.ts';
 import type { SurveyValues } from '../../talosctl/survey-client.ts';
 import { groupByTalosMinor, splitHungBatch, splitIntoChunks } from '../batches.ts';
-import type { FailoverChannel } from '../channel.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import { type ReadResult, retainSurveyNodes, type SurveyStore, updateSurvey, withNodeFact } from './survey-store.ts';

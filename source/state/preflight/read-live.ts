@@ -1,6 +1,6 @@
 import { joinFirst } from '../../domain/count-text.ts';
 import { nodeName } from '../../domain/node.ts';
-import type { ClusterFeed } from '../feed.ts';
+import type { ClusterFeed } from '../feed/feed.ts';
 import { stretchDeadline } from '../fully-read.ts';
 import { runWithTimeout } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';

@@ -5,7 +5,7 @@ import { getLastValue } from '../../domain/loaded.ts';
 import type { RecordedHistory } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { isSafeImageName } from '../../talosctl/survey-client.ts';
-import type { FailoverChannel } from '../channel.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import { runWithTimeout } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';
 import { type ApiServerReader, createClusterSurveyReader, createCoalescingJob } from './cluster-reader.ts';

@@ -19,7 +19,7 @@ import {
   writeTextAtomically,
 } from '../../run-step/durable-files.ts';
 import { explainError } from '../../text/file-text.ts';
-import { readSnapshotRevision } from '../etcd-database.ts';
+import { readSnapshotRevision } from './etcd-database.ts';
 import {
   describeExistingFile,
   describeSnapshotSaveError,
@@ -28,7 +28,7 @@ import {
   type SnapshotJob,
   takeEtcdSnapshot,
   type VerifiedSnapshot,
-} from '../etcd-snapshot-file.ts';
+} from './etcd-snapshot-file.ts';
 
 export interface BackupJob extends Omit<SnapshotJob, 'path'> {
   /** An absolute path to a folder, in which the snapshot is named by date and revision, or to the file itself. */

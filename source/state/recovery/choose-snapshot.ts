@@ -8,7 +8,7 @@ import {
 } from '../../domain/recovery/snapshots.ts';
 import { parseSnapshotName, type SnapshotOwner } from '../../domain/snapshot-names.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { readSnapshotRevision } from '../etcd-database.ts';
+import { readSnapshotRevision } from './etcd-database.ts';
 
 /** The time in the name is preferred, because copying a file may change its modification time. */
 async function getSnapshotTime(folder: string, file: string): Promise<number> {

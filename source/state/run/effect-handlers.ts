@@ -23,7 +23,7 @@ import type { ActionDependencies } from '../actions/options.ts';
 import type { ConfigPreparer } from '../apply/new-configurations.ts';
 import type { AuditEntry } from '../audit.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
-import type { ClusterFeed } from '../feed.ts';
+import type { ClusterFeed } from '../feed/feed.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
 import type { SurveyStore } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';

@@ -9,8 +9,8 @@ import { stripErrorPrefixes } from '../../talosctl/failures.ts';
 import type { SupportProblem } from '../../talosctl/run-client.ts';
 import { explainError, formatFileTimestamp, toFileNamePart } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import type { FailoverChannel } from '../channel.ts';
 import type { DataSource } from '../data-source.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
 import { readZipEntries, type ZipEntry } from './zip-entries.ts';
 

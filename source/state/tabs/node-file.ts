@@ -1,7 +1,7 @@
 import { classifyFailure } from '../../talosctl/failures.ts';
 import { sanitizeText } from '../../text/sanitize.ts';
-import type { FailoverChannel } from '../channel.ts';
-import { type DownloadedNodeFile, downloadNodeFile } from '../download-node-file.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
+import { type DownloadedNodeFile, downloadNodeFile } from './download-node-file.ts';
 
 /** A file counts as text if this many leading bytes contain no NUL, as in git and grep. */
 const binaryCheckBytes = 8000;

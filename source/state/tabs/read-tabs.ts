@@ -4,7 +4,7 @@ import type { TalosClient } from '../../talosctl/client.ts';
 import { isSingleNodeCommand } from '../../talosctl/commands.ts';
 import { getPart, getPartCommand, getPartTimeout, type PartRequest } from '../../talosctl/tabs/parts.ts';
 import { groupByTalosMinor, maxNodesPerCall, splitHungBatch, splitIntoChunks } from '../batches.ts';
-import type { FailoverChannel } from '../channel.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import {
   emptyTabsState,
   findUnsupportedError,

@@ -7,7 +7,7 @@ import type { NodeFailure } from '../../talosctl/reading.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
 import type { PerItemPart, StreamPart } from '../../talosctl/tabs/part.ts';
 import { getPart, getPartTimeout, type PartRequest } from '../../talosctl/tabs/parts.ts';
-import type { FailoverChannel } from '../channel.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import { abortableDelay } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';
 import {

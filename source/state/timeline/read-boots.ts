@@ -1,7 +1,7 @@
 import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import { parseBoots } from '../../domain/timeline/boots.ts';
 import type { PastBoot } from '../../domain/timeline/types.ts';
-import type { FailoverChannel } from '../channel.ts';
+import type { FailoverChannel } from '../feed/feed.ts';
 import { readSavedKernelLog, type SavedLogProblem } from '../logs/saved-kernel-log.ts';
 
 interface ReadBootsOptions {

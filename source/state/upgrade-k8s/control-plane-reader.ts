@@ -9,7 +9,7 @@ import {
 } from '../../domain/upgrade-k8s/serving.ts';
 import type { ControlPlaneStatus } from '../../domain/upgrade-k8s/step-blockers.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import type { ClusterFeed } from '../feed.ts';
+import type { ClusterFeed } from '../feed/feed.ts';
 import type { ApiServerProberOptions } from '../health/probe-api-servers.ts';
 import { defaultApiServerPort, readApiServerPorts } from '../preflight/api-ports.ts';
 import { fetchAdminKubeconfig, type SurveyReader } from '../preflight/survey.ts';

@@ -7,9 +7,8 @@ import {
 } from '../../domain/kubeconfig/messages.ts';
 import { isKubeconfigUpToDate } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import type { KubeconfigPlan } from '../../domain/kubeconfig/types.ts';
-import { selectMemberLists } from '../../state/address-finder.ts';
 import type { KubeconfigState } from '../../state/kubeconfig/kubeconfig.ts';
-import { selectNodes } from '../../state/selectors.ts';
+import { selectMemberLists, selectNodes } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { clusterTitle, type KeyBinding, type Screen } from '../core/screen.ts';
 import { choiceLines, cycleOrEditChoice, findChoiceBlocker } from '../pages/choice-rows.ts';

@@ -7,8 +7,8 @@ import { resolveLogSources } from '../../../source/commands/logs/sources.ts';
 import { getLogSourceKey } from '../../../source/domain/logs/source.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { formatGoTable } from '../../../source/simulator/go-format.ts';
-import { createFailoverChannel } from '../../../source/state/channel.ts';
-import { createEndpointSelector } from '../../../source/state/endpoints.ts';
+import { createFailoverChannel } from '../../../source/state/feed/channel.ts';
+import { createEndpointSelector } from '../../../source/state/feed/endpoints.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import type { TalosctlRunner } from '../../../source/talosctl/runner.ts';
 

@@ -13,9 +13,9 @@ import {
   openSnapshotService,
 } from '../../../source/program/recovery/snapshots.ts';
 import { buildSnapshotFile } from '../../../source/simulator/etcd-data.ts';
-import { createFailoverChannel } from '../../../source/state/channel.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
-import { createEndpointSelector } from '../../../source/state/endpoints.ts';
+import { createFailoverChannel } from '../../../source/state/feed/channel.ts';
+import { createEndpointSelector } from '../../../source/state/feed/endpoints.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import type { TalosctlRunner } from '../../../source/talosctl/runner.ts';

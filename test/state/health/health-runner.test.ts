@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { StreamRequest } from '../../../source/state/channel.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
+import type { StreamRequest } from '../../../source/state/feed/channel.ts';
 import { createHealthRunner } from '../../../source/state/health/health-runner.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import type { StreamResult } from '../../../source/talosctl/runner.ts';

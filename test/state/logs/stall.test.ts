@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
-import type { FailoverChannel } from '../../../source/state/channel.ts';
+import type { FailoverChannel } from '../../../source/state/feed/feed.ts';
 import type { LogTailerOptions } from '../../../source/state/logs/log-tail.ts';
 import type { StreamResult } from '../../../source/talosctl/runner.ts';
 import { ended, openTail, shownOf } from '../../helpers/log-lab.ts';

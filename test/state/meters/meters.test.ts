@@ -7,8 +7,8 @@ import {
 } from '../../../source/domain/meters/meters.ts';
 import { outageMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
 import { createFleetScenario } from '../../../source/simulator/clusters.ts';
-import { startAttentionTracker } from '../../../source/state/attention.ts';
 import { selectProblems } from '../../../source/state/findings.ts';
+import { startAttentionTracker } from '../../../source/state/meters/attention.ts';
 import { GaugeReader } from '../../../source/state/meters/gauge-reader.ts';
 import { startLoadSampler } from '../../../source/state/meters/load-sampler.ts';
 import { startMeterRecorder } from '../../../source/state/meters/meter-recorder.ts';

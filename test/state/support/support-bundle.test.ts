@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createZipArchive } from '../../../source/simulator/checksums.ts';
-import { createFailoverChannel } from '../../../source/state/channel.ts';
-import { createEndpointSelector } from '../../../source/state/endpoints.ts';
+import { createFailoverChannel } from '../../../source/state/feed/channel.ts';
+import { createEndpointSelector } from '../../../source/state/feed/endpoints.ts';
 import {
   canEncryptBundles,
   collectBundle,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { maxNodeFileBytes } from '../../../source/state/download-node-file.ts';
+import { maxNodeFileBytes } from '../../../source/state/tabs/download-node-file.ts';
 import { createNodeFileReader } from '../../../source/state/tabs/node-file.ts';
 import type { StreamResult } from '../../../source/talosctl/runner.ts';
 

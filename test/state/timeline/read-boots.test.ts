@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { FailoverChannel } from '../../../source/state/channel.ts';
+import type { FailoverChannel } from '../../../source/state/feed/feed.ts';
 import { readBootHistory } from '../../../source/state/timeline/read-boots.ts';
 import { bootStart, talosLine } from '../../helpers/kept-log.ts';
 

@@ -7,9 +7,8 @@ import { findQuorumBlocker, isMemberListRequired } from '../../../domain/run/etc
 import type { NodeObservation, RunPlanNode, RunState, StateBeforeStep } from '../../../domain/run/types.ts';
 import type { Reading, RequestOptions } from '../../../talosctl/reading.ts';
 import type { ClusterState } from '../../cluster.ts';
-import { respondingContact } from '../../retry-scheduler.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
-import { applyContactStatuses, applyReading } from '../../updates.ts';
+import { applyContactStatuses, applyReading, respondingContact } from '../../updates.ts';
 import type { HandlerOptions, QuorumCheckResult } from '../effect-handlers.ts';
 import { getCurrentPlanInput } from './read.ts';
 

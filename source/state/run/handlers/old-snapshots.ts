@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { RunSnapshot } from '../../../domain/run/types.ts';
 import { parseSnapshotName } from '../../../domain/snapshot-names.ts';
 import { type DatedSnapshot, findOutdatedSnapshots } from '../../../domain/snapshot-order.ts';
-import { readSnapshotRevision } from '../../etcd-database.ts';
+import { readSnapshotRevision } from '../../recovery/etcd-database.ts';
 
 /** Few run snapshots are retained per cluster, because they hold its Secrets unencrypted. */
 const maxRetainedSnapshots = 3;

@@ -5,9 +5,9 @@ import type { ImagePullState, PlanSurvey } from '../../../domain/preflight/surve
 import type { RunPlanNode, RunSnapshot, RunState } from '../../../domain/run/types.ts';
 import { buildOneOffFileName } from '../../../domain/snapshot-names.ts';
 import { toFileNamePart } from '../../../text/file-text.ts';
-import { takeEtcdSnapshot } from '../../etcd-snapshot-file.ts';
 import { waitForState } from '../../pause.ts';
 import { refreshLiveData } from '../../preflight/read-live.ts';
+import { takeEtcdSnapshot } from '../../recovery/etcd-snapshot-file.ts';
 import type { HandlerOptions, StatusReporter } from '../effect-handlers.ts';
 import { listEndedRuns } from '../find-run.ts';
 import { isSnapshotIntact, removeOldSnapshots } from './old-snapshots.ts';

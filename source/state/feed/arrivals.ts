@@ -1,0 +1,259 @@
+import type { DiscoveryMember } from '../../domain/kubernetes-nodes.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import type { FactName, FactValues } from '../../domain/node.ts';
+import { getHostname, getNodeRole, type NodeRecord } from '../../domain/node.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
+import { abortableDelay, delayExcludingStalls } from '../pause.ts';
+import type { ClusterStore } from '../store.ts';
+import type { ClusterListName } from '../updates.ts';
+import type { FailoverChannel } from './channel.ts';
+import { planFirstReads } from './endpoints.ts';
+import type { ClusterListReader } from './lists.ts';
+
+/** Records what was read during the first contact with the nodes. */
+export interface StartupReadResult {
+  /** The nodes whose services are known. */
+  readonly services: ReadonlySet<string>;
+  readonly members: boolean;
+}
+
+/**
+ * Reads names and services at start-up, before it is known which nodes respond, because the screen shows them first
+ * (along with the machine status). Failed reads are repeated later with the other facts.
+ */
+export interface StartupReader {
+  begin(nodes: readonly string[]): void;
+  /** Resolves when the reads finish or take too long. Later calls get an empty result. */
+  take(): Promise<StartupReadResult>;
+}
+
+export interface FactReader {
+  /**
+   * Reads one fact from the given nodes (all by default) that respond, and stores it. Workers are skipped for etcd.
+   * Returns false if nodes were read and none returned a value.
+   * @param canWait - nobody is waiting for the result, as in a poll, so larger and cheaper batches are used.
+   */
+  read(fact: FactName, addresses?: readonly string[], canWait?: boolean): Promise<boolean>;
+  /** Stores values that were just read elsewhere. */
+  note<K extends FactName>(fact: K, values: ReadonlyMap<string, FactValues[K]>): void;
+}
+
+export interface StartupReaderOptions {
+  readonly client: TalosClient;
+  readonly channel: FailoverChannel;
+  readonly note: FactReader['note'];
+  readonly noteMembers: (members: readonly DiscoveryMember[]) => void;
+}
+
+const emptyStartupResult: StartupReadResult = { services: new Set(), members: false };
+/** The other reads wait at most this long for the start-up reads. */
+const startupReadTimeoutMs = 500;
+
+export function createStartupReader({ client, channel, note, noteMembers }: StartupReaderOptions): StartupReader {
+  let result = emptyStartupResult;
+  let reading: Promise<unknown> = Promise.resolve();
+
+  async function readServices(addresses: readonly string[]): Promise<void> {
+    const { values } = await channel.readFact('services', addresses);
+    note('services', values);
+    result = { ...result, services: new Set(values.keys()) };
+  }
+
+  async function readMembers(address: string): Promise<void> {
+    const members = (await channel.request(address, client.readMembers)).values.get(address);
+    if (members === undefined) return;
+    noteMembers(members);
+    result = { ...result, members: true };
+  }
+
+  return {
+    begin(nodes) {
+      if (nodes.length === 0) return;
+      const { services, members } = planFirstReads(nodes);
+      reading = Promise.all([readServices(services), readMembers(members)]);
+    },
+    async take() {
+      await Promise.race([reading, delayExcludingStalls(startupReadTimeoutMs)]);
+      const taken = result;
+      result = emptyStartupResult;
+      reading = Promise.resolve();
+      return taken;
+    },
+  };
+}
+
+/**
+ * Groups nodes that have just responded (for the first time, after an outage, or after a reboot), so that each
+ * kind of value is read with one call for the whole group instead of one call per node.
+ */
+export interface ArrivalBatcher {
+  /** Marks a request to this node as pending, so that other nodes may wait briefly for it. */
+  expect(address: string): void;
+  /** Marks the request as succeeded, failed or slow, so that other nodes stop waiting for it. */
+  settle(address: string): void;
+  add(address: string): void;
+  /** Resolves when no request is pending. It also has a timeout, because unresponsive nodes are retried forever. */
+  whenSettled(): Promise<void>;
+  stop(): void;
+}
+
+/**
+ * The first batch waits briefly, so a large cluster shows its first rows at once. Later batches wait longer while nodes
+ * are still pending, because each batch costs a dozen calls.
+ */
+const minBatchWindowMs = 150;
+const maxBatchWindowMs = 2400;
+
+export function createArrivalBatcher(flush: (addresses: readonly string[]) => void): ArrivalBatcher {
+  const expected = new Set<string>();
+  const arrived = new Set<string>();
+  let timer: NodeJS.Timeout | null = null;
+  let windowMs = minBatchWindowMs;
+  let settled = Promise.withResolvers<void>();
+
+  const flushArrived = (): void => {
+    if (timer) clearTimeout(timer);
+    timer = null;
+    windowMs = expected.size === 0 ? minBatchWindowMs : maxBatchWindowMs;
+    const addresses = [...arrived];
+    arrived.clear();
+    if (addresses.length > 0) flush(addresses);
+  };
+
+  return {
+    expect: (address) => {
+      expected.add(address);
+    },
+    settle(address) {
+      expected.delete(address);
+      if (expected.size > 0) return;
+      flushArrived();
+      settled.resolve();
+      settled = Promise.withResolvers<void>();
+    },
+    add(address) {
+      arrived.add(address);
+      timer ??= setTimeout(flushArrived, windowMs);
+    },
+    whenSettled: async () => {
+      if (expected.size > 0) await Promise.race([settled.promise, abortableDelay(maxBatchWindowMs)]);
+    },
+    stop() {
+      if (timer) clearTimeout(timer);
+    },
+  };
+}
+
+/** The node list shows these facts besides role and name. They are ordered by importance to the user. */
+const priorityFacts: readonly FactName[] = ['services', 'version', 'kubernetes'];
+
+/** These facts are read afterwards, for all nodes that have responded in the meantime. */
+const deferredFacts: readonly FactName[] = [
+  'machineType',
+  'hostname',
+  'memory',
+  'cpu',
+  'etcdMemberId',
+  'kubernetesVersion',
+  'extensions',
+  'identity',
+];
+
+/** The reads of the deferred facts wait at most this long for the etcd status. */
+const etcdStatusWaitMs = 1000;
+
+/** Above this many nodes, each `get` takes a second or more, because it reads them one after another. */
+const largeClusterThreshold = 100;
+
+/**
+ * A snapshot of a large cluster takes the workers' facts from the member list instead of reading each worker. This is
+ * safe because no change is ever based on a snapshot.
+ */
+function saveAnnouncedWorkerFacts(
+  { store, facts }: Pick<ArrivalReaderOptions, 'store' | 'facts'>,
+  all: readonly string[],
+): void {
+  const workers = all.flatMap((address) => {
+    const { role, nodeId } = store.getState().nodes.byId[address]?.announced ?? {};
+    return role === 'worker' && nodeId ? [[address, nodeId] as const] : [];
+  });
+  facts.note('machineType', new Map(workers.map(([address]) => [address, 'worker'])));
+  facts.note('etcdMemberId', new Map(workers.map(([address]) => [address, null])));
+  facts.note('identity', new Map(workers));
+  // Names with a dot are skipped: they may include a domain, and only the node knows where its hostname ends.
+  const members = (getLastValue(store.getState().members) ?? []).filter(({ hostname }) => !hostname.includes('.'));
+  const names = new Map(members.map(({ nodeId, hostname }) => [nodeId, hostname]));
+  const named = workers.flatMap(([address, nodeId]) => {
+    const name = names.get(nodeId);
+    return name ? [[address, name] as const] : [];
+  });
+  facts.note('hostname', new Map(named));
+}
+
+interface ArrivalReaderOptions {
+  readonly store: ClusterStore;
+  readonly arrivals: Pick<ArrivalBatcher, 'whenSettled'>;
+  readonly facts: FactReader;
+  readonly lists: ClusterListReader;
+  readonly opening: StartupReader;
+  /** This is called after a list is read, because the list may have revealed new nodes. */
+  readonly afterLists: () => void;
+  readonly isSnapshot?: boolean;
+}
+
+/**
+ * Reads all facts of nodes that have just responded. The role and name come first unless the member list has them,
+ * because the etcd reads depend on the role.
+ */
+export function createArrivalReader(options: ArrivalReaderOptions) {
+  const { store, arrivals, facts, lists, opening, afterLists } = options;
+  let groups = 0;
+  /** The deferred facts of these nodes have not been read yet. */
+  const waiting = new Set<string>();
+
+  const { read } = facts;
+  /** Returns the addresses of the nodes for which `of` returns null. */
+  const filterMissing = (addresses: readonly string[], of: (node: NodeRecord) => unknown): readonly string[] =>
+    addresses.filter((address) => {
+      const node = store.getState().nodes.byId[address];
+      return node !== undefined && of(node) === null;
+    });
+
+  /** Reads the list once for all batches that arrive at the same time. */
+  async function readList(name: ClusterListName): Promise<void> {
+    if (groups === 1 || store.getState()[name].status === 'loading') await lists.read(name);
+  }
+
+  async function readFirst(addresses: readonly string[]): Promise<void> {
+    const opened = await opening.take();
+    const roles = read('machineType', filterMissing(addresses, getNodeRole));
+    const priorityReads = priorityFacts.map((fact) =>
+      read(fact, fact === 'services' ? addresses.filter((one) => !opened.services.has(one)) : addresses),
+    );
+    const names = read('hostname', filterMissing(addresses, getHostname));
+    const members = opened.members ? null : readList('members');
+    void Promise.all([members, readList('clusterName')]).then(afterLists);
+    await roles;
+    // This is not awaited, because without quorum each member takes seconds to reject the request.
+    void readList('etcdMembers').then(afterLists);
+    // The etcd status is read early, as the cluster's health needs it. The wait is limited in case a member hangs.
+    const etcd = Promise.race([facts.read('etcdStatus', addresses), abortableDelay(etcdStatusWaitMs)]);
+    await Promise.all([...priorityReads, names, etcd]);
+  }
+
+  return async (addresses: readonly string[]): Promise<void> => {
+    groups += 1;
+    await readFirst(addresses);
+    await arrivals.whenSettled();
+    groups -= 1;
+    for (const address of addresses) waiting.add(address);
+    if (groups > 0) return;
+    const all = [...waiting];
+    waiting.clear();
+    const isBrief = options.isSnapshot && all.length > largeClusterThreshold;
+    if (isBrief) saveAnnouncedWorkerFacts(options, all);
+    const unread = (fact: FactName): readonly string[] =>
+      filterMissing(all, ({ facts: known }) => (known[fact].status === 'loading' ? null : known[fact]));
+    await Promise.all(deferredFacts.map((fact) => read(fact, isBrief ? unread(fact) : all, true)));
+  };
+}

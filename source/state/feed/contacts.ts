@@ -1,0 +1,223 @@
+import { attributeNodeFailure } from '../../domain/endpoint-failure.ts';
+import { getLastValue } from '../../domain/loaded.ts';
+import {
+  type ContactStatus,
+  factNames,
+  failureThreshold,
+  hasNewBootMarker,
+  type NodeRecord,
+} from '../../domain/node.ts';
+import type { ReadPace } from '../../talosctl/read-pace.ts';
+import type { NodeFailure } from '../../talosctl/reading.ts';
+import { isNoResponseError } from '../../talosctl/reading.ts';
+import type { ClusterState } from '../cluster.ts';
+import { selectNodes } from '../selectors.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
+import { applyContactStatuses, applyReading, respondingContact } from '../updates.ts';
+import type { ArrivalBatcher } from './arrivals.ts';
+import type { LatencyTracker } from './batch-pace.ts';
+import type { NodeProber, ProbeResult } from './probes.ts';
+import { createRetryScheduler, toFailingContact, toWaitingContact } from './probes.ts';
+
+/** Tracks which nodes respond. Only those are read in batches; the others are retried one by one. */
+export interface ContactTracker {
+  /** Probes a single node now. */
+  probe(address: string): Promise<void>;
+  /** Reports that a batch could not reach this node, which is read on its own from then on. */
+  lost(address: string, error: NodeFailure): void;
+  /** Probes a single node, but resolves early if the response is slow. */
+  probeUntilSlow(address: string): Promise<void>;
+  /** Records the result of a batch read. Nodes that did not respond will be tried individually. */
+  recordResponses(addresses: readonly string[], reading: ProbeResult): void;
+  isSlow(address: string): boolean;
+  /** Records how long a read of this node alone took, which decides whether the node counts as slow. */
+  recordSoloResponse(address: string, durationMs: number): void;
+  /** Retries unresponsive nodes now instead of after their delay. */
+  retryUnresponsive(): void;
+  /** Returns the nodes whose retries were paused while no node could be reached. */
+  takeParked(): readonly string[];
+  /** Reports that a request to this node, alone or in a batch, has been pending for a long time. */
+  slow(address: string): void;
+  stop(): void;
+}
+
+export interface ContactTrackerOptions {
+  readonly store: ClusterStore;
+  readonly prober: NodeProber;
+  readonly pace: LatencyTracker;
+  readonly arrivals: ArrivalBatcher;
+  readonly random: () => number;
+  /** This is called if a node is unresponsive or slow, because its machine may have another address. */
+  readonly onLost: (address: string, failures: number) => void;
+}
+
+function getContactAfterFailure(state: ClusterState, node: NodeRecord, error: NodeFailure): ContactStatus {
+  return toFailingContact(node.contact, attributeNodeFailure(state, node, error), Date.now());
+}
+
+/** If no endpoint responds, the node itself may be fine, and the returned error says so. */
+function explainProbeError(
+  state: ClusterState,
+  node: NodeRecord,
+  { errors }: ProbeResult,
+): ReadonlyMap<string, NodeFailure> {
+  const error = errors.get(node.address);
+  return new Map(error && [[node.address, { ...error, ...attributeNodeFailure(state, node, error) }]]);
+}
+
+/** Returns true for a node that is new, back online or rebooted. `before` is its earlier state. */
+function shouldReadAllFacts(before: NodeRecord, now: NodeRecord | undefined): boolean {
+  const { state } = before.contact;
+  const isBack = state === 'failing' || before.facts.machineType.status === 'loading';
+  // The node was left out of the reads that ran while it was slow.
+  const isUnread = state === 'waiting' && factNames.some((fact) => before.facts[fact].status === 'loading');
+  return isBack || isUnread || hasNewBootMarker(before, now);
+}
+
+export function createContactTracker(options: ContactTrackerOptions): ContactTracker {
+  const { store, prober, pace, arrivals, random, onLost } = options;
+  const slowNodes = new Set<string>();
+  const pendingProbes = new Map<string, Promise<void>>();
+  let stopped = false;
+
+  const isCutOff = (): boolean => store.getState().accessFailure !== null;
+  const probeIfListed = (address: string) => nodeAt(address) && void probe(address);
+  const retries = createRetryScheduler({ probe: probeIfListed, isCutOff, random });
+  const nodeAt = (address: string): NodeRecord | undefined => store.getState().nodes.byId[address];
+  const setContact = (address: string, contact: ContactStatus): void =>
+    updateStore(store, (state) => applyContactStatuses(state, new Map([[address, contact]])));
+
+  function fail(node: NodeRecord, error: NodeFailure): void {
+    const contact = getContactAfterFailure(store.getState(), node, error);
+    setContact(node.address, contact);
+    const stage = getLastValue(node.facts.machineStatus)?.stage ?? 'running';
+    retries.later(node.address, contact.failures, stage !== 'running');
+    if (isCutOff()) failParked(error);
+    else onLost(node.address, contact.failures);
+  }
+
+  /** While the whole cluster is unreachable, one node's failure also counts for the nodes whose retries are paused. */
+  function failParked(error: NodeFailure): void {
+    const failed = retries.parked().flatMap((address) => {
+      const node = nodeAt(address);
+      if (!node || node.contact.failures >= failureThreshold) return [];
+      return [[address, getContactAfterFailure(store.getState(), node, error)] as const];
+    });
+    updateStore(store, (state) => applyContactStatuses(state, new Map(failed)));
+  }
+
+  function handleProbeResult(address: string, result: ProbeResult): void {
+    const node = nodeAt(address);
+    if (!node || result.errors.get(address)?.kind === 'cancelled') return;
+    const errors = explainProbeError(store.getState(), node, result);
+    const error = errors.get(address);
+    updateStore(store, (state) => applyReading(state, 'machineStatus', result.values, errors, Date.now()));
+    if (error && isNoResponseError(error)) fail(node, error);
+    else {
+      recordDuration(address, result.durationMs);
+      markResponding([node]);
+    }
+  }
+
+  /** `nodes` holds the records as they were before the response. */
+  function markResponding(nodes: readonly NodeRecord[]): void {
+    const contacts = new Map(nodes.map(({ address }) => [address, respondingContact]));
+    updateStore(store, (state) => applyContactStatuses(state, contacts));
+    for (const node of nodes) {
+      retries.settled(node.address);
+      if (shouldReadAllFacts(node, nodeAt(node.address))) arrivals.add(node.address);
+    }
+  }
+
+  function recordDuration(address: string, durationMs: number): void {
+    if (durationMs > pace.slowRequestMs()) slowNodes.add(address);
+    else slowNodes.delete(address);
+    pace.recordResponse(durationMs);
+  }
+
+  async function probeOnce(address: string): Promise<void> {
+    arrivals.expect(address);
+    try {
+      const result = await prober.probe(address);
+      if (!stopped) handleProbeResult(address, result);
+    } finally {
+      pendingProbes.delete(address);
+      arrivals.settle(address);
+    }
+  }
+
+  function probe(address: string): Promise<void> {
+    // One request counts as one attempt, however many callers wait for it.
+    const request = pendingProbes.get(address) ?? probeOnce(address);
+    pendingProbes.set(address, request);
+    return request;
+  }
+
+  return {
+    probe,
+    lost(address, error) {
+      const node = nodeAt(address);
+      // One outage counts as one failed attempt, however many reads it affected.
+      if (node && node.contact.state !== 'failing') fail(node, error);
+    },
+    probeUntilSlow: (address) => Promise.race([probe(address), prober.whenSlow(address)]),
+    recordResponses(addresses, { values, durationMs }) {
+      const before = addresses.flatMap((address) => (values.has(address) ? (nodeAt(address) ?? []) : []));
+      updateStore(store, (state) => applyReading(state, 'machineStatus', values, new Map(), Date.now()));
+      markResponding(before);
+      // All nodes are added before the first is settled, so that nodes which arrive together are read together.
+      for (const address of values.keys()) arrivals.settle(address);
+      // The duration of an incomplete batch measures the timeout, not the response time, so it is ignored.
+      if (values.size === addresses.length) pace.recordBatch('get machineStatus', durationMs, values.size);
+    },
+    isSlow: (address) => slowNodes.has(address),
+    recordSoloResponse: recordDuration,
+    retryUnresponsive() {
+      for (const address of retries.takeWaiting()) void probe(address);
+    },
+    takeParked: retries.takeParked,
+    slow(address) {
+      const node = nodeAt(address);
+      if (!node || stopped) return;
+      setContact(address, toWaitingContact(node.contact, Date.now()));
+      arrivals.settle(address);
+      if (node.contact.state === 'unasked') onLost(address, 1);
+    },
+    stop() {
+      stopped = true;
+      retries.stop();
+    },
+  };
+}
+
+const checkIntervalMs = 250;
+
+/**
+ * A one-off snapshot waits only once for silent nodes, and for all of them together. A node that has responded to
+ * anything is merely slow, and gets the usual attempts. `starvedMs` is the time talosctl spent waiting for a local CPU,
+ * which does not count against the nodes.
+ */
+export function failSilentNodesEarly(store: ClusterStore, pace: ReadPace, starvedMs: () => number): { stop(): void } {
+  function check(): void {
+    const { nodes, answeredAt } = store.getState();
+    const patienceMs = pace.patienceMs();
+    const limit = patienceMs + starvedMs();
+    const isOver = ({ address, contact: { state, since, failures } }: NodeRecord): boolean =>
+      state !== 'answering' &&
+      !answeredAt[address] &&
+      failures < failureThreshold &&
+      since !== null &&
+      Date.now() - since >= limit;
+    const silent = selectNodes(nodes)
+      .filter(isOver)
+      .map(({ address, contact }) => {
+        const message = `no response within ${patienceMs / 1000} s`;
+        const error = contact.state === 'failing' ? contact.error : ({ kind: 'timeout', message, hint: null } as const);
+        return [address, { ...contact, state: 'failing', failures: failureThreshold, error }] as const;
+      });
+    if (silent.length > 0) updateStore(store, (state) => applyContactStatuses(state, new Map(silent)));
+  }
+
+  const timer = setInterval(check, checkIntervalMs);
+  return { stop: () => clearInterval(timer) };
+}

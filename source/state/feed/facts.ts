@@ -1,0 +1,161 @@
+import { getEtcdService, isEtcdNotRunning } from '../../domain/bootstrap.ts';
+import { type FactName, type FactValues, getNodeRole, hasNewBootMarker, type NodeRecord } from '../../domain/node.ts';
+import { getFactFanOutMode } from '../../talosctl/client.ts';
+import { isConnectionTimeout, isNoResponseError, isUnreachableError, type Reading } from '../../talosctl/reading.ts';
+import type { ReadPriority } from '../../talosctl/runner.ts';
+import { maxNodesPerCall, planBatches, splitHungBatch } from '../batches.ts';
+import { defaultCallTimeoutMs } from '../call-limits.ts';
+import { createStartTimer } from '../pause.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
+import { applyInventory, applyReading } from '../updates.ts';
+import type { FactReader } from './arrivals.ts';
+import type { LatencyTracker } from './batch-pace.ts';
+import type { FailoverChannel } from './channel.ts';
+import type { ContactTracker } from './contacts.ts';
+import type { RollCall } from './roll-call.ts';
+
+interface BatchResult {
+  /** Whether at least one node returned a value. */
+  readonly good: boolean;
+  /** The nodes that have no value because the batch was aborted. */
+  readonly dropped: readonly string[];
+  /** The nodes that timed out. One of them may have blocked the others. */
+  readonly hung: readonly string[];
+}
+
+export interface FactReaderOptions {
+  readonly store: ClusterStore;
+  readonly channel: FailoverChannel;
+  readonly contacts: ContactTracker;
+  readonly rollCall: RollCall;
+  readonly pace: LatencyTracker;
+  /** How long a read of these nodes may take before it is suspect. */
+  readonly overdueMs: (nodes: readonly string[]) => number;
+  readonly fixedNodes: boolean;
+  /** This is called if a node has rebooted since the last read, because any of its facts may have changed. */
+  readonly onBoot: (address: string) => void;
+}
+
+/** etcd runs only on control planes, so nodes with an unknown role are skipped. */
+function shouldReadFact(node: NodeRecord, fact: FactName): boolean {
+  if (node.contact.state !== 'answering') return false;
+  return fact !== 'etcdStatus' || getNodeRole(node) === 'controlplane';
+}
+
+/** `etcd status` waits forever for a frozen or stopped member, and meanwhile prints nothing about the others. */
+const isEtcdStatusLikelyToHang = (node: NodeRecord, fact: FactName): boolean =>
+  fact === 'etcdStatus' && (isEtcdNotRunning(node) || getEtcdService(node)?.health === 'Fail');
+
+/** A failing etcd member gets a shorter timeout, because it either reports its status at once or not at all. */
+const getBatchTimeoutMs = (nodes: readonly NodeRecord[], fact: FactName, slowMs: number): number =>
+  nodes.some((node) => isEtcdStatusLikelyToHang(node, fact))
+    ? Math.min(defaultCallTimeoutMs, 2 * slowMs)
+    : defaultCallTimeoutMs;
+
+export function createFactReader(options: FactReaderOptions): FactReader {
+  const { store, channel, contacts, rollCall, pace, fixedNodes, onBoot } = options;
+
+  function listReadableNodes(fact: FactName, addresses: readonly string[]): readonly NodeRecord[] {
+    const { byId } = store.getState().nodes;
+    return addresses.flatMap((address) => {
+      const node = byId[address];
+      return node && shouldReadFact(node, fact) ? [node] : [];
+    });
+  }
+
+  /** These nodes respond but hang on one kind of read. In a batch, they would block all the others. */
+  const stuck = new Map<FactName, Set<string>>();
+  const isStuck = (fact: FactName, address: string): boolean => stuck.get(fact)?.has(address) ?? false;
+
+  function apply<K extends FactName>(
+    fact: K,
+    { values, errors }: Pick<Reading<FactValues[K]>, 'values' | 'errors'>,
+    hung: readonly string[],
+  ): void {
+    const relevantErrors = new Map(
+      [...errors].filter(([address, error]) => error.kind !== 'cancelled' && !hung.includes(address)),
+    );
+    const before = store.getState().nodes.byId;
+    updateStore(store, (state) => {
+      const next = applyReading(state, fact, values, relevantErrors, Date.now());
+      return fact === 'identity' ? applyInventory(next, fixedNodes) : next;
+    });
+    const isLost = fact === 'machineStatus' ? isNoResponseError : isUnreachableError;
+    for (const [address, error] of relevantErrors) {
+      // A node that hangs on one read may be fine otherwise.
+      const isSuspect = fact !== 'machineStatus' && isConnectionTimeout(error);
+      if (isLost(error) && !isSuspect) contacts.lost(address, error);
+    }
+    const now = store.getState().nodes.byId;
+    for (const address of values.keys()) if (hasNewBootMarker(before[address], now[address])) onBoot(address);
+  }
+
+  /** Runs one batch. If it is slow, its nodes are checked, and it is aborted if it cannot succeed. */
+  async function readBatch<K extends FactName>(
+    fact: K,
+    batch: readonly string[],
+    priority: ReadPriority,
+  ): Promise<BatchResult> {
+    const abort = new AbortController();
+    const kind = `${getFactFanOutMode(fact) === 'sequential' ? 'get ' : ''}${fact}`;
+    const slowMs = pace.slowBatchMs(kind, batch.length);
+    const { onStart, stop } = createStartTimer(Math.max(slowMs, options.overdueMs(batch)), async (startedAt) => {
+      if (await rollCall.doubt(batch, startedAt)) abort.abort();
+    });
+    const timeoutMs = getBatchTimeoutMs(listReadableNodes(fact, batch), fact, slowMs);
+    const reading = await channel.readFact(fact, batch, { signal: abort.signal, timeoutMs, priority, onStart });
+    stop();
+    const isComplete = reading.values.size === batch.length;
+    const [only] = batch;
+    if (isComplete && batch.length > 1) pace.recordBatch(kind, reading.durationMs, batch.length);
+    else if (isComplete && only !== undefined) contacts.recordSoloResponse(only, reading.durationMs);
+    const timedOut = [...reading.errors].filter(([, error]) => isConnectionTimeout(error)).map(([address]) => address);
+    const hung = batch.length > 1 ? timedOut : [];
+    apply(fact, reading, hung);
+    trackStuckNodes(fact, batch, timedOut);
+    // A partial result means that the link has become slow. Recording the nodes that made it shrinks later batches.
+    if (hung.length > 0 && reading.values.size > 0) {
+      pace.recordBatch(kind, reading.durationMs, reading.values.size);
+    }
+    const dropped = abort.signal.aborted ? batch.filter((address) => !reading.values.has(address)) : [];
+    return { good: reading.values.size > 0, dropped, hung };
+  }
+
+  /** Remembers nodes that hang even when read alone, until they respond. Also probes the nodes that timed out. */
+  function trackStuckNodes(fact: FactName, batch: readonly string[], timedOut: readonly string[]): void {
+    if (timedOut.length > 0) void rollCall.call(timedOut);
+    const [only, another] = batch;
+    if (only === undefined || another !== undefined) return;
+    const nodes = stuck.get(fact) ?? new Set();
+    if (timedOut.length > 0) nodes.add(only);
+    else nodes.delete(only);
+    stuck.set(fact, nodes);
+  }
+
+  async function read(
+    fact: FactName,
+    addresses?: readonly string[],
+    canWait = addresses === undefined,
+  ): Promise<boolean> {
+    const nodes = listReadableNodes(fact, addresses ?? store.getState().nodes.ids);
+    const nodesPerGet = canWait ? pace.nodesPerPoll() : pace.nodesPerGet();
+    const batches = planBatches(
+      nodes.map((node) => ({
+        address: node.address,
+        slow: contacts.isSlow(node.address) || isStuck(fact, node.address) || isEtcdStatusLikelyToHang(node, fact),
+      })),
+      getFactFanOutMode(fact) === 'sequential' ? nodesPerGet : maxNodesPerCall,
+    );
+    const outcomes = await Promise.all(
+      batches.map((batch) => readBatch(fact, batch, canWait ? 'background' : 'screen')),
+    );
+    const dropped = outcomes.flatMap((outcome) => outcome.dropped);
+    // The nodes of an aborted batch are read again. Unresponsive ones are excluded from batches by now.
+    const again = dropped.length > 0 ? [dropped] : [];
+    const parts = outcomes.flatMap(({ hung }) => splitHungBatch(hung));
+    const more = await Promise.all([...again, ...parts].map((part) => read(fact, part)));
+    return outcomes.length === 0 || outcomes.some(({ good }) => good) || more.includes(true);
+  }
+
+  return { read, note: (fact, values) => apply(fact, { values, errors: new Map() }, []) };
+}

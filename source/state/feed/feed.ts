@@ -1,0 +1,282 @@
+import { explainEndpointFailure } from '../../domain/endpoint-failure.ts';
+import type { Failure } from '../../domain/failure.ts';
+import type { DiscoveryMember, KubernetesMachine } from '../../domain/kubernetes-nodes.ts';
+import { usualPatienceMs } from '../../domain/node-facts.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
+import type { ClusterState } from '../cluster.ts';
+import { selectNodes } from '../selectors.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
+import { applyClusterList } from '../updates.ts';
+import { type AddressFinder, createAddressFinder } from './address-finder.ts';
+import {
+  createArrivalBatcher,
+  createArrivalReader,
+  createStartupReader,
+  type FactReader,
+  type StartupReader,
+} from './arrivals.ts';
+import { createLatencyTracker } from './batch-pace.ts';
+import { createFailoverChannel, type FailoverChannel } from './channel.ts';
+import { type ContactTracker, createContactTracker, failSilentNodesEarly } from './contacts.ts';
+import { createEndpointSwitcher } from './endpoint-checks.ts';
+import { createEndpointSelector, type EndpointSelector } from './endpoints.ts';
+import { createEventReadScheduler, createEventTimeTracker, type EventTimeTracker } from './event-reactions.ts';
+import { createEventFeed, type EventFeed } from './event-stream.ts';
+import { createFactReader } from './facts.ts';
+import { type ClusterListReader, createClusterListReader, createMembersWatch, watchEtcdList } from './lists.ts';
+import { createPollScheduler, createPollTasks, type PollIntervals, startCoarseClock } from './polls.ts';
+import { createNodeProber, pollTransitioningNodes } from './probes.ts';
+import { createPreflightRefresher } from './read-now.ts';
+import { createRollCall } from './roll-call.ts';
+
+export type { FailoverChannel };
+
+export interface FeedOptions {
+  readonly client: TalosClient;
+  readonly store: ClusterStore;
+  readonly endpoints: readonly string[];
+  readonly poll: PollIntervals;
+  /** This is true if the user named the nodes, in which case no others are added. */
+  readonly fixedNodes: boolean;
+  /** If true, everything is read once, only to be printed. */
+  readonly isSnapshot?: boolean;
+  /** Returns a number from 0 up to but excluding 1, which is used for jitter. */
+  readonly random?: () => number;
+}
+
+/** Keeps the store up to date until it is stopped. */
+export interface ClusterFeed {
+  start(): void;
+  /** Keeps the data up to date after `start`. */
+  keepUpdated(): void;
+  /** For a feed that reads only once. `starvedMs` is the time that talosctl spent waiting for a local CPU. */
+  failSilentNodesEarly(starvedMs: () => number): { stop(): void };
+  /** Sets whether the user is watching. If not, new machines are found only by the periodic poll of the members. */
+  setWatched(isWatched: boolean): void;
+  refresh(): void;
+  /**
+   * Freshly reads everything that a preflight needs from all nodes. Resolves when the data is in the store or the
+   * signal aborts. An unresponsive node is given up on after two failures.
+   */
+  readNow(signal: AbortSignal): Promise<void>;
+  /** Stores values that were just read elsewhere, as if the feed had read them. */
+  readonly note: FactReader['note'];
+  /** Stores the nodes that Kubernetes lists, or the error, and probes any new ones. */
+  saveKubernetesNodes(result: { readonly value: readonly KubernetesMachine[] } | { readonly problem: Failure }): void;
+  /** Searches for an unresponsive node that something is waiting for, because it may have a new address. */
+  readonly seek: AddressFinder['seek'];
+  /** Switches to the endpoints of a replaced talosconfig, and reads everything again. */
+  replaceEndpoints(endpoints: readonly string[]): void;
+  /** Other streams, such as logs, also use the current endpoint. */
+  readonly follow: FailoverChannel['follow'];
+  /** One-off reads also use the current endpoint. */
+  readonly request: FailoverChannel['request'];
+  readonly readFromNodes: FailoverChannel['readFromNodes'];
+  stop(): void;
+}
+
+interface FeedComponents {
+  readonly finder: AddressFinder;
+  readonly endpoints: EndpointSelector;
+  readonly channel: FailoverChannel;
+  readonly contacts: ContactTracker;
+  readonly facts: FactReader;
+  readonly lists: ClusterListReader;
+  readonly opening: StartupReader;
+  readonly events: EventFeed;
+  readonly announcements: EventTimeTracker;
+  readonly probeNewNodes: () => void;
+  readonly stop: () => void;
+}
+
+function createFeedComponents(options: FeedOptions): FeedComponents {
+  const { client, store, poll, fixedNodes, random = Math.random } = options;
+  const endpoints = createEndpointSelector(options.endpoints);
+  const pace = createLatencyTracker();
+  const overdueMs = (nodes: readonly string[]): number => client.pace.overdueMs({ command: [], nodes });
+  const channel = createFailoverChannel(client, endpoints, {
+    onAnswer() {
+      updateStore(store, (state) => withPatience(withWorkingEndpoint(state, endpoints.current()), client));
+      // Any response means that the outage is over, so the nodes whose retries were paused are probed again.
+      const parked = contacts.takeParked();
+      if (parked.length > 0) void rollCall.call(parked);
+    },
+    onFailure: (failure, tried) => updateStore(store, (state) => withEndpointFailure(state, failure, tried)),
+  });
+  const arrivals = createArrivalBatcher((addresses) => void readArrived(addresses));
+  const prober = createNodeProber({
+    channel,
+    endpoints,
+    overdueMs,
+    timeoutMs: poll.probeTimeout,
+    onSlow: (address) => contacts.slow(address),
+    isAway: (address) => store.getState().nodes.byId[address]?.contact.state === 'failing',
+  });
+  const finder = createAddressFinder({
+    store,
+    channel,
+    timeoutMs: poll.probeTimeout,
+    async readLists() {
+      await Promise.all([lists.read('members'), lists.read('etcdMembers')]);
+      afterLists();
+    },
+    onFound(address) {
+      // The node is read again, because results from its old address no longer count.
+      if (store.getState().nodes.byId[address]?.contact.state === 'answering') arrivals.add(address);
+      else void contacts.probe(address);
+    },
+  });
+  const contacts = createContactTracker({ store, prober, pace, arrivals, random, onLost: finder.lost });
+  const rollCall = createRollCall({ store, channel, contacts, endpoints, pace, arrivals });
+  const facts = createFactReader({
+    store,
+    channel,
+    contacts,
+    rollCall,
+    pace,
+    overdueMs,
+    fixedNodes,
+    onBoot: arrivals.add,
+  });
+  const lists = createClusterListReader({ store, channel, client, fixedNodes });
+  const opening = createStartupReader({
+    client,
+    channel,
+    note: facts.note,
+    noteMembers: (value) => saveMemberList(options, value, askNew),
+  });
+  const endpointSwitcher = createEndpointSwitcher({ store, channel, endpoints, timeoutMs: poll.probeTimeout });
+  const reactions = createEventReadScheduler(facts.read);
+  const announcements = createEventTimeTracker();
+  const events = createEventFeed({
+    store,
+    channel,
+    onEvents(received) {
+      const ours = received.filter(({ node }) => node !== null && node in store.getState().nodes.byId);
+      announcements.note(ours);
+      reactions.add(ours);
+    },
+    onGap() {
+      void facts.read('machineStatus');
+      void facts.read('services');
+    },
+  });
+  const transitions = pollTransitioningNodes(store, contacts.probe);
+  const unwatchEtcdList = watchEtcdList(store, () => void lists.read('etcdMembers').then(afterLists));
+
+  const readArrived = createArrivalReader({ ...options, arrivals, facts, lists, opening, afterLists });
+
+  function afterLists(): void {
+    void endpointSwitcher.switchIfBetter();
+    finder.review();
+    askNew();
+  }
+
+  const askNew = (): void => void rollCall.call(listUnprobedNodes(store.getState()));
+
+  return {
+    finder,
+    endpoints,
+    channel,
+    contacts,
+    facts,
+    lists,
+    opening,
+    events,
+    announcements,
+    probeNewNodes: afterLists,
+    stop() {
+      unwatchEtcdList();
+      for (const part of [arrivals, contacts, finder, events, reactions, transitions]) part.stop();
+    },
+  };
+}
+
+function saveMemberList(
+  { store, fixedNodes }: FeedOptions,
+  value: readonly DiscoveryMember[],
+  askNew: () => void,
+): void {
+  const { ids } = store.getState().nodes;
+  updateStore(store, (state) => applyClusterList(state, 'members', { value }, Date.now(), fixedNodes));
+  const { byId } = store.getState().nodes;
+  // If the list replaced every known address, no pending response will trigger a read, so the new ones are probed.
+  if (!ids.some((id) => byId[id])) askNew();
+}
+
+function listUnprobedNodes({ nodes }: ClusterState): readonly string[] {
+  return nodes.ids.filter((id) => nodes.byId[id]?.contact.state === 'unasked');
+}
+
+function withEndpointFailure(state: ClusterState, failure: Failure, tried: readonly string[]): ClusterState {
+  const { kind, message, hint } = explainEndpointFailure(failure, tried, selectNodes(state.nodes));
+  const isSame = state.accessFailure?.message === message && state.accessFailure.hint === hint;
+  return isSame ? state : { ...state, accessFailure: { kind, message, hint } };
+}
+
+function withPatience(state: ClusterState, { pace }: TalosClient): ClusterState {
+  const patienceMs = Math.max(usualPatienceMs, pace.patienceMs());
+  return patienceMs === (state.patienceMs ?? usualPatienceMs) ? state : { ...state, patienceMs };
+}
+
+function withWorkingEndpoint(state: ClusterState, endpoint: string | null): ClusterState {
+  const same = state.accessFailure === null && state.endpoint === endpoint;
+  return same ? state : { ...state, accessFailure: null, endpoint };
+}
+
+export function createClusterFeed(options: FeedOptions): ClusterFeed {
+  const parts = createFeedComponents(options);
+  const { endpoints, channel, contacts, events, probeNewNodes } = parts;
+  const schedule = createPollScheduler(createPollTasks({ ...parts, ...options }), options.random ?? Math.random);
+
+  const refresh = (): void => {
+    updateStore(options.store, (state) => ({ ...state, refreshed: state.refreshed + 1 }));
+    contacts.retryUnresponsive();
+    schedule.now();
+  };
+  const clock = startCoarseClock(options.store, refresh);
+  const membersWatch = createMembersWatch({
+    store: options.store,
+    channel,
+    onChange: () => void parts.lists.read('members').then(probeNewNodes),
+  });
+
+  return {
+    start() {
+      updateStore(options.store, (state) => withPatience(state, options.client));
+      const nodes = listUnprobedNodes(options.store.getState());
+      probeNewNodes();
+      parts.opening.begin(nodes);
+    },
+    keepUpdated() {
+      schedule.start();
+      events.start();
+      // If the user named the nodes, no others are added, so the member list is not watched.
+      if (!options.fixedNodes) membersWatch.start();
+    },
+    failSilentNodesEarly: (starvedMs) => failSilentNodesEarly(options.store, options.client.pace, starvedMs),
+    setWatched: membersWatch.setWatched,
+    refresh,
+    readNow: createPreflightRefresher({ ...parts, store: options.store }),
+    note: parts.facts.note,
+    saveKubernetesNodes(result) {
+      const { store, fixedNodes } = options;
+      updateStore(store, (state) => applyClusterList(state, 'kubernetesNodes', result, Date.now(), fixedNodes));
+      probeNewNodes();
+    },
+    seek: parts.finder.seek,
+    replaceEndpoints(all) {
+      endpoints.replace(all);
+      refresh();
+    },
+    follow: channel.follow,
+    request: channel.request,
+    readFromNodes: channel.readFromNodes,
+    stop() {
+      schedule.stop();
+      clock.stop();
+      membersWatch.stop();
+      parts.stop();
+    },
+  };
+}

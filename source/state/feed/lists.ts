@@ -1,0 +1,234 @@
+import { isEtcdNotRunning } from '../../domain/bootstrap.ts';
+import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
+import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
+import { selectEtcd, selectNodes } from '../selectors.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
+import { applyClusterList, type ClusterListName, type ClusterListValue } from '../updates.ts';
+import type { FailoverChannel } from './channel.ts';
+
+/** Reads the cluster-wide lists. Every node has them, so reading one healthy node is enough. */
+export interface ClusterListReader {
+  /** Reads a list afresh, and returns false on failure. Calls made during a read all wait for one follow-up read. */
+  read(name: ClusterListName): Promise<boolean>;
+}
+
+export interface ListReaderOptions {
+  readonly store: ClusterStore;
+  readonly channel: FailoverChannel;
+  readonly client: TalosClient;
+  readonly fixedNodes: boolean;
+}
+
+/** Only control planes have etcd's list. Any node has the other lists, but control planes are preferred. */
+function selectListSources(nodes: readonly NodeRecord[], name: ClusterListName): readonly string[] {
+  const good = nodes.filter((node) => node.contact.state === 'answering');
+  const controlPlanes = good.filter((node) => getNodeRole(node) === 'controlplane');
+  const chosen = name === 'etcdMembers' || controlPlanes.length > 0 ? controlPlanes : good;
+  // A request for etcd's list blocks on a machine where etcd is not running.
+  const running = name === 'etcdMembers' ? chosen.filter((node) => !isEtcdNotRunning(node)) : chosen;
+  return (running.length > 0 ? running : chosen).map(({ address }) => address);
+}
+
+/**
+ * Groups are tried in turn. For etcd, the first member may be cut off from the leader, so the others are tried too.
+ * They form one group, because without quorum each takes 3 s to reject the request.
+ */
+const groupListSources = (order: readonly string[], name: ClusterListName): readonly (readonly string[])[] =>
+  name === 'etcdMembers' ? [order.slice(0, 1), order.slice(1)] : order.map((node) => [node]);
+
+export function createClusterListReader({ store, channel, client, fixedNodes }: ListReaderOptions): ClusterListReader {
+  /** The node that last returned a list is tried first, which keeps the choice stable. */
+  const lastSourceByList = new Map<ClusterListName, string>();
+
+  /** `isOver` is true if the endpoint failed, in which case no other node can be read either. */
+  async function readFromNode<T>(node: string, read: (node: string, via: RequestOptions) => Promise<Reading<T>>) {
+    const { values, errors, endpointFailure } = await channel.request(node, read);
+    return { value: values.get(node), error: errors.get(node), isOver: Boolean(endpointFailure) };
+  }
+
+  async function readWith<K extends ClusterListName>(
+    name: K,
+    read: (node: string, via: RequestOptions) => Promise<Reading<ClusterListValue<K>>>,
+  ): Promise<boolean> {
+    const { nodes } = store.getState();
+    const all = nodes.ids.flatMap((id) => nodes.byId[id] ?? []);
+    const sources = selectListSources(all, name);
+    const last = lastSourceByList.get(name) ?? '';
+    const order = sources.includes(last) ? [last, ...sources.filter((node) => node !== last)] : sources;
+    let failure: NodeFailure | undefined;
+    // If a node is broken, the next one is tried.
+    for (const group of groupListSources(order, name)) {
+      const responses = await Promise.all(group.map(async (node) => ({ node, ...(await readFromNode(node, read)) })));
+      const good = responses.find(({ value }) => value !== undefined);
+      if (good?.value !== undefined) {
+        const { node, value } = good;
+        lastSourceByList.set(name, node);
+        updateStore(store, (state) => applyClusterList(state, name, { value }, Date.now(), fixedNodes));
+        return true;
+      }
+      failure ??= responses.find(({ error }) => error)?.error;
+      if (responses.some(({ isOver }) => isOver)) break;
+    }
+    const error = failure;
+    if (!error) return order.length === 0;
+    if (error.kind === 'cancelled') return true;
+    updateStore(store, (state) => applyClusterList(state, name, { problem: error }, Date.now(), fixedNodes));
+    return false;
+  }
+
+  function readList(name: ClusterListName): Promise<boolean> {
+    if (name === 'members') return readWith('members', client.readMembers);
+    if (name === 'etcdMembers') return readWith('etcdMembers', client.readEtcdMembers);
+    return readWith('clusterName', client.readClusterName);
+  }
+
+  /** These hold each list's current read, and the follow-up read for callers that arrive during it. */
+  const inFlight = new Map<ClusterListName, Promise<boolean>>();
+  const next = new Map<ClusterListName, Promise<boolean>>();
+
+  function startRead(name: ClusterListName): Promise<boolean> {
+    const reading = readList(name).finally(() => inFlight.delete(name));
+    inFlight.set(name, reading);
+    return reading;
+  }
+
+  return {
+    read(name) {
+      const current = inFlight.get(name);
+      if (!current) return startRead(name);
+      const waiting =
+        next.get(name) ??
+        current
+          .catch(() => false)
+          .then(() => {
+            next.delete(name);
+            return startRead(name);
+          });
+      next.set(name, waiting);
+      return waiting;
+    },
+  };
+}
+
+/** The watch starts late, so that it does not compete with the start-up reads. */
+const initialDelayMs = 15_000;
+/** A joining machine is listed several times while it boots. */
+const changeDebounceMs = 2000;
+const retryDelayMs = 15_000;
+/** The watch resumes only after this delay, so that focusing the window briefly does not start a process. */
+const resumeDelayMs = 2000;
+/** This delay follows a stream without output, which means that the role or this talosctl cannot watch members. */
+const refusedRetryDelayMs = 600_000;
+
+interface MembersWatchOptions {
+  readonly store: ClusterStore;
+  readonly channel: Pick<FailoverChannel, 'follow'>;
+  readonly onChange: () => void;
+}
+
+/**
+ * Runs `talosctl get members --watch` to detect joining machines at once. The process takes 13 MiB, so it runs
+ * only while the user is watching. Nothing is missed, because each new stream begins with the whole list.
+ */
+export function createMembersWatch({ store, channel, onChange }: MembersWatchOptions) {
+  let open: { readonly node: string; readonly abort: AbortController } | null = null;
+  let retryTimer: NodeJS.Timeout | undefined;
+  let debounceTimer: NodeJS.Timeout | null = null;
+  let unsubscribe = (): void => {};
+  let isStopped = true;
+  let isWatched = true;
+
+  /** A control plane is used because it has the whole list. */
+  const findControlPlane = (): string | undefined =>
+    selectNodes(store.getState().nodes).find(
+      (node) => node.contact.state === 'answering' && getNodeRole(node) === 'controlplane',
+    )?.address;
+
+  function reportChange(): void {
+    debounceTimer = null;
+    onChange();
+  }
+
+  async function follow(node: string): Promise<void> {
+    const abort = new AbortController();
+    open = { node, abort };
+    let hasOutput = false;
+    await channel.follow([node], {
+      command: ['get', 'members', '--watch'],
+      signal: abort.signal,
+      onBytes() {
+        hasOutput = true;
+        if (!isStopped) debounceTimer ??= setTimeout(reportChange, changeDebounceMs);
+      },
+    });
+    open = null;
+    if (!isStopped && isWatched) scheduleWatch(hasOutput || abort.signal.aborted ? retryDelayMs : refusedRetryDelayMs);
+  }
+
+  function scheduleWatch(ms: number): void {
+    clearTimeout(retryTimer);
+    retryTimer = setTimeout(() => {
+      const node = findControlPlane();
+      if (node === undefined) scheduleWatch(retryDelayMs);
+      else void follow(node);
+    }, ms);
+  }
+
+  return {
+    start(): void {
+      isStopped = false;
+      scheduleWatch(initialDelayMs);
+      // The stream is aborted when its node stops responding, because it would never end after a power loss.
+      unsubscribe = store.subscribe(({ nodes }) => {
+        if (open && nodes.byId[open.node]?.contact.state !== 'answering') open.abort.abort();
+      });
+    },
+    setWatched(value: boolean): void {
+      isWatched = value;
+      clearTimeout(retryTimer);
+      if (!isWatched) open?.abort.abort();
+      else if (!isStopped && !open) scheduleWatch(resumeDelayMs);
+    },
+    stop(): void {
+      isStopped = true;
+      unsubscribe();
+      clearTimeout(retryTimer);
+      clearTimeout(debounceTimer ?? undefined);
+      open?.abort.abort();
+    },
+  };
+}
+
+/** Summarises a node's etcd member and reachability for change detection. Returns null before the first read. */
+function getEtcdStatusSignature({ contact, facts: { etcdStatus } }: NodeRecord): string | null {
+  if (etcdStatus.status === 'loading') return null;
+  const isAway = contact.state === 'failing';
+  if (etcdStatus.status !== 'ok') return `silent ${isAway}`;
+  const { memberId, learner } = etcdStatus.value;
+  return `${memberId} ${learner} ${isAway}`;
+}
+
+/** The member list must be polled in this case, because removing an unhealthy member from etcd sends no event. */
+export function hasUnhealthyEtcdMember(store: ClusterStore): boolean {
+  return selectEtcd(store.getState()).members?.some(({ healthy }) => !healthy) ?? false;
+}
+
+/**
+ * Refreshes the etcd member list when a member joins, leaves or stops responding, or its machine disappears.
+ */
+export function watchEtcdList(store: ClusterStore, readList: () => void): () => void {
+  let lastNodes = store.getState().nodes;
+  return store.subscribe(({ nodes }) => {
+    if (nodes === lastNodes) return;
+    const before = lastNodes;
+    lastNodes = nodes;
+    const hasChanged = nodes.ids.some((id) => {
+      const [old, now] = [before.byId[id], nodes.byId[id]];
+      if (!old || !now || old === now) return false;
+      const signature = getEtcdStatusSignature(old);
+      return signature !== null && signature !== getEtcdStatusSignature(now);
+    });
+    if (hasChanged) readList();
+  });
+}

@@ -1,0 +1,274 @@
+import { getLastValue } from '../../domain/loaded.ts';
+import type { FactName, NodeRecord } from '../../domain/node.ts';
+import { selectNodes } from '../selectors.ts';
+import type { ClusterStore } from '../store.ts';
+import { updateStore } from '../store.ts';
+import type { FactReader } from './arrivals.ts';
+import type { EventTimeTracker } from './event-reactions.ts';
+import type { EventFeed } from './event-stream.ts';
+import type { ClusterListReader } from './lists.ts';
+import { hasUnhealthyEtcdMember } from './lists.ts';
+
+/** A poll task is a read that is repeated until the program exits. */
+interface PollTask {
+  readonly name: string;
+  /** Returns the time from the start of one read to the start of the next. It is evaluated for every read. */
+  readonly intervalMs: () => number;
+  /** This is the delay before the first read, and defaults to one interval. */
+  readonly firstMs?: number;
+  /** Reads once. Returning false or throwing counts as a failure. */
+  readonly read: () => Promise<boolean>;
+}
+
+/** Repeats its tasks, never running the same one twice at once, and backs off while a task fails. */
+interface PollScheduler {
+  start(): void;
+  /** Starts every read now (or right after its current run), and restarts the intervals. */
+  now(): void;
+  stop(): void;
+}
+
+/**
+ * Polls start at least this far apart (8 a minute), because each needs a process and the UI may stay open for
+ * months. The spacing is reduced if config.json sets intervals that need more polls than that.
+ */
+const maxStartSpacingMs = 7500;
+
+/** A task due within this fraction of the spacing goes before a less frequent task that is already due. */
+const dueToleranceFactor = 0.1;
+
+/** While reads fail, the interval doubles up to this limit. An interval already above the limit is left unchanged. */
+const maxBackoffIntervalMs = 30_000;
+
+interface PollTaskState {
+  readonly task: PollTask;
+  /** This time is in ms, on the monotonic clock. */
+  dueAt: number;
+  reading: boolean;
+  again: boolean;
+  slowdown: number;
+}
+
+/** `random` returns a number from 0 to below 1. It adds jitter so that failing reads do not synchronise. */
+export function createPollScheduler(tasks: readonly PollTask[], random: () => number): PollScheduler {
+  const all: readonly PollTaskState[] = tasks.map((task) => ({
+    task,
+    dueAt: Number.POSITIVE_INFINITY,
+    reading: false,
+    again: false,
+    slowdown: 1,
+  }));
+  let timer: NodeJS.Timeout | null = null;
+  let lastStart = Number.NEGATIVE_INFINITY;
+  let isStopped = false;
+
+  /** Spreads the starts evenly over the intervals, with a small reserve. */
+  function spacing(): number {
+    const rate = tasks.reduce((sum, task) => sum + 1 / task.intervalMs(), 0);
+    return Math.min(maxStartSpacingMs, 0.95 / rate);
+  }
+
+  function getIntervalMs({ task, slowdown }: PollTaskState): number {
+    const interval = task.intervalMs();
+    if (slowdown === 1) return interval;
+    const longer = Math.min(interval * slowdown, Math.max(interval, maxBackoffIntervalMs));
+    return longer * (0.9 + 0.2 * random());
+  }
+
+  async function runTask(entry: PollTaskState): Promise<void> {
+    if (entry.reading) {
+      entry.again = true;
+      return;
+    }
+    entry.reading = true;
+    lastStart = performance.now();
+    entry.dueAt = lastStart + getIntervalMs(entry);
+    const isOk = await entry.task.read().catch(() => false);
+    entry.reading = false;
+    const wasOk = entry.slowdown === 1;
+    entry.slowdown = isOk ? 1 : Math.min(64, entry.slowdown * 2);
+    if (!isOk || !wasOk) entry.dueAt = performance.now() + getIntervalMs(entry);
+    if (isStopped) return;
+    if (entry.again) {
+      entry.again = false;
+      void runTask(entry);
+    }
+    scheduleTick();
+  }
+
+  /**
+   * Of the tasks that are due, the most frequent one comes first, because the user relies on its interval.
+   */
+  function pickDueTask(at: number): PollTaskState | undefined {
+    const due = all.filter((entry) => !entry.reading && entry.dueAt <= at);
+    return due.sort((a, b) => a.task.intervalMs() - b.task.intervalMs() || a.dueAt - b.dueAt)[0];
+  }
+
+  function tick(): void {
+    const entry = pickDueTask(performance.now() + dueToleranceFactor * spacing());
+    if (entry) void runTask(entry);
+    scheduleTick();
+  }
+
+  function scheduleTick(): void {
+    if (timer) clearTimeout(timer);
+    if (isStopped) return;
+    const waiting = all.filter(({ reading }) => !reading).map(({ dueAt }) => dueAt);
+    const at = Math.max(lastStart + spacing(), Math.min(...waiting));
+    timer = Number.isFinite(at) ? setTimeout(tick, Math.max(0, at - performance.now())) : null;
+  }
+
+  return {
+    start() {
+      const now = performance.now();
+      for (const entry of all) entry.dueAt = now + (entry.task.firstMs ?? entry.task.intervalMs());
+      scheduleTick();
+    },
+    now() {
+      if (isStopped) return;
+      for (const entry of all) void runTask(entry);
+      scheduleTick();
+    },
+    stop() {
+      isStopped = true;
+      if (timer) clearTimeout(timer);
+    },
+  };
+}
+
+/** Talos updates its CPU counters every 30 s, so taking the second sample any sooner would be useless. */
+const secondCpuSampleMs = 31_000;
+/** Without events, the services are polled this many times as often. */
+const noEventsSpeedupFactor = 3;
+/** Facts that change only at boot are reread after each boot anyway, so they are polled this many times less often. */
+const staticFactIntervalFactor = 3;
+/** The etcd member list is mainly read when a member changes (members-watch.ts), so it is polled rarely. */
+const etcdListIntervalFactor = 10;
+/** An unhealthy etcd member may soon be removed, so for this long each status poll also reads the member list. */
+const lostMemberWatchMs = 300_000;
+
+function hasServicesChanged(before: NodeRecord, now: NodeRecord | undefined): boolean {
+  const states = (node: NodeRecord | undefined): string | null => {
+    const list = node && getLastValue(node.facts.services);
+    return list ? list.map(({ id, state, health }) => `${id} ${state} ${health}`).join() : null;
+  };
+  const [old, current] = [states(before), states(now)];
+  return old !== null && current !== null && old !== current;
+}
+
+/** All values are in ms. */
+export interface PollIntervals {
+  readonly machineStatus: number;
+  readonly services: number;
+  readonly kubernetes: number;
+  readonly etcd: number;
+  readonly resources: number;
+  readonly inventory: number;
+  readonly probeTimeout: number;
+}
+
+interface PollTaskOptions {
+  readonly store: ClusterStore;
+  readonly poll: PollIntervals;
+  readonly facts: FactReader;
+  readonly lists: ClusterListReader;
+  readonly events: EventFeed;
+  readonly announcements: EventTimeTracker;
+  readonly probeNewNodes: () => void;
+}
+
+export function createPollTasks(options: PollTaskOptions): readonly PollTask[] {
+  const { store, poll, facts, lists, events, announcements, probeNewNodes } = options;
+  const untilEvents = (ms: number) => (): number => (events.isLive() ? ms : ms / noEventsSpeedupFactor);
+  const staticIntervalMs = poll.inventory * staticFactIntervalFactor;
+
+  const fact = (name: FactName, intervalMs: () => number, firstMs?: number): PollTask => ({
+    name,
+    intervalMs,
+    ...(firstMs === undefined ? {} : { firstMs }),
+    read: () => facts.read(name),
+  });
+  const list = (name: 'members' | 'etcdMembers' | 'clusterName', intervalMs: number): PollTask => ({
+    name,
+    intervalMs: () => intervalMs,
+    read: async () => {
+      const isOk = await lists.read(name);
+      probeNewNodes();
+      return isOk;
+    },
+  });
+
+  const services: PollTask = {
+    name: 'services',
+    intervalMs: untilEvents(poll.services),
+    firstMs: poll.services,
+    async read() {
+      const before = selectNodes(store.getState().nodes);
+      const isOk = await facts.read('services');
+      const since = performance.now() - 1.5 * poll.services;
+      const changed = before.filter((node) => hasServicesChanged(node, store.getState().nodes.byId[node.address]));
+      // A change that no event announced means that the event stream has died silently.
+      if (events.isLive() && changed.some((node) => !announcements.since(node.address, since))) events.renew();
+      return isOk;
+    },
+  };
+
+  let lostAt: number | null = null;
+  const etcdStatus: PollTask = {
+    name: 'etcdStatus',
+    intervalMs: () => poll.etcd,
+    async read() {
+      const isOk = await facts.read('etcdStatus');
+      lostAt = hasUnhealthyEtcdMember(store) ? (lostAt ?? performance.now()) : null;
+      const isRecent = lostAt !== null && performance.now() - lostAt < lostMemberWatchMs;
+      if (isRecent) void lists.read('etcdMembers').then(probeNewNodes);
+      return isOk;
+    },
+  };
+
+  return [
+    // The first read is offset from the etcd read, so that the two are never due at the same time.
+    fact('kubernetes', () => poll.kubernetes, 0.75 * poll.kubernetes),
+    etcdStatus,
+    fact('machineStatus', untilEvents(poll.machineStatus), poll.machineStatus),
+    services,
+    fact('cpu', () => poll.resources, Math.min(secondCpuSampleMs, poll.resources)),
+    fact('memory', () => poll.resources),
+    list('etcdMembers', poll.etcd * etcdListIntervalFactor),
+    fact('version', () => poll.inventory),
+    fact('kubernetesVersion', () => poll.inventory),
+    fact('extensions', () => poll.inventory),
+    list('members', poll.inventory),
+    fact('machineType', () => staticIntervalMs),
+    fact('hostname', () => staticIntervalMs),
+    fact('identity', () => staticIntervalMs),
+    fact('etcdMemberId', () => staticIntervalMs),
+    list('clusterName', staticIntervalMs),
+  ];
+}
+
+const clockTickIntervalMs = 60_000;
+/** Checks are frequent, because after a system suspend the stale data looks current until the next check. */
+const suspendCheckIntervalMs = 5000;
+/** If a check runs this late, the machine was suspended. */
+const suspendThresholdMs = 30_000;
+
+/**
+ * Advances the store's clock once a minute.
+ * @param onWake - called after a suspend, when pending requests are lost and all data is stale.
+ */
+export function startCoarseClock(store: ClusterStore, onWake: () => void): { stop(): void } {
+  let checkedAt = Date.now();
+  let tickedAt = checkedAt;
+  const timer = setInterval(() => {
+    const now = Date.now();
+    const hasSlept = now - checkedAt > suspendCheckIntervalMs + suspendThresholdMs;
+    checkedAt = now;
+    // The absolute difference keeps the clock ticking if the system time is set back.
+    if (!hasSlept && Math.abs(now - tickedAt) < clockTickIntervalMs) return;
+    tickedAt = now;
+    updateStore(store, (state) => ({ ...state, clock: now }));
+    if (hasSlept) onWake();
+  }, suspendCheckIntervalMs);
+  return { stop: () => clearInterval(timer) };
+}

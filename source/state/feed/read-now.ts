@@ -1,0 +1,132 @@
+import { isEtcdNotRunning } from '../../domain/bootstrap.ts';
+import { getFreshEtcdStatus } from '../../domain/etcd.ts';
+import { groupControlPlanes } from '../../domain/etcd-members.ts';
+import type { Failure } from '../../domain/failure.ts';
+import { type FactName, getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
+import { abortableDelay, raceWithAbort } from '../pause.ts';
+import { selectNodes } from '../selectors.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
+import { applyClusterList, applyReading } from '../updates.ts';
+import type { FactReader } from './arrivals.ts';
+import type { ContactTracker } from './contacts.ts';
+import type { ClusterListReader } from './lists.ts';
+
+export interface ReadNowOptions {
+  readonly store: ClusterStore;
+  readonly contacts: ContactTracker;
+  readonly facts: FactReader;
+  readonly lists: ClusterListReader;
+  readonly probeNewNodes: () => void;
+}
+
+/** A preflight needs these facts, in addition to the services and the etcd status. */
+const preflightFacts: readonly FactName[] = [
+  'machineStatus',
+  'version',
+  'kubernetes',
+  'kubernetesVersion',
+  'extensions',
+  'etcdMemberId',
+];
+
+/** An unresponsive node is tried again after this delay, because one failure may be just a lost packet. */
+const retryDelayMs = 1000;
+
+const isResponding = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
+
+const etcdNotRunningFailure: Failure = { kind: 'unavailable', message: 'the etcd service is not running', hint: null };
+const noLeaderFailure: Failure = { kind: 'unavailable', message: 'etcd has no leader', hint: null };
+
+/** `etcd status` and `etcd members` block until their timeout on a machine where etcd is not running. */
+const canEtcdReadBlock = (node: NodeRecord): boolean =>
+  isResponding(node) &&
+  getNodeRole(node) !== 'worker' &&
+  (isEtcdNotRunning(node) || node.facts.services.status === 'loading');
+
+/**
+ * The returned function freshly reads and stores everything that a preflight needs from all nodes. A node that fails
+ * twice is marked as unresponsive and not read further.
+ */
+export function createPreflightRefresher(options: ReadNowOptions): (signal: AbortSignal) => Promise<void> {
+  const { store, contacts, facts, lists, probeNewNodes } = options;
+
+  const nodeAt = (address: string): NodeRecord | undefined => store.getState().nodes.byId[address];
+
+  /** `statuses` settles once the etcd statuses have been read. */
+  async function readEtcdList(statuses: Promise<unknown>): Promise<void> {
+    const all = (): readonly NodeRecord[] => selectNodes(store.getState().nodes);
+    if (all().some(canEtcdReadBlock)) await statuses;
+    const { responding } = groupControlPlanes(all());
+    // Without a leader, no member lists the others.
+    const isLeaderless = responding.every(
+      (node) => isEtcdNotRunning(node) || getFreshEtcdStatus(node)?.leaderId === null,
+    );
+    if (isLeaderless && responding.some(isEtcdNotRunning)) {
+      updateStore(store, (state) =>
+        applyClusterList(state, 'etcdMembers', { problem: noLeaderFailure }, Date.now(), true),
+      );
+    } else await lists.read('etcdMembers');
+  }
+
+  async function readLists(statuses: Promise<unknown>): Promise<void> {
+    await Promise.all([lists.read('members'), readEtcdList(statuses)]);
+    probeNewNodes();
+  }
+
+  async function readServicesAndEtcd(nodes: readonly NodeRecord[]): Promise<void> {
+    const addresses = nodes.map(({ address }) => address);
+    const services = facts.read('services', addresses);
+    if (nodes.some(canEtcdReadBlock)) await services;
+    const off = addresses.filter((address) => {
+      const node = nodeAt(address);
+      return node?.facts.services.status === 'ok' && isEtcdNotRunning(node);
+    });
+    const errors = new Map(off.map((address) => [address, etcdNotRunningFailure]));
+    if (off.length > 0) updateStore(store, (state) => applyReading(state, 'etcdStatus', new Map(), errors, Date.now()));
+    const running = addresses.filter((address) => !errors.has(address));
+    await Promise.all([services, facts.read('etcdStatus', running)]);
+  }
+
+  /** Returns the addresses of the nodes that were read completely. */
+  async function readResponding(nodes: readonly NodeRecord[]): Promise<readonly string[]> {
+    const addresses = nodes.map(({ address }) => address);
+    const roleless = nodes.filter(({ facts: { machineType } }) => machineType.status === 'loading');
+    // The role is read first, because it decides whether etcd is read.
+    if (roleless.length > 0) {
+      await facts.read(
+        'machineType',
+        roleless.map(({ address }) => address),
+      );
+    }
+    await Promise.all([...preflightFacts.map((fact) => facts.read(fact, addresses)), readServicesAndEtcd(nodes)]);
+    return addresses.filter((address) => {
+      const node = nodeAt(address);
+      return node !== undefined && isResponding(node);
+    });
+  }
+
+  async function readRounds(signal: AbortSignal): Promise<void> {
+    const read = new Set<string>();
+    for (let round = 0; !signal.aborted; round += 1) {
+      const remaining = selectNodes(store.getState().nodes).filter(
+        (node) => !read.has(node.address) && (round === 0 || !isUnresponsive(node)),
+      );
+      if (remaining.length === 0) return;
+      const answering = remaining.filter(isResponding);
+      const others = remaining.filter((node) => !isResponding(node));
+      if (round > 0 && answering.length === 0) await abortableDelay(retryDelayMs, signal);
+      const reading = readResponding(answering);
+      const [done] = await Promise.all([
+        reading,
+        // Nodes that the lists reveal are read in the next round.
+        round === 0 ? readLists(reading) : null,
+        ...others.map(({ address }) => contacts.probe(address)),
+      ]);
+      for (const address of done) read.add(address);
+    }
+  }
+
+  return async (signal) => {
+    await raceWithAbort(readRounds(signal), signal);
+  };
+}

@@ -1,0 +1,211 @@
+import type { Failure } from '../../domain/failure.ts';
+import { splitIntoChunks } from '../batches.ts';
+import { createStartTimer, delayExcludingStalls } from '../pause.ts';
+import type { ClusterStore } from '../store.ts';
+import type { ArrivalBatcher } from './arrivals.ts';
+import type { LatencyTracker } from './batch-pace.ts';
+import type { FailoverChannel } from './channel.ts';
+import type { ContactTracker } from './contacts.ts';
+import type { EndpointSelector } from './endpoints.ts';
+import { maxNodesInFirstRead } from './endpoints.ts';
+import { followEvents } from './event-stream.ts';
+
+interface DetectNodesOptions {
+  /** This is called with the time that the first node took to respond. */
+  readonly onFirst: (durationMs: number) => void;
+  /** This is called with the nodes that have just responded for the first time. */
+  readonly onUp: (addresses: readonly string[]) => void;
+  /** This is how long to wait for each further node. The first node gets twice as long. */
+  readonly timeoutMs: number;
+}
+
+/** Nodes that respond within this time of each other are reported together. */
+const reportDebounceMs = 100;
+
+/**
+ * Finds out with one call which nodes respond: each node sends its last event as soon as it is reached. Any other
+ * talosctl command returns only after the slowest node has responded.
+ */
+export async function detectRespondingNodes(
+  channel: Pick<FailoverChannel, 'follow'>,
+  nodes: readonly string[],
+  { onFirst, onUp, timeoutMs }: DetectNodesOptions,
+): Promise<void> {
+  const startedAt = performance.now();
+  const controller = new AbortController();
+  const silent = new Set(nodes);
+  let unreported: string[] = [];
+  let waiting = setTimeout(() => controller.abort(), 2 * timeoutMs);
+  let reportTimer: NodeJS.Timeout | undefined;
+
+  function report(): void {
+    clearTimeout(reportTimer);
+    const up = unreported;
+    unreported = [];
+    if (up.length > 0) onUp(up);
+  }
+
+  function markResponding(node: string | null): void {
+    if (node === null || !silent.delete(node)) return;
+    if (silent.size === nodes.length - 1) onFirst(performance.now() - startedAt);
+    unreported.push(node);
+    clearTimeout(reportTimer);
+    reportTimer = setTimeout(report, reportDebounceMs);
+    clearTimeout(waiting);
+    waiting = setTimeout(() => controller.abort(), timeoutMs);
+    if (silent.size === 0) controller.abort();
+  }
+
+  await followEvents(channel, nodes, {
+    past: ['--tail', '1'],
+    signal: controller.signal,
+    onEvents(events) {
+      for (const { node } of events) markResponding(node);
+    },
+  });
+  clearTimeout(waiting);
+  report();
+}
+
+/** Finds out which of many nodes respond, using few calls. */
+export interface RollCall {
+  /** Resolves when every node has responded, has failed or is slow. */
+  call(addresses: readonly string[]): Promise<void>;
+  /**
+   * Rechecks the nodes of a slow batch that have not responded since it started (`since`, in ms since the epoch).
+   * Returns true if the batch is not worth waiting for, because a node no longer responds in time or the endpoint has
+   * changed.
+   */
+  doubt(addresses: readonly string[], since: number): Promise<boolean>;
+}
+
+interface RollCallOptions {
+  readonly store: ClusterStore;
+  readonly channel: FailoverChannel;
+  readonly contacts: ContactTracker;
+  readonly endpoints: EndpointSelector;
+  readonly pace: LatencyTracker;
+  readonly arrivals: Pick<ArrivalBatcher, 'expect' | 'settle'>;
+}
+
+/** If a request to several nodes gets no response within this time, each node gets its own request. */
+const groupRequestTimeoutMs = 500;
+/**
+ * If more nodes than this are all silent, this computer is probably overloaded, so they get more time as a group.
+ * Individual requests would keep it busy for minutes, and the nodes would count as down meanwhile.
+ */
+const maxIndividualRequests = 25;
+/** Concurrent calls slow each other down, so each may take this many times as long as a batch that runs alone. */
+const groupTimeoutFactor = 2;
+
+export function createRollCall(options: RollCallOptions): RollCall {
+  const { store, channel, contacts, endpoints, pace, arrivals } = options;
+  /** These nodes are part of a pending group request, and must not be read twice. */
+  const waiting = new Set<string>();
+
+  const isResponding = (address: string): boolean =>
+    store.getState().nodes.byId[address]?.contact.state === 'answering';
+
+  const isNew = (address: string): boolean => store.getState().nodes.byId[address]?.contact.state === 'unasked';
+
+  async function requestEach(addresses: readonly string[]): Promise<void> {
+    await Promise.all(addresses.map((address) => contacts.probeUntilSlow(address)));
+  }
+
+  /**
+   * Reads the first nodes in one call, because each call keeps a processor busy. It falls back to individual requests
+   * if that call is slow or omits a node.
+   */
+  async function requestFirstNodes(addresses: readonly string[]): Promise<void> {
+    if (addresses.length < 2) return requestEach(addresses);
+    const abort = new AbortController();
+    for (const address of addresses) arrivals.expect(address);
+    const pending = channel.readFact('machineStatus', addresses, { signal: abort.signal }).then((reading) => {
+      contacts.recordResponses(addresses, reading);
+      return addresses.filter((address) => !reading.values.has(address));
+    });
+    const silent = await Promise.race([pending, delayExcludingStalls(groupRequestTimeoutMs).then(() => addresses)]);
+    await requestEach(silent.filter((address) => !isResponding(address)));
+    abort.abort();
+  }
+
+  /** Resolves as soon as one of the nodes responds, or when the request ends without a response. */
+  async function waitForFirstResponse(first: readonly string[], pending: Promise<void>): Promise<void> {
+    const responded = Promise.withResolvers<void>();
+    const unsubscribe = store.subscribe(() => {
+      if (first.some(isResponding)) responded.resolve();
+    });
+    await Promise.race([pending, responded.promise]);
+    unsubscribe();
+  }
+
+  /** Reads responding nodes in one call. If that is slow, it is aborted and each node is read separately. */
+  async function requestGroup(addresses: readonly string[]): Promise<void> {
+    const abort = new AbortController();
+    const timeoutMs = groupTimeoutFactor * pace.slowBatchMs('get machineStatus', addresses.length);
+    const { onStart, stop } = createStartTimer(timeoutMs, () => abort.abort());
+    const reading = await channel.readFact('machineStatus', addresses, { signal: abort.signal, onStart });
+    stop();
+    contacts.recordResponses(addresses, reading);
+    for (const address of addresses) waiting.delete(address);
+    await requestEach(addresses.filter((address) => !reading.values.has(address)));
+  }
+
+  /** Responding nodes are read in groups. The others are read separately, because they would hold up a group. */
+  async function requestMany(addresses: readonly string[]): Promise<void> {
+    const silent = new Set(addresses);
+    for (const address of addresses) {
+      waiting.add(address);
+      arrivals.expect(address);
+    }
+    const pending: Promise<void>[] = [];
+    const listen = async (timeoutMs: number): Promise<boolean> => {
+      const before = silent.size;
+      await detectRespondingNodes(channel, [...silent], {
+        timeoutMs,
+        onFirst: pace.recordResponse,
+        onUp(up) {
+          for (const address of up) silent.delete(address);
+          for (const group of splitIntoChunks(up, pace.nodesPerGet())) pending.push(requestGroup(group));
+        },
+      });
+      return silent.size < before;
+    };
+    const hasResponse = await listen(pace.slowRequestMs());
+    if (!hasResponse && silent.size > maxIndividualRequests) await listen(4 * pace.slowRequestMs());
+    await Promise.all(pending);
+    // Marking the silent nodes as slow stops the others from waiting for them.
+    for (const address of silent) contacts.slow(address);
+    await requestEach([...silent]);
+    for (const address of silent) waiting.delete(address);
+  }
+
+  async function call(all: readonly string[]): Promise<void> {
+    const addresses = all.filter((address) => !waiting.has(address));
+    const isOneUp = store.getState().nodes.ids.some((id) => isResponding(id) && !addresses.includes(id));
+    const first = isOneUp && addresses.length > maxNodesInFirstRead ? [] : addresses.slice(0, maxNodesInFirstRead);
+    const rest = addresses.slice(first.length);
+    const pending = first.every(isNew) ? requestFirstNodes(first) : requestEach(first);
+    if (rest.length === 0) return pending;
+    if (!isOneUp) await waitForFirstResponse(first, pending);
+    const { accessFailure } = store.getState();
+    if (accessFailure === null || isOneUp || first.some(isResponding)) await requestMany(rest);
+    else markAllLost(rest, accessFailure);
+    await pending;
+  }
+
+  /** If nothing can be read at all, the first failure applies to every node. */
+  function markAllLost(addresses: readonly string[], failure: Failure): void {
+    for (const address of addresses) contacts.lost(address, { ...failure, connection: true, isFromNode: false });
+  }
+
+  return {
+    call,
+    async doubt(addresses, since) {
+      const endpoint = endpoints.current();
+      const { answeredAt } = store.getState();
+      await call(addresses.filter((address) => (answeredAt[address] ?? 0) <= since));
+      return !addresses.every(isResponding) || endpoints.current() !== endpoint;
+    },
+  };
+}
