@@ -69,7 +69,7 @@ export async function startApiServers(getContext: () => RequestContext): Promise
 }
 
 /** @param plane - the control plane's address, or null for the cluster-wide API, which is up if any server is */
-async function startHttpServer(getContext: () => RequestContext, plane: string | null) {
+export async function startHttpServer(getContext: () => RequestContext, plane: string | null) {
   const server = createServer((request, response) => {
     const context = getContext();
     const { world } = context;
@@ -99,7 +99,7 @@ function listenOnLoopback(server: Server): Promise<number> {
 }
 
 /** Uses the format that Talos writes. The token works only with the practice cluster. */
-function buildKubeconfig(clusterName: string, server: string, token: string): string {
+export function buildKubeconfig(clusterName: string, server: string, token: string): string {
   const user = `admin@${clusterName}`;
   return stringify({
     apiVersion: 'v1',

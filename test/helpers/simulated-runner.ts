@@ -15,6 +15,7 @@ export interface SimulatedRunner extends TalosctlRunner {
   /** Every call so far: when (ms since the epoch) and what. */
   readonly calls: { readonly at: number; readonly text: string }[];
   fault(fault: Fault): void;
+  record(action: RecordedAction): void;
   /** Without a name, all faults. */
   clear(name?: FaultName | 'all', node?: string | null): void;
   /** How the cluster is now, whatever talosctl says of it. */
@@ -57,12 +58,13 @@ export interface SimulatedRunnerOptions {
   readonly cutAfter?: (call: StreamCall) => number | null;
   /** What it saves is on the disk; else it is nowhere. */
   readonly writesFiles?: boolean;
+  readonly kubeconfig?: () => string;
 }
 
 /** The practice cluster in this process, on whatever clock the test has: made for fake timers. */
 export function simulatedRunner(
   changes: Partial<Scenario> = {},
-  { cutAfter = () => null, writesFiles = false }: SimulatedRunnerOptions = {},
+  { cutAfter = () => null, writesFiles = false, kubeconfig = () => 'kind: Config\n' }: SimulatedRunnerOptions = {},
 ): SimulatedRunner {
   const scenario = { ...createHomelabScenario(Date.now()), ...changes };
   let actions: readonly RecordedAction[] = [];
@@ -98,7 +100,7 @@ export function simulatedRunner(
         readActionLog,
         hasTalosconfig: () => true,
         talosconfigOf: () => 'talosconfig',
-        kubeconfig: () => 'kind: Config\n',
+        kubeconfig,
         files: filesWith(call.input ?? null),
         // Until the run's time limit, which ends it as one that hangs.
         pause: (ms) => pause(ms, signal).then(() => true),
@@ -150,7 +152,7 @@ export function simulatedRunner(
         readActionLog: createActionObserver(() => actions, Date.now),
         hasTalosconfig: () => true,
         talosconfigOf: () => 'talosconfig',
-        kubeconfig: () => 'kind: Config\n',
+        kubeconfig,
         files: filesWith(null),
         stdout: print,
         stderr: (text) => {
@@ -175,6 +177,7 @@ export function simulatedRunner(
     calls,
     run,
     follow,
+    record,
     async stop() {
       stopping.abort();
     },
@@ -192,7 +195,7 @@ export function simulatedRunner(
         readActionLog: createActionObserver(() => actions, Date.now),
         hasTalosconfig: () => true,
         talosconfigOf: () => 'talosconfig',
-        kubeconfig: () => 'kind: Config\n',
+        kubeconfig,
         files: filesWith(input),
         pause: (ms) => pause(ms, signal).then(() => true),
         record,
