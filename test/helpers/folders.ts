@@ -116,9 +116,8 @@ export function openCompared(
         { active: { documents, updatedAt: 0 }, disk: { documents, updatedAt: 0 } },
       ]),
     );
-    const readFromNodes = (async () => ({ values, errors: new Map(), endpointFailure: null })) as never;
-    const client = { readConfigurations: (() => {}) as never };
-    await compareNodesWithFolder(reading, { cluster, client, channel: { readFromNodes }, publicKeyOf }, store, signal);
+    const readConfigs = (async () => ({ values, errors: new Map(), endpointFailure: null })) as never;
+    await compareNodesWithFolder(reading, { cluster, readConfigs, publicKeyOf }, store, signal);
     const state = store.getState();
     const at = (machine: Machine) => state.nodes[addresses[machine]];
     return {

@@ -12,6 +12,7 @@ import { getShortNodeName, type NodeConfigReport, type RunningCluster } from '..
 import type { ClusterState } from '../../state/cluster.ts';
 import { findConfigReadBlocker, toMatchedNode } from '../../state/drift/compare-nodes.ts';
 import { createDriftReader, type DriftReader } from '../../state/drift/drift-reader.ts';
+import { createNodeConfigReader } from '../../state/drift/kept-configs.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { runLocalProgram } from '../../talosctl/child-process.ts';
 import type { DriftSource } from '../../ui/core/data-sources.ts';
@@ -56,6 +57,7 @@ const maxNodesToTry = 3;
 export function createRunningClusterAccess(
   state: ClusterState,
   { feed, client }: Pick<Engine, 'feed' | 'client'>,
+  readConfigs = createNodeConfigReader(feed, client),
 ): RunningCluster {
   const nodes = selectNodes(state.nodes);
   const isAnswering = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
@@ -68,9 +70,7 @@ export function createRunningClusterAccess(
     signal: AbortSignal,
   ): Promise<NodeConfigReport | { readonly problem: string }> {
     const { address, facts } = node;
-    const { values, errors, endpointFailure } = await feed.readFromNodes([address], client.readConfigurations, {
-      signal,
-    });
+    const { values, errors, endpointFailure } = await readConfigs([address], signal);
     const configurations = values.get(address);
     const documents = configurations && getPersistedDocuments(configurations);
     if (!documents) {
@@ -89,7 +89,7 @@ export function createRunningClusterAccess(
       const addresses =
         findConfigReadBlocker(state) === null ? nodes.filter(isAnswering).map(({ address }) => address) : [];
       if (addresses.length === 0) return new Map();
-      const { values } = await feed.readFromNodes(addresses, client.readConfigurations, { signal });
+      const { values } = await readConfigs(addresses, signal);
       return new Map(
         [...values].map(([address, configurations]) => [address, getPersistedDocuments(configurations) ?? []]),
       );
@@ -142,14 +142,14 @@ export function openDrift(
   engine: Engine,
   open: FolderOpener,
 ): { readonly reader: DriftReader; readonly source: DriftSource } {
-  const { store: cluster, feed: channel, client } = engine;
+  const { store: cluster, feed, client } = engine;
   const reader = createDriftReader({
     cluster,
-    client,
-    channel,
+    readConfigs: createNodeConfigReader(feed, client),
     publicKeyOf: getCertificatePublicKey,
     folder: {
-      read: async (state, signal) => (await open()).read(createRunningClusterAccess(state, engine), signal),
+      read: async (state, readConfigs, signal) =>
+        (await open()).read(createRunningClusterAccess(state, engine, readConfigs), signal),
       watch: watchFolder,
     },
   });

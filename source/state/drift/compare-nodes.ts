@@ -22,20 +22,18 @@ import {
 import { type PublicKeyGetter, resolvePlaceholders } from '../../domain/drift/placeholder-values.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
-import type { TalosClient } from '../../talosctl/client.ts';
 import { splitIntoChunks } from '../batches.ts';
 import type { ClusterState } from '../cluster.ts';
-import type { FailoverChannel } from '../feed/feed.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
+import type { NodeConfigReader } from './kept-configs.ts';
 
 /** Each node returns about 20 kB, and processing a response for more nodes than this would delay key presses. */
 const maxNodesPerConfigRead = 25;
 
 export interface DriftCompareOptions {
   readonly cluster: ClusterStore;
-  readonly client: Pick<TalosClient, 'readConfigurations'>;
-  readonly channel: Pick<FailoverChannel, 'readFromNodes'>;
+  readonly readConfigs: NodeConfigReader;
   readonly publicKeyOf: PublicKeyGetter;
 }
 
@@ -159,12 +157,16 @@ function convertToEntryLayout(
   };
 }
 
-/** Compares every node with its configuration, and stores each result as soon as it is ready. */
+/**
+ * Compares every node with its configuration, and stores each result as soon as it is ready.
+ * @param readAt - when the nodes were read, if `readConfigs` returns earlier responses
+ */
 export async function compareNodesWithFolder(
   reading: LoadedConfigFolder,
-  { cluster, client, channel, publicKeyOf }: DriftCompareOptions,
+  { cluster, readConfigs, publicKeyOf }: DriftCompareOptions,
   store: StoreApi<DriftState>,
   signal: AbortSignal,
+  readAt?: number,
 ): Promise<void> {
   const convertLayout = await loadLayoutConverter(reading);
 
@@ -195,7 +197,7 @@ export async function compareNodesWithFolder(
     entries: Readonly<Record<string, FolderConfig>>,
   ): Promise<void> {
     const addresses = group.map(({ address }) => address);
-    const reading = await channel.readFromNodes(addresses, client.readConfigurations, { signal });
+    const reading = await readConfigs(addresses, signal);
     for (const node of group) {
       if (signal.aborted) return;
       const [entry, there] = [entries[node.address], reading.values.get(node.address)];
@@ -247,6 +249,6 @@ export async function compareNodesWithFolder(
 
   await readNodes();
   if (signal.aborted) return;
-  const comparedAt = cluster.getState().clock;
+  const comparedAt = readAt ?? cluster.getState().clock;
   store.setState(({ folder }) => ({ folder: folder.kind === 'read' ? { ...folder, comparedAt } : folder }));
 }

@@ -4,6 +4,7 @@ import { getLastValue } from '../../domain/loaded.ts';
 import type { ClusterState } from '../cluster.ts';
 import { waitUntilFullyRead } from '../fully-read.ts';
 import { compareNodesWithFolder, type DriftCompareOptions } from './compare-nodes.ts';
+import { keepNodeConfigs, type NodeConfigReader } from './kept-configs.ts';
 
 /** This is long enough to read hundreds of nodes. After it, whatever is known is compared. */
 const firstReadTimeoutMs = 60_000;
@@ -13,6 +14,14 @@ const refreshIntervalMs = 600_000;
 const upgradeDebounceMs = 2000;
 /** A file is saved in several steps, and an editor may save several files. */
 const fileChangeDebounceMs = 300;
+/** An edit is compared with what the nodes reported, if that is at most this old. */
+const maxKeptAgeMs = 30_000;
+
+/** Any file may feed a template or a command, so only the result shows whether a change was relevant. */
+const serializeConfigs = (reading: FolderReading): string =>
+  reading.kind === 'read'
+    ? JSON.stringify(reading.entries.map(({ file, documents, layers }) => [file, documents, layers]))
+    : '';
 
 function hasAnyVersionChanged({ nodes }: ClusterState, { nodes: before }: ClusterState): boolean {
   if (nodes === before) return false;
@@ -32,7 +41,7 @@ export type DriftStore = StoreApi<DriftState>;
 /** Gives access to this cluster's configuration folder, wherever it is. */
 export interface ConfigFolderSource {
   /** Reads or renders the folder. Values that it does not specify are taken from the running nodes. */
-  read(cluster: ClusterState, signal: AbortSignal): Promise<FolderReading>;
+  read(cluster: ClusterState, readConfigs: NodeConfigReader, signal: AbortSignal): Promise<FolderReading>;
   /** Calls `changed` when a file in the folder changes. Returns a function that stops watching. */
   watch(path: string, changed: () => void): () => void;
 }
@@ -62,28 +71,57 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
   let watched: { readonly path: string; readonly end: () => void } | null = null;
   let currentRead: Promise<void> | null = null;
   let isWatching = false;
+  let fileTimer: NodeJS.Timeout | undefined;
+  let isFileReadQueued = false;
+  let queue = Promise.resolve();
+  let lastConfigs = '';
+  const startKeeping = () => ({ readConfigs: keepNodeConfigs(options.readConfigs), at: cluster.getState().clock });
+  let kept = startKeeping();
 
   function watch(path: string): void {
     if (watched?.path === path) return;
     watched?.end();
     watched = {
       path,
-      end: folder.watch(path, () => scheduleRead(fileChangeDebounceMs)),
+      end: folder.watch(path, scheduleFileRead),
     };
   }
 
-  async function readOnce(): Promise<void> {
+  async function readOnce(isFileChange: boolean): Promise<void> {
     await waitUntilFullyRead(cluster, firstReadTimeoutMs);
     if (signal.aborted) return;
-    const reading = await folder.read(cluster.getState(), signal);
+    if (!isFileChange) kept = startKeeping();
+    const { readConfigs, at } = kept;
+    const reading = await folder.read(cluster.getState(), readConfigs, signal);
     if (signal.aborted) return;
     if (isWatching && reading.kind !== 'none') watch(reading.path);
-    if (reading.kind === 'read') await compareNodesWithFolder(reading, options, store, signal);
+    const configs = serializeConfigs(reading);
+    if (isFileChange && configs !== lastConfigs && cluster.getState().clock - at > maxKeptAgeMs) return readOnce(false);
+    lastConfigs = configs;
+    if (reading.kind === 'read') await compareNodesWithFolder(reading, { ...options, readConfigs }, store, signal, at);
     else store.setState({ folder: reading, nodes: {} });
   }
 
+  function enqueue(task: () => Promise<void>): Promise<void> {
+    queue = queue.then(task, task);
+    return queue;
+  }
+
+  /** This has its own timer, so that a file that keeps changing does not put off the periodic read. */
+  function scheduleFileRead(): void {
+    if (isFileReadQueued) return;
+    clearTimeout(fileTimer);
+    fileTimer = setTimeout(() => {
+      isFileReadQueued = true;
+      void enqueue(() => {
+        isFileReadQueued = false;
+        return readOnce(true);
+      });
+    }, fileChangeDebounceMs);
+  }
+
   function read(): Promise<void> {
-    currentRead ??= readOnce().finally(() => {
+    currentRead ??= enqueue(() => readOnce(false)).finally(() => {
       currentRead = null;
     });
     return currentRead;
@@ -118,6 +156,7 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
     stop() {
       stopped.abort();
       clearTimeout(timer);
+      clearTimeout(fileTimer);
       watched?.end();
       for (const end of cleanups) end();
     },

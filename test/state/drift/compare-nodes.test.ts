@@ -18,15 +18,14 @@ const forAll: Parameters<typeof compareNodesWithFolder>[0] = {
   fileErrors: [],
   given: [],
 };
-const client = { readConfigurations: () => Promise.reject(new Error('only the channel asks')) };
 const fleet = (count: number) =>
   Array.from({ length: count }, (_, at) => makeNode(`10.0.1.${at}`, { hostname: `node-${at}` }));
 
 it('reports once that the role cannot read configurations, and queries no node', async () => {
   const cluster = createStore(() => clusterOf(fleet(40), { roles: ['os:reader'] }));
   const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
-  const readFromNodes = () => Promise.reject(new Error('nobody is to be asked'));
-  const options = { cluster, client, channel: { readFromNodes }, publicKeyOf: () => null };
+  const readConfigs = () => Promise.reject(new Error('nobody is to be asked'));
+  const options = { cluster, readConfigs, publicKeyOf: () => null };
   await compareNodesWithFolder(forAll, options, store, new AbortController().signal);
   const { ids } = cluster.getState().nodes;
   const input = { cluster: cluster.getState(), viewState: store.getState(), nodes: ids, now: readAt };
@@ -44,7 +43,7 @@ it('200 nodes are read with a few calls', async () => {
     return { values: new Map(addresses.map((one) => [one, own])), errors: new Map(), endpointFailure: null };
   };
   const cluster = createStore(() => clusterOf(fleet(200)));
-  const options = { cluster, client, channel: { readFromNodes: askAll as never }, publicKeyOf: () => null };
+  const options = { cluster, readConfigs: askAll as never, publicKeyOf: () => null };
   await compareNodesWithFolder(forAll, options, store, new AbortController().signal);
   expect(calls).toEqual(Array(8).fill(25));
   expect(Object.values(store.getState().nodes).map(getDriftStatus)).toEqual(Array(200).fill('in step'));
@@ -66,8 +65,7 @@ it('skips a node that has never responded, and does not report its file as unmat
     reading,
     {
       cluster: createStore(() => clusterOf([silent])),
-      client: { readConfigurations: never },
-      channel: { readFromNodes: never },
+      readConfigs: never,
       publicKeyOf: () => null,
     },
     store,
@@ -96,7 +94,7 @@ it("compares new-style documents with the same settings in a node's old-style co
   });
   const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
   const cluster = createStore(() => clusterOf(nodes));
-  const options = { cluster, client, channel: { readFromNodes: askAll as never }, publicKeyOf: () => null };
+  const options = { cluster, readConfigs: askAll as never, publicKeyOf: () => null };
   await compareNodesWithFolder(reading, options, store, new AbortController().signal);
   const input = {
     cluster: cluster.getState(),
@@ -128,7 +126,7 @@ it('reports a staged conversion to new documents as staged, even if all values m
   });
   const store = createStore<DriftState>(() => ({ folder: { kind: 'reading' }, nodes: {} }));
   const cluster = createStore(() => clusterOf(fleet(1)));
-  const options = { cluster, client, channel: { readFromNodes: askAll as never }, publicKeyOf: () => null };
+  const options = { cluster, readConfigs: askAll as never, publicKeyOf: () => null };
   const reading = { ...forAll, entries: [{ ...getConfigFacts(documents), file: 'worker.yaml', documents }] };
   await compareNodesWithFolder(reading, options, store, new AbortController().signal);
   expect(Object.values(store.getState().nodes).map(getDriftStatus)).toEqual(['staged']);

@@ -1,7 +1,10 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
+import { getConfigFacts } from '../../../source/domain/drift/configuration-facts.ts';
+import { getDriftStatus } from '../../../source/domain/drift/drift-state.ts';
 import { createDriftReader } from '../../../source/state/drift/drift-reader.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { documentsOf } from '../../helpers/configurations.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';
 
 it('the folder is compared again when a node runs another version', async () => {
@@ -10,8 +13,7 @@ it('the folder is compared again when a node runs another version', async () => 
   let readings = 0;
   const reader = createDriftReader({
     cluster,
-    client: { readConfigurations: never },
-    channel: { readFromNodes: never },
+    readConfigs: never,
     publicKeyOf: () => null,
     folder: {
       async read() {
@@ -31,4 +33,83 @@ it('the folder is compared again when a node runs another version', async () => 
   cluster.setState(clusterOf([upgraded, ...others], { members: ok([]) }));
   await expect.poll(() => readings, { timeout: 60_000 }).toBe(2);
   reader.stop();
+});
+
+async function watchHomelab(isAnswering = true) {
+  vi.useFakeTimers();
+  const cluster = createStore(() => clusterOf(homelabNodes, { members: ok([]) }));
+  let documents = documentsOf('machine: {type: controlplane}');
+  const own = { active: { documents, updatedAt: 0 }, disk: null };
+  const asked: string[] = [];
+  let notify = () => {};
+  const reader = createDriftReader({
+    cluster,
+    publicKeyOf: () => null,
+    async readConfigs(addresses) {
+      asked.push(...addresses);
+      return {
+        values: new Map(isAnswering ? addresses.map((one) => [one, own]) : []),
+        errors: new Map(),
+        endpointFailure: null,
+      };
+    },
+    folder: {
+      async read({ nodes }, readConfigs, signal) {
+        // A folder of patches takes values from a node.
+        await readConfigs(nodes.ids.slice(0, 1), signal);
+        const entries = [{ ...getConfigFacts(documents), file: 'controlplane.yaml', documents }];
+        return { kind: 'read', path: '/talos', entries, fileErrors: [], given: [] };
+      },
+      watch(_path, changed) {
+        notify = changed;
+        return () => {};
+      },
+    },
+  });
+  onTestFinished(() => {
+    reader.stop();
+    vi.useRealTimers();
+  });
+  reader.keepUpdated();
+  await vi.advanceTimersByTimeAsync(1000);
+  return {
+    reader,
+    countReadsPerNode: () => asked.length / homelabNodes.length,
+    async saveAfter(seconds: number, config?: string) {
+      cluster.setState(({ clock }) => ({ clock: clock + seconds * 1000 }));
+      await vi.advanceTimersByTimeAsync(seconds * 1000);
+      if (config) documents = documentsOf(config);
+      notify();
+      await vi.advanceTimersByTimeAsync(1000);
+    },
+  };
+}
+
+describe('a changed file', () => {
+  it.each([true, false])('causes no read if it is unrelated (the last read succeeded: %s)', async (isAnswering) => {
+    const { reader, saveAfter, countReadsPerNode } = await watchHomelab(isAnswering);
+    const before = reader.store.getState();
+    await saveAfter(300);
+    expect(countReadsPerNode()).toBe(1);
+    expect(reader.store.getState()).toEqual(before);
+  });
+
+  it.each([
+    [5, 1],
+    [60, 2],
+  ])('is compared after %i s, with %i reads of each node in all', async (seconds, reads) => {
+    const { reader, saveAfter, countReadsPerNode } = await watchHomelab();
+    await saveAfter(seconds, 'machine: {type: controlplane, sysctls: {a: b}}');
+    expect(Object.values(reader.store.getState().nodes).map(getDriftStatus)).toEqual(Array(3).fill('differs'));
+    expect(countReadsPerNode()).toBe(reads);
+  });
+
+  it('puts off neither the periodic read nor a requested one', async () => {
+    const { reader, saveAfter, countReadsPerNode } = await watchHomelab();
+    for (const seconds of [250, 250, 250]) await saveAfter(seconds);
+    expect(countReadsPerNode()).toBe(2);
+    reader.again();
+    await saveAfter(0);
+    expect(countReadsPerNode()).toBe(3);
+  });
 });
