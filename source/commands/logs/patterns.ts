@@ -62,7 +62,7 @@ function formatPatternTable(
   hasColours: boolean,
 ): readonly string[] {
   if (patterns.length === 0) return [];
-  const { head, toRow } = layoutPatternRows(layout);
+  const { head, toRow } = layoutPatternRows({ ...layout, isMasked: !hasColours });
   const paint = ({ text, tone }: Span): string => colourise((hasColours && coloursByTone[tone]) || null, text);
   return [head, ...patterns.map((pattern) => toRow(pattern).map(paint).join(''))];
 }

@@ -2,6 +2,7 @@ import { decodeEscapes, findQuotedEnd, isQuoteAt, type LogLineHead, type LogMess
 import { splitTrailingFields } from './format-json.ts';
 import { type ParsedTime, parseEpochTime, parseIsoTime, parseKlogTime } from './format-time.ts';
 import { type LogLevel, noLevel, parseLogLevel } from './level.ts';
+import { getTalosMessageLevel } from './talos-level.ts';
 
 /* Parses the log formats of auditd, the container runtime, klog and the kernel. */
 
@@ -83,7 +84,13 @@ export function parseKernelHead(head: string): LogLineHead | null {
   const time = parseIsoTime(head, match[0].length);
   if (level === noLevel || time === null || !head.startsWith(']:', time.end)) return null;
   const from = time.end + (head[time.end + 2] === ' ' ? 3 : 2);
-  return { time: time.time, level, from, readMessage: parseKernelMessage };
+  const isDefaultLevel = match[1] === 'user' && level === 3;
+  return {
+    time: time.time,
+    level: isDefaultLevel ? getTalosMessageLevel(head.slice(from)) : level,
+    from,
+    readMessage: parseKernelMessage,
+  };
 }
 
 /** The kernel writes a backslash in a message as `\x5c` (Documentation/ABI/testing/dev-kmsg). */

@@ -11,7 +11,7 @@ import { isRequestLog, type LogSource } from './source.ts';
 export interface LogLine {
   /** The time in fractional epoch milliseconds, or null if the line has none. */
   readonly time: number | null;
-  /** The level is 0 if the line does not state one. It is never guessed from the text. */
+  /** The level is 0 if the line does not state one. Only Talos' own kernel lines get theirs from the text. */
   readonly level: LogLevel;
   readonly message: string;
   /** The caller and other fields, which are shown dimmed after the message, or '' if there are none. */

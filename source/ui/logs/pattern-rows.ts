@@ -2,7 +2,7 @@ import { cleanMessage } from '../../domain/doctor/evidence-line.ts';
 import { isHarmlessMessage } from '../../domain/doctor/harmless-messages.ts';
 import { levelLetters } from '../../domain/logs/level.ts';
 import { parseLogLine } from '../../domain/logs/line.ts';
-import { splitVariableParts } from '../../domain/logs/pattern-key.ts';
+import { getPatternKey, splitVariableParts } from '../../domain/logs/pattern-key.ts';
 import { getMessageWithCause, getPatternText } from '../../domain/logs/pattern-line.ts';
 import { listPatternNodes, type PatternMarks } from '../../domain/logs/pattern-marks.ts';
 import { countOverTime, type LogPattern, type PatternTable } from '../../domain/logs/pattern-table.ts';
@@ -28,11 +28,12 @@ export function isHarmlessPattern(pattern: LogPattern, message = getPatternMessa
 const tonesByLevel: readonly Tone[] = ['plain', 'plain', 'plain', 'warning', 'blocked', 'blocked'];
 
 /** Shows the level and the newest message. A long message loses its middle, because the cause is at the end. */
-export function patternMessageLine(pattern: LogPattern, columns: number): Line {
-  const message = getPatternMessage(pattern);
+export function patternMessageLine(pattern: LogPattern, columns: number, isMasked = false): Line {
+  const example = getPatternMessage(pattern);
+  const message = isMasked && pattern.count > 1 ? getPatternKey(example) : example;
   // Measuring all of a 64 KiB line would delay the frame.
   const ends = message.length > 4 * columns ? message.slice(0, 2 * columns) + message.slice(-2 * columns) : message;
-  const tone = isHarmlessPattern(pattern, message) ? 'dim' : tonesByLevel[pattern.level];
+  const tone = isHarmlessPattern(pattern, example) ? 'dim' : tonesByLevel[pattern.level];
   const parts = splitVariableParts(truncateMiddle(ends, Math.max(1, columns - 2)));
   return [span(`${levelLetters[pattern.level]} `, tone), ...parts.map((part, at) => span(part, at % 2 ? 'dim' : tone))];
 }
@@ -44,6 +45,8 @@ export interface PatternRowOptions {
   readonly columns: number;
   readonly times: LogTimeMode;
   readonly now: number;
+  /** Replaces the variable parts of a repeated message, for output that cannot dim them. */
+  readonly isMasked?: boolean;
 }
 
 interface PatternColumn {
@@ -108,7 +111,7 @@ export function layoutPatternRows(options: PatternRowOptions): { head: string; t
         const { text, tone } = column.cell(pattern);
         return span(pad(text, column), tone);
       }),
-      ...patternMessageLine(pattern, columns - head.length),
+      ...patternMessageLine(pattern, columns - head.length, options.isMasked),
     ],
   };
 }

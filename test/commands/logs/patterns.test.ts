@@ -58,6 +58,10 @@ describe('logs --patterns', () => {
     ]);
   });
 
+  it('marks what varies in a repeated message if there are no colours', async () => {
+    expect((await print('--grep tick', 'raw')).rows[1]).toMatch(/^ +2 .* I tick <\*>$/);
+  });
+
   it('calls nothing new if --since cuts off the earlier lines', async () => {
     expect(await print('--since 20m --new-since 30m')).toMatchObject({
       rows: [{ isNew: null }],
