@@ -93,6 +93,10 @@ export function describeLastExit({ lastExit, restarts }: PodFailure): string {
   return [code, restarts && pluralize(restarts, 'restart')].filter(Boolean).join(', ');
 }
 
+/** A program that the kubelet stops, e.g. for a failed liveness probe, may exit with 0. That is not a crash. */
+export const describeRestartLoop = ({ lastExit }: PodFailure): string =>
+  lastExit?.code === 0 ? 'keeps restarting' : 'keeps crashing';
+
 function getPodRemedy({ waiting, lastExit, running }: PodFailure, hasCrashed: boolean): string {
   if (waiting !== undefined) {
     return /Image/.test(waiting.split(':')[0] ?? '')
@@ -104,6 +108,9 @@ function getPodRemedy({ waiting, lastExit, running }: PodFailure, hasCrashed: bo
   }
   if (hasCrashed && lastExit?.code === sigkillExitCode) {
     return 'It was killed, usually for lack of memory or by a failed liveness probe. Check its memory limit and its log.';
+  }
+  if (hasCrashed && lastExit?.code === 0) {
+    return 'It exited without an error, often after a failed liveness probe. Check the load of the node, and the events and log of the pod.';
   }
   if (hasCrashed) {
     return 'Fix the error in its log, or undo the last change to its configuration or version. Restarting it will not help.';

@@ -18,6 +18,7 @@ import {
 import {
   buildPodFindingFields,
   countCrashesInLog,
+  describeRestartLoop,
   findExitedPods,
   isBetweenCrashes,
   isRestartingOften,
@@ -63,7 +64,7 @@ function buildStaticPodFinding(
     severity:
       isReady && container !== 'kube-apiserver' && (lastExit?.ranMs ?? 0) >= minStableRunMs ? 'notice' : 'warning',
     ...getCrashFailureFields(id, diagnosed),
-    text: `${name} ${hasCrashed && pod.waiting === undefined ? 'keeps crashing' : 'is not ready'}`,
+    text: `${name} ${hasCrashed && pod.waiting === undefined ? describeRestartLoop(pod) : 'is not ready'}`,
     since: isReady ? null : toLocalClock(node, changedAt),
     evidence: podFields.evidence.length > 0 ? podFields.evidence : conditions,
   };

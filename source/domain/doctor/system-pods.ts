@@ -8,6 +8,7 @@ import type { PodWarning } from './kubernetes.ts';
 import {
   buildPodFindingFields,
   countCrashesInLog,
+  describeRestartLoop,
   findExitedPods,
   isBetweenCrashes,
   minStableRunMs,
@@ -93,7 +94,7 @@ function findSystemPodProblems(diagnosed: DiagnosedNode, reported: readonly Fail
         node: node.address,
         namespace: pod.id.replace(/\/.*/, ''),
         severity: 'warning',
-        text: `${workload} ${hasCrashed ? 'keeps crashing' : 'is not ready'}`,
+        text: `${workload} ${hasCrashed ? describeRestartLoop(pod) : 'is not ready'}`,
         since,
         ...(hasCrashed && (isPodCrashLooping(pod) || countCrashesInLog(pod.id, diagnosed) >= 5) && { hasFailed: true }),
       }),

@@ -104,6 +104,14 @@ describe('a static pod', () => {
     expect(first?.fix).toBeUndefined();
   });
 
+  it('that exits with 0 keeps restarting, and its liveness probe is suspected', () => {
+    const { first } = examine(withPod({ lastExit: { ...lastExit, code: 0 } }));
+    expect(first).toMatchObject({
+      text: 'kube-scheduler keeps restarting',
+      next: expect.stringContaining('liveness probe'),
+    });
+  });
+
   it('has a fallback log read only if the first is empty', () => {
     expect(examine(withPod()).asked(0)).toEqual([log]);
     expect(examine(withPod(), { [log]: [] }).asked(1)).toEqual([`${id}:kube-scheduler`]);
