@@ -1,8 +1,8 @@
-import { getOtherBootVersion } from './health.ts';
+import { getOtherBootVersion, hasRebooted } from './health.ts';
 import type { ConditionHistory, HeadingWithDetails } from './kinds/kind.ts';
 import { infoByAction, stepDefinitionByKind } from './kinds.ts';
 import { getTaskAt } from './transitions.ts';
-import type { NodeCondition, RunPlanNode, RunState, RunTask } from './types.ts';
+import type { NodeCondition, RunNodeState, RunPlanNode, RunState, RunTask } from './types.ts';
 
 export interface ConditionText {
   readonly heading: string;
@@ -99,13 +99,15 @@ const describerByCondition: Readonly<Record<NodeCondition, ConditionDescriber>> 
   configured: () => ['It has the new configuration, verified.'],
 };
 
-/** In these conditions, talosctl's "post check passed" is wrong. */
-const conditionsRefutingSuccess: readonly NodeCondition[] = [
-  'rolled back',
-  'not as planned',
-  'not well',
-  'left cordoned',
-];
+const wrongSuccessText = 'talosctl reported success, which is wrong.';
+
+/** These conditions need a comment on talosctl's "post check passed". A degraded node may well have been upgraded. */
+const successNotesByCondition: Partial<Readonly<Record<NodeCondition, string>>> = {
+  'rolled back': wrongSuccessText,
+  'not as planned': wrongSuccessText,
+  'left cordoned': wrongSuccessText,
+  'not well': 'talosctl reported success, but it checks less than talos-tui.',
+};
 
 export function describeCondition(
   condition: NodeCondition,
@@ -121,10 +123,9 @@ export function describeCondition(
   const describe: ConditionDescriber =
     stepDefinitionByKind[task].wording?.[condition] ?? describerByCondition[condition];
   const [heading, ...sentences] = describe(node, { action, installed, observation }, infoByAction[task].noun);
-  const isFalseSuccess =
-    isPostCheckPassed && task === 'upgrade' && action === 'upgrade' && conditionsRefutingSuccess.includes(condition);
-  const correction = isFalseSuccess ? ['talosctl reported success, which is wrong.'] : [];
-  return { heading, explanation: [...sentences, ...correction].join(' ') };
+  const isSuccessReported = isPostCheckPassed && task === 'upgrade' && action === 'upgrade';
+  const note = isSuccessReported && successNotesByCondition[condition];
+  return { heading, explanation: [...sentences, ...(note ? [note] : [])].join(' ') };
 }
 
 /** Describes the condition of the step at index `at`. `isPostCheckPassed` means that talosctl reported success. */
@@ -143,4 +144,20 @@ export function describeStepCondition(
     isPostCheckPassed,
     observation: own.observation,
   });
+}
+
+/** Whether a node has rebooted into the version from before its upgrade, however well it is. */
+export const isBackOnOldVersion = (
+  { fromVersion, toVersion }: RunPlanNode,
+  { before, observation }: RunNodeState,
+): boolean =>
+  fromVersion !== toVersion &&
+  observation?.version === fromVersion &&
+  before !== null &&
+  hasRebooted(before, observation) === true;
+
+/** Labels a node's condition. "degraded" alone would hide that a rollback has worked. */
+export function getNodeConditionLabel(node: RunPlanNode, own: RunNodeState): string {
+  const label = getConditionLabel(own.condition);
+  return own.condition === 'not well' && isBackOnOldVersion(node, own) ? `rolled back, ${label}` : label;
 }

@@ -1,3 +1,4 @@
+import { secondMs } from '../duration.ts';
 import { hasRebooted, isSuccessfulExit } from './health.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { infoByAction, stepDefinitionByKind } from './kinds.ts';
@@ -169,6 +170,14 @@ function withObservedProgress(all: readonly StepRow[], watched: StepRowContext):
   });
 }
 
+/** talosctl does not time the run's own drain. A boot that seems to take no time was first seen when it was over. */
+function withoutFalseDuration(row: StepRow, { nodeState }: CurrentStep): StepRow {
+  const { name, state, startedAt, endedAt } = row;
+  if (state !== 'done' || startedAt === null || endedAt === null) return row;
+  const isOwnDrain = name === 'drain' && nodeState.before?.isDrainedFirst === true;
+  return isOwnDrain || (name === 'boot' && endedAt - startedAt < secondMs) ? { ...row, startedAt: null } : row;
+}
+
 interface StepActivity {
   readonly isAtWork: boolean;
   readonly step: StepAttempt;
@@ -260,7 +269,8 @@ export function buildNodeStepRows({ state, step: followed, milestones }: NodeSte
     reported,
     milestones: seen,
   });
-  return withSingleRunningRow(watched, { isAtWork: turn.nodeState.state === 'working', step });
+  const rows = watched.map((row) => withoutFalseDuration(row, turn));
+  return withSingleRunningRow(rows, { isAtWork: turn.nodeState.state === 'working', step });
 }
 
 /** Classifies the current step by what determines its typical duration. */

@@ -1,7 +1,7 @@
 import { formatCountOfTotal, formatNameList } from '../count-text.ts';
 import { describeWipeTargets } from '../power/wipe-text.ts';
 import { getConfirmationWord, listAutoConfirmedNodes } from './choices.ts';
-import { describeStepCondition, getConditionLabel } from './condition-text.ts';
+import { describeStepCondition, getNodeConditionLabel } from './condition-text.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { describeRollbackResult, isRolledForward } from './kinds/power.ts';
 import {
@@ -207,11 +207,11 @@ function describeStepStatus(state: RunState, index: number, isBrief: boolean): s
   if (!node || !own) return '';
   const isOver = phase === 'ended';
   if (own.state === 'done') return describeDoneStep(node, own, task);
-  if (own.state === 'skipped') return own.starts === 0 ? 'skipped' : `skipped: ${getConditionLabel(own.condition)}`;
+  if (own.state === 'skipped') return own.starts === 0 ? 'skipped' : `skipped: ${getNodeConditionLabel(node, own)}`;
   if (index === at && !isOver && phase !== 'failed') return describeRunPhase(state);
   if (own.starts === 0)
     return isOver || own.state === 'failed' ? `not ${getActionParticiple(task.kind, plan)}` : 'waiting';
   return isBrief && index === at && !isOver
-    ? getConditionLabel(own.condition)
+    ? getNodeConditionLabel(node, own)
     : describeStepCondition(state, index).heading;
 }

@@ -5,6 +5,7 @@ import {
   formatCoarseDuration,
   formatDuration,
 } from '../../domain/duration.ts';
+import { isBackOnOldVersion } from '../../domain/run/condition-text.ts';
 import { infoByAction, isDownAfterTask } from '../../domain/run/kinds.ts';
 import { buildNodeStepRows, getStepDurationKind, type StepRow } from '../../domain/run/node-steps.ts';
 import { describeRunNode } from '../../domain/run/run-text.ts';
@@ -152,15 +153,17 @@ function formatNodeDuration(own: RunNodeState, times: NodeTurnTimes | undefined,
 }
 
 /** For an upgrade, the text is always as wide as both versions, so that no column moves when the node starts. */
-function formatVersionChange({ fromVersion, toVersion }: RunPlanNode, own: RunNodeState): string {
+function formatVersionChange(node: RunPlanNode, own: RunNodeState, isRollingBack: boolean): string {
+  const { fromVersion, toVersion } = node;
   if (fromVersion === toVersion) {
     // A rollback has no planned version, and a reboot may boot a version that was installed earlier.
     const running = own.observation?.version ?? fromVersion;
     return running === fromVersion ? fromVersion : `${fromVersion} → ${running}`;
   }
+  if (isRollingBack) return `${toVersion} → ${fromVersion}`;
   const both = `${fromVersion} → ${toVersion}`;
   const isOld = own.starts === 0 || own.condition === 'rolled back' || own.condition === 'untouched';
-  return isOld ? padEnd(fromVersion, displayWidth(both)) : both;
+  return isOld || isBackOnOldVersion(node, own) ? padEnd(fromVersion, displayWidth(both)) : both;
 }
 
 /** If a comma-separated list is too wide, cuts it after the last item that fits completely. */
@@ -182,7 +185,9 @@ export function runNodeLines({ run, now, columns: space }: NodeLinesInput): read
       fitted[machines.findIndex(({ address }) => address === node.address)] ?? node.name,
       node.name === node.address || space < minWidthForAddress ? '' : node.address,
       // These are Talos versions, so a Kubernetes upgrade does not show them.
-      getKubeUpgrade(state.plan.task) === null ? formatVersionChange(node, own) : '',
+      getKubeUpgrade(state.plan.task) === null
+        ? formatVersionChange(node, own, own.state === 'working' && state.step?.action === 'rollback')
+        : '',
       padEnd(formatNodeDuration(own, turns[index], now), minTimeWidth),
       describeRunNode(state, index, true),
     ];

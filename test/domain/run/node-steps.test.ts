@@ -207,11 +207,11 @@ describe('progress from observing the node', () => {
     const rows = buildNodeStepRows({
       state: run.state(),
       step: null,
-      milestones: { ...nothingSeen, downAt: 10, bootedAt: 20, runningAt: 30 },
+      milestones: { ...nothingSeen, downAt: 1000, bootedAt: 2000, runningAt: 3000 },
     });
-    expect(rows).toContainEqual(expect.objectContaining({ name: 'down', startedAt: 10, endedAt: 20 }));
-    expect(rows).toContainEqual(expect.objectContaining({ name: 'boot', startedAt: 20, endedAt: 30 }));
-    expect(rows).toContainEqual(expect.objectContaining({ name: 'services', startedAt: 30 }));
+    expect(rows).toContainEqual(expect.objectContaining({ name: 'down', startedAt: 1000, endedAt: 2000 }));
+    expect(rows).toContainEqual(expect.objectContaining({ name: 'boot', startedAt: 2000, endedAt: 3000 }));
+    expect(rows).toContainEqual(expect.objectContaining({ name: 'services', startedAt: 3000 }));
     expect(rows[0]).toMatchObject({ name: 'pull', state: 'not seen' });
   });
 
@@ -301,4 +301,19 @@ it('the verify row reports a leftover etcd member after a reset node goes offlin
   });
   run.send({ type: 'time is up', address, ticket: run.state().step?.ticket ?? -1 });
   expect(verify()).toMatchObject({ state: 'failed' });
+});
+
+it.each([
+  { name: 'drain', ms: 1000, isDrainedFirst: true, isTimed: false },
+  { name: 'drain', ms: 1000, isDrainedFirst: false, isTimed: true },
+  { name: 'boot', ms: 20, isDrainedFirst: false, isTimed: false },
+  { name: 'boot', ms: 9000, isDrainedFirst: true, isTimed: true },
+])('a row has a duration only if talosctl saw the work: %j', ({ name, ms, isDrainedFirst, isTimed }) => {
+  const started = atWork().state();
+  const nodes = started.nodes.map((one) => ({ ...one, before: one.before && { ...one.before, isDrainedFirst } }));
+  const reported = createUpgradeProgressParser(client, 0).progress();
+  const steps = reported.steps.map((one) => ({ ...one, state: 'done' as const, startedAt: 0, endedAt: ms }));
+  const step = followed(started, { ...reported, steps });
+  const rows = buildNodeStepRows({ state: { ...started, nodes }, step, milestones: null });
+  expect(rows.find((row) => row.name === name)).toMatchObject({ state: 'done', startedAt: isTimed ? 0 : null });
 });

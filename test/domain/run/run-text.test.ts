@@ -119,6 +119,12 @@ describe('describeCondition', () => {
     });
   });
 
+  it('does not call talosctl wrong about a node that is upgraded but degraded', () => {
+    expect(describeCondition('not well', m1mac, { isPostCheckPassed: true }).explanation).toBe(
+      'talosctl reported success, but it checks less than talos-tui.',
+    );
+  });
+
   it('blames the installer if the new system was never installed', () => {
     expect(describeCondition('rolled back', m1mac, { installed: 'no' }).heading).toBe(
       'Installer failed: nothing new was installed, and Talos booted v1.13.1 again.',
