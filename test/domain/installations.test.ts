@@ -91,6 +91,14 @@ describe('a plan', () => {
     expect(['v1.14.0-rc.1', 'v1.14.0'].map(statusFor)).toEqual(['blocked', 'warning']);
   });
 
+  it('warns of an unknown default boot entry only once it has been read', () => {
+    const input = inputWith(null, upgrade(-5, newer));
+    const nodes = { [address]: readSurvey({ defaultVersion: { status: 'loading' } }) };
+    const check = (one: PlanInput) => checkNextBoot(one, homelabNode('intel'), 'intel');
+    expect(check(input)).toHaveLength(1);
+    expect(check({ ...input, survey: { ...input.survey, nodes } })).toEqual([]);
+  });
+
   it('allows the rollback that repairs the default boot entry', () => {
     const plan = planOf({ kind: 'rollback' }, broken);
     expect(said(plan).join()).not.toMatch(/blocked|unknown which|forward/);

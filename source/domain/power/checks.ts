@@ -19,7 +19,13 @@ import {
   checkWipeOptions,
   listStoppingApiServers,
 } from './cluster-checks.ts';
-import { isEtcdMemberLost, isLastControlPlane, type NodeGoingDown, type NodeTakenDown } from './going-down.ts';
+import {
+  isEtcdMemberLost,
+  isLastControlPlane,
+  isWaitingForTalosctl,
+  type NodeGoingDown,
+  type NodeTakenDown,
+} from './going-down.ts';
 import {
   checkContainerSupport,
   checkKubeEndpointOutage,
@@ -145,6 +151,7 @@ export function listPowerChecks(
     .map((address) => makeFinding('blocked', `${address} is no longer a node of this cluster`, null));
   const down = going.filter(({ record }) => !isRebootFree(input, task, record.address));
   const downTask = task.kind === 'apply' ? stagedRebootTask : task;
+  const isTalosctlPending = down.some(({ record }) => isWaitingForTalosctl(input, downTask, record));
   // If the cluster is gone afterwards, nobody needs its API.
   const kept = nodes.filter(
     ({ address, confirmation }) => confirmation !== 'cluster' && down.some(({ record }) => record.address === address),
@@ -178,7 +185,7 @@ export function listPowerChecks(
     quorum: shared.quorum.findings,
     'api-servers': shared['api-servers'].findings,
     kubernetes: [
-      ...down.flatMap((one) => checkPodImpact(input, downTask, one)),
+      ...(isTalosctlPending ? [] : down.flatMap((one) => checkPodImpact(input, downTask, one))),
       ...all((one) => checkKubeletDrain(input, task, one)),
       ...checkDrainDuration(input, task, going),
       ...checkAddOnConflicts(input, task, going),
@@ -191,7 +198,10 @@ export function listPowerChecks(
         : all((one) => checkRollbackConfig(input, one)),
     wipe: [...checkWipedReplicas(input, task, going), ...checkWipeOptions(task, going)],
   };
-  const own = describePendingReads(input, task, going, kept.length > 0);
+  const own = {
+    ...describePendingReads(input, task, going, kept.length > 0),
+    ...(isTalosctlPending && { kubernetes: 'the version of talosctl' }),
+  };
   const results: Partial<Record<PowerCheckId, RuleResult>> = shared;
   const ids = (Object.keys(checkTitles) as PowerCheckId[])
     .filter((id) => taskKindsByCheck[id]?.includes(task.kind) ?? true)

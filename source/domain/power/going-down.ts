@@ -130,3 +130,13 @@ export const cannotUncordonMessage = 'no other control plane could uncordon it';
 export function isOnlyControlPlane(record: NodeRecord, { nodes, etcd }: Pick<PlanInput, 'nodes' | 'etcd'>): boolean {
   return isControlPlane(record) && Math.max(nodes.filter(isControlPlane).length, etcd.memberCount ?? 0) === 1;
 }
+
+/** Until talosctl has reported its version, it is open how it can reboot the node, and whether it drains it. */
+export function isWaitingForTalosctl(
+  { survey, accessFailure }: PlanInput,
+  task: PowerTask,
+  record: NodeRecord,
+): boolean {
+  if (task.kind !== 'reboot' || accessFailure !== null) return false;
+  return chooseTalosctl(getTalosVersion(record), survey.cluster.programs).version.status === 'loading';
+}

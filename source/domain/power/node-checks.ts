@@ -5,7 +5,7 @@ import { getLastValue, getLoadError } from '../loaded.ts';
 import { getMinorVersion, getNextMinor, isAtLeastMinor } from '../minor-versions.ts';
 import { isContainerNode, isUnresponsive, type NodeRecord } from '../node.ts';
 import { getTalosVersion } from '../node-facts.ts';
-import type { NodeLabel } from '../preflight/answers.ts';
+import { isBeingRead, type NodeLabel } from '../preflight/answers.ts';
 import { checkClusterEndpoint, listClusterEndpoints } from '../preflight/check-endpoints.ts';
 import { checkStage } from '../preflight/check-nodes.ts';
 import { findDowngradeConfigBlocker } from '../preflight/documents.ts';
@@ -20,7 +20,7 @@ import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
 import { findPermissionBlocker } from '../roles.ts';
 import { findKubeDefaultChanges, formatPinImagesRemedy } from '../upgrade-k8s/talos-default.ts';
 import { isRebootFree, stagedRebootTask } from './apply.ts';
-import type { NodeGoingDown } from './going-down.ts';
+import { isWaitingForTalosctl, type NodeGoingDown } from './going-down.ts';
 import { checkRollbackVersion } from './rollback.ts';
 import { isStateWiped, isSystemDiskWiped, type PowerCommandTask, type PowerTask } from './types.ts';
 
@@ -58,10 +58,11 @@ export function checkNodeForTask(
 ): readonly Finding[] {
   if (isUnresponsive(record)) return [];
   const version = getTalosVersion(record);
+  const isVersionPending = isBeingRead(record, record.facts.version) || isWaitingForTalosctl(input, task, record);
   return [
     ...checkStage(record, input.now, repairPolicy),
     ...(task.kind === 'apply' && task.upgrade ? warnUnhealthyServices(record, name, input.now) : []),
-    ...checkRebootMode(input, task, { name, version, address: record.address }),
+    ...(isVersionPending ? [] : checkRebootMode(input, task, { name, version, address: record.address })),
     ...(task.kind === 'rollback' ? checkRollbackVersion(input, record, name) : []),
     ...(isBootingDefaultEntry(input, task, record.address) ? checkNextBoot(input, record, name) : []),
     ...(isBootingStoredConfig(task) ? checkSurveyPendingConfig(input.survey, { name, address: record.address }) : []),

@@ -1,10 +1,11 @@
 import { getMinorVersion } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord } from '../node.ts';
 import { getTalosVersion } from '../node-facts.ts';
+import { isBeingRead } from '../preflight/answers.ts';
 import { makeFinding } from '../preflight/finding.ts';
 import { findRollbackTarget, getDefaultBootVersion } from '../preflight/next-boot.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import type { Finding } from '../preflight/survey.ts';
+import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
 import { compareVersions } from '../versions.ts';
 
 export function describeRollback(input: PlanInput, record: NodeRecord): string {
@@ -17,6 +18,8 @@ export function describeRollback(input: PlanInput, record: NodeRecord): string {
 
 /** Warns if the target version is unknown or newer, or if a control plane returns to an older minor. */
 export function checkRollbackVersion(input: PlanInput, record: NodeRecord, name: string): readonly Finding[] {
+  const { defaultVersion } = getNodeSurvey(input.survey, record.address);
+  if (isBeingRead(record, record.facts.version) || isBeingRead(record, defaultVersion)) return [];
   const [running, target] = [getTalosVersion(record), findRollbackTarget(input, record)?.version];
   const warning = (reason: string, remedy: string) => [
     makeFinding('warning', reason, remedy, { address: record.address }),

@@ -46,6 +46,10 @@ export function markStaleIfSilent<T>(node: NodeRecord, loaded: Loaded<T>): Loade
   return { ...loaded, status: 'stale', error };
 }
 
+/** Whether a node's value has yet to arrive. That of a silent node never will. */
+export const isBeingRead = (node: NodeRecord, { status }: Loaded<unknown>): boolean =>
+  status === 'loading' && !isUnresponsive(node);
+
 /** Keeps the nodes that respond or have failed only once, because their last values still count. */
 export function withoutSilentNodes(nodes: readonly NodePlan[], input: PlanInput): readonly NodePlan[] {
   const addresses = new Set(input.nodes.filter(isUnresponsive).map(({ address }) => address));

@@ -6,6 +6,7 @@ import { getLastValue } from '../loaded.ts';
 import type { NodeRecord } from '../node.ts';
 import { getTalosVersion } from '../node-facts.ts';
 import { getBootTime } from '../transitions.ts';
+import { isBeingRead } from './answers.ts';
 import { makeFinding } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import { type Finding, getNodeSurvey, type PlanSurvey } from './survey.ts';
@@ -83,6 +84,7 @@ export function checkNextBoot(
         `ignore this if the disk was flashed since; if ${version} has failed to boot, roll back first: ${rollback}`,
       );
     case 'default unknown':
+      if (isBeingRead(record, getNodeSurvey(input.survey, address).defaultVersion)) return [];
       return warning(
         `${name} came back without ${version} after its upgrade; unknown whether that is still the default`,
         `keep its console open; if ${running} was chosen in the boot menu, roll back first: ${rollback}`,

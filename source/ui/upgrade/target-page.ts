@@ -3,6 +3,8 @@ import { parseImage, type UpgradeTarget } from '../../domain/image-reference.ts'
 import { getLastValue } from '../../domain/loaded.ts';
 import { isFullVersion } from '../../domain/minor-versions.ts';
 import { failureThreshold, type NodeRecord, nodeName } from '../../domain/node.ts';
+import { getKubernetesVersion, getTalosVersion } from '../../domain/node-facts.ts';
+import { isBeingRead } from '../../domain/preflight/answers.ts';
 import { isTargetSet, type UpgradePath } from '../../domain/preflight/plan.ts';
 import { describeReleaseTableAge, findRelease, parseVersionInput } from '../../domain/releases.ts';
 import { getKubeUpgrade } from '../../domain/run/transitions.ts';
@@ -173,14 +175,14 @@ function targetListLines(screen: Screen, columns: number): readonly Line[] {
 }
 
 /** Returns e.g. "Talos v1.13.1 on 2 nodes, v1.12.11 on intel". */
-function runningVersionsText(
-  nodes: readonly NodeRecord[],
-  getVersion: (node: NodeRecord) => string | null,
-  program: string,
-): string {
+function runningVersionsText(nodes: readonly NodeRecord[], program: 'Talos' | 'Kubernetes'): string {
   const names = new Map<string, readonly string[]>();
   for (const node of nodes) {
-    const version = getVersion(node) ?? 'unknown';
+    const [known, loaded] =
+      program === 'Talos'
+        ? [getTalosVersion(node), node.facts.version]
+        : [getKubernetesVersion(node), node.facts.kubernetesVersion];
+    const version = known ?? (isBeingRead(node, loaded) ? 'loading' : 'unknown');
     names.set(version, [...(names.get(version) ?? []), nodeName(node)]);
   }
   const parts = [...names].map(([version, on]) => {
@@ -196,16 +198,8 @@ function headerLines(screen: Screen, columns: number): readonly Line[] {
   const known = describeReleaseTableAge(screen.upgrade.releases, screen.cluster().clock);
   const isLooking = screen.upgrade.run.getState().kind === 'looking';
   return [
-    ...labelledLines(
-      'running now',
-      runningVersionsText(nodes, ({ facts }) => getLastValue(facts.version)?.talosVersion ?? null, 'Talos'),
-      columns,
-    ),
-    ...labelledLines(
-      '',
-      runningVersionsText(nodes, ({ facts }) => getLastValue(facts.kubernetesVersion), 'Kubernetes'),
-      columns,
-    ),
+    ...labelledLines('running now', runningVersionsText(nodes, 'Talos'), columns),
+    ...labelledLines('', runningVersionsText(nodes, 'Kubernetes'), columns),
     ...labelledLines(
       'upgrade to',
       isLooking ? '… looking for an unfinished run to resume' : `choose a version below · ${known}`,
@@ -228,10 +222,14 @@ function targetDetailLines(screen: Screen, row: TargetRow | undefined, columns: 
     );
   }
   const path = getUpgradePathTo(screen, row.target);
+  const isReading = selectNodes(screen.cluster().nodes).some(
+    (node) => isBeingRead(node, node.facts.version) || isBeingRead(node, node.facts.kubernetesVersion),
+  );
+  const problems = path.problems.filter(({ status }) => status === 'blocked' || !isReading);
   const image = row.target.image === null ? [] : labelledLines('image', row.target.image, columns);
   return [
     ...image,
-    ...path.problems.flatMap((one) => findingLines(one, null, columns)),
+    ...problems.flatMap((one) => findingLines(one, null, columns)),
     ...(row.target.schematics && path.steps.length === 0
       ? wrapHanging(' ', 'Only the extensions or kernel arguments change.', columns)
       : upgradePathLines(path, columns)),

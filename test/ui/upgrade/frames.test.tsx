@@ -108,3 +108,15 @@ it('keeps columns aligned for names with wide or combining characters', async ()
   expect(places).toHaveLength(3);
   expect(new Set(places).size).toBe(1);
 });
+
+it.each([
+  ['loading', { status: 'loading' }, false],
+  ['unknown', null, true],
+] as const)('the target page shows a Kubernetes version that is %s', async (text, kubernetesVersion, isWarned) => {
+  const nodes = [homelabNode('ryzen', { kubernetesVersion })];
+  const upgrade = fakeUpgrade((chosen) => planFor(nodes, chosen));
+  const app = await renderApp(clusterOf(nodes), { columns: 80, rows: 24, upgrade });
+  await app.press('u1');
+  expect(app.lastFrame()).toContain(`Kubernetes ${text} on ryzen`);
+  expect(app.lastFrame().includes('version is unknown')).toBe(isWarned);
+});

@@ -46,13 +46,14 @@ const pathCheck: UpgradeRule = (input, draft) => {
   const getFacts = createFactsLookup(input);
   const included = draft.nodes.filter(({ part }) => part !== 'left out');
   const { reading } = groupReadResults(included, input, (address) => getFacts(address).version);
+  const kubernetes = groupReadResults(draft.nodes, input, (address) => getFacts(address).kubernetesVersion);
+  const problems = draft.path.problems.filter(({ status }) => status === 'blocked' || kubernetes.reading.length === 0);
   // While some versions are still being read, the path may still change.
-  const findings = reading.length > 0 ? [] : [...draft.path.problems, ...warnLaggingExcludedNodes(draft)];
+  const findings = reading.length > 0 ? [] : [...problems, ...warnLaggingExcludedNodes(draft)];
   const passed = pathPassedText(draft);
-  return upgradeCheck(
-    { id: 'path', title: 'Path', passed, findings, reading: describePendingRead('the version', reading) },
-    input,
-  );
+  const pending =
+    describePendingRead('the version', reading) ?? describePendingRead('the Kubernetes version', kubernetes.reading);
+  return upgradeCheck({ id: 'path', title: 'Path', passed, findings, reading: pending }, input);
 };
 
 /** The rules are in the order of `checkIds`. */
