@@ -98,7 +98,7 @@ const remediesByCondition: Readonly<Record<string, readonly [next: string, opens
     'It is waiting for an address, a route or its host name. Check links, addresses and routes.',
     { tab: 'network' },
   ],
-  services: ['It is waiting for services. Those that are not up are listed first.', { tab: 'services' }],
+  services: ['Check the state and the logs of these services.', { tab: 'services' }],
   staticPods: ['The control plane pods are not ready. Check their logs.', { tab: 'containers' }],
   nodeReady: ['Talos does not see the node as Ready in Kubernetes. Check the kubelet log.', { log: 'kubelet' }],
 };

@@ -3,6 +3,7 @@ import { runBasicNodeChecks } from '../doctor/diagnose.ts';
 import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { collectFindings, type DoctorFinding } from '../doctor/finding.ts';
 import { findingRulesByName, isProblemFinding } from '../finding-kinds.ts';
+import { isConditionFlapping, listConditionSubjects } from '../flaps.ts';
 import { getLastValue } from '../loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
 import { makeFinding, makeOverridableBlocker } from './finding.ts';
@@ -18,7 +19,24 @@ function listNodeProblems(node: NodeRecord, { now, etcd, problems = [] }: PlanIn
     runBasicNodeChecks({ ...toBasicDiagnosedNode(node, now), member: undefined, etcd }),
   ).filter(isProblemFinding);
   const isNew = (one: DoctorFinding): boolean => one.node === node.address && !own.some(({ key }) => key === one.key);
-  return [...own, ...problems.filter(isNew)];
+  // The doctor's reading of a condition is never newer than the node's own status.
+  return [...own, ...problems.filter((one) => isNew(one) && one.name !== 'condition')];
+}
+
+const flapRemedy = 'wait: on a busy machine this clears by itself; if it lasts, check the logs';
+
+/** Returns null unless `key` is that of a condition that may clear by itself. */
+function toFlapFinding(node: NodeRecord, key: string, reason: string, canBlock: boolean): Finding | null {
+  const condition = getLastValue(node.facts.machineStatus)?.unmetConditions.find(
+    ({ name }) => key === `condition:${name}`,
+  );
+  if (!condition || !isConditionFlapping(condition, node)) return null;
+  const about = { name: nodeName(node), address: node.address };
+  // The same failure is a warning once the service list has it, and the two are never read at the same moment.
+  const isServiceOnly = condition.name === 'services' && !listConditionSubjects(condition).includes('etcd');
+  return canBlock && !isServiceOnly
+    ? { ...makeOverridableBlocker(key, reason, flapRemedy, about), isSettling: true }
+    : makeFinding('warning', reason, flapRemedy, about);
 }
 
 interface ProblemCheckOptions {
@@ -42,6 +60,8 @@ export function checkKnownProblems(
     if (node === null) return [makeFinding('warning', text, next)];
     const about = { name: nodeName(node), address: node.address };
     const reason = `${about.name}: ${text}`;
+    const flap = toFlapFinding(node, key, reason, canBlock);
+    if (flap) return [flap];
     return [
       beforeDown === 'block' && canBlock
         ? makeOverridableBlocker(key, reason, next, about)

@@ -258,6 +258,8 @@ export interface Finding {
   readonly key?: string;
   /** An overridden blocker counts as a warning. */
   readonly isOverridden: boolean;
+  /** The blocker may clear by itself (see flaps.ts). */
+  readonly isSettling?: true;
 }
 
 /** This holds all data read for a plan. Times are in ms since the epoch. */

@@ -1,4 +1,5 @@
 import { describeTooFewRead, type EtcdMemberCondition, type EtcdSummary } from '../etcd.ts';
+import { isEtcdStalling } from '../flaps.ts';
 import { failureThreshold, getBootMarker, type NodeRecord, nodeName } from '../node.ts';
 import { computeQuorum } from '../quorum.ts';
 import { isTransitionalStage } from '../transitions.ts';
@@ -32,9 +33,14 @@ export interface ClusterObservation {
 
 export function observeCluster(nodes: readonly NodeRecord[], etcd: EtcdSummary): ClusterObservation {
   const voters = etcd.list === 'read' ? etcd.members?.filter(({ learner }) => !learner) : null;
+  const stalling = new Set<string | null>(nodes.filter(isEtcdStalling).map(({ address }) => address));
   return {
     nodes: Object.fromEntries(nodes.map((node) => [node.address, observeNode(node)])),
-    voters: voters?.map((voter) => ({ address: voter.address, condition: getVoterCondition(voter) })) ?? null,
+    voters:
+      voters?.map((voter) => ({
+        address: voter.address,
+        condition: getVoterCondition(voter, stalling.has(voter.address)),
+      })) ?? null,
     tooFewRead: describeTooFewRead(etcd),
   };
 }
@@ -54,7 +60,7 @@ function observeNode(node: NodeRecord): NodeObservation {
   };
 }
 
-function getVoterCondition({ healthy, problem, isSlow }: EtcdMemberCondition): VoterObservation['condition'] {
+function getVoterCondition({ healthy, problem }: EtcdMemberCondition, isSlow: boolean): VoterObservation['condition'] {
   // The guards read a slow member themselves before a node goes down.
   if (healthy || isSlow) return 'healthy';
   // During an election, healthy members briefly report these. The node that went down may have been the leader.

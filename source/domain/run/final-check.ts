@@ -1,12 +1,14 @@
 import type { Difference } from '../compare/types.ts';
 import { explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
+import { hasHealthCheckTimedOut } from '../flaps.ts';
+import { describeServiceProblem, hasServiceFailed } from '../health.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import { isUnresponsive, nodeName } from '../node.ts';
 import { formatApiServerProblem } from '../preflight/api-servers.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { isDownAfterTask } from './kinds.ts';
 import { getTaskAt } from './transitions.ts';
-import type { RunPlan, RunState } from './types.ts';
+import type { RunPlan, RunPlanNode, RunState } from './types.ts';
 
 interface ClusterProblem {
   /** The key stays the same while the problem lasts. */
@@ -52,10 +54,25 @@ const findClusterProblems = (input: PlanInput): readonly ClusterProblem[] => [
   ...findApiServerProblems(input),
 ];
 
+/** The comparison covers the services of extensions. */
+function findServiceProblems({ nodes }: PlanInput) {
+  return nodes
+    .filter((node) => !isUnresponsive(node))
+    .flatMap((node) =>
+      getLastList(node.facts.services)
+        .filter(
+          (one) =>
+            !one.id.startsWith('ext-') && (hasServiceFailed(one) || (one.state === 'Running' && one.health === 'Fail')),
+        )
+        .map((service) => ({ key: `service/${nodeName(node)}/${service.id}`, node, service })),
+    );
+}
+
 /** Lists the problems that exist before the run, so that they are not blamed on it. */
 export function buildProblemBaseline(input: PlanInput): NonNullable<RunPlan['baseline']> {
   const isUnread = getLastValue(input.survey.cluster.apiServers) === null;
-  return [...findClusterProblems(input).map(({ key }) => key), ...(isUnread ? [apiServersUnreadKey] : [])];
+  const problems = [...findClusterProblems(input), ...findServiceProblems(input)];
+  return [...problems.map(({ key }) => key), ...(isUnread ? [apiServersUnreadKey] : [])];
 }
 
 /** The run has taken these nodes down on purpose or has already reported them as failed. */
@@ -64,6 +81,20 @@ function listExpectedDownAddresses({ plan, nodes }: RunState): readonly string[]
     const own = nodes[index];
     const isExplained = own && own.starts > 0 && (own.state !== 'done' || isDownAfterTask(getTaskAt(plan, index)));
     return isExplained ? [address] : [];
+  });
+}
+
+/**
+ * Lists the services that have broken since the plan, which warned of the others. No control plane is upgraded while
+ * a health check of etcd times out, even if it did so then.
+ */
+export function listServiceBlockers(run: RunState, next: RunPlanNode, input: PlanInput): readonly string[] {
+  const explained = listExpectedDownAddresses(run);
+  return findServiceProblems(input).flatMap(({ key, node, service }) => {
+    const isQuorumAtRisk = service.id === 'etcd' && next.role !== 'worker' && hasHealthCheckTimedOut(service);
+    const isAccepted =
+      explained.includes(node.address) || (run.plan.baseline?.includes(key) !== false && !isQuorumAtRisk);
+    return isAccepted ? [] : `${nodeName(node)}: ${describeServiceProblem(service)}; continue once it is healthy`;
   });
 }
 

@@ -1,4 +1,5 @@
 import { getBootEntryVersion, isImageOverwritten } from '../boot-entries.ts';
+import { formatRemedyClause } from '../doctor/finding.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import { getMinorVersion, isAtLeastMinor } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord, type NodeRole } from '../node.ts';
@@ -29,7 +30,7 @@ import type { PendingConfirmation, PowerStepTask, RunAction, RunPlanNode, RunSta
 export const isWarning = ({ status, isOverridden }: Finding): boolean => status === 'warning' || isOverridden;
 
 export const formatFindingWithRemedy = ({ reason, remedy }: Finding): string =>
-  remedy === null ? reason : `${reason}; ${remedy}`;
+  remedy === null ? reason : `${reason}; ${remedy.endsWith('.') ? formatRemedyClause({ next: remedy }) : remedy}`;
 
 function describeConfigAfterReboot({ nodes, at }: RunState, task: RunTask, action: RunAction): readonly string[] {
   if (task.kind !== 'apply' || action !== 'reboot') return [];

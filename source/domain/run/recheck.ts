@@ -7,6 +7,7 @@ import { buildUpgradePlan } from '../upgrade/make-plan.ts';
 import { compareVersions } from '../versions.ts';
 import { captureStateBefore, getCordonState, mapLoaded, uncordonInReport, withoutCordon } from './cordons.ts';
 import { listNodesTakenDown } from './etcd.ts';
+import { listServiceBlockers } from './final-check.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { isPowerTask } from './kinds.ts';
 import { getLeftoverCordons } from './leftovers.ts';
@@ -168,6 +169,7 @@ function recheckUpgrade(context: RecheckContext): RecheckResult {
       ...(input.readOnly ? ['this session is read-only'] : []),
       ...(planned ? findPlanMismatches(context, planned) : [`${node.name} is no longer a node of this cluster`]),
       ...(isCordonKnown ? [] : [`unknown whether ${node.name} is cordoned`]),
+      ...listServiceBlockers(run, node, input),
       ...describeBlockers(findings),
       ...reading.map(({ summary }) => `still ${summary}`),
     ],
@@ -182,9 +184,7 @@ function describeBlockers(findings: readonly Finding[]): readonly string[] {
   const blocked = findings.filter((one) => !isWarning(one));
   const sentences = blocked.map((one) => formatFindingWithRemedy({ ...one, remedy: one.fix ?? one.remedy }));
   const isOverridable = blocked.length > 0 && blocked.every(({ canOverride }) => canOverride);
-  return isOverridable
-    ? [...sentences, 'only a new plan can override this: abort the run and make a new plan']
-    : sentences;
+  return isOverridable ? [...sentences, 'continue once this has cleared; only a new plan can override it'] : sentences;
 }
 
 /** Shows blockers that are waived for the retry as plain warnings, since the user did not override them. */

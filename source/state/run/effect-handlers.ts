@@ -6,6 +6,7 @@ import type { LeaseRequest, LeaseResponse } from '../../domain/run/lease.ts';
 import type { CordonedNode } from '../../domain/run/leftovers.ts';
 import type { RecheckResult } from '../../domain/run/recheck-power.ts';
 import type { InstallImage } from '../../domain/run/report.ts';
+import type { PeerAssessment } from '../../domain/run/settling.ts';
 import type { StorageReadResult } from '../../domain/run/storage-wait.ts';
 import type {
   NodeObservation,
@@ -82,6 +83,8 @@ export interface EffectHandlers {
   ): Promise<StepCheckResult>;
   /** Checks with the other etcd members, using a short timeout, whether this node may go down. */
   checkQuorum(state: RunState, node: RunPlanNode, signal: AbortSignal): Promise<QuorumCheckResult>;
+  /** Reads nothing. */
+  assessPeers(node: RunPlanNode, action: RunAction): PeerAssessment;
   /** Checks which machine would receive the command. Returns a reason if it is not this node, or null. */
   findMachineMismatch(node: RunPlanNode, command: PlannedCommand, signal: AbortSignal): Promise<string | null>;
   /**

@@ -7,7 +7,7 @@ import { awaitSettled, runFinalCheck } from './await-settled.ts';
 import { startStorageWait } from './await-storage.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive } from './effect-context.ts';
 import type { StatusReporter, StepCheckResult } from './effect-handlers.ts';
-import { createOutageGuard, createQuestionExpiry, type OutageGuard } from './guards.ts';
+import { createOutageGuard, createQuestionExpiry, findTargetMismatch, type OutageGuard } from './guards.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
 import { createRunNodeWatcher } from './node-watcher.ts';
 import { createDrainController, type DrainController, shouldDrainBeforeStep } from './own-drain.ts';
@@ -169,25 +169,22 @@ function runStep(
   { guard, drain, lease }: { guard: OutageGuard; drain: DrainController; lease: LeaseKeeper },
   effect: EffectOfType<'start' | 'attach'>,
 ): void {
-  const { tools, tasks, stepHandler, state, stepAt } = context;
+  const { tasks, stepHandler, state, stepAt } = context;
   const { step } = state();
   if (step?.ticket !== effect.ticket) return;
   const { address, ticket } = effect;
   const node = getCurrentRunNode(state(), address);
   const target = { step, node, startedAt: effect.type === 'start' ? null : stepAt() };
   const start = async (signal: AbortSignal): Promise<void> => {
-    const findTargetMismatch = async (): Promise<string | null> =>
-      // The user confirmed one machine, but its address may belong to another one by now.
-      (await tools.handlers.findMachineMismatch(node, step.command, signal).catch(explainError)) ??
-      (await tools.handlers.findConfigMismatch(state(), node, step.action, signal).catch(explainError));
+    const findMismatch = () => findTargetMismatch(context, target, signal);
     const reason =
       (await guard.takeLease(target, signal)) ??
       (await guard.awaitSettled(target, 'start', signal)) ??
-      (await findTargetMismatch()) ??
+      (await findMismatch()) ??
       (await guard.mayStart(target, false, signal));
     // If the program stops here, the resumed run will see that this step never started.
     if (signal.aborted) return;
-    if (reason === null && shouldDrainBeforeStep(state())) return drain.start(target, findTargetMismatch, signal);
+    if (reason === null && shouldDrainBeforeStep(state())) return drain.start(target, findMismatch, signal);
     await (reason === null ? stepHandler.start(target, signal) : stepHandler.refuse(target, reason));
   };
   // A started step cannot be abandoned, so it is followed until the program ends, whatever state the run is in.

@@ -1,4 +1,5 @@
 import { getStopOpportunity } from '../../domain/run/etcd.ts';
+import { describeSettling } from '../../domain/run/settling.ts';
 import { findBlockersAfterDrain, findLastCopyBlockers, findNodeBlockers } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, shouldAwaitStorage } from '../../domain/run/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
@@ -215,33 +216,65 @@ async function watchRunningStep(
   ]);
 }
 
+/** Busy control planes are read this many times less often, so that they can recover. */
+const busyIntervalFactor = 4;
+
+/** `retryMs` is null if waiting cannot help. */
+async function assessStart(context: EffectContext, target: StepTarget, isDrained: boolean, signal: AbortSignal) {
+  const { handlers, limits } = context.tools;
+  const { cluster, data } = await findOutageBlockers(context, target, isDrained, signal);
+  const peers = handlers.assessPeers(target.node, target.step.action);
+  const reason = cluster?.reason ?? peers.blocker;
+  const mayDataSettle = data === null || (isDrained && data.certainty === 'likely');
+  if (reason === null) return data && { reason: data.reason, retryMs: mayDataSettle ? limits.members : null };
+  // A trial would revert during the wait.
+  const maySettle = mayDataSettle && peers.isOnlyBusy && target.step.action !== 'keep';
+  return { reason, retryMs: maySettle ? limits.members * busyIntervalFactor : null };
+}
+
+/** Waits for busy control planes, and for storage that settles after the drain. Only a fresh reading passes. */
+async function findStartBlocker(
+  context: EffectContext,
+  target: StepTarget,
+  isDrained: boolean,
+  report: StatusReporter,
+  signal: AbortSignal,
+): Promise<string | null> {
+  const { limits, now } = context.tools;
+  const endAt = now() + limits.patience;
+  let blocker = await assessStart(context, target, isDrained, signal);
+  while (blocker?.retryMs && now() < endAt) {
+    report(describeSettling([blocker.reason]), endAt);
+    await abortableDelay(blocker.retryMs, signal);
+    if (isStepOver(context.state(), target, signal)) break;
+    blocker = await assessStart(context, target, isDrained, signal);
+    if (blocker === null) return findTargetMismatch(context, target, signal);
+  }
+  return blocker?.reason ?? null;
+}
+
+/** The user confirmed one machine, but its address may belong to another one by now. */
+export const findTargetMismatch = async (
+  { tools: { handlers }, state }: EffectContext,
+  { node, step }: StepTarget,
+  signal: AbortSignal,
+): Promise<string | null> =>
+  (await handlers.findMachineMismatch(node, step.command, signal).catch(explainError)) ??
+  (await handlers.findConfigMismatch(state(), node, step.action, signal).catch(explainError));
+
 export function createOutageGuard(context: EffectContext, lease: LeaseKeeper): OutageGuard {
   const { tools, state, reporter } = context;
   const { limits } = tools;
   const checks = createStartChecks(context);
-
-  async function findStartBlocker(
-    target: StepTarget,
-    isDrained: boolean,
-    report: StatusReporter,
-    signal: AbortSignal,
-  ): Promise<string | null> {
-    for (let waitedMs = 0; ; waitedMs += limits.members) {
-      const { cluster, data } = await findOutageBlockers(context, target, isDrained, signal);
-      const maySettle = isDrained && data?.certainty === 'likely' && waitedMs < limits.patience;
-      if (cluster || !maySettle || isStepOver(state(), target, signal))
-        return (cluster ?? data)?.reason ?? lease.findRival(signal);
-      report(data.reason);
-      await abortableDelay(limits.members, signal);
-    }
-  }
 
   return {
     mayStart: (target, isDrained, signal) =>
       checks.run(target, signal, (until) => {
         const { notify, done } = reporter(signal);
         notify('checking the cluster once more before the start');
-        return findStartBlocker(target, isDrained, notify, until).finally(done);
+        return findStartBlocker(context, target, isDrained, notify, until)
+          .then((reason) => reason ?? lease.findRival(until))
+          .finally(done);
       }),
     awaitSettled: (target, moment, signal) =>
       checks.run(target, signal, async (until) => (await awaitSettled(context, moment, until)).join('; ') || null),

@@ -52,6 +52,29 @@ describe('the etcd quorum check', () => {
     expect(lab.world.started).toHaveLength(1);
   });
 
+  it.each([
+    ['starts once they respond', null, 1],
+    ['does not start if the address leads elsewhere by then', 'another machine', 0],
+  ])('waits for busy members, and %s', async (_, mismatch, starts) => {
+    lab.handlers.checkQuorum = async () => lost;
+    lab.handlers.assessPeers = () => ({ isOnlyBusy: true, blocker: null });
+    const runner = await confirmed();
+    await pass(minute);
+    expect([stateOf(runner).phase, lab.world.started]).toEqual(['working', []]);
+    lab.handlers.checkQuorum = async () => ({ blocker: null, hasResponse: true });
+    lab.handlers.findMachineMismatch = async () => mismatch;
+    await pass(21 * second);
+    expect(lab.world.started).toHaveLength(starts);
+  });
+
+  it('never starts while etcd flaps, and gives up after the patience', async () => {
+    lab.handlers.assessPeers = () => ({ isOnlyBusy: true, blocker });
+    const runner = await confirmed();
+    await pass(6 * minute);
+    expect(lab.world.started).toEqual([]);
+    expect(stateOf(runner)).toMatchObject({ phase: 'failed', reasons: [blocker] });
+  });
+
   it.each(['abort', 'end talosctl'] as const)('is canceled by "%s"', async (choice) => {
     lab.handlers.checkQuorum = (_state, _node, signal) =>
       new Promise((resolve) => {

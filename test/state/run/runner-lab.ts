@@ -75,6 +75,7 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
       calls.push(`askMembers ${address}`);
       return { blocker: null, hasResponse: true };
     },
+    assessPeers: () => ({ isOnlyBusy: false, blocker: null }),
     findMachineMismatch: async () => null,
     findConfigMismatch: async () => null,
     findRestartBlocker: async () => null,

@@ -5,6 +5,7 @@ import { isMemberListRequired } from '../../../domain/run/etcd.ts';
 import { infoByAction } from '../../../domain/run/kinds.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
 import { recheckStep } from '../../../domain/run/recheck.ts';
+import type { SettlingInput } from '../../../domain/run/settling.ts';
 import type { RunAction, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { resolveTarget, verifyMachineIdentity } from '../../find-machine.ts';
 import { raceWithAbort } from '../../pause.ts';
@@ -12,15 +13,9 @@ import { findStaleEtcdListBlocker, refreshLiveData } from '../../preflight/read-
 import { updateSurvey, withNodeFact } from '../../preflight/survey-store.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { HandlerOptions, StatusReporter, StepCheckResult } from '../effect-handlers.ts';
+import { judgeWhenSettled } from './await-flaps.ts';
 import { pullNodeImages } from './prepare.ts';
-import {
-  getCurrentPlanInput,
-  hasClusterFacts,
-  readWithRetries,
-  refreshClusterFacts,
-  rereadSurvey,
-  waitForKubernetesFacts,
-} from './read.ts';
+import { hasClusterFacts, readWithRetries, refreshClusterFacts, rereadSurvey, waitForKubernetesFacts } from './read.ts';
 
 export const toBlockedResult = (reason: string): StepCheckResult => ({ blocked: [reason], found: null, checks: [] });
 
@@ -110,18 +105,20 @@ export async function runStepCheck(
     readBootId(options, node, signal),
     infoByAction[action].takesDown ? readDefaultVersion(options, node, signal) : null,
   ]);
-  const input = getCurrentPlanInput(options, state.plan.choices);
-  const memberListError = findStaleEtcdListBlocker(options);
-  const rechecked = recheckStep(state, action, input, 'id' in boot ? boot.id : null);
-  const isBlocking = memberListError !== null && isMemberListRequired(state, node, input.etcd);
-  const blocked = isBlocking ? [...rechecked.blocked, memberListError] : rechecked.blocked;
-  const warnings = [
-    ...(memberListError !== null && !isBlocking ? [memberListError] : []),
-    ...('id' in boot ? [] : [`the boot id of ${node.name} cannot be read: ${boot.problem}`]),
-  ];
-  const { found } = rechecked;
-  const result = found && { ...found, warnings: [...found.warnings, ...warnings] };
-  return { ...rechecked, blocked, found: result };
+  function judge(input: SettlingInput): StepCheckResult {
+    const memberListError = input.etcdMembers.status === 'stale' ? findStaleEtcdListBlocker(options) : null;
+    const rechecked = recheckStep(state, action, input, 'id' in boot ? boot.id : null);
+    const isBlocking = memberListError !== null && isMemberListRequired(state, node, input.etcd);
+    const blocked = isBlocking ? [...rechecked.blocked, memberListError] : rechecked.blocked;
+    const warnings = [
+      ...(memberListError !== null && !isBlocking ? [memberListError] : []),
+      ...('id' in boot ? [] : [`the boot id of ${node.name} cannot be read: ${boot.problem}`]),
+    ];
+    const { found } = rechecked;
+    const result = found && { ...found, warnings: [...found.warnings, ...warnings] };
+    return { ...rechecked, blocked, found: result };
+  }
+  return judgeWhenSettled(options, state, judge, report, signal);
 }
 
 /** Returns the result with a command that can reach only this machine. */

@@ -3,6 +3,7 @@ import { getLastValue } from '../../../domain/loaded.ts';
 import { getKubernetesVersion } from '../../../domain/node-facts.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
 import type { InstallImage } from '../../../domain/run/report.ts';
+import { assessPeers } from '../../../domain/run/settling.ts';
 import { getFreshStorageReadings } from '../../../domain/run/storage-wait.ts';
 import { findConfigChangeBlocker, isTrialEndedExternally } from '../../../domain/run/trial.ts';
 import type { RunAction, RunPlan, RunPlanNode, RunState } from '../../../domain/run/types.ts';
@@ -116,6 +117,8 @@ export function createEffectHandlers(
     ...checker,
     ...createOtherRunHandlers(options),
     checkQuorum: (run, node, ...rest) => checkQuorumWithoutNode(options, now(run), currentNode(node), ...rest),
+    assessPeers: (node, action) =>
+      assessPeers(nodes(), currentNode(node), action, options.cluster.getState().patienceMs),
     findMachineMismatch: (...rest) => findMachineMismatch(options, ...rest),
     async findConfigMismatch(run, node, action, signal) {
       const digests = await readDigests(run, node, signal);

@@ -112,7 +112,7 @@ describe('the preflight of one node', () => {
   it.each(['upgrade', 'reboot'] as const)('blocks instead of using a stale etcd member list: %s', async (action) => {
     const { lab, state } = await prepared();
     lab.intercept = ({ command }) => {
-      const error: Failure = { kind: 'timeout', message: 'no response within 10 s', hint: null };
+      const error: Failure = { kind: 'unavailable', message: 'no leader', hint: null };
       if (command[0] === 'read') {
         updateStore(lab.store, (cluster) => ({
           ...cluster,
@@ -122,7 +122,7 @@ describe('the preflight of one node', () => {
       return undefined;
     };
     const { blocked } = await check(lab, state, action);
-    expect(blocked).toEqual(['the etcd member list cannot be read: no response within 10 s']);
+    expect(blocked).toEqual(['the etcd member list cannot be read: no leader']);
   });
 
   it('pulls the image again if Talos has removed it', async () => {
