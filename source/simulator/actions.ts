@@ -51,6 +51,7 @@ type NodeAction =
   | EvictPodAction
   | ForfeitLeaderAction
   | ServiceAction
+  | HealthTimeoutAction
   | DefragmentAction
   | ConfigureAction
   | ConfigurationAction
@@ -114,6 +115,14 @@ export interface ServiceAction {
   readonly settles: number;
   /** This is the failure message. Without it, the default text is used. */
   readonly message?: string;
+}
+
+/** Records that a service's health check timed out. It passes again after `lasts` ms. */
+export interface HealthTimeoutAction {
+  readonly at: number;
+  readonly node: string;
+  readonly timedOut: 'apid' | 'containerd' | 'cri' | 'kubelet';
+  readonly lasts: number;
 }
 
 /** Records that the machine's etcd database released its unused space. */

@@ -3,6 +3,7 @@ import { type ProgressTracker, startProgressTracker } from './await-down.ts';
 import { buildBootOutputGroups } from './boot-lines.ts';
 import { connectToNode, dialEndpoint, pauseScaled, type TalosctlCall, withCurrentWorld } from './call.ts';
 import { isFaultActive } from './faults.ts';
+import { overloadedRebootDelaysMs, recordBootTimeouts } from './overload.ts';
 import { buildRebootSequenceLines } from './shutdown-lines.ts';
 import type { NodeState, World } from './world-state.ts';
 
@@ -21,7 +22,8 @@ export function buildRebootAction(
 ): RebootAction {
   const { world } = withCurrentWorld(call);
   const { pace } = world.scenario;
-  const times = upgrades === 'here' ? upgradeRebootDelaysMs : rebootDelaysMs;
+  const usual = upgrades === 'here' ? upgradeRebootDelaysMs : rebootDelaysMs;
+  const times = state.has('overloaded') ? overloadedRebootDelaysMs : usual;
   const paced = (time: number) => Math.round(time * pace);
   return {
     at: call.readActionLog().now,
@@ -37,6 +39,7 @@ export function buildRebootAction(
 export function recordUpgradeReboot(call: TalosctlCall, action: RebootAction): void {
   const { nodes, faults } = withCurrentWorld(call).world;
   call.record(action);
+  if (action.reboot !== 'never' && isFaultActive(faults, 'overloaded', action.node)) recordBootTimeouts(call, action);
   const at = action.at + action.away;
   for (const { node } of nodes) {
     const { address } = node;

@@ -1,3 +1,4 @@
+import { listHealthChangeTimes, listTimedOutServices } from './health-timeouts.ts';
 import { findFaultIntervals, subtractIntervals } from './periods.ts';
 import { seededRandom } from './seeded-random.ts';
 import { restartDelaysMs } from './service-restarts.ts';
@@ -9,6 +10,7 @@ import {
   listQuorumEvents,
   listServiceBootEvents,
   listServiceIds,
+  listTimeoutEvents,
 } from './services.ts';
 import { getStaticPodsReadyTime } from './world.ts';
 import type { NodeState, ServiceEvent, ServiceTransition, World } from './world-state.ts';
@@ -100,6 +102,8 @@ function listEventsForBoot(world: World, state: NodeState, boot: number): readon
   );
   const runsAt = Math.max(boot + servicesUpDelayMs + 2000, upAt);
   const podsAt = getStaticPodsReadyTime(state, world.scenario, stateAtBoot.bootFinishedAt);
+  const readyAt = Math.max(runsAt, podsAt ?? 0);
+  const isTimedOut = listTimedOutServices(state.healthTimeouts, readyAt).length > 0;
   return [
     sequenceEvent('initialize', 'START', boot),
     sequenceEvent('initialize', 'STOP', boot),
@@ -110,7 +114,7 @@ function listEventsForBoot(world: World, state: NodeState, boot: number): readon
     ...(booting ? [] : [sequenceEvent('boot', 'STOP', upAt)]),
     ...kubelet.map((event) => createServiceEvent('kubelet', event)),
     ...(booting || podsAt === null ? [] : [statusEvent('RUNNING', ['staticPods'], runsAt)]),
-    ...(booting ? [] : [statusEvent('RUNNING', [], Math.max(runsAt, podsAt ?? 0))]),
+    ...(booting ? [] : [statusEvent('RUNNING', isTimedOut ? ['services'] : [], readyAt)]),
   ];
 }
 
@@ -158,6 +162,24 @@ function listServiceCommandEvents(sequence: ServiceTransition): readonly EventWi
   return [first, unready, ...rest, ...(isHealthy ? [statusEvent('RUNNING', [], settledAt)] : [])];
 }
 
+function listOverloadEvents(world: World, state: NodeState): readonly EventWithoutBoot[] {
+  const { healthTimeouts, kubeletFailed, etcdUnhealthy } = state;
+  const podsAt = getStaticPodsReadyTime(state, world.scenario, state.bootFinishedAt) ?? 0;
+  const shutdowns = listShutdowns(world, state.node.address);
+  const isUnhealthy = (at: number): boolean =>
+    kubeletFailed ||
+    listTimedOutServices(healthTimeouts, at).length > 0 ||
+    etcdUnhealthy.some(({ from, to }) => from <= at && at < to);
+  return [
+    ...healthTimeouts.flatMap((one) => listTimeoutEvents(one).map((event) => createServiceEvent(one.timedOut, event))),
+    ...[...new Set(listHealthChangeTimes(healthTimeouts))]
+      .filter((at) => !shutdowns.some((one) => one.at > state.bootedAt && one.at <= at))
+      .map((at) =>
+        statusEvent('RUNNING', [...(isUnhealthy(at) ? ['services'] : []), ...(at < podsAt ? ['staticPods'] : [])], at),
+      ),
+  ];
+}
+
 /** Crash loop events are generated this far ahead. With `life` on, a stream recomputes them before they run out. */
 const crashLoopLookaheadMs = 15 * 60_000;
 
@@ -195,5 +217,5 @@ function listEventsWhileRunning(world: World, state: NodeState): readonly EventW
     statusEvent('RUNNING', event.message === healthCheckPassedMessage ? [] : ['services', 'staticPods'], event.at),
   ]);
   const stopped = listShutdowns(world, address).flatMap((shutdownInfo) => listShutdownEvents(state, shutdownInfo));
-  return [...failures, ...completed, ...commanded, ...quorumChanges, ...stopped];
+  return [...failures, ...completed, ...commanded, ...quorumChanges, ...listOverloadEvents(world, state), ...stopped];
 }

@@ -26,6 +26,7 @@ import { simulateVersion } from './commands/version.ts';
 import type { FaultName } from './fault-catalogue.ts';
 import { isFaultActive } from './faults.ts';
 import { simulateImage } from './images.ts';
+import { getCallDemand, waitForProcessors } from './overload.ts';
 import type { Scenario } from './scenario.ts';
 import { runNetstatCommand } from './sockets.ts';
 import { getWorldAt } from './world.ts';
@@ -131,29 +132,15 @@ export async function executeTalosctl(argv: readonly string[], environment: Simu
   let call: TalosctlCall = { ...effects, world: readWorld(), line, hasTalosconfig, talosconfig, failInPart };
   const hasFault = (name: FaultName) => hasFaultForCall(call, name);
   if (hasFault('hang')) await call.wait(Number.POSITIVE_INFINITY);
-  if (hasFault('overloaded') && !argv.includes('--client')) {
-    await shareProcessor(call, declared);
-    call = { ...call, world: readWorld() };
+  const demand = getCallDemand(call);
+  if (demand.size > 0 && !argv.includes('--client')) {
+    const delayed = await waitForProcessors(call, demand);
+    if (!delayed) return 1;
+    call = delayed;
   }
   if (hasFault('half')) return runWithHalfOutput(call);
   const exitCode = await (hasFault('garbage') ? runWithGarbageOutput(call, dispatchCommand) : dispatchCommand(call));
   return failsInPart ? 1 : exitCode;
-}
-
-/** The calls that each cluster is working on. `--demo` handles all reads in one process. */
-const busyCalls = new WeakMap<Scenario, Set<TalosctlCall>>();
-const sliceMs = 250;
-
-/** All calls share one slow processor. A `get` costs more, because it first lists every resource definition. */
-async function shareProcessor(call: TalosctlCall, scenario: Scenario): Promise<void> {
-  const busy = busyCalls.get(scenario) ?? new Set();
-  busyCalls.set(scenario, busy.add(call));
-  try {
-    for (let leftMs = call.line.args[0] === 'get' ? 1300 : 800; leftMs > 0; leftMs -= sliceMs / busy.size)
-      await call.wait(sliceMs);
-  } finally {
-    busy.delete(call);
-  }
 }
 
 /** With bare machines, the CA, endpoints and default nodes come from the real talosconfig file. */

@@ -37,7 +37,7 @@ export const faultsByName = {
   'api-down': { where: 'cluster', symptom: 'The Kubernetes API cannot be reached from here.' },
   'endpoint-dead': { where: 'either', symptom: 'The endpoint refuses talosctl.' },
   garbage: { where: 'either', symptom: 'Answers and logs carry control bytes, broken JSON and hostile names.' },
-  overloaded: { where: 'either', symptom: 'A call takes a second or more, and calls slow each other down.' },
+  overloaded: { where: 'either', symptom: 'Calls are slow and make health checks time out. A boot takes minutes.' },
   hang: { where: 'either', symptom: 'talosctl never responds and ignores SIGTERM.' },
   half: { where: 'either', symptom: 'talosctl prints half of its output, then fails.' },
   'log-flood': { where: 'node', symptom: 'The kubelet writes thousands of log lines a second.' },

@@ -11,6 +11,7 @@ import { sha256 } from './checksums.ts';
 import { listSimulatedContainers } from './containers.ts';
 import { isFaultActive } from './faults.ts';
 import { formatGoTable, formatResourceTimestamp, humanizeBytes } from './go-format.ts';
+import { keepMachineBusy, overloadedPullMs } from './overload.ts';
 import { isTalosctlAtLeast, parseMinorVersion } from './scenario.ts';
 import { seededRandom } from './seeded-random.ts';
 import { hourMs } from './units.ts';
@@ -158,12 +159,17 @@ async function simulateImagePull(call: TalosctlCall, namespace: ImageNamespace, 
   const problem = findPullRpcError(call, state, reference, isNewCall);
   if (problem !== null) return failCall(call, `${errorPrefix}: ${problem}`);
   const { address } = state.node;
-  if (call.world.scenario.hasVaryingLoad)
+  if (isPullSlow(call.world, state, reference)) {
+    if (!(await keepMachineBusy(call, address, overloadedPullMs))) return 1;
+  } else if (call.world.scenario.hasVaryingLoad)
     await call.wait(pullDurationMs.min + (seededRandom(address, reference) % pullDurationMs.spread));
   call.record({ at: call.readActionLog().now, image: reference, namespace, node: address });
   if (isNewCall) call.stderr(`${target}: pulled image ${reference}@${getFakeImageDigest(reference)}\n`);
   return 0;
 }
+
+export const isPullSlow = ({ pulled }: World, { node, has }: NodeState, image: string): boolean =>
+  has('overloaded') && !pulled.some((one) => one.node === node.address && one.image === image);
 
 /** A pull takes this long only with `life` on. */
 const pullDurationMs = { min: 1500, spread: 2500 } as const;

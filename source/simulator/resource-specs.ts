@@ -82,6 +82,7 @@ function listUnmetConditions(state: NodeState): readonly UnmetCondition[] {
     ...(kubeletFailed ? ['kubelet not running'] : []),
     ...restarting.map(({ service, phase }) => `${service} ${phase === 'waiting' ? 'not running' : 'not healthy'}`),
     ...listManualServiceProblems(state),
+    ...state.timedOutServices.map((id) => `${id} not healthy`),
     ...(state.etcdWaits ? ['etcd not running'] : []),
     ...(hasNoQuorum(state) ? ['etcd not healthy'] : []),
   ];

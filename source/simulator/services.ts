@@ -1,3 +1,5 @@
+import type { HealthTimeoutAction } from './actions.ts';
+import { healthTimeoutErrors } from './health-timeouts.ts';
 import type { SimulatedNode } from './scenario.ts';
 import { seededRandom } from './seeded-random.ts';
 import { restartDelaysMs } from './service-restarts.ts';
@@ -39,8 +41,8 @@ const builtInServices: readonly ServiceDefinition[] = [
 const controlPlaneServiceIds: readonly string[] = ['etcd', 'trustd'];
 
 export const healthCheckPassedMessage = 'Health check successful';
-const deadlineExceededMessage = 'context deadline exceeded';
-const healthCheckFailedMessage = `Health check failed: ${deadlineExceededMessage}`;
+const healthCheckFailedPrefix = 'Health check failed: ';
+const healthCheckFailedMessage = `${healthCheckFailedPrefix}context deadline exceeded`;
 const kubeletRefusedMessage =
   'Get "http://127.0.0.1:10248/healthz": dial tcp 127.0.0.1:10248: connect: connection refused';
 
@@ -50,6 +52,11 @@ export const listQuorumEvents = ({ etcdUnhealthy }: Pick<NodeState, 'etcdUnhealt
     { state: 'Running', message: healthCheckFailedMessage, at: from },
     ...(Number.isFinite(to) ? [{ state: 'Running', message: healthCheckPassedMessage, at: to }] : []),
   ]);
+
+export const listTimeoutEvents = ({ at, timedOut, lasts }: HealthTimeoutAction): readonly ServiceEvent[] => [
+  { state: 'Running', message: healthCheckFailedPrefix + healthTimeoutErrors[timedOut], at },
+  { state: 'Running', message: healthCheckPassedMessage, at: at + lasts },
+];
 
 function listServiceDefinitions({ role, extensions }: SimulatedNode): readonly ServiceDefinition[] {
   const own = builtInServices.filter(({ id }) => role === 'controlplane' || !controlPlaneServiceIds.includes(id));
@@ -85,8 +92,8 @@ function buildService({ id }: ServiceDefinition, state: NodeState, now: number):
   const isCrashing = id === 'kubelet' && state.kubeletFailed && last?.state === 'Waiting' && !state.booting;
   const healthError = isCrashing
     ? kubeletRefusedMessage
-    : last?.message === healthCheckFailedMessage
-      ? deadlineExceededMessage
+    : last?.message.startsWith(healthCheckFailedPrefix)
+      ? last.message.slice(healthCheckFailedPrefix.length)
       : null;
   return {
     id,
@@ -171,7 +178,11 @@ function listEventsSinceBoot(state: NodeState, id: string, now: number): readonl
   // The result is reversed so that the newest comes first among simultaneous events. The caller sorts by time only.
   const fromQuorum = id === 'etcd' ? listQuorumEvents(state) : [];
   const commanded = transitions.flatMap(({ events }) => events);
-  return [...listSpontaneousEvents(state, id, transitions, now), ...fromQuorum, ...commanded].toReversed();
+  const fromLoad = state.healthTimeouts
+    .filter(({ timedOut }) => timedOut === id)
+    .flatMap(listTimeoutEvents)
+    .filter(({ at }) => at <= now);
+  return [...fromLoad, ...listSpontaneousEvents(state, id, transitions, now), ...fromQuorum, ...commanded].toReversed();
 }
 
 function listSpontaneousEvents(

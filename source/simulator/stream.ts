@@ -6,6 +6,7 @@ import {
   getTargetNodes,
   type TalosctlCall,
 } from './call.ts';
+import { listHealthChangeTimes, listHealthTimeouts } from './health-timeouts.ts';
 import { buildEventTimeline } from './periods.ts';
 import type { Scenario } from './scenario.ts';
 import { listServiceSettleTimes } from './service-actions.ts';
@@ -134,7 +135,11 @@ function advanceSnapshot(snapshot: WorldSnapshot, { actions, now }: ActionLogSna
 }
 
 function findNextChangeTime(scenario: Scenario, actions: ActionLogSnapshot['actions'], after: number): number {
-  const coming = [...buildEventTimeline(scenario, actions).map(({ at }) => at), ...listServiceSettleTimes(actions)];
+  const coming = [
+    ...buildEventTimeline(scenario, actions).map(({ at }) => at),
+    ...listServiceSettleTimes(actions),
+    ...listHealthChangeTimes(listHealthTimeouts(actions)),
+  ];
   return Math.min(getNextRestartChangeTime(scenario, after), ...coming.filter((at) => at > after));
 }
 

@@ -1,4 +1,11 @@
-import type { FaultPeriod, PullAction, RecordedAction, ServiceAction, TimeInterval } from './actions.ts';
+import type {
+  FaultPeriod,
+  HealthTimeoutAction,
+  PullAction,
+  RecordedAction,
+  ServiceAction,
+  TimeInterval,
+} from './actions.ts';
 import type { NodeConfigurationState } from './configuration-history.ts';
 import type { EffectiveInstallation } from './effective-installation.ts';
 import type { SimulatedRaftState } from './etcd-membership.ts';
@@ -84,6 +91,10 @@ export interface NodeState {
   readonly etcdLost: boolean;
   /** The intervals in which etcd lacked quorum for long enough to fail its health check, oldest first. */
   readonly etcdUnhealthy: readonly TimeInterval[];
+  /** The health checks that have timed out since the boot. */
+  readonly healthTimeouts: readonly HealthTimeoutAction[];
+  /** The services that have not passed their check again yet. */
+  readonly timedOutServices: readonly string[];
   /** Whether etcd still runs with data from before the cluster was restored, and so finds no leader. */
   readonly etcdStranded: boolean;
   /** Whether etcd has no data and is waiting to join the cluster. */

@@ -11,6 +11,7 @@ import { getInstallation } from './effective-installation.ts';
 import { computeRaftState, getLastRestoreTime, listUnhealthyPeriods } from './etcd-membership.ts';
 import type { FaultName } from './fault-catalogue.ts';
 import { getReachability, isFaultActive, type Reachability } from './faults.ts';
+import { listHealthChangeTimes, listHealthTimeouts, listTimedOutServices } from './health-timeouts.ts';
 import { buildFaultHistory, findFaultIntervals } from './periods.ts';
 import { getMachineReleases } from './releases.ts';
 import type { Scenario, SimulatedNode } from './scenario.ts';
@@ -76,17 +77,20 @@ function getNodeExtensions({ extensions }: SimulatedNode, waits: boolean): Simul
 
 /** The time from boot until all static pods are ready, before scaling by `pace`. Real ones take a minute. */
 const staticPodStartupMs = 8000;
+export const overloadedPodStartupMs = 75_000;
 
 /** Returns the time in ms since the epoch, or null if the pods have been ready since the simulation started. */
 export function getStaticPodsReadyTime(
-  { node: { role }, hasVaryingLoad }: Pick<NodeState, 'node' | 'hasVaryingLoad'>,
+  { node: { role }, hasVaryingLoad, has }: Pick<NodeState, 'node' | 'hasVaryingLoad' | 'has'>,
   { pace }: Scenario,
   bootFinishedAt: number | null,
 ): number | null {
-  return hasVaryingLoad && role === 'controlplane' && bootFinishedAt !== null
-    ? bootFinishedAt + staticPodStartupMs * pace
-    : null;
+  if (role !== 'controlplane' || bootFinishedAt === null) return null;
+  if (has('overloaded')) return bootFinishedAt + overloadedPodStartupMs * pace;
+  return hasVaryingLoad ? bootFinishedAt + staticPodStartupMs * pace : null;
 }
+
+const kubeletFaults: readonly FaultName[] = ['service-failed', 'image-missing'];
 
 const rebootingFaults: readonly FaultName[] = ['rebooting', 'reboot-hangs'];
 
@@ -126,8 +130,8 @@ function buildNodeState(original: SimulatedNode, past: WorldHistory): NodeState 
   const restart = kubeletFailed ? null : findLastServiceRestart(past, address, bootedAt);
   const etcdUnhealthy = listEtcdUnhealthyIntervals(bootedAt, past, membership);
   const bootFinishedAt = getIntervalEnd(boot);
-  const podsAt =
-    getStaticPodsReadyTime({ node, hasVaryingLoad: scenario.hasVaryingLoad }, scenario, bootFinishedAt) ?? bootedAt;
+  const healthTimeouts = listTimeoutsSinceBoot(bootedAt, past, address, transitions);
+  const podsAt = getStaticPodsReadyTime({ ...scenario, node, has: now }, scenario, bootFinishedAt) ?? bootedAt;
   return {
     node,
     declared,
@@ -155,6 +159,8 @@ function buildNodeState(original: SimulatedNode, past: WorldHistory): NodeState 
     defragmented: hasRecordedAction(past, address, 'defragmented'),
     ...getEtcdMemberFields(membership, { isLost: now('etcd-lost'), waits: now('etcd-not-joining') }),
     etcdUnhealthy,
+    healthTimeouts,
+    timedOutServices: listTimedOutServices(healthTimeouts, past.now),
     nodeDeleted: hasRecordedAction(
       past,
       address,
@@ -171,9 +177,11 @@ function buildNodeState(original: SimulatedNode, past: WorldHistory): NodeState 
       ...changes('service-failed', 'booting', 'rebooting', 'shutting-down', 'resetting'),
       ...listRestartTimes(past, address, bootedAt),
       ...listTransitionTimes(transitions, past.now),
-      ...[podsAt, ...etcdUnhealthy.flatMap(({ from, to }) => [from, to])].filter(
-        (at) => at > bootedAt && at <= past.now,
-      ),
+      ...[
+        podsAt,
+        ...listHealthChangeTimes(healthTimeouts),
+        ...etcdUnhealthy.flatMap(({ from, to }) => [from, to]),
+      ].filter((at) => at > bootedAt && at <= past.now),
     ]),
     nodeStatusChange: toResourceRevision(bootedAt, changes('cordoned', 'not-ready', 'booting')),
     reachabilityChanges: changes(...unreachableFaults),
@@ -279,6 +287,21 @@ function listTransitionsSinceBoot(
   const isMember = own?.state === 'member' && !isFaultActive(faults, 'etcd-lost', address);
   const all = listServiceTransitions(actions, address, bootedAt, now);
   return isMember ? all.filter(({ service }) => service !== 'etcd') : all;
+}
+
+/** Leaves out services that crashed or were stopped, as the end of a timeout must not make them look healthy. */
+function listTimeoutsSinceBoot(
+  bootedAt: number,
+  { actions, faults, now }: WorldHistory,
+  address: string,
+  transitions: readonly ServiceTransition[],
+): NodeState['healthTimeouts'] {
+  const isDown = (id: string): boolean =>
+    (id === 'kubelet' && kubeletFaults.some((name) => isFaultActive(faults, name, address))) ||
+    (transitions.findLast(({ service }) => service === id)?.phase ?? 'runs') !== 'runs';
+  return listHealthTimeouts(actions).filter(
+    ({ node, at, timedOut }) => node === address && at > bootedAt && at <= now && !isDown(timedOut),
+  );
 }
 
 /** A start makes the machine unready and then ready again. A stop leaves it unready. */

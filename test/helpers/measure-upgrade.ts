@@ -20,6 +20,9 @@ interface CountedCall extends StartedCall, Stage {
 
 interface MeasureOptions {
   readonly faults?: readonly Fault[];
+  readonly seed?: number;
+  /** Ends the measurement at the first question. */
+  readonly isFirstCheckOnly?: boolean;
   /** How long the user takes to answer each question. */
   readonly answerMs?: number;
   /** The user continues a paused run this many times. The next pause ends the measurement. */
@@ -50,7 +53,9 @@ async function startRun(program: WholeProgram): Promise<void> {
   }
 }
 
-async function answerRun(program: WholeProgram, { answerMs = 2 * minuteMs, maxResumes = 0 }: MeasureOptions) {
+async function answerRun(program: WholeProgram, options: MeasureOptions) {
+  const { answerMs = 2 * minuteMs, maxResumes = 0, isFirstCheckOnly } = options;
+  const lastPhases = ['failed', 'ended', ...(isFirstCheckOnly ? ['confirming'] : [])];
   const getState = () => (getRun(program) as RunProgress).state;
   const needsUser = () => ['confirming', 'paused', 'failed', 'ended'].includes(getState().phase);
   const pauses: string[] = [];
@@ -59,7 +64,7 @@ async function answerRun(program: WholeProgram, { answerMs = 2 * minuteMs, maxRe
     const state = getState();
     const node = state.plan.nodes[state.at];
     if (state.phase === 'paused') pauses.push(state.reasons.join('; '));
-    if (!node || ['failed', 'ended'].includes(state.phase) || pauses.length > maxResumes) return { state, pauses };
+    if (!node || lastPhases.includes(state.phase) || pauses.length > maxResumes) return { state, pauses };
     await program.pass(answerMs);
     if (getState().phase !== state.phase) continue;
     const asked = getState();
@@ -133,7 +138,7 @@ export async function measureUpgrade(options: MeasureOptions = {}) {
       call.durationMs = noteStage().atMs - call.atMs;
     };
   }
-  program = await openWholeProgram({ faults: options.faults ?? [], first: { upgrade }, onCall });
+  program = await openWholeProgram({ faults: [], ...options, first: { upgrade }, onCall });
   program.upgrade.run.subscribe(noteStage);
   let wasQuorumLost = false;
   program.engine.store.subscribe((cluster) => {

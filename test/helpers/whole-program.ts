@@ -18,6 +18,7 @@ import { createHomelabScenario, createPracticeCluster, type Fault } from '../../
 import { stepSupervisorApi } from '../../source/state/run/run-tools.ts';
 import type { RunnerCall } from '../../source/talosctl/runner.ts';
 import type { Shutdown } from '../../source/terminal/shutdown.ts';
+import * as runHooks from '../../source/ui/run/use-run.ts';
 import { createWorld, exited } from '../state/run/step-world.ts';
 import { finishFileWork } from './finish-file-work.ts';
 import { type SimulatedRunner, simulatedRunner } from './simulated-runner.ts';
@@ -51,6 +52,15 @@ function createTerminal() {
   const output = { isDrained: () => true, onceDrained: queueMicrotask };
   const viewTerminal = { terminal, output, colours: false } as unknown as ViewTerminal;
   return { viewTerminal, stdin, text: () => stripVTControlCharacters(frame) };
+}
+
+/** The screen's clock would draw a frame every second, which takes most of a test's time. */
+function slowDownTicks() {
+  const { useNow } = runHooks;
+  return vi.spyOn(runHooks, 'useNow').mockImplementation((screen, isTicking) => {
+    const coarse = useNow(screen, false);
+    return isTicking ? screen.now() : coarse;
+  });
 }
 
 /** The clock stands still while files, modules and the Kubernetes API are read, as these take real time. */
@@ -145,18 +155,20 @@ interface WholeProgramOptions {
   readonly faults: readonly Fault[];
   readonly first: FirstPage | null;
   readonly onCall: CallListener;
+  /** Another seed starts at another hour, so that other health checks time out. */
+  readonly seed?: number;
 }
 
 export type WholeProgram = Awaited<ReturnType<typeof openWholeProgram>>;
 
 /** Opens the live view and its screen on three control planes, with default settings and in simulated time. */
-export async function openWholeProgram({ faults, first, onCall }: WholeProgramOptions) {
+export async function openWholeProgram({ faults, first, onCall, seed = 0 }: WholeProgramOptions) {
   // React keeps the timers that it finds when it is loaded.
   await import('../../source/commands/view/screen.ts');
   const colourLevel = chalk.level;
   // Ink needs this class, which the console of the tests lacks.
   Object.assign(console, { Console });
-  vi.useFakeTimers({ now: Date.UTC(2026, 11, 21, 12) });
+  vi.useFakeTimers({ now: Date.UTC(2026, 11, 21, 12 + seed) });
   const scenario = { ...createHomelabScenario(Date.now(), 'v1.13.2'), faults };
   const token = 'practice';
   const kubeconfig = (): string => buildKubeconfig(scenario.clusterName, api.url, token);
@@ -167,6 +179,7 @@ export async function openWholeProgram({ faults, first, onCall }: WholeProgramOp
   const { viewTerminal, stdin, text } = createTerminal();
   const { pass, stop } = createClock();
   const opening = vi.spyOn(viewSources, 'openPageSources');
+  const ticking = slowDownTicks();
   const cleanUps: (() => unknown)[] = [];
   const shutdown: Shutdown = {
     onCleanUp: (_, run) => cleanUps.unshift(run),
@@ -188,7 +201,7 @@ export async function openWholeProgram({ faults, first, onCall }: WholeProgramOp
     await pass(10_000);
     await closed;
     for (const undo of [stop, api.stop, restoreSteps, vi.useRealTimers, setup.remove]) undo();
-    opening.mockRestore();
+    for (const spy of [opening, ticking]) spy.mockRestore();
     chalk.level = colourLevel;
   });
   const program = { flags: {} } as ProgramOptions;

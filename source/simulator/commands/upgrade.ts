@@ -12,8 +12,9 @@ import {
 } from '../call.ts';
 import { drainFromClient, uncordonFromClient } from '../drain.ts';
 import { isFaultActive } from '../faults.ts';
-import { findImagePullError, getFakeImageDigest } from '../images.ts';
+import { findImagePullError, getFakeImageDigest, isPullSlow } from '../images.ts';
 import { formatOlderServerWarning } from '../older-servers.ts';
+import { keepMachineBusy, overloadedInstallerLineMs, overloadedPullMs } from '../overload.ts';
 import { parseInstallerVersion } from '../releases.ts';
 import { isTalosctlAtLeast, parseMinorVersion } from '../scenario.ts';
 import { signalMessage } from '../stream.ts';
@@ -51,7 +52,9 @@ const needsLegacyUpgrade = ({ node }: NodeState) => parseMinorVersion(node.talos
 async function upgradeFromClient(call: TalosctlCall, target: string, state: NodeState, image: string): Promise<number> {
   const { address } = state.node;
   const interrupted = () => failCall(call, signalMessage.trimEnd());
-  const isGoing = await pauseScaled(call, stepDurationsMs.pull);
+  const isGoing = isPullSlow(call.world, state, image)
+    ? await keepMachineBusy(call, address, overloadedPullMs)
+    : await pauseScaled(call, stepDurationsMs.pull);
   const refusal = findPullError(call, state, image);
   if (refusal !== null) {
     return failCall(call, `error pulling upgrade image: error from node ${target}: ${refusal}`);
@@ -91,7 +94,7 @@ function findPullError(call: TalosctlCall, state: NodeState, image: string): str
 async function runInstaller(
   call: TalosctlCall,
   target: string,
-  { node, installed }: NodeState,
+  { node, installed, has }: NodeState,
   image: string,
 ): Promise<'installed' | 'failed' | 'ended'> {
   const print = (...lines: readonly string[]) => call.stderr(lines.map((line) => `${target}: ${line}\n`).join(''));
@@ -115,7 +118,10 @@ async function runInstaller(
     () => withTimestamp(isUki ? `copying ${kernel}` : `copying /usr/install/${node.architecture}/vmlinuz to /boot/A`),
     () => withTimestamp(isUki ? 'updating EFI variables' : 'executing: grub-install'),
   ];
-  const isGoing = () => pauseScaled(call, stepDurationsMs.line);
+  const isGoing = () =>
+    has('overloaded')
+      ? keepMachineBusy(call, node.address, overloadedInstallerLineMs)
+      : pauseScaled(call, stepDurationsMs.line);
   for (const line of checks) {
     if (!(await isGoing())) return 'ended';
     print(line());
