@@ -26,6 +26,7 @@ import {
   isPermanentFailure,
   mapFindings,
 } from './finding.ts';
+import { withFreshTimeoutsAsNotices } from './fresh-timeouts.ts';
 import { checkRemovedNode, checkUpgradeApplied, explainPlannedShutdown } from './history.ts';
 import { checkKernelLog } from './kernel.ts';
 import {
@@ -275,7 +276,12 @@ function collectCurrentFindings(cluster: DiagnosedCluster, all: readonly DoctorF
   const problems = candidates.filter((one) => isProblemFinding(one) && !isApplicationFinding(one));
   const rest = findUnexplainedProblems({ ...cluster, nodes: cluster.diagnosedNodes.map(({ node }) => node) }, problems);
   const storms = flattenFindings(findLogStorms(cluster.diagnosedNodes, [...problems, ...rest]));
-  return withoutTransientFindings([...candidates, ...rest, ...storms], cluster.diagnosedNodes, cluster.changes);
+  const { starting, left } = withoutTransientFindings(
+    [...candidates, ...rest, ...storms],
+    cluster.diagnosedNodes,
+    cluster.changes,
+  );
+  return { starting, left: withFreshTimeoutsAsNotices(left, cluster.diagnosedNodes) };
 }
 
 /** Muting a kind of problem by name also hides its effects. Muting one finding, or a notice, hides nothing else. */

@@ -208,6 +208,10 @@ function buildStopStartFinding({ id }: TalosService, { times, since }: Recurrenc
   };
 }
 
+/** Three failures may be just a few minutes of heavy load, so a warning needs more of them over a longer time. */
+export const isLastingFlapping = ({ times, lastsMs }: Recurrence): boolean =>
+  times.length >= 5 && lastsMs >= 15 * minuteMs;
+
 function findFlappingService(service: TalosService, machine: NodeContext): Findings {
   const { id } = service;
   const flaps = service.state === 'Running' ? findHealthFlapping(service, machine) : null;
@@ -215,8 +219,7 @@ function findFlappingService(service: TalosService, machine: NodeContext): Findi
   return {
     name: 'service',
     key: `service:${id}`,
-    // Three failures may be just a few minutes of heavy load, so a warning needs more of them over a longer time.
-    severity: flaps.times.length >= 5 && flaps.lastsMs >= 15 * minuteMs ? 'warning' : 'notice',
+    severity: isLastingFlapping(flaps) ? 'warning' : 'notice',
     text: `${id} is healthy now, but keeps failing its health check`,
     next: `Check its log, and the load on the node's CPU, memory and disk${id === 'etcd' ? ', and the network between the members' : ''}.`,
     opens: { log: id },

@@ -1,7 +1,10 @@
 import { listOpenBlockers } from '../../../domain/preflight/finding.ts';
 import type { Check, UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
 import type { Finding } from '../../../domain/preflight/survey.ts';
+import { isWarning } from '../../../domain/run/recheck-power.ts';
+import { describeSettling } from '../../../domain/run/settling.ts';
 import { stretchDeadline } from '../../../state/fully-read.ts';
+import { runWithTimeout, waitForState, waitSpeed } from '../../../state/pause.ts';
 import { longVerdictLabel } from '../../../ui/pages/plan-lines.ts';
 import { checkTextLines, findingText } from '../../../views/check-text.ts';
 import { createOption } from '../../shared/question.ts';
@@ -142,6 +145,28 @@ async function askWhichToOverride(context: PlanningContext, choices: UpgradeChoi
   return one ? confirmOverride(context, choices, one) : choices;
 }
 
+/** On overloaded machines, static pods were unready for up to a minute. */
+const settlingTimeoutMs = 90_000 / waitSpeed;
+
+/** Waits for a while if only flaps block the plan. */
+async function planWhenSettled(
+  { dialogue, upgrade, cluster }: PlanningContext,
+  choices: UpgradeChoices,
+): Promise<UpgradePlan> {
+  function listFlapReasons(): readonly string[] {
+    const blockers = upgrade.plan(choices).checks.flatMap(({ findings }) => findings.filter((one) => !isWarning(one)));
+    return blockers.every(({ isSettling }) => isSettling) ? blockers.map(({ reason }) => reason) : [];
+  }
+  const reasons = listFlapReasons();
+  if (reasons.length > 0) {
+    await dialogue.print([describeSettling(reasons)]);
+    await runWithTimeout(settlingTimeoutMs, new AbortController().signal, (until) =>
+      waitForState(cluster, () => listFlapReasons().length === 0, until),
+    );
+  }
+  return upgrade.plan(choices);
+}
+
 const preflightMenuOptions = ['continue', 'refresh', 'override', 'quit', 'back'].map((label) => createOption(label));
 
 type PreflightPageResult =
@@ -173,7 +198,7 @@ export async function runPreflightPage(context: PlanningContext, given: UpgradeC
       await dialogue.print(['refreshing']);
     }
     if (chosen !== 0) continue;
-    const plan = upgrade.plan(choices);
+    const plan = await planWhenSettled(context, choices);
     if (plan.verdict === 'ready') return { next: 'commands', choices };
     await dialogue.print([`cannot continue: ${longVerdictLabel(plan).text}`]);
   }

@@ -161,6 +161,21 @@ describe('the upgrade wizard in plain mode', () => {
     expect(known.at(-1)).toBe(preflightPrompt);
   });
 
+  it('waits for a flap after "continue", and gives up if it lasts', async () => {
+    const { type, news, find, answer } = start();
+    find(checksWith(check('stages', [finding('blocked', 'a pod is not ready', { isSettling: true })])));
+    await type('1');
+    await type('1');
+    expect(news().at(-1)).toBe('waiting to settle: a pod is not ready');
+    await vi.advanceTimersByTimeAsync(91_000);
+    expect(news().at(-1)).toBe(preflightPrompt);
+    await type('1');
+    find(checksWith());
+    answer();
+    await vi.advanceTimersByTimeAsync(aMoment);
+    expect(news()).toContain('1 of 3: ryzen:');
+  });
+
   it('does not continue past a blocker, and can rerun the checks', async () => {
     const { type, lines, news, find, planned, refresh, run } = start();
     const problem = finding('blocked', 'etcd has lost its quorum', { remedy: 'mend it first' });
