@@ -1,4 +1,5 @@
 import { describeTooFewRead, type EtcdSummary } from './etcd.ts';
+import { describeEtcdDoubt, type EtcdDoubt } from './etcd-doubt.ts';
 import { isClusterWideAlarm } from './etcd-members.ts';
 import type { EtcdAlarm } from './node.ts';
 
@@ -8,7 +9,7 @@ export interface EtcdStatusText {
 }
 
 /** Returns e.g. "3 of 3 members healthy, can lose 1". */
-export function describeEtcd(etcd: EtcdSummary): EtcdStatusText {
+export function describeEtcd(etcd: EtcdSummary, doubt: EtcdDoubt | null = null): EtcdStatusText {
   const { members, quorum, healthyVoters, alarms, learners } = etcd;
   if (etcd.notAllowed) return { text: 'not allowed to read its status', severity: 'not known' };
   if (members === null || quorum === null) {
@@ -23,6 +24,7 @@ export function describeEtcd(etcd: EtcdSummary): EtcdStatusText {
   const few = describeTooFewRead(etcd);
   if (few !== null) return { text: few, severity: 'warning' };
   const healthy = `${healthyVoters} of ${voters} member${voters === 1 ? '' : 's'} healthy${learnersText}`;
+  if (doubt) return { text: `${healthy}, ${describeEtcdDoubt(doubt)}`, severity: 'warning' };
   // A learner causes a warning, because it is either waiting to be promoted or stuck.
   const isFine = members.every(({ healthy: well, learner }) => well && !learner) && alarms?.length === 0;
   return { text: `${healthy}, can lose ${quorum.tolerates}`, severity: isFine ? 'fine' : 'warning' };

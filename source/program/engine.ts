@@ -92,6 +92,7 @@ export function clusterStateFromSettings(settings: Settings, remembered: Remembe
     roles,
     certificateNotAfter,
     now: Date.now(),
+    etcdPollMs: settings.poll.etcd,
     remembered,
   });
 }

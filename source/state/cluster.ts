@@ -59,6 +59,10 @@ export interface ClusterState {
   readonly patienceMs?: number;
   /** The time of each node's last response, in ms since the epoch, by address. */
   readonly answeredAt: Readonly<Record<string, number>>;
+  /** When each node last reported its etcd status, changed or not, in ms since the epoch, by address. */
+  readonly etcdReadAt?: Readonly<Record<string, number>>;
+  /** `poll.etcd` */
+  readonly etcdPollMs?: number | undefined;
   /** This maps the old address of each machine that has moved to its new one. */
   readonly moved: Readonly<Record<string, string>>;
   /** The reason why nothing can be read, such as a missing talosctl, an expired certificate or no endpoint. */
@@ -94,6 +98,7 @@ export interface InitialClusterOptions {
   readonly certificateNotAfter: number | null;
   /** The time is in ms since the epoch. */
   readonly now: number;
+  readonly etcdPollMs?: number;
   /** The data saved about each node in the previous session, by address. */
   readonly remembered?: Readonly<Record<string, CachedNodeInfo>>;
 }
@@ -117,6 +122,7 @@ export function createInitialClusterState(start: InitialClusterOptions): Cluster
     etcdMembers: loadingState,
     kubernetesNodes: loadingState,
     answeredAt: {},
+    etcdPollMs: start.etcdPollMs,
     moved: {},
     accessFailure: null,
     reloadFailure: null,

@@ -3,6 +3,7 @@ import type { ActionPlan } from '../domain/actions/types.ts';
 import { formatStaleAge } from '../domain/age.ts';
 import { isKubernetesApiDown } from '../domain/api-server.ts';
 import { type EtcdSummary, summarizeEtcd } from '../domain/etcd.ts';
+import { type EtcdDoubt, findEtcdDoubt } from '../domain/etcd-doubt.ts';
 import { buildMemberViews, type EtcdMemberView } from '../domain/etcd-members.ts';
 import { assessCluster } from '../domain/health/cluster.ts';
 import type { HealthVerdict } from '../domain/health.ts';
@@ -64,6 +65,15 @@ const memoizedEtcdSummary = memoize((nodes: ClusterState['nodes']) =>
 
 export const selectEtcd: (state: ClusterState) => EtcdSummary = memoizeStable((state) =>
   memoizedEtcdSummary(state.nodes)(state.etcdMembers),
+);
+
+export const selectEtcdDoubt: (state: ClusterState) => EtcdDoubt | null = memoizeStable((state) =>
+  findEtcdDoubt(selectEtcd(state), state.nodes.byId, {
+    readAt: state.etcdReadAt ?? {},
+    pollMs: state.etcdPollMs ?? 0,
+    // The clock lags by up to a minute.
+    now: Math.max(state.clock, ...Object.values(state.answeredAt)),
+  }),
 );
 
 const memoizedClusterVerdict = memoize((nodes: ClusterState['nodes']) =>

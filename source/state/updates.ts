@@ -104,9 +104,9 @@ export function applyReading<K extends FactName>(
     const previous = node.facts[fact] as Loaded<FactValues[K]>;
     changed.push(withFact(node, fact, withError(previous, { kind, message, hint }, at)));
   }
-  const answeredAt = { ...state.answeredAt };
-  for (const address of values.keys()) answeredAt[address] = at;
-  const next = { ...withUpdatedNodes(state, changed), answeredAt };
+  const times = Object.fromEntries([...values.keys()].map((address) => [address, at]));
+  const next = { ...withUpdatedNodes(state, changed), answeredAt: { ...state.answeredAt, ...times } };
+  if (fact === 'etcdStatus') return { ...next, etcdReadAt: { ...state.etcdReadAt, ...times } };
   if (fact === 'cpu') return { ...next, nodes: withClockSkew(next.nodes) };
   return fact === 'hostname' || fact === 'identity' ? { ...next, nodes: withSharedNames(next.nodes) } : next;
 }

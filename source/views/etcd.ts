@@ -18,7 +18,7 @@ import {
 import { getLastValue } from '../domain/loaded.ts';
 import { type EtcdStatus, getNodeRole } from '../domain/node.ts';
 import type { ClusterState } from '../state/cluster.ts';
-import { selectEtcd, selectMembers } from '../state/selectors.ts';
+import { selectEtcd, selectEtcdDoubt, selectMembers } from '../state/selectors.ts';
 import { exitCodes } from '../text/errors.ts';
 import { unknownText } from './format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection, SheetTone } from './sheet.ts';
@@ -314,7 +314,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
   getTitle: ({ name, address, role }) => [...new Set([name, address, role])].filter(Boolean).join(' · '),
   none: 'no etcd members found yet',
   waiting: () => [{ label: null, text: 'Waiting for etcd status from a control plane.', tone: 'dim' }],
-  verdict: ({ cluster }) => describeEtcd(selectEtcd(cluster)),
+  verdict: ({ cluster }) => describeEtcd(selectEtcd(cluster), selectEtcdDoubt(cluster)),
   remarks: ({ cluster }) => [buildSummaryRemark(cluster)],
   table: ({ cluster, now }) => memberStatusSection(selectMembers(cluster), now),
   head({ cluster }) {
@@ -322,7 +322,7 @@ export const etcdView: ViewDefinition<EtcdMemberView> & CommandReport = {
     const { notAllowed, list } = etcd;
     const leader = selectMembers(cluster).find(({ role }) => role === 'leader');
     return [
-      `etcd of ${getLastValue(cluster.clusterName) ?? cluster.context}: ${describeEtcd(etcd).text}`,
+      `etcd of ${getLastValue(cluster.clusterName) ?? cluster.context}: ${describeEtcd(etcd, selectEtcdDoubt(cluster)).text}`,
       `leader: ${leader?.name ?? 'unknown'}`,
       ...(notAllowed ? [etcdNotAllowedMessage] : []),
       ...(list === 'failed' ? [unreadMemberListText] : []),
@@ -403,7 +403,7 @@ export const etcdTab: TabDefinition = {
     const members = selectMembers(cluster).toSorted(
       (a, b) => Number(b.address === node.address) - Number(a.address === node.address),
     );
-    const { text } = describeEtcd(selectEtcd(cluster));
+    const { text } = describeEtcd(selectEtcd(cluster), selectEtcdDoubt(cluster));
     const section = memberStatusSection(members, cluster.clock, node.address);
     return {
       summary: getNodeRole(node) === 'worker' ? `workers do not run etcd; ${text}` : text,

@@ -3,6 +3,7 @@ import { checkEtcdQuorum, explainUnknownEtcdState, listEtcdMemberProblems } from
 import type { DoctorFinding } from '../doctor/finding.ts';
 import { formatRemedyClause } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
+import { describeEtcdDoubt, type EtcdDoubt } from '../etcd-doubt.ts';
 import type { NodeRecord } from '../node.ts';
 import { isUnresponsive } from '../node.ts';
 import { createHealthCheck, type HealthCheck, type HealthFinding, healthFinding, type InspectTarget } from './types.ts';
@@ -52,8 +53,9 @@ function listQuorumFindings(etcd: EtcdSummary): readonly HealthFinding[] {
   return [healthFinding('warning', reason, etcdPageTarget, 'add a third control plane')];
 }
 
-function describeQuorum({ quorum, healthyVoters }: EtcdSummary): string {
-  return quorum ? `${healthyVoters} healthy, ${quorum.needed} needed: can lose ${quorum.tolerates}` : '';
+function describeQuorum({ quorum, healthyVoters }: EtcdSummary, doubt?: EtcdDoubt | null): string {
+  if (!quorum) return '';
+  return `${healthyVoters} healthy, ${quorum.needed} needed${doubt ? `, ${describeEtcdDoubt(doubt)}` : `: can lose ${quorum.tolerates}`}`;
 }
 
 /** Explains why the members' state is unknown. A read error fails the check, whereas unread members only warn. */
@@ -64,7 +66,11 @@ function listUnknownEtcdFindings(etcd: EtcdSummary): readonly HealthFinding[] {
   return [healthFinding(state, failure.message, etcdPageTarget, failure.hint)];
 }
 
-export function checkEtcdHealth(etcd: EtcdSummary, nodes: readonly NodeRecord[]): readonly HealthCheck[] {
+export function checkEtcdHealth(
+  etcd: EtcdSummary,
+  nodes: readonly NodeRecord[],
+  doubt?: EtcdDoubt | null,
+): readonly HealthCheck[] {
   const { members, leaderId } = etcd;
   const isReading = members === null && checkEtcdQuorum(etcd).state === 'reading';
   const check = (id: EtcdCheckId, passed: string, findings: readonly HealthFinding[]): HealthCheck =>
@@ -79,7 +85,7 @@ export function checkEtcdHealth(etcd: EtcdSummary, nodes: readonly NodeRecord[])
   const leaderless = leaderId === null ? [healthFinding('failed', 'etcd has no leader', etcdPageTarget)] : [];
   return [
     check('etcd-members', pluralize(members?.length ?? 0, 'member'), memberFindings),
-    check('etcd-quorum', describeQuorum(etcd), listQuorumFindings(etcd)),
+    check('etcd-quorum', describeQuorum(etcd, doubt), listQuorumFindings(etcd)),
     check('etcd-leader', members?.find(({ id }) => id === leaderId)?.name ?? leaderId ?? '', leaderless),
     check('etcd-alarms', 'none', listMemberFindings(etcd, nodes, ['etcd-alarm'])),
   ];

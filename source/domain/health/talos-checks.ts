@@ -2,6 +2,7 @@ import { talosctlLine } from '../command-line.ts';
 import { checkClientCertificate, findIssuerAddress } from '../doctor/access.ts';
 import { formatRemedyClause } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
+import type { EtcdDoubt } from '../etcd-doubt.ts';
 import type { Failure } from '../failure.ts';
 import { getLastValue, getLoadError, isNotAllowed } from '../loaded.ts';
 import { failureThreshold, type NodeRecord, nodeName } from '../node.ts';
@@ -16,6 +17,7 @@ export interface TalosHealthInput {
   readonly now: number;
   readonly nodes: readonly NodeRecord[];
   readonly etcd: EtcdSummary;
+  readonly etcdDoubt?: EtcdDoubt | null;
   readonly accessFailure: Failure | null;
   readonly certificateNotAfter: number | null;
 }
@@ -88,7 +90,7 @@ export function checkTalosHealth(view: TalosHealthInput): readonly HealthCheck[]
     checkNodesRespond(nodes, accessFailure),
     checkMachinesReady(nodes, view.now),
     checkServicesUp(nodes, view.now),
-    ...checkEtcdHealth(etcd, nodes),
+    ...checkEtcdHealth(etcd, nodes, view.etcdDoubt),
     ...checkApiServersServing(nodes),
     checkVersionsMatch(view),
   ];

@@ -3,7 +3,7 @@ import { checkTalosHealth } from '../../domain/health/talos-checks.ts';
 import { createHealthCheck, type HealthCheck, healthFinding } from '../../domain/health/types.ts';
 import type { ClusterState } from '../cluster.ts';
 import { formatProblemWithNode, selectOtherProblems } from '../findings.ts';
-import { memoizeStable, selectEtcd, selectNodes } from '../selectors.ts';
+import { memoizeStable, selectEtcd, selectEtcdDoubt, selectNodes } from '../selectors.ts';
 
 /** Evaluates the health checks that Talos would report, using the current data. */
 export const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] = memoizeStable((state) =>
@@ -11,6 +11,7 @@ export const selectTalosChecks: (state: ClusterState) => readonly HealthCheck[] 
     now: state.clock,
     nodes: selectNodes(state.nodes),
     etcd: selectEtcd(state),
+    etcdDoubt: selectEtcdDoubt(state),
     accessFailure: state.accessFailure,
     certificateNotAfter: state.certificateNotAfter,
   }),

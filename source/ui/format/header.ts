@@ -1,8 +1,10 @@
 import { describeExpiry } from '../../domain/age.ts';
 import { pluralize } from '../../domain/count-text.ts';
 import { describeTooFewRead, type EtcdSummary } from '../../domain/etcd.ts';
+import type { EtcdDoubt } from '../../domain/etcd-doubt.ts';
 import type { Health } from '../../domain/health.ts';
 import { getLastValue } from '../../domain/loaded.ts';
+import type { Quorum } from '../../domain/quorum.ts';
 import { listReleaseBadgeVariants, type ReleaseNotice, shouldShowNotice } from '../../domain/releases/notices.ts';
 import type { ClusterState, JumpHostConnection } from '../../state/cluster.ts';
 import { selectClusterVerdict, selectExcuse } from '../../state/findings.ts';
@@ -11,6 +13,7 @@ import {
   memoizeStable,
   selectClusterDataAge,
   selectEtcd,
+  selectEtcdDoubt,
   selectIsVirtualEndpoint,
   selectKubernetesVersions,
   selectMachinesVerdict,
@@ -111,18 +114,30 @@ function versionParts(
 }
 
 /** "etcd 3/3, can lose 1" gives the healthy voters, all voters, and how many more may fail. */
-function etcdParts(etcd: EtcdSummary): HeaderPart[] {
+function etcdParts(etcd: EtcdSummary, doubt: EtcdDoubt | null): HeaderPart[] {
   if (etcd.notAllowed) return optionalPart('etcd', 'right', 'etcd: not allowed');
   if (etcd.isPending) return optionalPart('etcd', 'right', etcd.memberCount === null ? null : 'etcd: loading');
   if (!etcd.quorum || !etcd.members) return optionalPart('etcd', 'right', etcd.error && 'etcd: not responding');
   // Without the member list, the counts are a guess.
   if (!etcd.quorum.held && etcd.list !== 'read') return optionalPart('etcd', 'right', 'etcd: no quorum');
-  const voters = etcd.members.filter((member) => !member.learner).length;
+  return etcdCountParts(etcd, etcd.quorum, etcd.members.filter((member) => !member.learner).length, doubt);
+}
+
+function etcdCountParts(
+  etcd: EtcdSummary,
+  { held, tolerates }: Quorum,
+  voters: number,
+  doubt: EtcdDoubt | null,
+): HeaderPart[] {
   const learners = etcd.learners ? ` + ${pluralize(etcd.learners, 'learner')}` : '';
   const alarms = etcd.alarms?.length ? `, alarm ${etcd.alarms[0]?.alarm}` : '';
-  const toleranceText = describeTooFewRead(etcd) === null ? `can lose ${etcd.quorum.tolerates}` : 'others not readable';
-  const quorum = etcd.quorum.held ? toleranceText : 'no quorum';
-  const short = `etcd ${etcd.healthyVoters}/${voters}${etcd.quorum.held ? '' : ', no quorum'}`;
+  if (doubt && held) {
+    const text = `etcd ?/${voters}${learners}, ${doubt.age ? `read ${doubt.age} ago` : 'check fails'}${alarms}`;
+    return optionalPart('etcd', 'right', text, `etcd ?/${voters}`);
+  }
+  const toleranceText = describeTooFewRead(etcd) === null ? `can lose ${tolerates}` : 'others not readable';
+  const quorum = held ? toleranceText : 'no quorum';
+  const short = `etcd ${etcd.healthyVoters}/${voters}${held ? '' : ', no quorum'}`;
   return optionalPart('etcd', 'right', `etcd ${etcd.healthyVoters}/${voters}${learners}, ${quorum}${alarms}`, short);
 }
 
@@ -196,7 +211,7 @@ function buildHeaderParts(state: ClusterState, isConnecting: boolean, health: He
     ...optionalPart('lateness', 'right', late && `data ${late} old`),
     ...(isConnecting
       ? optionalPart('health', 'right', 'connecting')
-      : [...etcdParts(selectEtcd(state)), ...healthParts(state, health)]),
+      : [...etcdParts(selectEtcd(state), selectEtcdDoubt(state)), ...healthParts(state, health)]),
   ];
 }
 

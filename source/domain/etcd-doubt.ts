@@ -1,0 +1,51 @@
+import { formatStaleAge } from './age.ts';
+import { getEtcdService } from './bootstrap.ts';
+import { formatNameList } from './count-text.ts';
+import { minuteMs } from './duration.ts';
+import type { EtcdSummary } from './etcd.ts';
+import { hasHealthCheckTimedOut } from './flaps.ts';
+import { isServiceDown } from './health.ts';
+import type { NodeRecord } from './node.ts';
+
+/** Why members that count as healthy may no longer be. It is only shown: plans and guards read etcd again. */
+export interface EtcdDoubt {
+  /** The age of the oldest overdue status, e.g. "2 min". */
+  readonly age: string | null;
+  readonly names: readonly string[];
+}
+
+interface EtcdReadTimes {
+  /** When each node last reported its status, by address. */
+  readonly readAt: Readonly<Record<string, number>>;
+  readonly pollMs: number;
+  readonly now: number;
+}
+
+/** A member reports its status even while etcd stalls, so a later status does not refute a timeout. */
+function hasFailedSince(node: NodeRecord, readAt: number): boolean {
+  const service = getEtcdService(node);
+  if (!service || !isServiceDown(service)) return false;
+  return hasHealthCheckTimedOut(service) || (service.changedAt ?? 0) > readAt;
+}
+
+export function findEtcdDoubt(
+  { members }: EtcdSummary,
+  nodes: Readonly<Record<string, NodeRecord>>,
+  { readAt, pollMs, now }: EtcdReadTimes,
+): EtcdDoubt | null {
+  // A slow cluster may be polled only once a minute.
+  const maxAgeMs = 2 * Math.max(pollMs, minuteMs);
+  const doubted = (members ?? []).flatMap(({ healthy, learner, address, name }) => {
+    const node = healthy && !learner ? nodes[address ?? ''] : undefined;
+    if (!node) return [];
+    const at = readAt[node.address] ?? now;
+    const age = now - at > maxAgeMs ? formatStaleAge(at, now) : null;
+    return age !== null || hasFailedSince(node, at) ? [{ name, at, age }] : [];
+  });
+  const [oldest] = doubted.toSorted((a, b) => a.at - b.at);
+  return oldest ? { age: oldest.age, names: doubted.map(({ name }) => name) } : null;
+}
+
+/** This text takes the place of "can lose 1". */
+export const describeEtcdDoubt = ({ age, names }: EtcdDoubt): string =>
+  age === null ? `but the health check fails on ${formatNameList(names)}` : `as of ${age} ago`;
