@@ -58,6 +58,7 @@ const slowScreens = [
   'test/ui/{log-screen,panes}.test.tsx',
   'test/ui/{drift/drift-page,etcd/etcd-page,palette/palette,tabs/resources}.test.tsx',
   'test/ui/{actions/actions,power/power,run/run,upgrade/wizard}.test.tsx',
+  'test/ui/upgrade/overloaded.test.ts',
 ];
 
 /**

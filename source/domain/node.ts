@@ -248,6 +248,9 @@ export function hasNewBootMarker(before: NodeRecord | undefined, now: NodeRecord
   return Boolean(old && current && old !== current);
 }
 
+export const isUpAndRunning = ({ contact, facts }: NodeRecord): boolean =>
+  contact.state === 'answering' && getLastValue(facts.machineStatus)?.stage === 'running';
+
 export const initialContact: ContactStatus = { state: 'unasked', failures: 0, error: null, since: null };
 
 export function createNodeRecord(address: string, sources: readonly NodeSource[]): NodeRecord {

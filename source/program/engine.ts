@@ -131,6 +131,7 @@ function openLogs(
     store: log,
     archive,
     follow: feed.follow,
+    awaitTurn: feed.awaitTurn,
     onRenewal: (address, callback) => onStreamRestartNeeded(store, address, callback),
     bootMarker: (address) => getBootMarker(nodeOf(address)),
     isAnswering: (address) => nodeOf(address)?.contact.state === 'answering',

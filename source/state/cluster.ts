@@ -57,6 +57,8 @@ export interface ClusterState {
   readonly isKubernetesSlow?: boolean;
   /** How long the slowest node may take for a read (talosctl/read-pace.ts). The default is `usualPatienceMs`. */
   readonly patienceMs?: number;
+  /** The machines are slow and busy, so whatever can wait is not read (feed/budget.ts). */
+  readonly isStruggling?: boolean;
   /** The time of each node's last response, in ms since the epoch, by address. */
   readonly answeredAt: Readonly<Record<string, number>>;
   /** When each node last reported its etcd status, changed or not, in ms since the epoch, by address. */

@@ -8,6 +8,8 @@ import { sanitizeLine } from '../text/sanitize.ts';
 import { type ActionClient, createActionClient } from './action-client.ts';
 import { splitResponseByNode } from './attribute-response.ts';
 import { type ConfigurationClient, createConfigurationClient } from './configuration-client.ts';
+import type { KeptResponses } from './kept-responses.ts';
+import { createKeptResponses, isResponseKept } from './kept-responses.ts';
 import { readKubeletVersion } from './kubelet-version.ts';
 import type { ContainerLogSource } from './parse/containers.ts';
 import type { ResourceReader } from './parse/resources.ts';
@@ -116,6 +118,7 @@ export interface TalosClient
     ConfigurationClient,
     DerivedResourcesClient {
   readonly pace: ReadPace;
+  readonly setBoot: KeptResponses['setBoot'];
   readFact<K extends FactName>(fact: K, nodes: readonly string[], via: RequestOptions): Promise<Reading<FactValues[K]>>;
   /** These cluster-wide lists are read from one node, because every node reports the same. */
   readMembers(node: string, via: RequestOptions): Promise<Reading<readonly DiscoveryMember[]>>;
@@ -152,8 +155,21 @@ export function createTalosClient(
   const pace = createReadPace(minTimeoutMs);
   const runner = createReadQueue(withNamespaceFlagSupport(baseRunner, programVersion), pace);
 
+  const kept = createKeptResponses();
+
   async function read<T>(reader: Reader<T>, targets: readonly string[], via: RequestOptions): Promise<Reading<T>> {
+    const known = kept.find(reader, targets, via);
+    // The queue would hand out a response from before a reboot.
+    const options = via.maxAgeMs && isResponseKept(reader.command) ? { ...via, maxAgeMs: 0 } : via;
+    if (!known) return request(reader, targets, options);
+    const others = targets.filter((node) => !known.values.has(node));
+    return others.length === 0 ? known : mergeReadings(known, await request(reader, others, options));
+  }
+
+  async function request<T>(reader: Reader<T>, targets: readonly string[], via: RequestOptions): Promise<Reading<T>> {
+    const keep = kept.expect(reader.command, targets, via.endpoint);
     const response = await runner.run({ command: reader.command, nodes: targets, ...via }).catch(toRefusedResponse);
+    keep(response);
     const { reading, unnamed, skipped } = splitResponseByNode(response, targets, via.endpoint, reader, Date.now());
     if (reading.endpointFailure || targets.length < 2) return reading;
     if (unnamed) return readApart(reader, targets, via);
@@ -177,6 +193,7 @@ export function createTalosClient(
 
   return {
     pace,
+    setBoot: kept.setBoot,
     readFact: (fact, nodes, via) =>
       fact === 'kubernetesVersion'
         ? (readKubeletVersion(read, nodes, via) as Promise<Reading<FactValues[typeof fact]>>)

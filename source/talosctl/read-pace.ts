@@ -1,3 +1,4 @@
+import { minuteMs } from '../domain/duration.ts';
 import type { CallResult, RunnerCall } from './runner.ts';
 
 type PacedCall = Pick<RunnerCall, 'command' | 'nodes'>;
@@ -17,6 +18,11 @@ export interface ReadPace {
   /** Whether the last response or timeout of each of these nodes was a response. */
   isResponding(nodes: readonly string[]): boolean;
   maxCalls(): number;
+  /** Whether a typical `get` takes long, be it for the machines or for the link. */
+  isSlow(): boolean;
+  countCall(endpoint: string | null): void;
+  /** The calls of the last minute, oldest first. `at` is on the monotonic clock. */
+  listRecentCalls(): readonly { readonly at: number; readonly endpoint: string | null }[];
 }
 
 /** A median over this many responses is not skewed by a few slow nodes. */
@@ -41,9 +47,14 @@ const backOffSteps = [
   { ms: 2000, calls: 4 },
 ] as const;
 /** Calls to a large, distant cluster mostly wait for the network, and its nodes share the load. */
-const usualCalls = { small: 6, large: 8, largeAndDistant: 20 };
+const usualCalls = { small: 6, smallAndSlow: 3, large: 8, largeAndDistant: 20 };
 const maxSmallClusterNodes = 30;
 const minDistantNodeMs = 100;
+
+/** Emulated machines need 2 s for a `get` from three nodes, and ordinary ones a tenth of that. */
+const minSlowGetMs = 1000;
+/** The first calls are also slow if this computer is busy starting. */
+const minGetsToJudge = 5;
 
 const minOverdueMs = 1500;
 /** Stays below the 20 s after which talosctl gives up dialling. */
@@ -64,6 +75,9 @@ const getKey = ({ command, nodes }: PacedCall): string => `${command.slice(0, 2)
 /** @param minTimeoutMs - `poll.probeTimeout` */
 export function createReadPace(minTimeoutMs: number): ReadPace {
   const typical = createRollingMedian();
+  const gets = createRollingMedian();
+  let getCount = 0;
+  const calls: ReturnType<ReadPace['listRecentCalls']>[number][] = [];
   const perNode = createRollingMedian();
   const latencies = new Map<string, number>();
   /** Consecutive timeouts of the reads of single nodes. */
@@ -93,7 +107,17 @@ export function createReadPace(minTimeoutMs: number): ReadPace {
     responding.delete(String(call.nodes));
   }
 
+  const isSlow = (): boolean => getCount >= minGetsToJudge && gets.value() > minSlowGetMs;
+
+  function listRecentCalls() {
+    while (calls[0] && calls[0].at <= performance.now() - minuteMs) calls.shift();
+    return calls;
+  }
+
   return {
+    isSlow,
+    listRecentCalls,
+    countCall: (endpoint) => void listRecentCalls().push({ at: performance.now(), endpoint }),
     latencyMs,
     patienceMs,
     record(call, { exitCode, failure, durationMs }) {
@@ -104,6 +128,10 @@ export function createReadPace(minTimeoutMs: number): ReadPace {
       if (exitCode !== 0 || call.timeoutMs > Math.max(minTimeoutMs, maxMeasuredTimeoutMs)) return;
       const ms = durationMs / getWeight(call);
       typical.note(ms);
+      if (call.command[0] === 'get') {
+        gets.note(ms);
+        getCount++;
+      }
       if (getWeight(call) >= 4) perNode.note(durationMs / nodes.length);
       for (const node of nodes) {
         responding.add(node);
@@ -116,7 +144,8 @@ export function createReadPace(minTimeoutMs: number): ReadPace {
     isResponding: (nodes) => nodes.every((node) => responding.has(node)),
     maxCalls() {
       const step = backOffSteps.find(({ ms }) => typical.value() > ms);
-      if (latencies.size <= maxSmallClusterNodes) return step?.calls ?? usualCalls.small;
+      if (latencies.size <= maxSmallClusterNodes)
+        return Math.min(step?.calls ?? usualCalls.small, isSlow() ? usualCalls.smallAndSlow : usualCalls.small);
       if (step) return 2 * step.calls;
       return perNode.value() >= minDistantNodeMs ? usualCalls.largeAndDistant : usualCalls.large;
     },

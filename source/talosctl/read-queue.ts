@@ -12,6 +12,7 @@ import {
 /** A read lets others pass that were requested up to this much later, so a busy screen cannot starve the polls. */
 const delayMsByPriority: Readonly<Record<ReadPriority, number>> = {
   guard: Number.NEGATIVE_INFINITY,
+  health: -120_000,
   screen: 0,
   background: 30_000,
 };
@@ -177,6 +178,7 @@ export function createReadQueue(runner: TalosctlRunner, pace: ReadPace): Talosct
 
   function enqueue(call: RunnerCall, key: string | null, execute: QueuedRead['execute']): QueuedRead {
     const read = createRead(call, key, execute);
+    pace.countCall(call.endpoint);
     waiting.add(read);
     if (key !== null) newest.set(key, read);
     return read;
@@ -211,7 +213,10 @@ export function createReadQueue(runner: TalosctlRunner, pace: ReadPace): Talosct
         : request({ ...call }, getJoinKey(call), (paced, onStart) => runRead(runner, paced, onStart)),
     async follow(call) {
       // Unlike other streams, `health` keeps the nodes busy for as long as it runs.
-      if (call.command[0] !== 'health') return runner.follow(call);
+      if (call.command[0] !== 'health') {
+        pace.countCall(call.endpoint);
+        return runner.follow(call);
+      }
       const execute = async () => ({ ...(await runner.follow(call)), stdout: '' });
       const { stdout: _, ...end } = await request({ ...call, timeoutMs: Number.POSITIVE_INFINITY }, null, execute);
       return end;

@@ -7,13 +7,13 @@ export interface CallTarget {
   readonly nodes: readonly string[];
 }
 
-export type ReadPriority = 'guard' | 'screen' | 'background';
+export type ReadPriority = 'guard' | 'health' | 'screen' | 'background';
 
 /** What a caller tells the queue of reads (read-queue.ts). */
 export interface QueueOptions {
   /** The default is `screen`. */
   readonly priority?: ReadPriority;
-  /** Accepts an identical read that began up to this long ago. By default, the read begins after the request. */
+  /** Accepts an identical read that began up to this long ago. See kept-responses.ts for the reads that need none. */
   readonly maxAgeMs?: number;
   /** Time in the queue says nothing about a node, so stopwatches start here. */
   readonly onStart?: () => void;

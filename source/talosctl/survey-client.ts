@@ -134,7 +134,11 @@ export function isSafeImageName(text: string): boolean {
   return /^[a-zA-Z0-9[][\w.:/@[\]-]*$/.test(text);
 }
 
+export const defaultApiServerPort = 6443;
+
 export interface SurveyClient {
+  /** The port in the node's configuration when anybody last read that, at `at` ms since the epoch. */
+  getApiServerPort(node: string): { readonly port: number; readonly at: number } | undefined;
   /** Reads one fact for an upgrade plan. A resource that a node's Talos is too old for counts as empty. */
   readSurvey<K extends NodeSurveyKey>(
     fact: K,
@@ -232,16 +236,26 @@ export function createSurveyClient({ runner, read, readIndividually, refusal }: 
     return runner.run({ command: ['image', 'pull', '--namespace', namespace, image], nodes: [node], ...via });
   }
 
+  const ports = new Map<string, ReturnType<SurveyClient['getApiServerPort']>>();
+
+  async function readConfiguration(requested: readonly string[], via: RequestOptions) {
+    const reading = await readSurvey('configuration', requested, via);
+    for (const [node, { apiServerPort }] of reading.values)
+      ports.set(node, { port: apiServerPort ?? defaultApiServerPort, at: Date.now() });
+    return reading;
+  }
+
   const twoStepReaders: {
     readonly [K in NodeSurveyKey]?: (
       nodes: readonly string[],
       via: RequestOptions,
     ) => Promise<Reading<SurveyValues[K]>>;
-  } = { kernelArguments: readKernelArguments, defaultVersion: readDefaults };
+  } = { kernelArguments: readKernelArguments, defaultVersion: readDefaults, configuration: readConfiguration };
 
   return {
     readSurvey: (fact, nodes, via) => twoStepReaders[fact]?.(nodes, via) ?? readSurvey(fact, nodes, via),
     readClusterId: (node, via) => read(clusterIdReader, [node], via),
+    getApiServerPort: (node) => ports.get(node),
     readKubeconfig,
     pullImage,
   };

@@ -2,13 +2,11 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { describeTooFewRead } from '../../source/domain/etcd.ts';
 import { getServerWarning } from '../../source/domain/kubeconfig/messages.ts';
 import { isUnresponsive } from '../../source/domain/node.ts';
-import { isRunComplete } from '../../source/domain/run/transitions.ts';
 import { createHomelabScenario } from '../../source/simulator/practice.ts';
 import { selectClusterVerdict } from '../../source/state/findings.ts';
 import { selectEtcd, selectMemberLists, selectNodes } from '../../source/state/selectors.ts';
 import { applyReading } from '../../source/state/updates.ts';
 import { toTerminationFailure } from '../../source/talosctl/runner.ts';
-import { runCountedUpgrade } from '../helpers/count-upgrade.ts';
 import { addresses, type FeedLabOptions, standardPoll, startLab } from '../helpers/feed-lab.ts';
 
 async function readCluster(options: FeedLabOptions = {}) {
@@ -17,21 +15,6 @@ async function readCluster(options: FeedLabOptions = {}) {
   await vi.advanceTimersByTimeAsync(5000);
   return lab;
 }
-
-describe('an upgrade of three nodes', () => {
-  it('makes at most 619 calls, and fetches the kubeconfig once', async () => {
-    const { state, calls, lab } = await runCountedUpgrade();
-    expect(isRunComplete(state)).toBe(true);
-    expect(calls.length).toBeLessThanOrEqual(619);
-    expect(lab.runner.calls.filter(({ text }) => text.startsWith('kubeconfig'))).toHaveLength(1);
-  });
-
-  it('completes without a pause or a lost quorum if calls slow each other down', async () => {
-    const { state, wasQuorumLost } = await runCountedUpgrade({ name: 'overloaded', node: null });
-    expect(state).toMatchObject({ phase: 'ended', reasons: [], finalProblems: [] });
-    expect(wasQuorumLost).toBe(false);
-  });
-});
 
 describe('the live view', () => {
   afterEach(() => vi.useRealTimers());

@@ -4,6 +4,7 @@ import path from 'node:path';
 import type { Settings } from '../../config/settings.ts';
 import { hashText } from '../../domain/hash.ts';
 import { getLastValue } from '../../domain/loaded.ts';
+import type { NodeRecord } from '../../domain/node.ts';
 import { buildPowerPlan } from '../../domain/power/make-power-plan.ts';
 import type { PowerRequest } from '../../domain/power/types.ts';
 import { defaultUpgradeChoices, type PlanInput, type UpgradeChoices } from '../../domain/preflight/plan.ts';
@@ -47,17 +48,24 @@ export interface RunServices {
 
 /** Makes the runner check its current node at once when the live view sees that node change. */
 function nudgeRunOnNodeChange({ store }: Engine, runner: RunDriver): () => void {
-  return store.subscribe(({ nodes }, before) => {
+  return store.subscribe(({ nodes, isStruggling }, before) => {
     if (nodes === before.nodes) return;
     const view = runner.getState();
     if (view.kind !== 'ours' || view.run.state.phase !== 'working') return;
     const address = view.run.state.plan.nodes[view.run.state.at]?.address;
     if (address === undefined) return;
     const [previous, now] = [before.nodes.byId[address], nodes.byId[address]];
-    const hasChanged =
-      previous?.facts.machineStatus !== now?.facts.machineStatus || previous?.contact.state !== now?.contact.state;
+    // A health check that flaps must not cause more reads.
+    const getStatus = (node?: NodeRecord) =>
+      node && isStruggling ? getLastValue(node.facts.machineStatus)?.stage : node?.facts.machineStatus;
+    const hasChanged = getStatus(previous) !== getStatus(now) || previous?.contact.state !== now?.contact.state;
     if (hasChanged) runner.nudge(address);
   });
+}
+
+function isRunInProgress(runner: RunDriver): boolean {
+  const view = runner.getState();
+  return view.kind === 'ours' && view.run.state.phase !== 'ended';
 }
 
 /** Exposes the run to screens and commands. @param begin - starts an upgrade */
@@ -125,6 +133,7 @@ export function openRun(options: OpenRunOptions): RunServices {
     now: Date.now,
   });
   const stops = [
+    runner.subscribe(() => feed.setRunActive(isRunInProgress(runner))),
     nudgeRunOnNodeChange(engine, runner),
     configurations.follow(runner),
     watchCordons(engine, runner, stateFolder),
@@ -159,9 +168,6 @@ export function openRun(options: OpenRunOptions): RunServices {
       prepare: configurations.prepare,
       begin: beginPower,
     },
-    isInProgress: () => {
-      const view = runner.getState();
-      return view.kind === 'ours' && view.run.state.phase !== 'ended';
-    },
+    isInProgress: () => isRunInProgress(runner),
   };
 }

@@ -2,6 +2,7 @@ import { createStore } from 'zustand/vanilla';
 import { collectFindings } from '../../domain/doctor/finding.ts';
 import { isComponentFinding, type KubernetesRollback, type PodWarning } from '../../domain/doctor/kubernetes.ts';
 import { maxStopAgeMs } from '../../domain/doctor/unexpected-stops.ts';
+import { minuteMs } from '../../domain/duration.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { PastChange } from '../../domain/history.ts';
 import { loadingState, withError } from '../../domain/loaded.ts';
@@ -9,8 +10,8 @@ import type { InsecureProbeResult } from '../../domain/machine.ts';
 import { isUnresponsive } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
-import { isClusterFullyRead, waitUntilFullyRead } from '../fully-read.ts';
-import { abortableDelay } from '../pause.ts';
+import { isClusterFullyRead, stretchInterval, waitUntilFullyRead } from '../fully-read.ts';
+import { abortableDelay, waitForState } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
@@ -70,6 +71,9 @@ const firstResponseTimeoutMs = 10_000;
 /** Probing an unresponsive machine takes seconds, and when many are down they usually share one cause. */
 const maxInsecureProbes = 8;
 
+/** The live view and a plan read these too. */
+const sharedParts: readonly string[] = ['mounts', 'pods', 'staticPods'];
+
 export const initialDoctorState: DoctorState = {
   nodes: new Map(),
   warnings: loadingState,
@@ -125,7 +129,8 @@ export function createDoctor(options: DoctorOptions): DoctorController {
     if (signal.aborted || nodes.length === 0) return;
     store.setState({ reading: part });
     const args = word === undefined ? [] : [word];
-    const results = await readTabs(nodes, [{ part, args }], { client, readFromNodes, signal, now });
+    const queue = sharedParts.includes(part) && cluster.getState().isStruggling ? { maxAgeMs: minuteMs } : {};
+    const results = await readTabs(nodes, [{ part, args }], { client, readFromNodes, signal, now, queue });
     if (!signal.aborted) store.setState({ nodes: mergeReadings(store.getState().nodes, results) });
   }
 
@@ -220,7 +225,8 @@ function scheduleReadings(
     while (!signal.aborted) {
       await read(signal);
       if (!signal.aborted) stopIfUnneeded();
-      await abortableDelay(isOpen ? refreshIntervalsMs.open : refreshIntervalsMs.closed, signal);
+      await abortableDelay(stretchInterval(cluster, refreshIntervalsMs[isOpen ? 'open' : 'closed']), signal);
+      if (!isOpen) await waitForState(cluster, ({ isStruggling }) => !isStruggling, signal);
     }
   }
 

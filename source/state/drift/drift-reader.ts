@@ -130,11 +130,12 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
   function scheduleRead(ms: number): void {
     clearTimeout(timer);
     if (signal.aborted) return;
-    // A read in progress may have missed the change, so a new one follows it.
-    timer = setTimeout(
-      () => void (currentRead ?? Promise.resolve()).then(read).then(() => scheduleRead(refreshIntervalMs)),
-      ms,
-    );
+    timer = setTimeout(() => {
+      // Only the user's own request, which has no delay, may burden a struggling cluster.
+      if (ms > 0 && cluster.getState().isStruggling) scheduleRead(upgradeDebounceMs);
+      // A read in progress may have missed the change, so a new one follows it.
+      else void (currentRead ?? Promise.resolve()).then(read).then(() => scheduleRead(refreshIntervalMs));
+    }, ms);
   }
 
   return {

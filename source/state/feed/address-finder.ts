@@ -6,6 +6,7 @@ import type { NodeRecord } from '../../domain/node.ts';
 import { isUnresponsive } from '../../domain/node.ts';
 import { type AlternateAddresses, createAddressLookup } from '../../domain/other-addresses.ts';
 import type { ClusterState } from '../cluster.ts';
+import { stretchInterval } from '../fully-read.ts';
 import { selectMemberLists, selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { applyAddressChange } from '../updates.ts';
@@ -129,7 +130,7 @@ export function createAddressFinder(options: AddressFinderOptions): AddressFinde
     )
       return;
     const hasMoved = getLastValue(node.facts.identity) !== null && node.contact.failures > 1;
-    if (hasMoved && performance.now() - listsReadAt > minListRefreshIntervalMs) {
+    if (hasMoved && performance.now() - listsReadAt > stretchInterval(store, minListRefreshIntervalMs)) {
       listsReadAt = performance.now();
       await readLists();
     }
@@ -149,7 +150,7 @@ export function createAddressFinder(options: AddressFinderOptions): AddressFinde
       if (
         !node ||
         !canChangeAddress(node) ||
-        at - (lastSearchTimes.get(address) ?? Number.NEGATIVE_INFINITY) < searchIntervalMs
+        at - (lastSearchTimes.get(address) ?? Number.NEGATIVE_INFINITY) < stretchInterval(store, searchIntervalMs)
       )
         return;
       lastSearchTimes.set(address, at);

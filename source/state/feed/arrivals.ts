@@ -3,11 +3,12 @@ import { getLastValue } from '../../domain/loaded.ts';
 import type { FactName, FactValues } from '../../domain/node.ts';
 import { getHostname, getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
+import type { ReadPriority } from '../../talosctl/runner.ts';
 import { abortableDelay, delayExcludingStalls } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';
 import type { ClusterListName } from '../updates.ts';
 import type { FailoverChannel } from './channel.ts';
-import { planFirstReads } from './endpoints.ts';
+import { maxNodesInFirstRead, planFirstReads } from './endpoints.ts';
 import type { ClusterListReader } from './lists.ts';
 
 /** Records what was read during the first contact with the nodes. */
@@ -31,9 +32,10 @@ export interface FactReader {
   /**
    * Reads one fact from the given nodes (all by default) that respond, and stores it. Workers are skipped for etcd.
    * Returns false if nodes were read and none returned a value.
-   * @param canWait - nobody is waiting for the result, as in a poll, so larger and cheaper batches are used.
    */
-  read(fact: FactName, addresses?: readonly string[], canWait?: boolean): Promise<boolean>;
+  read(fact: FactName, addresses?: readonly string[], priority?: ReadPriority): Promise<boolean>;
+  /** Lists those of the nodes whose fact nobody has read after this time, on the monotonic clock. */
+  listUnread(fact: FactName, since: number, addresses?: readonly string[]): readonly string[];
   /** Stores values that were just read elsewhere. */
   note<K extends FactName>(fact: K, values: ReadonlyMap<string, FactValues[K]>): void;
 }
@@ -221,7 +223,9 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
 
   /** Reads the list once for all batches that arrive at the same time. */
   async function readList(name: ClusterListName): Promise<void> {
-    if (groups === 1 || store.getState()[name].status === 'loading') await lists.read(name);
+    const { [name]: list, isStruggling } = store.getState();
+    if (list.status === 'loading') await lists.read(name);
+    else if (groups === 1 && !(isStruggling && name === 'clusterName')) await lists.readInTurn(name);
   }
 
   async function readFirst(addresses: readonly string[]): Promise<void> {
@@ -254,6 +258,7 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
     if (isBrief) saveAnnouncedWorkerFacts(options, all);
     const unread = (fact: FactName): readonly string[] =>
       filterMissing(all, ({ facts: known }) => (known[fact].status === 'loading' ? null : known[fact]));
-    await Promise.all(deferredFacts.map((fact) => read(fact, isBrief ? unread(fact) : all, true)));
+    const priority = all.length > maxNodesInFirstRead ? 'background' : 'health';
+    await Promise.all(deferredFacts.map((fact) => read(fact, isBrief ? unread(fact) : all, priority)));
   };
 }

@@ -16,9 +16,8 @@ export interface LatencyTracker {
 
 /** The median of this many recent responses is used, so that a few slow nodes do not skew it. */
 const sampleWindowSize = 25;
-/** A batch with fewer nodes mostly measures talosctl's start-up. The minimum is dropped above `verySlowPerNodeMs`. */
+/** A batch with fewer nodes mostly measures talosctl's start-up. */
 const minNodesPerBatch = 12;
-const verySlowPerNodeMs = 500;
 /** A batch is sized to take at most `ms`, by the current estimate, and to have at most `nodes` nodes. */
 const batchLimits = {
   get: { ms: 2000, nodes: 250 },
@@ -51,7 +50,9 @@ export function createLatencyTracker(): LatencyTracker {
   /** Every call includes the start-up of talosctl and the round trip to a node, so that overhead is excluded. */
   const getBatchSize = ({ ms, nodes }: { ms: number; nodes: number }): number => {
     const each = Math.max(1, estimatePerNodeMs(responseTimes.value()) ?? 1);
-    return Math.min(nodes, Math.max(each > verySlowPerNodeMs ? 1 : minNodesPerBatch, Math.floor(ms / each)));
+    // Each further call would make slow machines slower.
+    const minNodes = Math.min(minNodesPerBatch, Math.max(1, Math.floor(batchLimits.poll.ms / 2 / each)));
+    return Math.min(nodes, Math.max(minNodes, Math.floor(ms / each)));
   };
   return {
     recordResponse: responseTimes.note,

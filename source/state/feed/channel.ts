@@ -4,6 +4,7 @@ import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading, RequestOptions } from '../../talosctl/reading.ts';
 import type { QueueOptions, StreamCall, StreamResult } from '../../talosctl/runner.ts';
 import { defaultCallTimeoutMs } from '../call-limits.ts';
+import type { CallBudget } from './budget.ts';
 import { type EndpointSelector, endpointTrustWindowMs } from './endpoints.ts';
 
 /** These failures happen on this machine, before anything is sent. */
@@ -17,14 +18,15 @@ const localFailureKinds: readonly FailureKind[] = [
 
 /** Reads from nodes through whichever endpoint works. */
 export interface FailoverChannel {
+  /** Unless `isShared`, this uses the current endpoint, because a probe must not depend on a third machine. */
   readFact<K extends FactName>(
     fact: K,
     nodes: readonly string[],
-    options?: Partial<RequestOptions>,
+    options?: Partial<RequestOptions> & { readonly isShared?: boolean },
   ): Promise<Reading<FactValues[K]>>;
   /** Runs any other read on one node. */
   request<T>(node: string, read: (node: string, via: RequestOptions) => Promise<Reading<T>>): Promise<Reading<T>>;
-  /** Runs a read on several nodes in one call, with a timeout. */
+  /** Runs a read on several nodes in one call, with a timeout. A routine read waits for its turn in the budget. */
   readFromNodes<T>(
     nodes: readonly string[],
     read: (nodes: readonly string[], via: RequestOptions) => Promise<Reading<T>>,
@@ -38,6 +40,9 @@ export type StreamRequest = Pick<StreamCall, 'command' | 'signal' | 'onBytes' | 
 
 export interface ChannelCallbacks {
   onAnswer(): void;
+  /** Names an endpoint that takes this read off the current one. */
+  share?(nodes: readonly string[]): string | undefined;
+  readonly awaitTurn?: CallBudget['awaitTurn'];
   /** This is called if none of the tried endpoints responds. An empty list means that talosctl itself failed. */
   onFailure(failure: Failure, tried: readonly string[]): void;
 }
@@ -94,10 +99,29 @@ export function createFailoverChannel(
     return [endpoint, ...endpoints.alternatives(first, endpoint)];
   }
 
+  /** If the endpoint that shares the load may have failed, the current one decides whether a node has. */
+  async function readShared<T>(
+    nodes: readonly string[],
+    read: (endpoint: string) => Promise<Reading<T>>,
+    isRequired = true,
+  ): Promise<Reading<T>> {
+    const shared = events.share?.(nodes);
+    if (shared !== undefined && shared !== endpoints.for(nodes[0] ?? '')) {
+      const reading = await read(shared);
+      if (!reading.endpointFailure) {
+        recordOutcome(reading, shared, isRequired);
+        return reading;
+      }
+      endpoints.doubt(shared);
+    }
+    return readWithFailover(listCandidateEndpoints(nodes), read, isRequired);
+  }
+
   return {
-    async readFact(fact, nodes, { timeoutMs = defaultCallTimeoutMs, endpoint, ...options } = {}) {
+    async readFact(fact, nodes, { timeoutMs = defaultCallTimeoutMs, isShared, endpoint, ...options } = {}) {
       const read = (one: string): ReturnType<typeof client.readFact<typeof fact>> =>
         client.readFact(fact, nodes, { endpoint: one, timeoutMs, ...options });
+      if (isShared) return readShared(nodes, read);
       if (endpoint === undefined) return readWithFailover(listCandidateEndpoints(nodes), read);
       // A caller-chosen endpoint gets no failover, and its failure says nothing about the endpoint in use.
       const reading = await read(endpoint);
@@ -106,14 +130,14 @@ export function createFailoverChannel(
     },
     follow: (nodes, stream) => client.follow({ ...stream, nodes, endpoint: endpoints.for(nodes[0] ?? '') }),
     request: (node, read) =>
-      readWithFailover(listCandidateEndpoints([node]), (endpoint) =>
-        read(node, { endpoint, timeoutMs: defaultCallTimeoutMs }),
-      ),
-    readFromNodes: (nodes, read, { timeoutMs = defaultCallTimeoutMs, ...options }) =>
-      readWithFailover(
-        listCandidateEndpoints(nodes),
-        (endpoint) => read(nodes, { endpoint, timeoutMs, ...options }),
-        false,
-      ),
+      readShared([node], (endpoint) => read(node, { endpoint, timeoutMs: defaultCallTimeoutMs })),
+    async readFromNodes(nodes, read, { timeoutMs = defaultCallTimeoutMs, ...options }) {
+      const { priority, signal } = options;
+      if (priority === 'health' || priority === 'background') await events.awaitTurn?.(priority, signal);
+      const readVia = (endpoint: string) => read(nodes, { endpoint, timeoutMs, ...options });
+      // A long call, such as a pull, is not repeated on a mere doubt.
+      if (timeoutMs > defaultCallTimeoutMs) return readWithFailover(listCandidateEndpoints(nodes), readVia, false);
+      return readShared(nodes, readVia, false);
+    },
   };
 }

@@ -47,6 +47,7 @@ export interface ContactTrackerOptions {
   readonly pace: LatencyTracker;
   readonly arrivals: ArrivalBatcher;
   readonly random: () => number;
+  readonly overdueMs: (nodes: readonly string[]) => number;
   /** This is called if a node is unresponsive or slow, because its machine may have another address. */
   readonly onLost: (address: string, failures: number) => void;
 }
@@ -82,7 +83,7 @@ export function createContactTracker(options: ContactTrackerOptions): ContactTra
 
   const isCutOff = (): boolean => store.getState().accessFailure !== null;
   const probeIfListed = (address: string) => nodeAt(address) && void probe(address);
-  const retries = createRetryScheduler({ probe: probeIfListed, isCutOff, random });
+  const retries = createRetryScheduler({ probe: probeIfListed, isCutOff, random, store });
   const nodeAt = (address: string): NodeRecord | undefined => store.getState().nodes.byId[address];
   const setContact = (address: string, contact: ContactStatus): void =>
     updateStore(store, (state) => applyContactStatuses(state, new Map([[address, contact]])));
@@ -130,7 +131,7 @@ export function createContactTracker(options: ContactTrackerOptions): ContactTra
   }
 
   function recordDuration(address: string, durationMs: number): void {
-    if (durationMs > pace.slowRequestMs()) slowNodes.add(address);
+    if (durationMs > Math.max(pace.slowRequestMs(), options.overdueMs([]))) slowNodes.add(address);
     else slowNodes.delete(address);
     pace.recordResponse(durationMs);
   }

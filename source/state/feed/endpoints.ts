@@ -10,6 +10,12 @@ export interface EndpointSelector {
   /** Returns the endpoint in use, or null until one has responded. */
   current(): string | null;
   for(node: string): string;
+  /** Lists the endpoints that have responded and not failed since. */
+  listWorking(): readonly string[];
+  /** Lists the others, unless they are being avoided. */
+  listUntried(): readonly string[];
+  /** Stops sharing the load with an endpoint until it has responded again. */
+  doubt(endpoint: string): void;
   /** Returns the other endpoints to try for this node, in order, if `tried` fails. */
   alternatives(node: string, tried: string): readonly string[];
   /** Returns whether the endpoint has responded at or after this time, in ms since the epoch. */
@@ -45,6 +51,7 @@ export function createEndpointSelector(configured: readonly string[]): EndpointS
   let preferred = getFirstEndpoint(all);
   const distrusted = new Map<string, { readonly since: number; readonly ms: number }>();
   const lastResponseAt = new Map<string, number>();
+  const working = new Set<string>();
   let current: string | null = null;
   let firstResponseAt: number | null = null;
 
@@ -70,6 +77,9 @@ export function createEndpointSelector(configured: readonly string[]): EndpointS
   return {
     current: () => current,
     for: (node) => current ?? ownEndpoint(node) ?? preferred,
+    listWorking: () => all.filter((one) => working.has(one)),
+    listUntried: () => all.filter((one) => !working.has(one) && isTrusted(one)),
+    doubt: (endpoint) => void working.delete(endpoint),
     alternatives(node, tried) {
       const others = rotation(tried);
       const own = ownEndpoint(node);
@@ -78,6 +88,7 @@ export function createEndpointSelector(configured: readonly string[]): EndpointS
     answeredSince: (endpoint, time) => (lastResponseAt.get(endpoint) ?? -1) >= time,
     recordResponse(endpoint, at) {
       lastResponseAt.set(endpoint, at);
+      working.add(endpoint);
       // A replaced endpoint may still respond to earlier requests.
       if (!all.includes(endpoint)) return;
       firstResponseAt ??= at;
@@ -87,6 +98,7 @@ export function createEndpointSelector(configured: readonly string[]): EndpointS
       if (current === null || (isStart && isEarlier)) current = endpoint;
     },
     failed(endpoint) {
+      working.delete(endpoint);
       if (!distrusted.has(endpoint)) avoid(endpoint);
       if (current === endpoint) current = null;
       if (preferred === endpoint) preferred = rotation(endpoint)[0] ?? endpoint;

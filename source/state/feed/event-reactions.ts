@@ -1,7 +1,17 @@
-import type { FactName } from '../../domain/node.ts';
+import type { EventNews } from '../../domain/event-news.ts';
+import { inferFactFromNews } from '../../domain/event-news.ts';
+import { getLastList, getLastValue } from '../../domain/loaded.ts';
+import type { FactName, NodeRecord } from '../../domain/node.ts';
 import type { NodeEvent } from '../../talosctl/parse/events.ts';
+import { parseEventNews } from '../../talosctl/parse/events.ts';
+import type { ClusterState } from '../cluster.ts';
+import type { ClusterStore } from '../store.ts';
+import { updateStore } from '../store.ts';
+import { applyReading } from '../updates.ts';
+import type { FactReader } from './arrivals.ts';
+import type { CallBudget } from './budget.ts';
 
-/** Events only trigger reads. Their content is never used as data. */
+/** The fact that the event is about comes first. */
 export function listFactsAffectedBy({ kind, subject }: NodeEvent): readonly FactName[] {
   if (kind === 'ServiceStateEvent') {
     if (subject === 'etcd') return ['services', 'machineStatus', 'etcdStatus'];
@@ -36,7 +46,7 @@ interface ReadBudget {
 
 /** Collects the facts that events affect, and reads each fact from all affected nodes in one call. */
 interface EventReadScheduler {
-  add(events: readonly NodeEvent[]): void;
+  add(node: string, facts: readonly FactName[]): void;
   stop(): void;
 }
 
@@ -91,16 +101,11 @@ export function createEventReadScheduler(
   }
 
   return {
-    add(events) {
-      const now = performance.now();
-      for (const event of events) {
-        const { node } = event;
-        const touched = listFactsAffectedBy(event);
-        if (node === null || touched.length === 0) continue;
-        const one = waiting.get(node) ?? { facts: new Set(), dueAt: dueAt(node, now) };
-        for (const fact of touched) one.facts.add(fact);
-        waiting.set(node, one);
-      }
+    add(node, facts) {
+      if (facts.length === 0) return;
+      const one = waiting.get(node) ?? { facts: new Set(), dueAt: dueAt(node, performance.now()) };
+      for (const fact of facts) one.facts.add(fact);
+      waiting.set(node, one);
       scheduleFlush();
     },
     stop() {
@@ -110,19 +115,89 @@ export function createEventReadScheduler(
   };
 }
 
-/** Tracks when each node's last event arrived. */
-export interface EventTimeTracker {
-  note(events: readonly NodeEvent[]): void;
-  /** Returns whether an event from this node has arrived since the given time, in ms on the monotonic clock. */
-  since(node: string, time: number): boolean;
+/** Returns null if the news does not say enough. */
+function applyNews(state: ClusterState, address: string, news: EventNews): ClusterState | null {
+  const node = state.nodes.byId[address];
+  const fact = node && inferFactFromNews(node, news, Date.now());
+  if (!fact) return null;
+  return 'services' in fact
+    ? applyReading(state, 'services', new Map([[address, fact.services]]), new Map(), Date.now())
+    : applyReading(state, 'machineStatus', new Map([[address, fact.machineStatus]]), new Map(), Date.now());
 }
 
-export function createEventTimeTracker(): EventTimeTracker {
-  const last = new Map<string, number>();
+/** A new stage, and the first trouble of a service, are read at once even on a struggling cluster. */
+function findUrgentFact(node: NodeRecord, { kind, subject }: NodeEvent): FactName | null {
+  const stage = getLastValue(node.facts.machineStatus)?.stage;
+  if (kind === 'MachineStatusEvent') return subject.toLowerCase().replace('_', ' ') === stage ? null : 'machineStatus';
+  const service = getLastList(node.facts.services).find(({ id }) => id === subject);
+  const wasFine = stage === 'running' && service?.state === 'Running' && service.health === 'OK';
+  return kind === 'ServiceStateEvent' && wasFine ? 'services' : null;
+}
+
+export interface EventReactions {
+  add(events: readonly NodeEvent[]): void;
+  /** Applies the news again that has arrived after this time. All times are on the monotonic clock. */
+  replay(state: ClusterState, since: number): ClusterState;
+  hasEventSince(node: string, time: number): boolean;
+  stop(): void;
+}
+
+/** Stores what an event says, and reads only what it leaves open. */
+export function createEventReactions(store: ClusterStore, facts: FactReader, budget: CallBudget): EventReactions {
+  const lastEventAt = new Map<string, number>();
+  /** Each node's latest news about each subject, oldest first, since its last event of another kind. */
+  const newsByNode = new Map<string, Map<string, { readonly news: EventNews; readonly at: number }>>();
+  const atOnce = createEventReadScheduler(facts.read);
+  const inTurn = createEventReadScheduler(async (fact, nodes) => {
+    const since = performance.now();
+    await budget.awaitTurn('health');
+    await facts.read(fact, facts.listUnread(fact, since, nodes));
+  });
+
+  function storeNews(address: string, subject: string, news: EventNews): boolean {
+    if (news.kind === 'health check' && !news.hasPassed) budget.noteHealthTimeout();
+    const latest = newsByNode.get(address) ?? new Map();
+    latest.delete(subject);
+    newsByNode.set(address, latest.set(subject, { news, at: performance.now() }));
+    const next = applyNews(store.getState(), address, news);
+    if (next) updateStore(store, () => next);
+    return next !== null;
+  }
+
+  function scheduleReads(node: NodeRecord, event: NodeEvent): void {
+    const urgent = findUrgentFact(node, event);
+    if (!store.getState().isStruggling) atOnce.add(node.address, listFactsAffectedBy(event));
+    else if (urgent) atOnce.add(node.address, [urgent]);
+    else inTurn.add(node.address, listFactsAffectedBy(event).slice(0, 1));
+  }
+
+  function react(event: NodeEvent): void {
+    const node = store.getState().nodes.byId[event.node ?? ''];
+    if (!node) return;
+    const { address } = node;
+    lastEventAt.set(address, performance.now());
+    const news = parseEventNews(event);
+    if (!news) newsByNode.delete(address);
+    if (!news || !storeNews(address, event.subject, news)) scheduleReads(node, event);
+    // etcd also fails its check without quorum. On a struggling cluster, the next poll shows that.
+    else if (event.subject === 'etcd' && !store.getState().isStruggling) atOnce.add(address, ['etcdStatus']);
+  }
+
   return {
-    note(events) {
-      for (const { node } of events) if (node !== null) last.set(node, performance.now());
+    add(events) {
+      for (const event of events) react(event);
     },
-    since: (node, time) => (last.get(node) ?? Number.NEGATIVE_INFINITY) >= time,
+    replay(state, since) {
+      let next = state;
+      for (const [address, latest] of newsByNode) {
+        for (const { news, at } of latest.values()) if (at > since) next = applyNews(next, address, news) ?? next;
+      }
+      return next;
+    },
+    hasEventSince: (node, time) => (lastEventAt.get(node) ?? Number.NEGATIVE_INFINITY) >= time,
+    stop() {
+      atOnce.stop();
+      inTurn.stop();
+    },
   };
 }

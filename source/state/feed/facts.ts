@@ -1,10 +1,19 @@
 import { getEtcdService, isEtcdNotRunning } from '../../domain/bootstrap.ts';
-import { type FactName, type FactValues, getNodeRole, hasNewBootMarker, type NodeRecord } from '../../domain/node.ts';
+import { getLoadError } from '../../domain/loaded.ts';
+import {
+  type FactName,
+  type FactValues,
+  getNodeRole,
+  hasNewBootMarker,
+  isUpAndRunning,
+  type NodeRecord,
+} from '../../domain/node.ts';
 import { getFactFanOutMode } from '../../talosctl/client.ts';
 import { isConnectionTimeout, isNoResponseError, isUnreachableError, type Reading } from '../../talosctl/reading.ts';
 import type { ReadPriority } from '../../talosctl/runner.ts';
 import { maxNodesPerCall, planBatches, splitHungBatch } from '../batches.ts';
 import { defaultCallTimeoutMs } from '../call-limits.ts';
+import type { ClusterState } from '../cluster.ts';
 import { createStartTimer } from '../pause.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { applyInventory, applyReading } from '../updates.ts';
@@ -32,6 +41,8 @@ export interface FactReaderOptions {
   /** How long a read of these nodes may take before it is suspect. */
   readonly overdueMs: (nodes: readonly string[]) => number;
   readonly fixedNodes: boolean;
+  /** Applies the events that have arrived since a read was requested, as they may be newer than its response. */
+  readonly replayEvents: (state: ClusterState, since: number) => ClusterState;
   /** This is called if a node has rebooted since the last read, because any of its facts may have changed. */
   readonly onBoot: (address: string) => void;
 }
@@ -46,20 +57,64 @@ function shouldReadFact(node: NodeRecord, fact: FactName): boolean {
 const isEtcdStatusLikelyToHang = (node: NodeRecord, fact: FactName): boolean =>
   fact === 'etcdStatus' && (isEtcdNotRunning(node) || getEtcdService(node)?.health === 'Fail');
 
+const isBoundToFail = (node: NodeRecord, fact: FactName): boolean =>
+  fact === 'etcdStatus' &&
+  !isUpAndRunning(node) &&
+  isEtcdNotRunning(node) &&
+  getLoadError(node.facts.etcdStatus) !== null;
+
 /** A failing etcd member gets a shorter timeout, because it either reports its status at once or not at all. */
 const getBatchTimeoutMs = (nodes: readonly NodeRecord[], fact: FactName, slowMs: number): number =>
   nodes.some((node) => isEtcdStatusLikelyToHang(node, fact))
     ? Math.min(defaultCallTimeoutMs, 2 * slowMs)
     : defaultCallTimeoutMs;
 
+function storeReading<K extends FactName>(
+  { store, contacts, fixedNodes, onBoot, replayEvents }: FactReaderOptions,
+  fact: K,
+  { values, errors }: Pick<Reading<FactValues[K]>, 'values' | 'errors'>,
+  hung: readonly string[],
+  requestedAt: number,
+): void {
+  const relevantErrors = new Map(
+    [...errors].filter(([address, error]) => error.kind !== 'cancelled' && !hung.includes(address)),
+  );
+  const before = store.getState().nodes.byId;
+  updateStore(store, (state) => {
+    const next = applyReading(state, fact, values, relevantErrors, Date.now());
+    if (fact === 'services' || fact === 'machineStatus') return replayEvents(next, requestedAt);
+    return fact === 'identity' ? applyInventory(next, fixedNodes) : next;
+  });
+  const isLost = fact === 'machineStatus' ? isNoResponseError : isUnreachableError;
+  for (const [address, error] of relevantErrors) {
+    // A node that hangs on one read may be fine otherwise.
+    const isSuspect = fact !== 'machineStatus' && isConnectionTimeout(error);
+    if (isLost(error) && !isSuspect) contacts.lost(address, error);
+  }
+  const now = store.getState().nodes.byId;
+  for (const address of values.keys()) if (hasNewBootMarker(before[address], now[address])) onBoot(address);
+}
+
+function recordDuration(
+  { pace, contacts }: FactReaderOptions,
+  kind: string,
+  batch: readonly string[],
+  { durationMs, endpointAnswered }: Reading<unknown>,
+): void {
+  // A kept response took no time.
+  if (!endpointAnswered) return;
+  if (batch.length > 1) pace.recordBatch(kind, durationMs, batch.length);
+  else contacts.recordSoloResponse(String(batch), durationMs);
+}
+
 export function createFactReader(options: FactReaderOptions): FactReader {
-  const { store, channel, contacts, rollCall, pace, fixedNodes, onBoot } = options;
+  const { store, channel, contacts, rollCall, pace } = options;
 
   function listReadableNodes(fact: FactName, addresses: readonly string[]): readonly NodeRecord[] {
-    const { byId } = store.getState().nodes;
+    const { nodes, isStruggling } = store.getState();
     return addresses.flatMap((address) => {
-      const node = byId[address];
-      return node && shouldReadFact(node, fact) ? [node] : [];
+      const node = nodes.byId[address];
+      return node && shouldReadFact(node, fact) && !(isStruggling && isBoundToFail(node, fact)) ? [node] : [];
     });
   }
 
@@ -67,27 +122,9 @@ export function createFactReader(options: FactReaderOptions): FactReader {
   const stuck = new Map<FactName, Set<string>>();
   const isStuck = (fact: FactName, address: string): boolean => stuck.get(fact)?.has(address) ?? false;
 
-  function apply<K extends FactName>(
-    fact: K,
-    { values, errors }: Pick<Reading<FactValues[K]>, 'values' | 'errors'>,
-    hung: readonly string[],
-  ): void {
-    const relevantErrors = new Map(
-      [...errors].filter(([address, error]) => error.kind !== 'cancelled' && !hung.includes(address)),
-    );
-    const before = store.getState().nodes.byId;
-    updateStore(store, (state) => {
-      const next = applyReading(state, fact, values, relevantErrors, Date.now());
-      return fact === 'identity' ? applyInventory(next, fixedNodes) : next;
-    });
-    const isLost = fact === 'machineStatus' ? isNoResponseError : isUnreachableError;
-    for (const [address, error] of relevantErrors) {
-      // A node that hangs on one read may be fine otherwise.
-      const isSuspect = fact !== 'machineStatus' && isConnectionTimeout(error);
-      if (isLost(error) && !isSuspect) contacts.lost(address, error);
-    }
-    const now = store.getState().nodes.byId;
-    for (const address of values.keys()) if (hasNewBootMarker(before[address], now[address])) onBoot(address);
+  const readAt = new Map<string, number>();
+  function markRead(fact: FactName, addresses: Iterable<string>): void {
+    for (const address of addresses) readAt.set(`${fact} ${address}`, performance.now());
   }
 
   /** Runs one batch. If it is slow, its nodes are checked, and it is aborted if it cannot succeed. */
@@ -103,15 +140,15 @@ export function createFactReader(options: FactReaderOptions): FactReader {
       if (await rollCall.doubt(batch, startedAt)) abort.abort();
     });
     const timeoutMs = getBatchTimeoutMs(listReadableNodes(fact, batch), fact, slowMs);
-    const reading = await channel.readFact(fact, batch, { signal: abort.signal, timeoutMs, priority, onStart });
+    const requestedAt = performance.now();
+    markRead(fact, batch);
+    const via = { signal: abort.signal, timeoutMs, priority, onStart, isShared: true };
+    const reading = await channel.readFact(fact, batch, via);
     stop();
-    const isComplete = reading.values.size === batch.length;
-    const [only] = batch;
-    if (isComplete && batch.length > 1) pace.recordBatch(kind, reading.durationMs, batch.length);
-    else if (isComplete && only !== undefined) contacts.recordSoloResponse(only, reading.durationMs);
+    if (reading.values.size === batch.length) recordDuration(options, kind, batch, reading);
     const timedOut = [...reading.errors].filter(([, error]) => isConnectionTimeout(error)).map(([address]) => address);
     const hung = batch.length > 1 ? timedOut : [];
-    apply(fact, reading, hung);
+    storeReading(options, fact, reading, hung, requestedAt);
     trackStuckNodes(fact, batch, timedOut);
     // A partial result means that the link has become slow. Recording the nodes that made it shrinks later batches.
     if (hung.length > 0 && reading.values.size > 0) {
@@ -135,10 +172,11 @@ export function createFactReader(options: FactReaderOptions): FactReader {
   async function read(
     fact: FactName,
     addresses?: readonly string[],
-    canWait = addresses === undefined,
+    priority: ReadPriority = 'health',
   ): Promise<boolean> {
     const nodes = listReadableNodes(fact, addresses ?? store.getState().nodes.ids);
-    const nodesPerGet = canWait ? pace.nodesPerPoll() : pace.nodesPerGet();
+    // Nobody waits for a poll, so it uses larger and cheaper batches.
+    const nodesPerGet = addresses === undefined || priority === 'background' ? pace.nodesPerPoll() : pace.nodesPerGet();
     const batches = planBatches(
       nodes.map((node) => ({
         address: node.address,
@@ -146,16 +184,28 @@ export function createFactReader(options: FactReaderOptions): FactReader {
       })),
       getFactFanOutMode(fact) === 'sequential' ? nodesPerGet : maxNodesPerCall,
     );
-    const outcomes = await Promise.all(
-      batches.map((batch) => readBatch(fact, batch, canWait ? 'background' : 'screen')),
-    );
+    const outcomes = await Promise.all(batches.map((batch) => readBatch(fact, batch, priority)));
     const dropped = outcomes.flatMap((outcome) => outcome.dropped);
     // The nodes of an aborted batch are read again. Unresponsive ones are excluded from batches by now.
     const again = dropped.length > 0 ? [dropped] : [];
     const parts = outcomes.flatMap(({ hung }) => splitHungBatch(hung));
-    const more = await Promise.all([...again, ...parts].map((part) => read(fact, part)));
+    const more = await Promise.all([...again, ...parts].map((part) => read(fact, part, priority)));
     return outcomes.length === 0 || outcomes.some(({ good }) => good) || more.includes(true);
   }
 
-  return { read, note: (fact, values) => apply(fact, { values, errors: new Map() }, []) };
+  const listUnread: FactReader['listUnread'] = (fact, since, addresses = store.getState().nodes.ids) =>
+    listReadableNodes(fact, addresses)
+      .filter(
+        ({ address, facts }) => facts[fact].status !== 'ok' || (readAt.get(`${fact} ${address}`) ?? since) <= since,
+      )
+      .map(({ address }) => address);
+
+  return {
+    read,
+    listUnread,
+    note(fact, values) {
+      markRead(fact, values.keys());
+      storeReading(options, fact, { values, errors: new Map() }, [], performance.now());
+    },
+  };
 }

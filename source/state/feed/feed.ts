@@ -1,6 +1,7 @@
 import { explainEndpointFailure } from '../../domain/endpoint-failure.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { DiscoveryMember, KubernetesMachine } from '../../domain/kubernetes-nodes.ts';
+import { getBootMarker, isUpAndRunning } from '../../domain/node.ts';
 import { usualPatienceMs } from '../../domain/node-facts.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -15,16 +16,19 @@ import {
   type FactReader,
   type StartupReader,
 } from './arrivals.ts';
+import { chooseSharedEndpoint, createEndpointChecker } from './balancer.ts';
 import { createLatencyTracker } from './batch-pace.ts';
+import type { CallBudget } from './budget.ts';
+import { createCallBudget } from './budget.ts';
 import { createFailoverChannel, type FailoverChannel } from './channel.ts';
 import { type ContactTracker, createContactTracker, failSilentNodesEarly } from './contacts.ts';
-import { createEndpointSwitcher } from './endpoint-checks.ts';
 import { createEndpointSelector, type EndpointSelector } from './endpoints.ts';
-import { createEventReadScheduler, createEventTimeTracker, type EventTimeTracker } from './event-reactions.ts';
+import type { EventReactions } from './event-reactions.ts';
+import { createEventReactions } from './event-reactions.ts';
 import { createEventFeed, type EventFeed } from './event-stream.ts';
 import { createFactReader } from './facts.ts';
 import { type ClusterListReader, createClusterListReader, createMembersWatch, watchEtcdList } from './lists.ts';
-import { createPollScheduler, createPollTasks, type PollIntervals, startCoarseClock } from './polls.ts';
+import { createPollScheduler, createPollTasks, getBudgetScale, type PollIntervals, startCoarseClock } from './polls.ts';
 import { createNodeProber, pollTransitioningNodes } from './probes.ts';
 import { createPreflightRefresher } from './read-now.ts';
 import { createRollCall } from './roll-call.ts';
@@ -54,6 +58,9 @@ export interface ClusterFeed {
   /** Sets whether the user is watching. If not, new machines are found only by the periodic poll of the members. */
   setWatched(isWatched: boolean): void;
   refresh(): void;
+  readonly awaitTurn: CallBudget['awaitTurn'];
+  /** A slow cluster is spared during a run. */
+  readonly setRunActive: CallBudget['setRunActive'];
   /**
    * Freshly reads everything that a preflight needs from all nodes. Resolves when the data is in the store or the
    * signal aborts. An unresponsive node is given up on after two failures.
@@ -67,9 +74,8 @@ export interface ClusterFeed {
   readonly seek: AddressFinder['seek'];
   /** Switches to the endpoints of a replaced talosconfig, and reads everything again. */
   replaceEndpoints(endpoints: readonly string[]): void;
-  /** Other streams, such as logs, also use the current endpoint. */
+  /** Streams, such as logs, use the current endpoint. */
   readonly follow: FailoverChannel['follow'];
-  /** One-off reads also use the current endpoint. */
   readonly request: FailoverChannel['request'];
   readonly readFromNodes: FailoverChannel['readFromNodes'];
   stop(): void;
@@ -84,18 +90,35 @@ interface FeedComponents {
   readonly lists: ClusterListReader;
   readonly opening: StartupReader;
   readonly events: EventFeed;
-  readonly announcements: EventTimeTracker;
+  readonly reactions: EventReactions;
+  readonly budget: CallBudget;
+  readonly watchEndpoints: () => () => void;
   readonly probeNewNodes: () => void;
   readonly stop: () => void;
 }
 
+/** A run may read the node meanwhile. */
+async function probeInTurn(
+  { budget, facts, contacts }: Pick<FeedComponents, 'budget' | 'facts' | 'contacts'>,
+  address: string,
+): Promise<void> {
+  const since = performance.now();
+  await budget.awaitTurn('health');
+  if (facts.listUnread('machineStatus', since, [address]).length > 0) await contacts.probe(address);
+}
+
 function createFeedComponents(options: FeedOptions): FeedComponents {
-  const { client, store, poll, fixedNodes, random = Math.random } = options;
+  const { client, store, poll, random = Math.random } = options;
   const endpoints = createEndpointSelector(options.endpoints);
   const pace = createLatencyTracker();
   const overdueMs = (nodes: readonly string[]): number => client.pace.overdueMs({ command: [], nodes });
+  const budget = createCallBudget(store, client.pace, () => getBudgetScale(poll, store.getState().nodes.ids.length));
   const channel = createFailoverChannel(client, endpoints, {
+    awaitTurn: budget.awaitTurn,
+    share: (nodes) =>
+      chooseSharedEndpoint(store.getState(), endpoints.listWorking(), nodes, client.pace.listRecentCalls()),
     onAnswer() {
+      budget.update();
       updateStore(store, (state) => withPatience(withWorkingEndpoint(state, endpoints.current()), client));
       // Any response means that the outage is over, so the nodes whose retries were paused are probed again.
       const parked = contacts.takeParked();
@@ -104,70 +127,61 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     onFailure: (failure, tried) => updateStore(store, (state) => withEndpointFailure(state, failure, tried)),
   });
   const arrivals = createArrivalBatcher((addresses) => void readArrived(addresses));
+  const common = { ...options, budget, channel, endpoints, pace, arrivals, overdueMs, timeoutMs: poll.probeTimeout };
   const prober = createNodeProber({
-    channel,
-    endpoints,
-    overdueMs,
-    timeoutMs: poll.probeTimeout,
+    ...common,
     onSlow: (address) => contacts.slow(address),
     isAway: (address) => store.getState().nodes.byId[address]?.contact.state === 'failing',
   });
   const finder = createAddressFinder({
-    store,
-    channel,
-    timeoutMs: poll.probeTimeout,
+    ...common,
     async readLists() {
       await Promise.all([lists.read('members'), lists.read('etcdMembers')]);
       afterLists();
     },
-    onFound(address) {
-      // The node is read again, because results from its old address no longer count.
-      if (store.getState().nodes.byId[address]?.contact.state === 'answering') arrivals.add(address);
-      else void contacts.probe(address);
-    },
+    // Results from a node's old address no longer count.
+    onFound: readAgain,
   });
-  const contacts = createContactTracker({ store, prober, pace, arrivals, random, onLost: finder.lost });
-  const rollCall = createRollCall({ store, channel, contacts, endpoints, pace, arrivals });
+  const contacts = createContactTracker({ ...common, prober, random, onLost: finder.lost });
+  const rollCall = createRollCall({ ...common, contacts });
   const facts = createFactReader({
-    store,
-    channel,
+    ...common,
     contacts,
     rollCall,
-    pace,
-    overdueMs,
-    fixedNodes,
-    onBoot: arrivals.add,
+    replayEvents: (state, since) => reactions.replay(state, since),
+    onBoot: readAgain,
   });
-  const lists = createClusterListReader({ store, channel, client, fixedNodes });
+  const lists = createClusterListReader(common);
   const opening = createStartupReader({
     client,
     channel,
     note: facts.note,
     noteMembers: (value) => saveMemberList(options, value, askNew),
   });
-  const endpointSwitcher = createEndpointSwitcher({ store, channel, endpoints, timeoutMs: poll.probeTimeout });
-  const reactions = createEventReadScheduler(facts.read);
-  const announcements = createEventTimeTracker();
+  const endpointChecker = createEndpointChecker(common);
+  const reactions: EventReactions = createEventReactions(store, facts, budget);
   const events = createEventFeed({
-    store,
-    channel,
-    onEvents(received) {
-      const ours = received.filter(({ node }) => node !== null && node in store.getState().nodes.byId);
-      announcements.note(ours);
-      reactions.add(ours);
-    },
+    ...common,
+    onEvents: reactions.add,
     onGap() {
-      void facts.read('machineStatus');
-      void facts.read('services');
+      for (const fact of ['machineStatus', 'services'] as const)
+        void budget.awaitTurn('health').then(() => facts.read(fact));
     },
   });
-  const transitions = pollTransitioningNodes(store, contacts.probe);
-  const unwatchEtcdList = watchEtcdList(store, () => void lists.read('etcdMembers').then(afterLists));
+  const transitions = pollTransitioningNodes(store, (address) => probeInTurn({ budget, facts, contacts }, address));
+  const unwatchEtcdList = watchEtcdList(store, () => void lists.readInTurn('etcdMembers').then(afterLists));
 
   const readArrived = createArrivalReader({ ...options, arrivals, facts, lists, opening, afterLists });
 
+  function readAgain(address: string): void {
+    const state = store.getState().nodes.byId[address]?.contact.state;
+    // A node that was away arrives with its probe.
+    if (state === 'answering') arrivals.add(address);
+    else void contacts.probe(address).then(() => state === 'waiting' && arrivals.add(address));
+  }
+
   function afterLists(): void {
-    void endpointSwitcher.switchIfBetter();
+    void endpointChecker.switchIfBetter();
     finder.review();
     askNew();
   }
@@ -183,11 +197,13 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     lists,
     opening,
     events,
-    announcements,
+    reactions,
+    budget,
+    watchEndpoints: endpointChecker.watch,
     probeNewNodes: afterLists,
     stop() {
       unwatchEtcdList();
-      for (const part of [arrivals, contacts, finder, events, reactions, transitions]) part.stop();
+      for (const part of [arrivals, contacts, finder, events, reactions, transitions, budget]) part.stop();
     },
   };
 }
@@ -224,7 +240,20 @@ function withWorkingEndpoint(state: ClusterState, endpoint: string | null): Clus
   return same ? state : { ...state, accessFailure: null, endpoint };
 }
 
+/** A machine without a hardware clock may have the same marker in every boot, so any absence counts as a new one. */
+function reportBoots({ store, client }: FeedOptions): () => void {
+  return store.subscribe(({ nodes, refreshed }, before) => {
+    if (nodes === before.nodes && refreshed === before.refreshed) return;
+    for (const address of new Set([...before.nodes.ids, ...nodes.ids])) {
+      const node = nodes.byId[address];
+      const marker = node && isUpAndRunning(node) ? getBootMarker(node) : null;
+      client.setBoot(address, marker && `${marker} ${refreshed}`);
+    }
+  });
+}
+
 export function createClusterFeed(options: FeedOptions): ClusterFeed {
+  const stops = [reportBoots(options)];
   const parts = createFeedComponents(options);
   const { endpoints, channel, contacts, events, probeNewNodes } = parts;
   const schedule = createPollScheduler(createPollTasks({ ...parts, ...options }), options.random ?? Math.random);
@@ -238,7 +267,7 @@ export function createClusterFeed(options: FeedOptions): ClusterFeed {
   const membersWatch = createMembersWatch({
     store: options.store,
     channel,
-    onChange: () => void parts.lists.read('members').then(probeNewNodes),
+    onChange: () => void parts.lists.readInTurn('members').then(probeNewNodes),
   });
 
   return {
@@ -251,12 +280,15 @@ export function createClusterFeed(options: FeedOptions): ClusterFeed {
     keepUpdated() {
       schedule.start();
       events.start();
+      stops.push(parts.watchEndpoints());
       // If the user named the nodes, no others are added, so the member list is not watched.
       if (!options.fixedNodes) membersWatch.start();
     },
     failSilentNodesEarly: (starvedMs) => failSilentNodesEarly(options.store, options.client.pace, starvedMs),
     setWatched: membersWatch.setWatched,
     refresh,
+    awaitTurn: parts.budget.awaitTurn,
+    setRunActive: parts.budget.setRunActive,
     readNow: createPreflightRefresher({ ...parts, store: options.store }),
     note: parts.facts.note,
     saveKubernetesNodes(result) {
@@ -273,6 +305,7 @@ export function createClusterFeed(options: FeedOptions): ClusterFeed {
     request: channel.request,
     readFromNodes: channel.readFromNodes,
     stop() {
+      for (const stop of stops) stop();
       schedule.stop();
       clock.stop();
       membersWatch.stop();

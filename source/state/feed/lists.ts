@@ -5,12 +5,15 @@ import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/readin
 import { selectEtcd, selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { applyClusterList, type ClusterListName, type ClusterListValue } from '../updates.ts';
+import type { CallBudget } from './budget.ts';
 import type { FailoverChannel } from './channel.ts';
 
 /** Reads the cluster-wide lists. Every node has them, so reading one healthy node is enough. */
 export interface ClusterListReader {
   /** Reads a list afresh, and returns false on failure. Calls made during a read all wait for one follow-up read. */
   read(name: ClusterListName): Promise<boolean>;
+  /** Waits for the budget, and reads unless somebody else has done so meanwhile. */
+  readInTurn(name: ClusterListName, refresh?: AbortSignal): Promise<boolean>;
 }
 
 export interface ListReaderOptions {
@@ -18,6 +21,7 @@ export interface ListReaderOptions {
   readonly channel: FailoverChannel;
   readonly client: TalosClient;
   readonly fixedNodes: boolean;
+  readonly budget: CallBudget;
 }
 
 /** Only control planes have etcd's list. Any node has the other lists, but control planes are preferred. */
@@ -37,13 +41,21 @@ function selectListSources(nodes: readonly NodeRecord[], name: ClusterListName):
 const groupListSources = (order: readonly string[], name: ClusterListName): readonly (readonly string[])[] =>
   name === 'etcdMembers' ? [order.slice(0, 1), order.slice(1)] : order.map((node) => [node]);
 
-export function createClusterListReader({ store, channel, client, fixedNodes }: ListReaderOptions): ClusterListReader {
+export function createClusterListReader({
+  store,
+  channel,
+  client,
+  fixedNodes,
+  budget,
+}: ListReaderOptions): ClusterListReader {
   /** The node that last returned a list is tried first, which keeps the choice stable. */
   const lastSourceByList = new Map<ClusterListName, string>();
 
   /** `isOver` is true if the endpoint failed, in which case no other node can be read either. */
   async function readFromNode<T>(node: string, read: (node: string, via: RequestOptions) => Promise<Reading<T>>) {
-    const { values, errors, endpointFailure } = await channel.request(node, read);
+    const { values, errors, endpointFailure } = await channel.request(node, (one, via) =>
+      read(one, { ...via, priority: 'health' }),
+    );
     return { value: values.get(node), error: errors.get(node), isOver: Boolean(endpointFailure) };
   }
 
@@ -85,15 +97,23 @@ export function createClusterListReader({ store, channel, client, fixedNodes }: 
 
   /** These hold each list's current read, and the follow-up read for callers that arrive during it. */
   const inFlight = new Map<ClusterListName, Promise<boolean>>();
+  const latest = new Map<ClusterListName, Promise<boolean>>();
   const next = new Map<ClusterListName, Promise<boolean>>();
 
   function startRead(name: ClusterListName): Promise<boolean> {
     const reading = readList(name).finally(() => inFlight.delete(name));
     inFlight.set(name, reading);
+    latest.set(name, reading);
     return reading;
   }
 
   return {
+    async readInTurn(name, refresh) {
+      const before = latest.get(name);
+      await budget.awaitTurn(name === 'clusterName' ? 'background' : 'health', refresh);
+      const last = latest.get(name);
+      return last && last !== before ? last : this.read(name);
+    },
     read(name) {
       const current = inFlight.get(name);
       if (!current) return startRead(name);
@@ -170,7 +190,7 @@ export function createMembersWatch({ store, channel, onChange }: MembersWatchOpt
     clearTimeout(retryTimer);
     retryTimer = setTimeout(() => {
       const node = findControlPlane();
-      if (node === undefined) scheduleWatch(retryDelayMs);
+      if (node === undefined || store.getState().isStruggling) scheduleWatch(retryDelayMs);
       else void follow(node);
     }, ms);
   }

@@ -1,10 +1,13 @@
+import { minuteMs } from '../../domain/duration.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { FactName, NodeRecord } from '../../domain/node.ts';
+import { stretchInterval } from '../fully-read.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import { updateStore } from '../store.ts';
 import type { FactReader } from './arrivals.ts';
-import type { EventTimeTracker } from './event-reactions.ts';
+import type { CallBudget } from './budget.ts';
+import type { EventReactions } from './event-reactions.ts';
 import type { EventFeed } from './event-stream.ts';
 import type { ClusterListReader } from './lists.ts';
 import { hasUnhealthyEtcdMember } from './lists.ts';
@@ -16,8 +19,8 @@ interface PollTask {
   readonly intervalMs: () => number;
   /** This is the delay before the first read, and defaults to one interval. */
   readonly firstMs?: number;
-  /** Reads once. Returning false or throwing counts as a failure. */
-  readonly read: () => Promise<boolean>;
+  /** Reads once. Returning false or throwing counts as a failure. The signal aborts when the user refreshes. */
+  readonly read: (refresh: AbortSignal) => Promise<boolean>;
 }
 
 /** Repeats its tasks, never running the same one twice at once, and backs off while a task fails. */
@@ -61,6 +64,7 @@ export function createPollScheduler(tasks: readonly PollTask[], random: () => nu
   let timer: NodeJS.Timeout | null = null;
   let lastStart = Number.NEGATIVE_INFINITY;
   let isStopped = false;
+  let refresh = new AbortController();
 
   /** Spreads the starts evenly over the intervals, with a small reserve. */
   function spacing(): number {
@@ -75,7 +79,7 @@ export function createPollScheduler(tasks: readonly PollTask[], random: () => nu
     return longer * (0.9 + 0.2 * random());
   }
 
-  async function runTask(entry: PollTaskState): Promise<void> {
+  async function runTask(entry: PollTaskState, signal = refresh.signal): Promise<void> {
     if (entry.reading) {
       entry.again = true;
       return;
@@ -83,7 +87,7 @@ export function createPollScheduler(tasks: readonly PollTask[], random: () => nu
     entry.reading = true;
     lastStart = performance.now();
     entry.dueAt = lastStart + getIntervalMs(entry);
-    const isOk = await entry.task.read().catch(() => false);
+    const isOk = await entry.task.read(signal).catch(() => false);
     entry.reading = false;
     const wasOk = entry.slowdown === 1;
     entry.slowdown = isOk ? 1 : Math.min(64, entry.slowdown * 2);
@@ -91,7 +95,7 @@ export function createPollScheduler(tasks: readonly PollTask[], random: () => nu
     if (isStopped) return;
     if (entry.again) {
       entry.again = false;
-      void runTask(entry);
+      void runTask(entry, AbortSignal.abort());
     }
     scheduleTick();
   }
@@ -126,7 +130,9 @@ export function createPollScheduler(tasks: readonly PollTask[], random: () => nu
     },
     now() {
       if (isStopped) return;
+      refresh.abort();
       for (const entry of all) void runTask(entry);
+      refresh = new AbortController();
       scheduleTick();
     },
     stop() {
@@ -146,6 +152,8 @@ const staticFactIntervalFactor = 3;
 const etcdListIntervalFactor = 10;
 /** An unhealthy etcd member may soon be removed, so for this long each status poll also reads the member list. */
 const lostMemberWatchMs = 300_000;
+
+const healthFacts: readonly FactName[] = ['machineStatus', 'services', 'kubernetes', 'etcdStatus'];
 
 function hasServicesChanged(before: NodeRecord, now: NodeRecord | undefined): boolean {
   const states = (node: NodeRecord | undefined): string | null => {
@@ -173,26 +181,38 @@ interface PollTaskOptions {
   readonly facts: FactReader;
   readonly lists: ClusterListReader;
   readonly events: EventFeed;
-  readonly announcements: EventTimeTracker;
+  readonly reactions: Pick<EventReactions, 'hasEventSince'>;
+  readonly budget: CallBudget;
   readonly probeNewNodes: () => void;
 }
 
 export function createPollTasks(options: PollTaskOptions): readonly PollTask[] {
-  const { store, poll, facts, lists, events, announcements, probeNewNodes } = options;
+  const { store, poll, facts, lists, events, reactions, budget, probeNewNodes } = options;
   const untilEvents = (ms: number) => (): number => (events.isLive() ? ms : ms / noEventsSpeedupFactor);
   const staticIntervalMs = poll.inventory * staticFactIntervalFactor;
+
+  /** A poll is left out if a run or an event has just had the same read. */
+  async function readInTurn(name: FactName, intervalMs: number, refresh: AbortSignal): Promise<boolean> {
+    const priority = healthFacts.includes(name) ? 'health' : 'background';
+    // Quorum guards every step, so etcd's status never waits.
+    const isGuard = name === 'etcdStatus';
+    const freshMs = isGuard ? intervalMs / 2 : stretchInterval(store, intervalMs / 2);
+    const isDue = (): boolean => refresh.aborted || facts.listUnread(name, performance.now() - freshMs).length > 0;
+    if (!isGuard && isDue()) await budget.awaitTurn(priority, refresh);
+    return !isDue() || facts.read(name, undefined, priority);
+  }
 
   const fact = (name: FactName, intervalMs: () => number, firstMs?: number): PollTask => ({
     name,
     intervalMs,
     ...(firstMs === undefined ? {} : { firstMs }),
-    read: () => facts.read(name),
+    read: (refresh) => readInTurn(name, intervalMs(), refresh),
   });
   const list = (name: 'members' | 'etcdMembers' | 'clusterName', intervalMs: number): PollTask => ({
     name,
     intervalMs: () => intervalMs,
-    read: async () => {
-      const isOk = await lists.read(name);
+    read: async (refresh) => {
+      const isOk = await lists.readInTurn(name, refresh);
       probeNewNodes();
       return isOk;
     },
@@ -202,13 +222,13 @@ export function createPollTasks(options: PollTaskOptions): readonly PollTask[] {
     name: 'services',
     intervalMs: untilEvents(poll.services),
     firstMs: poll.services,
-    async read() {
+    async read(refresh) {
       const before = selectNodes(store.getState().nodes);
-      const isOk = await facts.read('services');
+      const isOk = await readInTurn('services', services.intervalMs(), refresh);
       const since = performance.now() - 1.5 * poll.services;
       const changed = before.filter((node) => hasServicesChanged(node, store.getState().nodes.byId[node.address]));
       // A change that no event announced means that the event stream has died silently.
-      if (events.isLive() && changed.some((node) => !announcements.since(node.address, since))) events.renew();
+      if (events.isLive() && changed.some((node) => !reactions.hasEventSince(node.address, since))) events.renew();
       return isOk;
     },
   };
@@ -217,11 +237,11 @@ export function createPollTasks(options: PollTaskOptions): readonly PollTask[] {
   const etcdStatus: PollTask = {
     name: 'etcdStatus',
     intervalMs: () => poll.etcd,
-    async read() {
-      const isOk = await facts.read('etcdStatus');
+    async read(refresh) {
+      const isOk = await readInTurn('etcdStatus', poll.etcd, refresh);
       lostAt = hasUnhealthyEtcdMember(store) ? (lostAt ?? performance.now()) : null;
       const isRecent = lostAt !== null && performance.now() - lostAt < lostMemberWatchMs;
-      if (isRecent) void lists.read('etcdMembers').then(probeNewNodes);
+      if (isRecent && !store.getState().isStruggling) void lists.read('etcdMembers').then(probeNewNodes);
       return isOk;
     },
   };
@@ -271,4 +291,15 @@ export function startCoarseClock(store: ClusterStore, onWake: () => void): { sto
     if (hasSlept) onWake();
   }, suspendCheckIntervalMs);
   return { stop: () => clearInterval(timer) };
+}
+
+/** The polls that a minute has with default settings. */
+const usualPollsPerMinute = 8;
+const nodesPerBudget = 30;
+
+/** How many times the usual budget these polls and this many nodes need. */
+export function getBudgetScale(poll: PollIntervals, nodes: number): number {
+  const intervals = [poll.machineStatus, poll.services, poll.kubernetes, poll.etcd, poll.resources, poll.resources];
+  const perMinute = intervals.reduce((sum, ms) => sum + minuteMs / ms, 0);
+  return Math.max(1, perMinute / usualPollsPerMinute) * Math.max(1, nodes / nodesPerBudget);
 }

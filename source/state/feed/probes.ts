@@ -1,6 +1,8 @@
+import { minuteMs } from '../../domain/duration.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { ContactStatus, MachineStatus, NodeRecord } from '../../domain/node.ts';
+import { failureThreshold } from '../../domain/node.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import { abortableDelay } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';
@@ -71,7 +73,12 @@ export function createNodeProber(options: NodeProberOptions): NodeProber {
     const firstSettled = new AbortController();
     const primary = endpoints.for(address);
     const first = channel
-      .readFact('machineStatus', [address], { timeoutMs, signal: done.signal, onStart: started.resolve })
+      .readFact('machineStatus', [address], {
+        timeoutMs,
+        priority: 'health',
+        signal: done.signal,
+        onStart: started.resolve,
+      })
       .finally(() => firstSettled.abort());
     const second = Promise.race([started.promise, first]).then(() =>
       probeViaOtherEndpoint(address, primary, done.signal, firstSettled.signal),
@@ -181,9 +188,10 @@ interface RetrySchedulerOptions {
   /** Returns true while nothing can be read (no endpoint responds, or talosctl is gone). Only one node is then retried. */
   readonly isCutOff: () => boolean;
   readonly random: () => number;
+  readonly store: ClusterStore;
 }
 
-export function createRetryScheduler({ probe, isCutOff, random }: RetrySchedulerOptions): RetryScheduler {
+export function createRetryScheduler({ probe, isCutOff, random, store }: RetrySchedulerOptions): RetryScheduler {
   const timers = new Map<string, NodeJS.Timeout>();
   const parked = new Set<string>();
   let probedNode: string | null = null;
@@ -204,7 +212,12 @@ export function createRetryScheduler({ probe, isCutOff, random }: RetryScheduler
         timers.delete(address);
         probe(address);
       };
-      timers.set(address, setTimeout(retry, getRetryDelayMs(failures, silent, random, isRestarting)));
+      // A struggling machine takes minutes to boot, and a run watches its node itself.
+      const isFarOff = isRestarting && failures >= failureThreshold && store.getState().isStruggling;
+      timers.set(
+        address,
+        setTimeout(retry, isFarOff ? minuteMs : getRetryDelayMs(failures, silent, random, isRestarting)),
+      );
     },
     parked: () => [...parked],
     settled: (address) => {

@@ -2,7 +2,7 @@ import { isEtcdNotRunning } from '../../domain/bootstrap.ts';
 import { getFreshEtcdStatus } from '../../domain/etcd.ts';
 import { groupControlPlanes } from '../../domain/etcd-members.ts';
 import type { Failure } from '../../domain/failure.ts';
-import { type FactName, getNodeRole, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
+import { type FactName, getNodeRole, hasNewBootMarker, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import { abortableDelay, raceWithAbort } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
@@ -20,19 +20,17 @@ export interface ReadNowOptions {
 }
 
 /** A preflight needs these facts, in addition to the services and the etcd status. */
-const preflightFacts: readonly FactName[] = [
-  'machineStatus',
-  'version',
-  'kubernetes',
-  'kubernetesVersion',
-  'extensions',
-  'etcdMemberId',
-];
+const preflightFacts: readonly FactName[] = ['machineStatus', 'kubernetes', 'kubernetesVersion'];
 
 /** An unresponsive node is tried again after this delay, because one failure may be just a lost packet. */
 const retryDelayMs = 1000;
 
 const isResponding = ({ contact }: NodeRecord): boolean => contact.state === 'answering';
+
+function isMemberIdConfirmed(node: NodeRecord | undefined): boolean {
+  if (node?.facts.etcdMemberId.status !== 'ok') return false;
+  return getNodeRole(node) === 'worker' || getFreshEtcdStatus(node)?.memberId === node.facts.etcdMemberId.value;
+}
 
 const etcdNotRunningFailure: Failure = { kind: 'unavailable', message: 'the etcd service is not running', hint: null };
 const noLeaderFailure: Failure = { kind: 'unavailable', message: 'etcd has no leader', hint: null };
@@ -69,13 +67,15 @@ export function createPreflightRefresher(options: ReadNowOptions): (signal: Abor
   }
 
   async function readLists(statuses: Promise<unknown>): Promise<void> {
-    await Promise.all([lists.read('members'), readEtcdList(statuses)]);
+    const { members, isStruggling } = store.getState();
+    // Discovery guards nothing: etcd and Kubernetes list every node that counts.
+    await Promise.all([(isStruggling && members.status === 'ok') || lists.read('members'), readEtcdList(statuses)]);
     probeNewNodes();
   }
 
   async function readServicesAndEtcd(nodes: readonly NodeRecord[]): Promise<void> {
     const addresses = nodes.map(({ address }) => address);
-    const services = facts.read('services', addresses);
+    const services = facts.read('services', addresses, 'guard');
     if (nodes.some(canEtcdReadBlock)) await services;
     const off = addresses.filter((address) => {
       const node = nodeAt(address);
@@ -84,7 +84,7 @@ export function createPreflightRefresher(options: ReadNowOptions): (signal: Abor
     const errors = new Map(off.map((address) => [address, etcdNotRunningFailure]));
     if (off.length > 0) updateStore(store, (state) => applyReading(state, 'etcdStatus', new Map(), errors, Date.now()));
     const running = addresses.filter((address) => !errors.has(address));
-    await Promise.all([services, facts.read('etcdStatus', running)]);
+    await Promise.all([services, facts.read('etcdStatus', running, 'guard')]);
   }
 
   /** Returns the addresses of the nodes that were read completely. */
@@ -98,7 +98,19 @@ export function createPreflightRefresher(options: ReadNowOptions): (signal: Abor
         roleless.map(({ address }) => address),
       );
     }
-    await Promise.all([...preflightFacts.map((fact) => facts.read(fact, addresses)), readServicesAndEtcd(nodes)]);
+    await Promise.all([
+      ...preflightFacts.map((fact) => facts.read(fact, addresses, 'guard')),
+      readServicesAndEtcd(nodes),
+    ]);
+    // These are kept for a boot, which the status has just confirmed.
+    const isVersionInDoubt = (address: string, index: number): boolean =>
+      nodeAt(address)?.facts.version.status !== 'ok' || hasNewBootMarker(nodes[index], nodeAt(address));
+    const unconfirmed = addresses.filter((address) => !isMemberIdConfirmed(nodeAt(address)));
+    await Promise.all([
+      facts.read('version', store.getState().isStruggling ? addresses.filter(isVersionInDoubt) : addresses, 'guard'),
+      facts.read('extensions', addresses),
+      facts.read('etcdMemberId', unconfirmed, 'guard'),
+    ]);
     return addresses.filter((address) => {
       const node = nodeAt(address);
       return node !== undefined && isResponding(node);

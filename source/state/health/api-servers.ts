@@ -5,6 +5,7 @@ import { getLastValue, getLoadError } from '../../domain/loaded.ts';
 import { type ApiServerProblem, getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import type { ReadyzResult } from '../../domain/upgrade-k8s/serving.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
+import type { QueueOptions } from '../../talosctl/runner.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { waitUntilFullyRead } from '../fully-read.ts';
@@ -68,7 +69,10 @@ function shouldRecheckApiServers(now: ClusterState, before: ClusterState): boole
   if (now.refreshed !== before.refreshed || isApiOutageSuspected(now) !== isApiOutageSuspected(before)) return true;
   const getStatus = ({ nodes }: ClusterState, address: string) => {
     const node = nodes.byId[address];
-    return node?.contact.state === 'answering' ? getLastValue(node.facts.machineStatus) : null;
+    const status = node?.contact.state === 'answering' ? getLastValue(node.facts.machineStatus) : null;
+    // Listing containers is costly, and must not follow every health check that times out.
+    if (!now.isStruggling) return status;
+    return `${status?.stage === 'running'} ${status?.unmetConditions.some(({ name }) => name === 'staticPods')}`;
   };
   return (
     now.nodes !== before.nodes &&
@@ -115,8 +119,11 @@ export function watchApiServers({
   async function read(isShown: boolean, given?: PendingPodReadings): Promise<void> {
     const nodes = listLiveControlPlanes(cluster.getState());
     if (nodes.length === 0) return;
+    const { isStruggling, isCheckingApi } = cluster.getState();
+    const queue: QueueOptions =
+      isStruggling && !isCheckingApi ? { priority: 'health', maxAgeMs: unhealthyPollIntervalMs } : {};
     const [readings, responses] = await Promise.all([
-      given ?? readTabs(nodes, podPartRequests, { client, readFromNodes, signal, now: Date.now }),
+      given ?? readTabs(nodes, podPartRequests, { client, readFromNodes, signal, now: Date.now, queue }),
       probeServers(nodes, isShown),
     ]);
     if (signal.aborted) return;

@@ -1,8 +1,9 @@
 import { toCanonicalHost } from '../../domain/address.ts';
 import type { ReadyzResult } from '../../domain/upgrade-k8s/serving.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
+import { defaultApiServerPort } from '../../talosctl/survey-client.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
-import { defaultApiServerPort, readApiServerPorts } from '../preflight/api-ports.ts';
+import { readApiServerPorts } from '../preflight/api-ports.ts';
 import type { ReadResult } from '../preflight/survey-store.ts';
 
 export interface ApiServerProberOptions {

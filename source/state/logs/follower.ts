@@ -1,7 +1,7 @@
 import type { LogSource } from '../../domain/logs/source.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
 import { defaultCallTimeoutMs } from '../call-limits.ts';
-import type { FailoverChannel } from '../feed/feed.ts';
+import type { ClusterFeed, FailoverChannel } from '../feed/feed.ts';
 import { abortableDelay } from '../pause.ts';
 import { explainLogStreamEnd, parseNodeLogError } from './log-interruptions.ts';
 import { runFollowProcess } from './log-process.ts';
@@ -18,6 +18,7 @@ export interface FollowerOptions {
   readonly onRenewal: (address: string, callback: () => void) => () => void;
   readonly isAnswering: (address: string) => boolean;
   readonly gate: ProbeRateLimiter;
+  readonly awaitTurn?: ClusterFeed['awaitTurn'] | undefined;
   readonly listContainers: ContainerLister;
   /** This is called for a log that makes talosctl hang, and so must not share a process with other logs. */
   readonly onStalling: (source: LogSource) => void;
@@ -203,6 +204,7 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
     const outcome = reportStreamEnd(tracks, end);
     if (!outcome) break;
     await abortableDelay(backoff.next(outcome.isSlow), attemptSignal);
+    await options.awaitTurn?.('health', attemptSignal);
     // A requested restart resets the backoff.
     if (renewal.signal.aborted) backoff.reset();
   }

@@ -1,7 +1,7 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { LogArchive } from '../../domain/logs/archive.ts';
 import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
-import type { FailoverChannel } from '../feed/feed.ts';
+import type { ClusterFeed, FailoverChannel } from '../feed/feed.ts';
 import { type LogProcessGroup, planLogProcesses } from './commands.ts';
 import { loadEarlierBootLog } from './earlier-boot.ts';
 import { followLogs } from './follower.ts';
@@ -40,6 +40,7 @@ export interface LogTailerOptions {
   /** Returns a value that changes with each boot of the node, or null if it is unknown. */
   readonly bootMarker: (address: string) => string | null;
   readonly isAnswering: (address: string) => boolean;
+  readonly awaitTurn?: ClusterFeed['awaitTurn'];
   readonly listContainers: ContainerLister;
   /** The number of earlier lines to show when a log is opened. A negative number means all. */
   readonly tailLines: number;
@@ -88,7 +89,7 @@ function createStoreUpdater(
 
 export function createLogTailer(options: LogTailerOptions): LogTailer {
   const { store, archive, follow, onRenewal, bootMarker, isAnswering, tailLines } = options;
-  const gate = createProbeRateLimiter();
+  const gate = createProbeRateLimiter(options.awaitTurn);
   /** The key is the source, and the order is the display order. */
   let tracks = new Map<string, LogTrack>();
   /** The key is the set of sources that the process follows. */
@@ -114,6 +115,7 @@ export function createLogTailer(options: LogTailerOptions): LogTailer {
       onRenewal,
       isAnswering,
       gate,
+      awaitTurn: options.awaitTurn,
       listContainers: options.listContainers,
       onStalling(source) {
         stalling.add(getLogSourceKey(source));

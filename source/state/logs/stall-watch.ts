@@ -1,4 +1,4 @@
-import type { FailoverChannel } from '../feed/feed.ts';
+import type { ClusterFeed, FailoverChannel } from '../feed/feed.ts';
 import { abortableDelay } from '../pause.ts';
 import { readLogTail } from './recover.ts';
 import type { LogTrack } from './track.ts';
@@ -8,9 +8,10 @@ export type ProbeRateLimiter = (signal: AbortSignal) => Promise<void>;
 
 const minProbeIntervalMs = 1000;
 
-export function createProbeRateLimiter(): ProbeRateLimiter {
+export function createProbeRateLimiter(awaitTurn?: ClusterFeed['awaitTurn']): ProbeRateLimiter {
   let next = Number.NEGATIVE_INFINITY;
   return async (signal) => {
+    await awaitTurn?.('background', signal);
     const now = performance.now();
     const at = Math.max(now, next);
     next = at + minProbeIntervalMs;

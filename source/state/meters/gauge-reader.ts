@@ -113,7 +113,7 @@ export class GaugeReader {
       .filter(isReadyForGauges)
       .map((node) => this.#getEntry(node));
     const { rows, card } = this.#requested;
-    const mayRead = findPermissionBlocker(state, 'read file') === null;
+    const mayRead = !state.isStruggling && findPermissionBlocker(state, 'read file') === null;
     const isShown = ({ address }: NodeGaugeState): boolean => address === card || rows.includes(address);
     const isCard = ({ address }: NodeGaugeState): boolean => mayRead && address === card;
     const isSmall = state.nodes.ids.length <= maxNodesReadIndividually;
@@ -122,7 +122,8 @@ export class GaugeReader {
     const isFull = ({ address }: NodeGaugeState): boolean => selectFullDisk(state, address) !== null;
     void this.#readDisks(this.#takeDue('disk', entries, (entry) => isSmall || isShown(entry) || isFull(entry)));
     for (const entry of this.#takeDue('traffic', entries, isCard)) void this.#readTraffic(entry);
-    const hasPods = ({ address }: NodeGaugeState): boolean => address === card && this.#requested.hasPods === true;
+    const hasPods = ({ address }: NodeGaugeState): boolean =>
+      !state.isStruggling && address === card && this.#requested.hasPods === true;
     for (const entry of this.#takeDue('pods', entries, hasPods)) void this.#readPods(entry);
     const hasTemperature = (entry: NodeGaugeState): boolean => isCard(entry) || (mayRead && isSmall && isShown(entry));
     for (const entry of this.#takeDue('temperature', entries, hasTemperature)) void this.#readTemperature(entry);
@@ -184,7 +185,7 @@ export class GaugeReader {
     const reading = await channel.readFromNodes(
       addresses,
       (nodes, via) => client.readPart({ part, args }, nodes, via),
-      { signal, priority: 'background' },
+      { signal, priority: part === 'mounts' ? 'health' : 'background' },
     );
     return signal.aborted ? null : (reading as Reading<PartValue<K>>);
   }

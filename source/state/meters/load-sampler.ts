@@ -80,7 +80,7 @@ export function startLoadSampler({ store, client, channel, isWatched }: LoadSamp
     const { values } = await channel.readFromNodes(
       [address],
       (nodes, via) => client.readPart({ part: 'kernelCpu', args: [] }, nodes, via),
-      { signal: abort.signal },
+      { signal: abort.signal, priority: 'background' },
     );
     reading.delete(address);
     const now = (values.get(address) as CpuSample | undefined) ?? null;

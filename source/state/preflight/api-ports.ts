@@ -1,8 +1,7 @@
 import type { TalosClient } from '../../talosctl/client.ts';
+import { defaultApiServerPort } from '../../talosctl/survey-client.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
-
-export const defaultApiServerPort = 6443;
 
 /** Returns each control plane's local API server port by address. Nodes with an unreadable configuration are omitted. */
 export async function readApiServerPorts(

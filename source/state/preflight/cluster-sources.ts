@@ -6,6 +6,7 @@ import { compareMinors, getMinorVersion } from '../../domain/minor-versions.ts';
 import { failureThreshold, getNodeRole, type NodeRecord, nodeName } from '../../domain/node.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
+import { wholeBootMs } from '../../talosctl/kept-responses.ts';
 import type { Reading, RequestOptions } from '../../talosctl/reading.ts';
 import type { KubeconfigOutput } from '../../talosctl/survey-client.ts';
 import { AppError } from '../../text/errors.ts';
@@ -166,7 +167,8 @@ export function createClusterFactSources(options: ClusterFactSourcesOptions): Cl
 
   return {
     readPrograms,
-    clusterId: (controlPlanes) => readFromFirst(controlPlanes, client.readClusterId),
+    clusterId: (controlPlanes) =>
+      readFromFirst(controlPlanes, (node, via) => client.readClusterId(node, { ...via, maxAgeMs: wholeBootMs })),
     kubeconfig: readKubeconfig,
     kubernetes,
   };

@@ -1,6 +1,13 @@
+import { getLastValue, getLoadError } from '../../domain/loaded.ts';
 import { getBootMarker, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { hasContactTimedOut } from '../../domain/node-facts.ts';
-import { emptyNodeSurvey, type NodeSurveyKey, type RecordedHistory } from '../../domain/preflight/survey.ts';
+import type { PlanSurvey } from '../../domain/preflight/survey.ts';
+import {
+  emptyNodeSurvey,
+  getNodeSurvey,
+  type NodeSurveyKey,
+  type RecordedHistory,
+} from '../../domain/preflight/survey.ts';
 import { deviceFacts, listNeededDeviceFacts } from '../../domain/upgrade/extension-devices.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { isConnectionTimeout, type Reading, type RequestOptions } from '../../talosctl/reading.ts';
@@ -24,6 +31,9 @@ const commonSurveyFacts = (Object.keys(emptyNodeSurvey) as readonly NodeSurveyKe
 );
 const cheapSurveyFacts = commonSurveyFacts.filter((fact) => fact !== 'defaultVersion');
 
+/** These can change within a boot, and every Talos minor has them. */
+const changingSurveyFacts: readonly NodeSurveyKey[] = ['configuration', 'systemImages', 'ephemeral'];
+
 /** Machine configurations get small batches, because they are long and parsing them delays key presses. */
 const batchSizeByFact: Readonly<Record<NodeSurveyKey, number>> = {
   security: 25,
@@ -42,8 +52,8 @@ const batchSizeByFact: Readonly<Record<NodeSurveyKey, number>> = {
 export interface NodeSurveyReader {
   /** Reads the nodes that are new, back online or rebooted, and have not been read since. */
   scan(): void;
-  /** Reads everything again, after the current read. */
-  again(): void;
+  /** Reads again, after the current read. `isBrief` leaves out what lasts for a boot, and the default boot entry. */
+  again(isBrief?: boolean): void;
   /** Returns whether every responding node has been read. */
   isComplete(): boolean;
   /** Returns the names of the nodes whose reads have not finished. */
@@ -97,16 +107,59 @@ async function readUnlessNodeLost<K extends NodeSurveyKey>(
 function claimIfDue(node: NodeRecord, bootByAddress: Map<string, string>): boolean {
   if (node.contact.state === 'failing') bootByAddress.delete(node.address);
   if (!isReadyForSurvey(node)) return false;
-  const boot = String(getBootMarker(node));
+  // What a booting node reports may be incomplete.
+  const boot = `${getBootMarker(node)} ${getLastValue(node.facts.machineStatus)?.stage === 'booting'}`;
   if (bootByAddress.get(node.address) === boot) return false;
   bootByAddress.set(node.address, boot);
   return true;
+}
+
+/** On a struggling cluster, a node that was read before is left alone until it has booted. */
+const isLeftToBoot = ({ cluster, survey }: NodeReaderOptions, { address, contact, facts }: NodeRecord): boolean =>
+  cluster.getState().isStruggling === true &&
+  contact.state === 'answering' &&
+  getLastValue(facts.machineStatus)?.stage === 'booting' &&
+  address in survey.getState().nodes;
+
+/** The nodes of a small cluster wait for those that have just responded, so that one call reads them all. */
+function listNodesToScan(options: NodeReaderOptions): readonly NodeRecord[] {
+  const nodes = selectNodes(options.cluster.getState().nodes);
+  const isArriving = (node: NodeRecord): boolean => node.contact.state === 'answering' && !isReadyForSurvey(node);
+  if (nodes.length <= maxNodesToReread && nodes.some(isArriving)) return [];
+  return nodes.filter((node) => !isLeftToBoot(options, node));
 }
 
 const groupByDeviceFact = (nodes: readonly NodeRecord[]) =>
   deviceFacts
     .map((fact) => ({ fact, needing: nodes.filter((node) => listNeededDeviceFacts(node).includes(fact)) }))
     .filter(({ needing }) => needing.length > 0);
+
+const planSurveyBatches = (nodes: readonly NodeRecord[], facts: readonly NodeSurveyKey[]) =>
+  facts.flatMap((fact) =>
+    (changingSurveyFacts.includes(fact) ? [nodes.map(({ address }) => address)] : groupByTalosMinor(nodes))
+      .flatMap((group) => splitIntoChunks(group, batchSizeByFact[fact]))
+      .map((batch) => ({ fact, batch })),
+  );
+
+/** Pairs each fact with the nodes on which it may have changed, or could not be read. */
+const listOutdatedFacts = (survey: PlanSurvey, nodes: readonly NodeRecord[]) =>
+  [...cheapSurveyFacts, ...deviceFacts]
+    .map((fact) => ({
+      fact,
+      needing: nodes.filter(
+        ({ address }) => changingSurveyFacts.includes(fact) || getLoadError(getNodeSurvey(survey, address)[fact]),
+      ),
+    }))
+    .filter(({ needing }) => needing.length > 0);
+
+const isAnswering = (cluster: ClusterStore, address: string): boolean =>
+  cluster.getState().nodes.byId[address]?.contact.state === 'answering';
+
+function isNodeGone(cluster: ClusterStore, address: string): boolean {
+  const { nodes, patienceMs } = cluster.getState();
+  const node = nodes.byId[address];
+  return !node || hasContactTimedOut(node, Date.now(), patienceMs);
+}
 
 export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyReader {
   const { survey, cluster, signal, onIdle } = options;
@@ -132,14 +185,7 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
     }, retryDelayMs);
   }
 
-  function isGone(address: string): boolean {
-    const { nodes, patienceMs } = cluster.getState();
-    const node = nodes.byId[address];
-    return !node || hasContactTimedOut(node, Date.now(), patienceMs);
-  }
-
-  const isAnswering = (address: string): boolean =>
-    cluster.getState().nodes.byId[address]?.contact.state === 'answering';
+  const isGone = (address: string): boolean => isNodeGone(cluster, address);
 
   async function readBatch<K extends NodeSurveyKey>(fact: K, addressesToRead: readonly string[]): Promise<void> {
     const batch = addressesToRead.filter((address) => !isGone(address));
@@ -152,7 +198,7 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
     if (signal.aborted) return;
     if (reading === 'ended') return readBatch(fact, batch);
     const late = [...reading.errors].filter(([, error]) => isConnectionTimeout(error)).map(([address]) => address);
-    const hung = batch.length > 1 ? late.filter(isAnswering) : [];
+    const hung = batch.length > 1 ? late.filter((address) => isAnswering(cluster, address)) : [];
     updateSurvey(survey, (state) => withNodeFact(state, fact, toResultsByAddress(reading, hung), Date.now()));
     const failed = [...reading.errors].filter(([, error]) => error.connection);
     scheduleRetry(failed.flatMap(([address]) => (hung.includes(address) ? [] : [address])));
@@ -164,9 +210,7 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
     activeReads++;
     const past = options.readPast?.();
     if (past) updateSurvey(survey, (state) => ({ ...state, past }));
-    const batches = groupByTalosMinor(nodes).flatMap((group) =>
-      factsToRead.flatMap((fact) => splitIntoChunks(group, batchSizeByFact[fact]).map((batch) => ({ fact, batch }))),
-    );
+    const batches = planSurveyBatches(nodes, factsToRead);
     await Promise.all(batches.map(({ fact, batch }) => readBatch(fact, batch)));
     activeReads--;
     if (activeReads > 0 || signal.aborted) return;
@@ -180,7 +224,7 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
   function scan(isAgain = false): void {
     const { nodes } = cluster.getState();
     updateSurvey(survey, (state) => retainSurveyNodes(state, nodes.ids));
-    const due = selectNodes(nodes).filter((node) => claimIfDue(node, bootByAddress));
+    const due = listNodesToScan(options).filter((node) => claimIfDue(node, bootByAddress));
     const isCheap = isAgain && due.length > maxNodesToReread;
     if (due.length > 0) void read(due, isCheap ? cheapSurveyFacts : commonSurveyFacts);
     if (!isCheap) for (const { address } of due) withDevices.delete(address);
@@ -189,7 +233,13 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
     for (const { fact, needing } of groupByDeviceFact(unread)) void read(needing, [fact]);
   }
 
-  function again(): void {
+  function again(isBrief = false): void {
+    if (isBrief && activeReads === 0) {
+      const nodes = selectNodes(cluster.getState().nodes).filter(isReadyForSurvey);
+      for (const { fact, needing } of listOutdatedFacts(survey.getState(), nodes)) void read(needing, [fact]);
+      scan();
+      return;
+    }
     isRereadRequested = activeReads > 0;
     if (isRereadRequested) return;
     const isAgain = bootByAddress.size > 0;
@@ -198,7 +248,9 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
   }
 
   const isUnread = (node: NodeRecord): boolean =>
-    node.contact.state === 'answering' && (!bootByAddress.has(node.address) || hasUnreadDevices(node));
+    node.contact.state === 'answering' &&
+    !isLeftToBoot(options, node) &&
+    (!bootByAddress.has(node.address) || hasUnreadDevices(node));
 
   return {
     scan: () => scan(),

@@ -146,7 +146,7 @@ const maxDiagnosisAgeMs = 5 * minuteMs;
 
 /** A session lasts from one `start` to the next `stop`. */
 interface SurveySession {
-  /** Unless `isForced`, a recent diagnosis without problems is kept. */
+  /** Unless `isForced`, it keeps what lasts for a boot, and a diagnosis that is recent or would burden the cluster. */
   readonly again: (isForced?: boolean) => void;
   readonly readAgain: SurveyReader['readAgain'];
   readonly pull: SurveyReader['pull'];
@@ -186,10 +186,10 @@ function startSurveySession(
   });
   return {
     again(isForced = false) {
-      nodes.again();
+      nodes.again(!isForced);
       clusterReader.again();
-      if (isForced || survey.getState().diagnosed?.length || Date.now() - diagnosedAt > maxDiagnosisAgeMs)
-        void doctor.begin();
+      const isDue = survey.getState().diagnosed?.length || Date.now() - diagnosedAt > maxDiagnosisAgeMs;
+      if (isForced || (isDue && !cluster.getState().isStruggling)) void doctor.begin();
     },
     readAgain: clusterReader.readAgain,
     pull: createImagePuller({ ...parts, survey, isReadOnly: () => cluster.getState().readOnly }),
@@ -225,7 +225,7 @@ export function createSurveyReader(options: SurveyReaderOptions): SurveyReader {
   function start(): void {
     if (session) return;
     session = startSurveySession(options, kubeconfig, notifyIfComplete);
-    session.again();
+    session.again(true);
   }
 
   function whenComplete(): Promise<void> {

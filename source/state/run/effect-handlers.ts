@@ -60,6 +60,8 @@ export interface QuorumCheckResult {
  * failure. Once its signal is aborted, a handler starts nothing new, ends its child processes and settles soon.
  */
 export interface EffectHandlers {
+  /** Lengthens the interval between observations while the cluster struggles. */
+  readonly stretchInterval: (ms: number) => number;
   readonly requestLease: (
     run: RunState,
     action: LeaseRequest['action'],

@@ -46,12 +46,12 @@ export function createRunNodeWatcher(context: EffectContext): RunNodeWatcher {
 
   /** Polls slow down while nothing changes, since events and talosctl's exit end the wait. A trial has no time for that. */
   function getIntervalMs(): number {
-    if (state().phase !== 'working') return limits.observeFailed;
+    if (state().phase !== 'working') return handlers.stretchInterval(limits.observeFailed);
     const { before, observation } = getCurrentStep(state())?.nodeState ?? {};
     if (before?.configuration || !observation) return limits.observe;
     // The live view is also trying a silent node.
     const maxMs = observation.answers ? limits.observeCalm : limits.observeCalm / 2;
-    return Math.max(limits.observe, Math.min(maxMs, 4 * (now() - changedAt)));
+    return handlers.stretchInterval(Math.max(limits.observe, Math.min(maxMs, 4 * (now() - changedAt))));
   }
 
   function waitForNextPoll(signal: AbortSignal): Promise<void> {

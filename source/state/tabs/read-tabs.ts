@@ -2,6 +2,7 @@ import type { Failure } from '../../domain/failure.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { isSingleNodeCommand } from '../../talosctl/commands.ts';
+import type { QueueOptions } from '../../talosctl/runner.ts';
 import { getPart, getPartCommand, getPartTimeout, type PartRequest } from '../../talosctl/tabs/parts.ts';
 import { groupByTalosMinor, maxNodesPerCall, splitHungBatch, splitIntoChunks } from '../batches.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
@@ -22,6 +23,7 @@ const callsPerPart = 3;
 const nodesPerGetLimits = { min: 25, max: 250 };
 
 export interface ReadTabsOptions {
+  readonly queue?: QueueOptions;
   readonly client: Pick<TalosClient, 'readPart'>;
   readonly readFromNodes: FailoverChannel['readFromNodes'];
   readonly signal: AbortSignal;
@@ -62,7 +64,7 @@ function planRetryGroups({ nodes, hasResponse }: TimedOutNodes): readonly (reado
 export async function readTabs(
   nodes: readonly NodeRecord[],
   parts: readonly PartRequest[],
-  { client, readFromNodes, signal, now }: ReadTabsOptions,
+  { client, readFromNodes, signal, now, queue }: ReadTabsOptions,
   before: ReadonlyMap<string, TabsState> = new Map(),
 ): Promise<ReadonlyMap<string, TabsState>> {
   const states = new Map(nodes.map(({ address }) => [address, before.get(address) ?? { ...emptyTabsState, address }]));
@@ -74,6 +76,7 @@ export async function readTabs(
   async function readGroup(group: readonly string[], part: PartRequest): Promise<TimedOutNodes> {
     const reading = await readFromNodes(group, (targets, via) => client.readPart(part, targets, via), {
       signal,
+      ...queue,
       ...getPartTimeout(part.part),
     });
     for (const address of group) {
@@ -94,9 +97,9 @@ export async function readTabs(
       if (error !== null) saveResult(node.address, part, { problem: error });
       return error === null;
     });
-    let groups = groupByTalosMinor(targets).flatMap((group) =>
-      splitIntoChunks(group, getBatchSize(part, targets.length)),
-    );
+    let groups = (
+      getPartCommand(part)[0] === 'get' ? groupByTalosMinor(targets) : [targets.map(({ address }) => address)]
+    ).flatMap((group) => splitIntoChunks(group, getBatchSize(part, targets.length)));
     while (groups.length > 0) {
       const late = await Promise.all(groups.map((group) => readGroup(group, part)));
       // If several groups get no response at all, the cause is not a single hanging node.

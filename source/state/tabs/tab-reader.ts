@@ -8,6 +8,7 @@ import type { StreamResult } from '../../talosctl/runner.ts';
 import type { PerItemPart, StreamPart } from '../../talosctl/tabs/part.ts';
 import { getPart, getPartTimeout, type PartRequest } from '../../talosctl/tabs/parts.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
+import { stretchInterval } from '../fully-read.ts';
 import { abortableDelay } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';
 import {
@@ -207,7 +208,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
       const isResponding = await readAll(requested, isRefresh && isFirst, signal);
       if (everyMs === null || signal.aborted) return;
       const delayMs = isResponding ? getEarlyReadDelayMs(requested, isFirst) : Math.max(everyMs, silentNodeIntervalMs);
-      await abortableDelay(delayMs ?? everyMs, signal);
+      await abortableDelay(delayMs ?? stretchInterval(cluster, everyMs), signal);
     }
   }
 

@@ -150,6 +150,7 @@ function recordLiveView({ cluster, now }: TimelineRecorderOptions, record: () =>
   let publishedAt: number | null = null;
   let isRequesting = false;
   let isReading = true;
+  let isAskedFor = false;
 
   function publish(): void {
     if (running.signal.aborted) return;
@@ -168,6 +169,9 @@ function recordLiveView({ cluster, now }: TimelineRecorderOptions, record: () =>
   }
 
   function readIfDue(): void {
+    // The history stays on the nodes. Only the user's request does not wait.
+    if (cluster.getState().isStruggling && !isAskedFor) return;
+    isAskedFor = false;
     if (pending === null || (pending.size > 0 && now() - requestedAt >= minuteMs)) {
       void readHistory(pending);
       [pending, requestedAt] = [new Set(), now()];
@@ -191,7 +195,7 @@ function recordLiveView({ cluster, now }: TimelineRecorderOptions, record: () =>
   }
 
   function refresh(): void {
-    pending = null;
+    [pending, isAskedFor] = [null, true];
     scheduleTick();
   }
 

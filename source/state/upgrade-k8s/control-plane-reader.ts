@@ -1,4 +1,5 @@
 import { toCanonicalHost } from '../../domain/address.ts';
+import { minuteMs } from '../../domain/duration.ts';
 import type { ApiServerStatus } from '../../domain/preflight/survey.ts';
 import type { StaticPod } from '../../domain/tabs/containers.ts';
 import {
@@ -9,9 +10,10 @@ import {
 } from '../../domain/upgrade-k8s/serving.ts';
 import type { ControlPlaneStatus } from '../../domain/upgrade-k8s/step-blockers.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
+import { defaultApiServerPort } from '../../talosctl/survey-client.ts';
 import type { ClusterFeed } from '../feed/feed.ts';
 import type { ApiServerProberOptions } from '../health/probe-api-servers.ts';
-import { defaultApiServerPort, readApiServerPorts } from '../preflight/api-ports.ts';
+import { readApiServerPorts } from '../preflight/api-ports.ts';
 import { fetchAdminKubeconfig, type SurveyReader } from '../preflight/survey.ts';
 import { selectMembers } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
@@ -21,6 +23,9 @@ const readTimeoutMs = 20_000;
 const readyzTimeoutMs = 8000;
 /** This short timeout applies until a server first responds, so that a firewall cannot delay every check. */
 const firstConnectTimeoutMs = 3000;
+
+/** A struggling cluster's configurations are not read again each time that a server is silent. */
+const minPortAgeMs = 3 * minuteMs;
 
 export interface ControlPlaneReaderOptions {
   readonly cluster: ClusterStore;
@@ -42,34 +47,31 @@ export interface ControlPlaneReader {
   readonly readServer: (address: string, pods: MaybeStaticPods, signal: AbortSignal) => Promise<ApiServerState>;
   /** Reads every control plane, including those outside a fixed node list, which it finds in etcd's member list. */
   readonly readAll: (signal: AbortSignal) => Promise<readonly ControlPlaneStatus[]>;
-  /** Works like `readAll`, but returns only whether each API server is serving. */
-  readonly readServers: (signal: AbortSignal) => Promise<readonly ApiServerStatus[]>;
+  /** Works like `readAll`, but returns only whether each API server is serving. `isRepeated` accepts recent pods if every server can be asked itself. */
+  readonly readServers: (signal: AbortSignal, isRepeated?: boolean) => Promise<readonly ApiServerStatus[]>;
 }
 
 export function createControlPlaneReader(options: ControlPlaneReaderOptions): ControlPlaneReader {
   const { cluster, client, feed, survey, requestReadyz, now } = options;
   /** Each entry has the form "address port". */
   const responded = new Set<string>();
-  const ports = new Map<string, number>();
 
-  async function readPods(addresses: readonly string[], signal: AbortSignal) {
+  async function readPods(addresses: readonly string[], signal: AbortSignal, maxAgeMs = 0) {
     const { values } = await feed.readFromNodes(
       addresses,
       (targets, via) => client.readPart({ part: 'staticPods', args: [] }, targets, via),
-      { signal, timeoutMs: readTimeoutMs, priority: 'guard' },
+      { signal, timeoutMs: readTimeoutMs, priority: 'guard', maxAgeMs },
     );
     return values as ReadonlyMap<string, readonly StaticPod[]>;
   }
 
   async function readPort(address: string, signal: AbortSignal): Promise<number> {
-    const portsByAddress = await readApiServerPorts(
+    await readApiServerPorts(
       [address],
       { client, readFromNodes: feed.readFromNodes },
       { signal, timeoutMs: readTimeoutMs },
     );
-    const port = portsByAddress.get(address);
-    if (port !== undefined) ports.set(address, port);
-    return ports.get(address) ?? defaultApiServerPort;
+    return client.getApiServerPort(address)?.port ?? defaultApiServerPort;
   }
 
   async function probe(address: string, port: number, signal: AbortSignal): Promise<ReadyzResult> {
@@ -90,23 +92,25 @@ export function createControlPlaneReader(options: ControlPlaneReaderOptions): Co
   }
 
   async function readServer(address: string, pods: MaybeStaticPods, signal: AbortSignal): Promise<ApiServerState> {
-    const known = ports.get(address);
-    let port = known ?? (await readPort(address, signal));
+    const known = client.getApiServerPort(address);
+    let port = known?.port ?? (await readPort(address, signal));
     let readyz = await probe(address, port, signal);
-    if (readyz.kind === 'silent' && known !== undefined) {
+    const isRecent = cluster.getState().isStruggling && now() - (known?.at ?? 0) < minPortAgeMs;
+    if (readyz.kind === 'silent' && known !== undefined && !isRecent) {
       // A new configuration may have changed the port.
       port = await readPort(address, signal);
-      if (port !== known) readyz = await probe(address, port, signal);
+      if (port !== known.port) readyz = await probe(address, port, signal);
     }
     return assessApiServerState({ readyz, hasResponded: responded.has(`${address} ${port}`), pods, now: now() });
   }
 
-  async function readAll(signal: AbortSignal): Promise<readonly ControlPlaneStatus[]> {
+  async function readAll(signal: AbortSignal, isRepeated = false): Promise<readonly ControlPlaneStatus[]> {
     const members = selectMembers(cluster.getState());
-    const all = await readPods(
-      members.flatMap(({ address }) => address ?? []),
-      signal,
+    const addresses = members.flatMap(({ address }) => address ?? []);
+    const canAskAll = addresses.every((address) =>
+      responded.has(`${address} ${client.getApiServerPort(address)?.port}`),
     );
+    const all = await readPods(addresses, signal, isRepeated && canAskAll ? minuteMs : 0);
     const noAddress = { kind: 'unasked', reason: 'its address is unknown' } as const;
     return Promise.all(
       members.map(async ({ name, address }) => {
@@ -125,8 +129,8 @@ export function createControlPlaneReader(options: ControlPlaneReaderOptions): Co
     readPods: async (address, signal) => (await readPods([address], signal)).get(address),
     readServer,
     readAll,
-    readServers: async (signal) =>
-      (await readAll(signal)).map(({ name, address, pods, server }) => ({
+    readServers: async (signal, isRepeated) =>
+      (await readAll(signal, isRepeated)).map(({ name, address, pods, server }) => ({
         name,
         address,
         ...assessApiServerReliability(server, pods, now()),

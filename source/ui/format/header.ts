@@ -194,6 +194,7 @@ function buildHeaderParts(state: ClusterState, isConnecting: boolean, health: He
   const late = selectClusterDataAge(state);
   const expiry = describeExpiry(state.certificateNotAfter, state.clock);
   const endpoint = state.endpoint && `via ${state.endpoint}${selectIsVirtualEndpoint(state) ? ' (virtual)' : ''}`;
+  const paused = state.isStruggling ? 'graphs paused' : null;
   const { jump } = state;
   const notices = selectReleaseNotices(state);
   return [
@@ -208,7 +209,7 @@ function buildHeaderParts(state: ClusterState, isConnecting: boolean, health: He
     ...optionalPart('read-only', 'right', state.readOnly ? 'read-only' : null),
     ...optionalPart('role', 'right', limitedRolesText(state.roles)),
     ...optionalPart('certificate', 'right', expiry && `cert ${expiry}`),
-    ...optionalPart('lateness', 'right', late && `data ${late} old`),
+    ...optionalPart('lateness', 'right', late ? `data ${late} old` : paused),
     ...(isConnecting
       ? optionalPart('health', 'right', 'connecting')
       : [...etcdParts(selectEtcd(state), selectEtcdDoubt(state)), ...healthParts(state, health)]),

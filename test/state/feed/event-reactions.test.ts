@@ -35,11 +35,13 @@ describe('reactions to events', () => {
     release = Promise.withResolvers();
     release.resolve();
   });
-  const reactions = () =>
-    createEventReadScheduler((fact, nodes) => {
+  function reactions() {
+    const { add, stop } = createEventReadScheduler((fact, nodes) => {
       reads.push(`${fact} ${nodes.join()}`);
       return release.promise;
     });
+    return { stop, add: (events: NodeEvent[]) => events.map((one) => add(String(one.node), listFactsAffectedBy(one))) };
+  }
 
   it('read each affected fact once per burst, for all its nodes together', async () => {
     const { add } = reactions();
@@ -47,13 +49,6 @@ describe('reactions to events', () => {
     add([event('ServiceStateEvent', 'apid'), event('PhaseEvent', 'x', 'c')]);
     await pass(100);
     expect(reads).toEqual(['services a,b', 'machineStatus a,b']);
-  });
-
-  it('ignore events without a node', async () => {
-    const { add } = reactions();
-    add([event('MachineStatusEvent', 'RUNNING', null)]);
-    await pass(10_000);
-    expect(reads).toEqual([]);
   });
 
   it('wait for pending reads, and throttle reads during an event storm', async () => {

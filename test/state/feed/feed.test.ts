@@ -54,11 +54,11 @@ describe('a healthy cluster', () => {
     ]);
   });
 
-  it('uses one endpoint after the start', async () => {
+  it('shares its calls among all endpoints', async () => {
     lab = startLab();
     await pass(second);
     const used = new Set(lab.runner.calls.slice(3).map(({ text }) => text.split(' -e ')[1]));
-    expect(used).toEqual(new Set([lab.state().endpoint]));
+    expect(used).toEqual(new Set(addresses));
   });
 
   it('keeps node objects whose values did not change, poll after poll', async () => {
@@ -196,7 +196,7 @@ describe('a node that goes down later', () => {
     await pass(6 * second);
     const versions = lab.runner.calls
       .slice(before)
-      .filter(({ text }) => text === `version --json -n ${intel} -e ${lab.state().endpoint}`);
+      .filter(({ text }) => text.startsWith(`version --json -n ${intel} -e `));
     expect(versions).toHaveLength(1);
     expect(selectNodeVerdict(lab.node(intel))).toMatchObject({ health: 'degraded' });
   });

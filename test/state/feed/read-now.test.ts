@@ -30,20 +30,13 @@ async function readNow(longest = 60_000): Promise<number | null> {
 }
 
 describe('readNow', () => {
-  it('makes a fresh read of every fact from all nodes', async () => {
+  it('makes a fresh read of every fact that can change, from all nodes', async () => {
     await begin();
     const at = Date.now();
     const took = await readNow(1000);
     expect(took).not.toBeNull();
     const calls = lab.runner.calls.filter((call) => call.at >= at && call.at <= at + (took ?? 0));
-    for (const words of [
-      'get machinestatus',
-      'version',
-      'service',
-      'get nodestatus',
-      'get extensions',
-      'etcd status',
-    ]) {
+    for (const words of ['get machinestatus', 'version', 'service', 'get nodestatus', 'etcd status']) {
       expect(
         calls.some(({ text }) => text.startsWith(words) && [ryzen, intel, m1mac].every((node) => text.includes(node))),
         words,

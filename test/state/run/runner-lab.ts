@@ -54,6 +54,7 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
   const snapshot = { path: '/snapshots/etcd.db', bytes: 1234, sha256: 'ab' };
   return {
     calls,
+    stretchInterval: (ms) => ms,
     async prepare(_state, tell, signal) {
       calls.push('prepare');
       tell('taking an etcd snapshot');

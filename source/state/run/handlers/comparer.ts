@@ -27,6 +27,7 @@ import type {
   RunState,
   WorkloadReport,
 } from '../../../domain/run/types.ts';
+import { stretchInterval } from '../../fully-read.ts';
 import { waitSpeed } from '../../pause.ts';
 import type { ControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
 import type { HandlerOptions, StepCheckResult } from '../effect-handlers.ts';
@@ -101,7 +102,7 @@ export class Comparer {
   }
 
   #isHardwareOld(): boolean {
-    return this.#options.now() - this.#hardware.at >= hardwareIntervalMs;
+    return this.#options.now() - this.#hardware.at >= stretchInterval(this.#options.cluster, hardwareIntervalMs);
   }
 
   async #readInput(

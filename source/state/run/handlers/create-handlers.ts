@@ -10,6 +10,7 @@ import type { RunAction, RunPlan, RunPlanNode, RunState } from '../../../domain/
 import { manifestsReminderLines } from '../../../domain/upgrade-k8s/manifests.ts';
 import { runGateCommand } from '../../../run-step/run-gate.ts';
 import { splitIntoChunks } from '../../batches.ts';
+import { stretchInterval } from '../../fully-read.ts';
 import { selectNodes } from '../../selectors.ts';
 import { buildBundleFileName, canEncryptBundles, collectBundle } from '../../support/support-bundle.ts';
 import { createControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
@@ -115,6 +116,7 @@ export function createEffectHandlers(
       );
     },
     ...checker,
+    stretchInterval: (ms) => stretchInterval(options.cluster, ms),
     ...createOtherRunHandlers(options),
     checkQuorum: (run, node, ...rest) => checkQuorumWithoutNode(options, now(run), currentNode(node), ...rest),
     assessPeers: (node, action) =>

@@ -9,6 +9,7 @@ import type { NodeObservation, RunPlanNode, RunState, RunTask, StateBeforeStep }
 import type { Reading, RequestOptions } from '../../../talosctl/reading.ts';
 import { isNoResponseError } from '../../../talosctl/reading.ts';
 import { defaultCallTimeoutMs } from '../../call-limits.ts';
+import { stretchInterval } from '../../fully-read.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 import { checkMemberRemoved, observeEtcdMember } from './etcd-members.ts';
 import { getCurrentPlanInput } from './read.ts';
@@ -41,7 +42,7 @@ async function readStatusViaAnyEndpoint(
   for (let tries = 0; tries < maxEndpointAttempts && !signal.aborted; tries += 1) {
     const { endpoint } = chooseEndpointForNode(address, { ...input, endpoints });
     if (endpoint === null) return fallback;
-    const via = { endpoint, timeoutMs: statusTimeoutMs, signal };
+    const via = { endpoint, timeoutMs: statusTimeoutMs, priority: 'guard', signal } as const;
     const reading = await client.readFact('machineStatus', [address], via);
     if (reading.endpointFailure === null) return { reading, via };
     // If the node rather than the endpoint may have failed, this result is used unless another endpoint works.
@@ -96,6 +97,7 @@ async function readFacts(
   options: HandlerOptions,
   { address }: RunPlanNode,
   { before, isMember, known }: { before: StateBeforeStep | null; isMember: boolean; known: ObservedFacts | undefined },
+  isEnough: (facts: ObservedFacts) => boolean,
   via: RequestOptions & { readonly signal: AbortSignal },
 ): Promise<ObservedFacts> {
   const { client, feed, cluster } = options;
@@ -104,9 +106,13 @@ async function readFacts(
     feed.note(fact, values);
     return values.get(address);
   }
-  const [version, bootId, extensions, services, kubernetes, member, configuration] = await Promise.all([
+  const boot = Promise.all([
     known?.version ?? read('version'),
     known?.bootId ?? client.readBootId(address, via).then(({ values }) => values.get(address)),
+  ]).then(([version, bootId]): ObservedFacts => ({ version, bootId, member: isMember ? 'not known' : null }));
+  if (cluster.getState().isStruggling && isEnough(await boot)) return boot;
+  const [{ version, bootId }, extensions, services, kubernetes, member, configuration] = await Promise.all([
+    boot,
     known?.extensions ?? read('extensions'),
     read('services'),
     read('kubernetes'),
@@ -126,14 +132,21 @@ async function completeReading(
   run: RunState,
   last: ObserverMemory['last'],
   machineStatus: MachineStatus | undefined,
-  now: number,
+  options: HandlerOptions,
   read: (known: ObservedFacts | undefined) => Promise<ObservedFacts>,
 ): Promise<NonNullable<ObserverMemory['last']>> {
   const { step } = run;
+  const now = options.now();
   const key = JSON.stringify([step?.command, step?.ticket, step?.end, machineStatus?.bootMarker, machineStatus?.stage]);
   // A machine without a hardware clock may have the same marker in every boot, but no reboot is that quick.
-  const known = step && last?.key === key && now - last.at < maxInterimAgeMs ? last : undefined;
-  if (known && isVerdictFarOff(run, known.facts)) return { ...known, facts: { ...known.facts, machineStatus } };
+  const known =
+    step && last?.key === key && now - last.at < stretchInterval(options.cluster, maxInterimAgeMs) ? last : undefined;
+  const isStillStarting =
+    options.cluster.getState().isStruggling &&
+    machineStatus?.ready === false &&
+    run.nodes[run.at]?.observation?.workloads?.state === 'starting';
+  if (known && (isStillStarting || isVerdictFarOff(run, known.facts)))
+    return { ...known, facts: { ...known.facts, machineStatus } };
   return { key, at: now, facts: { ...(await read(known?.facts)), machineStatus } };
 }
 
@@ -170,8 +183,10 @@ export async function observeRunNode(
   }
   feed.note('machineStatus', first.reading.values);
   const slowVia = { ...via, timeoutMs: defaultCallTimeoutMs, signal };
-  const current = await completeReading(run, last, first.reading.values.get(address), options.now(), (known) =>
-    readFacts(options, node, { before, isMember, known }, slowVia),
+  const machineStatus = first.reading.values.get(address);
+  const isEnough = (facts: ObservedFacts): boolean => isVerdictFarOff(run, { ...facts, machineStatus });
+  const current = await completeReading(run, last, machineStatus, options, (known) =>
+    readFacts(options, node, { before, isMember, known }, isEnough, slowVia),
   );
   memory.last = signal.aborted ? undefined : current;
   const observation = buildObservation(current.facts);

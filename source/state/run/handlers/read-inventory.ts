@@ -29,6 +29,8 @@ export interface MachineReadings {
 
 export const noMachineReadings: MachineReadings = { parts: new Map(), servers: new Map() };
 
+const maxSharedAgeMs = { baseline: 60_000, interim: 15_000 };
+
 const hardwareParts: readonly PartName[] = ['kernelLog', 'disks', 'volumes', 'links', 'wantedLinks', 'diskHealth'];
 
 const listConfiguredModules = (
@@ -48,7 +50,13 @@ export async function readMachines(
 ): Promise<MachineReadings> {
   const { cluster, client, feed, now } = options;
   let { parts } = before;
-  async function read(names: readonly PartName[], from: readonly InventoryTarget[]): Promise<void> {
+  // A baseline follows a check, which has read some of this. A reading that decides is always fresh.
+  const isBaseline = targets.every(({ baseline }) => !baseline);
+  const sharedAgeMs =
+    cluster.getState().isStruggling && (isBaseline || !isFull)
+      ? maxSharedAgeMs[isBaseline ? 'baseline' : 'interim']
+      : 0;
+  async function read(names: readonly PartName[], from: readonly InventoryTarget[], maxAgeMs = 0): Promise<void> {
     // The live view may not have noticed yet that the node is back.
     const records = from
       .flatMap(({ node }) => cluster.getState().nodes.byId[node.address] ?? [])
@@ -56,7 +64,12 @@ export async function readMachines(
     const requests = names.map((part) => ({ part, args: [] }));
     parts = new Map([
       ...parts,
-      ...(await readTabs(records, requests, { client, readFromNodes: feed.readFromNodes, signal, now }, parts)),
+      ...(await readTabs(
+        records,
+        requests,
+        { client, readFromNodes: feed.readFromNodes, signal, now, queue: { maxAgeMs } },
+        parts,
+      )),
     ]);
   }
   const getDetail = ({ node }: InventoryTarget) => createDetailsLookup(parts.get(node.address));
@@ -65,6 +78,7 @@ export async function readMachines(
     targets.filter(
       ({ baseline }) => baseline?.items.some(({ kind }) => kind === 'static pod' || kind === 'API server') ?? true,
     ),
+    sharedAgeMs,
   );
   if (isFull) {
     await read(hardwareParts, targets);
@@ -77,6 +91,7 @@ export async function readMachines(
     await read(
       ['mounts'],
       targets.filter((one) => !one.baseline || withErrors.includes(one)),
+      sharedAgeMs,
     );
     await read(['systemDisk'], withErrors);
   }

@@ -58,7 +58,7 @@ describe('a plan that names a node by a virtual IP', () => {
 });
 
 describe('the preflight of one node', () => {
-  it('uses only values read after it started', async () => {
+  it('reads everything again that can change within a boot', async () => {
     const { lab, state } = await prepared();
     const at = Date.now();
     const { blocked, found, checks } = await check(lab, state);
@@ -75,12 +75,9 @@ describe('the preflight of one node', () => {
       'service ',
       'get nodestatus',
       'get kubeletspec',
-      'get extensions',
       'etcd status',
-      'get etcdmember',
       'etcd members',
       'get members',
-      'get securitystate',
       'image list',
       'health ',
       'read /proc/sys/kernel/random/boot_id',
@@ -228,7 +225,7 @@ describe('a check with slow reads', () => {
 
   it('blocks after the timeout, and names the pending nodes', async () => {
     const { lab, state } = await prepared();
-    lab.intercept = ({ command }) => (command[1] === 'securitystate' ? hangs : undefined);
+    lab.intercept = ({ command }) => (command[1] === 'machineconfig' ? hangs : undefined);
     const { blocked, found } = await check(lab, state);
     expect(blocked).toEqual(['reading what the plan needs timed out (180 s), waiting for ryzen, intel, m1mac']);
     expect(found).toBeNull();

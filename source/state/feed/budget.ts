@@ -1,0 +1,126 @@
+import { minuteMs } from '../../domain/duration.ts';
+import type { ReadPace } from '../../talosctl/read-pace.ts';
+import type { ReadPriority } from '../../talosctl/runner.ts';
+import { waitSpeed } from '../pause.ts';
+import type { ClusterStore } from '../store.ts';
+import { updateStore } from '../store.ts';
+
+/** A slow cluster may only be far away. It struggles if its health checks time out too, or a run keeps it busy. */
+type ClusterLoad = 'quick' | 'slow' | 'struggling';
+
+/** Nobody waits for these reads. Guards and what the user asks for start at once, but count. */
+type RoutinePriority = Extract<ReadPriority, 'health' | 'background'>;
+
+/** A routine read starts while the whole program has made fewer calls than this in the last minute. */
+const maxCallsPerMinute: Readonly<Record<ClusterLoad, Readonly<Record<RoutinePriority, number>>>> = {
+  quick: { health: 300, background: 200 },
+  slow: { health: 30, background: 20 },
+  struggling: { health: 7, background: 0 },
+};
+
+/** However much the others spend, one read of each priority starts this often, unless its limit is 0. */
+const maxTurnIntervalMs = 30_000 / waitSpeed;
+
+/** A cluster struggles for this long after a health check has timed out. */
+const recoveryMs = 3 * minuteMs;
+const reviewIntervalMs = 1000 / waitSpeed;
+
+/** The one budget for all calls to a cluster. */
+export interface CallBudget {
+  /** Resolves when a read may start, or when the signal aborts. */
+  awaitTurn(priority: RoutinePriority, signal?: AbortSignal): Promise<void>;
+  /** Publishes whether the cluster struggles. Call it after each response. */
+  update(): void;
+  noteHealthTimeout(): void;
+  setRunActive(isActive: boolean): void;
+  /** Those who still wait never get their turn. */
+  stop(): void;
+}
+
+interface Waiter {
+  readonly priority: RoutinePriority;
+  readonly since: number;
+  readonly start: () => void;
+}
+
+/** @param getScale - how many times the usual budget a large cluster, or short intervals in config.json, need */
+export function createCallBudget(
+  store: ClusterStore,
+  pace: Pick<ReadPace, 'isSlow' | 'listRecentCalls'>,
+  getScale: () => number,
+): CallBudget {
+  const waiters = new Set<Waiter>();
+  const lastTurnAt = { health: 0, background: 0 };
+  let timedOutAt = Number.NEGATIVE_INFINITY;
+  let isRunActive = false;
+  let isStopped = false;
+  /** The turns since the last review, whose calls may not have been counted yet. */
+  let granted = 0;
+  let timer: NodeJS.Timeout | undefined;
+
+  function getLoad(): ClusterLoad {
+    if (!pace.isSlow()) return 'quick';
+    return isRunActive || performance.now() - timedOutAt < recoveryMs ? 'struggling' : 'slow';
+  }
+
+  function isDue({ priority, since }: Waiter): boolean {
+    const waitedMs = performance.now() - Math.max(since, lastTurnAt[priority]);
+    const limit = maxCallsPerMinute[getLoad()][priority] * getScale() * waitSpeed;
+    return pace.listRecentCalls().length + granted < limit || (limit > 0 && waitedMs >= maxTurnIntervalMs);
+  }
+
+  function review(): void {
+    if (isStopped) return;
+    for (const priority of ['health', 'background'] as const) {
+      for (const waiter of waiters) {
+        if (waiter.priority !== priority || !isDue(waiter)) continue;
+        granted++;
+        lastTurnAt[priority] = performance.now();
+        waiter.start();
+      }
+    }
+    if (waiters.size + granted === 0) return;
+    timer ??= setTimeout(() => {
+      timer = undefined;
+      granted = 0;
+      review();
+    }, reviewIntervalMs);
+  }
+
+  function update(): void {
+    const isStruggling = getLoad() === 'struggling';
+    updateStore(store, (state) =>
+      isStruggling === (state.isStruggling ?? false) ? state : { ...state, isStruggling },
+    );
+  }
+
+  return {
+    async awaitTurn(priority, signal) {
+      if (signal?.aborted) return;
+      const { promise, resolve } = Promise.withResolvers<void>();
+      const waiter = { priority, since: performance.now(), start };
+      function start(): void {
+        waiters.delete(waiter);
+        signal?.removeEventListener('abort', start);
+        resolve();
+      }
+      signal?.addEventListener('abort', start);
+      waiters.add(waiter);
+      review();
+      await promise;
+    },
+    update,
+    noteHealthTimeout() {
+      timedOutAt = performance.now();
+      update();
+    },
+    setRunActive(isActive) {
+      isRunActive = isActive;
+      update();
+    },
+    stop() {
+      isStopped = true;
+      clearTimeout(timer);
+    },
+  };
+}
