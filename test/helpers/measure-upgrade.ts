@@ -46,7 +46,8 @@ async function startRun(program: WholeProgram): Promise<void> {
   await until(() => /▸3 preflight[^\n]*(✔ ready|▲ )/.test(text()), 'passed the preflight');
   await press('4');
   // The key is refused if a health check has just failed.
-  while (getRun(program) === null) {
+  for (let tries = 0; getRun(program) === null; tries++) {
+    if (tries === 20) throw new Error(`never started:\n${text()}`);
     await until(() => text().includes('R start run'), 'offered to start');
     await press('R');
     await pass(5000);

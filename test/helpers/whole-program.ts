@@ -15,6 +15,7 @@ import type { FirstPage, ProgramOptions } from '../../source/program/program-opt
 import { getTalosIdentity, type Transport } from '../../source/program/transport.ts';
 import { buildKubeconfig, startHttpServer } from '../../source/simulator/kubernetes-api.ts';
 import { createHomelabScenario, createPracticeCluster, type Fault } from '../../source/simulator/practice.ts';
+import { seededRandom } from '../../source/simulator/seeded-random.ts';
 import { stepSupervisorApi } from '../../source/state/run/run-tools.ts';
 import type { RunnerCall } from '../../source/talosctl/runner.ts';
 import type { Shutdown } from '../../source/terminal/shutdown.ts';
@@ -31,7 +32,7 @@ export interface StartedCall extends Pick<RunnerCall, 'command' | 'endpoint' | '
 /** @returns a function to call when talosctl has ended */
 type CallListener = (call: StartedCall) => () => void;
 
-const stepMs = 250;
+const keyIntervalMs = 250;
 const ignore = (): void => {};
 const refuse = (): never => {
   throw new Error('not simulated');
@@ -71,15 +72,28 @@ function createClock() {
     (message as { request: ClientRequest }).request.once('close', () => requests--);
   };
   subscribe('http.client.request.start', onRequest);
+  let mayImport = true;
+  async function settle(): Promise<void> {
+    do {
+      await finishFileWork();
+      if (!mayImport) continue;
+      mayImport = false;
+      await vi.dynamicImportSettled();
+      await finishFileWork();
+    } while (requests > 0);
+  }
   return {
     stop: () => unsubscribe('http.client.request.start', onRequest),
+    /** Looking for imports after every timer would be slow. They follow a key or a response. */
+    expectImports(): void {
+      mayImport = true;
+    },
     async pass(ms: number): Promise<void> {
-      for (let left = ms; left > 0; left -= stepMs) {
-        await vi.advanceTimersByTimeAsync(Math.min(left, stepMs));
-        await vi.dynamicImportSettled();
-        do await finishFileWork();
-        while (requests > 0);
-      }
+      let isOver = false;
+      setTimeout(() => {
+        isOver = true;
+      }, ms);
+      for (await settle(); !isOver; await settle()) vi.advanceTimersToNextTimer();
     },
   };
 }
@@ -162,7 +176,7 @@ interface WholeProgramOptions {
 export type WholeProgram = Awaited<ReturnType<typeof openWholeProgram>>;
 
 /** Opens the live view and its screen on three control planes, with default settings and in simulated time. */
-export async function openWholeProgram({ faults, first, onCall, seed = 0 }: WholeProgramOptions) {
+export async function openWholeProgram({ faults, first, onCall, seed = 2 }: WholeProgramOptions) {
   // React keeps the timers that it finds when it is loaded.
   await import('../../source/commands/view/screen.ts');
   const colourLevel = chalk.level;
@@ -174,12 +188,20 @@ export async function openWholeProgram({ faults, first, onCall, seed = 0 }: Whol
   const kubeconfig = (): string => buildKubeconfig(scenario.clusterName, api.url, token);
   const runner = simulatedRunner(scenario, { writesFiles: true, kubeconfig });
   const api = await startHttpServer(() => ({ world: runner.world(), token, record: runner.record }), null);
-  const setup = await createSetup(runner, onCall);
+  const { pass, stop, expectImports } = createClock();
+  const setup = await createSetup(runner, (call) => {
+    const onEnd = onCall(call);
+    return () => {
+      expectImports();
+      onEnd();
+    };
+  });
   const restoreSteps = simulateSteps(runner, onCall);
   const { viewTerminal, stdin, text } = createTerminal();
-  const { pass, stop } = createClock();
   const opening = vi.spyOn(viewSources, 'openPageSources');
   const ticking = slowDownTicks();
+  // The polls have a random jitter.
+  const random = vi.spyOn(Math, 'random').mockImplementation(() => seededRandom(Date.now()) / 2 ** 32);
   const cleanUps: (() => unknown)[] = [];
   const shutdown: Shutdown = {
     onCleanUp: (_, run) => cleanUps.unshift(run),
@@ -192,8 +214,10 @@ export async function openWholeProgram({ faults, first, onCall, seed = 0 }: Whol
   };
 
   async function until(isSo: () => boolean, what: string, maxMs = 1_200_000): Promise<void> {
-    for (const end = Date.now() + maxMs; !isSo(); await pass(stepMs))
+    for (const end = Date.now() + maxMs; !isSo(); await pass(1000)) {
       if (Date.now() > end) throw new Error(`never ${what}:\n${text()}`);
+      expectImports();
+    }
   }
 
   onTestFinished(async () => {
@@ -201,7 +225,7 @@ export async function openWholeProgram({ faults, first, onCall, seed = 0 }: Whol
     await pass(10_000);
     await closed;
     for (const undo of [stop, api.stop, restoreSteps, vi.useRealTimers, setup.remove]) undo();
-    for (const spy of [opening, ticking]) spy.mockRestore();
+    for (const spy of [opening, ticking, random]) spy.mockRestore();
     chalk.level = colourLevel;
   });
   const program = { flags: {} } as ProgramOptions;
@@ -214,7 +238,8 @@ export async function openWholeProgram({ faults, first, onCall, seed = 0 }: Whol
   async function press(keys: string): Promise<void> {
     for (const key of keys) {
       stdin.write(key);
-      await pass(stepMs);
+      expectImports();
+      await pass(keyIntervalMs);
     }
   }
   return { runner, setup, engine, upgrade, text, press, pass, until };
