@@ -156,7 +156,8 @@ describe('the latency tracker', () => {
     expect(nodesAt(300, 100)).toBe(250);
     expect(nodesAt(2700, 12)).toBe(12);
     // It is the way to the nodes that takes long.
-    expect(nodesAt(12_000, 12)).toBe(2);
+    expect(nodesAt(12_000, 12)).toBe(3);
+    expect(nodesAt(48_000, 12)).toBe(1);
   });
 
   it("subtracts the single-node latency from a batch's duration, up to half of it", () => {

@@ -16,8 +16,11 @@ export interface LatencyTracker {
 
 /** The median of this many recent responses is used, so that a few slow nodes do not skew it. */
 const sampleWindowSize = 25;
-/** A batch with fewer nodes mostly measures talosctl's start-up. */
-const minNodesPerBatch = 12;
+/** A smaller batch mostly measures talosctl's start-up, and each further call makes slow machines slower. */
+const minBatchSizes = [
+  { maxPerNodeMs: 500, nodes: 12 },
+  { maxPerNodeMs: 3000, nodes: 3 },
+];
 /** A batch is sized to take at most `ms`, by the current estimate, and to have at most `nodes` nodes. */
 const batchLimits = {
   get: { ms: 2000, nodes: 250 },
@@ -50,8 +53,7 @@ export function createLatencyTracker(): LatencyTracker {
   /** Every call includes the start-up of talosctl and the round trip to a node, so that overhead is excluded. */
   const getBatchSize = ({ ms, nodes }: { ms: number; nodes: number }): number => {
     const each = Math.max(1, estimatePerNodeMs(responseTimes.value()) ?? 1);
-    // Each further call would make slow machines slower.
-    const minNodes = Math.min(minNodesPerBatch, Math.max(1, Math.floor(batchLimits.poll.ms / 2 / each)));
+    const minNodes = minBatchSizes.find(({ maxPerNodeMs }) => each <= maxPerNodeMs)?.nodes ?? 1;
     return Math.min(nodes, Math.max(minNodes, Math.floor(ms / each)));
   };
   return {

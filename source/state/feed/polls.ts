@@ -191,13 +191,14 @@ export function createPollTasks(options: PollTaskOptions): readonly PollTask[] {
   const untilEvents = (ms: number) => (): number => (events.isLive() ? ms : ms / noEventsSpeedupFactor);
   const staticIntervalMs = poll.inventory * staticFactIntervalFactor;
 
-  /** A poll is left out if a run or an event has just had the same read. */
+  /** A poll of health is left out if a run or an event has just had the same read. */
   async function readInTurn(name: FactName, intervalMs: number, refresh: AbortSignal): Promise<boolean> {
     const priority = healthFacts.includes(name) ? 'health' : 'background';
     // Quorum guards every step, so etcd's status never waits.
     const isGuard = name === 'etcdStatus';
     const freshMs = isGuard ? intervalMs / 2 : stretchInterval(store, intervalMs / 2);
-    const isDue = (): boolean => refresh.aborted || facts.listUnread(name, performance.now() - freshMs).length > 0;
+    const isDue = (): boolean =>
+      refresh.aborted || priority === 'background' || facts.listUnread(name, performance.now() - freshMs).length > 0;
     if (!isGuard && isDue()) await budget.awaitTurn(priority, refresh);
     return !isDue() || facts.read(name, undefined, priority);
   }

@@ -33,6 +33,7 @@ const settings = {
   endpoints: ['192.0.2.1'],
   nodes: ['192.0.2.1'],
   nodesFrom: 'talosconfig',
+  poll: { etcd: 30_000 },
   roles: null,
   certificateNotAfter: null,
 } as unknown as Settings;

@@ -28,6 +28,7 @@ it('checks for an unfinished run even if the first control plane denies the clus
     },
     client: {},
     feed: {
+      setRunActive() {},
       request: async (address: string) => ({
         values: new Map(address === refusing ? [] : [[address, 'the id']]),
       }),
