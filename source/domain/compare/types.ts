@@ -1,3 +1,5 @@
+import type { NodeTraits } from '../forecast/types.ts';
+
 export const itemKinds = [
   'disk',
   'volume',
@@ -37,6 +39,7 @@ export interface NodeItem extends RecordedItem {
   /** The command whose output has the finding. */
   readonly source?: string;
   readonly stage?: string;
+  readonly isPulling?: boolean;
   readonly restarts?: number;
 }
 
@@ -50,6 +53,8 @@ export interface NodeBaseline {
   readonly sources: readonly string[];
   /** Digests of the kernel's warnings and errors. Null if its boot had already left the log. */
   readonly kernelPatterns: readonly string[] | null;
+  /** Absent if Kubernetes was not read, and in journals before version 7. */
+  readonly traits?: NodeTraits | undefined;
 }
 
 export interface CurrentInventory extends Pick<NodeBaseline, 'kubernetesName' | 'kernel' | 'extensions' | 'sources'> {
@@ -64,6 +69,9 @@ export interface CurrentInventory extends Pick<NodeBaseline, 'kubernetesName' | 
 /** The available replicas of each workload, and 1 for each budget that allows an eviction. Keys are "KIND NAMESPACE/NAME". */
 export type WorkloadBaseline = Readonly<Record<string, number>>;
 
+/** The API versions of the owners that are not in `apps/v1`, by workload. */
+export type WorkloadOwners = Readonly<Record<string, string>>;
+
 /** A pod that its owner keeps running. */
 export interface WorkloadPod {
   readonly name: string;
@@ -73,6 +81,7 @@ export interface WorkloadPod {
   /** How far it has come, e.g. "pulling". There are few stages, so a crash loop cannot look like progress for long. */
   readonly stage: string;
   readonly hasStarted: boolean;
+  readonly isPulling?: boolean;
   readonly restarts: number;
   /** It keeps crashing, even if it is ready at this moment. */
   readonly isUnstable?: boolean;
@@ -122,6 +131,10 @@ export interface Difference {
   readonly progress?: string | undefined;
   /** Only pods on nodes that the run has not touched are affected. */
   readonly isElsewhere?: boolean | undefined;
+  /** The names of the returned nodes on which a workload's pods fail. */
+  readonly failsOn?: readonly string[] | undefined;
+  /** An image is being pulled for it. */
+  readonly isPulling?: boolean | undefined;
   /** When the wait for it began, in ms since the epoch. */
   readonly since?: number | undefined;
 }

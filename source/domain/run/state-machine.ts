@@ -148,6 +148,10 @@ export function advanceRun(state: RunState, event: RunEvent): RunTransition {
       return withoutEffects({ ...state, awaitedLease: event.holder ?? undefined });
     case 'compared':
       return withoutEffects({ ...state, comparison: event.comparison });
+    case 'pod watch':
+      return withoutEffects({ ...state, podWatch: event.status });
+    case 'availability':
+      return withoutEffects(state);
     case 'cluster checked':
       return handleClusterChecked(state, event);
     case 'checked':
@@ -211,6 +215,7 @@ function handleCheckResult(before: RunState, event: RunEventOfType<'checked'>): 
     ...before,
     plan: withoutOverrides(before.plan, event.endedOverrides ?? []),
     ...(event.baseline && { workloadBaseline: { ...before.workloadBaseline, ...event.baseline } }),
+    ...(event.owners && { workloadOwners: { ...before.workloadOwners, ...event.owners } }),
   };
   if (!event.isStorageFound || state.storage) return handleChecked(state, event);
   const wasNodeDown = state.nodes.some(({ starts }) => starts > 0);

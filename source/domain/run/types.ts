@@ -1,6 +1,14 @@
 import type { ApplyMethod } from '../apply/change.ts';
 import type { StaticPodGroups } from '../apply/derived.ts';
-import type { AcceptedDifference, Comparison, NodeBaseline, RecordedItem, WorkloadBaseline } from '../compare/types.ts';
+import type {
+  AcceptedDifference,
+  Comparison,
+  NodeBaseline,
+  RecordedItem,
+  WorkloadBaseline,
+  WorkloadOwners,
+} from '../compare/types.ts';
+import type { DrainForecast } from '../forecast/types.ts';
 import type { NodeRole } from '../node.ts';
 import type { FollowUpStep, PowerCheckId, PowerOverride, PowerTask } from '../power/types.ts';
 import type { BlockerOverride, CheckId, PlannedCommand, TalosUpgradeStep, UpgradeChoices } from '../preflight/plan.ts';
@@ -139,6 +147,8 @@ export interface StateBeforeStep {
   readonly isDrainedFirst?: boolean | undefined;
   /** This is set only for a node that goes down and comes back. Journals before version 5 lack it. */
   readonly workloads?: RecordedWorkloads | undefined;
+  /** Set if the node goes down and Kubernetes was read. */
+  readonly forecast?: DrainForecast | undefined;
   /** This data has no good copy on another node, so the confirmation names it. */
   readonly onlyCopies?: readonly string[] | undefined;
   /** This is the version of the default boot entry. It is set only if it is known and not the running version. */
@@ -364,6 +374,9 @@ export interface RunState {
   readonly failedDrain?: { readonly reason: string; readonly isOverridden: boolean } | undefined;
   /** Missing until Kubernetes has been read before a node. */
   readonly workloadBaseline?: WorkloadBaseline | undefined;
+  readonly workloadOwners?: WorkloadOwners | undefined;
+  /** Once in a run, the pods that have moved to an upgraded node are watched before the next one goes down. */
+  readonly podWatch?: 'running' | 'done' | null | undefined;
   /** The latest one. It is dropped when talosctl starts on the next node. */
   readonly comparison?: Comparison | undefined;
   /** Set while another run holds the cluster's lease. */
@@ -409,6 +422,7 @@ export type RunEvent =
       readonly isStorageFound?: boolean | undefined;
       /** Only the entries that have changed. */
       readonly baseline?: WorkloadBaseline | undefined;
+      readonly owners?: WorkloadOwners | undefined;
       /** The blockers of these overrides are gone. */
       readonly endedOverrides?: readonly RunOverride[] | undefined;
     } & NodeEffectResponse)
@@ -454,6 +468,9 @@ export type RunEvent =
   | { readonly type: 'storage improved'; readonly reduced: readonly HealedStorageBlocker[] }
   | { readonly type: 'lease awaited'; readonly holder: LeaseHolder | null }
   | { readonly type: 'compared'; readonly comparison: Comparison }
+  | { readonly type: 'pod watch'; readonly status: 'running' | 'done' | null }
+  /** These workloads have lost their last ready pod, or have one again. Only the report uses it. */
+  | { readonly type: 'availability'; readonly down: readonly string[]; readonly up: readonly string[] }
   /** This is one round of the final check. Unless `isFinal` is set, it keeps waiting for the problems to clear. */
   | ({
       readonly type: 'cluster checked';

@@ -1,14 +1,15 @@
 import * as z from 'zod';
 import { differenceVerdicts, itemKinds } from '../../domain/compare/types.ts';
+import { drainOutcomes, podFates } from '../../domain/forecast/types.ts';
 import { powerCheckIds } from '../../domain/power/types.ts';
 import { checkIds } from '../../domain/preflight/plan.ts';
 import type { RunEvent, RunPlan } from '../../domain/run/types.ts';
 import { kubernetesParts } from '../../domain/upgrade-k8s/pods.ts';
 
 /** Increase this if an older talos-tui would resume a run wrongly. It will then refuse the unknown version. */
-export const journalVersion = 6;
-/** Each version only adds to the one before: 3 steps, 4 storage, 5 the final check, 6 the comparison and the lease. */
-export const supportedJournalVersions = [2, 3, 4, 5, journalVersion];
+export const journalVersion = 7;
+/** Each version only adds to the one before: 3 steps, 4 storage, 5 the final check, 6 the comparison and the lease, 7 the forecast. */
+export const supportedJournalVersions = [2, 3, 4, 5, 6, journalVersion];
 
 const textsSchema = z.array(z.string());
 const textSchema = z.string();
@@ -151,7 +152,23 @@ const nodeBaselineSchema = z.object({
   ),
   sources: textsSchema,
   kernelPatterns: textsSchema.nullable(),
+  traits: z
+    .object({
+      labels: z.record(textSchema, textSchema),
+      taints: z.array(z.object({ key: textSchema, value: textSchema, effect: textSchema })),
+      allocatable: z.record(textSchema, z.number()),
+    })
+    .optional(),
 });
+
+const forecastSchema = z.array(
+  z.object({
+    key: textSchema,
+    outcome: z.enum(drainOutcomes),
+    reason: nullableSchemas.text,
+    pods: z.array(z.object({ name: textSchema, fate: z.enum(podFates) })),
+  }),
+);
 
 const comparisonSchema = z.object({
   workloads: z.object({ back: z.int(), total: z.int() }).nullable(),
@@ -162,6 +179,7 @@ const comparisonSchema = z.object({
       verdict: z.enum(differenceVerdicts),
       text: textSchema,
       extent: z.number(),
+      failsOn: textsSchema.optional(),
       since: z.number().optional(),
     }),
   ),
@@ -177,6 +195,7 @@ const nodeBeforeStepSchema = z.object({
   isDrainedFirst: z.boolean().optional(),
   // Version 5 has more fields here.
   workloads: z.looseObject({ broken: z.array(itemIdSchema), baseline: nodeBaselineSchema.optional() }).optional(),
+  forecast: forecastSchema.optional(),
   onlyCopies: textsSchema.optional(),
   defaultVersion: textSchema.optional(),
   configuration: z
@@ -267,6 +286,7 @@ const eventSchema: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
     blocked: textsSchema,
     found: confirmationSchema.nullable(),
     baseline: z.record(textSchema, z.int()).optional(),
+    owners: z.record(textSchema, textSchema).optional(),
     isStorageFound: z.boolean().optional(),
     endedOverrides: z
       .array(
@@ -316,6 +336,8 @@ const eventSchema: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
     holder: z.object({ identity: textSchema, node: textSchema, since: z.number(), until: z.number() }).nullable(),
   }),
   z.object({ type: z.literal('compared'), comparison: comparisonSchema }),
+  z.object({ type: z.literal('pod watch'), status: z.enum(['running', 'done']).nullable() }),
+  z.object({ type: z.literal('availability'), down: textsSchema, up: textsSchema }),
   z.object({ type: z.literal('cluster checked'), problems: textsSchema, isFinal: z.boolean(), ...ticketFields }),
   z.object({ type: z.literal('disturbed'), reasons: textsSchema }),
   z.object({ type: z.literal('paused') }),

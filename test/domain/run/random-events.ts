@@ -125,6 +125,10 @@ export function eventOf(draw: Draw, state: RunState, past: readonly RunEvent[]):
       };
     case 'confirmed':
       return { type, ticket, address, typed: draw.typed ?? word };
+    case 'pod watch':
+      return { type, status: 'running' };
+    case 'availability':
+      return { type, down: [], up: [] };
     case 'lease awaited':
       return {
         type,

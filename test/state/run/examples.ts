@@ -54,6 +54,8 @@ const of = { ticket: 3, address: '10.0.0.1' };
 
 /** One of each type: a type that the journal's schema does not know fails here. */
 export const examples: { readonly [Type in RunEvent['type']]: Extract<RunEvent, { type: Type }> } = {
+  'pod watch': { type: 'pod watch', status: 'running' },
+  availability: { type: 'availability', down: ['StatefulSet db/postgres'], up: [] },
   'lease awaited': { type: 'lease awaited', holder: { identity: 'admin@laptop_1', node: 'intel', since: 1, until: 2 } },
   compared: {
     type: 'compared',

@@ -155,11 +155,11 @@ describe('a journal is refused', () => {
   };
 
   it('if it has another version, with both versions in the error', () => {
-    withFirstLine((header) => ({ ...header, version: 7, plan: { of: 'the future' } }));
+    withFirstLine((header) => ({ ...header, version: 8, plan: { of: 'the future' } }));
     expect(() => readJournal(journal.path)).toThrow(
-      `${journal.path} has journal version 7, but this talos-tui reads version 6`,
+      `${journal.path} has journal version 8, but this talos-tui reads version 7`,
     );
-    expect(() => reopenJournal(journal.path)).toThrow('version 6');
+    expect(() => reopenJournal(journal.path)).toThrow('version 7');
   });
 
   it('if it has an unknown event, with the line number in the error', () => {

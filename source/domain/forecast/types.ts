@@ -1,0 +1,36 @@
+/** From least harm to most. `down` lasts until the node returns. */
+export const drainOutcomes = ['keeps running', 'restarts elsewhere', 'unknown', 'down', 'lost'] as const;
+
+export type DrainOutcome = (typeof drainOutcomes)[number];
+
+/** What becomes of an evicted pod: another node runs its successor, none can, or it gets none. */
+export const podFates = ['moves', 'stays', 'lost', 'unknown'] as const;
+
+export type PodFate = (typeof podFates)[number];
+
+export interface WorkloadForecast {
+  /** "KIND NAMESPACE/NAME", as in the baseline. A pod without an owner has the kind Pod. */
+  readonly key: string;
+  readonly outcome: DrainOutcome;
+  /** A few words, such as "local volume". Null if all its pods move. */
+  readonly reason: string | null;
+  /** Its pods on the node, named "NAMESPACE/NAME". */
+  readonly pods: readonly { readonly name: string; readonly fate: PodFate }[];
+}
+
+/** Every workload with a pod that a drain evicts, worst first. */
+export type DrainForecast = readonly WorkloadForecast[];
+
+export interface NodeTaint {
+  readonly key: string;
+  readonly value: string;
+  readonly effect: string;
+}
+
+/** What decides which pods a node can run, as the journal stores it. */
+export interface NodeTraits {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly taints: readonly NodeTaint[];
+  /** CPU is in millicores, the rest in bytes or pieces. */
+  readonly allocatable: Readonly<Record<string, number>>;
+}
