@@ -3,28 +3,7 @@ import type { PodReport } from '../domain/tabs/pods.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
 import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
 import { podsListRequest, readResourceList } from './read-kubernetes.ts';
-import { listSchema, oneLineSchema } from './schemas.ts';
-
-const multiplierBySuffix: Readonly<Record<string, number>> = {
-  m: 1e-3,
-  k: 1e3,
-  M: 1e6,
-  G: 1e9,
-  T: 1e12,
-  Ki: 2 ** 10,
-  Mi: 2 ** 20,
-  Gi: 2 ** 30,
-  Ti: 2 ** 40,
-};
-
-/** Parses a quantity such as "500m", "2Gi" or "129e6". The result is null if it is missing or in another form. */
-const quantitySchema = z
-  .string()
-  .nullish()
-  .transform((text) => {
-    const [, number, unit] = /^(\d+(?:\.\d+)?(?:e\d+)?)([mkMGT]|[KMGT]i)?$/.exec(text ?? '') ?? [];
-    return number === undefined ? null : Number(number) * (multiplierBySuffix[unit ?? ''] ?? 1);
-  });
+import { listSchema, oneLineSchema, quantitySchema } from './schemas.ts';
 
 const stateReasonSchema = z
   .object({ reason: oneLineSchema.nullish(), message: z.string().transform(sanitizeMessage).nullish() })

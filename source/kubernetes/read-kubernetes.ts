@@ -1,16 +1,11 @@
 import * as z from 'zod';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
-import { buildDisruptionReport } from '../domain/preflight/disruptions.ts';
-import type { KubernetesReport } from '../domain/preflight/survey.ts';
-import { withVirtualMachines } from '../domain/preflight/virtual-machines.ts';
-import { findUncheckedStorage } from '../domain/storage/drivers.ts';
 import type { CoreObjects } from '../domain/storage/systems/system.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
-import { readAddOns } from './add-ons.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
 import { responseTooLargeError, unreadableResponseError } from './failures.ts';
 import { budgetSchema, machineSchema, nodeSchema, podSchema } from './schemas.ts';
-import { discoverApiGroups, readKnownStorageSystems, toDiscoveryFailure } from './storage-systems.ts';
+import { discoverApiGroups, readKnownStorageSystems } from './storage-systems.ts';
 
 interface ListRequest<T extends z.ZodType> {
   /** The path has the form "/api/v1/pods". */
@@ -97,40 +92,6 @@ export const budgetsListRequest = {
   fieldSelector: null,
   item: budgetSchema,
 } as const;
-
-/**
- * Reads the nodes, pods and disruption budgets that a drain depends on, then the storage systems and other add-ons.
- * @param kubeconfig - the output of `talosctl kubeconfig`, which is never stored
- * @throws AppError with a remedy and without secrets
- */
-export function readKubernetesReport(kubeconfig: string, limits: ApiRequestOptions): Promise<KubernetesReport> {
-  return withKubernetesClient(kubeconfig, limits, async (api) => {
-    const [nodeItems, running, budgetItems, discovery] = await Promise.all([
-      readResourceList(api, nodesListRequest),
-      readResourceList(api, podsListRequest),
-      readResourceList(api, budgetsListRequest),
-      // Discovery may fail without failing the report. The state of the storage is then unknown.
-      discoverApiGroups(api).catch(toDiscoveryFailure),
-    ]);
-    const core = { nodes: nodeItems, pods: running, budgets: budgetItems, now: api.now() };
-    const [storage, { drivers, instances, upgraders, unread }] = await Promise.all([
-      readKnownStorageSystems(discovery, { list: (list) => readResourceList(api, list), core: async () => core }),
-      readAddOns('groups' in discovery ? discovery.groups : null, (list) => readResourceList(api, list)),
-    ]);
-    const unchecked = findUncheckedStorage(
-      drivers,
-      storage.map(({ id }) => id),
-    );
-    return {
-      ...withVirtualMachines(buildDisruptionReport(core), instances, running),
-      ...(storage.length > 0 && { storage }),
-      ...(unchecked.length > 0 && { uncheckedStorage: unchecked }),
-      ...(drivers.length > 0 && { drivers: drivers.map(({ name }) => name) }),
-      ...(upgraders.length > 0 && { upgraders }),
-      ...(Object.keys(unread).length > 0 && { unread }),
-    };
-  });
-}
 
 /**
  * Reads only the storage systems and database operators. For a cluster without any, this takes one request.

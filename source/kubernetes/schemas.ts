@@ -32,6 +32,33 @@ export const stringRecordSchema = z
   .nullish()
   .transform((entries) => entries ?? {});
 
+const multiplierBySuffix: Readonly<Record<string, number>> = {
+  n: 1e-9,
+  u: 1e-6,
+  m: 1e-3,
+  k: 1e3,
+  M: 1e6,
+  G: 1e9,
+  T: 1e12,
+  P: 1e15,
+  E: 1e18,
+  Ki: 2 ** 10,
+  Mi: 2 ** 20,
+  Gi: 2 ** 30,
+  Ti: 2 ** 40,
+  Pi: 2 ** 50,
+  Ei: 2 ** 60,
+};
+
+/** Parses a quantity such as "500m", "2Gi" or "129e6". The result is null if it is missing or in another form. */
+export const quantitySchema = z
+  .string()
+  .nullish()
+  .transform((text) => {
+    const [, number, unit] = /^(\d+(?:\.\d+)?(?:e-?\d+)?)([numkMGTPE]|[KMGTPE]i)?$/.exec(text ?? '') ?? [];
+    return number === undefined ? null : Number(number) * (multiplierBySuffix[unit ?? ''] ?? 1);
+  });
+
 export const conditionsSchema = listSchema(
   z.object({
     type: z.string(),

@@ -35,7 +35,7 @@ export function createKubernetesCalls(transport: Transport): KubernetesCalls {
     evictPods: async (kubeconfig, name, limits, ...rest) =>
       (await importChanges()).evictPods(kubeconfig, name, dialed(limits), ...rest),
     readKubernetes: async (kubeconfig, limits) =>
-      (await importReader()).readKubernetesReport(kubeconfig, dialed(limits)),
+      (await import('../kubernetes/read-report.ts')).readKubernetesReport(kubeconfig, dialed(limits)),
     readStorage: async (kubeconfig, limits) => (await importReader()).readStorageSystems(kubeconfig, dialed(limits)),
     listDetaching: async (kubeconfig, name, limits) =>
       (await importVolumes()).listDetachingVolumes(kubeconfig, name, dialed(limits)),

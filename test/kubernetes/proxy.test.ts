@@ -2,7 +2,7 @@ import { connect, createServer } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { evictPods } from '../../source/kubernetes/change-nodes.ts';
 import { getProxyFromEnvironment } from '../../source/kubernetes/proxy.ts';
-import { readKubernetesReport } from '../../source/kubernetes/read-kubernetes.ts';
+import { readKubernetesReport } from '../../source/kubernetes/read-report.ts';
 import { checkReadyz } from '../../source/kubernetes/readyz.ts';
 import { kubeconfigOf, listen, openApiServer } from '../helpers/api-server.ts';
 import { openHttpProxy, openSocksProxy } from '../helpers/proxy-server.ts';

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { cordonNode, evictPods } from '../../source/kubernetes/change-nodes.ts';
-import { readKubernetesReport } from '../../source/kubernetes/read-kubernetes.ts';
+import { readKubernetesReport } from '../../source/kubernetes/read-report.ts';
 import { evictUntilEmpty } from '../../source/state/actions/node-objects.ts';
 import { defaultActionTimings } from '../../source/state/actions/options.ts';
 import { createClusterStore } from '../../source/state/store.ts';

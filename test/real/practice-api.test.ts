@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { cordonNode, deleteNode, evictPods, listNodes } from '../../source/kubernetes/change-nodes.ts';
 import { parseApiConnection } from '../../source/kubernetes/kubeconfig.ts';
-import { readKubernetesReport } from '../../source/kubernetes/read-kubernetes.ts';
+import { readKubernetesReport } from '../../source/kubernetes/read-report.ts';
 import { createRequester } from '../../source/kubernetes/requests.ts';
 import { startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
 import { createPracticeCluster, parseFault } from '../../source/simulator/practice.ts';

@@ -4,7 +4,8 @@ import { advanceRun, initRunState } from '../../source/domain/run/state-machine.
 import type { RunState } from '../../source/domain/run/types.ts';
 import { listDetachingVolumes } from '../../source/kubernetes/attached-volumes.ts';
 import { cordonNode, evictPods } from '../../source/kubernetes/change-nodes.ts';
-import { readKubernetesReport, readStorageSystems } from '../../source/kubernetes/read-kubernetes.ts';
+import { readStorageSystems } from '../../source/kubernetes/read-kubernetes.ts';
+import { readKubernetesReport } from '../../source/kubernetes/read-report.ts';
 import { createSurveyStore } from '../../source/state/preflight/survey-store.ts';
 import type { HandlerOptions } from '../../source/state/run/effect-handlers.ts';
 import { drainRunNode } from '../../source/state/run/handlers/drain.ts';

@@ -1,6 +1,7 @@
 import type { ConfigChangeStatus } from '../apply/change.ts';
 import type { DoctorFinding } from '../doctor/finding.ts';
 import type { PendingConfigKind } from '../drift/node-drift.ts';
+import type { Placement } from '../forecast/placement.ts';
 import type { HealthReport } from '../health/types.ts';
 import type { PastChange } from '../history.ts';
 import type { BootRecord } from '../installations.ts';
@@ -174,6 +175,8 @@ export interface Taint {
 }
 
 export interface KubernetesReport {
+  /** What the forecast of a drain needs. */
+  readonly placement?: Placement;
   readonly nodes: readonly {
     readonly name: string;
     readonly cordoned: boolean;

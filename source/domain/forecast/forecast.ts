@@ -1,0 +1,99 @@
+import { isSureToFit, listPlacementLimits } from './fit.ts';
+import { getPlacementLookup } from './lookup.ts';
+import { listNodeFilters, type NodeFilter, passesFilters } from './node-rules.ts';
+import type { Placement, PlacementNode, PlacementPod } from './placement.ts';
+import { buildSceneWithVictims } from './preemption.ts';
+import { buildDrainScene, type DrainScene } from './scene.ts';
+import { type DrainForecast, type DrainOutcome, drainOutcomes, type PodFate } from './types.ts';
+
+interface Verdict {
+  readonly fate: PodFate;
+  readonly reason: string | null;
+}
+
+/** The reason of the filter that rules out the last of the nodes, or null if one passes all. */
+function findBlocker(nodes: readonly PlacementNode[], filters: readonly NodeFilter[]): string | null {
+  let last = -1;
+  for (const node of nodes) {
+    const failed = filters.findIndex(({ mayPass }) => !mayPass(node));
+    if (failed === -1) return null;
+    last = Math.max(last, failed);
+  }
+  return filters[last]?.reason ?? 'no other node';
+}
+
+const unknown = (reason: string): Verdict => ({ fate: 'unknown', reason });
+
+function judgeFittingPod(scene: DrainScene, pod: PlacementPod): Verdict {
+  const mayGoDown = [...scene.down].some((name) => {
+    const node = scene.lookup.nodesByName.get(name);
+    return node && scene.mayLand(pod, node);
+  });
+  if (mayGoDown) return unknown('tolerates the cordon');
+  return pod.doubt === null ? { fate: 'moves', reason: null } : unknown(pod.doubt);
+}
+
+function judgePod(scene: DrainScene, pod: PlacementPod, areVictimsKnown: boolean): Verdict {
+  if (!pod.hasOwner) return { fate: 'lost', reason: 'no owner' };
+  if (areVictimsKnown && !pod.hasOtherScheduler && isSureToFit(scene, pod)) return judgeFittingPod(scene, pod);
+  const { lookup, down, drained } = scene;
+  const open = [...lookup.getAdmitting(pod)].filter((node) => !down.has(node.name) && scene.isOpen(pod, node));
+  if (open.length === 0) {
+    const others = lookup.nodes.filter(({ name }) => name !== drained);
+    return { fate: 'stays', reason: findBlocker(others, listNodeFilters(pod)) ?? 'other nodes are unavailable' };
+  }
+  if (pod.hasOtherScheduler) return unknown('another scheduler');
+  if (!areVictimsKnown) return unknown('preemption');
+  const limits = listPlacementLimits(scene, pod);
+  const reason = findBlocker(open, limits);
+  if (reason !== null) return { fate: 'stays', reason };
+  return unknown(pod.affinity.length > 0 ? 'pod affinity' : 'tight fit');
+}
+
+function getOutcome({ lookup, unsettled, down }: DrainScene, key: string, fates: readonly PodFate[]): DrainOutcome {
+  if (fates.includes('lost')) return 'lost';
+  const spare = lookup.podsByWorkload
+    .get(key)
+    ?.filter((one) => one.isReady && !one.isTerminating && !down.has(one.node));
+  if (spare?.some((pod) => !unsettled.has(pod))) return 'keeps running';
+  if (fates.includes('moves')) return 'restarts elsewhere';
+  return fates.includes('unknown') || spare?.length ? 'unknown' : 'down';
+}
+
+/**
+ * Says what a drain does to each workload on a node. A definite fate holds in any order of eviction.
+ * @param node - its name in Kubernetes; it may be cordoned already
+ * @param away - the nodes that are down at the same time
+ */
+export function forecastDrain(placement: Placement, node: string, away: readonly string[] = []): DrainForecast {
+  const lookup = getPlacementLookup(placement);
+  const changes = { drained: node, away };
+  const withVictims = buildSceneWithVictims(lookup, changes);
+  const scene = withVictims ?? buildDrainScene(lookup, changes);
+  const evicted = lookup.listPodsOn(node).filter(({ isDaemon, isTerminating }) => !isDaemon && !isTerminating);
+  return [...Map.groupBy(evicted, ({ workload }) => workload)]
+    .map(([key, pods]) => {
+      const verdicts = pods.map((pod) => ({ name: pod.name, ...judgePod(scene, pod, withVictims !== null) }));
+      const fates = verdicts.map(({ fate }) => fate);
+      const telling = verdicts.find(({ fate }) => fate === 'unknown') ?? verdicts.find(({ fate }) => fate !== 'moves');
+      return {
+        key,
+        outcome: getOutcome(scene, key, fates),
+        reason: telling?.reason ?? null,
+        pods: verdicts.map(({ name, fate }) => ({ name, fate })),
+      };
+    })
+    .sort((a, b) => drainOutcomes.indexOf(b.outcome) - drainOutcomes.indexOf(a.outcome) || (a.key < b.key ? -1 : 1));
+}
+
+/** Whether this unscheduled pod could run on an `away` node if that were back, and is not sure to fit elsewhere. */
+export function isWaitingForNode(placement: Placement, podName: string, away: readonly string[]): boolean {
+  const lookup = getPlacementLookup(placement);
+  const pod = lookup.listPodsOn(null).find(({ name }) => name === podName);
+  if (!pod) return false;
+  const limits = listPlacementLimits(buildDrainScene(lookup, { back: away }), pod);
+  return (
+    [...lookup.getAdmitting(pod)].some((node) => away.includes(node.name) && passesFilters(limits, node)) &&
+    (pod.doubt !== null || pod.hasOtherScheduler || !isSureToFit(buildDrainScene(lookup, { away }), pod))
+  );
+}

@@ -1,0 +1,113 @@
+import { matchesLabelSelector } from '../label-selector.ts';
+import { listNodeFilters, passesFilters } from './node-rules.ts';
+import type { Placement, PlacementNode, PlacementPod, PodTerm } from './placement.ts';
+
+/** Computes once for each input, or for each key if inputs that look alike share a result. */
+export function cacheResults<I, T>(compute: (input: I) => T, getKey?: (input: I) => unknown): (input: I) => T {
+  const results = new Map<unknown, T>();
+  return (input) => {
+    const known = results.get(input);
+    if (known !== undefined) return known;
+    const key = getKey ? JSON.stringify(getKey(input)) : input;
+    const result = results.get(key) ?? compute(input);
+    results.set(key, result).set(input, result);
+    return result;
+  };
+}
+
+export const sumRequests = (pods: readonly PlacementPod[], resource: string): number =>
+  pods.reduce((sum, { requests }) => sum + (requests[resource] ?? 0), 0);
+
+function createPodSelection(pods: readonly PlacementPod[]): (term: PodTerm) => ReadonlySet<PlacementPod> {
+  const groupByLabel = cacheResults((key: string) => Map.groupBy(pods, ({ labels }) => labels[key]));
+  const narrow = ({ selector }: PodTerm) =>
+    [
+      ...Object.entries(selector?.matchLabels ?? {}).map(([key, value]) => ({ key, values: [value] })),
+      ...(selector?.matchExpressions.filter(({ operator }) => operator === 'In') ?? []),
+    ]
+      .map(({ key, values }): readonly PlacementPod[] => values.flatMap((value) => groupByLabel(key).get(value) ?? []))
+      .reduce((fewest, some) => (some.length < fewest.length ? some : fewest), pods);
+  return cacheResults(
+    (term: PodTerm) =>
+      new Set(
+        narrow(term).filter(
+          ({ namespace, labels }) =>
+            (term.namespaces?.includes(namespace) ?? true) && matchesLabelSelector(term.selector, labels),
+        ),
+      ),
+    ({ selector, namespaces }) => [selector, namespaces],
+  );
+}
+
+/** Pods that must not share a domain with a given one. */
+interface AvoidedPods {
+  readonly topologyKey: string;
+  readonly pods: ReadonlySet<PlacementPod>;
+}
+
+/** Anti-affinity works both ways: it also keeps the selected pods away from those that declare it. */
+function mapAvoidedPods(pods: readonly PlacementPod[], select: (term: PodTerm) => ReadonlySet<PlacementPod>) {
+  const getAvoided = cacheResults((_: PlacementPod): AvoidedPods[] => []);
+  const declared = pods.flatMap((pod) => pod.antiAffinity.map((term) => ({ pod, term })));
+  for (const [selected, alike] of Map.groupBy(declared, ({ term }) => select(term))) {
+    for (const [topologyKey, same] of Map.groupBy(alike, ({ term }) => term.topologyKey)) {
+      const declaring = new Set(same.map(({ pod }) => pod));
+      for (const pod of declaring) getAvoided(pod).push({ topologyKey, pods: selected });
+      const areAllSelected = [...declaring].every((pod) => selected.has(pod));
+      const unaware = [...selected].filter((pod) => !(areAllSelected && declaring.has(pod)));
+      for (const pod of unaware) getAvoided(pod).push({ topologyKey, pods: declaring });
+    }
+  }
+  return getAvoided;
+}
+
+function buildLookup({ nodes, pods }: Placement) {
+  const nodesByName = new Map<string | null, PlacementNode>(nodes.map((node) => [node.name, node]));
+  const podsByNode = Map.groupBy(pods, ({ node }) => node);
+  const listPodsOn = (node: string | null): readonly PlacementPod[] => podsByNode.get(node) ?? [];
+  const select = createPodSelection(pods);
+  return {
+    nodes,
+    nodesByName,
+    listPodsOn,
+    select,
+    podsByWorkload: Map.groupBy(pods, ({ workload }) => workload),
+    terminating: pods.filter(({ isTerminating }) => isTerminating),
+    minPriority: pods.reduce((min, { priority }) => Math.min(min, priority), Infinity),
+    listAvoided: mapAvoidedPods(pods, select),
+    groupByDomain: cacheResults((key: string) =>
+      cacheResults((some: ReadonlySet<PlacementPod>) =>
+        Map.groupBy(some, ({ node }) => nodesByName.get(node)?.labels[key]),
+      ),
+    ),
+    getDomains: cacheResults((key: string) => Map.groupBy(nodes, ({ labels }) => labels[key])),
+    getFreeRoom: cacheResults((resource: string) =>
+      cacheResults(
+        ({ name, allocatable }: PlacementNode) =>
+          (allocatable[resource] ?? 0) - sumRequests(listPodsOn(name), resource),
+      ),
+    ),
+    /** The nodes that could run the pod if they were up and empty. */
+    getAdmitting: cacheResults(
+      (pod: PlacementPod): ReadonlySet<PlacementNode> => {
+        const filters = listNodeFilters(pod);
+        return new Set(nodes.filter((node) => passesFilters(filters, node)));
+      },
+      (pod) => [
+        [pod.volumeRules, pod.isPinned && pod.node, pod.requests, pod.nodeRules, pod.tolerations],
+        [...pod.affinity, ...pod.spread].map(({ topologyKey }) => topologyKey),
+      ],
+    ),
+  };
+}
+
+/** The indexes that all forecasts of one placement share. */
+export type PlacementLookup = ReturnType<typeof buildLookup>;
+
+const lookups = new WeakMap<Placement, PlacementLookup>();
+
+export function getPlacementLookup(placement: Placement): PlacementLookup {
+  const lookup = lookups.get(placement) ?? buildLookup(placement);
+  lookups.set(placement, lookup);
+  return lookup;
+}

@@ -1,0 +1,71 @@
+import type { LabelRequirement, LabelSelector } from '../label-selector.ts';
+import type { NodeTaint, NodeTraits } from './types.ts';
+
+export interface PlacementNode extends NodeTraits {
+  readonly name: string;
+  readonly isReady: boolean;
+  readonly isCordoned: boolean;
+}
+
+/** A node must match one of the terms. */
+export type NodeTerms = readonly {
+  readonly matchExpressions: readonly LabelRequirement[];
+  readonly matchFields: readonly LabelRequirement[];
+}[];
+
+/** Selects pods. Nodes with the same value of the label `topologyKey` form a domain. */
+export interface PodTerm {
+  readonly selector: LabelSelector | null;
+  /** Null for all. */
+  readonly namespaces: readonly string[] | null;
+  readonly topologyKey: string;
+}
+
+export interface SpreadRule extends PodTerm {
+  readonly maxSkew: number;
+  readonly minDomains: number;
+  readonly shouldHonorAffinity: boolean;
+  readonly shouldHonorTaints: boolean;
+}
+
+export interface PlacementPod {
+  /** "NAMESPACE/NAME". */
+  readonly name: string;
+  readonly namespace: string;
+  /** "KIND NAMESPACE/NAME". A pod without an owner has the kind Pod. */
+  readonly workload: string;
+  /** Null until it is scheduled. */
+  readonly node: string | null;
+  readonly labels: NodeTraits['labels'];
+  readonly isReady: boolean;
+  readonly isTerminating: boolean;
+  readonly hasOwner: boolean;
+  /** A static pod or one of a DaemonSet, which no drain evicts. */
+  readonly isDaemon: boolean;
+  /** Its owner chose the node, not a scheduler. */
+  readonly isPinned: boolean;
+  readonly hasOtherScheduler: boolean;
+  readonly hasClaims: boolean;
+  /** Why its successor may not run even if a node fits. */
+  readonly doubt: string | null;
+  readonly priority: number;
+  readonly canPreempt: boolean;
+  /** In the units of `allocatable`, with one of "pods", and without zeros. */
+  readonly requests: NodeTraits['allocatable'];
+  /** An empty key or effect matches all. */
+  readonly tolerations: readonly (NodeTaint & { readonly operator: string })[];
+  /** From its node selector and its required node affinity. All must hold. */
+  readonly nodeRules: readonly NodeTerms[];
+  readonly volumeRules: readonly NodeTerms[];
+  /** The port has the form "TCP/80". A null address stands for all. */
+  readonly hostPorts: readonly { readonly port: string; readonly address: string | null }[];
+  readonly affinity: readonly PodTerm[];
+  readonly antiAffinity: readonly PodTerm[];
+  readonly spread: readonly SpreadRule[];
+}
+
+/** What the scheduler decides on. Finished pods are left out. */
+export interface Placement {
+  readonly nodes: readonly PlacementNode[];
+  readonly pods: readonly PlacementPod[];
+}

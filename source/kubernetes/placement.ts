@@ -1,0 +1,94 @@
+import * as z from 'zod';
+import type { Placement } from '../domain/forecast/placement.ts';
+import type { KubernetesClient } from './api.ts';
+import { listClaimNames, needsNamespaceLabels, type PodSurroundings, toPlacementPod } from './placement-pod.ts';
+import {
+  type ListedPlacementPod,
+  placementClaimSchema,
+  placementNamespaceSchema,
+  placementNodeSchema,
+  placementPodSchema,
+  placementVolumeSchema,
+} from './placement-schemas.ts';
+import { nodesListRequest, podsListRequest, readResourceList } from './read-kubernetes.ts';
+
+interface OwnedMetadata {
+  readonly namespace: string;
+  readonly labels?: { readonly 'pod-template-hash'?: string | null | undefined } | null | undefined;
+  readonly ownerReferences: readonly {
+    readonly kind: string;
+    readonly name: string;
+    readonly controller?: boolean | null | undefined;
+  }[];
+}
+
+/** "KIND NAMESPACE/NAME" of the pod's controller, or of that one's Deployment. Null if it has none. */
+export function getOwnerKey({ namespace, labels, ownerReferences }: OwnedMetadata): string | null {
+  const owner = ownerReferences.find(({ controller }) => controller);
+  if (!owner) return null;
+  const hash = `-${labels?.['pod-template-hash']}`;
+  if (owner.kind === 'ReplicaSet' && owner.name.endsWith(hash))
+    return `Deployment ${namespace}/${owner.name.slice(0, -hash.length)}`;
+  return `${owner.kind} ${namespace}/${owner.name}`;
+}
+
+const parseWithBoth = <A extends z.ZodType, B extends z.ZodType>(first: A, second: B) =>
+  z
+    .unknown()
+    .transform((item): unknown => [item, item])
+    .pipe(z.tuple([first, second])) as unknown as z.ZodType<readonly [z.output<A>, z.output<B>]>;
+
+async function readSurroundings(api: KubernetesClient, pods: readonly ListedPlacementPod[]): Promise<PodSurroundings> {
+  const listIf = async <T extends z.ZodType>(isNeeded: boolean, resource: string, item: T) =>
+    isNeeded
+      ? readResourceList(api, { path: `/api/v1/${resource}`, resource, fieldSelector: null, item }).catch(() => null)
+      : [];
+  const used = pods.filter(({ metadata }) => !metadata.deletionTimestamp).flatMap(listClaimNames);
+  const terms = pods.flatMap(({ spec: { affinity } }) =>
+    affinity ? [...affinity.podAffinity, ...affinity.podAntiAffinity] : [],
+  );
+  const [claims, volumes, namespaces] = await Promise.all([
+    listIf(used.length > 0, 'persistentvolumeclaims', placementClaimSchema),
+    listIf(used.length > 0, 'persistentvolumes', placementVolumeSchema),
+    listIf(terms.some(needsNamespaceLabels), 'namespaces', placementNamespaceSchema),
+  ]);
+  const byName = new Map(volumes?.map((volume) => [volume.metadata.name, volume]));
+  return {
+    volumes: new Map(
+      claims?.map(({ metadata, spec }) => [
+        `${metadata.namespace}/${metadata.name}`,
+        byName.get(spec.volumeName ?? ''),
+      ]),
+    ),
+    sharedClaims: new Set(used.toSorted().filter((claim, index, all) => claim === all[index + 1])),
+    namespaces,
+  };
+}
+
+/**
+ * Lists pods and nodes once, for both the caller's schemas and the forecast. Volumes and namespaces are read only if a
+ * pod depends on them, and if that fails, its forecast is unknown.
+ * @throws AppError if the pods or nodes cannot be read
+ */
+export async function readPodsAndNodes<P extends z.ZodType, N extends z.ZodType>(
+  api: KubernetesClient,
+  podSchema: P,
+  nodeSchema: N,
+): Promise<{ pods: readonly z.output<P>[]; nodes: readonly z.output<N>[]; placement: Placement }> {
+  const [nodes, pods] = await Promise.all([
+    readResourceList(api, { ...nodesListRequest, item: parseWithBoth(nodeSchema, placementNodeSchema) }),
+    readResourceList(api, { ...podsListRequest, item: parseWithBoth(podSchema, placementPodSchema) }),
+  ]);
+  const unfinished = pods
+    .map(([, pod]) => pod)
+    .filter(({ status }) => !['Succeeded', 'Failed'].includes(status?.phase ?? ''));
+  const around = await readSurroundings(api, unfinished);
+  return {
+    pods: pods.map(([pod]) => pod),
+    nodes: nodes.map(([node]) => node),
+    placement: {
+      nodes: nodes.map(([, node]) => node),
+      pods: unfinished.map((pod) => toPlacementPod(pod, getOwnerKey(pod.metadata), around)),
+    },
+  };
+}
