@@ -3,6 +3,7 @@ import { formatDuration } from '../../domain/duration.ts';
 import { describeAccepted, describeComparison } from '../../domain/run/comparison.ts';
 import { formatRunTitle, getRunUnit } from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
+import { describeBlame } from '../../domain/run/move-back-text.ts';
 import { buildNodeStepRows, type StepRow } from '../../domain/run/node-steps.ts';
 import { describeDowngradeOption, describeNextUpgradeStep } from '../../domain/run/report.ts';
 import { describeRunNode, describeRunPhase, describeStepCondition } from '../../domain/run/run-text.ts';
@@ -175,12 +176,13 @@ function phaseChangeLines(before: RunState | null, run: RunProgress, isUnattende
   if (state.phase === 'ended' || !turn) return endedRunLines(run);
   if (isUnattended && state.phase === 'confirming') return [];
   const text = describeRunPhase(state);
-  if (isInFinalCheck(state)) return [text];
+  if (isInFinalCheck(state) || state.isMovingBack) return [text];
   const { length } = state.plan.nodes;
   const position = length === 1 ? '' : `${getRunUnit(state.plan.nodes)} ${state.at + 1} of ${length}: `;
   // The node's verdict has already been printed on its own line.
-  if (state.phase === 'failed') return isUnattended ? state.reasons : [...state.reasons, text];
-  if (state.phase === 'paused') return ['paused', ...state.reasons.map((reason) => `paused: ${reason}`)];
+  if (state.phase === 'failed') return [...state.reasons, ...(isUnattended ? [] : [text]), ...describeBlame(state)];
+  if (state.phase === 'paused')
+    return ['paused', ...state.reasons.map((reason) => `paused: ${reason}`), ...describeBlame(state)];
   return [`${position}${prefixWithNodeName(turn.node.name, text)}`];
 }
 
@@ -236,6 +238,11 @@ function newRemedyLines(before: RunState | null, now: RunState): readonly string
   );
 }
 
+const podWatchLines = (before: RunState | null, { podWatch, phase }: RunState): readonly string[] =>
+  podWatch === 'running' && phase === 'working' && before?.podWatch !== 'running'
+    ? ['to skip the watch of the moved pods, type "skip watch"']
+    : [];
+
 function progressChangeLines(
   before: RunProgress | null,
   now: RunProgress,
@@ -248,6 +255,7 @@ function progressChangeLines(
     ...(before !== null && isChanged(before.meanwhile, now.meanwhile) ? now.meanwhile : []),
     ...newEtcdSnapshotLines(old, now.state),
     ...newActivityLines(before, now, at),
+    ...(isUnattended ? [] : podWatchLines(old, now.state)),
     ...newRemedyLines(old, now.state),
     ...stepProgressLines(before, now),
     ...talosctlExitLines(old, now.state),

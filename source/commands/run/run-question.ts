@@ -3,6 +3,7 @@ import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
 import { listDifferencesToAccept } from '../../domain/run/comparison.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
+import { listMoveBackEffects } from '../../domain/run/move-back-text.ts';
 import { describeRunChoice, getRunConfirmationText } from '../../domain/run/run-text.ts';
 import { getAwaitedBlockers } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
@@ -96,12 +97,23 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
   };
 }
 
-function failureQuestion({ state, step }: RunProgress): RunQuestion {
-  const choices = listAvailableChoices(state);
-  const offers = choices.map((choice): OptionWithIntent => {
+const listDescribedOptions = ({ state, step }: RunProgress): readonly OptionWithIntent[] =>
+  listAvailableChoices(state).map((choice): OptionWithIntent => {
     const { does } = describeRunChoice(choice, state, step?.reported ?? null);
     return [createOption(choice, does), toIntent(choice)];
   });
+
+function pauseQuestion(run: RunProgress): RunQuestion {
+  const choices = listAvailableChoices(run.state);
+  const [key, text] = [`paused ${getRunStateKey(run.state)}`, 'It does not continue on its own.'];
+  return choices.includes('accept')
+    ? buildQuestion(key, [text, 'What you can do:'], [resumeOption, ...listDescribedOptions(run)])
+    : buildQuestion(key, [text], [resumeOption, ...choices.map(toChoiceOption)]);
+}
+
+function failureQuestion(run: RunProgress): RunQuestion {
+  const { state } = run;
+  const [choices, offers] = [listAvailableChoices(state), listDescribedOptions(run)];
   const support: OptionWithIntent = [
     createOption('support bundle', 'Collects one from this node, for support.'),
     { kind: 'support' },
@@ -132,7 +144,7 @@ function buildChoiceConfirmation({ state, step }: RunProgress, choice: RunUserCh
   const { does } = describeRunChoice(choice, state, step?.reported ?? null);
   const { question, options } = buildQuestion(
     `${word} ${getRunStateKey(state)}`,
-    [does, ...listDifferencesToAccept(choice, state)],
+    [does, ...(choice === 'move back' ? listMoveBackEffects(state) : listDifferencesToAccept(choice, state))],
     [[createOption('back'), { kind: 'back' }]],
   );
   return {
@@ -162,11 +174,7 @@ function ownRunQuestion(
     case 'failed':
       return failureQuestion(run);
     case 'paused':
-      return buildQuestion(
-        `paused ${getRunStateKey(state)}`,
-        ['It does not continue on its own.'],
-        [resumeOption, ...listAvailableChoices(state).map(toChoiceOption)],
-      );
+      return pauseQuestion(run);
     default:
       return inProgressMenu(run);
   }

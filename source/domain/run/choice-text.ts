@@ -9,6 +9,7 @@ import type { CurrentStep } from './kinds/kind.ts';
 import { getRunUnit, infoByAction, stepDefinitionByKind } from './kinds.ts';
 import { describeLeaseHolder } from './lease.ts';
 import { describeRunLeftovers, describeStepLeftovers, isRunDrainingNode } from './leftovers.ts';
+import { describeMoveBack } from './move-back-text.ts';
 import type { PendingEviction, ProgressStepName, ReportedProgress } from './progress.ts';
 import { getCurrentStep, isInFinalCheck } from './transitions.ts';
 import type { RunState, RunUserChoice } from './types.ts';
@@ -128,6 +129,8 @@ const choiceLabels: Readonly<Record<Exclude<RunUserChoice, 'skip'>, string>> = {
   revert: 'let it revert',
   override: 'override the wait',
   'take over': 'take over the lease',
+  'move back': 'move the pods back',
+  'skip watch': 'skip the watch',
   accept: 'accept',
   'accept all': 'accept on all nodes',
   abort: 'abort the run',
@@ -196,6 +199,8 @@ const describerByChoice: Readonly<Record<RunUserChoice, ChoiceDescriber>> = {
   'accept all': () => 'Goes on, and does not stop for the same on another node.',
   'take over': ({ node }, { awaitedLease }) =>
     `${awaitedLease ? `${describeLeaseHolder(awaitedLease)}. ` : ''}Take over only if that run has ended and its talosctl has exited, or two nodes may go down together. ${node.name} is checked next, and asks for confirmation.`,
+  'move back': (_turn, state) => describeMoveBack(state),
+  'skip watch': ({ node }) => `Goes on with ${node.name} without watching the moved pods any longer.`,
   skip: describeSkip,
   abort: (_turn, state) => describeAbort(state),
 };

@@ -6,6 +6,7 @@ import type { CurrentStep } from './kinds/kind.ts';
 import { stepDefinitionByKind } from './kinds.ts';
 import { isAwaitingLease } from './lease.ts';
 import { getLeftoverCordons } from './leftovers.ts';
+import { isBlameElsewhere, isEmptied, planMoveBack } from './move-back.ts';
 import {
   getCurrentStep,
   getKubeUpgrade,
@@ -40,17 +41,29 @@ export function listAvailableChoices(state: RunState): readonly RunUserChoice[] 
   if (state.phase === 'ended' || !turn) return [];
   if (isInFinalCheck(state) && state.finalProblems?.length) return ['stop waiting', 'abort'];
   if (state.phase === 'failed') return listFailureChoices(state, turn);
-  if (state.phase === 'working') return [state.step?.end === null ? 'end talosctl' : 'stop waiting', 'abort'];
+  if (state.phase === 'working') return listWorkingChoices(state);
+  if (state.isMovingBack) return ['abort'];
   if (isAwaitingStorage(state) && state.storage?.awaited.length) return ['override', 'abort'];
   if (isAwaitingLease(state)) return ['take over', 'abort'];
   if (state.action === 'keep') return ['revert', 'abort'];
   return listWaitingChoices(state, turn);
 }
 
+const listWorkingChoices = ({ step, podWatch }: RunState): readonly RunUserChoice[] => [
+  step?.end === null ? 'end talosctl' : 'stop waiting',
+  'abort',
+  ...(podWatch === 'running' ? (['skip watch'] as const) : []),
+];
+
 function listWaitingChoices(state: RunState, turn: CurrentStep): readonly RunUserChoice[] {
   const isSkippable = state.phase === 'confirming' || state.phase === 'paused';
   const isAtRest = turn.nodeState.state === 'waiting' || turn.nodeState.condition === 'staged';
-  return [...listAcceptChoices(state), ...(isSkippable && isAtRest ? (['skip'] as const) : []), 'abort'];
+  return [
+    ...(planMoveBack(state) ? (['move back'] as const) : []),
+    ...listAcceptChoices(state),
+    ...(isSkippable && isAtRest ? (['skip'] as const) : []),
+    'abort',
+  ];
 }
 
 const listAcceptChoices = (state: RunState): readonly RunUserChoice[] =>
@@ -87,6 +100,9 @@ const conditionsOfferingReboot: readonly NodeCondition[] = [
 
 const conditionsOfferingRollback: readonly NodeCondition[] = ['not well', 'not as planned', 'rolled back'];
 
+const isWorthRollingBack = (state: RunState, { node, nodeState }: CurrentStep): boolean =>
+  isEmptied(state, node) || (conditionsOfferingRollback.includes(nodeState.condition) && !isBlameElsewhere(state));
+
 function listFailureChoices(state: RunState, turn: CurrentStep): readonly RunUserChoice[] {
   const { condition, needsReboot } = turn.nodeState;
   const { wanted, canRetry, canRollBack } = stepDefinitionByKind[turn.task.kind];
@@ -99,6 +115,7 @@ function listFailureChoices(state: RunState, turn: CurrentStep): readonly RunUse
   if (state.step?.end === null) return ['watch', 'end talosctl', 'abort'];
   const isOnTrial = condition === 'on trial' || condition === 'on trial, without an end' || isTrialWaitingForPods(turn);
   const offers: readonly (readonly [RunUserChoice, boolean])[] = [
+    ['move back', planMoveBack(state) !== null],
     ['retry', retryableConditions.includes(condition) && !isAtTarget && canRetry?.(turn) !== false],
     ['watch', state.step !== null && canStillChange],
     ...listAcceptChoices(state).map((choice) => [choice, true] as const),
@@ -106,7 +123,7 @@ function listFailureChoices(state: RunState, turn: CurrentStep): readonly RunUse
     ['keep', isOnTrial || isAppliedExternally(turn)],
     ['reboot', conditionsOfferingReboot.includes(condition) || (condition === 'reverted' && needsReboot === true)],
     ['uncordon', isCordonLeft],
-    ['rollback', conditionsOfferingRollback.includes(condition) && canRollBack?.(state, turn) === true],
+    ['rollback', isWorthRollingBack(state, turn) && canRollBack?.(state, turn) === true],
     ['skip', condition !== 'on its way' && !isAtTarget],
     ['abort', true],
   ];

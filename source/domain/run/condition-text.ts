@@ -1,6 +1,8 @@
 import { getOtherBootVersion, hasRebooted } from './health.ts';
 import type { ConditionHistory, HeadingWithDetails } from './kinds/kind.ts';
 import { infoByAction, stepDefinitionByKind } from './kinds.ts';
+import { isBlameElsewhere } from './move-back.ts';
+import { formatBlamedNodes } from './move-back-text.ts';
 import { getTaskAt } from './transitions.ts';
 import type { NodeCondition, RunNodeState, RunPlanNode, RunState, RunTask } from './types.ts';
 
@@ -129,13 +131,15 @@ export function describeCondition(
 }
 
 /** Describes the condition of the step at index `at`. `isPostCheckPassed` means that talosctl reported success. */
-export function describeStepCondition(
-  { plan, nodes, step }: RunState,
-  at: number,
-  isPostCheckPassed = false,
-): ConditionText {
+export function describeStepCondition(state: RunState, at: number, isPostCheckPassed = false): ConditionText {
+  const { plan, nodes, step } = state;
   const [node, own, { kind: task }] = [plan.nodes[at], nodes[at], getTaskAt(plan, at)];
   if (!node || !own) return { heading: '', explanation: '' };
+  if (at === state.at && isBlameElsewhere(state))
+    return {
+      heading: `${own.starts === 0 ? 'Not started' : 'Back, but not verified'}, because of ${formatBlamedNodes(state)}.`,
+      explanation: '',
+    };
   const { action = task, installed = 'not known' } = step ?? {};
   return describeCondition(own.condition, node, {
     action,

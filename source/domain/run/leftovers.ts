@@ -29,8 +29,15 @@ export function describeRunLeftovers(state: RunState): readonly string[] {
   return [
     ...describeRunningStep(state),
     ...state.plan.nodes.flatMap((_, index) => describeStepLeftovers(state, index)),
+    ...describeEmptiedNodes(state),
   ];
 }
+
+const describeEmptiedNodes = ({ plan, emptied = [] }: RunState): readonly string[] =>
+  emptied.map((address) => {
+    const name = plan.nodes.find((node) => node.address === address)?.name ?? address;
+    return `${name} was cordoned to move its pods back; once it is fixed or rolled back: ${kubectlLine('uncordon', name)}`;
+  });
 
 function describeRunningStep(state: RunState): readonly string[] {
   const [turn, { step }] = [getCurrentStep(state), state];
@@ -87,7 +94,8 @@ export function describeStepLeftovers(state: RunState, at: number): readonly str
   const isBooted = later.some(
     ({ before, observation }) => before && observation && hasRebooted(before, observation) === true,
   );
-  const isCordonKnown = later.some(({ observation }) => typeof observation?.cordoned === 'boolean');
+  const isCordonKnown =
+    state.emptied?.includes(address) || later.some(({ observation }) => typeof observation?.cordoned === 'boolean');
   // A cordon that existed before the node's step is not the run's, even if it was set after the run started.
   const who = own.before?.cordoned === true ? ', not by this run' : '';
   return [
@@ -119,7 +127,7 @@ export function describeOtherCordons(
   return cordoned.flatMap(({ address, name }) => {
     const last = nodes.findLast((own, index) => plan.nodes[index]?.address === address && own.starts > 0);
     const isDraining = last === nodes[state.at] && isRunDrainingNode(state);
-    if (last && isCordonedNow(last) && !isDraining) return [];
+    if (state.emptied?.includes(address) || (last && isCordonedNow(last) && !isDraining)) return [];
     const earlier = ownCordons.includes(address) ? 'by an earlier run' : 'not by this run';
     const who = left.get(address) ? 'by this run' : earlier;
     return [`${name} is cordoned, ${who}: ${kubectlLine('uncordon', name)}`];

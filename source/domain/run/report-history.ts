@@ -2,6 +2,7 @@ import type { PlannedCommand } from '../preflight/plan.ts';
 import { summarizeBlockers } from '../storage/blockers.ts';
 import { describeRunChoice } from './choice-text.ts';
 import { infoByAction } from './kinds.ts';
+import { describeRunPhase } from './run-text.ts';
 import { advanceRun, initRunState } from './state-machine.ts';
 import { getCurrentStep } from './transitions.ts';
 import type {
@@ -139,7 +140,10 @@ function describeIncident({ event, before, after }: StateTransition): string | n
       return event.problems.length > 0 ? `not prepared: ${event.problems.join('; ')}` : null;
     case 'checked':
       return after.reasons.length > 0 ? `${name} was not started: ${after.reasons.join('; ')}` : null;
+    case 'moved back':
+      return after.reasons.join('; ');
     case 'chosen':
+      if (event.choice === 'move back') return `${describeRunPhase(after)}, as chosen`;
       return `${name}: ${describeRunChoice(event.choice, before).label}, as chosen`;
     case 'not started':
       return `talosctl ${infoByAction[before.step?.action ?? 'upgrade'].noun} of ${name} was not started: ${event.reason}`;

@@ -13,6 +13,8 @@ import {
   isDownAfterTask,
   stepDefinitionByKind,
 } from './kinds.ts';
+import { isBlameElsewhere } from './move-back.ts';
+import { formatBlamedNodes } from './move-back-text.ts';
 import {
   getCurrentStep,
   getKubeUpgrade,
@@ -51,6 +53,7 @@ function describeWorkingPhase({ node }: CurrentStep, { plan, step, action, pause
 }
 
 function describeWaitBetweenNodes({ node }: CurrentStep, state: RunState): string {
+  if (state.isMovingBack) return `moving the pods back from ${formatBlamedNodes(state)}`;
   if (isInFinalCheck(state)) return 'checking the cluster after the last node';
   if (isAwaitingStorage(state)) return `${node.name} is next: waiting for storage`;
   const { plan } = state;
@@ -86,10 +89,12 @@ function describeEndedRun(state: RunState): string {
   return `ended early: ${[count, ...reasons].join('; ')}`;
 }
 
-function describeStepFailure({ task, nodeState }: CurrentStep, { plan }: RunState): string {
+function describeStepFailure({ task, nodeState }: CurrentStep, state: RunState): string {
+  const { plan } = state;
   if (nodeState.condition === stepDefinitionByKind[task.kind].wanted)
     return `is ${getActionParticiple(task.kind, plan)} now`;
   if (nodeState.starts === 0) return 'was not started';
+  if (isBlameElsewhere(state)) return `is held up by ${formatBlamedNodes(state)}`;
   return nodeState.condition === 'on its way' ? 'is not finished' : 'failed';
 }
 
@@ -211,7 +216,7 @@ function describeStepStatus(state: RunState, index: number, isBrief: boolean): s
   if (index === at && !isOver && phase !== 'failed') return describeRunPhase(state);
   if (own.starts === 0)
     return isOver || own.state === 'failed' ? `not ${getActionParticiple(task.kind, plan)}` : 'waiting';
-  return isBrief && index === at && !isOver
+  return isBrief && index === at && !isOver && !isBlameElsewhere(state)
     ? getNodeConditionLabel(node, own)
     : describeStepCondition(state, index).heading;
 }

@@ -3,6 +3,7 @@ import { acceptDifferences } from './comparison.ts';
 import { stepDefinitionByKind } from './kinds.ts';
 import { isAwaitingLease } from './lease.ts';
 import { describeRunLeftovers } from './leftovers.ts';
+import { beginMoveBack, endMoveBack, withoutEmptied } from './move-back.ts';
 import { withHealedBlockers, withoutOverrides } from './overrides.ts';
 import { advanceStep, stopWaitingForNode } from './step.ts';
 import {
@@ -60,6 +61,10 @@ function handleChoice(state: RunState, { address, choice }: RunEventOfType<'chos
     case 'accept':
     case 'accept all':
       return acceptDifferences(state, choice === 'accept all');
+    case 'move back':
+      return beginMoveBack(state);
+    case 'skip watch':
+      return withoutEffects({ ...state, podWatch: 'done' });
     case 'skip':
       return moveToNextStep(state, { state: 'skipped' });
     case 'abort':
@@ -130,6 +135,30 @@ export function initRunState(plan: RunPlan): RunTransition {
  */
 export function advanceRun(state: RunState, event: RunEvent): RunTransition {
   if (state.phase === 'ended') return event.type === 'resumed' ? withReportEffect(state) : withoutEffects(state);
+  return state.isMovingBack ? advanceMoveBack(state, event) : handleEvent(state, event);
+}
+
+/** A resumed run does not drain by itself, because the cluster may have changed since the confirmation. */
+function advanceMoveBack(state: RunState, event: RunEvent): RunTransition {
+  switch (event.type) {
+    case 'moved back':
+      return event.ticket === state.ticket
+        ? endMoveBack(withoutEmptied(state, event.uncordoned), event.problem)
+        : withoutEffects(state);
+    case 'resumed':
+      return endMoveBack(state, 'talos-tui ended');
+    case 'paused':
+      return endMoveBack(state, 'you stopped it');
+    case 'disturbed':
+      return endMoveBack(state, event.reasons.join('; '));
+    case 'chosen':
+      return handleChoice(state, event);
+    default:
+      return withoutEffects(state);
+  }
+}
+
+function handleEvent(state: RunState, event: RunEvent): RunTransition {
   switch (event.type) {
     case 'prepared':
       return isExpectedResponse(state, 'preparing', event) ? handlePrepared(state, event) : withoutEffects(state);
@@ -150,6 +179,7 @@ export function advanceRun(state: RunState, event: RunEvent): RunTransition {
       return withoutEffects({ ...state, comparison: event.comparison });
     case 'pod watch':
       return withoutEffects({ ...state, podWatch: event.status });
+    case 'moved back':
     case 'availability':
       return withoutEffects(state);
     case 'cluster checked':
@@ -212,7 +242,7 @@ function handleClusterChecked(
 /** If Kubernetes was unreadable during planning, this check may be the first to find storage. The run then waits for it. */
 function handleCheckResult(before: RunState, event: RunEventOfType<'checked'>): RunTransition {
   const state = {
-    ...before,
+    ...withoutEmptied(before, event.uncordoned),
     plan: withoutOverrides(before.plan, event.endedOverrides ?? []),
     ...(event.baseline && { workloadBaseline: { ...before.workloadBaseline, ...event.baseline } }),
     ...(event.owners && { workloadOwners: { ...before.workloadOwners, ...event.owners } }),

@@ -2,6 +2,7 @@ import { shouldDrainForStep } from '../upgrade-k8s/images.ts';
 import { createPendingVerdict, hasRebooted, isLeftCordoned, isSuccessfulExit } from './health.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { stepDefinitionByKind } from './kinds.ts';
+import { withoutEmptied } from './move-back.ts';
 import {
   failCurrentNode,
   getCurrentStep,
@@ -74,7 +75,11 @@ function handleNotStarted(
   const { step: last, node: prior } = step.prior;
   // The step's drain may have started, in which case the cordon belongs to the run.
   const before = shouldDrainForStep(getKubeUpgrade(task)) ? nodeState.before : prior.before;
-  const restored = withNodeState({ ...state, step: last }, { ...prior, confirmations, before });
+  const wasDrained = nodeState.before?.isDrainedFirst && nodeState.before.cordoned === false;
+  const restored = withNodeState(
+    { ...state, step: last },
+    { ...prior, confirmations, before, ...(wasDrained && { wasDrained }) },
+  );
   // The other run will change the cluster, so this node is checked and confirmed again after it.
   if (state.awaitedLease && state.phase === 'working') return goToNextPhase({ ...restored, pauseWanted: null });
   // Whatever an earlier step left behind, e.g. a trial, may still change, so it is watched again.
@@ -123,7 +128,9 @@ function handleObservation(state: RunState, observation: NodeObservation, curren
   // If somebody else applies a configuration, the trial's timer stops, so the trial never reverts.
   const isEndless = nodeState.before?.configuration && condition === 'not as planned' && step.end !== null;
   const noted = withTrialFailureReasons(current, observation);
-  const updated = { ...state, step: isEndless ? { ...noted, isTrialOver: true } : noted };
+  const uncordoned =
+    observation.cordoned === false && nodeState.observation?.cordoned !== false ? [current.node.address] : [];
+  const updated = { ...withoutEmptied(state, uncordoned), step: isEndless ? { ...noted, isTrialOver: true } : noted };
   const next = withNodeState(withObservedComparison(updated, observation), {
     observation,
     condition,

@@ -59,8 +59,8 @@ export function shouldAwaitStorage(state: RunState): boolean {
   return isStorageWatched(state) && (infoByAction[action].takesDown || isDrain);
 }
 
-export const isAwaitingStorage = ({ phase, isGatePassed, finalProblems }: RunState): boolean =>
-  phase === 'between' && isGatePassed && finalProblems === undefined;
+export const isAwaitingStorage = ({ phase, isGatePassed, finalProblems, isMovingBack }: RunState): boolean =>
+  phase === 'between' && isGatePassed && finalProblems === undefined && !isMovingBack;
 
 export const withStorageWait = (state: RunState, patch: Partial<StorageWaitState>): RunState =>
   state.storage ? { ...state, storage: { ...state.storage, ...patch } } : state;

@@ -310,6 +310,10 @@ export type RunUserChoice =
   | 'accept all'
   /** Takes the cluster's lease from the run that this one waits for. */
   | 'take over'
+  /** Cordons and drains the upgraded nodes on which pods fail. */
+  | 'move back'
+  /** Ends the watch of the pods that have moved to an upgraded node. */
+  | 'skip watch'
   | 'skip'
   | 'abort';
 
@@ -320,7 +324,7 @@ export type RunPhase =
   | 'confirming'
   /** talosctl is running, or has ended and the node is still coming back. */
   | 'working'
-  /** This covers the soak, gate and storage wait before a node, and the final check after the last one. */
+  /** This covers the soak, gate and storage wait before a node, moving pods back, and the final check. */
   | 'between'
   /** Something blocks the run, or the user paused it. It never continues on its own. */
   | 'paused'
@@ -346,6 +350,8 @@ export interface RunNodeState {
   readonly installed: InstallStatus;
   /** This is true if the node was done while its talosctl was still hanging, so the process was left running. */
   readonly isTalosctlLeft: boolean;
+  /** The run cordoned the node for a step that did not start. Removing that cordon may have failed. */
+  readonly wasDrained?: boolean | undefined;
 }
 
 export interface RunState {
@@ -379,6 +385,9 @@ export interface RunState {
   readonly podWatch?: 'running' | 'done' | null | undefined;
   /** The latest one. It is dropped when talosctl starts on the next node. */
   readonly comparison?: Comparison | undefined;
+  readonly isMovingBack?: boolean | undefined;
+  /** The addresses of the nodes that were cordoned to move their pods back, until they are seen uncordoned. */
+  readonly emptied?: readonly string[] | undefined;
   /** Set while another run holds the cluster's lease. */
   readonly awaitedLease?: LeaseHolder | undefined;
   readonly leaseTakenFrom?: LeaseHolder | undefined;
@@ -423,6 +432,8 @@ export type RunEvent =
       /** Only the entries that have changed. */
       readonly baseline?: WorkloadBaseline | undefined;
       readonly owners?: WorkloadOwners | undefined;
+      /** The addresses of emptied nodes that take pods again. */
+      readonly uncordoned?: readonly string[] | undefined;
       /** The blockers of these overrides are gone. */
       readonly endedOverrides?: readonly RunOverride[] | undefined;
     } & NodeEffectResponse)
@@ -461,6 +472,12 @@ export type RunEvent =
   /** The Kubernetes API refused to set or remove a cordon. */
   | ({ readonly type: 'cordon failed'; readonly reason: string } & NodeEffectResponse)
   | { readonly type: 'chosen'; readonly address: string; readonly choice: RunUserChoice }
+  /** `uncordoned` has the addresses of the nodes that the move did not get to. */
+  | ({
+      readonly type: 'moved back';
+      readonly problem: string | null;
+      readonly uncordoned: readonly string[];
+    } & EffectResponse)
   | ({ readonly type: 'gate passed' } & EffectResponse)
   | ({ readonly type: 'gate failed'; readonly reason: string } & EffectResponse)
   | ({ readonly type: 'storage awaited'; readonly awaited: readonly StorageBlocker[] } & EffectResponse)
@@ -514,6 +531,7 @@ export type RunEffect =
   | ({ readonly type: 'cordon' } & StepEffect)
   | { readonly type: 'gate'; readonly ticket: number }
   | { readonly type: 'await storage'; readonly ticket: number }
+  | { readonly type: 'move back'; readonly ticket: number }
   | { readonly type: 'final check'; readonly ticket: number }
   | { readonly type: 'report' };
 

@@ -9,6 +9,7 @@ import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive 
 import type { StatusReporter, StepCheckResult } from './effect-handlers.ts';
 import { createOutageGuard, createQuestionExpiry, findTargetMismatch, type OutageGuard } from './guards.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
+import { checkEmptiedNodes, movePodsBack } from './move-back.ts';
 import { createRunNodeWatcher } from './node-watcher.ts';
 import { createDrainController, type DrainController, shouldDrainBeforeStep } from './own-drain.ts';
 
@@ -67,6 +68,8 @@ export function createEffectRunner(context: EffectContext): EffectRunner {
           return startStorageWait(context, effect);
         case 'final check':
           return runFinalCheck(context, effect);
+        case 'move back':
+          return movePodsBack(context, effect, before);
         case 'ask':
           // The question itself is already part of the state, so only the timers are started here.
           if (effect.action === 'keep') watchTrialConfig(context, effect);
@@ -129,7 +132,8 @@ async function runCheckEffect(
     checks: [],
   });
   const warnings = await lease.awaitFree(report, signal);
-  const worse = await awaitSettled(context, 'check', signal);
+  const { blocked: cordons, uncordoned } = await checkEmptiedNodes(context, signal);
+  const worse = cordons.length > 0 ? cordons : await awaitSettled(context, 'check', signal);
   const result: StepCheckResult =
     worse.length > 0
       ? { blocked: worse, found: null, checks: [] }
@@ -143,6 +147,7 @@ async function runCheckEffect(
     address,
     blocked,
     found: found && { ...found, warnings: [...found.warnings, ...warnings] },
+    ...(uncordoned.length > 0 && { uncordoned }),
     ...(isStorageFound && { isStorageFound }),
     ...(baseline && { baseline }),
     ...(endedOverrides && { endedOverrides }),

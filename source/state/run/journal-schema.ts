@@ -268,6 +268,8 @@ const choiceSchema = z.enum([
   'accept',
   'accept all',
   'take over',
+  'move back',
+  'skip watch',
   'skip',
   'abort',
 ]);
@@ -287,6 +289,7 @@ const eventSchema: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
     found: confirmationSchema.nullable(),
     baseline: z.record(textSchema, z.int()).optional(),
     owners: z.record(textSchema, textSchema).optional(),
+    uncordoned: textsSchema.optional(),
     isStorageFound: z.boolean().optional(),
     endedOverrides: z
       .array(
@@ -323,6 +326,7 @@ const eventSchema: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
   z.object({ type: z.literal('trial changed'), ...nodeEventFields }),
   z.object({ type: z.literal('cordon failed'), reason: textSchema, ...nodeEventFields }),
   z.object({ type: z.literal('chosen'), address: textSchema, choice: choiceSchema }),
+  z.object({ type: z.literal('moved back'), problem: nullableSchemas.text, uncordoned: textsSchema, ...ticketFields }),
   z.object({ type: z.literal('gate passed'), ...ticketFields }),
   z.object({ type: z.literal('gate failed'), reason: textSchema, ...ticketFields }),
   z.object({ type: z.literal('storage awaited'), awaited: z.array(blockerSchema), ...ticketFields }),

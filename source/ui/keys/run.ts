@@ -71,6 +71,8 @@ const runPageBindings: readonly KeyBinding[] = [
   createChoiceBinding('revert', 'let it revert', 'revert the trial configuration'),
   createChoiceBinding('uncordon', 'uncordon', 'uncordon the node, so that pods can be scheduled on it'),
   createChoiceBinding('override', 'override', 'stop waiting for the storage before this node'),
+  createChoiceBinding('move back', 'move back', 'drain the upgraded node on which pods fail'),
+  createChoiceBinding('skip watch', 'skip watch', 'stop watching the moved pods, and go on'),
   createChoiceBinding('accept', 'accept', 'accept the differences that stopped the run'),
   createChoiceBinding('accept all', 'accept on all', 'accept the same differences on every node'),
   createChoiceBinding('take over', 'take over', "take the cluster's lease from another run"),

@@ -8,7 +8,7 @@ import type { ConfirmPrompt } from './confirm-field.ts';
 /** These choices need a typed confirmation. */
 export type ChoiceToConfirm = Extract<
   RunUserChoice,
-  'skip' | 'abort' | 'uncordon' | 'end talosctl' | 'override' | 'accept' | 'accept all' | 'take over'
+  'skip' | 'abort' | 'uncordon' | 'end talosctl' | 'override' | 'accept' | 'accept all' | 'take over' | 'move back'
 >;
 
 type ChoicePrompt = ConfirmPrompt & { readonly word: string };
@@ -19,6 +19,7 @@ const promptsByChoice: Readonly<Record<ChoiceToConfirm, (name: string, state: Ru
   uncordon: (name) => ({ word: 'uncordon', purpose: `uncordon ${name}` }),
   'end talosctl': () => ({ word: 'end', purpose: 'stop talosctl' }),
   'take over': () => ({ word: 'take over', purpose: 'take the lease from the other run' }),
+  'move back': () => ({ word: 'move', purpose: 'move the pods back' }),
   accept: () => ({ word: 'accept', purpose: 'go on with these differences' }),
   'accept all': () => ({ word: 'all', purpose: 'accept these differences on every node' }),
   // To override, the user must type the node's name, just as when overriding a blocker in a plan.
@@ -43,6 +44,8 @@ export const defaultKeysByChoice: Readonly<Record<RunUserChoice, string>> = {
   revert: 'V',
   override: 'o',
   'take over': 'O',
+  'move back': 'm',
+  'skip watch': 'n',
   accept: 'a',
   'accept all': 'A',
   skip: 's',

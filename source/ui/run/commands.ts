@@ -92,6 +92,8 @@ const blockersByChoice: Readonly<Record<RunUserChoice, string>> = {
   revert: 'no configuration is on trial',
   override: 'the run is not waiting for the storage',
   'take over': 'no other run holds the lease',
+  'move back': 'no pods can move back to an old node',
+  'skip watch': 'no moved pods are being watched',
   accept: 'no difference has stopped the run',
   'accept all': 'no difference has stopped the run',
   skip: 'only a waiting or failed node can be skipped',

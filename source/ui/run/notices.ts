@@ -11,6 +11,8 @@ import {
   isDownAfterTask,
 } from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
+import { isBlameElsewhere } from '../../domain/run/move-back.ts';
+import { formatBlamedNodes } from '../../domain/run/move-back-text.ts';
 import { describeRunNode, describeRunPhase } from '../../domain/run/run-text.ts';
 import { getCurrentStep, getTaskAt, isInFinalCheck, isRunComplete } from '../../domain/run/transitions.ts';
 import type { RunPhase, RunState } from '../../domain/run/types.ts';
@@ -31,6 +33,15 @@ const phaseLabels: Readonly<Record<RunPhase, string>> = {
   ended: 'ended',
 };
 
+function describeStatus(state: RunState): string {
+  if (state.isMovingBack) return 'moving the pods back';
+  if (state.phase !== 'failed') return phaseLabels[state.phase];
+  if (isBlameElsewhere(state)) return `held up by ${formatBlamedNodes(state)}; choose what to do next`;
+  return getCurrentStep(state)?.nodeState.condition === 'on its way'
+    ? 'not finished; choose what to do next'
+    : phaseLabels.failed;
+}
+
 /** Returns e.g. "upgrade 2/3: intel · waiting for confirmation" for other pages' headers, or null without a run. */
 export function describeRunForHeader(view: RunView): string | null {
   const run = getRunProgress(view);
@@ -44,9 +55,7 @@ export function describeRunForHeader(view: RunView): string | null {
   }
   if (isInFinalCheck(state)) return `${noun}: final check`;
   const name = getActiveRunNode(view)?.name ?? '';
-  const isUnfinished = state.phase === 'failed' && getCurrentStep(state)?.nodeState.condition === 'on its way';
-  const status = isUnfinished ? 'not finished; choose what to do next' : phaseLabels[state.phase];
-  return `${noun} ${Math.min(state.at + 1, state.plan.nodes.length)}/${state.plan.nodes.length}: ${name} · ${status}`;
+  return `${noun} ${Math.min(state.at + 1, state.plan.nodes.length)}/${state.plan.nodes.length}: ${name} · ${describeStatus(state)}`;
 }
 
 /**

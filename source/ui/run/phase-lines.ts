@@ -4,6 +4,7 @@ import { joinFirst } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
+import { describeBlame } from '../../domain/run/move-back-text.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import {
   describeDrainDelay,
@@ -15,7 +16,7 @@ import {
 } from '../../domain/run/run-text.ts';
 import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
-import type { RunPhase } from '../../domain/run/types.ts';
+import type { RunPhase, RunUserChoice } from '../../domain/run/types.ts';
 import { summarizeBlockers } from '../../domain/storage/blockers.ts';
 import type { FollowedStep } from '../../state/run/run-view.ts';
 import { formatClockTime } from '../../views/format.ts';
@@ -42,14 +43,16 @@ export interface RunBodyInput extends RunLinesInput {
   readonly now: number;
 }
 
-function availableChoiceLines({ screen, run, columns }: RunBodyInput): readonly Line[] {
+function availableChoiceLines({ screen, run, columns }: RunBodyInput, only?: RunUserChoice): readonly Line[] {
   if (findRunControlBlocker(screen) !== null) return [];
   const { state, step } = run;
   const reported = step?.ticket === state.step?.ticket ? (step?.reported ?? null) : null;
-  const choices = listAvailableChoices(state).map((choice) => {
-    const { label, does } = describeRunChoice(choice, state, reported);
-    return { key: keyLabel(getChoiceBindingName(choice), defaultKeysByChoice[choice]), does: `${label}: ${does}` };
-  });
+  const choices = listAvailableChoices(state)
+    .filter((choice) => choice === (only ?? choice))
+    .map((choice) => {
+      const { label, does } = describeRunChoice(choice, state, reported);
+      return { key: keyLabel(getChoiceBindingName(choice), defaultKeysByChoice[choice]), does: `${label}: ${does}` };
+    });
   return nextKeyLines(choices, columns);
 }
 
@@ -155,6 +158,7 @@ function workingLines(input: RunBodyInput): readonly Line[] {
   const others = describeOtherNodes(screen.cluster(), state);
   return [
     ...(run.activity === null ? liveComparisonLines(input) : activityOrComparisonLines(input)),
+    ...(state.podWatch === 'running' ? availableChoiceLines(input, 'skip watch') : []),
     ...bulletLines(listTalosctlErrors(isCurrent ? step : null), columns, statusGlyphs.warning, 'warning'),
     ...(pods.length === 0 ? [] : [toLine(' The drain waits for:', 'bold')]),
     ...bulletLines(pods, columns, '▲', 'warning'),
@@ -181,6 +185,7 @@ function failedLines(input: RunBodyInput): readonly Line[] {
     ...bulletLines(state.reasons, columns, '✖', 'blocked'),
     ...bulletLines(turn.nodeState.reasons, columns, '·', 'plain'),
     ...bulletLines(listTalosctlErrors(ended), columns, '·', 'plain'),
+    ...bulletLines(describeBlame(state), columns, '→', 'plain'),
     ...(choices.length === 0 ? [] : [blankLine, toLine(' What you can do:', 'bold'), ...choices]),
   ];
 }
@@ -192,6 +197,7 @@ function pausedLines(input: RunBodyInput): readonly Line[] {
   const choices = availableChoiceLines(input);
   return [
     ...bulletLines(run.state.reasons, columns, '▲', 'warning'),
+    ...bulletLines(describeBlame(run.state), columns, '→', 'plain'),
     ...(choices.length === 0 ? [] : nextKeyLines([{ key: keyLabel('pause', 'p'), does: continueHint }], columns)),
     ...choices,
     ...checkSummaryLines(
@@ -214,6 +220,7 @@ function finalCheckLines(input: RunBodyInput): readonly Line[] {
 function betweenNodesLines(input: RunBodyInput): readonly Line[] {
   const { screen, run, columns } = input;
   if (isInFinalCheck(run.state)) return finalCheckLines(input);
+  if (run.state.isMovingBack) return activityLines(input);
   const canOverride = findRunControlBlocker(screen) === null && listAvailableChoices(run.state).includes('override');
   const override = `${keyLabel(getChoiceBindingName('override'), defaultKeysByChoice.override)} overrides the wait, at the risk of losing data.`;
   const awaited = getAwaitedBlockers(run.state);

@@ -4,6 +4,8 @@ import { listAvailableChoices } from '../../domain/run/choices.ts';
 import { listDifferencesToAccept } from '../../domain/run/comparison.ts';
 import { formatRunHeading, getRunUnit } from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
+import { isBlameElsewhere } from '../../domain/run/move-back.ts';
+import { formatBlamedNodes, listMoveBackEffects } from '../../domain/run/move-back-text.ts';
 import { describeRunChoice, getRunConfirmationText } from '../../domain/run/run-text.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import { describeTrialCountdown } from '../../domain/run/trial.ts';
@@ -39,11 +41,15 @@ const titlesByPhase: Readonly<Record<RunPhase, (name: string, action: RunAction,
   checking: (name, action) => `checking ${formatConfirmTitle(name, action)}`,
   confirming: formatConfirmTitle,
   working: (name) => `${name} in progress`,
-  between: (name, _, state) => (isInFinalCheck(state) ? 'final check' : `before ${name}`),
+  between(name, _, state) {
+    if (state.isMovingBack) return 'moving the pods back';
+    return isInFinalCheck(state) ? 'final check' : `before ${name}`;
+  },
   paused: () => 'paused',
   failed(name, _, state) {
     const own = getCurrentStep(state)?.nodeState;
     if (own?.starts === 0) return `${name} was not started`;
+    if (isBlameElsewhere(state)) return `${name} is held up by ${formatBlamedNodes(state)}`;
     return `${name} ${own?.condition === 'on its way' ? 'is not finished' : 'has failed'}`;
   },
   ended: () => 'summary',
@@ -116,6 +122,7 @@ function buildChoiceConfirmBody(screen: Screen, columns: number): RunPageBody | 
     lines: [
       ...wrapHanging(' ', does, columns, 'warning'),
       ...bulletLines(listDifferencesToAccept(field.kind, state), columns, '✖', 'blocked'),
+      ...bulletLines(field.kind === 'move back' ? listMoveBackEffects(state) : [], columns, '·', 'plain'),
       ...left.flatMap((text) => wrapHanging(' · ', `now: ${text}`, columns)),
       toLine(' Escape cancels.', 'dim'),
     ],

@@ -216,6 +216,25 @@ function holdAbort({ previous, event, now, observation }: Move): void {
     );
 }
 
+/** Pods move back only by the user's choice, and the run then waits for the user again. */
+function holdMoveBack({ previous, event, now, observation }: Move): void {
+  const { phase, isMovingBack, emptied = [], plan, nodes, reasons } = now.state;
+  if (now.effects.some(({ type }) => type === 'move back')) {
+    hold(event.type === 'chosen' && event.choice === 'move back', 'moved only as chosen');
+    hold(observation.running.size === 0, 'no move while talosctl runs');
+    hold(emptied.join() === plan.nodes[0]?.address, 'only the blamed node is drained');
+    hold(
+      nodes.some(({ starts, observation }) => starts === 0 || observation?.version !== newVersion),
+      'an old node is left',
+    );
+  }
+  if (phase === 'ended') {
+    if (now.state.outcome === 'aborted' && emptied.length > 0)
+      hold(reasons.join().includes('uncordon m1mac'), 'names the cordon');
+  } else if (isMovingBack) hold(phase === 'between', 'nothing else happens during a move');
+  else if (previous.isMovingBack) hold(phase === 'paused' || phase === 'failed', 'a move ends at the stop');
+}
+
 const etcdMinors: readonly RunPlan['etcdMinor'][] = ['same', 'changes', 'not known'];
 /** The first node has two steps, with one of the second between them. */
 const inSteps = [nodesOfLab[0], nodesOfLab[1], nodesOfLab[0], nodesOfLab[2]].flatMap((node) => node ?? []);
@@ -223,13 +242,14 @@ const plans = fc
   .tuple(fc.constantFrom(...etcdMinors), fc.constantFrom(nodesOfLab, nodesOfLab, inSteps))
   .map(([etcdMinor, nodes]) => runPlan({ etcdMinor, nodes }));
 
-const rules = [holdStarts, holdFound, holdNodes, holdStill, holdFailure, holdResume, holdAbort];
+const rules = [holdStarts, holdFound, holdNodes, holdStill, holdFailure, holdResume, holdAbort, holdMoveBack];
 
 type Tally = (what: string) => void;
 
 function tallyMove(now: RunTransition, tally: Tally): void {
   const { state } = now;
   tally(state.phase);
+  if (state.isMovingBack) tally('move back');
   for (const start of starts(now)) tally(`start ${start.action}`);
   if (state.phase === 'failed') tally(state.nodes[state.at]?.condition ?? '');
 }
@@ -265,7 +285,7 @@ describe('any sequence of events', () => {
     const phases = ['preparing', 'checking', 'confirming', 'working', 'between', 'paused', 'failed', 'ended'];
     const conditions = ['untouched', 'installed, not rebooted', 'perhaps installed', 'left cordoned', 'on its way'];
     const others = ['does not answer', 'rolled back', 'not as planned', 'not well', 'all done'];
-    const actions = ['start upgrade', 'start reboot', 'start rollback'];
+    const actions = ['start upgrade', 'start reboot', 'start rollback', 'move back'];
     for (const what of [...phases, ...conditions, ...others, ...actions]) {
       expect(count(reached, what), what).toBeGreaterThan(10);
     }

@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { planMoveBack } from '../../../source/domain/run/move-back.ts';
 import type {
   NodeObservation,
   PendingConfirmation,
@@ -63,11 +64,12 @@ const anyType: readonly Draw['type'][] = [
   ...(['prepared', 'checked', 'confirmed', 'started', 'not started', 'step ended', 'observed'] as const),
   ...(['time is up', 'cordon failed', 'chosen', 'gate passed', 'gate failed', 'disturbed'] as const),
   ...(['paused', 'continued', 'resumed', 'again', 'sequence done', 'compared', 'lease awaited'] as const),
+  ...(['moved back', 'pod watch'] as const),
 ];
 
 const choices: readonly RunUserChoice[] = [
   ...(['retry', 'retry', 'reboot', 'reboot', 'rollback', 'rollback', 'watch', 'uncordon'] as const),
-  ...(['end talosctl', 'skip', 'stop waiting', 'accept', 'take over'] as const),
+  ...(['end talosctl', 'skip', 'stop waiting', 'accept', 'take over', 'move back', 'skip watch'] as const),
 ];
 
 export const draws: fc.Arbitrary<readonly Draw[]> = fc.array(
@@ -135,11 +137,13 @@ export function eventOf(draw: Draw, state: RunState, past: readonly RunEvent[]):
         holder: problems.map(() => ({ identity: 'other', node: 'intel', since: 1, until: 2 }))[0] ?? null,
       };
     case 'compared': {
-      const differences = problems.map(
-        (text) => ({ key: text, node: null, verdict: 'worse', text, extent: 1 }) as const,
-      );
+      const differences = ['crashes']
+        .slice(draw.nth % 2)
+        .map((text) => ({ key: text, node: null, failsOn: ['m1mac'], verdict: 'worse', text, extent: 1 }) as const);
       return { type, comparison: { workloads: null, differences } };
     }
+    case 'moved back':
+      return { type, ticket, problem: problemOf(draw), uncordoned: [] };
     case 'gate passed':
       return { type, ticket };
     case 'cluster checked':
@@ -147,7 +151,7 @@ export function eventOf(draw: Draw, state: RunState, past: readonly RunEvent[]):
     case 'gate failed':
       return { type, ticket, reason: 'gate' };
     case 'chosen':
-      return { type, address, choice: draw.choice };
+      return { type, address, choice: choiceOf(draw, state) };
     case 'disturbed':
       return { type, reasons: ['etcd 2/3'] };
     case 'paused':
@@ -158,6 +162,11 @@ export function eventOf(draw: Draw, state: RunState, past: readonly RunEvent[]):
       return stepEvent(type, draw, { address, ticket: draw.ticket ?? state.step?.ticket ?? ticket });
   }
 }
+
+const choiceOf = ({ nth, choice }: Draw, state: RunState): RunUserChoice =>
+  nth % 2 === 0 && planMoveBack(state) ? 'move back' : choice;
+
+const problemOf = ({ isBlocked }: Draw): string | null => (isBlocked ? 'a budget' : null);
 
 const snapshotOf = ({ isFound, nth }: Draw): RunSnapshot | null =>
   isFound ? { path: `/state/${nth}.db`, bytes: nth, sha256: `${nth}` } : null;
@@ -197,7 +206,7 @@ function stepEvent(type: StepType, draw: Draw, about: { readonly address: string
   }
 }
 
-function aptType({ nth }: Draw, { phase, step }: RunState): Exclude<Draw['type'], 'apt' | 'again'> {
+function aptType({ nth }: Draw, { phase, step, isMovingBack }: RunState): Exclude<Draw['type'], 'apt' | 'again'> {
   switch (phase) {
     case 'preparing':
       return 'prepared';
@@ -209,7 +218,7 @@ function aptType({ nth }: Draw, { phase, step }: RunState): Exclude<Draw['type']
       if (step?.end === null && nth % 3 > 0) return step.isStarted ? 'step ended' : 'started';
       return nth % 7 === 0 ? 'time is up' : 'observed';
     case 'between':
-      return 'gate passed';
+      return isMovingBack ? 'moved back' : 'gate passed';
     case 'paused':
       return 'continued';
     default:

@@ -59,6 +59,8 @@ const phases: Readonly<Record<RunPhase, true>> = {
 };
 const choices: Readonly<Record<RunUserChoice, true>> = {
   'take over': true,
+  'move back': true,
+  'skip watch': true,
   accept: true,
   'accept all': true,
   retry: true,

@@ -90,6 +90,8 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
       return world.observe(node);
     },
     drain: async () => null,
+    evict: async () => null,
+    readCordons: async () => [],
     async setCordon({ address }, cordoned) {
       calls.push(`${cordoned ? 'cordon' : 'uncordon'} ${address}`);
       return null;

@@ -25,6 +25,7 @@ import { drainRunNode } from './drain.ts';
 import { checkQuorumWithoutNode } from './etcd-members.ts';
 import { waitForGate } from './gate.ts';
 import { createKubernetesReader } from './kubernetes-reader.ts';
+import { createMoveBackHandlers } from './move-back.ts';
 import { type ObserverMemory, observeRunNode } from './observe.ts';
 import { createOtherRunHandlers } from './other-runs.ts';
 import { createPodWatch } from './pod-watch.ts';
@@ -118,6 +119,7 @@ export function createEffectHandlers(
     ...checker,
     stretchInterval: (ms) => stretchInterval(options.cluster, ms),
     ...createOtherRunHandlers(options),
+    ...createMoveBackHandlers(options),
     checkQuorum: (run, node, ...rest) => checkQuorumWithoutNode(options, now(run), currentNode(node), ...rest),
     assessPeers: (node, action) =>
       assessPeers(nodes(), currentNode(node), action, options.cluster.getState().patienceMs),

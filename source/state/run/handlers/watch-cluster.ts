@@ -98,7 +98,8 @@ function withoutExpectedChanges(observation: ClusterObservation, run: RunState):
   const voters = isQuorumLossAccepted(run) ? null : observation.voters;
   const nodes = Object.entries(observation.nodes).map(([address, { bootMarker, ...node }]) => {
     const isOwnBoot = bootMarker !== null && listRunBootMarkers(run, address).includes(bootMarker);
-    const expected = { ...node, bootMarker: isOwnBoot ? 'of the run' : bootMarker };
+    const cordoned = run.emptied?.includes(address) ? null : node.cordoned;
+    const expected = { ...node, cordoned, bootMarker: isOwnBoot ? 'of the run' : bootMarker };
     return [address, away.includes(address) ? { ...expected, isSilent: true, stage: null } : expected] as const;
   });
   return { ...observation, nodes: Object.fromEntries(nodes), voters };

@@ -1,0 +1,129 @@
+import { getOverallVerdict, listDecisiveDifferences } from '../compare/patience.ts';
+import type { Difference } from '../compare/types.ts';
+import { listHealthProblems } from './health.ts';
+import type { CurrentStep } from './kinds/kind.ts';
+import { getLeftoverCordons } from './leftovers.ts';
+import { getCurrentStep, haltForUser } from './transitions.ts';
+import type { RunPlanNode, RunState, RunTransition } from './types.ts';
+
+export interface PlacedStep extends CurrentStep {
+  readonly at: number;
+}
+
+/** One step for each node: its upgrade, or else its first. */
+function listNodeSteps(state: RunState): readonly PlacedStep[] {
+  const steps = new Map<string, PlacedStep>();
+  for (const at of state.plan.nodes.keys()) {
+    const step = getCurrentStep({ plan: state.plan, nodes: state.nodes, at });
+    if (step && (step.task.kind === 'upgrade' || !steps.has(step.node.address)))
+      steps.set(step.node.address, { ...step, at });
+  }
+  return [...steps.values()];
+}
+
+function listStoppingDifferences({ phase, comparison }: RunState): readonly Difference[] {
+  const isStopped =
+    phase === 'failed' || (phase === 'paused' && comparison && getOverallVerdict(comparison) === 'worse');
+  return isStopped ? listDecisiveDifferences(comparison) : [];
+}
+
+export const hasFailingPods = (state: RunState, { node }: CurrentStep): boolean =>
+  listStoppingDifferences(state).some(({ failsOn }) => failsOn?.includes(node.name));
+
+const hasDifference = (state: RunState, step: CurrentStep): boolean =>
+  hasFailingPods(state, step) || listStoppingDifferences(state).some(({ node }) => node === step.node.name);
+
+export const isEmptied = ({ emptied = [] }: RunState, { address }: RunPlanNode): boolean => emptied.includes(address);
+
+/** The nodes because of which the run has stopped. A node stays blamed after its pods were moved back. */
+export const listBlamedSteps = (state: RunState): readonly PlacedStep[] =>
+  listNodeSteps(state).filter(
+    (step) => step.nodeState.starts > 0 && (isEmptied(state, step.node) || hasDifference(state, step)),
+  );
+
+/** Whether the run has stopped because of other nodes, and nothing is wrong with the current one. */
+export function isBlameElsewhere(state: RunState): boolean {
+  const [turn, blamed] = [getCurrentStep(state), listBlamedSteps(state)];
+  if (!turn || blamed.length === 0 || blamed.some(({ node }) => node.address === turn.node.address)) return false;
+  const { starts, condition, before, observation } = turn.nodeState;
+  if (starts === 0) return true;
+  if (condition !== 'not well' || !before || observation?.version !== turn.node.toVersion) return false;
+  return listHealthProblems(before, { isMember: turn.node.role !== 'worker' }, observation).length === 0;
+}
+
+function isOldAndUsable({ nodeState: { starts, condition, before, observation } }: CurrentStep): boolean {
+  const isOld = ['untouched', 'installed, not rebooted', 'rolled back'].includes(condition);
+  return starts === 0 || (isOld && observation?.kubernetesReady === true && before?.cordoned === false);
+}
+
+export interface PodMove {
+  /** The nodes to cordon and drain. */
+  readonly from: readonly PlacedStep[];
+  /** The old nodes that the run has cordoned. */
+  readonly uncordon: readonly RunPlanNode[];
+  /** The other upgraded nodes, on which the pods might fail as well. */
+  readonly others: readonly RunPlanNode[];
+}
+
+/** Returns null unless an upgraded node is to blame, and an old one can take its pods. */
+export function planMoveBack(state: RunState): PodMove | null {
+  if (state.step?.end === null || listStoppingDifferences(state).length === 0) return null;
+  const steps = listNodeSteps(state).filter(({ task }) => task.kind === 'upgrade');
+  const upgraded = steps.filter((step) => !isOldAndUsable(step));
+  // The node that is being verified came back empty, unless pods fail on it.
+  const from = upgraded.filter((step) => (step.at === state.at ? hasFailingPods : hasDifference)(state, step));
+  // Control planes often take no pods, so one counts only if pods have run on it or on its like.
+  const isFromControlPlane = from.some(({ node }) => node.role !== 'worker');
+  const old = steps
+    .filter((step) => isOldAndUsable(step) && !isEmptied(state, step.node))
+    .filter(({ node, nodeState }) => node.role === 'worker' || isFromControlPlane || nodeState.wasDrained);
+  if (from.length === 0 || old.length === 0) return null;
+  const cordons = getLeftoverCordons(state);
+  return {
+    from,
+    uncordon: old.flatMap(({ node, nodeState }) => (nodeState.wasDrained || cordons.get(node.address) ? node : [])),
+    others: upgraded.flatMap((step) => (from.includes(step) ? [] : step.node)),
+  };
+}
+
+/** The cordons count as set from here on, because the program may be killed at any moment. */
+export function beginMoveBack(state: RunState): RunTransition {
+  const ticket = state.ticket + 1;
+  const from = planMoveBack(state)?.from.map(({ node }) => node.address) ?? [];
+  const emptied = [...new Set([...(state.emptied ?? []), ...from])];
+  return {
+    state: { ...state, phase: 'between', ticket, reasons: [], isMovingBack: true, emptied },
+    effects: [{ type: 'move back', ticket }],
+  };
+}
+
+export const withoutEmptied = (state: RunState, uncordoned: readonly string[] = []): RunState =>
+  state.emptied ? { ...state, emptied: state.emptied.filter((address) => !uncordoned.includes(address)) } : state;
+
+/** Returns to the stop. After a problem the differences stay, so the move is offered again. */
+export function endMoveBack(state: RunState, problem: string | null): RunTransition {
+  const [turn, { step }] = [getCurrentStep(state), state];
+  const next = { ...state, isMovingBack: false, ...(problem === null && { comparison: undefined }) };
+  const reason =
+    problem === null
+      ? 'the pods were evicted; check that they start on the old nodes'
+      : `moving the pods back did not finish: ${problem}`;
+  const halted = haltForUser(next, [reason], []).state;
+  const isWatched = turn && step && halted.phase === 'failed';
+  return {
+    state: halted,
+    effects: isWatched ? [{ type: 'watch', address: turn.node.address, ticket: step.ticket }] : [],
+  };
+}
+
+/**
+ * No further node goes down while one of these is cordoned. Its pods would crowd onto the last old nodes, and nothing
+ * would show that they fail on the new version.
+ */
+export function listNodesToUncordonFirst(state: RunState): readonly RunPlanNode[] {
+  const turn = getCurrentStep(state);
+  if (!state.emptied || state.action === 'rollback' || state.action === 'keep') return [];
+  return listNodeSteps(state).flatMap(({ node }) =>
+    isEmptied(state, node) && node.address !== turn?.node.address ? node : [],
+  );
+}

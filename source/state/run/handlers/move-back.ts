@@ -1,0 +1,30 @@
+import type { RunPlanNode } from '../../../domain/run/types.ts';
+import { evictUntilEmpty } from '../../actions/node-objects.ts';
+import { defaultActionTimings } from '../../actions/options.ts';
+import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
+import { findKubernetesNodeName } from './cordon.ts';
+import { createKubernetesReader } from './kubernetes-reader.ts';
+
+export function createMoveBackHandlers(options: HandlerOptions): Pick<EffectHandlers, 'evict' | 'readCordons'> {
+  const getName = (node: RunPlanNode): string => findKubernetesNodeName(options, node) ?? node.name;
+  const readKubernetes = createKubernetesReader(options);
+  return {
+    async evict({ choices }, node, report, signal) {
+      const command = { ...defaultActionTimings.command, drain: choices.drainTimeout * 1000 };
+      const end = await evictUntilEmpty(
+        { ...options, limits: { ...defaultActionTimings, command } },
+        { name: getName(node), address: node.address, keepsUnmanaged: true },
+        (text) => report(`draining ${node.name}: ${text}`),
+        signal,
+      );
+      return end.kind === 'taken' ? null : `${node.name}: ${end.text}`;
+    },
+    async readCordons(nodes, signal) {
+      const found = await readKubernetes(
+        (kubeconfig, limits) => options.readCordons(kubeconfig, nodes.map(getName), limits),
+        signal,
+      );
+      return 'problem' in found ? nodes.map(() => null) : found;
+    },
+  };
+}

@@ -1,0 +1,77 @@
+import { describe, expect, it } from 'vitest';
+import type { Comparison } from '../../../source/domain/compare/types.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import { planMoveBack } from '../../../source/domain/run/move-back.ts';
+import { describeBlame } from '../../../source/domain/run/move-back-text.ts';
+import { describeRunPhase } from '../../../source/domain/run/run-text.ts';
+import { type Drive, exit, nodesOfLab, runPlan, upgraded, working } from './run-lab.ts';
+
+const failingOn = (name: string): Comparison => ({
+  workloads: null,
+  differences: [
+    { key: 'Deployment shop/web', node: null, verdict: 'worse', text: 'crashes', extent: 1, failsOn: [name] },
+  ],
+});
+
+const choicesOf = (run: Drive) => listAvailableChoices(run.state());
+
+const afterFirstNode = (plan = runPlan()) =>
+  working((run) => {
+    run.end(exit(0), 'yes');
+    run.see(upgraded);
+  }, plan);
+
+describe('a stop while the second node is verified', () => {
+  function stop(name: string, seen = upgraded, plan = runPlan()) {
+    const run = afterFirstNode(plan);
+    run.toQuestion({ workloads: { broken: [] } });
+    run.confirm();
+    run.end(exit(0), 'yes');
+    run.see({ ...seen, workloads: { state: 'broken', problems: ['crashes'], comparison: failingOn(name) } });
+    return run;
+  }
+
+  it('blames the first if the pods fail there, and gives the command that rolls it back', () => {
+    const run = stop('m1mac');
+    expect(describeRunPhase(run.state())).toContain('intel is held up by m1mac');
+    expect(describeBlame(run.state()).join()).toContain('talos-tui rollback m1mac');
+    expect(choicesOf(run)).not.toContain('rollback');
+  });
+
+  it('offers its own rollback if the pods fail on it, or if it is unwell too', () => {
+    expect(choicesOf(stop('intel'))).toContain('rollback');
+    expect(choicesOf(stop('m1mac', { ...upgraded, servicesDown: ['kubelet'] }))).toContain('rollback');
+  });
+
+  it('gives no rollback command if the old etcd could not start', () => {
+    expect(describeBlame(stop('m1mac', upgraded, runPlan({ etcdMinor: 'changes' })).state())).toEqual([
+      'The pods fail on m1mac.',
+    ]);
+  });
+
+  it('offers to move the pods back only while an old node is left', () => {
+    expect(choicesOf(stop('m1mac'))).toContain('move back');
+    expect(choicesOf(stop('m1mac', upgraded, runPlan({ nodes: nodesOfLab.slice(0, 2) })))).not.toContain('move back');
+  });
+});
+
+it.each([
+  [false, ['intel']],
+  [true, []],
+])('moving back leaves an earlier cordon (%s) on the old node', (cordoned, names) => {
+  const run = afterFirstNode();
+  run.toQuestion({ isDrainedFirst: true, cordoned });
+  run.confirm();
+  run.send({ type: 'compared', comparison: failingOn('m1mac') });
+  run.send({ type: 'not started', reason: 'crashes', address: '10.0.0.2', ticket: run.state().ticket });
+  expect(planMoveBack(run.state())?.uncordon.map(({ name }) => name)).toEqual(names);
+});
+
+it('the watch of moved pods can be skipped only while it runs', () => {
+  const run = working();
+  run.choose('skip watch');
+  expect(run.state().podWatch).toBeUndefined();
+  run.send({ type: 'pod watch', status: 'running' });
+  run.choose('skip watch');
+  expect(run.state()).toMatchObject({ phase: 'working', podWatch: 'done' });
+});
