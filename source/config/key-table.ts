@@ -65,6 +65,8 @@ run-keep | K | run
 run-revert | V | run
 run-uncordon | U | run
 run-override | o | run
+run-move-back | m | run
+run-skip-watch | n | run
 run-accept | a | run
 run-accept-all | A | run
 run-take-over | O | run

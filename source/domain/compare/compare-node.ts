@@ -1,4 +1,5 @@
 import type { FindingName } from '../finding-kinds.ts';
+import { isRemovedOnPurpose } from './removals.ts';
 import type {
   CurrentInventory,
   Difference,
@@ -44,26 +45,6 @@ export const getItemKey = ({ kind, id, name }: RecordedItem): string =>
 export const getItemLabel = ({ kind, id, name }: RecordedItem): string =>
   `${kind === 'DaemonSet pod' ? 'pod' : kind} ${name ?? id}`;
 
-function isDaemonUnwanted(id: string, node: string | null, kubernetes: WorkloadReading | null): boolean {
-  const { nodeSelector, wanted, pods = [] } = kubernetes?.workloads.get(`DaemonSet ${id}`) ?? {};
-  if (!nodeSelector) return true;
-  const labels = kubernetes?.nodes.get(node ?? '')?.labels;
-  if (wanted !== undefined) return wanted <= pods.length;
-  return labels !== undefined && Object.entries(nodeSelector).some(([key, value]) => labels[key] !== value);
-}
-
-function isRemovedOnPurpose(
-  { kind, id }: RecordedItem,
-  node: ComparedNode,
-  kubernetes: WorkloadReading | null,
-): boolean {
-  const { baseline, now, isReconfigured } = node;
-  if (kind === 'DaemonSet pod') return isDaemonUnwanted(id, now.kubernetesName, kubernetes);
-  if (kind === 'disk') return false;
-  const hasLostExtension = baseline.extensions?.some((name) => now.extensions?.includes(name) === false) === true;
-  return isReconfigured || (hasLostExtension && ['service', 'module', 'device'].includes(kind));
-}
-
 function compareAmounts(before: RecordedItem, now: NodeItem): NodeDifference | null {
   const [from, to] = [before.amount, now.amount];
   if (from === undefined || to === undefined || from === to) return null;
@@ -84,7 +65,8 @@ function compareItem(
   kubernetes: WorkloadReading | null,
 ): NodeDifference | null {
   const key = getItemKey(before);
-  if (!now) {
+  // The kubelet keeps listing a device whose plugin is gone.
+  if (!now || (now.amount === 0 && before.amount !== 0 && isRemovedOnPurpose(before, node, kubernetes))) {
     const label = before.kind === 'DaemonSet pod' ? `the pod of the DaemonSet ${before.id}` : getItemLabel(before);
     return isRemovedOnPurpose(before, node, kubernetes)
       ? { key, verdict: 'fine', text: `${label} was removed`, extent: 0 }
@@ -92,7 +74,14 @@ function compareItem(
   }
   if (now.problem === undefined) return compareAmounts(before, now);
   const text = `${getItemLabel(now)} is not ready: ${now.problem}`;
-  return { key, verdict: now.isFinal ? 'worse' : 'settling', text, extent: 1, progress: now.stage ?? 'present' };
+  return {
+    key,
+    verdict: now.isFinal ? 'worse' : 'settling',
+    text,
+    extent: 1,
+    progress: now.stage ?? 'present',
+    ...(now.isPulling && { isPulling: true }),
+  };
 }
 
 const findingNamesByKind: Partial<Record<ItemKind, FindingName>> = {

@@ -1,5 +1,3 @@
-import { formatBytes } from '../bytes.ts';
-import type { Disk } from '../disks.ts';
 import { runAllNodeChecks } from '../doctor/diagnose.ts';
 import type { DiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { type DoctorFinding, toLocalClock } from '../doctor/finding.ts';
@@ -13,9 +11,9 @@ import { levelNames } from '../logs/level.ts';
 import { getPatternKey } from '../logs/pattern-key.ts';
 import { isContainerNode } from '../node.ts';
 import type { StaticPod } from '../tabs/containers.ts';
-import { isLinkUp, isVirtualLink, type NetworkLink } from '../tabs/network.ts';
 import { getBootTime } from '../transitions.ts';
 import type { ApiServerState } from '../upgrade-k8s/serving.ts';
+import { listDiskItems, listLinkItems } from './hardware.ts';
 import type { CurrentInventory, NodeBaseline, NodeItem, WorkloadPod, WorkloadReading } from './types.ts';
 
 export interface InventorySources {
@@ -32,32 +30,6 @@ export interface InventorySources {
   readonly muted: readonly string[];
 }
 
-/** Devices that software makes, and that come and go with pods. */
-const virtualDiskPattern = /^(?:loop|ram|zram|rbd|nbd|drbd|zd|dm-|ublk|sr)/;
-
-const isOwnDisk = ({ id, isCdrom, transport, model, busPath, bytes }: Disk): boolean =>
-  Boolean(bytes) &&
-  !isCdrom &&
-  !virtualDiskPattern.test(id) &&
-  transport !== 'iscsi' &&
-  model !== 'VIRTUAL-DISK' &&
-  !/\/session\d|nvme-fabrics/.test(busPath ?? '');
-
-function listDisks({ getDetail }: DiagnosedNode): readonly NodeItem[] {
-  // A cloud's volume looks like any disk, but leaves with its pod.
-  const ofPods = getLastList(getDetail('mounts')).filter(
-    ({ place }) => place.includes('/kubernetes.io/csi/') || place.includes('/kubernetes.io~csi/'),
-  );
-  return getLastList(getDetail('disks'))
-    .filter((disk) => isOwnDisk(disk) && !ofPods.some(({ device }) => device === disk.path))
-    .map(({ id, serial, wwid, model, bytes }) => ({
-      kind: 'disk',
-      id: serial ?? wwid ?? `${model} ${bytes}`,
-      fallbackId: String(bytes),
-      name: `${id} (${[model, formatBytes(bytes ?? 0)].filter(Boolean).join(', ')})`,
-    }));
-}
-
 /** Directories and overlays are left out, because each Talos has other ones. */
 const listVolumes = ({ getDetail }: DiagnosedNode): readonly NodeItem[] =>
   getLastList(getDetail('volumes'))
@@ -67,22 +39,6 @@ const listVolumes = ({ getDetail }: DiagnosedNode): readonly NodeItem[] =>
       id: name,
       ...(phase !== 'ready' && { problem: error ?? phase }),
     }));
-
-function listLinks(all: readonly NetworkLink[]): readonly NodeItem[] {
-  const links = all.filter((link) => !isVirtualLink(link) && ['', 'bond'].includes(link.kind));
-  return links.map((link) => {
-    // The ports of a bond share its address.
-    const isShared = links.some((other) => other !== link && other.mac === link.mac);
-    return {
-      kind: 'link',
-      id: (!isShared && link.mac) || link.name,
-      fallbackId: isShared ? `${link.mac} ${link.kind}` : link.name,
-      name: link.name,
-      ...(link.speedMegabits && { amount: link.speedMegabits }),
-      ...(isLinkUp(link) === false && { problem: 'no signal' }),
-    };
-  });
-}
 
 /** Talos' own services must be healthy after every step anyway. */
 const listServices = ({ node }: DiagnosedNode): readonly NodeItem[] =>
@@ -111,12 +67,16 @@ function toStaticPodItem(
   };
 }
 
-const toDaemonItem = ([id, { name, problem, stage, restarts }]: readonly [string, WorkloadPod]): NodeItem => ({
+const toDaemonItem = ([id, { name, problem, stage, restarts, isPulling }]: readonly [
+  string,
+  WorkloadPod,
+]): NodeItem => ({
   kind: 'DaemonSet pod',
   id,
   name,
   stage,
   restarts,
+  ...(isPulling && { isPulling }),
   ...(problem !== null && { problem }),
 });
 
@@ -200,14 +160,13 @@ export function buildInventory(sources: InventorySources): CurrentInventory {
   const { findings, ...kernel } = readKernelAndFindings(diagnosed, muted);
   const loaded = getLastList(modules).map(toModuleId);
   // A container sees the hardware of its host.
-  const hardware = isContainerNode(node)
-    ? []
-    : [...listDisks(diagnosed), ...listLinks(getLastList(getDetail('links')))];
+  const hardware = isContainerNode(node) ? [] : [...listDiskItems(diagnosed), ...listLinkItems(diagnosed)];
   return {
     ...kernel,
     kubernetesName,
     kernel: object?.kernel ?? null,
     extensions: getLastValue(node.facts.extensions)?.list.map(({ name }) => name) ?? null,
+    wantedLinks: getLastValue(getDetail('wantedLinks'))?.map(({ name }) => name),
     items: [
       ...hardware,
       ...listVolumes(diagnosed),
@@ -276,8 +235,8 @@ export function buildNodeBaseline(sources: InventorySources): NodeBaseline {
     kernelPatterns: hasBootLog ? [...kernelMessages.keys()] : null,
     items: [
       ...items
-        .filter(({ kind }) => kind !== 'finding')
-        .map(({ isFinal: _isFinal, stage: _stage, restarts: _restarts, ...item }) =>
+        .filter(({ kind, isTransient }) => kind !== 'finding' && !isTransient)
+        .map(({ isFinal: _isFinal, stage: _stage, restarts: _restarts, isPulling: _isPulling, ...item }) =>
           item.kind === 'DaemonSet pod' && unstable.includes(item.id) ? { ...item, problem: 'keeps crashing' } : item,
         ),
       ...[...new Set(findings)].map((id) => ({ kind: 'finding', id, problem: '' }) as const),

@@ -26,6 +26,8 @@ export interface RecordedItem {
   readonly name?: string | undefined;
   /** A link's speed in Mbit/s, or a number of devices. */
   readonly amount?: number | undefined;
+  /** A link that Talos creates: a bond, VLAN or bridge. */
+  readonly isLogical?: boolean | undefined;
   /** Why it does not work. A finding always has one. */
   readonly problem?: string | undefined;
 }
@@ -33,6 +35,8 @@ export interface RecordedItem {
 export interface NodeItem extends RecordedItem {
   /** Waiting will not help: the kernel has logged it, or Talos does not restart it. */
   readonly isFinal?: boolean;
+  /** It may come and go with pods, so no baseline has it. */
+  readonly isTransient?: boolean;
   readonly isMuted?: boolean;
   /** A finding that the kernel may log at every boot. */
   readonly isBootError?: boolean;
@@ -59,6 +63,8 @@ export interface NodeBaseline {
 
 export interface CurrentInventory extends Pick<NodeBaseline, 'kubernetesName' | 'kernel' | 'extensions' | 'sources'> {
   readonly items: readonly NodeItem[];
+  /** The names of the links that Talos sets up, if they were read. */
+  readonly wantedLinks?: readonly string[] | undefined;
   /** By kind or source: why it could not be read. Null if it was not asked for, or this Talos lacks it. */
   readonly unread: Readonly<Record<string, string | null>>;
   /** The kernel's warnings and errors, one for each digest. */

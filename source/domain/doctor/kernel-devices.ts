@@ -69,6 +69,15 @@ function findSystemDiskIds(
 const isNetworkDisk = ({ transport, model, busPath }: Disk): boolean =>
   transport === 'iscsi' || model === 'VIRTUAL-DISK' || /\/session\d|nvme-fabrics/.test(busPath ?? '');
 
+/** The models of attachable volumes. A raw one has no mount that would show its pod. */
+const cloudVolumePattern = /^(?:Amazon Elastic Block Store|PersistentDisk|nvme_card-pd|(?:Block)?Volume)$/;
+
+const isPodMount = (place: string): boolean => place.startsWith('/var/lib/kubelet/');
+
+/** A file system is a little smaller than its disk. */
+const isAboutSize = (size: number, diskBytes: number | null): boolean =>
+  diskBytes !== null && Math.abs(size - diskBytes) <= diskBytes / 10;
+
 /** The resolver accepts a partition, a controller ("nvme0", "mmc0"), a port ("ata3", "2-1") or a SCSI address. */
 export function createDiskResolver(
   diagnosed: Pick<DiagnosedNode, 'getDetail'>,
@@ -86,20 +95,43 @@ export function createDiskResolver(
   const wasRemote = (id: string): boolean =>
     remote.has(id) || (hasLostIscsi && id.startsWith('sd') && ![...names.values()].includes(id));
 
+  const ofTalos = getLastList(diagnosed.getDetail('volumes')).flatMap(({ path, device }) =>
+    [path, device].flatMap((one) => (one ? getParentDiskId(one) : [])),
+  );
+
+  /** An encrypted volume is mounted under a mapper name that Talos does not list, so only the sizes connect the two. */
+  const isMappedForPod = ({ id, bytes }: Disk): boolean =>
+    disks.some((one) => one.id.startsWith('dm-') && one.madeOf.includes(id)) &&
+    mounts.some(
+      (one) =>
+        /^\/dev\/(?:mapper\/|dm-)/.test(one.device) && isPodMount(one.place) && isAboutSize(one.totalBytes ?? 0, bytes),
+    );
+
+  function isPodVolume(id: string, disk: Disk | undefined): boolean {
+    if (/^(?:rbd|nbd|drbd|ublkb|zd|dm-|connection)/.test(id) || (disk ? isNetworkDisk(disk) : wasRemote(id)))
+      return true;
+    if (ofTalos.includes(id)) return false;
+    const mountPoints = listMountPoints(id);
+    if (mountPoints.length > 0) return mountPoints.every(isPodMount);
+    if (!disk) return false;
+    // With multipath, the path no longer shows the transport, and some local disks have it too.
+    const isFabric =
+      disk.busPath?.includes('nvme-subsystem') &&
+      !messages.some(({ text }) => text.startsWith(`nvme ${id.replace(/n\d+$/, '')}: pci function`));
+    return isFabric || cloudVolumePattern.test(disk.model ?? '') || isMappedForPod(disk);
+  }
+
   function getPurpose(id: string, disk: Disk | undefined): DiskPurpose {
     if (system.has(id)) return 'system';
     // A USB port that could not be resolved to a disk holds some other kind of device.
-    if (/^(?:sr|fd|loop|zram)\d|^\d+-/.test(id) || disk?.readOnly || disk?.bytes === 0) return 'media';
-    if (/^(?:rbd|nbd|drbd|ublkb|dm-|connection)\d*/.test(id) || (disk ? isNetworkDisk(disk) : wasRemote(id)))
-      return 'volume';
-    const mountPoints = listMountPoints(id);
-    return mountPoints.length > 0 && mountPoints.every((place) => place.startsWith('/var/lib/kubelet/'))
-      ? 'volume'
-      : 'data';
+    if (/^(?:sr|fd|loop|z?ram)\d|^\d+-/.test(id) || disk?.isCdrom || disk?.readOnly || disk?.bytes === 0)
+      return 'media';
+    return isPodVolume(id, disk) ? 'volume' : 'data';
   }
 
   return (device) => {
     const id =
+      disks.find((one) => one.id === device)?.id ??
       disks.find(({ busPath }) => `${busPath}/`.includes(`/${device}/`))?.id ??
       names.get(device) ??
       getParentDiskId(device.replace(/^nvme\d+$/, '$&n1').replace(/^mmc(\d+)$/, 'mmcblk$1'));

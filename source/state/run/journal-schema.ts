@@ -147,6 +147,7 @@ const nodeBaselineSchema = z.object({
       fallbackId: textSchema.optional(),
       name: textSchema.optional(),
       amount: z.number().optional(),
+      isLogical: z.boolean().optional(),
       problem: textSchema.optional(),
     }),
   ),

@@ -153,6 +153,13 @@ export const networkParts = {
 /** Hardware does not change while the user is viewing it. */
 const hardwarePartOptions = { maxAgeMs: 10 * minuteMs } as const;
 
+const moduleReader = (type: string) =>
+  resourceReader(
+    type,
+    (all): readonly string[] => all.map(({ metadata }) => sanitizeLine(String(metadata.id))),
+    'null-when-none',
+  );
+
 export const overviewParts = {
   systemInformation: polledPart(
     resourceReader('systeminformation', hardware.readSystemInformation, 'null-when-none'),
@@ -167,14 +174,9 @@ export const overviewParts = {
     resourceReader('memorymodules', hardware.readMemoryModules, 'null-when-none'),
     hardwarePartOptions,
   ),
-  kernelModules: polledPart(
-    resourceReader(
-      'loadedkernelmodules',
-      (all): readonly string[] => all.map(({ metadata }) => sanitizeLine(String(metadata.id))),
-      'null-when-none',
-    ),
-    { since: '1.11' },
-  ),
+  kernelModules: polledPart(moduleReader('loadedkernelmodules'), { since: '1.11', before: '1.14' }),
+  /** Also lists the modules that are built into the kernel. */
+  kernelModuleStatuses: polledPart(moduleReader('kernelmodulestatuses'), { since: '1.14' }),
   timeStatus: polledPart(resourceReader('timestatus', hardware.readTimeStatus), { maxAgeMs: 60_000 }),
   /** Each check makes the node query a third-party time server, so checks should be rare. */
   timeCheck: polledPart(

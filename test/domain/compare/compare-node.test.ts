@@ -85,6 +85,7 @@ describe('the hardware comparison', () => {
     wwid: null,
     model: 'WD Red',
     bytes: 4e12,
+    madeOf: [],
     ...more,
   });
   const withDisks = (...disks: object[]) => ryzen({ disks });
@@ -125,6 +126,70 @@ describe('the hardware comparison', () => {
     expect(differences(withDisks(disk('sdc', 'C', { transport: 'iscsi' }), disk('rbd0', null)), withDisks())).toEqual(
       [],
     );
+  });
+
+  const multipath = disk('nvme1n1', 'N', { busPath: '/virtual/nvme-subsystem/nvme-subsys1' });
+  const cloud = disk('sdb', 'V', { model: 'Volume' });
+  const mapped = (totalBytes: number) => ({
+    disks: [disk('sdb', 'B'), disk('dm-0', null, { madeOf: ['sdb'] })],
+    mounts: [
+      {
+        device: '/dev/mapper/pvc-1',
+        place: '/var/lib/kubelet/pods/1/volumes/kubernetes.io~csi/pvc-1/mount',
+        totalBytes,
+      },
+    ],
+  });
+
+  it.each([
+    ['NVMe over the network', { disks: [multipath] }, 0],
+    [
+      'a local NVMe with multipath',
+      { disks: [multipath], kernelLog: [`kern: info: [${iso(5)}]: nvme nvme1: pci function 0000:02:00.0`] },
+      1,
+    ],
+    ['a raw cloud volume', { disks: [cloud] }, 0],
+    [
+      'a cloud volume that Talos mounts',
+      { disks: [cloud], mounts: [{ device: '/dev/sdb1', place: '/var/mnt/data' }] },
+      1,
+    ],
+    ['an encrypted pod volume', mapped(3.9e12), 0],
+    ['a disk with small logical volumes', mapped(1e10), 1],
+    ['read-only USB media', { disks: [disk('sdb', 'U', { transport: 'usb', readOnly: true })] }, 0],
+    ['a USB disk', { disks: [disk('sdb', 'U', { transport: 'usb' })] }, 1],
+  ])('misses only the disks of the machine: %s', (_, details, count) => {
+    expect(problems(ryzen(details), withDisks())).toHaveLength(count);
+  });
+
+  it.each([{ kind: '', driver: 'iavf' }, { kind: 'vlan' }, { kind: 'bridge' }])(
+    'misses the link %j only if it is configured',
+    (more) => {
+      const links = [{ name: 'net1', type: 'ether', operationalState: 'up', masterIndex: null, ...more }];
+      const wantedLinks = [{ name: 'net1', layer: 'configuration' }];
+      const [before, gone] = [ryzen({ links, wantedLinks }), ryzen({ links: [], wantedLinks: [] })];
+      expect(problems(ryzen({ links, wantedLinks: [{ name: 'net1', layer: 'default' }] }), gone)).toEqual([]);
+      expect(problems(before, gone)).toEqual(['settling: link net1 is missing']);
+      expect(problems(before, ryzen({ links: [], wantedLinks }), true)).toHaveLength(1);
+      expect(problems(before, gone, true)).toHaveLength(more.kind === '' ? 1 : 0);
+    },
+  );
+
+  it.each([
+    ['gpu.intel.com/i915', ['i915'], [], 0],
+    ['gpu.intel.com/i915', ['i915-ucode'], ['i915'], 1],
+    ['gpu.intel.com/i915', ['i915', 'tailscale', 'intel-ucode'], ['i915'], 1],
+    ['nvidia.com/gpu', ['nonfree-kmod-nvidia-lts'], [], 0],
+    ['nvidia.com/gpu', ['nonfree-kmod-nvidia-lts'], ['nonfree-kmod-nvidia-production'], 1],
+  ])('lets %s go only with its driver, even in an apply: %j to %j', (device, from, to, count) => {
+    const node = (names: string[], devices: Record<string, number>) =>
+      ryzen(
+        {},
+        { kubernetes: workloadReading({}, { nodes: new Map([['ryzen', { kernel: null, labels: {}, devices }]]) }) },
+        { extensions: { list: names.map((name) => ({ name })) } },
+      );
+    for (const devices of [{}, { [device]: 0 }])
+      expect(problems(node(from, { [device]: 1 }), node(to, devices), true)).toHaveLength(count);
   });
 
   it('waits for a slower link, and only notes a faster one', () => {
@@ -181,10 +246,10 @@ describe('an extension service', () => {
     expect(problems(withService('Failed'), withService('Failed'))).toEqual([]);
   });
 
-  it('may disappear only with its extension or after a configuration change', () => {
+  it('may disappear only with its extension', () => {
     expect(problems(withService('Running'), withService(null))).toHaveLength(1);
     expect(problems(withService('Running'), withService(null, []))).toEqual([]);
-    expect(problems(withService('Running'), withService(null), true)).toEqual([]);
+    expect(problems(withService('Running'), withService(null), true)).toHaveLength(1);
   });
 
   it('that was broken before excuses "not ready", but nothing else', () => {
@@ -208,6 +273,14 @@ describe('a DaemonSet pod', () => {
   ])('that is missing counts only if still wanted: %s', (_, owner, count) => {
     const kubernetes = workloadReading({ 'DaemonSet shop/agent': { pods: [], ...owner } });
     expect(problems(withPod(null), ryzen({}, { kubernetes }))).toHaveLength(count);
+  });
+
+  it('that is missing counts if its DaemonSet was not read', () => {
+    expect(problems(withPod(null), ryzen())).toHaveLength(1);
+  });
+
+  it('says that its image is being pulled', () => {
+    expect(compareSources(withPod(null), withPod('pulling', { isPulling: true }))).toMatchObject([{ isPulling: true }]);
   });
 
   it('that crashes counts only if it was stable before', () => {

@@ -1,7 +1,7 @@
 import type { InventorySources } from '../../../domain/compare/inventory.ts';
 import type { NodeBaseline, WorkloadPod, WorkloadReading } from '../../../domain/compare/types.ts';
 import { hasKernelDiskErrors } from '../../../domain/doctor/kernel-disks.ts';
-import { getLastList, getLastValue } from '../../../domain/loaded.ts';
+import { getLastList, getLastValue, getLoadError } from '../../../domain/loaded.ts';
 import type { NodeRecord } from '../../../domain/node.ts';
 import { getNodeSurvey } from '../../../domain/preflight/survey.ts';
 import type { RunPlanNode } from '../../../domain/run/types.ts';
@@ -83,7 +83,7 @@ export async function readMachines(
   if (isFull) {
     await read(hardwareParts, targets);
     await read(
-      ['kernelModules'],
+      ['kernelModules', 'kernelModuleStatuses'],
       targets.filter((one) => listConfiguredModules(options, one).length > 0),
     );
     // The mounts tell a machine's own disk from a pod's volume.
@@ -105,6 +105,12 @@ export async function readMachines(
       ] as const;
     });
   return { parts, servers: new Map([...before.servers, ...(await Promise.all(servers))]) };
+}
+
+/** Each Talos is asked for only one of the two lists. */
+function getModules(parts: TabsState): InventorySources['modules'] {
+  const { loaded } = getPartReading(parts, 'kernelModuleStatuses');
+  return getLoadError(loaded)?.kind === 'unimplemented' ? getPartReading(parts, 'kernelModules').loaded : loaded;
 }
 
 /** Returns what gathers a node's part of the readings. That gives null for a node that has left the cluster. */
@@ -138,7 +144,7 @@ export function createSourcesLookup(
       kubernetes,
       daemons: daemons.get(kubernetesName ?? '') ?? [],
       server: servers.get(address) ?? null,
-      modules: getPartReading(parts.get(address) ?? emptyTabsState, 'kernelModules').loaded,
+      modules: getModules(parts.get(address) ?? emptyTabsState),
       configuredModules: listConfiguredModules(options, target),
       muted: state.muted ?? [],
     };
