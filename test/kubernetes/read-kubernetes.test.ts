@@ -2,7 +2,9 @@ import type { TLSSocket } from 'node:tls';
 import { describe, expect, it } from 'vitest';
 import { kubeconfigOf, openApiServer } from '../helpers/api-server.ts';
 import { healthy, json, nodesAre, read, status } from './lab.ts';
-import { podObject, report } from './objects.ts';
+import { report as disruptions, podObject } from './objects.ts';
+
+const report = { ...disruptions, placement: expect.any(Object) };
 
 describe('reading the Kubernetes report', () => {
   it('fetches nodes, evictable pods and eviction blockers over mutual TLS', async () => {
@@ -74,7 +76,7 @@ describe('reading the Kubernetes report', () => {
 
   it('treats null items as an empty list', async () => {
     const { port } = await openApiServer((_, response) => json(response, { items: null, groups: null }));
-    const empty = { nodes: [], evictable: {}, blocked: [] };
+    const empty = { nodes: [], evictable: {}, blocked: [], placement: { nodes: [], pods: [] } };
     expect(await read(kubeconfigOf({ server: `https://127.0.0.1:${port}` }))).toEqual(empty);
   });
 
@@ -91,6 +93,10 @@ describe('reading the Kubernetes report', () => {
     expect(answer).toEqual({
       nodes: [{ name: 'ryzen', cordoned: false, ready: false }],
       drivers: ['ryzen'],
+      placement: {
+        nodes: [expect.objectContaining({ name: 'ryzen' })],
+        pods: [expect.objectContaining({ name: expect.stringMatching(/^[\w-]+.ryzen$/), node: 'ryzen' })],
+      },
       evictable: { ryzen: 1 },
       blocked: [],
     });

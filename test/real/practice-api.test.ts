@@ -46,7 +46,7 @@ async function session(kubeconfig: string) {
   await deleteNode(kubeconfig, 'm1mac', unhurried);
   const remaining = await listNodes(kubeconfig, unhurried);
   const lists = [report.nodes, cordoned, left, remaining].map((list) => byJson<object>(list));
-  return { ...report, nodes: null, lists };
+  return { ...report, nodes: null, placement: null, lists };
 }
 
 const eviction = (name: string) =>

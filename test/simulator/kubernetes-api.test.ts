@@ -33,6 +33,7 @@ describe('the Kubernetes API of the practice cluster', () => {
     const { read } = await open();
     const well = { cordoned: false, ready: true };
     expect(await read()).toEqual({
+      placement: expect.any(Object),
       nodes: ['ryzen', 'intel', 'm1mac'].map((name, index) => ({
         name,
         addresses: [`192.168.1.${101 + index}`],

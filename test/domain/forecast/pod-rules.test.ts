@@ -1,0 +1,133 @@
+import { expect, it } from 'vitest';
+import {
+  apartFrom,
+  appTerm,
+  hostKey,
+  nextTo,
+  nodeObject as node,
+  nodeTerm,
+  onNodes,
+  podObject as pod,
+  requesting,
+  spreadBy,
+} from '../../helpers/scheduling.ts';
+import { type FateCase, getWebFate, inZone, tainted } from './fate-lab.ts';
+
+const [tight, apart, lonely, skewed] = [
+  'unknown: tight fit',
+  'stays: anti-affinity',
+  'stays: pod affinity',
+  'stays: topology spread',
+];
+const port = (more: object = {}) => requesting({}, { ports: [{ hostPort: 80, ...more }] });
+const [first, second] = [port({ hostIP: '192.0.2.1' }), port({ hostIP: '192.0.2.2' })];
+const avoid = (app: string, key = hostKey, more = {}) => apartFrom(appTerm(app, key, more));
+const follow = (app: string, key = hostKey) => nextTo(appTerm(app, key));
+const spread = (more = {}, key = hostKey) => spreadBy(appTerm('web', key, more));
+const zones = [inZone('a', 'x'), inZone('b', 'y'), inZone('c', 'y')];
+const foreign = pod('db', 'b', {}, { namespace: 'data' });
+const namespace = { kind: 'Namespace', metadata: { name: 'data', labels: { team: 'red' } } };
+const ofTeam = (team: string) => ({ namespaceSelector: { matchLabels: { team } } });
+const byExpression = (operator: string) =>
+  avoid('', hostKey, { labelSelector: nodeTerm('app', operator, 'db', 'cache') });
+const replicas = (nodes: string, spec = {}) => [...nodes].map((name, index) => pod(`web-${index + 1}`, name, spec));
+const honor = { nodeTaintsPolicy: 'Honor' };
+const notOnC = onNodes(nodeTerm(hostKey, 'NotIn', 'c'));
+
+it.each<FateCase>([
+  ['taken', 'stays: host port', port(), pod('x', 'b', port({ protocol: 'TCP' }))],
+  ['another port', 'moves', port(), pod('x', 'b', port({ hostPort: 81 }))],
+  ['another protocol', 'moves', port(), pod('x', 'b', port({ protocol: 'UDP' }))],
+  ['none', 'moves', port({ hostPort: 0 }), pod('x', 'b', port({ hostPort: 0 }))],
+  ['another address', 'moves', first, pod('x', 'b', second)],
+  ['the same address', 'stays: host port', first, pod('x', 'b', first)],
+  ['all addresses are taken', 'stays: host port', first, pod('x', 'b', port({ hostIP: '0.0.0.0' }))],
+  ['all addresses are needed', 'stays: host port', port(), pod('x', 'b', first)],
+  ['a rival', tight, port(), pod('x', null, port())],
+])('host ports: %s → %s', async (_, fate, spec, ...rest) => {
+  expect(await getWebFate([pod('web-0', 'a', spec), ...rest])).toBe(fate);
+});
+
+it.each<FateCase>([
+  ['a replica on each node', apart, avoid('web'), ...replicas('b', avoid('web'))],
+  ['a spare node', 'moves', avoid('web'), ...replicas('b', avoid('web')), node('c')],
+  ['two spare nodes for two', 'moves', avoid('web'), pod('web-1', null, avoid('web')), node('c')],
+  ['that of another pod', apart, {}, pod('db', 'b', avoid('web'))],
+  ['that of another pod, and its own', apart, avoid('web'), pod('db', 'b', avoid('web'))],
+  ['that of another replica', apart, {}, ...replicas('b', avoid('web'))],
+  ['a taken zone', apart, avoid('db', 'zone'), ...zones, pod('db', 'c')],
+  ['a rival may take the zone', tight, avoid('db', 'zone'), ...zones, pod('db', 'a')],
+  ['a rival takes only one zone', 'moves', avoid('db', 'zone'), ...zones, inZone('d', 'z'), pod('db', 'a')],
+  ['its own zone', 'moves', avoid('web', 'zone'), inZone('a', 'x'), inZone('b', 'x')],
+  ['nodes without a zone', 'moves', avoid('db', 'zone'), pod('db-0', 'b'), pod('db-1', 'a')],
+  ['another namespace', 'moves', avoid('db'), foreign],
+  ['a named namespace', apart, avoid('db', hostKey, { namespaces: ['data'] }), foreign],
+  ['all namespaces', apart, avoid('db', hostKey, { namespaceSelector: {} }), foreign],
+  ['a selected namespace', apart, avoid('db', hostKey, ofTeam('red')), foreign, namespace],
+  ['a namespace of another team', 'moves', avoid('db', hostKey, ofTeam('blue')), foreign, namespace],
+  ['In', apart, byExpression('In'), pod('cache', 'b')],
+  ['NotIn', apart, byExpression('NotIn'), pod('x', 'b')],
+  ['no selector', 'moves', apartFrom({ topologyKey: hostKey }), pod('x', 'b')],
+])('anti-affinity: %s → %s', async (_, fate, spec, ...rest) => {
+  expect(await getWebFate([pod('web-0', 'a', spec), ...rest])).toBe(fate);
+});
+
+it.each<FateCase>([
+  ['a partner elsewhere', 'moves', follow('db'), pod('db', 'b')],
+  ['no partner', lonely, follow('db')],
+  ['a partner in the zone', 'moves', follow('db', 'zone'), ...zones, pod('db', 'c')],
+  ['no zone', 'stays: needs the label zone', follow('db', 'zone'), pod('db', 'b')],
+  ['a partner that moves', 'unknown: pod affinity', follow('db'), pod('db', 'a')],
+  [
+    'a partner that may leave the zone',
+    'unknown: pod affinity',
+    follow('db', 'zone'),
+    inZone('a', 'y'),
+    inZone('b', 'y'),
+    pod('db', 'a'),
+  ],
+  ['a partner that stays', lonely, follow('db'), pod('db', 'a', { nodeSelector: { [hostKey]: 'a' } })],
+  ['a partner for each term', lonely, nextTo(appTerm('db'), appTerm('x')), pod('db', 'b'), pod('x', 'b')],
+  ['the first of its group', 'moves', follow('web'), pod('x', 'a')],
+  ['a group that moves', 'unknown: pod affinity', follow('web'), ...replicas('a')],
+  ['a group on a closed node', lonely, follow('web'), tainted('c'), ...replicas('c')],
+  ['a group outside all zones', 'moves', follow('web', 'zone'), ...zones, node('d'), ...replicas('d')],
+])('affinity: %s → %s', async (_, fate, spec, ...rest) => {
+  expect(await getWebFate([pod('web-0', 'a', spec), ...rest])).toBe(fate);
+});
+
+it.each<FateCase>([
+  ['an empty node', 'moves', spread()],
+  ['the drained node counts as empty', skewed, spread(), ...replicas('b')],
+  ['a larger skew', 'moves', spread({ maxSkew: 2 }), ...replicas('b')],
+  ['only a wish', 'moves', spread({ whenUnsatisfiable: 'ScheduleAnyway' }), ...replicas('b')],
+  ['taints are honored', 'moves', spread(honor), ...replicas('b'), tainted('c')],
+  ['too few domains', skewed, spread({ ...honor, minDomains: 2 }), ...replicas('b')],
+  ['enough domains', 'moves', spread({ ...honor, minDomains: 2 }), ...replicas('bcc'), node('c')],
+  ['affinity is honored', 'moves', { ...spread(honor), ...notOnC }, ...replicas('b'), node('c')],
+  [
+    'affinity is ignored',
+    skewed,
+    { ...spread({ ...honor, nodeAffinityPolicy: 'Ignore' }), ...notOnC },
+    ...replicas('bbc'),
+    node('c'),
+  ],
+  ['the order decides', tight, spread(), ...replicas('ab')],
+  ['one place for two', tight, spread(), ...replicas('a')],
+  ['the emptiest domain is always open', 'moves', spread(honor), ...replicas('aaa')],
+  ['a full zone', skewed, spread({}, 'zone'), ...zones, ...replicas('c')],
+  ['a spare node in its zone', 'moves', spread({}, 'zone'), ...zones, inZone('d', 'x'), ...replicas('cd'), node('e')],
+  ['no zone', 'stays: needs the label zone', spread({}, 'zone')],
+  ['it does not count itself', 'moves', spreadBy(appTerm('db')), pod('db', 'b')],
+  ['another namespace', 'moves', spread(), pod('web-1', 'b', {}, { namespace: 'data' })],
+  ['an empty selector', 'moves', spread({ labelSelector: {} }), ...replicas('b')],
+  ['an expression', skewed, spread({ labelSelector: nodeTerm('app', 'Exists') }), pod('x', 'b')],
+  [
+    'matchLabelKeys',
+    'moves',
+    spread({ labelSelector: nodeTerm('app', 'Exists'), matchLabelKeys: ['app'] }),
+    pod('x', 'b'),
+  ],
+])('spread: %s → %s', async (_, fate, spec, ...rest) => {
+  expect(await getWebFate([pod('web-0', 'a', spec), ...rest])).toBe(fate);
+});
