@@ -13,6 +13,7 @@ export type KubernetesCalls = Pick<ActionDependencies, 'listNodes' | 'deleteNode
     | 'requestReadyz'
     | 'requestLease'
     | 'readCordons'
+    | 'readAvailability'
   >;
 
 // These modules are imported lazily, because TLS and HTTP are not needed before the first call.
@@ -21,6 +22,7 @@ const importReader = () => import('../kubernetes/read-kubernetes.ts');
 const importVolumes = () => import('../kubernetes/attached-volumes.ts');
 const importWorkloads = () => import('../kubernetes/workloads.ts');
 const importLease = () => import('../kubernetes/lease.ts');
+const importAvailability = () => import('../kubernetes/availability.ts');
 const importReadyz = () => import('../kubernetes/readyz.ts');
 
 /** Returns the calls to the Kubernetes API, which go through the jump host if there is one. */
@@ -45,6 +47,8 @@ export function createKubernetesCalls(transport: Transport): KubernetesCalls {
       (await importLease()).requestLease(kubeconfig, request, dialed(limits)),
     readCordons: async (kubeconfig, nodes, limits) =>
       (await importLease()).readCordons(kubeconfig, nodes, dialed(limits)),
+    readAvailability: async (kubeconfig, query, limits) =>
+      (await importAvailability()).readAvailability(kubeconfig, query, dialed(limits)),
     requestReadyz: async (kubeconfig, server, limits) =>
       (await importReadyz()).checkReadyz(kubeconfig, server, dialed(limits)),
   };

@@ -7,6 +7,7 @@ import {
   listStorageBudgets,
   listStoragePods,
   listVolumeAttachments,
+  listVolumeClaims,
 } from './storage/objects.ts';
 import type { NodeState, World } from './world-state.ts';
 
@@ -21,6 +22,7 @@ export const objectListersByPath: Readonly<Record<string, (world: World) => read
     ...listRegisteredNodes(world).flatMap((state) => listPodObjects(world, state)),
     ...listStoragePods(world),
   ],
+  '/api/v1/persistentvolumeclaims': listVolumeClaims,
   '/api/v1/persistentvolumes': listPersistentVolumes,
   '/apis/policy/v1/poddisruptionbudgets': (world) => [...listDisruptionBudgets(world), ...listStorageBudgets(world)],
   '/apis/storage.k8s.io/v1/volumeattachments': listVolumeAttachments,
@@ -46,6 +48,7 @@ function buildReadyCondition(state: NodeState): object {
 export function buildNodeObject(state: NodeState): object {
   const { hostname, cordoned, node } = state;
   const labels = {
+    'kubernetes.io/hostname': hostname,
     ...node.nodeLabels,
     ...(node.role === 'controlplane' && { 'node-role.kubernetes.io/control-plane': '' }),
   };
@@ -54,6 +57,7 @@ export function buildNodeObject(state: NodeState): object {
     spec: cordoned ? { unschedulable: true } : {},
     status: {
       conditions: [buildReadyCondition(state)],
+      allocatable: { cpu: String(node.cores), memory: `${node.memoryMegabytes}Mi`, pods: '110' },
       nodeInfo: { kernelVersion: inventKernelVersion(node.talosVersion) },
       addresses: [
         { type: 'InternalIP', address: node.address },
@@ -144,7 +148,13 @@ function buildPodObject(state: NodeState, fullName: string, app: string, kind: O
     },
     spec: {
       nodeName: state.hostname,
-      containers: [{ name: app, resources: app === 'web' ? { limits: { cpu: '500m', memory: '1Gi' } } : {} }],
+      containers: [
+        {
+          name: app,
+          resources:
+            app === 'web' ? { requests: { cpu: '100m', memory: '128Mi' }, limits: { cpu: '500m', memory: '1Gi' } } : {},
+        },
+      ],
     },
     status: { phase: 'Running', conditions: [buildReadyCondition(state)] },
   };

@@ -17,7 +17,7 @@ import { Page } from './router/page-view.tsx';
 import { QuitDialog } from './run/run-page.tsx';
 import { useRunText } from './run/use-run.ts';
 import { FaultPickerDialog, PracticeFaultsPage } from './screens/fault-picker.tsx';
-import { Footer } from './screens/footer.tsx';
+import { FieldOnPage, Footer } from './screens/footer.tsx';
 import { Header } from './screens/header.tsx';
 import { HelpDialog } from './screens/help.tsx';
 
@@ -49,7 +49,8 @@ function AppBody({ screen, columns, layout, notice, colours }: AppBodyProps): Re
   if (dialog === 'sources') {
     return <LogPickerPage screen={screen} columns={columns} rows={page} colours={colours} />;
   }
-  if (top) return <Page key={top} name={top} screen={screen} columns={columns} rows={page} />;
+  const field = <FieldOnPage screen={screen} columns={columns} colours={colours} />;
+  if (top) return <Page key={top} field={field} name={top} screen={screen} columns={columns} rows={page} />;
   return <Overview screen={screen} columns={columns} layout={layout} notice={notice} />;
 }
 

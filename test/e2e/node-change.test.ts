@@ -35,7 +35,10 @@ it.concurrent('a script can cordon, drain and uncordon a node with --yes and the
   expect([cordoned.exitCode, cordoned.stdout]).toEqual([0, expect.stringContaining('the node is cordoned')]);
   const again = await lab.run('cordon', 'intel', '--yes', 'intel');
   expect([again.exitCode, again.stdout]).toEqual([0, expect.stringContaining('already cordoned')]);
+  const preview = await lab.run('drain', 'intel', '--dry-run', '--json');
+  expect(JSON.parse(preview.stdout).forecast).toMatchObject([{ outcome: 'keeps running' }]);
   const drained = await lab.run('drain', 'intel', '--yes', 'intel');
+  expect(drained.stdout).toContain('keeps running: web');
   expect([drained.exitCode, drained.stdout]).toEqual([0, expect.stringContaining('the node is drained')]);
   const uncordoned = await lab.run('uncordon', 'intel', '--yes', 'intel');
   expect([uncordoned.exitCode, uncordoned.stdout]).toEqual([0, expect.stringContaining('is uncordoned')]);

@@ -151,6 +151,7 @@ export function openHandlers(
     readWorkloads: async () => workloadReading(),
     getLeaseIdentity: () => 'admin@desktop_1',
     requestLease: async () => ({ holder: null, now: Date.now() }),
+    readAvailability: async () => new Map(),
     readCordons: async () => [],
     patienceMs: 300_000,
     steadyMs: 30_000,

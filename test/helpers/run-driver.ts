@@ -35,25 +35,25 @@ export function drive(lab: RunPractice, terminal: Terminal): RunDriver {
 
   /** Enter comes by itself: what comes together with others is taken for pasted. */
   async function type(word: string, hint: string): Promise<void> {
-    await sees((shown) => lastRow(shown).includes(hint));
+    await sees((shown) => inputRow(shown).includes(hint));
     terminal.write(word);
-    await sees((shown) => !lastRow(shown).includes(hint) && lastRow(shown).includes(word));
-    const typed = lastRow(terminal);
+    await sees((shown) => !inputRow(shown).includes(hint) && inputRow(shown).includes(word));
+    const typed = inputRow(terminal);
     terminal.write('\r');
-    await sees((shown) => lastRow(shown) !== typed);
+    await sees((shown) => inputRow(shown) !== typed);
   }
 
   async function otherKeys(): Promise<void> {
     terminal.write('\x1b');
-    await sees((shown) => !lastRow(shown).includes('Esc: other keys'));
+    await sees((shown) => !inputRow(shown).includes('Esc: other keys'));
   }
 
   const asked = (name: string): Promise<void> =>
-    sees((shown) => new RegExp(`^ Type ${name} to .* Esc: other keys`).test(lastRow(shown)));
+    sees((shown) => new RegExp(`^ Type ${name} to .* Esc: other keys`).test(inputRow(shown)));
 
   async function start(label: string): Promise<void> {
-    const isRefused = (shown: Terminal): boolean => lastRow(shown).startsWith(' R: ');
-    await sees((shown) => lastRow(shown).includes(label));
+    const isRefused = (shown: Terminal): boolean => inputRow(shown).startsWith(' R: ');
+    await sees((shown) => inputRow(shown).includes(label));
     terminal.write('R');
     await sees((shown) => isRefused(shown) || / · started \d/.test(shown.text()));
     if (isRefused(terminal)) await start(label);
@@ -80,7 +80,7 @@ export function drive(lab: RunPractice, terminal: Terminal): RunDriver {
     },
     otherKeys,
     async choose(key, word) {
-      if (lastRow(terminal).includes('Esc: other keys')) await otherKeys();
+      if (inputRow(terminal).includes('Esc: other keys')) await otherKeys();
       terminal.write(key);
       await sees(`Type ${word} to `);
       await type(word, 'Esc cancels');
@@ -94,7 +94,9 @@ export function drive(lab: RunPractice, terminal: Terminal): RunDriver {
   };
 }
 
-const lastRow = (terminal: Terminal): string => terminal.screen().at(-1) ?? '';
+/** The open field, which may stand on the page, or else the footer. */
+const inputRow = (terminal: Terminal): string =>
+  terminal.screen().findLast((row) => /^ Type .* to .*:/.test(row)) ?? terminal.screen().at(-1) ?? '';
 
 export interface DriveOptions extends RunPracticeOptions {
   readonly args?: readonly string[];

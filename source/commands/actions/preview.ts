@@ -1,4 +1,6 @@
 import type { ActionStep } from '../../domain/actions/types.ts';
+import { forecastInterruptions, type Interruption } from '../../domain/forecast/interruptions.ts';
+import { describeInterruptions } from '../../domain/forecast/text.ts';
 import type { PowerPlan } from '../../domain/power/types.ts';
 import type { NodeLabel } from '../../domain/preflight/answers.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
@@ -26,6 +28,8 @@ export interface ChangePreview {
   /** Each entry is one sentence that describes an effect of the command. */
   readonly does: readonly string[];
   readonly findings: readonly PreviewFinding[];
+  /** Only a reboot and a drain have one, and only if Kubernetes was read. */
+  readonly forecast?: readonly Interruption[] | undefined;
 }
 
 type CommandFormatter = (command: PlannedCommand) => string;
@@ -52,6 +56,7 @@ export function buildRebootPreview(
     verdict,
     command: node?.command ? formatCommand(node.command) : null,
     does: [...(node?.does ?? []), ...(node?.meanwhile ?? []).map((sentence) => `While it is down: ${sentence}`)],
+    forecast: forecastInterruptions(node?.forecastRequest) ?? undefined,
     findings: [
       ...checks.flatMap(({ findings }) =>
         findings.map(({ status, reason, remedy, key, isOverridden }) => ({
@@ -66,7 +71,7 @@ export function buildRebootPreview(
 
 /** `extraWarnings` are warnings that do not concern the step itself. */
 export function buildActionPreview(
-  { command, instead, does, blocked, warnings }: ActionStep,
+  { command, instead, does, blocked, warnings, forecastRequest }: ActionStep,
   formatCommand: CommandFormatter,
   extraWarnings: readonly string[],
 ): ChangePreview {
@@ -74,6 +79,7 @@ export function buildActionPreview(
     verdict: blocked.length > 0 ? 'blocked' : 'ready',
     command: command ? formatCommand(command) : instead,
     does,
+    forecast: forecastInterruptions(forecastRequest) ?? undefined,
     findings: [
       ...blocked.map((reason) => createFinding('blocked', reason)),
       ...[...warnings, ...extraWarnings].map((reason) => createFinding('warning', reason)),
@@ -105,7 +111,7 @@ function formatHeading(change: RequestedChange, { name, address }: NodeLabel): s
 export function previewLines(
   change: RequestedChange,
   target: NodeLabel,
-  { verdict, command, does, findings }: ChangePreview,
+  { verdict, command, does, findings, forecast = [] }: ChangePreview,
 ): readonly string[] {
   // A Node object is changed through the Kubernetes API, so the kubectl command is only an equivalent.
   const label = change.kind === 'reboot' || change.kind === 'restart' ? 'command' : 'same as';
@@ -114,13 +120,14 @@ export function previewLines(
     ...(verdict === 'blocked' ? [] : does),
     ...(command === null ? [] : [`${label}: ${command}`]),
     ...findings.map((one) => findingTextWithRemedy({ ...one, isOverridden: one.status === 'warning' && !!one.key })),
+    ...describeInterruptions(forecast, target.name),
   ];
 }
 
 /** Formats the preview as one JSON object, whose fields are listed in docs/dev/json.md. */
 export function previewJson({ kind }: RequestedChange, { name, address }: NodeLabel, preview: ChangePreview): string {
-  const { verdict, command, does, findings } = preview;
-  return formatJson({ action: kind, verdict, node: { name, address }, command, does, findings });
+  const { verdict, command, does, findings, forecast } = preview;
+  return formatJson({ action: kind, verdict, node: { name, address }, command, does, findings, forecast });
 }
 
 export interface Prompter extends Pick<Dialogue, 'print' | 'printedAt' | 'setStatusLines'> {

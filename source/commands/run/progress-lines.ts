@@ -6,6 +6,7 @@ import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
 import { describeBlame } from '../../domain/run/move-back-text.ts';
 import { buildNodeStepRows, type StepRow } from '../../domain/run/node-steps.ts';
 import { describeDowngradeOption, describeNextUpgradeStep } from '../../domain/run/report.ts';
+import { describeDowntimes } from '../../domain/run/report-downtime.ts';
 import { describeRunNode, describeRunPhase, describeStepCondition } from '../../domain/run/run-text.ts';
 import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, hasRunSucceeded, isInFinalCheck, isRunComplete } from '../../domain/run/transitions.ts';
@@ -196,7 +197,8 @@ function nextStepLines(state: RunState): readonly string[] {
 }
 
 /** These lines are printed once the report has been written. */
-const closingLines = ({ state, journal, alsoLeft }: RunProgress): readonly string[] => [
+const closingLines = ({ state, journal, alsoLeft, ended }: RunProgress): readonly string[] => [
+  ...describeDowntimes(ended?.downtime).map((text) => `downtime: ${text}`),
   ...alsoLeft.map((sentence) => `left: ${sentence}`),
   `report: ${getReportPath(journal)}`,
   ...nextStepLines(state),

@@ -1,9 +1,11 @@
 import { listDecisiveDifferences } from '../../domain/compare/patience.ts';
+import { describeInterruptions } from '../../domain/forecast/text.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
 import { listDifferencesToAccept } from '../../domain/run/comparison.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
 import { listMoveBackEffects } from '../../domain/run/move-back-text.ts';
+import { listPendingInterruptions } from '../../domain/run/pending-forecast.ts';
 import { describeRunChoice, getRunConfirmationText } from '../../domain/run/run-text.ts';
 import { getAwaitedBlockers } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
@@ -88,6 +90,7 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
     ...pendingConfirmation.meanwhile.map((sentence) => `While ${name} is down: ${sentence}`),
     `Will run: ${formatCommand(pendingConfirmation.command)}`,
     confirm.scope,
+    ...describeInterruptions(listPendingInterruptions(state), name),
   ];
   const { question, options } = buildQuestion(`confirm ${state.ticket}`, text, offers);
   return {

@@ -1,3 +1,4 @@
+import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import type { ImageChoice, NodePlan, PlannedCommand, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
@@ -38,6 +39,7 @@ function nodePlanToJson(node: NodePlan, identity: TalosctlIdentity) {
     command: node.command && commandToJson(node.command, identity),
     place,
     meanwhile,
+    forecast: forecastInterruptions(node.forecastRequest),
     confirmation: part === 'upgrade' ? confirmation : null,
   };
 }

@@ -1,3 +1,5 @@
+import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
+import { describeInterruptions } from '../../domain/forecast/text.ts';
 import type { ImageChoice, NodePlan, PlannedStep, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import {
@@ -66,6 +68,9 @@ function upgradedNodeLines(node: NodePlan, number: string): readonly string[] {
     `  ${number}  ${formatNodeHeading(node, versions)}`,
     ...(node.image ? imageDetailLines(node.image) : []),
     ...(node.meanwhile.length > 0 ? [formatLabelledLine('while down', node.meanwhile.join('; '))] : []),
+    ...describeInterruptions(forecastInterruptions(node.forecastRequest), node.name).map((text, index) =>
+      formatLabelledLine(index === 0 ? 'workloads' : '', text),
+    ),
   ];
 }
 

@@ -3,6 +3,7 @@ import { kubectlLine } from '../command-line.ts';
 import { pluralize } from '../count-text.ts';
 import { getLastValue } from '../loaded.ts';
 import { failureThreshold, getHostname, type NodeRecord, nodeName } from '../node.ts';
+import { requestForecast } from '../preflight/availability.ts';
 import { checkSlowPods, listRefusedEvictions } from '../preflight/evictions.ts';
 import { checkUnmovablePods, getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
@@ -152,6 +153,7 @@ export function planDrain(input: PlanInput, address: string): ActionStep {
     name,
     instead: kubectlLine('drain', name, '--ignore-daemonsets', '--delete-emptydir-data', ...force),
     does: describeDrainEffects(name, report),
+    forecastRequest: requestForecast(input, node, 'all'),
     blocked: findPermissionBlockers(input, 'drain'),
     warnings: report ? listDrainWarnings(report, name, address, input.choices.drainTimeout) : [],
     word: name,

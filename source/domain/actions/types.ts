@@ -1,4 +1,5 @@
 import type { FailureKind } from '../failure.ts';
+import type { ForecastRequest } from '../forecast/interruptions.ts';
 import type { TargetMachine } from '../machine.ts';
 import type { PlannedCommand } from '../preflight/plan.ts';
 import type { ServiceVerb } from '../service-verbs.ts';
@@ -62,6 +63,8 @@ export interface ActionStep {
   readonly instead: string | null;
   /** Each entry is one sentence about what happens or what stays available. */
   readonly does: readonly string[];
+  /** Only a drain has one. */
+  readonly forecastRequest?: ForecastRequest | undefined;
   /** Each entry gives a reason that the step is blocked, and how to fix it. */
   readonly blocked: readonly string[];
   /** These risks do not block the step. */

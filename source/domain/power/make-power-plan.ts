@@ -1,17 +1,23 @@
 import { kubectlLine, talosctlLine } from '../command-line.ts';
 import { keyLabel } from '../custom-keys.ts';
 import { getLastValue } from '../loaded.ts';
-import { getNodeRole } from '../node.ts';
+import { getNodeRole, type NodeRecord } from '../node.ts';
 import { findLeaderAddress, getTalosVersion } from '../node-facts.ts';
 import { findSoleServingAddress } from '../preflight/api-servers.ts';
-import { describeAvailability } from '../preflight/availability.ts';
+import { describeAvailability, requestForecast } from '../preflight/availability.ts';
 import { orderNodes } from '../preflight/order.ts';
 import type { CheckStatus, PlanInput } from '../preflight/plan.ts';
 import { chooseTalosctl, planCommandOnNode } from '../preflight/planned-commands.ts';
 import { buildNodeApplyCommand, getChangeStatus, kubernetesUpgradeFollowUps } from './apply.ts';
 import { listPowerChecks } from './checks.ts';
 import { buildPowerCommand, describeNodeEffects } from './effects-on-node.ts';
-import { decideDrain, listNodesGoingDown, type NodeGoingDown, type NodeTakenDown } from './going-down.ts';
+import {
+  decideDrain,
+  isSelfDraining,
+  listNodesGoingDown,
+  type NodeGoingDown,
+  type NodeTakenDown,
+} from './going-down.ts';
 import {
   type FollowUpStep,
   isEphemeralWiped,
@@ -115,15 +121,17 @@ function buildPowerNode(input: PlanInput, task: PowerTask, going: NodeGoingDown,
     meanwhile:
       task.kind === 'apply'
         ? []
-        : describeAvailability(
-            input.etcd,
-            { role, memberId: loss.memberId, address },
-            input.nodes,
-            // Without a drain, no pods move. The description of the task says what happens to them.
-            decideDrain(input, task, going).isDrained ? getLastValue(input.survey.cluster.kubernetes) : null,
-          ),
+        : describeAvailability(input.etcd, { role, memberId: loss.memberId, address }, input.nodes),
     confirmation: endsCluster ? 'cluster' : own,
   };
+}
+
+function requestPowerForecast(input: PlanInput, task: PowerTask, going: NodeGoingDown, earlier: readonly NodeRecord[]) {
+  if (task.kind === 'apply') return undefined;
+  const staysAway = task.kind === 'shutdown' || (task.kind === 'reset' && !isRejoiningAfterReset(task));
+  const drained = isSelfDraining(task) ? 'owned' : 'all';
+  const evicted = decideDrain(input, task, going).isDrained ? drained : 'none';
+  return requestForecast(input, going.record, evicted, staysAway ? earlier : []);
 }
 
 function getPlanVerdict(
@@ -150,7 +158,10 @@ export function buildPowerPlan(
   const ordering = orderPowerNodes(input, request);
   const records = ordering.map(({ record }) => record);
   const going = listNodesGoingDown(input, task, records, gone);
-  const nodes = going.map((one, index) => buildPowerNode(input, task, one, ordering[index]?.place ?? null));
+  const nodes = going.map((one, index) => ({
+    ...buildPowerNode(input, task, one, ordering[index]?.place ?? null),
+    forecastRequest: requestPowerForecast(input, task, one, records.slice(0, index)),
+  }));
   const checks = listPowerChecks(input, request, going, nodes, gone);
   return {
     request,

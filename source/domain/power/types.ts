@@ -1,3 +1,4 @@
+import type { ForecastRequest } from '../forecast/interruptions.ts';
 import type { NodeRole } from '../node.ts';
 import type { BlockerOverride, Check, PlannedCommand } from '../preflight/plan.ts';
 import type { KubernetesUpgrade } from '../upgrade-k8s/images.ts';
@@ -89,6 +90,7 @@ export interface PowerNodePlan {
   readonly does: readonly string[];
   /** Each sentence says what stays available while the node is down. */
   readonly meanwhile: readonly string[];
+  readonly forecastRequest?: ForecastRequest | undefined;
   /** With `cluster`, the user must type the cluster's name, because the task destroys the cluster. */
   readonly confirmation: 'y' | 'name' | 'cluster';
 }

@@ -1,12 +1,10 @@
-import { pluralize } from '../count-text.ts';
 import type { EtcdMemberCondition, EtcdSummary } from '../etcd.ts';
+import type { EvictedPods, ForecastRequest } from '../forecast/interruptions.ts';
 import { getLastValue } from '../loaded.ts';
-import { failureThreshold, getNodeRole, type NodeRecord, type NodeRole } from '../node.ts';
+import { failureThreshold, getNodeRole, type NodeRecord, type NodeRole, nodeName } from '../node.ts';
 import { computeQuorum } from '../quorum.ts';
 import { explainStuckBoot } from '../transitions.ts';
-import { getPodDestinations } from './disruptions.ts';
 import type { PlanInput } from './plan.ts';
-import type { KubernetesReport } from './survey.ts';
 
 export interface EtcdNodeIdentity {
   /** This is null if the role is unknown. The node then counts as a control plane. */
@@ -36,8 +34,6 @@ function describeRemainingEtcd(
 
 const isNodeUp = ({ contact }: NodeRecord) => contact.state !== 'unasked' && contact.failures < failureThreshold;
 
-const isWorker = (node: NodeRecord) => getNodeRole(node) === 'worker';
-
 /** Says how many nodes of the same role stay up, e.g. "2 of 3 control planes". */
 function describeRemainingPeers(
   role: NodeRole | null,
@@ -52,42 +48,27 @@ function describeRemainingPeers(
   return [`${up} of ${all.length} control planes`];
 }
 
-/**
- * Returns e.g. "12 pods to evict, 2 nodes can take them", or nothing if no pods are known. A sole control plane is not
- * drained, because the scheduler goes down with it.
- */
-function describePodEvictions(
-  { role, address }: EtcdNodeIdentity & { readonly address: string },
-  nodes: readonly NodeRecord[],
-  report: KubernetesReport | null,
-): readonly string[] {
-  const node = nodes.find((one) => one.address === address);
-  const own = node && getLastValue(node.facts.kubernetes)?.name;
-  const pods = own === undefined ? 0 : (report?.evictable[own] ?? 0);
-  if (pods === 0 || !report) return [];
-  const text = pluralize(pods, 'pod');
-  if (report.nodes.some(({ name, cordoned }) => name === own && cordoned)) {
-    return [`${text} on it, even though it is cordoned`];
-  }
-  const destinations = getPodDestinations(report, own ?? '');
-  const isOnlyControlPlane = role !== 'worker' && nodes.every((one) => one === node || isWorker(one));
-  if (destinations.stuck >= pods || isOnlyControlPlane) return [`${text} that cannot run elsewhere`];
-  const moving = `${text} to evict, ${pluralize(destinations.nodes, 'node')} can take ${pods === 1 ? 'it' : 'them'}`;
-  return [destinations.stuck === 0 ? moving : `${moving}, but ${destinations.stuck} cannot run elsewhere`];
-}
-
-/** Describes what stays available while the node is down. `kubernetes` is null if its API has not responded. */
+/** Describes what stays available while the node is down. */
 export function describeAvailability(
   etcd: EtcdSummary,
   node: EtcdNodeIdentity & { readonly address: string },
   nodes: readonly NodeRecord[],
-  kubernetes: KubernetesReport | null,
 ): readonly string[] {
-  return [
-    ...describeRemainingEtcd(etcd, node),
-    ...describeRemainingPeers(node.role, node.address, nodes),
-    ...describePodEvictions(node, nodes, kubernetes),
-  ];
+  return [...describeRemainingEtcd(etcd, node), ...describeRemainingPeers(node.role, node.address, nodes)];
+}
+
+const getNameInKubernetes = (node: NodeRecord): string => getLastValue(node.facts.kubernetes)?.name ?? nodeName(node);
+
+/** Returns undefined unless the last read of Kubernetes succeeded. The nodes in `away` are down by then. */
+export function requestForecast(
+  { survey }: PlanInput,
+  node: NodeRecord,
+  evicted: EvictedPods,
+  away: readonly NodeRecord[] = [],
+): ForecastRequest | undefined {
+  const { kubernetes } = survey.cluster;
+  const placement = kubernetes.status === 'ok' ? kubernetes.value.placement : undefined;
+  return placement && { placement, node: getNameInKubernetes(node), away: away.map(getNameInKubernetes), evicted };
 }
 
 export function findStuckBootReason({ nodes, now }: Pick<PlanInput, 'nodes' | 'now'>, address: string): string | null {

@@ -1,6 +1,7 @@
 import type { DoctorFinding } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import type { Failure } from '../failure.ts';
+import type { ForecastRequest } from '../forecast/interruptions.ts';
 import type { UpgradeTarget } from '../image-reference.ts';
 import type { NodeRecord, NodeRole } from '../node.ts';
 import type { ReleaseTable } from '../releases.ts';
@@ -156,6 +157,7 @@ export interface NodePlan {
   readonly place: string | null;
   /** Each sentence says what stays available while the node is upgraded, e.g. "etcd 2/3, can lose 0". */
   readonly meanwhile: readonly string[];
+  readonly forecastRequest?: ForecastRequest | undefined;
   /** The user confirms the node by typing "y" or its name. */
   readonly confirmation: 'y' | 'name';
 }

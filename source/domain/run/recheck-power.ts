@@ -253,7 +253,7 @@ function buildRestartConfirmation(
     command,
     does: [],
     // Nothing is drained, so no pods move.
-    meanwhile: describeAvailability(input.etcd, goingDown, input.nodes, null),
+    meanwhile: describeAvailability(input.etcd, goingDown, input.nodes),
     warnings: [
       ...checkStageAndEndpoints(restart)
         .filter(isWarning)

@@ -6,6 +6,7 @@ import { describeComparison } from './comparison.ts';
 import { getConditionLabel } from './condition-text.ts';
 import { getRunUnit, infoByAction } from './kinds.ts';
 import type { ReportCommand, ReportNode, RunReport } from './report.ts';
+import { describeDowntimes } from './report-downtime.ts';
 
 /** The report includes untrusted content, which must never become markup, a link or a line of its own. */
 
@@ -219,6 +220,7 @@ export function formatReportMarkdown(report: RunReport, undoHints: readonly stri
     ...sectionLines('Why it ended early', bulletLines(report.reasons.map(escapeText))),
     ...sectionLines('Problems in the cluster', bulletLines(report.problems.map(escapeText))),
     ...sectionLines('Left running, cordoned or unfinished', bulletLines(left.map(escapeText))),
+    ...sectionLines('Downtime of applications', bulletLines(describeDowntimes(report.downtime).map(escapeText))),
     ...sectionLines('Nodes', [...nodeTableLines(report.nodes), ...report.nodes.flatMap(nodeDetailLines)]),
     ...sectionLines('Accepted differences', bulletLines(report.accepted.map(escapeText))),
     ...sectionLines('Overridden', bulletLines(report.overrides.map(escapeText))),

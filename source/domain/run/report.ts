@@ -4,6 +4,7 @@ import type { KubernetesPart } from '../upgrade-k8s/pods.ts';
 import { describeAccepted, type ReportComparison, toReportComparison } from './comparison.ts';
 import { formatRunTitle } from './kinds.ts';
 import { describeRunLeftovers } from './leftovers.ts';
+import { type Downtime, measureDowntime } from './report-downtime.ts';
 import { buildRunHistory, type CommandRecord, type StepTimes, type TimedEvent } from './report-history.ts';
 import { getKubeUpgrade, getTaskAt, isRunComplete } from './transitions.ts';
 import type {
@@ -193,6 +194,8 @@ export interface RunReport {
   readonly comparison?: ReportComparison;
   /** The differences that the user accepted. */
   readonly accepted: readonly string[];
+  /** The workloads that had a pod on a node that went down. Missing if none was watched. */
+  readonly downtime?: readonly Downtime[];
   /** These are the decisions and disturbances, oldest first. */
   readonly incidents: readonly { readonly at: string; readonly words: string }[];
   /** These describe what is still running or was left in a bad state. */
@@ -307,6 +310,7 @@ export function buildRunReport(input: ReportInput): RunReport {
   const { state, journal, startedAt, endedAt, entries, installImages, alsoLeft } = input;
   const { plan, finalProblems: problems = [] } = state;
   const { commands, turns, incidents, overrides } = buildRunHistory(plan, entries);
+  const downtime = measureDowntime(entries, endedAt);
   return {
     version: 1,
     outcome:
@@ -333,6 +337,7 @@ export function buildRunReport(input: ReportInput): RunReport {
     overrides: [...plan.overridden, ...overrides],
     ...toReportComparison(state.comparison),
     accepted: describeAccepted(state),
+    ...(downtime.length > 0 && { downtime }),
     incidents: incidents.map(({ at, words }) => ({ at: toIso(at), words })),
     left: [...describeRunLeftovers(state), ...alsoLeft, ...listFollowUpSteps(state), ...describeDowngradeOption(state)],
     installImages: findStaleInstallImages(state, installImages),

@@ -486,8 +486,13 @@ export type RunEvent =
   | { readonly type: 'lease awaited'; readonly holder: LeaseHolder | null }
   | { readonly type: 'compared'; readonly comparison: Comparison }
   | { readonly type: 'pod watch'; readonly status: 'running' | 'done' | null }
-  /** These workloads have lost their last ready pod, or have one again. Only the report uses it. */
-  | { readonly type: 'availability'; readonly down: readonly string[]; readonly up: readonly string[] }
+  /** These workloads have lost their last ready pod, have one, or could not be read. Only the report uses it. */
+  | {
+      readonly type: 'availability';
+      readonly down: readonly string[];
+      readonly up: readonly string[];
+      readonly unknown?: readonly string[] | undefined;
+    }
   /** This is one round of the final check. Unless `isFinal` is set, it keeps waiting for the problems to clear. */
   | ({
       readonly type: 'cluster checked';

@@ -1,9 +1,8 @@
-import { getLastValue } from '../loaded.ts';
 import { isFullVersion } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord, nodeName } from '../node.ts';
 import { findLeaderAddress, findNodeMemberId, getTalosVersion } from '../node-facts.ts';
 import { findSoleServingAddress } from '../preflight/api-servers.ts';
-import { describeAvailability } from '../preflight/availability.ts';
+import { describeAvailability, requestForecast } from '../preflight/availability.ts';
 import { orderNodes } from '../preflight/order.ts';
 import type {
   Check,
@@ -18,6 +17,7 @@ import { planUpgradeCommand, planUpgradeSteps } from '../preflight/planned-comma
 import { isStorageCheckShown } from '../preflight/storage.ts';
 import { getNodeSurvey } from '../preflight/survey.ts';
 import { compareVersions } from '../versions.ts';
+import { getDrainMode } from './checks/check.ts';
 import { upgradeCheckRules } from './checks/rules.ts';
 import { chooseImage, isAtTarget } from './image.ts';
 import { isDowngrade } from './path.ts';
@@ -82,6 +82,8 @@ function buildBaseNodePlan({ production }: PlanInput, node: NodeRecord, part: No
   };
 }
 
+const evictedByDrainMode = { talosctl: 'all', node: 'owned', nobody: 'none' } as const;
+
 function planNodeUpgrade(input: PlanInput, step: TalosUpgradeStep, node: NodeRecord, place: string | null): NodePlan {
   const { etcd, nodes, choices } = input;
   const survey = getNodeSurvey(input.survey, node.address);
@@ -95,15 +97,15 @@ function planNodeUpgrade(input: PlanInput, step: TalosUpgradeStep, node: NodeRec
   });
   const command = image.image === null ? null : planUpgradeCommand(input, node, image.image);
   const member = { role: getNodeRole(node), memberId: findNodeMemberId(node, etcd) };
-  const kubernetes = getLastValue(input.survey.cluster.kubernetes);
-  return {
+  const plan = {
     ...buildBaseNodePlan(input, node, 'upgrade'),
     to: step.to,
     image,
     command,
     place,
-    meanwhile: describeAvailability(etcd, { ...member, address: node.address }, nodes, kubernetes),
+    meanwhile: describeAvailability(etcd, { ...member, address: node.address }, nodes),
   };
+  return { ...plan, forecastRequest: requestForecast(input, node, evictedByDrainMode[getDrainMode(plan)]) };
 }
 
 /**

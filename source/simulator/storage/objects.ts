@@ -62,10 +62,11 @@ export const listStoragePods = createStorageLister((operators) =>
       metadata: {
         ...metadata,
         labels,
-        ownerReferences: [{ kind: owner, name: metadata.name, controller: true }],
+        ownerReferences: [{ kind: owner, name: labels['cnpg.io/cluster'] ?? metadata.name, controller: true }],
       },
       spec: {
         ...(node !== null && { nodeName: node }),
+        ...(claim === null && { nodeSelector: { 'kubernetes.io/hostname': pod.home } }),
         terminationGracePeriodSeconds: graceSeconds,
         volumes: claim ? [{ name: 'data', persistentVolumeClaim: { claimName: parseNamespacedName(claim).name } }] : [],
       },
@@ -75,6 +76,12 @@ export const listStoragePods = createStorageLister((operators) =>
       },
     };
   }),
+);
+
+export const listVolumeClaims = createStorageLister((operators) =>
+  listStorageWorkloads(operators)
+    .flatMap((pod) => getClaimId(pod) ?? [])
+    .map((claim) => ({ metadata: parseNamespacedName(claim), spec: { volumeName: getClaimVolumeName(claim) } })),
 );
 
 export const listPersistentVolumes = createStorageLister((operators) =>

@@ -37,9 +37,9 @@ interface QueuedEvent {
   readonly onTaken: (() => void) | null;
 }
 
-/** A `resumed` event is always recorded, even if it changes nothing. */
+/** The report needs `resumed` and `availability`, even if they change nothing. */
 function isNoOpEvent(state: RunState, event: RunEvent, next: RunTransition): boolean {
-  return event.type !== 'resumed' && next.state === state && next.effects.length === 0;
+  return !['resumed', 'availability'].includes(event.type) && next.state === state && next.effects.length === 0;
 }
 
 export const formatErrorWithHint = (error: unknown): string =>

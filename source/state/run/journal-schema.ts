@@ -342,7 +342,7 @@ const eventSchema: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
   }),
   z.object({ type: z.literal('compared'), comparison: comparisonSchema }),
   z.object({ type: z.literal('pod watch'), status: z.enum(['running', 'done']).nullable() }),
-  z.object({ type: z.literal('availability'), down: textsSchema, up: textsSchema }),
+  z.object({ type: z.literal('availability'), down: textsSchema, up: textsSchema, unknown: textsSchema.optional() }),
   z.object({ type: z.literal('cluster checked'), problems: textsSchema, isFinal: z.boolean(), ...ticketFields }),
   z.object({ type: z.literal('disturbed'), reasons: textsSchema }),
   z.object({ type: z.literal('paused') }),

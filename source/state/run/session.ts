@@ -6,6 +6,7 @@ import { getTrialDeadline } from '../../domain/run/trial.ts';
 import type { RunEvent, RunPlan, RunState, RunTransition } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
+import { createAvailabilityWatch } from './availability-watch.ts';
 import { createDispatcher, type Dispatcher } from './dispatcher.ts';
 import { createBackgroundTasks, type EffectContext } from './effect-context.ts';
 import { createEffectRunner, type EffectRunner } from './effects.ts';
@@ -157,7 +158,9 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
     stepAt: () => live.track.stepAt,
     report: (signal) => runReportEffect(options, live, finish.now, signal),
   });
-  const followTrial = createTrialTimer({ tasks, dispatch: dispatcher.dispatch }, tools.now);
+  const context = { tools, tasks, state, dispatch: dispatcher.dispatch };
+  const followTrial = createTrialTimer(context, tools.now);
+  const followAvailability = createAvailabilityWatch(context, () => live.entries);
   const endWatch = tools.handlers.watchCluster(state, (reasons) => dispatcher.dispatch({ type: 'disturbed', reasons }));
 
   function applyAdvance(entry: TimedEvent, next: RunTransition): void {
@@ -168,6 +171,7 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
     if (next.state.ticket !== before.ticket || next.state.phase !== before.phase) live.activity = null;
     tasks.abortStale(next.state);
     followTrial(live.track);
+    followAvailability();
     if (next.state.phase === 'ended') endWatch();
     updateResumeSummary(live, stepHandler.isRunning);
     const confirmed = getAutoConfirmation(next.state, isPresent);

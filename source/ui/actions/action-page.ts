@@ -3,12 +3,14 @@ import { isActionInProgress } from '../../domain/actions/state-machine.ts';
 import type { ActionState, ActionStep } from '../../domain/actions/types.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { formatDuration } from '../../domain/duration.ts';
+import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import { fitToWidth, maxWidth, padEnd, truncateMiddle } from '../../text/width.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { type ConfirmPrompt, defineConfirmField, formatConfirmHint } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
+import { forecastListLines, forecastSummaryLines } from '../text/forecast-lines.ts';
 import { keyHintLines } from '../text/key-lines.ts';
 import {
   blankLine,
@@ -230,8 +232,24 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
     keys: steps.map(({ step }) => step.key),
     initial: at.step.key,
     title: at.step.name,
-    details: stepDetailLines(screen, at, columns),
+    details: [
+      ...(getPageViewState(screen, 'action').isWhole
+        ? forecastListLines(forecastInterruptions(at.step.forecastRequest), at.step.name, columns)
+        : []),
+      ...stepDetailLines(screen, at, columns),
+    ],
   };
+}
+
+function findDrainToConfirm(screen: Screen): ActionStep | null {
+  const state = getUnfinishedAction(screen);
+  const current = state && getCurrentActionStep(state);
+  return current?.step.forecastRequest && getActionStepStatus(current) === 'confirming' ? current.step : null;
+}
+
+function drainSummaryLines(screen: Screen, columns: number): readonly Line[] {
+  const step = findDrainToConfirm(screen);
+  return step ? forecastSummaryLines(forecastInterruptions(step.forecastRequest), step.name, columns) : [];
 }
 
 const confirmationField = defineConfirmField('action', {
@@ -244,7 +262,9 @@ const confirmationField = defineConfirmField('action', {
 export const actionPage: PageDefinition = {
   source: ({ sources }) => ({ store: sources.actions }),
   content: buildPageContent,
+  last: drainSummaryLines,
   field: confirmationField,
+  fieldFooter: (screen) => findDrainToConfirm(screen) && `Esc, then ${keyLabel('details', 'd')} lists all workloads.`,
   isTicking: needsLiveClock,
   onClose: onActionPageClose,
 };

@@ -22,6 +22,8 @@ function formatVisibleRange(from: number, to: number, total: number): string {
 interface ListPageProps {
   readonly content: ListPageContent;
   readonly first: Line | null;
+  readonly last?: readonly Line[];
+  readonly field?: ReactElement | null;
   /** The first visible line of the details. It only applies if there are no rows. */
   readonly scrolled: number;
   readonly columns: number;
@@ -29,9 +31,9 @@ interface ListPageProps {
 }
 
 /** Shows a list with the details of its selected row, or only text if there are no rows. */
-export function ListPage({ content, first, scrolled, columns, rows }: ListPageProps): ReactElement {
+export function ListPage({ content, first, last = [], field, scrolled, columns, rows }: ListPageProps): ReactElement {
   const previousTop = useRef(0);
-  const layout = layoutListPage(content, rows - (first ? 1 : 0));
+  const layout = layoutListPage(content, rows - (first ? 1 : 0) - last.length - (field ? 1 : 0));
   const isText = content.rows.length === 0;
   const heights = content.rows.map(() => 1);
   const { top, end } = getRowsAroundCursor(heights, content.cursor, previousTop.current, layout.rows);
@@ -78,6 +80,8 @@ export function ListPage({ content, first, scrolled, columns, rows }: ListPagePr
         />
       ) : null}
       <LineList lines={content.details.slice(from, to)} />
+      <LineList lines={last} />
+      {field}
       {listFollowingSections(content, layout.hasGaps ? layout.details - content.details.length : 0).map(
         ({ title, details }) => (
           <Box key={title} flexDirection="column" marginTop={1}>

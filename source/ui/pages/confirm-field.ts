@@ -26,14 +26,15 @@ function describeWhatToType({ word, purpose }: ConfirmPrompt): string {
   return `${words.length > maxListedWords ? 'the node’s name' : words.join(' or ')} to ${purpose}`;
 }
 
+export const formatOpenFieldHint = (prompt: ConfirmPrompt): string =>
+  `Press Enter, then type ${describeWhatToType(prompt)}.`;
+
 /**
  * Returns the line above the field, e.g. "Confirm below. To skip, press Esc first."
  * @param instead - what else the user can do; the footer names those keys once the field is closed
  */
 export function formatConfirmHint(prompt: ConfirmPrompt, isOpen: boolean, instead: string): string {
-  return isOpen
-    ? `Confirm below. To ${instead}, press Esc first.`
-    : `Press Enter, then type ${describeWhatToType(prompt)}.`;
+  return isOpen ? `Confirm below. To ${instead}, press Esc first.` : formatOpenFieldHint(prompt);
 }
 
 const nothingToConfirmText = 'nothing to confirm any more';

@@ -1,5 +1,6 @@
 import { pluralize } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
+import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import type { PowerCheck, PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import { listOverriddenFindings } from '../../views/check-text.ts';
@@ -11,6 +12,7 @@ import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { findingLines } from '../pages/plan-lines.ts';
 import { checkSentenceLines, foldedRowText, ownSummaryLines } from '../text/check-lines.ts';
 import { dimFlagsAndHashes, fullCommandLines } from '../text/command-lines.ts';
+import { forecastRestLines, forecastSummaryLines } from '../text/forecast-lines.ts';
 import { joinParagraphs, type Line, labelledLines, span, statusGlyphs, wrapHanging } from '../text/lines.ts';
 import { findFolderUpgradeTarget, findPowerStartBlocker, handlePowerPageClose, submitPowerOption } from './commands.ts';
 import { applyTypedOverride, formatOverrideHint, getOverridePrompt, listOverrideWords } from './override.ts';
@@ -24,12 +26,16 @@ function taskExplanationLines(
   columns: number,
 ): readonly Line[] {
   const { sentences, isIrreversible } = explainPowerTask(request.task, capabilities, request.addresses.length > 1);
-  const command = plan.nodes.length === 1 ? plan.nodes[0]?.command : null;
+  const [only] = plan.nodes.length === 1 ? plan.nodes : [];
+  const { command, name = '', forecastRequest } = only ?? {};
+  const forecast = forecastInterruptions(forecastRequest);
   return joinParagraphs([
     sentences.flatMap((sentence, index) =>
       wrapHanging(' ', sentence, columns, isIrreversible && index === 0 ? 'warning' : 'plain'),
     ),
+    forecastSummaryLines(forecast, name, columns),
     command ? fullCommandLines(screen.upgrade.shown(command), columns) : [],
+    forecastRestLines(forecast, name, columns),
   ]);
 }
 
@@ -70,8 +76,10 @@ function labelledListLines(label: string, sentences: readonly string[], columns:
 
 function nodeDetailLines(screen: Screen, plan: PowerPlan, node: PowerNodePlan, columns: number): readonly Line[] {
   const { address, command, does, meanwhile, place, confirmation } = node;
+  const forecast = forecastInterruptions(node.forecastRequest);
   return [
     ...listFindingsForNode(plan, address).flatMap((one) => findingLines({ ...one, canOverride: false }, null, columns)),
+    ...forecastSummaryLines(forecast, node.name, columns),
     ...labelledListLines('does', does, columns),
     ...(command
       ? labelledLines('command', screen.upgrade.shown(command), columns).map(dimFlagsAndHashes)
@@ -84,6 +92,7 @@ function nodeDetailLines(screen: Screen, plan: PowerPlan, node: PowerNodePlan, c
       columns,
       confirmation === 'cluster' ? 'warning' : 'dim',
     ),
+    ...forecastRestLines(forecast, node.name, columns),
   ];
 }
 

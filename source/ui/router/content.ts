@@ -22,9 +22,11 @@ export function buildPageContent(
 /** Returns how many lines the page has for its rows or, if it has no rows, for its text. */
 function countVisibleLines(screen: Screen, name: PageName, content: ListPageContent): number {
   const { page, needs } = screen.layout();
-  const { first, detailRows } = pageDefinitionsByName[name];
+  const { first, last, detailRows } = pageDefinitionsByName[name];
   if (detailRows) return detailRows(screen, needs.columns, page);
-  const { rows, details } = layoutListPage(content, first ? page - 1 : page);
+  const fixedRows =
+    (first ? 1 : 0) + (last?.(screen, needs.columns).length ?? 0) + (getFieldFooter(screen) === null ? 0 : 1);
+  const { rows, details } = layoutListPage(content, page - fixedRows);
   return content.rows.length === 0 ? details : rows;
 }
 
@@ -69,4 +71,10 @@ export function getActivePageField(screen: Screen): ActivePageField | null {
   const { field } = getPageViewState(screen, name);
   const definition = pageDefinitionsByName[name].field;
   return field && definition ? { name, field, definition } : null;
+}
+
+/** Returns null unless the open field stands on the page. */
+export function getFieldFooter(screen: Screen): string | null {
+  const open = getActivePageField(screen);
+  return open && (pageDefinitionsByName[open.name].fieldFooter?.(screen, open.field) ?? null);
 }

@@ -6,7 +6,7 @@ import type { PageProps, Screen } from '../core/screen.ts';
 import { useCluster, useSurvey, useView } from '../core/stores.tsx';
 import { RunPage } from '../run/run-page.tsx';
 import { useNow, useRun } from '../run/use-run.ts';
-import { buildPageContent } from './content.ts';
+import { buildPageContent, getFieldFooter } from './content.ts';
 import { pageDefinitionsByName } from './registry.ts';
 
 /** Re-renders the component whenever any page's source changes, because pages and the footer share their data. */
@@ -21,9 +21,10 @@ export function usePageSources(screen: Screen): void {
 
 interface PageViewProps extends PageProps {
   readonly name: PageName;
+  readonly field: ReactElement;
 }
 
-export function Page({ name, screen, columns, rows }: PageViewProps): ReactElement {
+export function Page({ name, field, screen, columns, rows }: PageViewProps): ReactElement {
   // Subscribes to everything that the page depends on.
   useCluster((state) => state);
   useSurvey(screen);
@@ -32,12 +33,16 @@ export function Page({ name, screen, columns, rows }: PageViewProps): ReactEleme
   useNow(screen, pageDefinitionsByName[name].isTicking?.(screen) === true);
   useView((view) => view);
   const { top } = useView((view) => view.pageViews[name] ?? initialPageViewState);
+  const ownField = getFieldFooter(screen) === null ? null : field;
   // These JSX pages are rendered here, not from the registry, because scripts load the registry without a JSX compiler.
-  if (name === 'run' || name === 'report') return <RunPage screen={screen} columns={columns} rows={rows} />;
+  if (name === 'run' || name === 'report')
+    return <RunPage field={ownField} screen={screen} columns={columns} rows={rows} />;
   return (
     <ListPage
       content={buildPageContent(screen, name, columns)}
       first={pageDefinitionsByName[name].first?.(screen, columns) ?? null}
+      last={pageDefinitionsByName[name].last?.(screen, columns) ?? []}
+      field={ownField}
       scrolled={top}
       columns={columns}
       rows={rows}

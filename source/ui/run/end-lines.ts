@@ -1,8 +1,9 @@
-import { joinFirst, pluralize } from '../../domain/count-text.ts';
+import { joinFirst, limitLines, pluralize } from '../../domain/count-text.ts';
 import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
 import { formatDuration } from '../../domain/duration.ts';
 import { describeAccepted, describeComparison } from '../../domain/run/comparison.ts';
 import { describeDowngradeOption, describeNextUpgradeStep, type RunReport } from '../../domain/run/report.ts';
+import { describeDowntimes } from '../../domain/run/report-downtime.ts';
 import { describeRunPhase } from '../../domain/run/run-text.ts';
 import { getKubeUpgrade, hasRunSucceeded, isRunComplete } from '../../domain/run/transitions.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
@@ -49,11 +50,16 @@ function listNextSteps(screen: Screen, { state, report }: RunProgress): ResultSu
   return steps.flatMap(([isOffered, key, does]) => (isOffered ? { key, does } : []));
 }
 
+const maxDowntimeLines = 3;
+
 function listReportFacts(ended: RunReport, path: string): ResultSummary['facts'] {
   const { seconds, snapshot, overrides, installImages } = ended;
   const stale = installImages.stale.map(({ name }) => name);
   const facts = [
     ['took', formatDuration(seconds * 1000)],
+    ...limitLines(describeDowntimes(ended.downtime), maxDowntimeLines).map(
+      (text, index) => [index === 0 ? 'downtime' : '', text] as const,
+    ),
     ['overridden', overrides.length > 0 && pluralize(overrides.length, 'blocker')],
     [
       'installer',

@@ -1,4 +1,7 @@
+import { keyLabel } from '../../domain/custom-keys.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
+import type { PageField } from '../core/page-states.ts';
+import type { Screen } from '../core/screen.ts';
 import { combineFieldsByKind } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
 import { getChoicePrompt, getRunProgress, needsTypedConfirmation } from '../pages/run-view.ts';
@@ -28,6 +31,17 @@ const choiceConfirmField = defineConfirmField('run', {
 });
 
 export const runPageField = combineFieldsByKind({ confirm: nodeConfirmField }, choiceConfirmField);
+
+/** Only the question about a node has its field on the page. */
+export function getNodeQuestionFooter(screen: Screen, { kind }: PageField): string | null {
+  const run = getRunProgress(screen.upgrade.run.getState());
+  if (kind !== 'confirm' || !run?.state.pendingConfirmation || run.problem !== null) return null;
+  const other = listAvailableChoices(run.state).find((one) => one === 'skip' || one === 'revert');
+  const hint = `To ${other ? `${other}, ` : ''}pause or abort, press Esc first.`;
+  return run.state.pendingConfirmation.before.forecast?.length
+    ? `${hint} Esc, then ${keyLabel('details', 'd')} lists all workloads.`
+    : hint;
+}
 
 export const saveReportField = defineSaveField('report', 'the report', ({ upgrade }) =>
   (getRunProgress(upgrade.run.getState())?.report ?? '').split('\n'),

@@ -1,6 +1,6 @@
 import type { PageDefinition } from '../pages/page.ts';
 import { cleanUpWizard } from '../upgrade/commands.ts';
-import { runPageField, saveReportField } from './fields.ts';
+import { getNodeQuestionFooter, runPageField, saveReportField } from './fields.ts';
 import { layoutRunPage } from './run-layout.ts';
 
 const baseRunPage: PageDefinition = {
@@ -14,6 +14,6 @@ const baseRunPage: PageDefinition = {
 
 /** The run page shows a run in progress, and the report page shows its summary once it has ended. */
 export const runPageDefinitions = {
-  run: { ...baseRunPage, field: runPageField },
+  run: { ...baseRunPage, field: runPageField, fieldFooter: getNodeQuestionFooter },
   report: { ...baseRunPage, field: saveReportField },
 } satisfies Record<string, PageDefinition>;

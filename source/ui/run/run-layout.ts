@@ -1,11 +1,11 @@
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { formatCoarseDuration, minuteMs } from '../../domain/duration.ts';
-import { listAvailableChoices } from '../../domain/run/choices.ts';
 import { listDifferencesToAccept } from '../../domain/run/comparison.ts';
 import { formatRunHeading, getRunUnit } from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
 import { isBlameElsewhere } from '../../domain/run/move-back.ts';
 import { formatBlamedNodes, listMoveBackEffects } from '../../domain/run/move-back-text.ts';
+import { listPendingInterruptions } from '../../domain/run/pending-forecast.ts';
 import { describeRunChoice, getRunConfirmationText } from '../../domain/run/run-text.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import { describeTrialCountdown } from '../../domain/run/trial.ts';
@@ -16,8 +16,9 @@ import { formatClockTime } from '../../views/format.ts';
 import type { RunLogName } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
-import { formatConfirmHint } from '../pages/confirm-field.ts';
+import { formatOpenFieldHint } from '../pages/confirm-field.ts';
 import { getRunPageName, getRunProgress, getVisibleRunLog, needsTypedConfirmation } from '../pages/run-view.ts';
+import { forecastSummaryLines } from '../text/forecast-lines.ts';
 import { blankLine, bulletLines, type Line, toLine, wrapHanging } from '../text/lines.ts';
 import { wizardStepsLine } from '../upgrade/target-page.ts';
 import { type NodeLinesInput, nodeProgressLines, runNodeLines, sliceAroundCurrentNode } from './node-lines.ts';
@@ -140,7 +141,9 @@ interface RunLayout {
   readonly bodyRows: number;
   /** This includes the log's title line, and is 0 if there is no space for the log. */
   readonly logRows: number;
-  /** This is the prompt line, or null if there is no prompt. */
+  /** What the step will interrupt. It stands right above the prompt, and never scrolls. */
+  readonly forecast: readonly Line[];
+  /** This is the prompt line, or null if there is no prompt. The open field takes its place. */
   readonly question: Line | null;
 }
 
@@ -164,10 +167,7 @@ function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
   if (question === null || isHeld) return toLine(' … preparing the question', 'dim');
   // No node prompt is shown while the open field confirms a choice such as "skip", which has its own text.
   if (field && needsTypedConfirmation(field.kind)) return null;
-  const choices = listAvailableChoices(run.state);
-  const other = (['skip', 'revert'] as const).find((one) => choices.includes(one));
-  const instead = `${other ? `${other}, ` : ''}pause or abort`;
-  return toLine(` ▸ ${formatConfirmHint(prompt, field !== null, instead)}`, 'bold');
+  return toLine(` ▸ ${formatOpenFieldHint(prompt)}`, 'bold');
 }
 
 /** A log needs a title and two lines. */
@@ -175,6 +175,9 @@ const minLogRows = 3;
 
 /** This many rows are reserved for the text, an open log and the nodes, so that the progress bars rarely change layout. */
 const [usualBody, usualLog, minNodes] = [4, 8, 3];
+
+/** The heading, the title, one line of text and the prompt. */
+const minRowsBesideForecast = 4;
 
 const logHeightShare = 1 / 3;
 
@@ -202,6 +205,11 @@ function nodeLinesWithProgress(screen: Screen, input: NodeLinesInput, rows: numb
   return nodes.toSpliced(nodes.indexOf(all[at] ?? []) + 1, 0, ...work);
 }
 
+function pendingForecastLines(state: RunState, columns: number, rows: number): readonly Line[] {
+  const lines = forecastSummaryLines(listPendingInterruptions(state), getCurrentStep(state)?.node.name ?? '', columns);
+  return lines.slice(0, Math.max(0, rows - minRowsBesideForecast));
+}
+
 /** Gives space first to the prompt, then to the nodes and the text, and last to the log. */
 export function layoutRunPage(screen: Screen, columns: number, pageRows: number, now: number): RunLayout {
   const rows = pageRows - Math.min(1, wizardStepsLine(screen, columns).length);
@@ -211,14 +219,15 @@ export function layoutRunPage(screen: Screen, columns: number, pageRows: number,
   const scrolled = getPageViewState(screen, getRunPageName(view)).top;
   if (!run || view.kind === 'looking' || view.kind === 'none' || view.kind === 'broken') {
     const body = view.kind === 'ours' ? { title: '', lines: [] } : buildBodyWithoutRun(view, columns);
-    return { above: [], body, top: 0, bodyRows: rows - 1, logRows: 0, question: null };
+    return { above: [], body, top: 0, bodyRows: rows - 1, logRows: 0, forecast: [], question: null };
   }
   const input = { run, now, columns };
   const question = confirmPromptLine(screen, run);
   const sheet = buildChoiceConfirmBody(screen, columns);
   const body = sheet ?? buildRunBody({ screen, ...input });
   const { length } = body.lines;
-  const [titleRows, questionRows] = [Math.min(1, length), Number(question !== null)];
+  const forecast = sheet ? [] : pendingForecastLines(run.state, columns, rows);
+  const [titleRows, questionRows] = [Math.min(1, length), forecast.length + Number(question !== null)];
   const wantsLog = sheet === null && shouldShowLog(run.state.phase, getVisibleRunLog(page, view));
   // A log that nobody asked for gets only the rows that are left over.
   const isLogReserved = wantsLog && (page.log !== null || run.state.phase === 'failed');
@@ -244,6 +253,7 @@ export function layoutRunPage(screen: Screen, columns: number, pageRows: number,
     top: Math.min(scrolled, Math.max(0, length - bodyRows)),
     bodyRows,
     logRows: hasLog ? freeRows - length : 0,
+    forecast,
     question,
   };
 }

@@ -109,14 +109,19 @@ function withLineRange(title: string, from: number, shown: number, all: number):
 }
 
 /** Shows the run's nodes, the current step or prompt, and the logs of talosctl and the node. */
-export function RunPage({ screen, columns, rows }: PageProps): ReactElement {
+export function RunPage({
+  screen,
+  columns,
+  rows,
+  field,
+}: PageProps & { readonly field: ReactElement | null }): ReactElement {
   const view = useRun(screen.upgrade.run);
   const run = getRunProgress(view);
   const now = useNow(screen, run?.state.phase === 'working' || (run?.trialEndsAt ?? null) !== null);
   const shownLog = useView((state) => getVisibleRunLog(state.upgrade.run, view));
   const steps = wizardStepsLine(screen, columns);
   const layout = layoutRunPage(screen, columns, rows, now);
-  const { above, body, top, bodyRows, logRows, question } = layout;
+  const { above, body, top, bodyRows, logRows, forecast, question } = layout;
   const node = getActiveRunNode(view);
   const isCurrentStep = run?.step?.ticket === run?.state.step?.ticket;
   const changes = run ? listChangeRows(run.state) : [];
@@ -136,7 +141,8 @@ export function RunPage({ screen, columns, rows }: PageProps): ReactElement {
       <Box flexDirection="column" height={Math.min(bodyRows, body.lines.length)} flexShrink={0} overflow="hidden">
         <LineList lines={body.lines.slice(top, top + bodyRows)} />
       </Box>
-      {question ? <LineText line={question} /> : null}
+      <LineList lines={forecast} />
+      {field ?? (question && <LineText line={question} />)}
       {hasChangeTable && (
         <Box flexDirection="column" marginTop={1}>
           <TitleRule title="what changed" columns={columns} />

@@ -12,6 +12,7 @@ import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
 import type { KeyName } from '../input/keys.ts';
 import { type ActiveField, getActiveField } from '../keys/handle-key.ts';
 import { defaultBindings } from '../keys/keymap.ts';
+import { getFieldFooter } from '../router/content.ts';
 import { usePageSources } from '../router/page-view.tsx';
 import { useRun } from '../run/use-run.ts';
 import { type Line, span } from '../text/lines.ts';
@@ -133,6 +134,14 @@ function FieldLine({
   );
 }
 
+/** Draws the open field for a page that has a place for it. */
+export function FieldOnPage({ screen, columns, colours }: FooterProps): ReactElement | null {
+  useView((view) => view);
+  useRun(screen.upgrade.run);
+  const field = getActiveField(screen);
+  return field && <FieldLine field={field} columns={columns} colours={colours} />;
+}
+
 interface KeyHintsLineProps {
   readonly filter: string;
   readonly keys: Line;
@@ -169,6 +178,8 @@ export function Footer({ screen, columns, colours }: FooterProps): ReactElement 
   const focus = useView(getFocus);
   const filter = useView((view) => view.filter);
   const openField = getActiveField(screen);
+  const fieldFooter = getFieldFooter(screen);
+  if (fieldFooter !== null) return <Text dimColor wrap="truncate">{` ${fieldFooter}`}</Text>;
   if (openField) return <FieldLine field={openField} columns={columns} colours={colours} />;
   if (note !== null) return <Text wrap="truncate">{` ${truncate(note, columns - 2)}`}</Text>;
   const shownFilter = focus === 'table' && filter !== '' ? ` filter: ${filter} (esc clears it)  ` : '';

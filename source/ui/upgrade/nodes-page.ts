@@ -1,4 +1,5 @@
 import { formatAllCount, pluralize } from '../../domain/count-text.ts';
+import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import { parseImage, parseInstallerName } from '../../domain/image-reference.ts';
 import type { ImageChoice, NodeParticipation, NodePlan, UpgradePlan } from '../../domain/preflight/plan.ts';
 import { describeSchematicEdits } from '../../domain/schematic-change.ts';
@@ -17,6 +18,7 @@ import type { PageContent } from '../pages/page.ts';
 import { findingLines, listNodeFindings, pathSummaryLines, summarizeNodeFindings } from '../pages/plan-lines.ts';
 import { type ColumnLayout, columnGap, formatCell, layoutColumns } from '../text/columns.ts';
 import { dimFlagsAndHashes } from '../text/command-lines.ts';
+import { forecastRestLines, forecastSummaryLines } from '../text/forecast-lines.ts';
 import { joinParagraphs, type Line, labelledLines, span, statusGlyphs, wrapHanging } from '../text/lines.ts';
 import { kubernetesNodesContent } from './kubernetes/plan-pages.ts';
 import { getKubernetesPlan } from './kubernetes/planned-upgrade.ts';
@@ -74,7 +76,12 @@ function nodeDetailLines(screen: Screen, node: NodePlan, columns: number): reado
     ...(node.part === 'upgrade' ? labelledLines('to confirm', confirmHint, columns, 'dim') : []),
     ...(node.part === 'upgrade' || node.place === null ? [] : wrapHanging(' ', node.place, columns)),
   ];
-  return joinParagraphs([problems, facts]);
+  const forecast = forecastInterruptions(node.forecastRequest);
+  return joinParagraphs([
+    [...problems, ...forecastSummaryLines(forecast, node.name, columns)],
+    facts,
+    forecastRestLines(forecast, node.name, columns),
+  ]);
 }
 
 const labelByNodePart: Readonly<Record<NodeParticipation, string>> = {

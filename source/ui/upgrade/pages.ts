@@ -1,10 +1,12 @@
+import { listPendingInterruptions } from '../../domain/run/pending-forecast.ts';
 import type { Screen } from '../core/screen.ts';
 import { combineFieldsByKind } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { findingLines } from '../pages/plan-lines.ts';
 import { getRunProgress } from '../pages/run-view.ts';
 import { getUpgradeView } from '../pages/upgrade-view.ts';
-import { blankLine, type Line, statusGlyphs, wrapHanging } from '../text/lines.ts';
+import { forecastListLines } from '../text/forecast-lines.ts';
+import { blankLine, joinParagraphs, type Line, statusGlyphs, wrapHanging } from '../text/lines.ts';
 import { cleanUpWizard } from './commands.ts';
 import { commandsPageContent } from './commands-page.ts';
 import { preflightOverrideField, pullConfirmField, saveCommandsField, upgradeTargetField } from './fields.ts';
@@ -23,7 +25,10 @@ function runChecksContent(screen: Screen, columns: number): PageContent {
     ),
     ...(findings.length > 0 ? [blankLine] : []),
   ]);
-  return { head: [], rows: [], keys: [], title: 'the checks of the last preflight', details };
+  const name = run?.state.plan.nodes[run.state.at]?.name ?? '';
+  const workloads = forecastListLines(run && listPendingInterruptions(run.state), name, columns);
+  const title = `${workloads.length > 0 ? `the workloads on ${name}, and ` : ''}the checks of the last preflight`;
+  return { head: [], rows: [], keys: [], title, details: joinParagraphs([workloads, details]) };
 }
 
 const contentByPage = {

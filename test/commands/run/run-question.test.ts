@@ -4,6 +4,7 @@ import { questionLines } from '../../../source/commands/shared/question.ts';
 import type { RunState, RunUserChoice } from '../../../source/domain/run/types.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import { drive, exit, foundAt, rolledBack, unchanged, upgraded, working } from '../../domain/run/run-lab.ts';
+import { workloadWith } from '../../helpers/interruptions.ts';
 import { ours } from '../upgrade/plain/plain-lab.ts';
 
 const shown = () => 'talosctl upgrade -n 10.0.0.3';
@@ -20,7 +21,7 @@ describe('the prompt of a run', () => {
     const run = drive();
     run.send({ type: 'prepared', problems: [], snapshot: null, ticket: run.state().ticket });
     const found = {
-      ...foundAt('10.0.0.3'),
+      ...foundAt('10.0.0.3', { forecast: [workloadWith('db', 'down', 'local volume')] }),
       meanwhile: ['etcd 2/3, can lose 0'],
       warnings: ['certificate expires in 27 days'],
     };
@@ -31,6 +32,7 @@ describe('the prompt of a run', () => {
       'While m1mac is down: etcd 2/3, can lose 0',
       'Will run: talosctl upgrade -n 10.0.0.3',
       'Only m1mac will be upgraded.',
+      'down until m1mac is back: db (local volume)',
       'Type m1mac to upgrade it, or "skip", "pause" or "abort".',
     ]);
     expect(ask(view)?.typed).toEqual({ kind: 'confirm', ticket: run.state().ticket, word: 'm1mac' });

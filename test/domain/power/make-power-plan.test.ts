@@ -598,18 +598,14 @@ it('uses the singular for one pod', () => {
   expect(check(plan, 'kubernetes').summary).toBe('1 pod on cp-2 stops with it, and disruption budgets are ignored');
 });
 
-it('mentions pods to evict only when the node is drained', () => {
-  const nodes = controlPlanes(3);
-  const kubernetes = ok({
-    nodes: ['cp-1', 'cp-2', 'cp-3'].map((name) => ({ name, cordoned: false, ready: true })),
-    evictable: { 'cp-2': 3 },
-    blocked: [],
-  });
-  const meanwhileOf = (task: PowerTask) =>
-    planOf(task, ['10.0.0.2'], { nodes, cluster: { kubernetes } }).nodes[0]?.meanwhile;
-  const rest = ['etcd 2/3, can lose 0', '2 of 3 control planes'];
-  expect(meanwhileOf(drained)).toEqual([...rest, '3 pods to evict, 2 nodes can take them']);
-  expect(meanwhileOf(reboot)).toEqual(rest);
+it.each<[PowerTask, string, number]>([
+  [drained, 'all', 0],
+  [reboot, 'none', 0],
+  [{ kind: 'shutdown', force: false }, 'owned', 1],
+])('forecasts %o with %s pods evicted, and %i earlier nodes away', (task, evicted, away) => {
+  const kubernetes = ok({ nodes: [], evictable: {}, blocked: [], placement: { nodes: [], pods: [] } });
+  const { nodes } = planOf(task, ['10.0.0.2', '10.0.0.3'], { nodes: controlPlanes(3), cluster: { kubernetes } });
+  expect(nodes[1]?.forecastRequest).toMatchObject({ evicted, away: nodes.slice(0, away).map(({ name }) => name) });
 });
 
 describe('a rollback', () => {

@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import type { EtcdMemberCondition, EtcdSummary } from '../../../source/domain/etcd.ts';
 import type { NodeRecord, NodeRole } from '../../../source/domain/node.ts';
 import { describeAvailability } from '../../../source/domain/preflight/availability.ts';
-import type { KubernetesReport } from '../../../source/domain/preflight/survey.ts';
 import { computeQuorum } from '../../../source/domain/quorum.ts';
 import { failingContact, makeNode } from '../../helpers/nodes.ts';
 
@@ -56,22 +55,22 @@ describe('availability while a node is down', () => {
     [3, ['etcd 2/3, can lose 0', '2 of 3 control planes']],
     [5, ['etcd 4/5, can lose 1', '4 of 5 control planes']],
   ])('reports what remains when one of %i control planes is down', (count, expected) => {
-    expect(describeAvailability(etcdOf(voters(count)), m1, clusterOf(count, 0), null)).toEqual(expected);
+    expect(describeAvailability(etcdOf(voters(count)), m1, clusterOf(count, 0))).toEqual(expected);
   });
 
   it('does not mention etcd for a worker', () => {
-    expect(describeAvailability(etcdOf(voters(3)), w1, clusterOf(3, 2), null)).toEqual(['1 of 2 workers']);
+    expect(describeAvailability(etcdOf(voters(3)), w1, clusterOf(3, 2))).toEqual(['1 of 2 workers']);
   });
 
   it('does not reduce the etcd voter count for a learner', () => {
     const etcd = etcdOf(['learner', ...voters(3)]);
-    expect(describeAvailability(etcd, m1, clusterOf(4, 0), null)[0]).toBe('etcd 3/3, can lose 1');
+    expect(describeAvailability(etcd, m1, clusterOf(4, 0))[0]).toBe('etcd 3/3, can lose 1');
   });
 
   it('does not count unreachable nodes as up', () => {
     const nodes = [...clusterOf(2, 0), nodeOf('m3', 'controlplane', { contact: failingContact(2) })];
     const etcd = etcdOf([...voters(2), 'lost']);
-    expect(describeAvailability(etcd, m1, nodes, null)).toEqual(['etcd 1/3, no quorum', '1 of 3 control planes']);
+    expect(describeAvailability(etcd, m1, nodes)).toEqual(['etcd 1/3, no quorum', '1 of 3 control planes']);
   });
 
   it.each([
@@ -80,58 +79,11 @@ describe('availability while a node is down', () => {
     ['the list of members', { ...etcdOf(voters(1)), list: 'failed' }, 'm1'],
   ] as const)('reports the etcd member count as unknown when %s is unknown', (_, etcd, id) => {
     const down = { ...controlPlane(id), address: 'm1' };
-    expect(describeAvailability(etcd, down, clusterOf(3, 0), null)[0]).toBe('unknown how many etcd members stay up');
+    expect(describeAvailability(etcd, down, clusterOf(3, 0))[0]).toBe('unknown how many etcd members stay up');
   });
 
   it("omits the node count when the node's role is unknown", () => {
     const down = { role: null, memberId: 'm1', address: 'm1' };
-    expect(describeAvailability(etcdOf(voters(3)), down, clusterOf(3, 0), null)).toEqual(['etcd 2/3, can lose 0']);
-  });
-
-  describe("the node's pods", () => {
-    type Reported = KubernetesReport['nodes'][number];
-    const reportOf = (pods: number, changes: Readonly<Record<string, Partial<Reported>>>): KubernetesReport => ({
-      nodes: ['w1', 'w2', 'w3'].map((name) => ({ name, ready: true, cordoned: false, ...changes[name] })),
-      evictable: { w1: pods },
-      blocked: [],
-    });
-
-    it.each([
-      [12, {}, ['12 pods to evict, 2 nodes can take them']],
-      [1, { w2: { ready: false } }, ['1 pod to evict, 1 node can take it']],
-      [12, { w2: { cordoned: true } }, ['12 pods to evict, 1 node can take them']],
-      [1, {}, ['1 pod to evict, 2 nodes can take it']],
-      [12, { w2: { cordoned: true }, w3: { ready: false } }, ['12 pods that cannot run elsewhere']],
-      [2, { w1: { cordoned: true } }, ['2 pods on it, even though it is cordoned']],
-      [0, {}, []],
-    ])('are summarized for %i pods and node states %j', (pods, changes, expected) => {
-      const texts = describeAvailability(etcdOf(voters(3)), w1, clusterOf(3, 3), reportOf(pods, changes));
-      expect(texts).toEqual(['2 of 3 workers', ...expected]);
-    });
-
-    it('can move only to nodes whose taints they tolerate', () => {
-      const reported = (places: KubernetesReport['places']) =>
-        describeAvailability(etcdOf(voters(3)), w1, clusterOf(3, 3), {
-          ...reportOf(12, {}),
-          ...(places && { places }),
-        });
-      expect(reported({ w1: { nodes: 0, stuck: 12 } }).at(-1)).toBe('12 pods that cannot run elsewhere');
-      expect(reported({ w1: { nodes: 3, stuck: 4 } }).at(-1)).toBe(
-        '12 pods to evict, 3 nodes can take them, but 4 cannot run elsewhere',
-      );
-    });
-
-    it('cannot be rescheduled when the only control plane is down', () => {
-      const report = { ...reportOf(3, {}), evictable: { m1: 3 } };
-      const texts = describeAvailability(etcdOf(voters(1)), m1, clusterOf(1, 2), report);
-      expect(texts.at(-1)).toBe('3 pods that cannot run elsewhere');
-      const several = describeAvailability(etcdOf(voters(3)), m1, clusterOf(3, 2), report);
-      expect(several.at(-1)).toBe('3 pods to evict, 3 nodes can take them');
-    });
-
-    it('are not mentioned if the node is not in Kubernetes', () => {
-      const nodes = [makeNode('w1', { machineType: 'worker', kubernetes: null })];
-      expect(describeAvailability(etcdOf(voters(3)), w1, nodes, reportOf(3, {}))).toEqual(['no other worker is up']);
-    });
+    expect(describeAvailability(etcdOf(voters(3)), down, clusterOf(3, 0))).toEqual(['etcd 2/3, can lose 0']);
   });
 });

@@ -115,6 +115,7 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
       calls.push('listCordons');
       return [];
     },
+    sampleAvailability: async () => new Map(),
     manifestsLeft: async () => [],
     watchCluster(_current, onDisturbed) {
       watches.add(onDisturbed);

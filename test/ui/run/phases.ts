@@ -4,6 +4,7 @@ import type { PendingConfirmation, RunPlan, RunState } from '../../../source/dom
 import type { FollowedStep, RunProgress, RunView } from '../../../source/state/run/run-view.ts';
 import { reset } from '../../domain/run/power-lab.ts';
 import { type Drive, drive, exit, rolledBack, silent, unchanged, upgraded } from '../../domain/run/run-lab.ts';
+import { homelabForecast } from '../../helpers/interruptions.ts';
 import { readAt } from '../../helpers/nodes.ts';
 import { askedFor, homelabPlan, progressOf } from '../../helpers/runs.ts';
 import { check, checksWith, finding } from '../../helpers/upgrade.ts';
@@ -187,6 +188,12 @@ export const runViews = {
     activity: { text: 'checking intel: talosctl health', since: readAt, until: null },
   }),
   confirming: ours(confirming),
+  'confirming with a forecast': ours(
+    ranTo((run) => {
+      firstDone(run);
+      toQuestion(run, { before: { ...askedFor('192.168.1.102').before, forecast: homelabForecast } });
+    }),
+  ),
   'taken up again': ours(confirming, {
     meanwhile: ['m1mac has rebooted and runs v1.13.3', 'nothing was started: intel is waiting for confirmation'],
   }),

@@ -60,7 +60,9 @@ async function open(view: RunView, keys = '', options: Options = {}): Promise<Op
   return opened;
 }
 
-const footer = ({ lastFrame }: AppFrame): string => lastFrame().split('\n').at(-1) ?? '';
+/** The open field, which may stand on the page, or else the footer. */
+const inputRow = ({ lastFrame }: AppFrame): string =>
+  /^ Type .* to .*:.*/m.exec(lastFrame())?.[0] ?? lastFrame().split('\n').at(-1) ?? '';
 const header = ({ lastFrame }: AppFrame): string => lastFrame().split('\n')[0] ?? '';
 const confirms = ({ asked }: FakeRun): readonly string[] => asked.filter((one) => one.startsWith('confirm'));
 const reported = ({ asked }: FakeRun): readonly string[] => asked.filter((one) => one !== 'open');
@@ -114,16 +116,25 @@ it.each([
 describe('the confirmation prompt', () => {
   it('accepts its word and Enter, without treating the letters as shortcuts', async () => {
     const { app, run } = await open(runViews.confirming);
-    expect(footer(app)).toContain('Type intel to upgrade it: ▏');
+    expect(inputRow(app)).toContain('Type intel to upgrade it: ▏');
     await type(app, 'intel\r');
     expect(confirms(run)).toHaveLength(1);
     expect(phase(run)).toBe('working');
-    expect(footer(app)).not.toContain(inSource('the run has moved on'));
+    expect(inputRow(app)).not.toContain(inSource('the run has moved on'));
+  });
+
+  it('has its field right under the forecast, and a key for all workloads', async () => {
+    const { app } = await open(runViews['confirming with a forecast'], '', { columns: 80 });
+    expect(app.lastFrame()).toMatch(/postgres \(local volume\).*\n.*\n.*keeps running: coredns\n Type intel/);
+    await app.press(escapeKey);
+    await app.waitFor('Press Enter, then');
+    await app.press('d');
+    await app.waitFor('Deployment apps/vaultwarden');
   });
 
   it('shows its instructions untruncated at 80 columns', async () => {
     const { app } = await open(runViews.confirming, '', { columns: 80 });
-    expect(app.lastFrame()).toContain('Confirm below. To skip, pause or abort, press Esc first.');
+    expect(app.lastFrame()).toContain('To skip, pause or abort, press Esc first.');
   });
 
   it('is reported as not shown yet while the help covers it', async () => {
@@ -135,14 +146,14 @@ describe('the confirmation prompt', () => {
     const { app, run } = await open(runViews.confirming);
     await app.press('\r');
     expect(phase(run)).toBe('confirming');
-    expect(footer(app)).toContain('nothing typed');
+    expect(inputRow(app)).toContain('nothing typed');
   });
 
   it('accepts only the exact word', async () => {
     const { app, run } = await open(runViews.confirming);
     for (const wrong of ['Intel', 'y', 'intel ', 'm1mac']) {
       await type(app, `${wrong}\r`);
-      expect(footer(app)).toContain(`${JSON.stringify(wrong)} does not match`);
+      expect(inputRow(app)).toContain(`${JSON.stringify(wrong)} does not match`);
     }
     expect(phase(run)).toBe('confirming');
     await type(app, 'intel\r');
@@ -162,7 +173,7 @@ describe('the confirmation prompt', () => {
     expect(app.lastFrame()).toContain('… preparing the question');
     expect(reported(run)).toEqual([]);
     await app.elapse(400);
-    expect(footer(app)).toContain('Type intel to upgrade it: ▏');
+    expect(inputRow(app)).toContain('Type intel to upgrade it: ▏');
   });
 
   it('lets Ctrl+C through during the input delay', async () => {
@@ -183,12 +194,12 @@ describe('the confirmation prompt', () => {
   it('is not confirmed by pasted text', async () => {
     const { app, run } = await open(runViews.confirming);
     await app.paste('intel\r');
-    expect(footer(app)).toContain('pasting does not work; type it');
+    expect(inputRow(app)).toContain('pasting does not work; type it');
     await app.press('\r');
     expect(phase(run)).toBe('confirming');
     // Of a terminal that does not say that it pastes.
     await app.press('intel\r');
-    expect(footer(app)).toContain('press Enter again to confirm');
+    expect(inputRow(app)).toContain('press Enter again to confirm');
     expect(phase(run)).toBe('confirming');
   });
 
@@ -196,10 +207,10 @@ describe('the confirmation prompt', () => {
     const { app, run } = await open(runViews.confirming);
     await type(app, 'int');
     await app.press(escapeKey);
-    expect(footer(app)).toMatch(/c confirm .*s skip .*x abort/);
+    expect(inputRow(app)).toMatch(/c confirm .*s skip .*x abort/);
     expect(app.lastFrame()).toContain('▸ Press Enter, then type intel to upgrade it.');
     await app.press('\r');
-    expect(footer(app)).toContain('Type intel to upgrade it: ▏');
+    expect(inputRow(app)).toContain('Type intel to upgrade it: ▏');
     expect(confirms(run)).toEqual([]);
   });
 
@@ -208,7 +219,7 @@ describe('the confirmation prompt', () => {
     await type(app, 'int');
     run.send({ type: 'disturbed', reasons: ['ryzen does not answer'] });
     await app.press('');
-    expect(footer(app)).toContain('the run has moved on');
+    expect(inputRow(app)).toContain('the run has moved on');
     await type(app, 'xps\r');
     expect(app.screen.view.getState().pageViews.run?.field).toBeNull();
     expect(reported(run)).toEqual([]);
@@ -225,17 +236,17 @@ describe('the confirmation prompt', () => {
       nodes: [{ ...first, role: 'worker', confirmation: 'y' } as const, ...others],
     };
     const { app, run } = await open({ kind: 'ours', run: progressOf(ranTo(toQuestion, plan)) });
-    expect(footer(app)).toContain('Type y to ');
+    expect(inputRow(app)).toContain('Type y to ');
     await type(app, 'y\r');
     expect(phase(run)).toBe('working');
   });
 
   it('cannot be answered in a read-only context', async () => {
     const { app, run } = await open(runViews.confirming, 'c', { readOnly: true });
-    expect(footer(app)).toContain('c: this context is read-only');
+    expect(inputRow(app)).toContain('c: this context is read-only');
     for (const key of ['s', 'p', 'x']) {
       await app.press(key);
-      expect(footer(app)).toContain(`${key}: this context is read-only`);
+      expect(inputRow(app)).toContain(`${key}: this context is read-only`);
     }
     expect(reported(run)).toEqual([]);
   });
@@ -246,13 +257,13 @@ describe('the run', () => {
     const { app, run } = await open({ kind: 'none' }, '4');
     expect(app.lastFrame()).toContain('R starts the run');
     await app.press('\r');
-    expect(footer(app)).toContain('press R to start the run');
+    expect(inputRow(app)).toContain('press R to start the run');
     await app.press('R');
     expect(reported(run)).toEqual(['begin']);
     expect(app.lastFrame()).toContain('before the first node');
     await app.press('q');
     expect(header(app)).toContain('upgrade 1/3: m1mac · preparing');
-    expect(footer(app)).toContain('the run continues; press u to return to it');
+    expect(inputRow(app)).toContain('the run continues; press u to return to it');
     await app.press('u');
     expect(app.lastFrame()).toContain('▸5 run');
   });
@@ -268,7 +279,7 @@ describe('the run', () => {
   ] as const)('does not begin: %s', async (reason, view, options) => {
     const { app, run } = await open(view, '4', options);
     await app.press('R');
-    expect(footer(app)).toContain(reason);
+    expect(inputRow(app)).toContain(reason);
     expect(reported(run)).toEqual([]);
   });
 
@@ -329,10 +340,10 @@ describe('the run', () => {
     ['E', 'end talosctl', 'end', runViews.working],
   ] as const)('explains what %s does, and requires a confirmation word', async (key, choice, word, view) => {
     const { app, run } = await open(view, key);
-    expect(footer(app)).toContain(`Type ${word} to `);
+    expect(inputRow(app)).toContain(`Type ${word} to `);
     expect(app.lastFrame()).toContain('Escape cancels.');
     await app.press('\r');
-    expect(footer(app)).toContain('✖ ');
+    expect(inputRow(app)).toContain('✖ ');
     await app.press(escapeKey);
     // Where a node waits for its word, that is typed again.
     if (view === runViews.confirming) await app.press(escapeKey);
@@ -343,11 +354,11 @@ describe('the run', () => {
 
   it('refuses choices that do not apply, and shows why', async () => {
     const { app, run } = await open(runViews['rolled back'], 'b');
-    expect(footer(app)).toContain('b: no node is waiting to boot its new system');
+    expect(inputRow(app)).toContain('b: no node is waiting to boot its new system');
     await app.press('c');
-    expect(footer(app)).toContain('c: a node failed; choose what to do next');
+    expect(inputRow(app)).toContain('c: a node failed; choose what to do next');
     await app.press('p');
-    expect(footer(app)).toContain('p: a node failed');
+    expect(inputRow(app)).toContain('p: a node failed');
     await app.press('r');
     expect(reported(run)).toEqual(['choose retry']);
     expect(phase(run)).toBe('checking');
@@ -360,7 +371,7 @@ describe('the run', () => {
     const { ticket } = view.run.state;
     run.send({ type: 'checked', blocked: [], found: askedFor(intel), address: intel, ticket });
     await app.elapse(400);
-    expect(footer(app)).toContain('Type intel to reboot it into v1.13.3: ▏');
+    expect(inputRow(app)).toContain('Type intel to reboot it into v1.13.3: ▏');
     expect(confirms(run)).toEqual([]);
   });
 
@@ -368,14 +379,14 @@ describe('the run', () => {
     const { app, run } = await open(runViews.theirs);
     for (const key of ['c', 's', 'p', 'x', 'E', 'S']) {
       await app.press(key);
-      expect(footer(app)).toMatch(new RegExp(`^ ${key}: (another talos-tui|this talos-tui has no run)`));
+      expect(inputRow(app)).toMatch(new RegExp(`^ ${key}: (another talos-tui|this talos-tui has no run)`));
     }
     expect(reported(run)).toEqual([]);
   });
 
   it('refuses changes while it cannot be recorded', async () => {
     const { app, run } = await open(runViews.problem, 'c');
-    expect(footer(app)).toContain('c: the run cannot be recorded: no space left on device');
+    expect(inputRow(app)).toContain('c: the run cannot be recorded: no space left on device');
     expect(reported(run)).toEqual([]);
   });
 
@@ -473,7 +484,7 @@ describe('the report', () => {
     await app.press('y');
     expect(app.asked.at(-1)).toContain('copy # Upgrade of homelab');
     await app.press('w');
-    expect(footer(app)).toMatch(/write the report to: talos-upgrade-homelab-v1\.13\.3-\d{8}-\d{6}\.md/);
+    expect(inputRow(app)).toMatch(/write the report to: talos-upgrade-homelab-v1\.13\.3-\d{8}-\d{6}\.md/);
     await app.press('\u0015report.md\r');
     await app.waitFor('saved report.md');
     expect(app.asked.at(-1)).toContain('save report.md: # Upgrade of homelab');

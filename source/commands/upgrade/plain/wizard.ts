@@ -1,4 +1,6 @@
 import { limitLines } from '../../../domain/count-text.ts';
+import { forecastInterruptions } from '../../../domain/forecast/interruptions.ts';
+import { describeInterruptions } from '../../../domain/forecast/text.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../../../domain/node.ts';
 import type { UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
@@ -16,9 +18,12 @@ import { runPreflightPage } from './preflight-page.ts';
 function plannedCommandLines({ steps, nodes }: UpgradePlan, formatCommand: UpgradeSource['shown']): readonly string[] {
   return steps.flatMap(({ title, commands }) => [
     `${title}:`,
-    ...nodes.flatMap(({ name, command, meanwhile }) =>
+    ...nodes.flatMap(({ name, command, meanwhile, forecastRequest }) =>
       command !== null && commands.includes(command) && meanwhile.length > 0
-        ? [`while ${name} is down: ${meanwhile.join('; ')}`]
+        ? [
+            `while ${name} is down: ${meanwhile.join('; ')}`,
+            ...describeInterruptions(forecastInterruptions(forecastRequest), name),
+          ]
         : [],
     ),
     ...(commands.length === 0 ? ['no commands yet'] : []),

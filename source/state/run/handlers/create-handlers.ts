@@ -30,6 +30,7 @@ import { type ObserverMemory, observeRunNode } from './observe.ts';
 import { createOtherRunHandlers } from './other-runs.ts';
 import { createPodWatch } from './pod-watch.ts';
 import { prepareRun } from './prepare.ts';
+import { createAvailabilitySampler } from './sample-availability.ts';
 import { watchForDisturbances } from './watch-cluster.ts';
 
 /** Batches are small because a machine configuration is long. */
@@ -156,6 +157,7 @@ export function createEffectHandlers(
     },
     collectSupport: (node, ...rest) => collectSupportBundle(options, currentNode(node), ...rest),
     installImages: (...rest) => readInstallImages(options, ...rest),
+    sampleAvailability: createAvailabilitySampler(options),
     listCordons: (signal) => listCordons(options, signal),
     async manifestsLeft(signal) {
       const { older } = await readDeployedImages(options.cluster, {

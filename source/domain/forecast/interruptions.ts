@@ -1,0 +1,44 @@
+import { forecastDrain } from './forecast.ts';
+import type { Placement } from './placement.ts';
+import type { DrainForecast, DrainOutcome, WorkloadForecast } from './types.ts';
+
+/** What a step does to a workload. If its pods are not evicted, it `stops` with the node. */
+export interface Interruption extends Omit<WorkloadForecast, 'outcome'> {
+  readonly outcome: DrainOutcome | 'stops';
+}
+
+/** A node that drains itself skips the pods without an owner. */
+export type EvictedPods = 'all' | 'owned' | 'none';
+
+/** Corrects the forecast of a full drain for a step that evicts fewer pods. */
+export function listInterruptions(forecast: DrainForecast, evicted: EvictedPods): readonly Interruption[] {
+  return forecast.map((one) => {
+    const isLost = one.outcome === 'lost';
+    if (evicted === 'all' || (evicted === 'owned' && !isLost) || one.outcome === 'down') return one;
+    // Whether such a pod is replaced elsewhere depends on how the kubelet stops, and how long the node is away.
+    const pods = one.pods.map((pod) => (pod.fate === 'stays' ? pod : { ...pod, fate: 'unknown' as const }));
+    if (one.outcome === 'keeps running') return { ...one, pods };
+    return { ...one, outcome: 'stops', reason: isLost ? 'may be lost' : null, pods };
+  });
+}
+
+/** Plans are rebuilt often, so they hold only what a forecast needs. The names are those in Kubernetes. */
+export interface ForecastRequest {
+  readonly placement: Placement;
+  readonly node: string;
+  readonly away: readonly string[];
+  readonly evicted: EvictedPods;
+}
+
+const forecastsByPlacement = new WeakMap<Placement, Map<string, DrainForecast>>();
+
+/** Returns null if the node's pods are unknown. */
+export function forecastInterruptions(request: ForecastRequest | undefined): readonly Interruption[] | null {
+  if (!request?.placement.nodes.some(({ name }) => name === request.node)) return null;
+  const { placement, node, away, evicted } = request;
+  const known = forecastsByPlacement.get(placement) ?? new Map<string, DrainForecast>();
+  const key = [node, ...away].join(' ');
+  const forecast = known.get(key) ?? forecastDrain(placement, node, away);
+  forecastsByPlacement.set(placement, known.set(key, forecast));
+  return listInterruptions(forecast, evicted);
+}

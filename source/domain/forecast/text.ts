@@ -1,0 +1,54 @@
+import { joinFirst } from '../count-text.ts';
+import type { Interruption } from './interruptions.ts';
+
+type Outcome = Interruption['outcome'];
+
+const harmfulOutcomes: readonly Outcome[] = ['lost', 'down', 'stops', 'unknown'];
+const mildOutcomes: readonly Outcome[] = ['restarts elsewhere', 'keeps running'];
+
+export interface InterruptionGroup {
+  readonly label: string;
+  readonly isHarmful: boolean;
+  readonly workloads: readonly Interruption[];
+}
+
+/** The worst come first. */
+export function groupInterruptions(all: readonly Interruption[] | null, node: string): readonly InterruptionGroup[] {
+  const labels: Partial<Record<Outcome, string>> = {
+    down: `down until ${node} is back`,
+    stops: `not evicted, stops with ${node}`,
+    unknown: 'unknown if it can move',
+  };
+  return [...harmfulOutcomes, ...mildOutcomes]
+    .map((outcome) => ({
+      label: labels[outcome] ?? outcome,
+      isHarmful: harmfulOutcomes.includes(outcome),
+      workloads: (all ?? []).filter((one) => one.outcome === outcome),
+    }))
+    .filter(({ workloads }) => workloads.length > 0);
+}
+
+const getBareName = (key: string): string => key.slice(key.indexOf('/') + 1);
+
+/** Returns e.g. "restarts elsewhere: immich and 6 more". A name that occurs twice in `all` gets its namespace. */
+export function formatInterruptionGroup(
+  { label, isHarmful, workloads }: InterruptionGroup,
+  all: readonly Interruption[],
+  maxNames: number,
+): string {
+  if (maxNames === 0) return `${label}: ${workloads.length}`;
+  const byName = Map.groupBy(all, ({ key }) => getBareName(key));
+  const names = workloads.map(({ key, reason }) => {
+    const name = byName.get(getBareName(key))?.length === 1 ? getBareName(key) : key.slice(key.indexOf(' ') + 1);
+    return isHarmful && reason !== null ? `${name} (${reason})` : name;
+  });
+  return `${label}: ${joinFirst(names, maxNames)}`;
+}
+
+const maxMildNames = 3;
+
+/** Returns a line for each outcome, and names every workload that may be down or lost. */
+export const describeInterruptions = (all: readonly Interruption[] | null, node: string): readonly string[] =>
+  groupInterruptions(all, node).map((group) =>
+    formatInterruptionGroup(group, all ?? [], group.isHarmful ? group.workloads.length : maxMildNames),
+  );

@@ -1,0 +1,14 @@
+import { type Interruption, listInterruptions } from '../forecast/interruptions.ts';
+import { isDrainedByTalos } from './drain-first.ts';
+import { getCommandTraits } from './progress.ts';
+import type { RunState } from './types.ts';
+
+/** What the step that waits for its confirmation will interrupt, or null if there is no forecast. */
+export function listPendingInterruptions({ action, pendingConfirmation }: RunState): readonly Interruption[] | null {
+  if (!pendingConfirmation?.before.forecast) return null;
+  const { command } = pendingConfirmation;
+  const { forecast, isDrainedFirst } = pendingConfirmation.before;
+  if (isDrainedByTalos({ action, command })) return listInterruptions(forecast, 'owned');
+  const isDrained = isDrainedFirst || getCommandTraits(action, command.command).isDrained;
+  return listInterruptions(forecast, isDrained ? 'all' : 'none');
+}

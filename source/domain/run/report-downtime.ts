@@ -1,0 +1,103 @@
+import { formatNameList } from '../count-text.ts';
+import { formatDuration, secondMs } from '../duration.ts';
+import type { TimedEvent } from './report-history.ts';
+
+/** A workload is up while it has a ready pod. */
+export type Availability = 'up' | 'down' | 'unknown';
+
+export interface Downtime {
+  /** "KIND NAMESPACE/NAME" */
+  readonly workload: string;
+  /** How long it was seen without a ready pod, over all its outages. */
+  readonly seconds: number;
+  /** How long nobody could tell, e.g. because Kubernetes did not respond or talos-tui was closed. */
+  readonly unknownSeconds: number;
+  readonly last: Availability;
+}
+
+interface AvailabilityChange {
+  readonly workload: string;
+  readonly status: Availability;
+  readonly at: number;
+}
+
+/** What talos-tui knew before it was closed holds only until its last entry in the journal. */
+export function listAvailabilityChanges(entries: readonly TimedEvent[]): readonly AvailabilityChange[] {
+  const changes: AvailabilityChange[] = [];
+  const statuses = new Map<string, Availability>();
+  const record = (workloads: readonly string[], status: Availability, at: number): void => {
+    for (const workload of workloads) {
+      changes.push({ workload, status, at });
+      statuses.set(workload, status);
+    }
+  };
+  let onNode: readonly string[] = [];
+  let isInStep = false;
+  for (const [index, { at, event }] of entries.entries()) {
+    if (event.type === 'availability') {
+      for (const status of ['up', 'down', 'unknown'] as const) record(event[status] ?? [], status, at);
+    } else if (event.type === 'checked') {
+      onNode = event.found?.before.forecast?.map(({ key }) => key) ?? [];
+      isInStep = false;
+    } else if (event.type === 'confirmed') isInStep = true;
+    else if (event.type === 'resumed') {
+      const watched = [...statuses.keys()].filter(
+        (key) => statuses.get(key) !== 'up' || (isInStep && onNode.includes(key)),
+      );
+      record(watched, 'unknown', entries[index - 1]?.at ?? at);
+    }
+  }
+  return changes;
+}
+
+/** Lists every workload that was watched, longest outage first. */
+export function measureDowntime(entries: readonly TimedEvent[], endedAt: number): readonly Downtime[] {
+  const all = listAvailabilityChanges(entries.filter(({ at }) => at <= endedAt));
+  return [...Map.groupBy(all, ({ workload }) => workload)]
+    .map(([workload, changes]): Downtime => {
+      const totalMs = { up: 0, down: 0, unknown: 0 };
+      for (const [index, { status, at }] of changes.entries()) {
+        totalMs[status] += Math.max(0, (changes[index + 1]?.at ?? endedAt) - at);
+      }
+      return {
+        workload,
+        seconds: Math.ceil(totalMs.down / secondMs),
+        unknownSeconds: Math.ceil(totalMs.unknown / secondMs),
+        last: changes.at(-1)?.status ?? 'unknown',
+      };
+    })
+    .toSorted((a, b) => b.seconds - a.seconds);
+}
+
+function describeOutage({ workload, seconds, unknownSeconds, last }: Downtime): string {
+  const doubts = [
+    ...(unknownSeconds > 0 ? [`unknown for another ${formatDuration(unknownSeconds * secondMs)}`] : []),
+    ...(last === 'up' ? [] : ['not seen back']),
+  ];
+  return [
+    `${workload}: ${doubts.length > 0 ? 'at least' : 'about'} ${formatDuration(seconds * secondMs)}`,
+    ...doubts,
+  ].join(', ');
+}
+
+/** Returns a line for each workload that was seen down, and one for all that may have been. */
+export function describeDowntimes(all: readonly Downtime[] = []): readonly string[] {
+  const lines = all.filter(({ seconds }) => seconds > 0).map(describeOutage);
+  const unseen = all.filter(({ seconds, unknownSeconds }) => seconds === 0 && unknownSeconds > 0);
+  if (unseen.length > 0) {
+    const gap = formatDuration(Math.max(...unseen.map(({ unknownSeconds }) => unknownSeconds)) * secondMs);
+    lines.push(`none seen, but unknown for up to ${gap}: ${formatNameList(unseen.map(({ workload }) => workload))}`);
+  }
+  return lines.length === 0 && all.length > 0 ? ['none seen'] : lines;
+}
+
+export interface AvailabilityQuery {
+  readonly workloads: readonly string[];
+  /** This node does not respond. Kubernetes calls its pods ready for a while longer, which proves nothing. */
+  readonly silentNode: string | null;
+  /** The cluster has about this many pods. */
+  readonly podCount: number;
+}
+
+/** A workload that is missing is unknown. */
+export type AvailabilitySample = ReadonlyMap<string, Availability>;
