@@ -129,6 +129,7 @@ export const defaultConfigValues: Config = {
     gateRetries: 20,
     soak: 0,
     steadyTime: 30,
+    podWatchTime: 120,
     patience: 300,
     order: 'controlplanes-first',
     drainTimeout: 300,

@@ -217,6 +217,7 @@ function settingsFromConfig({ path, config }: LoadedConfig) {
       gateRetries: upgrade.gateRetries,
       soak: upgrade.soak,
       steadyTime: upgrade.steadyTime,
+      podWatchTime: upgrade.podWatchTime,
       patience: upgrade.patience,
       order: upgrade.order,
       drainTimeout: upgrade.drainTimeout,

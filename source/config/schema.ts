@@ -157,6 +157,12 @@ const upgradeSchema = z.strictObject({
     30,
     'Seconds that the pods and extension services of a rebooted node must stay ready before the node counts as verified.',
   ),
+  podWatchTime: buildSecondsSchema(
+    0,
+    3600,
+    120,
+    'Seconds to watch the first pods that move to an upgraded node, before the next node reboots.',
+  ),
   patience: buildSecondsSchema(
     1,
     secondsPerDay,

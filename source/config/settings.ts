@@ -88,6 +88,7 @@ export interface Settings {
     readonly soak: number;
     /** The time that a rebooted node's workloads must stay ready, in seconds. */
     readonly steadyTime: number;
+    readonly podWatchTime: number;
     /** The time without progress after which a difference from the baseline stops a run, in seconds. */
     readonly patience: number;
     readonly order: Config['upgrade']['order'];

@@ -1,3 +1,5 @@
+import * as z from 'zod';
+import type { PodSelector } from '../domain/forecast/drain-order.ts';
 import { buildCordonPatch } from '../domain/kubernetes-nodes.ts';
 import { isEvictedByDrain } from '../domain/preflight/disruptions.ts';
 import type { KubernetesReport } from '../domain/preflight/survey.ts';
@@ -40,6 +42,10 @@ export async function deleteNode(kubeconfig: string, name: string, limits: ApiRe
   await withKubernetesClient(kubeconfig, limits, (api) => api.remove(`/api/v1/nodes/${name}`, `the node ${name}`));
 }
 
+const evictableSchema = podsListRequest.item.and(
+  z.object({ metadata: z.object({ uid: z.string().default('') }) }).transform(({ metadata }) => metadata),
+);
+
 interface RemainingPod {
   /** The format is `NAMESPACE/NAME`. */
   readonly pod: string;
@@ -52,7 +58,7 @@ interface RemainingPod {
  * @param kubeconfig - the output of `talosctl kubeconfig`, which is never stored
  * @param node - the node's name in Kubernetes
  * @param beforeEviction - is called with each eviction's path before it is sent, and can prevent it by throwing
- * @param keepsUnmanaged - leaves pods without a controller in place, as the Talos drain does
+ * @param select - picks among the pods that a drain evicts
  * @returns the pods that were still there, which is none once the node is drained
  * @throws AppError without secrets if the API server refuses or does not respond
  */
@@ -61,12 +67,12 @@ export function evictPods(
   node: string,
   limits: ApiRequestOptions,
   beforeEviction: (path: string) => void,
-  keepsUnmanaged = false,
+  select: PodSelector = (pods) => pods,
 ): Promise<readonly RemainingPod[]> {
   const fieldSelector = `spec.nodeName=${node},${podsListRequest.fieldSelector}`;
   return withKubernetesClient(kubeconfig, limits, async (api) => {
-    const pods = await readResourceList(api, { ...podsListRequest, fieldSelector });
-    const evictable = pods.filter((pod) => isEvictedByDrain(pod) && !(keepsUnmanaged && pod.controller === null));
+    const pods = await readResourceList(api, { ...podsListRequest, fieldSelector, item: evictableSchema });
+    const evictable = select(pods.filter(isEvictedByDrain));
     return Promise.all(
       evictable.map(async ({ namespace, name, isTerminating }): Promise<RemainingPod> => {
         const pod = `${namespace}/${name}`;

@@ -1,11 +1,20 @@
 import * as z from 'zod';
-import type { Workload, WorkloadBaseline, WorkloadPod, WorkloadReading } from '../domain/compare/types.ts';
+import { hasReplicas } from '../domain/compare/compare-workloads.ts';
+import type {
+  Workload,
+  WorkloadBaseline,
+  WorkloadOwners,
+  WorkloadPod,
+  WorkloadReading,
+} from '../domain/compare/types.ts';
 import { minuteMs } from '../domain/duration.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
-import { budgetsListRequest, nodesListRequest, podsListRequest, readResourceList } from './read-kubernetes.ts';
-import { conditionsSchema, listSchema, oneLineSchema, stringRecordSchema } from './schemas.ts';
-import { parseJsonOrUndefined } from './status.ts';
+import { readCronJobs } from './cron-jobs.ts';
+import { builtInOwnerApi, countSchema, createOwnerReader } from './owners.ts';
+import { getOwnerKey, readPodsAndNodes } from './placement.ts';
+import { budgetsListRequest, readResourceList } from './read-kubernetes.ts';
+import { listSchema, oneLineSchema, stringRecordSchema } from './schemas.ts';
 
 const messageSchema = z.string().transform((text) => sanitizeMessage(text).slice(0, 400));
 const nameSchema = z.object({ namespace: oneLineSchema, name: oneLineSchema });
@@ -21,6 +30,19 @@ const statesSchema = z.object({ waiting: stateSchema, running: stateSchema, term
 const containersSchema = listSchema(
   z.object({ restartCount: z.number().default(0), state: statesSchema, lastState: statesSchema }),
 );
+
+const timedConditionsSchema = listSchema(
+  z.object({
+    type: z.string(),
+    status: z.string(),
+    message: messageSchema.nullish(),
+    lastTransitionTime: z.string().nullish(),
+  }),
+);
+
+const getReadySince = (conditions: Readonly<z.output<typeof timedConditionsSchema>> = []): number | undefined =>
+  Date.parse(conditions.find(({ type, status }) => type === 'Ready' && status === 'True')?.lastTransitionTime ?? '') ||
+  undefined;
 
 const podSchema = z.object({
   metadata: nameSchema.extend({
@@ -40,7 +62,7 @@ const podSchema = z.object({
   status: z
     .object({
       phase: z.string().nullish(),
-      conditions: conditionsSchema,
+      conditions: timedConditionsSchema,
       initContainerStatuses: containersSchema,
       containerStatuses: containersSchema,
     })
@@ -50,11 +72,8 @@ const podSchema = z.object({
 type Pod = z.output<typeof podSchema>;
 
 /** Null for a pod that nobody keeps running, and for a static pod, which Talos reports. */
-function getWorkloadKey({
-  metadata: { namespace, labels, ownerReferences, deletionTimestamp },
-  spec,
-  status,
-}: Pod): string | null {
+function getWorkloadKey({ metadata, spec, status }: Pod): string | null {
+  const { ownerReferences, deletionTimestamp } = metadata;
   const owner = ownerReferences.find(({ controller }) => controller);
   if (
     !owner ||
@@ -65,10 +84,7 @@ function getWorkloadKey({
     return null;
   // A virtual machine's pod never restarts, but is meant to stay.
   if ((spec?.restartPolicy ?? 'Always') !== 'Always' && owner.kind !== 'VirtualMachineInstance') return null;
-  const hash = `-${labels?.['pod-template-hash']}`;
-  if (owner.kind === 'ReplicaSet' && owner.name.endsWith(hash))
-    return `Deployment ${namespace}/${owner.name.slice(0, -hash.length)}`;
-  return `${owner.kind} ${namespace}/${owner.name}`;
+  return getOwnerKey(metadata);
 }
 
 /** Init containers come first, because while one is failing, the others only report that the pod is initialising. */
@@ -92,18 +108,22 @@ function describePodProblem(pod: Pod): string {
 const stableRunMs = 10 * minuteMs;
 const minCrashLoopRestarts = 5;
 
+const creatingReasons = [undefined, null, 'ContainerCreating', 'PodInitializing'];
+
 function toWorkloadPod(pod: Pod, now: number, event?: PodEvent): WorkloadPod {
   const containers = listContainers(pod);
   const started = containers.filter(
     ({ state }) => state?.running ?? state?.terminated ?? state?.waiting?.reason === 'CrashLoopBackOff',
   ).length;
   const node = pod.spec?.nodeName || null;
-  const isPulling = event?.reason === 'Pulling';
+  // A pull that has failed, or a container that has crashed, also pulls again and again.
+  const isPulling =
+    event?.reason === 'Pulling' && containers.every(({ state }) => creatingReasons.includes(state?.waiting?.reason));
   const problem = isPulling
     ? 'pulling'
     : [
         describePodProblem(pod),
-        ...(event?.type === 'Warning' && !['BackOff', 'FailedScheduling', 'Failed'].includes(event.reason)
+        ...(event?.type === 'Warning' && !['BackOff', 'Failed'].includes(event.reason)
           ? [`${event.reason}: ${event.message}`]
           : []),
       ].join('; ');
@@ -113,6 +133,9 @@ function toWorkloadPod(pod: Pod, now: number, event?: PodEvent): WorkloadPod {
     problem: isPodReady(pod) ? null : problem,
     stage: node === null ? 'pending' : `${started} started${isPulling ? ', pulling' : ''}`,
     hasStarted: started > 0,
+    isPulling,
+    isCrashing: containers.some(({ lastState }) => lastState?.terminated && lastState.terminated.reason !== 'Unknown'),
+    readySince: getReadySince(pod.status?.conditions),
     restarts: containers.reduce((sum, { restartCount }) => sum + restartCount, 0),
     isUnstable: containers.some(({ restartCount, lastState }) => {
       const { reason, finishedAt } = lastState?.terminated ?? {};
@@ -138,6 +161,8 @@ const eventSchema = z.object({
 
 type PodEvent = z.output<typeof eventSchema>;
 
+const kubeletSteps = ['Pulling', 'Pulled', 'Created', 'Started'];
+
 /** An event only explains, so a failure to read it changes nothing. */
 async function readLastEvent(
   api: KubernetesClient,
@@ -154,41 +179,13 @@ async function readLastEvent(
     (await readResourceList(api, list).catch(() => []))
       // The pods of a StatefulSet reuse their names.
       .filter(({ involvedObject }) => involvedObject.name === name && (involvedObject.uid ?? uid) === uid)
+      // The scheduler's times are finer than the kubelet's, so its event would often seem to be the last.
+      .filter(({ type, reason }) =>
+        type === 'Warning' ? reason !== 'FailedScheduling' : kubeletSteps.includes(reason),
+      )
       .toSorted((a, b) => getTime(a) - getTime(b))
       .at(-1)
   );
-}
-
-const countSchema = z.number().optional().catch(undefined);
-const ownerSchema = z.object({
-  metadata: z.object({ deletionTimestamp: z.string().nullish() }).nullish(),
-  spec: z
-    .object({
-      replicas: countSchema,
-      instances: countSchema,
-      template: z
-        .object({ spec: z.object({ nodeSelector: stringRecordSchema }).nullish() })
-        .nullish()
-        .catch(null),
-    })
-    .nullish(),
-  status: z.object({ desiredNumberScheduled: countSchema, conditions: conditionsSchema.catch([]) }).nullish(),
-});
-
-/** Asks the owner what it wants. An operator's resource is found by the usual plural of its kind. */
-async function readOwner(api: KubernetesClient, key: string, pod: Pod | undefined): Promise<Omit<Workload, 'pods'>> {
-  const [kind = '', namespace = '', name = ''] = key.split(/[ /]/).map(encodeURIComponent);
-  const version = pod?.metadata.ownerReferences.find(({ controller }) => controller)?.apiVersion ?? 'apps/v1';
-  if (!/^[\w.-]+\/\w+$/.test(version)) return {};
-  const text = await api.text(`/apis/${version}/namespaces/${namespace}/${kind.toLowerCase()}s/${name}`, key);
-  const { data } = ownerSchema.safeParse(text === null ? null : parseJsonOrUndefined(text));
-  if (!data || data.metadata?.deletionTimestamp) return {};
-  const { spec, status } = data;
-  return {
-    wanted: spec?.replicas ?? spec?.instances ?? status?.desiredNumberScheduled,
-    nodeSelector: spec?.template?.spec?.nodeSelector ?? {},
-    problem: status?.conditions.find(({ type }) => type === 'ReplicaFailure')?.message ?? undefined,
-  };
 }
 
 const nodeSchema = z
@@ -197,6 +194,7 @@ const nodeSchema = z
     status: z
       .object({
         allocatable: stringRecordSchema,
+        conditions: timedConditionsSchema,
         nodeInfo: z.object({ kernelVersion: oneLineSchema.nullish() }).nullish(),
       })
       .nullish(),
@@ -208,7 +206,12 @@ const nodeSchema = z
       .filter(([id, count]) => id.includes('/') && count > 0);
     return [
       name,
-      { labels, kernel: status?.nodeInfo?.kernelVersion || null, devices: Object.fromEntries(devices) },
+      {
+        labels,
+        readySince: getReadySince(status?.conditions),
+        kernel: status?.nodeInfo?.kernelVersion || null,
+        devices: Object.fromEntries(devices),
+      },
     ] as const;
   });
 
@@ -236,16 +239,18 @@ export function readWorkloads(
   baseline: WorkloadBaseline,
   daemonNodes: ReadonlyMap<string, readonly string[]>,
   limits: ApiRequestOptions,
+  owners: WorkloadOwners = {},
 ): Promise<WorkloadReading> {
   return withKubernetesClient(kubeconfig, limits, async (api) => {
-    const [pods, nodes, budgets] = await Promise.all([
-      readResourceList(api, { ...podsListRequest, item: podSchema }),
-      readResourceList(api, { ...nodesListRequest, item: nodeSchema }),
+    const readOwner = createOwnerReader(api);
+    const [{ pods, nodes, placement }, cronJobs, budgets] = await Promise.all([
+      readPodsAndNodes(api, podSchema, nodeSchema),
+      readCronJobs(api),
       readResourceList(api, { ...budgetsListRequest, item: budgetSchema }),
     ]);
     const groups = Map.groupBy(pods, getWorkloadKey);
     const keys = [...new Set([...groups.keys(), ...Object.keys(baseline), ...daemonNodes.keys()])].filter(
-      (key): key is string => key !== null && !key.startsWith('PodDisruptionBudget '),
+      (key): key is string => key !== null && hasReplicas(key),
     );
     let explained = 0;
     const workloads = keys.map(async (key): Promise<readonly [string, Workload]> => {
@@ -253,14 +258,24 @@ export function readWorkloads(
       const readyOn = own.filter(isPodReady).map(({ spec }) => spec?.nodeName);
       const isShort =
         readyOn.length < (baseline[key] ?? 0) || daemonNodes.get(key)?.some((node) => !readyOn.includes(node));
+      const version = own[0]?.metadata.ownerReferences.find(({ controller }) => controller)?.apiVersion;
+      const ownerApi = version === builtInOwnerApi ? undefined : (version ?? owners[key]);
       const [owner, ...events] = await Promise.all([
-        isShort ? readOwner(api, key, own[0]) : {},
+        isShort ? readOwner(key, ownerApi) : {},
         ...own.map((pod) =>
-          isShort && !isPodReady(pod) && explained++ < maxExplainedPods ? readLastEvent(api, pod) : undefined,
+          isShort && pod.spec?.nodeName && !isPodReady(pod) && explained++ < maxExplainedPods
+            ? readLastEvent(api, pod)
+            : undefined,
         ),
       ]);
-      return [key, { ...owner, pods: own.map((pod, index) => toWorkloadPod(pod, api.now(), events[index])) }];
+      return [key, { ...owner, ownerApi, pods: own.map((pod, index) => toWorkloadPod(pod, api.now(), events[index])) }];
     });
-    return { workloads: new Map(await Promise.all(workloads)), nodes: new Map(nodes), budgets: new Map(budgets) };
+    return {
+      workloads: new Map(await Promise.all(workloads)),
+      nodes: new Map(nodes),
+      budgets: new Map(budgets),
+      placement,
+      cronJobs,
+    };
   });
 }

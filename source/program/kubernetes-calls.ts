@@ -41,8 +41,8 @@ export function createKubernetesCalls(transport: Transport): KubernetesCalls {
     readStorage: async (kubeconfig, limits) => (await importReader()).readStorageSystems(kubeconfig, dialed(limits)),
     listDetaching: async (kubeconfig, name, limits) =>
       (await importVolumes()).listDetachingVolumes(kubeconfig, name, dialed(limits)),
-    readWorkloads: async (kubeconfig, baseline, daemonNodes, limits) =>
-      (await importWorkloads()).readWorkloads(kubeconfig, baseline, daemonNodes, dialed(limits)),
+    readWorkloads: async (kubeconfig, baseline, daemonNodes, limits, owners) =>
+      (await importWorkloads()).readWorkloads(kubeconfig, baseline, daemonNodes, dialed(limits), owners),
     requestLease: async (kubeconfig, request, limits) =>
       (await importLease()).requestLease(kubeconfig, request, dialed(limits)),
     readCordons: async (kubeconfig, nodes, limits) =>

@@ -50,6 +50,7 @@ describe('a config.json in the working directory', () => {
       order: 'workers-first',
       drainTimeout: 300,
       steadyTime: 30,
+      podWatchTime: 120,
       patience: 300,
       gateRetries: 20,
       soak: 0,

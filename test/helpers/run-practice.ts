@@ -71,7 +71,11 @@ export async function openRunPractice(options: RunPracticeOptions = {}): Promise
   const practice = createPracticeCluster({ faults: faults.map(parseFault), scenario });
   const api = await startKubernetesApi(practice.directory);
   const talosctl = installSimulator(sandbox, practice.directory);
-  sandbox.configure({ poll: fastPoll, ...config, upgrade: { steadyTime: 0, ...(config.upgrade as object) } });
+  sandbox.configure({
+    poll: fastPoll,
+    ...config,
+    upgrade: { steadyTime: 0, podWatchTime: 0, ...(config.upgrade as object) },
+  });
   const places = ['--talosconfig', practice.talosconfigPath, '--talosctl', talosctl.path];
   const stateFolder = join(sandbox.environment.XDG_STATE_HOME ?? '', 'talos-tui');
   const lab: Opened = {

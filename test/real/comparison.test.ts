@@ -11,7 +11,7 @@ describe.skipIf(lacksKubernetes)('the before/after workload comparison, with rea
   let cluster: RealKubernetes;
   beforeAll(async () => {
     cluster = await startKubernetes({
-      controllers: ['deployment', 'replicaset', 'statefulset', 'daemonset', 'disruption'],
+      controllers: ['deployment', 'replicaset', 'statefulset', 'daemonset', 'disruption', 'job'],
     });
   });
   afterAll(() => cluster?.stop());
@@ -106,6 +106,54 @@ describe.skipIf(lacksKubernetes)('the before/after workload comparison, with rea
     expect(await app.compare()).toEqual([`${waiting}; FailedMount: iscsiadm not found`]);
   });
 
+  it("finds an operator's resource by discovery, even when it has no pod left", async () => {
+    await addNamespace(cluster, 'operated');
+    const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
+    const subresources = { scale: { specReplicasPath: '.spec.size', statusReplicasPath: '.status.size' } };
+    await cluster.must('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+      metadata: { name: 'proxies.shop.test' },
+      spec: {
+        ...{ group: 'shop.test', scope: 'Namespaced', names: { kind: 'Proxy', plural: 'proxies' } },
+        versions: [{ name: 'v2', served: true, storage: true, schema, subresources }],
+      },
+    });
+    const [path, key] = ['/apis/shop.test/v2/namespaces/operated/proxies', 'Proxy operated/edge'];
+    await expect.poll(() => cluster.must('GET', path)).toBeTruthy();
+    await cluster.must('POST', path, {
+      apiVersion: 'shop.test/v2',
+      kind: 'Proxy',
+      metadata: { name: 'edge' },
+      spec: { size: 3 },
+    });
+    const readOwner = async (owners: Record<string, string>) =>
+      (await readWorkloads(cluster.kubeconfig, { [key]: 3 }, new Map(), unhurried, owners)).workloads.get(key);
+    for (const owners of [{ [key]: 'shop.test/v2' }, { [key]: 'shop.test/v1' }, {}])
+      await expect.poll(() => readOwner(owners)).toMatchObject({ wanted: 3 });
+    await cluster.must('DELETE', `${path}/edge`);
+    expect(await readOwner({ [key]: 'shop.test/v2' })).toMatchObject({ isRemoved: true });
+  });
+
+  it('reads where the Job of a CronJob has failed', async () => {
+    await Promise.all([addNamespace(cluster, 'jobs'), addNode(cluster, 'jobs')]);
+    const path = '/apis/batch/v1/namespaces/jobs';
+    const spec = { backoffLimit: 0, template: { spec: { ...podSpec('jobs'), restartPolicy: 'Never' } } };
+    const { metadata } = await cluster.must<{ metadata: { uid: string } }>('POST', `${path}/cronjobs`, {
+      metadata: { name: 'backup' },
+      spec: { schedule: '@daily', jobTemplate: { spec } },
+    });
+    await cluster.must('PATCH', `${path}/cronjobs/backup/status`, {
+      status: { lastSuccessfulTime: '2026-01-01T00:00:00Z' },
+    });
+    expect(listBaselineChanges(undefined, await read(), false)).toMatchObject({ 'CronJob jobs/backup': 1 });
+    const ownerReferences = [{ apiVersion: 'batch/v1', kind: 'CronJob', name: 'backup', uid: metadata.uid }];
+    await cluster.must('POST', `${path}/jobs`, { metadata: { name: 'backup-1', ownerReferences }, spec });
+    await expect.poll(() => podsOn(cluster, 'jobs')).toHaveLength(1);
+    const pod = `${podsPath('jobs')}/${(await podsOn(cluster, 'jobs'))[0]?.metadata.name}`;
+    await cluster.must('PATCH', `${pod}/status`, { status: { phase: 'Failed' } });
+    const failed = { isReliable: false, failure: expect.objectContaining({ nodes: ['jobs'] }) };
+    await expect.poll(async () => (await read()).cronJobs).toEqual(new Map([['CronJob jobs/backup', failed]]));
+  });
+
   it('reads the crash of a DaemonSet pod, and tells an existing DaemonSet from a deleted one', async () => {
     await Promise.all([addNamespace(cluster, 'agents'), addNode(cluster, 'gpu', { labels: { gpu: 'yes' } })]);
     const [labels, nodeSelector] = [{ app: 'agent' }, { gpu: 'yes' }];
@@ -136,7 +184,7 @@ describe.skipIf(lacksKubernetes)('the before/after workload comparison, with rea
         nodeSelector,
         pods: [expect.objectContaining({ problem: 'CrashLoopBackOff, exit code 3', restarts: 6 })],
       },
-      { pods: [] },
+      { pods: [], isRemoved: true },
     ]);
   });
 });

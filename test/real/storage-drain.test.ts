@@ -82,6 +82,7 @@ async function startDrain(command = byTalosctl) {
     notify: (words: string) => said.push(words),
     warn: (words: string) => warnings.push(words),
     blocker: async () => null,
+    awaitMoved: async () => null,
   };
   return {
     ...{ does: asked.does, warnings, audit },

@@ -1,45 +1,39 @@
-import { type ComparedNode, compareNode, getItemKey, getItemLabel, pairItems } from './compare-node.ts';
+import { compareNode, getItemKey, getItemLabel, pairItems } from './compare-node.ts';
+import type { WorkloadComparisonInput } from './compare-workloads.ts';
+import { compareWorkloads, hasReplicas, isPodWell } from './compare-workloads.ts';
+import type { WorkloadOwners } from './types.ts';
 import {
   type AcceptedDifference,
   type Comparison,
   type Difference,
   differenceVerdicts,
-  type Workload,
   type WorkloadBaseline,
-  type WorkloadPod,
   type WorkloadReading,
 } from './types.ts';
 
-export interface ComparisonInput {
-  /** Undefined if Kubernetes could not be read before the run, or the journal is older. */
-  readonly baseline: WorkloadBaseline | undefined;
+export interface ComparisonInput extends WorkloadComparisonInput {
   readonly kubernetes: WorkloadReading | { readonly problem: string };
-  /** The nodes that have gone down and come back. */
-  readonly nodes: readonly ComparedNode[];
-  /** The Kubernetes names of the nodes that the run keeps drained or down. Some pods have nowhere to go then. */
-  readonly away: readonly string[];
-  /** Right after a drain, only the pods on the nodes that have come back count. */
-  readonly isDrained: boolean;
   readonly accepted: readonly AcceptedDifference[];
   readonly muted: readonly string[];
 }
 
-/** What must not restart while the latest node is being verified. */
-export interface RestartCount extends Pick<Difference, 'key' | 'node'> {
+/** What must not restart while a node is verified, or its new pods are watched. */
+export interface RestartCount extends Pick<Difference, 'key' | 'node' | 'failsOn'> {
   readonly label: string;
   readonly count: number;
 }
 
-const isReady = ({ problem }: WorkloadPod): boolean => problem === null;
-const isBudget = (key: string): boolean => key.startsWith('PodDisruptionBudget ');
-
 /** The pods of DaemonSets belong to the baselines of their nodes. */
-function countAvailable({ workloads, budgets }: WorkloadReading): WorkloadBaseline {
+function countAvailable({ workloads, budgets, cronJobs }: WorkloadReading): WorkloadBaseline {
   return Object.fromEntries([
     ...[...workloads]
       .filter(([key]) => !key.startsWith('DaemonSet '))
-      .map(([key, { pods }]) => [key, pods.filter((pod) => isReady(pod) && !pod.isUnstable).length]),
+      .map(([key, { pods }]) => [key, pods.filter((pod) => isPodWell(pod) && !pod.isUnstable).length]),
     ...[...budgets].map(([key, { allowed }]) => [key, Math.min(1, allowed)]),
+    ...[...(!cronJobs || 'problem' in cronJobs ? [] : cronJobs)].map(([key, { isReliable }]) => [
+      key,
+      Number(isReliable),
+    ]),
   ]);
 }
 
@@ -57,74 +51,11 @@ export function listBaselineChanges(
   return Object.fromEntries(changes);
 }
 
-interface WorkloadScope {
-  readonly touched: ReadonlySet<string | null>;
-  /** Whether a pod that is not ready holds the run up. Null if every missing replica does. */
-  readonly isAwaited: ((pod: WorkloadPod) => boolean) | null;
-}
-
-function getWorkloadScope(
-  { nodes, away, isDrained, baseline }: ComparisonInput,
-  { workloads }: WorkloadReading,
-): WorkloadScope {
-  const touched = new Set(nodes.flatMap(({ now }) => now.kubernetesName ?? []));
-  if (away.length === 0) return { touched, isAwaited: null };
-  const isStranded = ({ node }: WorkloadPod): boolean => node === null || away.includes(node);
-  // A pod may need one that is stranded. It then only has to show that its node can start it.
-  const hasStranded = [...workloads].some(
-    ([key, { pods }]) => pods.filter(isReady).length < (baseline?.[key] ?? 0) && pods.some(isStranded),
+/** Returns the owners to record, so that they are found even when they have no pod left. */
+export const listOwnerChanges = (known: WorkloadOwners | undefined, { workloads }: WorkloadReading): WorkloadOwners =>
+  Object.fromEntries(
+    [...workloads].flatMap(([key, { ownerApi }]) => (ownerApi && ownerApi !== known?.[key] ? [[key, ownerApi]] : [])),
   );
-  return {
-    touched,
-    isAwaited: (pod) =>
-      !isStranded(pod) && (!isDrained || touched.has(pod.node ?? '')) && !(hasStranded && pod.hasStarted),
-  };
-}
-
-function compareWorkload(
-  key: string,
-  before: number,
-  { pods, wanted, problem }: Workload,
-  { touched, isAwaited }: WorkloadScope,
-): Difference | null {
-  const ready = pods.filter(isReady).length;
-  if (ready >= before) return null;
-  const expected = Math.min(before, wanted ?? pods.length);
-  const about = { key, node: null, extent: 0 };
-  if (ready >= expected)
-    return {
-      ...about,
-      verdict: 'fine',
-      text: `${key} was ${expected === 0 && wanted === undefined ? 'removed' : `scaled to ${expected}`}`,
-    };
-  const waiting = pods.filter((pod) => !isReady(pod) && (isAwaited?.(pod) ?? true));
-  if (isAwaited && waiting.length === 0)
-    return { ...about, verdict: 'fine', text: `${key} waits for a node to return` };
-  const pod = waiting.find(({ node }) => touched.has(node)) ?? waiting[0];
-  const reason = pod
-    ? `${pod.name.split('/')[1]}${pod.node === null ? '' : ` on ${pod.node}`}: ${pod.problem}`
-    : (problem ?? 'a pod is missing');
-  return {
-    ...about,
-    verdict: 'settling',
-    text: `${key} has ${ready} of ${expected} ready: ${reason}`,
-    extent: expected - ready,
-    progress: [ready, ...new Set(waiting.map(({ stage }) => stage).sort())].join(),
-    ...(waiting.length > 0 &&
-      waiting.every(({ node }) => node !== null && !touched.has(node)) && { isElsewhere: true }),
-  };
-}
-
-function compareWorkloads(input: ComparisonInput, reading: WorkloadReading): readonly Difference[] {
-  const scope = getWorkloadScope(input, reading);
-  return Object.entries(input.baseline ?? {}).flatMap(([key, before]): Difference | readonly Difference[] => {
-    if (!isBudget(key)) return compareWorkload(key, before, reading.workloads.get(key) ?? { pods: [] }, scope) ?? [];
-    const { allowed = 1, healthy = 0, expected = 0 } = reading.budgets.get(key) ?? {};
-    if (before === 0 || allowed > 0 || healthy >= expected || scope.isAwaited) return [];
-    const text = `${key} allows no eviction: ${healthy} of ${expected} pods are healthy`;
-    return { key, node: null, verdict: 'settling', text, extent: expected - healthy, progress: String(healthy) };
-  });
-}
 
 const isAccepted = (
   { key, node, extent }: Pick<Difference, 'key' | 'node' | 'extent'>,
@@ -156,16 +87,14 @@ export function compareWithBaseline(input: ComparisonInput): Comparison {
     ...(reading ? compareWorkloads(input, reading) : unread),
   ];
   const counted = new Set([
-    ...Object.entries(baseline ?? {}).flatMap(([key, count]) => (count > 0 && !isBudget(key) ? key : [])),
+    ...Object.entries(baseline ?? {}).flatMap(([key, count]) => (count > 0 && hasReplicas(key) ? key : [])),
     ...nodes.flatMap((node) =>
       node.baseline.items
         .filter(({ kind, problem }) => kind === 'DaemonSet pod' && problem === undefined)
         .map(getItemKey),
     ),
   ]);
-  const missing = new Set(
-    found.filter(({ key, verdict }) => verdict !== 'fine' && counted.has(key)).map(({ key }) => key),
-  );
+  const missing = new Set(found.filter(({ key, extent }) => extent > 0 && counted.has(key)).map(({ key }) => key));
   const latest = nodes.find(({ isLatest }) => isLatest)?.name;
   const differences = found
     .map(
@@ -182,7 +111,13 @@ export function compareWithBaseline(input: ComparisonInput): Comparison {
 }
 
 /** A pod without a probe looks ready between its crashes, so its restarts are counted too. */
-export function listRestartCounts({ baseline, kubernetes, nodes, accepted }: ComparisonInput): readonly RestartCount[] {
+export function listRestartCounts({
+  baseline,
+  kubernetes,
+  nodes,
+  accepted,
+  isDrained,
+}: ComparisonInput): readonly RestartCount[] {
   const node = nodes.find(({ isLatest }) => isLatest);
   if (!node) return [];
   const own = pairItems(node).flatMap(([before, now]) =>
@@ -190,10 +125,18 @@ export function listRestartCounts({ baseline, kubernetes, nodes, accepted }: Com
       ? []
       : { key: getItemKey(before), node: node.name, label: getItemLabel(now), count: now.restarts },
   );
+  // A drain sends its pods to any node that is done.
+  const watched = new Map((isDrained ? nodes : [node]).map(({ name, now }) => [now.kubernetesName, name]));
   const scheduled = [...('problem' in kubernetes ? [] : kubernetes.workloads)].flatMap(([key, { pods }]) =>
     pods
-      .filter((pod) => pod.node === node.now.kubernetesName && isReady(pod) && (baseline?.[key] ?? 0) > 0)
-      .map(({ name, restarts }) => ({ key, node: null, label: `pod ${name}`, count: restarts })),
+      .filter((pod) => watched.has(pod.node) && isPodWell(pod) && (baseline?.[key] ?? 0) > 0)
+      .map((pod) => ({
+        key,
+        node: null,
+        label: `pod ${pod.name}`,
+        count: pod.restarts,
+        failsOn: [String(watched.get(pod.node))],
+      })),
   );
   return [...own, ...scheduled].filter((one) => !isAccepted({ ...one, extent: 1 }, accepted));
 }

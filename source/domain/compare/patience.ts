@@ -1,5 +1,6 @@
 import { minuteMs } from '../duration.ts';
 import { type RestartCount, sortDifferences } from './compare.ts';
+import { hasReplicas } from './compare-workloads.ts';
 import type { Comparison, Difference, DifferenceVerdict } from './types.ts';
 
 /** What one wait remembers between comparisons. Its times count from the start of the wait, unless they are dates. */
@@ -12,6 +13,8 @@ export interface Patience {
   /** The progress that has counted already. */
   readonly marks: ReadonlySet<string>;
   readonly restarts: ReadonlyMap<string, number>;
+  /** For each crash loop, its restarts when there was last anything that it might be waiting for. */
+  readonly crashes: ReadonlyMap<string, number>;
   /** For how long everything has been fine, or null if it is not. */
   readonly steadyMs: number | null;
 }
@@ -20,6 +23,11 @@ export interface Patience {
 const maxGapMs = 2 * minuteMs;
 /** Keeps the journal and the screen small. The others show once these have healed or are accepted. */
 const maxDifferences = 40;
+
+/** A pull says nothing of its progress, so it has a limit of its own. */
+const maxPullMs = 30 * minuteMs;
+/** With the kubelet's back-off, this many restarts take at least 70 s. */
+const maxCrashes = 4;
 
 const getId = ({ key, node }: Pick<Difference, 'key' | 'node'>): string => `${node} ${key}`;
 
@@ -43,9 +51,8 @@ function listOpenDifferences(
         !differences.some((other) => getId(other) === getId(one) && other.verdict !== 'fine'),
     )
     .map(
-      ({ key, node, label }): Difference => ({
-        key,
-        node,
+      ({ label, count: _count, ...about }): Difference => ({
+        ...about,
         verdict: 'settling',
         text: `${label} has restarted again`,
         extent: 1,
@@ -55,6 +62,13 @@ function listOpenDifferences(
   const isLateBystander = (one: Difference): boolean =>
     one.isElsewhere === true && last !== null && !last.seen.has(getId(one));
   return [...differences.filter((one) => !isLateBystander(one)), ...restarted];
+}
+
+/** A crash loop may be waiting for anything else that is missing, so its crashes count only while nothing is. */
+function getCrashesAtStart(all: readonly Difference[], last: Patience | null): Patience['crashes'] {
+  const missing = all.filter(({ key, extent }) => extent > 0 && hasReplicas(key));
+  if (missing.some(({ crashes }) => crashes === undefined)) return new Map();
+  return new Map(missing.map(({ key, crashes = 0 }) => [key, last?.crashes.get(key) ?? crashes]));
 }
 
 /**
@@ -72,17 +86,31 @@ export function trackPatience(
   const open = new Map(all.filter(({ verdict }) => verdict !== 'fine').map((one) => [getId(one), one]));
   const getMark = (id: string): string => `${id} ${open.has(id) ? open.get(id)?.progress : 'healed'}`;
   const hasProgress = [...(last?.seen.keys() ?? [])].some((id) => !last?.marks.has(getMark(id)));
-  const progressAtMs = hasProgress ? waitedMs : (last?.progressAtMs ?? 0);
+  const isPulling = all.some(
+    (one) => one.isPulling && waitedMs - (last?.seen.get(getId(one))?.atMs ?? 0) < maxPullMs - patienceMs,
+  );
+  const crashes = getCrashesAtStart(all, hasProgress ? null : last);
+  const progressAtMs = hasProgress || isPulling ? waitedMs : (last?.progressAtMs ?? 0);
   const seen = new Map([
     ...[...open.keys()].map((id) => [id, { atMs: waitedMs, date }] as const),
     ...(last?.seen ?? []),
   ]);
-  const differences = all.map(({ progress: _progress, isElsewhere: _isElsewhere, ...one }): Difference => {
-    const first = seen.get(getId(one));
-    if (one.verdict !== 'settling' || !first) return one;
-    const isOver = waitedMs - Math.max(first.atMs, progressAtMs) >= patienceMs;
-    return { ...one, since: first.date, verdict: isOver ? 'worse' : 'settling' };
-  });
+  const differences = all.map(
+    ({
+      progress: _progress,
+      isElsewhere: _isElsewhere,
+      isPulling: _isPulling,
+      crashes: count = 0,
+      ...one
+    }): Difference => {
+      const first = seen.get(getId(one));
+      if (one.verdict !== 'settling' || !first) return one;
+      const isOver =
+        waitedMs - Math.max(first.atMs, progressAtMs) >= patienceMs ||
+        count - (crashes.get(one.key) ?? count) >= maxCrashes;
+      return { ...one, since: first.date, verdict: isOver ? 'worse' : 'settling' };
+    },
+  );
   const steadyMs = last?.steadyMs == null ? 0 : last.steadyMs + gapMs;
   return {
     comparison: { ...comparison, differences: sortDifferences(differences).slice(0, maxDifferences) },
@@ -91,6 +119,7 @@ export function trackPatience(
       waitedMs,
       progressAtMs,
       seen,
+      crashes,
       marks: new Set([...(last?.marks ?? []), ...[...seen.keys()].map(getMark)]),
       restarts: new Map(restarts.map(({ label, count }) => [label, count])),
       steadyMs: open.size > 0 ? null : steadyMs,

@@ -1,3 +1,4 @@
+import type { Placement } from '../forecast/placement.ts';
 import type { NodeTraits } from '../forecast/types.ts';
 
 export const itemKinds = [
@@ -72,7 +73,7 @@ export interface CurrentInventory extends Pick<NodeBaseline, 'kubernetesName' | 
   readonly hasBootLog: boolean;
 }
 
-/** The available replicas of each workload, and 1 for each budget that allows an eviction. Keys are "KIND NAMESPACE/NAME". */
+/** The available replicas of each workload, and 1 for each budget that allows an eviction and each reliable CronJob. Keys are "KIND NAMESPACE/NAME". */
 export type WorkloadBaseline = Readonly<Record<string, number>>;
 
 /** The API versions of the owners that are not in `apps/v1`, by workload. */
@@ -88,6 +89,8 @@ export interface WorkloadPod {
   readonly stage: string;
   readonly hasStarted: boolean;
   readonly isPulling?: boolean;
+  readonly readySince?: number | undefined;
+  readonly isCrashing?: boolean;
   readonly restarts: number;
   /** It keeps crashing, even if it is ready at this moment. */
   readonly isUnstable?: boolean;
@@ -97,13 +100,27 @@ export interface Workload {
   readonly pods: readonly WorkloadPod[];
   /** The replicas that its owner wants. Read only if some are missing, and absent if the owner is gone or does not say. */
   readonly wanted?: number | undefined;
+  /** The API server says that its owner does not exist. */
+  readonly isRemoved?: boolean;
+  /** The owner's API version, unless it is `apps/v1`. */
+  readonly ownerApi?: string | undefined;
   /** A DaemonSet's selector, if it still exists. */
   readonly nodeSelector?: Readonly<Record<string, string>> | undefined;
-  /** Why the owner cannot create a pod. */
+  /** Why the owner cannot create a pod, or cannot be read. */
   readonly problem?: string | undefined;
 }
 
+/** Times are by the cluster's clocks, in ms since the epoch. */
+export interface CronJobState {
+  /** It has succeeded, and none of the runs that Kubernetes keeps has failed lately. */
+  readonly isReliable: boolean;
+  /** Its latest run that fails, unless a later one has succeeded. */
+  readonly failure: { readonly startedAt: number; readonly nodes: readonly string[]; readonly reason: string } | null;
+}
+
 export interface WorkloadReading {
+  readonly placement?: Placement;
+  readonly cronJobs?: ReadonlyMap<string, CronJobState> | { readonly problem: string };
   readonly workloads: ReadonlyMap<string, Workload>;
   readonly budgets: ReadonlyMap<
     string,
@@ -113,6 +130,7 @@ export interface WorkloadReading {
     string,
     {
       readonly kernel: string | null;
+      readonly readySince?: number | undefined;
       readonly labels: Readonly<Record<string, string>>;
       readonly devices: Readonly<Record<string, number>>;
     }
@@ -139,6 +157,8 @@ export interface Difference {
   readonly isElsewhere?: boolean | undefined;
   /** The names of the returned nodes on which a workload's pods fail. */
   readonly failsOn?: readonly string[] | undefined;
+  /** How often its pod has restarted, if crashes are all that is wrong. */
+  readonly crashes?: number | undefined;
   /** An image is being pulled for it. */
   readonly isPulling?: boolean | undefined;
   /** When the wait for it began, in ms since the epoch. */

@@ -11,8 +11,11 @@ import { infoByAction, isDownAfterTask } from './kinds.ts';
 import { getCurrentStep, getTaskAt, goToNextPhase, resumeWatchingNode } from './transitions.ts';
 import type { ExcusedItem, RunPlanNode, RunState, RunTransition, RunUserChoice, WorkloadReport } from './types.ts';
 
-/** When a run compares, apart from the verification of a node. */
-export type ComparisonMoment = 'check' | 'start' | 'drained' | 'end';
+/** When a run compares, apart from the verification of a node. At `drained`, all pods that can move have left. */
+export type ComparisonMoment = 'check' | 'start' | 'draining' | 'drained' | 'end';
+
+export const isDuringDrain = (moment: ComparisonMoment | 'verify'): boolean =>
+  moment === 'draining' || moment === 'drained';
 
 export interface ReturnedNode {
   readonly node: RunPlanNode;
@@ -35,7 +38,7 @@ export function listReturnedNodes({ plan, nodes, at }: RunState, withCurrent: bo
 }
 
 /** The nodes that the run has emptied, and that take no pods again: shut down, still cordoned, or skipped after a failure. */
-export const listNodesKeptAway = ({ plan, nodes }: RunState): readonly RunPlanNode[] =>
+const listNodesKeptAway = ({ plan, nodes }: RunState): readonly RunPlanNode[] =>
   plan.nodes.filter((_, index) => {
     const { starts = 0, state, before, observation } = nodes[index] ?? {};
     if (starts === 0) return false;
@@ -48,10 +51,9 @@ export function isComparisonDue(run: RunState, moment: ComparisonMoment): boolea
   if (moment === 'end') return true;
   const earlierStarts = (getCurrentStep(run)?.nodeState.starts ?? 0) - (moment === 'check' ? 0 : 1);
   const isRepair = earlierStarts > 0 && getCurrentStep(run)?.task.kind !== 'apply';
-  const hasHistory =
-    moment === 'drained'
-      ? listReturnedNodes(run, false).length > 0
-      : run.nodes.slice(0, run.at).some(({ starts }) => starts > 0);
+  const hasHistory = isDuringDrain(moment)
+    ? listReturnedNodes(run, false).length > 0
+    : run.nodes.slice(0, run.at).some(({ starts }) => starts > 0);
   const isEndingCluster = run.plan.baseline === undefined && isDownAfterTask(getTaskAt(run.plan, run.at));
   return (
     infoByAction[run.action].takesDown &&
@@ -59,6 +61,32 @@ export function isComparisonDue(run: RunState, moment: ComparisonMoment): boolea
     !isEndingCluster &&
     !(isRepair && run.action !== run.plan.task.kind)
   );
+}
+
+/** The watch comes once in an upgrade: after a drain, or before the start if the run does not drain the node. */
+export function isPodWatchDue(run: RunState, moment: ComparisonMoment): boolean {
+  const lastMoment = getCurrentStep(run)?.nodeState.before?.isDrainedFirst ? 'drained' : 'start';
+  return run.action === 'upgrade' && run.podWatch !== 'done' && moment === lastMoment;
+}
+
+/** The nodes whose pods may have nowhere to go at this moment, and what was forecast for them. */
+export function getAbsences(run: RunState, moment: ComparisonMoment | 'verify') {
+  const current = getCurrentStep(run);
+  const earlierStarts = (current?.nodeState.starts ?? 0) - (moment === 'check' ? 0 : 1);
+  // A failed attempt may have drained the node already.
+  const isRetry = earlierStarts > 0 && moment !== 'verify' && moment !== 'end';
+  const isDrained = isRetry || isDuringDrain(moment);
+  const away = [...listNodesKeptAway(run), ...(isDrained && current ? [current.node] : [])];
+  const forecast = away.flatMap((node) => run.nodes[run.plan.nodes.indexOf(node)]?.before?.forecast ?? []);
+  return { away, forecast, isDrained, isRetry };
+}
+
+/** The hardware is read last, and until then the comparison must not look finished. */
+export function withUnreadHardware(comparison: Comparison, node: string): Comparison {
+  if (getOverallVerdict(comparison) !== 'fine') return comparison;
+  const text = 'its disks, links and kernel log are not compared yet';
+  const unread: Difference = { key: 'unread hardware', node, verdict: 'settling', text, extent: 0 };
+  return { ...comparison, differences: [unread, ...comparison.differences] };
 }
 
 const maxReasons = 5;

@@ -18,6 +18,12 @@ export function isDrainedByTalos({ action, command }: StepCommand): boolean {
   return generation === 'legacy' && (isDrained || action === 'upgrade');
 }
 
+/** Whether talosctl installs the new version before its own drain, so that what cannot move may run until then. */
+export function isDrainedAfterInstall({ action, command }: StepCommand): boolean {
+  const { generation, isDrained } = getCommandTraits(action, command.command);
+  return action === 'upgrade' && generation === 'client-driven' && isDrained;
+}
+
 /** Talos removes only its own cordon. One set by talos-tui would remain when the machine is started again. */
 export const shouldLeaveCordonToTalos = ({ action }: StepCommand): boolean =>
   action === 'shutdown' || action === 'reset';
@@ -45,7 +51,9 @@ function describeMoveWait(
 ): readonly string[] {
   const hasPods = nodes.some(({ name, ready }) => name === node && ready && (evictable[name] ?? 0) > 0);
   return hasPods && listReturnedNodes(run, false).length > 0
-    ? ['Before talosctl starts, talos-tui drains the node, and checks that its pods start on the nodes that are done.']
+    ? [
+        'Before talosctl starts, talos-tui evicts the pods that can move, and checks that they start on the nodes that are done.',
+      ]
     : [];
 }
 

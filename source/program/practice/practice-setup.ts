@@ -15,7 +15,7 @@ import { createFaultControls, openPracticeClusters, type PracticeClusterSet } fr
 import { seedPracticeTimeline } from './practice-night.ts';
 
 /** Practice machines reboot within half a minute, so the waits after a reboot are shorter too. */
-const practiceWaits = { steadyTime: 5, patience: 40 };
+const practiceWaits = { steadyTime: 5, podWatchTime: 10, patience: 40 };
 
 function expandSnapshotPath(demo: DemoChoice, { workingDirectory, homeDirectory }: HostEnv): DemoChoice {
   if (typeof demo === 'string') return demo;

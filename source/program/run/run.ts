@@ -11,6 +11,7 @@ import { defaultUpgradeChoices, type PlanInput, type UpgradeChoices } from '../.
 import type { ReleaseTable } from '../../domain/releases.ts';
 import { buildPowerRunPlan, buildUpgradeRunPlan } from '../../domain/run/plan-run.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
+import { waitSpeed } from '../../state/pause.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import { createEffectHandlers } from '../../state/run/handlers/create-handlers.ts';
 import { createRunDriver, type RunDriver } from '../../state/run/run-driver.ts';
@@ -128,7 +129,7 @@ export function openRun(options: OpenRunOptions): RunServices {
     stepCommandOf: ({ program, command, endpoint, node }) =>
       transport.step(program, command, { endpoint, nodes: [node] }),
     audit,
-    limits: { patience: patienceMs },
+    limits: { patience: patienceMs, podWatch: (upgrade.podWatchTime * 1000) / waitSpeed },
     isReadOnly: readOnly,
     now: Date.now,
   });

@@ -2,6 +2,8 @@ import type { ActionCommandOutcome, ActionRequest } from '../../domain/actions/t
 import { joinFirst, pluralize } from '../../domain/count-text.ts';
 import { formatDuration } from '../../domain/duration.ts';
 import type { FailureKind } from '../../domain/failure.ts';
+import type { PodSelector } from '../../domain/forecast/drain-order.ts';
+import { selectEachPodOnce } from '../../domain/forecast/drain-order.ts';
 import { buildCordonPatch } from '../../domain/kubernetes-nodes.ts';
 import type { OperatorHeldPod } from '../../domain/preflight/drain-waits.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
@@ -133,8 +135,8 @@ export async function cordonAndDrainNode(
 }
 
 interface DrainTarget extends NodeObjectRef {
-  /** If set, pods without a controller are not evicted. */
-  readonly keepsUnmanaged?: boolean;
+  /** The default is every pod that is on the node at the start. */
+  readonly select?: PodSelector;
   /** An operator holds these pods at first, so their eviction is expected to be refused until it releases them. */
   readonly released?: readonly OperatorHeldPod[];
 }
@@ -149,6 +151,7 @@ export async function evictUntilEmpty(
   const { note, limits, now } = options;
   const limit = limits.command.drain;
   const until = now() + limit;
+  const { select = selectEachPodOnce() } = node;
   const evicted = new Set<string>();
   const auditEviction = (path: string): void => {
     if (!evicted.has(path)) note({ node: node.address, what: ['POST', path], outcome: 'begun' });
@@ -161,7 +164,7 @@ export async function evictUntilEmpty(
     try {
       kubeconfig ??= await fetchKubeconfigOrThrow(options, signal);
       const round = { signal, timeoutMs: limits.kubernetes };
-      const remaining = await options.evictPods(kubeconfig, node.name, round, auditEviction, node.keepsUnmanaged);
+      const remaining = await options.evictPods(kubeconfig, node.name, round, auditEviction, select);
       if (remaining.length === 0) return { kind: 'taken' };
       // After the deadline, the text gives the API server's refusal instead of "waiting for" an operator.
       text = describeRemainingPods(remaining, now() < until ? node.released : []);

@@ -1,5 +1,6 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
 import { minuteMs, secondMs } from '../../domain/duration.ts';
+import type { PodSelector } from '../../domain/forecast/drain-order.ts';
 import type { PlanInput } from '../../domain/preflight/plan.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
@@ -81,7 +82,7 @@ export interface ActionDependencies {
     name: string,
     limits: ApiCallLimits,
     before: (path: string) => void,
-    keepsUnmanaged?: boolean,
+    select?: PodSelector,
   ) => Promise<readonly { readonly pod: string; readonly refusal: string | null }[]>;
   /** Logs a change made without talosctl to the audit log. @throws AppError if the log cannot be written. */
   readonly note: (entry: Omit<AuditEntry, 'cluster'>) => void;

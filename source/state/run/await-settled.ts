@@ -1,8 +1,15 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { RestartCount } from '../../domain/compare/compare.ts';
 import { sortDifferences } from '../../domain/compare/compare.ts';
 import { formatDifference, getOverallVerdict, type Patience, trackPatience } from '../../domain/compare/patience.ts';
 import type { Comparison, Difference } from '../../domain/compare/types.ts';
-import { type ComparisonMoment, describeDecisiveDifferences, isComparisonDue } from '../../domain/run/comparison.ts';
+import {
+  type ComparisonMoment,
+  describeDecisiveDifferences,
+  isComparisonDue,
+  isDuringDrain,
+  isPodWatchDue,
+} from '../../domain/run/comparison.ts';
 import { findFinalStorageBlockers } from '../../domain/run/storage-wait.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import { type StatusTimesAfterReturn, summarizeProblems } from '../../domain/storage/blockers.ts';
@@ -10,41 +17,99 @@ import { explainError } from '../../text/file-text.ts';
 import { abortableDelay, waitSpeed } from '../pause.ts';
 import { readRunStorage } from './await-storage.ts';
 import type { EffectContext, EffectOfType } from './effect-context.ts';
+import type { ComparisonReading } from './effect-handlers.ts';
 
 const pollIntervalMs = 5000 / waitSpeed;
 
-const toFailedComparison = (error: unknown): Comparison => ({
+const toFailedComparison = (error: unknown): ComparisonReading => ({
   workloads: null,
   differences: [{ key: 'error', node: null, verdict: 'worse', text: explainError(error), extent: 1 }],
 });
 
+interface WaitOptions {
+  readonly read: (isFirst: boolean) => Promise<ComparisonReading>;
+  readonly intervalMs?: () => number;
+  readonly onWait?: (comparison: Comparison) => void;
+  /** Counts restarts too, and says until when a wait goes on although everything is fine. */
+  readonly watch?: MovedPodWatch;
+}
+
+/** Watches the pods on the upgraded nodes for a while after they are ready, unless the user skips that. */
+class MovedPodWatch {
+  readonly #context: EffectContext;
+  #until: number | null = null;
+  #restarts: ReadonlyMap<string, number> = new Map();
+  hasSeenRestart = false;
+
+  constructor(context: EffectContext) {
+    this.#context = context;
+  }
+
+  /** A restart starts the time again, because a pod without a probe looks well between its crashes. */
+  note(restarts: readonly RestartCount[]): void {
+    if (restarts.some(({ label, count }) => count > (this.#restarts.get(label) ?? count)))
+      [this.#until, this.hasSeenRestart] = [null, true];
+    this.#restarts = new Map([...this.#restarts, ...restarts.map(({ label, count }) => [label, count] as const)]);
+  }
+
+  /** Call it while everything is fine. Returns when the watch ends, or null if it has, or there is nothing to watch. */
+  advance(): number | null {
+    const { tools, state, dispatch } = this.#context;
+    if (this.#restarts.size === 0 || state().podWatch === 'done') return null;
+    this.#until ??= tools.now() + tools.limits.podWatch;
+    const status = tools.now() < this.#until ? 'running' : 'done';
+    if (state().podWatch !== status) dispatch({ type: 'pod watch', status });
+    return status === 'running' ? this.#until : null;
+  }
+}
+
+/** Compares once, and records the result. Returns null if it is aborted. */
+async function compareOnce(
+  { tools, state, dispatch }: EffectContext,
+  { read, watch }: WaitOptions,
+  last: Patience | null,
+  signal: AbortSignal,
+) {
+  const { restarts = [], ...found } = await read(last === null).catch(toFailedComparison);
+  if (signal.aborted) return null;
+  watch?.note(restarts);
+  const input = { comparison: found, date: tools.now(), patienceMs: tools.limits.patience };
+  const { comparison, patience } = trackPatience({ ...input, ...(watch && { restarts }) }, last);
+  if (!isDeepStrictEqual(comparison, state().comparison ?? { workloads: null, differences: [] }))
+    dispatch({ type: 'compared', comparison });
+  const verdict = getOverallVerdict(comparison);
+  // During a watch, a workload that is scaled up twice is not one that has never settled.
+  const isHealed = verdict === 'fine' && !watch?.hasSeenRestart;
+  return {
+    comparison,
+    verdict,
+    patience: isHealed ? { ...patience, seen: new Map(), marks: new Set<string>() } : patience,
+  };
+}
+
 /** Compares until everything is fine or something is worse. Returns null if it is aborted. */
 async function compareUntilDecided(
-  { tools, state, dispatch, reporter }: EffectContext,
-  read: (isFirst: boolean) => Promise<Comparison>,
+  context: EffectContext,
+  options: WaitOptions,
   signal: AbortSignal,
-  onWait: (comparison: Comparison) => void = () => {},
 ): Promise<Comparison | null> {
-  const { notify, done } = reporter(signal);
-  for (let last: Patience | null = null; ; await abortableDelay(pollIntervalMs, signal)) {
-    const found: Comparison | null = signal.aborted ? null : await read(last === null).catch(toFailedComparison);
-    if (!found || signal.aborted) break;
-    const { comparison, patience } = trackPatience(
-      { comparison: found, date: tools.now(), patienceMs: tools.limits.patience },
-      last,
-    );
-    last = patience;
-    if (!isDeepStrictEqual(comparison, state().comparison ?? { workloads: null, differences: [] }))
-      dispatch({ type: 'compared', comparison });
-    if (getOverallVerdict(comparison) !== 'settling') {
-      done();
-      return comparison;
+  const { watch, onWait, intervalMs = () => pollIntervalMs } = options;
+  const { notify, done } = context.reporter(signal);
+  let last = signal.aborted ? null : await compareOnce(context, options, null, signal);
+  while (last && last.verdict !== 'worse') {
+    if (last.verdict === 'settling') {
+      onWait?.(last.comparison);
+      notify(`waiting: ${summarizeProblems(describeDecisiveDifferences(last.comparison))}`);
+    } else {
+      const until = watch?.advance();
+      if (!until) break;
+      notify('watching the pods that run on the new version', until);
     }
-    onWait(comparison);
-    notify(`waiting: ${summarizeProblems(describeDecisiveDifferences(comparison))}`);
+    await abortableDelay(intervalMs(), signal);
+    last = signal.aborted ? null : await compareOnce(context, options, last.patience, signal);
   }
   done();
-  return null;
+  return last?.comparison ?? null;
 }
 
 /** Waits while the cluster settles. Returns the reasons why the current node must not go down. */
@@ -56,9 +121,11 @@ export async function awaitSettled(
   const { tools, state } = context;
   if (!isComparisonDue(state(), moment)) return [];
   // The controllers need a moment to create and schedule the new pods.
-  if (moment === 'drained') await abortableDelay(pollIntervalMs, signal);
+  if (isDuringDrain(moment)) await abortableDelay(pollIntervalMs, signal);
   const read = (isFirst: boolean) => tools.handlers.compare(state(), moment, isFirst && moment === 'start', signal);
-  const comparison = await compareUntilDecided(context, read, signal);
+  const watch = isPodWatchDue(state(), moment) && { watch: new MovedPodWatch(context) };
+  const comparison = await compareUntilDecided(context, { read, ...watch }, signal);
+  if (state().podWatch === 'running') context.dispatch({ type: 'pod watch', status: null });
   return comparison ? describeDecisiveDifferences(comparison) : ['the comparison was stopped'];
 }
 
@@ -95,7 +162,12 @@ export function runFinalCheck(context: EffectContext, { ticket }: EffectOfType<'
   }
 
   tasks.begin('question', isNeeded, async (signal) => {
-    const comparison = await compareUntilDecided(context, () => read(signal), signal, record);
+    const intervalMs = (): number => tools.handlers.stretchInterval(pollIntervalMs);
+    const comparison = await compareUntilDecided(
+      context,
+      { read: () => read(signal), intervalMs, onWait: record },
+      signal,
+    );
     if (comparison) record(comparison, true);
   });
 }

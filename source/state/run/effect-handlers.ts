@@ -1,4 +1,5 @@
-import type { Comparison, WorkloadBaseline, WorkloadReading } from '../../domain/compare/types.ts';
+import type { RestartCount } from '../../domain/compare/compare.ts';
+import type { Comparison, WorkloadBaseline, WorkloadOwners, WorkloadReading } from '../../domain/compare/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { ComparisonMoment } from '../../domain/run/comparison.ts';
@@ -40,6 +41,8 @@ export interface DrainCallbacks {
   readonly warn: (problem: string) => void;
   /** Checks the cluster again after a wait. Returns the reason the drain must not start, or null. */
   readonly blocker: () => Promise<string | null>;
+  /** Waits for the pods that have moved so far. Returns the reason the drain must not go on, or null. */
+  readonly awaitMoved: (isAll: boolean) => Promise<string | null>;
 }
 
 export interface StepCheckResult extends RecheckResult {
@@ -47,6 +50,11 @@ export interface StepCheckResult extends RecheckResult {
   readonly endedOverrides?: readonly RunOverride[];
   /** The entries of the cluster's baseline that have changed. */
   readonly baseline?: WorkloadBaseline;
+  readonly owners?: WorkloadOwners;
+}
+
+export interface ComparisonReading extends Comparison {
+  readonly restarts?: readonly RestartCount[];
 }
 
 export interface QuorumCheckResult {
@@ -111,7 +119,7 @@ export interface EffectHandlers {
     signal: AbortSignal,
   ): Promise<string | null>;
   /** Compares the cluster with its baseline once. Unless `isFresh`, recent readings of the hardware are reused. */
-  compare(state: RunState, moment: ComparisonMoment, isFresh: boolean, signal: AbortSignal): Promise<Comparison>;
+  compare(state: RunState, moment: ComparisonMoment, isFresh: boolean, signal: AbortSignal): Promise<ComparisonReading>;
   /** Returns whether somebody else has replaced or ended the node's trial configuration, or null if it is unreadable. */
   isTrialChanged(state: RunState, node: RunPlanNode, signal: AbortSignal): Promise<boolean | null>;
   /** Returns the node's new configuration right after a check has built it, or null. It contains secrets. */
@@ -200,6 +208,7 @@ export interface HandlerOptions {
     baseline: WorkloadBaseline,
     daemonNodes: ReadonlyMap<string, readonly string[]>,
     limits: ApiCallLimits,
+    owners?: WorkloadOwners,
   ) => Promise<WorkloadReading>;
   /** `upgrade.patience` */
   readonly patienceMs: number;

@@ -139,7 +139,7 @@ async function runCheckEffect(
       ? { blocked: worse, found: null, checks: [] }
       : await handlers.check(run, getCurrentRunNode(run, address), action, report, signal).catch(toFailedCheck);
   if (!signal.aborted) onChecks(result.checks);
-  const { blocked, found, endedOverrides, baseline } = result;
+  const { blocked, found, endedOverrides, baseline, owners } = result;
   const isStorageFound = run.storage === undefined && handlers.hasStorage();
   return {
     type: 'checked',
@@ -150,6 +150,7 @@ async function runCheckEffect(
     ...(uncordoned.length > 0 && { uncordoned }),
     ...(isStorageFound && { isStorageFound }),
     ...(baseline && { baseline }),
+    ...(owners && { owners }),
     ...(endedOverrides && { endedOverrides }),
   };
 }

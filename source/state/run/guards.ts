@@ -79,7 +79,7 @@ export interface OutageGuard {
   /** Waits while the cluster settles. Returns the reason the step must not start, or null. */
   readonly awaitSettled: (
     target: StepTarget,
-    moment: 'start' | 'drained',
+    moment: 'start' | 'draining' | 'drained',
     signal: AbortSignal,
   ) => Promise<string | null>;
   /** Cancels the check because the user stopped the step before it started. Returns false if none is running. */

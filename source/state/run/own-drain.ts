@@ -61,13 +61,15 @@ export function createDrainController(
         found.objection ??= reason;
         if (reason !== null) over.abort();
       });
-      const findBlocker = async (): Promise<string | null> => {
-        const reason = await guard.mayStart(target, false, signal);
+      const object = (reason: string | null): string | null => {
         found.objection ??= reason;
         return reason;
       };
+      const blocker = () => guard.mayStart(target, false, signal).then(object);
+      const awaitMoved = (isAll: boolean) =>
+        guard.awaitSettled(target, isAll ? 'drained' : 'draining', signal).then(object);
       const problem = await handlers
-        .drain(state(), target.node, { notify, warn, blocker: findBlocker }, signal)
+        .drain(state(), target.node, { notify, warn, blocker, awaitMoved }, signal)
         .catch(explainError);
       over.abort();
       await watching;
@@ -97,7 +99,6 @@ export function createDrainController(
     if (signal.aborted) return;
     const reason =
       refused?.reason ??
-      (await guard.awaitSettled(target, 'drained', signal)) ??
       (await findBlocker()) ??
       (await handOver(target, warn, signal)) ??
       (await guard.mayStart(target, true, signal));

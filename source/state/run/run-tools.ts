@@ -27,6 +27,8 @@ export interface RunTimings {
   readonly grace: number;
   /** How long the cluster may settle without progress (`upgrade.patience`). */
   readonly patience: number;
+  /** `upgrade.podWatchTime` */
+  readonly podWatch: number;
   /** A question is withdrawn, and the node checked again, once its check is older than this. */
   readonly question: number;
   /** This is the delay before a failed journal write is retried. */
@@ -47,6 +49,7 @@ export const defaultRunTimings: RunTimings = {
   maxWait: 60 * minuteMs,
   grace: (30 * secondMs) / waitSpeed,
   patience: 5 * minuteMs,
+  podWatch: 2 * minuteMs,
   question: 10 * minuteMs,
   retry: 5 * secondMs,
   publish: 100,

@@ -24,7 +24,7 @@ const readyzTimeoutMs = 8000;
 /** This short timeout applies until a server first responds, so that a firewall cannot delay every check. */
 const firstConnectTimeoutMs = 3000;
 
-/** A struggling cluster's configurations are not read again each time that a server is silent. */
+/** A server behind a firewall is always silent, and a struggling one often. That must not cost a read each time. */
 const minPortAgeMs = 3 * minuteMs;
 
 export interface ControlPlaneReaderOptions {
@@ -95,7 +95,8 @@ export function createControlPlaneReader(options: ControlPlaneReaderOptions): Co
     const known = client.getApiServerPort(address);
     let port = known?.port ?? (await readPort(address, signal));
     let readyz = await probe(address, port, signal);
-    const isRecent = cluster.getState().isStruggling && now() - (known?.at ?? 0) < minPortAgeMs;
+    const isCostly = cluster.getState().isStruggling || !responded.has(`${address} ${port}`);
+    const isRecent = isCostly && now() - (known?.at ?? 0) < minPortAgeMs;
     if (readyz.kind === 'silent' && known !== undefined && !isRecent) {
       // A new configuration may have changed the port.
       port = await readPort(address, signal);

@@ -8,8 +8,10 @@ import {
   listRestartCounts,
 } from '../../../source/domain/compare/compare.ts';
 import { getOverallVerdict, type Patience, trackPatience } from '../../../source/domain/compare/patience.ts';
+import type { WorkloadReading } from '../../../source/domain/compare/types.ts';
 import { differenceVerdicts, type NodeItem, type Workload } from '../../../source/domain/compare/types.ts';
-import { podOn, workloadReading } from '../../helpers/workloads.ts';
+import type { PodFate } from '../../../source/domain/forecast/types.ts';
+import { placementWithPending, podOn, workloadReading } from '../../helpers/workloads.ts';
 
 const [web, db, budget] = ['Deployment shop/web', 'StatefulSet shop/db', 'PodDisruptionBudget shop/web'];
 const items: readonly NodeItem[] = [
@@ -28,6 +30,7 @@ const createWorld = () => ({
   budget: { allowed: 1, healthy: 2, expected: 2 },
   items: { ryzen: [...items], intel: [...items] },
   isReadable: true,
+  more: {} as Partial<WorkloadReading>,
 });
 
 type Change = (world: ReturnType<typeof createWorld>) => unknown;
@@ -42,13 +45,18 @@ function inputWith(changes: readonly Change[], more: Partial<ComparisonInput> = 
         name,
         isReconfigured: false,
         isLatest: name === 'intel',
-        baseline: { ...shared, items, kernelPatterns: [] },
+        baseline: {
+          ...shared,
+          items,
+          kernelPatterns: [],
+          traits: { labels: { host: name }, taints: [], allocatable: { pods: 110 } },
+        },
       },
       now: { ...shared, items: now, unread: {}, kernelMessages: new Map(), hasBootLog: true },
     };
   });
   const kubernetes = world.isReadable
-    ? workloadReading(world.workloads, { budgets: new Map([[budget, world.budget]]) })
+    ? workloadReading(world.workloads, { budgets: new Map([[budget, world.budget]]), ...world.more })
     : { problem: 'refused' };
   return {
     baseline: { [web]: 2, [db]: 1, [budget]: 1 },
@@ -77,7 +85,12 @@ const stuck = setPods(db, 1, podOn('intel', 'FailedMount'));
 describe('a workload', () => {
   it.each([
     ['fine', 'scaled down', setPods(web, 1, podOn('ryzen'))],
-    ['fine', 'deleted', setPods(web, undefined)],
+    [
+      'fine',
+      'deleted',
+      ((world) => Object.assign(world.workloads, { [web]: { pods: [], isRemoved: true } })) as Change,
+    ],
+    ['settling', 'without pods, under an owner that names no count', setPods(web, undefined)],
     [
       'fine',
       'rolling out with a surge pod',
@@ -96,14 +109,88 @@ describe('a workload', () => {
       differences: [{ text: 'StatefulSet shop/db has 0 of 1 ready: pod-1 on intel: FailedMount' }],
     });
   });
+});
 
-  it('delays a drained node only if its pod fails to start on a finished node', () => {
-    const drained = { away: ['m1mac'], isDrained: true };
-    const stranded = setPods(web, 2, podOn('ryzen'), podOn(null, 'not scheduled'));
-    const needsStranded = setPods(db, 1, podOn('intel', 'starting', { hasStarted: true }));
-    expect(
-      [[stuck], [stranded], [stranded, stuck], [stranded, needsStranded]].map((one) => verdictOf(one, drained)),
-    ).toEqual(['settling', 'fine', 'settling', 'fine']);
+const read =
+  (more: Partial<WorkloadReading>): Change =>
+  (world) =>
+    Object.assign(world.more, more);
+const place = (onlyOn?: string, tainted?: string) =>
+  read({ placement: placementWithPending(db, ['ryzen', 'intel', 'm1mac'], onlyOn, tainted) });
+const crashOn = (node: string, restarts = 1) =>
+  setPods(web, 2, podOn('ryzen'), podOn(node, 'CrashLoopBackOff', { hasStarted: true, isCrashing: true, restarts }));
+
+describe('while a node is away', () => {
+  const away = ['m1mac'];
+  const pending = setPods(db, 1, podOn(null, 'not scheduled'));
+  const stranded = [pending, place('m1mac')];
+  const foresee = (fate: PodFate) => ({
+    forecast: [{ key: db, outcome: 'down', reason: null, pods: [{ name: '', fate }] }] as const,
+  });
+
+  it.each([
+    ['fine', 'a pod that only that node can run', stranded, {}],
+    ['fine', 'a pod that is still listed on it', [setPods(db, 1, podOn('m1mac', 'starting'))], {}],
+    ['settling', 'a pending pod that fits elsewhere', [pending, place()], {}],
+    ['settling', 'a pending pod that no node can run', [pending, place('gone')], {}],
+    ['settling', 'a pod that was to move, and is not created', [setPods(db, 1)], foresee('moves')],
+    ['fine', 'a pod that was to stay, and is not created', [setPods(db, 1)], foresee('stays')],
+    ['settling', 'a pod that was to stay, and fails elsewhere', [stuck], foresee('stays')],
+    [
+      'settling',
+      'a crash on a returned node beside a stranded pod',
+      [...stranded, crashOn('intel')],
+      { isDrained: true },
+    ],
+    [
+      'fine',
+      'that crash after an attempt has stopped the database',
+      [...stranded, crashOn('intel')],
+      { isRetry: true },
+    ],
+    ['settling', 'that crash in a retry while the database runs', [crashOn('intel')], { isRetry: true }],
+    ['fine', 'a crash on an untouched node beside a stranded pod', [...stranded, crashOn('other')], {}],
+    ['settling', 'a crash on an untouched node', [crashOn('other')], {}],
+    ['fine', 'a crash on an untouched node during a drain', [crashOn('other')], { isDrained: true }],
+    ['settling', 'a crash on it, if it is back but cordoned', [crashOn('intel')], { away: ['intel'] }],
+  ])('the verdict is %s for %s', (verdict, _, changes, more) => {
+    expect(verdictOf(changes, { away, ...more })).toBe(verdict);
+  });
+
+  it('a workload that waits for it does not count as back', () => {
+    expect(compareWithBaseline(inputWith(stranded, { away })).workloads).toEqual({ back: 2, total: 3 });
+  });
+});
+
+it('blames the returned node on which a pod fails', () => {
+  expect(compareWithBaseline(inputWith([crashOn('ryzen')])).differences).toMatchObject([{ failsOn: ['ryzen'] }]);
+});
+
+it('a new taint is a difference only if it keeps out a pod that the node could run', () => {
+  expect(compareWithBaseline(inputWith([place(undefined, 'ryzen')])).differences).toMatchObject([
+    { node: 'ryzen', verdict: 'settling', text: 'it can no longer run shop/db: new taint agent:NoSchedule' },
+  ]);
+  expect(verdictOf([place('m1mac', 'ryzen')])).toBe('fine');
+});
+
+describe('a CronJob', () => {
+  const job = 'CronJob shop/backup';
+  const failOn = (...nodes: string[]) =>
+    read({ cronJobs: new Map([[job, { isReliable: false, failure: { startedAt: 1000, nodes, reason: '' } }]]) });
+  const returnAt = (readySince: number) =>
+    read({ nodes: new Map([['ryzen', { kernel: null, labels: {}, devices: {}, readySince }]]) });
+  const dbAt = (readySince: number) => setPods(db, 1, podOn('intel', null, { readySince }));
+
+  it.each([
+    ['settling', 'fails on a returned node', [failOn('intel'), returnAt(500), dbAt(500)], 1],
+    ['settling', 'cannot be read', [read({ cronJobs: { problem: 'refused' } })], 1],
+    ['fine', 'failed before the run too', [failOn('intel')], 0],
+    ['fine', 'fails on an untouched node too', [failOn('intel', 'm1mac')], 1],
+    ['fine', 'failed while a node was down', [failOn('intel'), returnAt(2000)], 1],
+    ['fine', 'failed while a database was moving', [failOn('intel'), dbAt(2000)], 1],
+    ['fine', 'was deleted', [read({ cronJobs: new Map() })], 1],
+  ])('is %s if it %s', (verdict, _, changes, before) => {
+    expect(verdictOf(changes, { baseline: { [job]: before, [db]: 1 } })).toBe(verdict);
   });
 });
 
@@ -162,6 +249,17 @@ describe('the patience timer', () => {
   it('still expires for a pod that flaps or keeps restarting', () => {
     expect(findWorseSecond((at) => (at % 20 === 0 ? [stuck] : []))).toBe(320);
     expect(findWorseSecond((at) => [setItem('intel', 3, { restarts: at })])).toBe(310);
+  });
+
+  it('waits 30 minutes for a pull, also on behalf of a pod that crashes meanwhile', () => {
+    const pull = setPods(db, 1, podOn('intel', 'pulling', { isPulling: true }));
+    expect(watch((at) => [pull, crashOn('intel', at)], 2000).indexOf('worse') * 10).toBe(1790);
+  });
+
+  it('ends after four more crashes, unless the pod may be waiting for something else', () => {
+    const crash = (at: number) => crashOn('intel', 7 + Math.floor(at / 30));
+    expect(findWorseSecond((at) => [crash(at)])).toBe(120);
+    expect(findWorseSecond((at) => [crash(at), stuck])).toBe(300);
   });
 
   it('does not run out while the computer is suspended', () => {

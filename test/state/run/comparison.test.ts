@@ -1,11 +1,12 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { getOverallVerdict } from '../../../source/domain/compare/patience.ts';
 import type { WorkloadPod } from '../../../source/domain/compare/types.ts';
 import { describeAccepted } from '../../../source/domain/run/comparison.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
 import { listChangeRows } from '../../../source/ui/run/comparison-lines.ts';
 import { passUntil } from '../../helpers/handler-lab.ts';
 import { openWholeLab, runToEnd, stateIn, talosRun } from '../../helpers/whole-lab.ts';
-import { podOn, workloadReading } from '../../helpers/workloads.ts';
+import { placementWithPending, podOn, workloadReading } from '../../helpers/workloads.ts';
 
 interface Progress {
   readonly first: string;
@@ -23,7 +24,11 @@ async function upgrade(key: string, listPods: (progress: Progress) => WorkloadPo
     const bootedAt = lab.runner.world().byName.get(name)?.bootedAt ?? 0;
     return bootedAt > began ? (Date.now() - bootedAt) / 1000 : null;
   }
-  const readWorkloads = async () => workloadReading({ [key]: { pods: listPods(progress) } });
+  const readWorkloads = async () =>
+    workloadReading(
+      { [key]: { pods: listPods(progress) } },
+      { placement: placementWithPending(key, [first, second], second) },
+    );
   const open = () =>
     lab.open({ readWorkloads, patienceMs: 120_000 }, { observe: 15_000, members: 30_000, patience: 120_000 });
   const program = open();
@@ -31,7 +36,13 @@ async function upgrade(key: string, listPods: (progress: Progress) => WorkloadPo
   const [first = '', second = ''] = plan.nodes.map(({ name }) => name);
   const progress: Progress = { first, second, sinceUpgrade, drained: lab.drained };
   expect(program.runner.begin(plan)).toBeNull();
-  return { ...progress, lab, program, open, state: await runToEnd(lab, program) };
+  const verdicts = new Set<string>();
+  program.runner.subscribe(() => {
+    const view = program.runner.getState();
+    const report = view.kind === 'ours' ? view.run.state.nodes[0]?.observation?.workloads : undefined;
+    if (report?.comparison) verdicts.add(`${report.state} ${getOverallVerdict(report.comparison)}`);
+  });
+  return { ...progress, verdicts, lab, program, open, state: await runToEnd(lab, program) };
 }
 
 const crashFor =
@@ -61,6 +72,37 @@ it('does not wait for an evicted pod that can only run on the drained node', asy
     drained.includes(second) && sinceUpgrade(second) === null ? podOn(null, 'not scheduled') : podOn(second),
   ]);
   expect(hasRunSucceeded(state)).toBe(true);
+});
+
+describe('the pods that have moved to the first node', () => {
+  function upgradeWith(change: (seconds: number) => Partial<WorkloadPod>) {
+    let movedAt: number | undefined;
+    return upgrade('Deployment shop/web', ({ drained, first, second }) => {
+      if (!drained.includes(second)) return [podOn(second)];
+      movedAt ??= Date.now();
+      return [podOn(first, null, change((Date.now() - movedAt) / 1000))];
+    });
+  }
+
+  it.each([
+    ['fail their probe after 100 s', (seconds: number) => ({ problem: seconds > 100 ? 'probe failed' : null })],
+    ['look ready, but restart every 90 s', (seconds: number) => ({ restarts: Math.floor(seconds / 90) })],
+  ])('keep the second from rebooting if they %s', async (_, change) => {
+    const { state, first, second, sinceUpgrade } = await upgradeWith(change);
+    expect(sinceUpgrade(second)).toBeNull();
+    expect(state.comparison?.differences[0]).toMatchObject({ verdict: 'worse', failsOn: [first] });
+  });
+
+  it('let the run go on after a single restart', async () => {
+    const { state } = await upgradeWith((seconds) => ({ restarts: Number(seconds > 30) }));
+    expect([hasRunSucceeded(state), state.podWatch]).toEqual([true, 'done']);
+  });
+});
+
+it('no comparison passes before the hardware is read', async () => {
+  const { verdicts } = await upgrade('DaemonSet shop/agent', crashFor(0));
+  expect([...verdicts].filter((one) => one.endsWith('fine'))).toEqual(['steady fine']);
+  expect(verdicts).toContain('settling settling');
 });
 
 it.each([

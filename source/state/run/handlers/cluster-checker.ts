@@ -1,5 +1,7 @@
 import { sortDifferences } from '../../../domain/compare/compare.ts';
 import type { Difference } from '../../../domain/compare/types.ts';
+import { forecastDrain } from '../../../domain/forecast/forecast.ts';
+import { getAbsences } from '../../../domain/run/comparison.ts';
 import { withDrainFirst } from '../../../domain/run/drain-first.ts';
 import { findApiServerBlocker, isStepStoppingApiServer } from '../../../domain/run/etcd.ts';
 import { listNewProblems } from '../../../domain/run/final-check.ts';
@@ -50,6 +52,19 @@ export function createClusterChecker(
     return onlyCopies.length === 0 ? drained : { ...drained, before: { ...drained.before, onlyCopies } };
   }
 
+  function withForecast(run: RunState, node: RunPlanNode, found: PendingConfirmation): PendingConfirmation {
+    const { kubernetes } = surveyStore.getState().cluster;
+    const placement = kubernetes.status === 'ok' ? kubernetes.value.placement : undefined;
+    const getName = (one: RunPlanNode): string => findKubernetesNodeName(options, one) ?? one.name;
+    if (!placement) return found;
+    const forecast = forecastDrain(placement, getName(node), getAbsences(currentRun(run), 'end').away.map(getName));
+    // What a failed attempt has evicted still waits for the node.
+    const evicted = (run.nodes[run.at]?.starts ? (run.nodes[run.at]?.before?.forecast ?? []) : []).filter(
+      ({ key, outcome }) => ['down', 'unknown'].includes(outcome) && !forecast.some((one) => one.key === key),
+    );
+    return { ...found, before: { ...found.before, forecast: [...evicted, ...forecast] } };
+  }
+
   function withEndedOverrides(run: RunState, result: StepCheckResult): StepCheckResult {
     // If no checks ran, nothing was read that could show that an override has ended.
     if (result.checks.length === 0) return result;
@@ -64,7 +79,7 @@ export function createClusterChecker(
       if (!result.found) return result;
       const found = withStorage(run, node, result.found);
       if (!infoByAction[run.action].takesDown || result.blocked.length > 0) return { ...result, found };
-      return { ...result, ...(await comparer.record(run, node, found, signal)) };
+      return { ...result, ...(await comparer.record(run, node, withForecast(run, node, found), signal)) };
     },
     async findRestartBlocker(run, node, action, signal) {
       const upgrade = getKubeUpgrade(getTaskAt(run.plan, run.at));

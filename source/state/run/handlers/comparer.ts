@@ -3,19 +3,23 @@ import {
   compareWithBaseline,
   excuseOtherNodes,
   listBaselineChanges,
+  listOwnerChanges,
   listRestartCounts,
 } from '../../../domain/compare/compare.ts';
+import { getNodeTraits } from '../../../domain/compare/compare-workloads.ts';
 import { buildInventory, buildNodeBaseline } from '../../../domain/compare/inventory.ts';
 import { type Patience, trackPatience } from '../../../domain/compare/patience.ts';
-import type { Comparison } from '../../../domain/compare/types.ts';
+import type { NodeBaseline, WorkloadReading } from '../../../domain/compare/types.ts';
 import { isContainerNode, isUnresponsive } from '../../../domain/node.ts';
 import {
   type ComparisonMoment,
+  getAbsences,
+  isDuringDrain,
   listExcusedItems,
-  listNodesKeptAway,
   listReturnedNodes,
   type ReturnedNode,
   toWorkloadReport,
+  withUnreadHardware,
 } from '../../../domain/run/comparison.ts';
 import { hasRebooted } from '../../../domain/run/health.ts';
 import { isDownAfterTask } from '../../../domain/run/kinds.ts';
@@ -30,7 +34,7 @@ import type {
 import { stretchInterval } from '../../fully-read.ts';
 import { waitSpeed } from '../../pause.ts';
 import type { ControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
-import type { HandlerOptions, StepCheckResult } from '../effect-handlers.ts';
+import type { ComparisonReading, HandlerOptions, StepCheckResult } from '../effect-handlers.ts';
 import { findKubernetesNodeName } from './cordon.ts';
 import { createKubernetesReader } from './kubernetes-reader.ts';
 import { createSourcesLookup, noMachineReadings, readMachines } from './read-inventory.ts';
@@ -56,6 +60,11 @@ function listDaemonNodes(nodes: readonly ReturnedNode[]): ReadonlyMap<string, re
   return new Map([...Map.groupBy(pairs, ([key]) => key)].map(([key, own]) => [key, own.map(([, name]) => name)]));
 }
 
+function getTraits(kubernetes: WorkloadReading | null, name: string | null): Pick<NodeBaseline, 'traits'> {
+  const node = kubernetes?.placement?.nodes.find((one) => one.name === name);
+  return node ? { traits: getNodeTraits(node) } : {};
+}
+
 /** Reads what `compareWithBaseline` needs. Its memory is lost with the program, and the wait then starts again. */
 export class Comparer {
   readonly #options: HandlerOptions;
@@ -73,7 +82,13 @@ export class Comparer {
   #readWorkloads(run: RunState, nodes: readonly ReturnedNode[], signal: AbortSignal) {
     return createKubernetesReader(this.#options)(
       (kubeconfig, limits) =>
-        this.#options.readWorkloads(kubeconfig, run.workloadBaseline ?? {}, listDaemonNodes(nodes), limits),
+        this.#options.readWorkloads(
+          kubeconfig,
+          run.workloadBaseline ?? {},
+          listDaemonNodes(nodes),
+          limits,
+          run.workloadOwners,
+        ),
       signal,
     );
   }
@@ -105,6 +120,11 @@ export class Comparer {
     return this.#options.now() - this.#hardware.at >= stretchInterval(this.#options.cluster, hardwareIntervalMs);
   }
 
+  /** A drain is about pods, and the machines were read just before it. */
+  #canSpareMachines(moment: ComparisonMoment | 'verify'): boolean {
+    return isDuringDrain(moment) && this.#options.cluster.getState().isStruggling === true;
+  }
+
   async #readInput(
     run: RunState,
     moment: ComparisonMoment | 'verify',
@@ -120,14 +140,10 @@ export class Comparer {
     });
     const [kubernetes] = await Promise.all([
       this.#readWorkloads(run, returned, signal),
-      this.#readMachines(returned, isFull, signal),
+      this.#canSpareMachines(moment) || this.#readMachines(returned, isFull, signal),
     ]);
     const getSources = createSourcesLookup(options, this.#machines, 'problem' in kubernetes ? null : kubernetes);
-    // A failed attempt may have drained the node already.
-    const isDrained =
-      moment === 'drained' ||
-      (current?.nodeState.starts ?? 0) > ({ check: 0, start: 1 }[moment as string] ?? Number.POSITIVE_INFINITY);
-    const away = [...listNodesKeptAway(run), ...(isDrained && current ? [current.node] : [])];
+    const { away, ...absences } = getAbsences(run, moment);
     return {
       baseline: run.workloadBaseline,
       kubernetes,
@@ -138,15 +154,21 @@ export class Comparer {
           : [];
       }),
       away: away.map((node) => findKubernetesNodeName(options, node) ?? node.name),
-      isDrained,
+      ...absences,
       accepted: run.acceptedDifferences ?? [],
       muted: options.cluster.getState().muted ?? [],
     };
   }
 
   /** @param isFresh - reads everything now, as the node is about to go down */
-  async compare(run: RunState, moment: ComparisonMoment, isFresh: boolean, signal: AbortSignal): Promise<Comparison> {
-    return compareWithBaseline(await this.#readInput(run, moment, isFresh || this.#isHardwareOld(), signal));
+  async compare(
+    run: RunState,
+    moment: ComparisonMoment,
+    isFresh: boolean,
+    signal: AbortSignal,
+  ): Promise<ComparisonReading> {
+    const input = await this.#readInput(run, moment, isFresh || this.#isHardwareOld(), signal);
+    return { ...compareWithBaseline(input), restarts: listRestartCounts(input).filter(({ node }) => node === null) };
   }
 
   /** Adds the baselines of the node and the cluster to the result of a check. */
@@ -155,7 +177,7 @@ export class Comparer {
     node: RunPlanNode,
     found: PendingConfirmation,
     signal: AbortSignal,
-  ): Promise<Pick<StepCheckResult, 'found' | 'baseline'>> {
+  ): Promise<Pick<StepCheckResult, 'found' | 'baseline' | 'owners'>> {
     const options = this.#options;
     const { starts = 0, before } = getCurrentStep(run)?.nodeState ?? {};
     // A retry keeps the first baseline, so that whatever the failed attempt broke still counts.
@@ -170,6 +192,7 @@ export class Comparer {
     ]);
     const kubernetes = read && !('problem' in read) ? read : null;
     const cluster = kubernetes && {
+      owners: listOwnerChanges(run.workloadOwners, kubernetes),
       baseline: listBaselineChanges(
         run.workloadBaseline,
         kubernetes,
@@ -178,7 +201,7 @@ export class Comparer {
     };
     const sources = targets[0] && createSourcesLookup(options, machines, kubernetes)(targets[0]);
     if (!sources) return { found, ...cluster };
-    const baseline = buildNodeBaseline(sources);
+    const baseline = { ...buildNodeBaseline(sources), ...getTraits(kubernetes, sources.kubernetesName) };
     const unread = Object.entries({
       ...buildInventory(sources).unread,
       ...(read && 'problem' in read && { pod: read.problem }),
@@ -235,6 +258,7 @@ export class Comparer {
       last,
     );
     this.#verification = { key, patience: isBack ? patience : { ...patience, steadyMs: null } };
-    return toWorkloadReport(comparison, node, isBack && mayEnd ? null : steadyMs);
+    const report = toWorkloadReport(comparison, node, isBack && mayEnd ? null : steadyMs);
+    return isFull ? report : { ...report, comparison: withUnreadHardware(comparison, node.node.name) };
   }
 }

@@ -1,8 +1,10 @@
 import { joinFirst } from '../../../domain/count-text.ts';
 import { formatDuration, minuteMs } from '../../../domain/duration.ts';
+import type { PodSelector } from '../../../domain/forecast/drain-order.ts';
+import { planDrainOrder, selectEachPodOnce } from '../../../domain/forecast/drain-order.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
 import { describeDrainWaits, listOperatorHeldPods, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
-import { isDrainedByTalos } from '../../../domain/run/drain-first.ts';
+import { isDrainedAfterInstall, isDrainedByTalos } from '../../../domain/run/drain-first.ts';
 import { getCurrentStep, shouldDrainForKubelet } from '../../../domain/run/transitions.ts';
 import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { explainError } from '../../../text/file-text.ts';
@@ -72,19 +74,33 @@ const waitForVolumeDetach = (job: DrainJob): Promise<void> =>
     job.options.listDetaching(kubeconfig, job.name, limits),
   );
 
-/** Returns the reason that pods remain, or null if all were evicted. */
-async function evictAllPods(job: DrainJob, seconds: number, keepsUnmanaged: boolean): Promise<string | null> {
-  const { options, node, name, notify, signal } = job;
+/** Evicts the pods in the order of least harm, and checks them in between. Returns the reason to stop, or null. */
+async function evictInOrder(job: DrainJob, state: RunState): Promise<string | null> {
+  const { options, node, name, notify, signal, awaitMoved } = job;
+  const { step, plan } = state;
   const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
-  const limits = { ...defaultActionTimings, command: { ...defaultActionTimings.command, drain: seconds * 1000 } };
-  const target = {
-    name,
-    address: node.address,
-    keepsUnmanaged,
-    released: report ? listOperatorHeldPods(report, name) : [],
-  };
-  const end = await evictUntilEmpty({ ...options, limits }, target, notify, signal);
-  return end.kind === 'taken' ? null : `${node.name}: ${end.text}`;
+  const released = report ? listOperatorHeldPods(report, name) : [];
+  const { spare, last, deferrable } = planDrainOrder(getCurrentStep(state)?.nodeState.before?.forecast ?? [], {
+    held: released.map(({ pod }) => pod),
+    withClaims: (report?.placement?.pods ?? []).flatMap((pod) => (pod.node === name && pod.hasClaims ? pod.name : [])),
+  });
+  const command = { ...defaultActionTimings.command, drain: plan.choices.drainTimeout * 1000 };
+  const selectOnce = selectEachPodOnce(step !== null && isDrainedByTalos(step));
+  async function evict(isDue: (pod: string) => boolean): Promise<string | null> {
+    const select: PodSelector = (pods) => selectOnce(pods).filter((pod) => isDue(`${pod.namespace}/${pod.name}`));
+    const target = { name, address: node.address, select, released };
+    const end = await evictUntilEmpty(
+      { ...options, limits: { ...defaultActionTimings, command } },
+      target,
+      notify,
+      signal,
+    );
+    return end.kind === 'taken' ? null : `${node.name}: ${end.text}`;
+  }
+  const own = step && isDrainedAfterInstall(step) ? last.filter((pod) => !deferrable.includes(pod)) : last;
+  const first = spare.length > 0 ? ((await evict((pod) => spare.includes(pod))) ?? (await awaitMoved(false))) : null;
+  const stop = first ?? (await evict((pod) => !last.includes(pod))) ?? (await awaitMoved(true));
+  return stop ?? (own.length > 0 ? evict((pod) => own.includes(pod)) : null);
 }
 
 export async function drainRunNode(
@@ -97,7 +113,6 @@ export async function drainRunNode(
   const isDrainedFirst = getCurrentStep(state)?.nodeState.before?.isDrainedFirst === true;
   if (!isDrainedFirst && !shouldDrainForKubelet(state)) return null;
   const job = { ...progress, options, node, name: findKubernetesNodeName(options, node) ?? node.name, signal };
-  const isByTalos = state.step !== null && isDrainedByTalos(state.step);
   const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
   const hasStorage = isDrainedFirst && describeDrainWaits(report, job.name).length > 0;
   if (hasStorage && report?.storage) {
@@ -106,7 +121,7 @@ export async function drainRunNode(
     if (reason !== null) return reason;
   }
   const refused = await setCordon(options, node, true, signal);
-  const problem = refused ?? (await evictAllPods(job, state.plan.choices.drainTimeout, isByTalos));
+  const problem = refused ?? (await evictInOrder(job, state));
   if (problem !== null) return problem;
   if (hasStorage) await waitForVolumeDetach(job);
   return signal.aborted ? abortedMessage : null;

@@ -1,3 +1,4 @@
+import { selectEachPodOnce } from '../../../domain/forecast/drain-order.ts';
 import type { RunPlanNode } from '../../../domain/run/types.ts';
 import { evictUntilEmpty } from '../../actions/node-objects.ts';
 import { defaultActionTimings } from '../../actions/options.ts';
@@ -13,7 +14,7 @@ export function createMoveBackHandlers(options: HandlerOptions): Pick<EffectHand
       const command = { ...defaultActionTimings.command, drain: choices.drainTimeout * 1000 };
       const end = await evictUntilEmpty(
         { ...options, limits: { ...defaultActionTimings, command } },
-        { name: getName(node), address: node.address, keepsUnmanaged: true },
+        { name: getName(node), address: node.address, select: selectEachPodOnce(true) },
         (text) => report(`draining ${node.name}: ${text}`),
         signal,
       );

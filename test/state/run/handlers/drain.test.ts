@@ -1,4 +1,5 @@
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { RunPlanNode, StepAttempt } from '../../../../source/domain/run/types.ts';
 import type { HandlerOptions } from '../../../../source/state/run/effect-handlers.ts';
 import { before } from '../../../domain/run/run-lab.ts';
 import { passUntil, startHandlerLab } from '../../../helpers/handler-lab.ts';
@@ -29,7 +30,7 @@ async function drain(evictPods: HandlerOptions['evictPods'], cordoned = false) {
     lab.handlers.drain(
       state,
       node,
-      { notify: lab.notify, warn: () => {}, blocker: async () => null },
+      { notify: lab.notify, warn: () => {}, blocker: async () => null, awaitMoved: async () => null },
       new AbortController().signal,
     ),
     1000,
@@ -50,4 +51,61 @@ it('a pod that cannot be evicted keeps the step from starting', async () => {
 
 it('an already cordoned node is not cordoned again', async () => {
   expect(await drain(async () => [], true)).toEqual({ reason: null, cordons: [] });
+});
+
+describe('a drain with a forecast', () => {
+  const forecast = (
+    [
+      ['db', 'down', 'stays'],
+      ['wiki', 'restarts elsewhere', 'moves'],
+      ['web', 'keeps running', 'moves'],
+    ] as const
+  ).map(([name, outcome, fate]) => ({ key: name, outcome, reason: null, pods: [{ name: `shop/${name}`, fate }] }));
+
+  /** Lists the evictions and the waits. Each evicted pod comes back with another uid. */
+  async function drainFor(command: readonly string[], objection: string | null = null) {
+    const steps: string[] = [];
+    const pods = ['db', 'wiki', 'web'].map((name) => ({
+      namespace: 'shop',
+      name,
+      uid: '1',
+      controller: 'StatefulSet',
+      isTerminating: false,
+    }));
+    const lab = await startHandlerLab({
+      evictPods: async (_kubeconfig, _node, _limits, _before, select) =>
+        (select?.(pods) ?? []).map((pod) => {
+          steps.push(pod.name);
+          Object.assign(pod, { uid: `${pod.uid}1` });
+          return { pod: pod.name, refusal: null };
+        }),
+    });
+    const begun = lab.begin();
+    const node = begun.plan.nodes[0] as RunPlanNode;
+    const state = {
+      ...begun,
+      step: { action: command[0], command: { ...node.command, command } } as StepAttempt,
+      nodes: begun.nodes.map((one) => ({ ...one, before: { ...before, isDrainedFirst: true, forecast } })),
+    };
+    async function awaitMoved(isAll: boolean) {
+      steps.push(isAll ? 'wait for all' : 'wait');
+      return objection;
+    }
+    const callbacks = { notify: lab.notify, warn: () => {}, blocker: async () => null, awaitMoved };
+    const reason = await passUntil(lab.handlers.drain(state, node, callbacks, new AbortController().signal), 1000);
+    return [...steps, reason];
+  }
+
+  it('evicts each pod once, and what cannot move after the others run', async () => {
+    expect(await drainFor(['upgrade', '--wait'])).toEqual(['web', 'wait', 'wiki', 'wait for all', 'db', null]);
+  });
+
+  it('leaves what cannot move to a talosctl that installs first', async () => {
+    const command = ['upgrade', '--progress', 'plain', '--drain-timeout', '300s'];
+    expect(await drainFor(command)).toEqual(['web', 'wait', 'wiki', 'wait for all', null]);
+  });
+
+  it('touches no single replica if a spare one does not start', async () => {
+    expect(await drainFor(['upgrade', '--wait'], 'web crashes')).toEqual(['web', 'wait', 'web crashes']);
+  });
 });

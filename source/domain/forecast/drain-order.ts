@@ -1,0 +1,61 @@
+import type { DrainForecast } from './types.ts';
+
+/** The pods of a drain by name, in the order of least harm. Any other pod leaves between `spare` and `last`. */
+export interface DrainOrder {
+  /** These move, and other replicas serve meanwhile. */
+  readonly spare: readonly string[];
+  /** These may have nowhere to go, so they run until the others have shown that the returned nodes work. */
+  readonly last: readonly string[];
+  /** Those of `last` that can be left to a drain by talosctl, which waits for no volume to detach. */
+  readonly deferrable: readonly string[];
+}
+
+export interface EvictablePod {
+  readonly namespace: string;
+  readonly name: string;
+  /** Tells a StatefulSet's pod from its successor. */
+  readonly uid: string;
+  readonly controller: string | null;
+  readonly isTerminating: boolean;
+}
+
+export type PodSelector = (pods: readonly EvictablePod[]) => readonly EvictablePod[];
+
+/** Selects only the pods of its first list, because a pod that tolerates the cordon may come back after each eviction. */
+export function selectEachPodOnce(keepsUnmanaged = false): PodSelector {
+  const getId = ({ namespace, name, uid }: EvictablePod): string => `${namespace}/${name} ${uid}`;
+  let first: ReadonlySet<string> | undefined;
+  return (pods) => {
+    first ??= new Set(pods.filter(({ controller }) => !keepsUnmanaged || controller !== null).map(getId));
+    return pods.filter((pod) => first?.has(getId(pod)));
+  };
+}
+
+interface StoragePods {
+  /** An operator lets these go only when it is ready, such as Longhorn once no volume is attached. */
+  readonly held: readonly string[];
+  readonly withClaims: readonly string[];
+}
+
+export function planDrainOrder(forecast: DrainForecast, { held, withClaims }: StoragePods): DrainOrder {
+  const pods = forecast.flatMap(({ outcome, pods: own }) =>
+    own.map(({ name, fate }) => ({
+      name,
+      fate,
+      isSpare: outcome === 'keeps running',
+      hasClaims: withClaims.includes(name),
+      servesVolumes: held.includes(name) && !withClaims.includes(name),
+    })),
+  );
+  const last = pods.filter(({ fate, servesVolumes }) => fate !== 'moves' || servesVolumes);
+  const staying = last.filter(
+    ({ fate, hasClaims, servesVolumes }) => !servesVolumes && !(fate === 'unknown' && hasClaims),
+  );
+  const needed = staying.some(({ hasClaims }) => hasClaims) ? last.filter(({ servesVolumes }) => servesVolumes) : [];
+  const toNames = (some: typeof pods) => some.map(({ name }) => name);
+  return {
+    spare: toNames(pods.filter((pod) => pod.isSpare && !last.includes(pod))),
+    last: toNames(last),
+    deferrable: toNames([...staying, ...needed]),
+  };
+}

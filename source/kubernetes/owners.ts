@@ -1,0 +1,125 @@
+import * as z from 'zod';
+import type { Workload } from '../domain/compare/types.ts';
+import { asAppErrorOrRethrow } from '../text/errors.ts';
+import type { KubernetesClient } from './api.ts';
+import { unreadableResponseError } from './failures.ts';
+import { conditionsSchema, listSchema, stringRecordSchema } from './schemas.ts';
+import { parseJsonOrUndefined } from './status.ts';
+import { discoverApiGroups } from './storage-systems.ts';
+
+export const countSchema = z.number().optional().catch(undefined);
+const ownerSchema = z.object({
+  metadata: z.object({ deletionTimestamp: z.string().nullish() }).nullish(),
+  spec: z
+    .object({
+      replicas: countSchema,
+      instances: countSchema,
+      // Strimzi lists the pods themselves.
+      pods: z.array(z.unknown()).optional().catch(undefined),
+      template: z
+        .object({ spec: z.object({ nodeSelector: stringRecordSchema }).nullish() })
+        .nullish()
+        .catch(null),
+    })
+    .nullish(),
+  status: z.object({ desiredNumberScheduled: countSchema, conditions: conditionsSchema.catch([]) }).nullish(),
+});
+
+const resourcesSchema = z.object({
+  resources: listSchema(z.object({ name: z.string(), kind: z.string(), namespaced: z.boolean().default(true) })),
+});
+
+type ApiResource = z.output<typeof resourcesSchema>['resources'][number];
+type OwnerState = Omit<Workload, 'pods'>;
+
+export const builtInOwnerApi = 'apps/v1';
+
+const builtInResources: readonly ApiResource[] = ['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet'].map(
+  (kind) => ({
+    kind,
+    name: `${kind.toLowerCase()}s`,
+    namespaced: true,
+  }),
+);
+
+const getApiPath = (version: string): string =>
+  `/${version.includes('/') ? 'apis' : 'api'}/${version.split('/').map(encodeURIComponent).join('/')}`;
+
+/** Returns null if the path does not exist. @throws AppError */
+async function readObject<T extends z.ZodType>(api: KubernetesClient, path: string, name: string, schema: T) {
+  const text = await api.text(path, name);
+  if (text === null) return null;
+  const { success, data } = schema.safeParse(parseJsonOrUndefined(text));
+  if (!success) throw unreadableResponseError(api.connection, name, false);
+  return data;
+}
+
+/** Returns null if this API has no such owner. */
+async function readOwnerFrom(
+  api: KubernetesClient,
+  key: string,
+  version: string,
+  resources: readonly ApiResource[],
+): Promise<OwnerState | null> {
+  const [kind, namespace, name] = key.split(/[ /]/).map(encodeURIComponent);
+  const resource = resources.find((one) => one.kind === kind && !one.name.includes('/'));
+  if (!resource) return null;
+  const scope = resource.namespaced ? `/namespaces/${namespace}` : '';
+  const path = `${getApiPath(version)}${scope}/${encodeURIComponent(resource.name)}/${name}`;
+  const owner = await readObject(api, path, key, ownerSchema);
+  if (!owner || owner.metadata?.deletionTimestamp) return null;
+  const { spec, status } = owner;
+  const stated = spec?.replicas ?? spec?.instances ?? spec?.pods?.length ?? status?.desiredNumberScheduled;
+  const canScale = stated === undefined && resources.some((one) => one.name === `${resource.name}/scale`);
+  const scale = canScale ? await readObject(api, `${path}/scale`, key, ownerSchema) : null;
+  return {
+    // A Scale leaves out a count of 0.
+    wanted: scale ? (scale.spec?.replicas ?? 0) : stated,
+    nodeSelector: spec?.template?.spec?.nodeSelector ?? {},
+    problem: status?.conditions.find(({ type }) => type === 'ReplicaFailure')?.message ?? undefined,
+  };
+}
+
+/** Asks owners what they want. One that cannot be read affects only its own workload. */
+export function createOwnerReader(
+  api: KubernetesClient,
+): (key: string, version: string | undefined) => Promise<OwnerState> {
+  const resourcesByApi = new Map([[builtInOwnerApi, Promise.resolve(builtInResources)]]);
+  let discovery: ReturnType<typeof discoverApiGroups> | undefined;
+
+  async function read(key: string, version: string): Promise<OwnerState | null> {
+    const resources =
+      resourcesByApi.get(version) ??
+      readObject(api, getApiPath(version), `the API ${version}`, resourcesSchema).then((list) => list?.resources ?? []);
+    resourcesByApi.set(version, resources);
+    return readOwnerFrom(api, key, version, await resources);
+  }
+
+  /** An operator may have moved on to another version, and a journal before version 7 does not know the group. */
+  async function listOtherApis(known: string | undefined): Promise<readonly string[]> {
+    discovery ??= discoverApiGroups(api);
+    const found = await discovery;
+    if (!('groups' in found) || !found.groups) throw unreadableResponseError(api.connection, 'API groups', false);
+    return [...found.groups]
+      .filter(([group]) => known?.startsWith(`${group}/`) ?? true)
+      .flatMap(([group, versions]) => versions.map((version) => `${group}/${version}`))
+      .filter((version) => version !== known);
+  }
+
+  async function find(key: string, known: string | undefined): Promise<OwnerState | null> {
+    if (!known && builtInResources.some(({ kind }) => key.startsWith(`${kind} `))) return read(key, builtInOwnerApi);
+    const owner = await read(key, known ?? 'v1');
+    if (owner) return owner;
+    const others = await Promise.all((await listOtherApis(known)).map((version) => read(key, version)));
+    return others.find(Boolean) ?? null;
+  }
+
+  return (key, version) =>
+    find(key, version).then(
+      (owner) => owner ?? { isRemoved: true },
+      (error: unknown) => ({
+        nodeSelector: {},
+        problem: `its owner cannot be read: ${asAppErrorOrRethrow(error).message}`,
+      }),
+    );
+}

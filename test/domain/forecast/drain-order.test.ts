@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest';
+import { planDrainOrder } from '../../../source/domain/forecast/drain-order.ts';
+import type { PodFate } from '../../../source/domain/forecast/types.ts';
+
+const order = (fates: Record<string, PodFate>, withClaims: string[] = [], held: string[] = []) =>
+  planDrainOrder(
+    Object.entries(fates).map(([name, fate]) => ({
+      key: name,
+      outcome: 'keeps running',
+      reason: null,
+      pods: [{ name, fate }],
+    })),
+    { withClaims, held },
+  );
+
+it('a spare replica goes first only if it is sure to move', () => {
+  const rest = ['b', 'c', 'd'];
+  expect(order({ a: 'moves', b: 'stays', c: 'unknown', d: 'lost' })).toEqual({
+    spare: ['a'],
+    last: rest,
+    deferrable: rest,
+  });
+});
+
+it('a pod whose volume may move is not left to talosctl', () => {
+  expect(order({ a: 'unknown', b: 'stays' }, ['a', 'b']).deferrable).toEqual(['b']);
+});
+
+it('a pod that serves volumes goes last, and stays as long as a pod with a volume does', () => {
+  const fates = { manager: 'moves', db: 'stays', web: 'stays' } as const;
+  expect(order(fates, [], ['manager'])).toEqual({
+    spare: [],
+    last: ['manager', 'db', 'web'],
+    deferrable: ['db', 'web'],
+  });
+  expect(order(fates, ['db'], ['manager']).deferrable).toEqual(['db', 'web', 'manager']);
+  expect(order({ vm: 'moves' }, ['vm'], ['vm']).last).toEqual([]);
+});
