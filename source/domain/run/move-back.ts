@@ -1,5 +1,8 @@
 import { getOverallVerdict, listDecisiveDifferences } from '../compare/patience.ts';
 import type { Difference } from '../compare/types.ts';
+import { formatNameList } from '../count-text.ts';
+import { forecastDrain } from '../forecast/forecast.ts';
+import type { Placement } from '../forecast/placement.ts';
 import { listHealthProblems } from './health.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { getLeftoverCordons } from './leftovers.ts';
@@ -86,6 +89,20 @@ export function planMoveBack(state: RunState): PodMove | null {
   };
 }
 
+/** False if the scheduler is sure to find no old node for any of the pods. The names are those in Kubernetes. */
+export function canAnyPodMove(placement: Placement, from: readonly string[], others: readonly string[]): boolean {
+  const pods = from
+    .flatMap((node) =>
+      forecastDrain(
+        placement,
+        node,
+        [...from, ...others].filter((one) => one !== node),
+      ),
+    )
+    .flatMap((workload) => workload.pods);
+  return pods.length === 0 || pods.some(({ fate }) => fate === 'moves' || fate === 'unknown');
+}
+
 /** The cordons count as set from here on, because the program may be killed at any moment. */
 export function beginMoveBack(state: RunState): RunTransition {
   const ticket = state.ticket + 1;
@@ -106,7 +123,7 @@ export function endMoveBack(state: RunState, problem: string | null): RunTransit
   const next = { ...state, isMovingBack: false, ...(problem === null && { comparison: undefined }) };
   const reason =
     problem === null
-      ? 'the pods were evicted; check that they start on the old nodes'
+      ? `${formatNameList(listBlamedSteps(state).map(({ node }) => node.name))}: drained; check that the pods start on the old nodes`
       : `moving the pods back did not finish: ${problem}`;
   const halted = haltForUser(next, [reason], []).state;
   const isWatched = turn && step && halted.phase === 'failed';

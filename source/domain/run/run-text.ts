@@ -13,7 +13,7 @@ import {
   isDownAfterTask,
   stepDefinitionByKind,
 } from './kinds.ts';
-import { isBlameElsewhere } from './move-back.ts';
+import { hasFailingPods, isBlameElsewhere, isEmptied } from './move-back.ts';
 import { formatBlamedNodes } from './move-back-text.ts';
 import {
   getCurrentStep,
@@ -201,9 +201,16 @@ function describeDoneStep(
  * @param isBrief - true if the current failure is explained elsewhere on the page
  */
 export function describeRunNode(state: RunState, index: number, isBrief = false): string {
-  const text = describeStepStatus(state, index, isBrief);
+  const text = describeRelapse(state, index) ?? describeStepStatus(state, index, isBrief);
   const { plan } = state;
   return getRunUnit(plan.nodes) === 'step' ? `${getStepLabel(getTaskAt(plan, index), plan)}: ${text}` : text;
+}
+
+function describeRelapse(state: RunState, at: number): string | null {
+  const step = getCurrentStep({ ...state, at });
+  if (step?.nodeState.state !== 'done') return null;
+  if (isEmptied(state, step.node)) return 'cordoned to move its pods back';
+  return hasFailingPods(state, step) ? 'pods fail on it' : null;
 }
 
 function describeStepStatus(state: RunState, index: number, isBrief: boolean): string {

@@ -5,6 +5,7 @@ import type { ReleaseTable } from '../../domain/releases.ts';
 import type { ComparisonMoment } from '../../domain/run/comparison.ts';
 import type { LeaseRequest, LeaseResponse } from '../../domain/run/lease.ts';
 import type { CordonedNode } from '../../domain/run/leftovers.ts';
+import type { PodMove } from '../../domain/run/move-back.ts';
 import type { RecheckResult } from '../../domain/run/recheck-power.ts';
 import type { InstallImage } from '../../domain/run/report.ts';
 import type { AvailabilityQuery, AvailabilitySample } from '../../domain/run/report-downtime.ts';
@@ -135,6 +136,8 @@ export interface EffectHandlers {
   drain(state: RunState, node: RunPlanNode, progress: DrainCallbacks, signal: AbortSignal): Promise<string | null>;
   /** Returns the reason the Kubernetes API refused the change, or null on success. */
   setCordon(node: RunPlanNode, cordoned: boolean, signal: AbortSignal): Promise<string | null>;
+  /** Reads Kubernetes. Returns why the pods cannot move back now, or null. */
+  findMoveBlocker(move: PodMove, signal: AbortSignal): Promise<string | null>;
   /** Evicts the pods of a cordoned node, except those without an owner. Returns why some remain, or null. */
   evict(plan: RunPlan, node: RunPlanNode, report: StatusReporter, signal: AbortSignal): Promise<string | null>;
   /** Asks Kubernetes whether each node is cordoned. Null is unknown. */

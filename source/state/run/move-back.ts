@@ -25,6 +25,7 @@ export function movePodsBack(
     // All are cordoned first, so that no pod moves from one of them to the next.
     const steps = [
       ...move.uncordon.map((node) => () => handlers.setCordon(node, false, signal)),
+      () => handlers.findMoveBlocker(move, signal),
       ...from.map((node) => () => cordon(node)),
       ...from.map((node) => () => handlers.evict(stopped.plan, node, notify, signal)),
     ];

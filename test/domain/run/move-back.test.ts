@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { Comparison } from '../../../source/domain/compare/types.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
-import { planMoveBack } from '../../../source/domain/run/move-back.ts';
+import { canAnyPodMove, planMoveBack } from '../../../source/domain/run/move-back.ts';
 import { describeBlame } from '../../../source/domain/run/move-back-text.ts';
 import { describeRunPhase } from '../../../source/domain/run/run-text.ts';
+import { placementWithPending } from '../../helpers/workloads.ts';
 import { type Drive, exit, nodesOfLab, runPlan, upgraded, working } from './run-lab.ts';
 
 const failingOn = (name: string): Comparison => ({
@@ -74,4 +75,14 @@ it('the watch of moved pods can be skipped only while it runs', () => {
   run.send({ type: 'pod watch', status: 'running' });
   run.choose('skip watch');
   expect(run.state()).toMatchObject({ phase: 'working', podWatch: 'done' });
+});
+
+it.each([
+  [undefined, true],
+  ['old', false],
+])('with a taint on %s, a pod can move back: %s', (tainted, canMove) => {
+  const { nodes, pods } = placementWithPending('Deployment shop/web', ['blamed', 'new', 'old'], undefined, tainted);
+  expect(canAnyPodMove({ nodes, pods: pods.map((pod) => ({ ...pod, node: 'blamed' })) }, ['blamed'], ['new'])).toBe(
+    canMove,
+  );
 });

@@ -90,6 +90,7 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
       return world.observe(node);
     },
     drain: async () => null,
+    findMoveBlocker: async () => null,
     evict: async () => null,
     readCordons: async () => [],
     async setCordon({ address }, cordoned) {

@@ -1,4 +1,5 @@
 import { selectEachPodOnce } from '../../../domain/forecast/drain-order.ts';
+import { canAnyPodMove } from '../../../domain/run/move-back.ts';
 import type { RunPlanNode } from '../../../domain/run/types.ts';
 import { evictUntilEmpty } from '../../actions/node-objects.ts';
 import { defaultActionTimings } from '../../actions/options.ts';
@@ -6,10 +7,23 @@ import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import { findKubernetesNodeName } from './cordon.ts';
 import { createKubernetesReader } from './kubernetes-reader.ts';
 
-export function createMoveBackHandlers(options: HandlerOptions): Pick<EffectHandlers, 'evict' | 'readCordons'> {
+export function createMoveBackHandlers(
+  options: HandlerOptions,
+): Pick<EffectHandlers, 'findMoveBlocker' | 'evict' | 'readCordons'> {
   const getName = (node: RunPlanNode): string => findKubernetesNodeName(options, node) ?? node.name;
   const readKubernetes = createKubernetesReader(options);
   return {
+    async findMoveBlocker({ from, others }, signal) {
+      const found = await readKubernetes(
+        (kubeconfig, limits) => options.readWorkloads(kubeconfig, {}, new Map(), limits),
+        signal,
+      );
+      if ('problem' in found) return found.problem;
+      const names = from.map(({ node }) => getName(node));
+      return !found.placement || canAnyPodMove(found.placement, names, others.map(getName))
+        ? null
+        : 'no node with the old version can take them, so none was evicted';
+    },
     async evict({ choices }, node, report, signal) {
       const command = { ...defaultActionTimings.command, drain: choices.drainTimeout * 1000 };
       const end = await evictUntilEmpty(

@@ -1,0 +1,71 @@
+import { expect, it } from 'vitest';
+import { getRunQuestion, getRunStateKey } from '../../../source/commands/run/run-question.ts';
+import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
+import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
+import { passUntil } from '../../helpers/handler-lab.ts';
+import { openWholeLab, runToEnd, stateIn, talosRun } from '../../helpers/whole-lab.ts';
+import { podOn, workloadReading } from '../../helpers/workloads.ts';
+
+/** Upgrades intel, and stops when the drain of m1mac moves a pod there. */
+async function stopRun() {
+  const lab = await openWholeLab({}, { intel: 1, m1mac: 1 });
+  const world = { isFixed: false };
+  const isCordoned = (name: string) => lab.runner.world().byName.get(name)?.cordoned ?? null;
+  const getPod = () =>
+    lab.drained.at(-1) === 'm1mac' ? podOn('intel', world.isFixed ? null : 'FailedMount') : podOn('m1mac');
+  const open = () =>
+    lab.open(
+      {
+        readWorkloads: async () => workloadReading({ 'StatefulSet shop/db': { pods: [getPod()], wanted: 1 } }),
+        readCordons: async (_, names) => names.map(isCordoned),
+        patienceMs: 60_000,
+      },
+      { observe: 15_000, members: 30_000, patience: 60_000 },
+    );
+  const program = open();
+  const plan = await talosRun(lab, program, 'v1.13.3', ['192.168.1.101']);
+  program.runner.begin(plan);
+  await runToEnd(lab, program);
+  return { lab, world, plan, program, open, isCordoned };
+}
+
+it('moves the pods back, and takes no node down until the blamed one is uncordoned', async () => {
+  const { lab, world, plan, program, isCordoned } = await stopRun();
+  const pending = { choice: 'move back', stateKey: getRunStateKey(stateIn(program)) } as const;
+  expect(getRunQuestion(program.runner.getState(), pending, String)?.question).toMatchObject({
+    typed: { word: 'move' },
+    text: expect.arrayContaining([expect.stringContaining('Cordons and drains intel')]),
+  });
+  program.runner.choose('move back');
+  const moved = await runToEnd(lab, program);
+  expect([lab.drained.at(-1), isCordoned('intel'), isCordoned('m1mac')]).toEqual(['intel', true, false]);
+  expect(describeRunLeftovers(moved)).toEqual([expect.stringContaining('uncordon intel')]);
+  program.runner.choose('retry');
+  expect((await runToEnd(lab, program)).reasons).toEqual(['no further node goes down while intel is cordoned']);
+  world.isFixed = true;
+  lab.runner.clear('cordoned', plan.nodes[0]?.address ?? null);
+  program.runner.choose('retry');
+  const end = await runToEnd(lab, program);
+  expect([hasRunSucceeded(end), describeRunLeftovers(end)]).toEqual([true, []]);
+});
+
+it('remembers the cordon of an interrupted move, and holds to a budget when it is repeated', async () => {
+  const { lab, plan, program, open, isCordoned } = await stopRun();
+  lab.stuck.push('shop/db-0');
+  program.runner.choose('move back');
+  await lab.until(() => isCordoned('intel') === true, 'cordoned');
+  await passUntil(program.close());
+  const again = open();
+  again.runner.open(plan.clusterId);
+  await lab.until(() => again.runner.getState().kind === 'ours' && stateIn(again).phase === 'failed', 'resumed');
+  expect(describeRunLeftovers(stateIn(again))).toEqual([expect.stringContaining('uncordon intel')]);
+  again.runner.choose('move back');
+  expect((await runToEnd(lab, again)).reasons).toEqual([expect.stringContaining('its disruption budget')]);
+});
+
+it('does not take its own cordon for a disturbance during a long drain', async () => {
+  const { lab, program } = await stopRun();
+  lab.stuck.push('shop/db-0');
+  program.runner.choose('move back');
+  expect((await runToEnd(lab, program)).reasons).toEqual([expect.stringContaining('not drained after')]);
+});

@@ -1,0 +1,52 @@
+import { afterEach, it } from 'vitest';
+import { type Drive, exit, upgraded } from '../../domain/run/run-lab.ts';
+import { renderApp } from '../../helpers/app.tsx';
+import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { expectAtEverySize } from '../../helpers/pictures.ts';
+import { unmountAllFrames } from '../../helpers/render.tsx';
+import { fakeRun, progressOf } from '../../helpers/runs.ts';
+import { choices, fakeUpgrade, planFor } from '../../helpers/upgrade.ts';
+import { ranTo, toQuestion } from './phases.ts';
+
+afterEach(unmountAllFrames);
+
+function watch(run: Drive): void {
+  toQuestion(run);
+  run.confirm();
+  run.end(exit(0), 'yes');
+  run.see(upgraded);
+  run.toQuestion({ isDrainedFirst: true });
+  run.confirm();
+  run.send({ type: 'pod watch', status: 'running' });
+}
+
+function stop(run: Drive): void {
+  watch(run);
+  const text = 'Deployment shop/web has 1 of 2 ready: web-1 on m1mac: CrashLoopBackOff';
+  const differences = [{ key: 'web', node: null, verdict: 'worse', text, extent: 1, failsOn: ['m1mac'] }] as const;
+  run.send({ type: 'compared', comparison: { workloads: null, differences } });
+  run.send({ type: 'not started', reason: text, address: '192.168.1.102', ticket: run.state().ticket });
+}
+
+function move(run: Drive): void {
+  stop(run);
+  run.choose('move back');
+  run.send({ type: 'moved back', problem: null, uncordoned: [], ticket: run.state().ticket });
+}
+
+it.each([
+  ['while moved pods are watched', watch, ''],
+  ['when they fail on an earlier node', stop, ''],
+  ['before they are moved back', stop, 'm'],
+  ['after they were moved back', move, ''],
+])('the run page %s', async (_, steps, keys) => {
+  await expectAtEverySize(async (size) => {
+    const run = fakeRun({ kind: 'ours', run: progressOf(ranTo(steps)) });
+    const upgrade = fakeUpgrade((chosen) => planFor(homelabNodes, chosen), choices, null, run);
+    const app = await renderApp(clusterOf(homelabNodes), { ...size, upgrade });
+    await app.press('u5');
+    await app.elapse(400);
+    await app.press(keys);
+    return app.lastFrame();
+  });
+});
