@@ -1,5 +1,6 @@
-import { kubectlLine, talosTuiLine } from '../command-line.ts';
+import { kubectlLine, talosctlLine } from '../command-line.ts';
 import { formatNameList, joinFirst } from '../count-text.ts';
+import { keyLabel } from '../custom-keys.ts';
 import { stepDefinitionByKind } from './kinds.ts';
 import { hasFailingPods, isEmptied, listBlamedSteps, type PlacedStep, planMoveBack } from './move-back.ts';
 import type { RunPlanNode, RunState } from './types.ts';
@@ -18,7 +19,9 @@ function describeBlamedStep(state: RunState, step: PlacedStep): readonly string[
   const { task, node, at } = step;
   const canRollBack = at !== state.at && stepDefinitionByKind[task.kind].canRollBack?.({ ...state, at }, step);
   const rollback = canRollBack
-    ? [`To roll ${node.name} back, abort, then run: ${talosTuiLine('rollback', node.name)}`]
+    ? [
+        `To roll ${node.name} back, abort; then choose it and press ${keyLabel('rollback', 'Z')}, or run without checks: ${talosctlLine('-n', node.address, 'rollback')}`,
+      ]
     : [];
   if (isEmptied(state, node))
     return [

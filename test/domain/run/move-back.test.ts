@@ -35,7 +35,7 @@ describe('a stop while the second node is verified', () => {
   it('blames the first if the pods fail there, and gives the command that rolls it back', () => {
     const run = stop('m1mac');
     expect(describeRunPhase(run.state())).toContain('intel is held up by m1mac');
-    expect(describeBlame(run.state()).join()).toContain('talos-tui rollback m1mac');
+    expect(describeBlame(run.state()).join()).toContain('talosctl -n 10.0.0.3 rollback');
     expect(choicesOf(run)).not.toContain('rollback');
   });
 
