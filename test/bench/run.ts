@@ -5,6 +5,7 @@ import { closeAllTerminals } from '../helpers/pty.ts';
 import { beside } from './benches/beside.ts';
 import { events } from './benches/events.ts';
 import { fleet } from './benches/fleet.ts';
+import { forecast } from './benches/forecast.ts';
 import { idle, life } from './benches/idle.ts';
 import { keys } from './benches/keys.ts';
 import { link } from './benches/link.ts';
@@ -28,6 +29,7 @@ const benches: Readonly<Record<string, Bench>> = {
   stall,
   logs,
   practice,
+  forecast,
 };
 
 /** No bench takes longer, in ms: what it waits for then fails, and it tidies up. */

@@ -37,15 +37,17 @@ function judgePod(scene: DrainScene, pod: PlacementPod, areVictimsKnown: boolean
   if (!pod.hasOwner) return { fate: 'lost', reason: 'no owner' };
   if (areVictimsKnown && !pod.hasOtherScheduler && isSureToFit(scene, pod)) return judgeFittingPod(scene, pod);
   const { lookup, down, drained } = scene;
-  const open = [...lookup.getAdmitting(pod)].filter((node) => !down.has(node.name) && scene.isOpen(pod, node));
-  if (open.length === 0) {
+  const admitting = lookup.getAdmitting(pod);
+  const open = lookup.nodes.find((node) => admitting.has(node) && !down.has(node.name) && scene.isOpen(pod, node));
+  if (!open) {
     const others = lookup.nodes.filter(({ name }) => name !== drained);
     return { fate: 'stays', reason: findBlocker(others, listNodeFilters(pod)) ?? 'other nodes are unavailable' };
   }
   if (pod.hasOtherScheduler) return unknown('another scheduler');
   if (!areVictimsKnown) return unknown('preemption');
   const limits = listPlacementLimits(scene, pod);
-  const reason = findBlocker(open, limits);
+  // If all nodes are full, any open one gives the reason.
+  const reason = findBlocker([open, ...scene.findLandings(pod)], limits);
   if (reason !== null) return { fate: 'stays', reason };
   return unknown(pod.affinity.length > 0 ? 'pod affinity' : 'tight fit');
 }

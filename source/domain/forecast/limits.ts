@@ -10,7 +10,9 @@ export interface PlacementLimit extends NodeFilter {
   readonly getSlack: (node: PlacementNode) => number;
   readonly getWeight: (rival: PlacementPod) => number;
   /** If set, the rule always leaves one of these domains open. */
-  readonly listAlternatives?: () => readonly (readonly PlacementNode[])[] | null;
+  readonly listAlternatives?: (
+    isSureToFit: (pod: PlacementPod) => boolean,
+  ) => readonly (readonly PlacementNode[])[] | null;
 }
 
 export function listDomainNodes({ lookup }: DrainScene, node: PlacementNode, key?: string): readonly PlacementNode[] {
@@ -66,6 +68,9 @@ export const listAntiAffinityLimits = (scene: DrainScene, pod: PlacementPod): re
     ),
   }));
 
+/** Each domain takes a proof of its own. */
+const maxFollowedDomains = 64;
+
 /** A partner must match all terms. The first pod of a group that selects itself may go anywhere. */
 export function listAffinityLimits(scene: DrainScene, pod: PlacementPod): readonly PlacementLimit[] {
   if (pod.affinity.length === 0) return [];
@@ -77,7 +82,8 @@ export function listAffinityLimits(scene: DrainScene, pod: PlacementPod): readon
   );
   const moving = rivals.filter((rival) => rival !== pod && partners.has(rival));
   const mayBeFirst = partners.has(pod) && placed.every((partner) => unsettled.has(partner));
-  const isFirst = mayBeFirst && moving.length === 0 && placed.every((partner) => gone.has(partner));
+  const isGroupMoving = mayBeFirst && placed.every((partner) => gone.has(partner));
+  const isFirst = isGroupMoving && moving.length === 0;
   return pod.affinity.map(({ topologyKey }) => ({
     reason: 'pod affinity',
     mayPass: (node) =>
@@ -87,5 +93,20 @@ export function listAffinityLimits(scene: DrainScene, pod: PlacementPod): readon
     getSlack: (node) =>
       isFirst || listNeighbours(scene, partners, topologyKey, node).some((one) => !unsettled.has(one)) ? 0 : -1,
     getWeight: () => 0,
+    // The pod follows a partner that is sure to move, or the first of its own group.
+    listAlternatives(isSureToFit) {
+      const leader = moving.find(
+        (one) =>
+          gone.has(one) &&
+          one.affinity.length === 0 &&
+          one.doubt === null &&
+          !one.hasOtherScheduler &&
+          isSureToFit(one),
+      );
+      const group = isGroupMoving ? [pod, ...moving] : [];
+      const targets = lookup.nodes.filter((node) => (leader ? [leader] : group).some((one) => mayLand(one, node)));
+      const domains = new Set(targets.map((node) => listDomainNodes(scene, node, topologyKey)));
+      return domains.size > 0 && domains.size <= maxFollowedDomains ? [...domains] : null;
+    },
   }));
 }

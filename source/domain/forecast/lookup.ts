@@ -8,9 +8,10 @@ export function cacheResults<I, T>(compute: (input: I) => T, getKey?: (input: I)
   return (input) => {
     const known = results.get(input);
     if (known !== undefined) return known;
-    const key = getKey ? JSON.stringify(getKey(input)) : input;
+    const key = getKey ? getKey(input) : input;
     const result = results.get(key) ?? compute(input);
-    results.set(key, result).set(input, result);
+    results.set(input, result);
+    if (getKey) results.set(key, result);
     return result;
   };
 }
@@ -35,7 +36,7 @@ function createPodSelection(pods: readonly PlacementPod[]): (term: PodTerm) => R
             (term.namespaces?.includes(namespace) ?? true) && matchesLabelSelector(term.selector, labels),
         ),
       ),
-    ({ selector, namespaces }) => [selector, namespaces],
+    ({ selector, namespaces }) => JSON.stringify([selector, namespaces]),
   );
 }
 
@@ -66,6 +67,23 @@ function buildLookup({ nodes, pods }: Placement) {
   const podsByNode = Map.groupBy(pods, ({ node }) => node);
   const listPodsOn = (node: string | null): readonly PlacementPod[] => podsByNode.get(node) ?? [];
   const select = createPodSelection(pods);
+  const getFreeRoom = cacheResults((resource: string) =>
+    cacheResults(
+      ({ name, allocatable }: PlacementNode) => (allocatable[resource] ?? 0) - sumRequests(listPodsOn(name), resource),
+    ),
+  );
+  /** The nodes that could run the pod if they were up and empty. */
+  const getAdmitting = cacheResults(
+    (pod: PlacementPod): ReadonlySet<PlacementNode> => {
+      const filters = listNodeFilters(pod);
+      return new Set(nodes.filter((node) => passesFilters(filters, node)));
+    },
+    (pod) =>
+      JSON.stringify([
+        [pod.volumeRules, pod.isPinned && pod.node, pod.requests, pod.nodeRules, pod.tolerations],
+        [...pod.affinity, ...pod.spread].map(({ topologyKey }) => topologyKey),
+      ]),
+  );
   return {
     nodes,
     nodesByName,
@@ -81,22 +99,19 @@ function buildLookup({ nodes, pods }: Placement) {
       ),
     ),
     getDomains: cacheResults((key: string) => Map.groupBy(nodes, ({ labels }) => labels[key])),
-    getFreeRoom: cacheResults((resource: string) =>
-      cacheResults(
-        ({ name, allocatable }: PlacementNode) =>
-          (allocatable[resource] ?? 0) - sumRequests(listPodsOn(name), resource),
-      ),
-    ),
-    /** The nodes that could run the pod if they were up and empty. */
-    getAdmitting: cacheResults(
-      (pod: PlacementPod): ReadonlySet<PlacementNode> => {
-        const filters = listNodeFilters(pod);
-        return new Set(nodes.filter((node) => passesFilters(filters, node)));
-      },
-      (pod) => [
-        [pod.volumeRules, pod.isPinned && pod.node, pod.requests, pod.nodeRules, pod.tolerations],
-        [...pod.affinity, ...pod.spread].map(({ topologyKey }) => topologyKey),
-      ],
+    getFreeRoom,
+    getAdmitting,
+    /** The admitting nodes that have room for it now. */
+    listRoomy: cacheResults(
+      (pod: PlacementPod) =>
+        Object.entries(pod.requests).reduce(
+          (left, [resource, amount]) => {
+            const getFree = getFreeRoom(resource);
+            return left.filter((node) => amount <= getFree(node));
+          },
+          [...getAdmitting(pod)],
+        ),
+      getAdmitting,
     ),
   };
 }

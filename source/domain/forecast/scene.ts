@@ -76,8 +76,16 @@ export function buildDrainScene(lookup: PlacementLookup, changes: SceneChanges) 
       (pod.isPinned || isOpen(pod, node)) &&
       needs.every(({ getRoom, amount }) => amount <= getRoom(node));
   });
+  const vacated = new Set([...moving.unsettled].flatMap(({ node }) => lookup.nodesByName.get(node) ?? []));
+  /** Yields the nodes that stay up and that `mayLand` allows, without looking at the full ones. */
+  function* findLandings(pod: PlacementPod): Generator<PlacementNode> {
+    for (const node of vacated) if (!down.has(node.name) && getLandingCheck(pod)(node)) yield node;
+    for (const node of lookup.listRoomy(pod))
+      if (!vacated.has(node) && !down.has(node.name) && isOpen(pod, node)) yield node;
+  }
   return {
     ...moving,
+    findLandings,
     lookup,
     drained,
     down,
