@@ -172,7 +172,7 @@ export default defineConfig({
           ...wholeProgram,
           name: 'real',
           include: ['test/real/**/*.test.ts'],
-          globalSetup: ['test/real/helpers/programs.ts'],
+          globalSetup: [...wholeProgram.globalSetup, 'test/real/helpers/programs.ts'],
         },
       },
       // Only for scripts/check-release.ts, which prepares what they need.

@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { request } from 'node:https';
+import { type Agent, request } from 'node:https';
 import { json } from 'node:stream/consumers';
 import { stringify } from 'yaml';
 import type { KeyPair } from './certificates.ts';
@@ -10,6 +10,8 @@ export interface Access {
   /** The CA's certificate. */
   readonly authority: string;
   readonly user: KeyPair;
+  /** Without it, each request has its own connection. */
+  readonly agent?: Agent | undefined;
 }
 
 export interface RawAnswer {
@@ -23,7 +25,7 @@ export interface RawAnswer {
 export function rawRequest(access: Access, method: string, path: string, body?: object): Promise<RawAnswer> {
   const { url, authority: ca, user } = access;
   const headers = { 'content-type': `application/${method === 'PATCH' ? 'merge-patch+json' : 'json'}` };
-  const options = { method, headers, ca, cert: user.certificate, key: user.key, agent: false };
+  const options = { method, headers, ca, cert: user.certificate, key: user.key, agent: access.agent ?? false };
   return new Promise((resolve, reject) => {
     request(`${url}${path}`, options, async (response) => {
       const value = await json(response).catch(() => null);

@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import { Agent } from 'node:https';
 import { join } from 'node:path';
 import { type Authority, createAuthority } from './certificates.ts';
 import { type Access, type RawAnswer, rawRequest, realKubeconfig } from './client.ts';
@@ -10,6 +11,7 @@ export interface KubernetesOptions {
   readonly apiServerFlags?: readonly string[];
   /** The controllers to run, as in `--controllers`, e.g. "disruption". Without any, no controller manager starts. */
   readonly controllers?: readonly string[];
+  readonly hasScheduler?: boolean;
 }
 
 export interface RealKubernetes {
@@ -62,11 +64,11 @@ function apiServerFlagsFor(etcd: RealEtcd, authority: Authority): readonly strin
 }
 
 /**
- * Starts etcd, kube-apiserver and kube-controller-manager on 127.0.0.1, and waits until the API serves. Nothing
- * schedules or runs pods: the test does that, with `kubelet.ts`.
+ * Starts etcd, kube-apiserver and the requested controllers on 127.0.0.1, and waits until the API serves. Nothing
+ * runs pods: the test does that, with `kubelet.ts`.
  */
 export async function startKubernetes(options: KubernetesOptions = {}): Promise<RealKubernetes> {
-  const { apiServerFlags = [], controllers = [] } = options;
+  const { apiServerFlags = [], controllers = [], hasScheduler = false } = options;
   const etcd = await startEtcd();
   const authority = createAuthority();
   const user = authority.client('admin', 'system:masters');
@@ -87,7 +89,9 @@ export async function startKubernetes(options: KubernetesOptions = {}): Promise<
 
   const { server: apiServer, access } = await startApiServer(apiServerFlags);
   const kubeconfig = realKubeconfig(access);
-  const request: RealKubernetes['request'] = (...args) => rawRequest(access, ...args);
+  // Tests with a scheduler send thousands of requests.
+  const agent = hasScheduler ? new Agent({ keepAlive: true }) : undefined;
+  const request: RealKubernetes['request'] = (...args) => rawRequest({ ...access, agent }, ...args);
   async function must<T>(method: string, path: string, body?: object): Promise<T> {
     const { status, body: answer } = await request(method, path, body);
     if (status >= 300) throw new Error(`${method} ${path}: ${status} ${JSON.stringify(answer)}`);
@@ -101,12 +105,16 @@ export async function startKubernetes(options: KubernetesOptions = {}): Promise<
     await stop();
     throw error;
   }
+  const common = [
+    `--kubeconfig=${writePrivate(etcd, 'kubeconfig', kubeconfig)}`,
+    '--leader-elect=false',
+    '--secure-port=0',
+  ];
+  if (hasScheduler) servers.push(startServer('kube-scheduler', [...common, '--kube-api-qps=1000']));
   if (controllers.length > 0) {
     const flags = [
-      `--kubeconfig=${writePrivate(etcd, 'kubeconfig', kubeconfig)}`,
+      ...common,
       `--controllers=${controllers.join(',')}`,
-      '--leader-elect=false',
-      '--secure-port=0',
       // Its default is a directory of the system, which it would create.
       `--flex-volume-plugin-dir=${join(etcd.directory, 'volume-plugins')}`,
     ];

@@ -1,4 +1,5 @@
 import { expect } from 'vitest';
+import { type CoreObject, getResourceName } from '../../helpers/scheduling.ts';
 import type { RealKubernetes } from './kubernetes.ts';
 
 export const unhurried = { signal: new AbortController().signal, timeoutMs: 120_000 };
@@ -20,4 +21,13 @@ export async function addBudget(
   await expect
     .poll(() => must('GET', `${budgetsPath(namespace)}/${name}`))
     .toMatchObject({ status: { observedGeneration: 1, currentHealthy: healthy } });
+}
+
+export function getListPath(object: CoreObject): string {
+  const { namespace } = object.metadata;
+  return `/api/v1/${namespace ? `namespaces/${namespace}/` : ''}${getResourceName(object)}`;
+}
+
+export async function addObjects({ must }: RealKubernetes, objects: readonly CoreObject[]): Promise<void> {
+  await Promise.all(objects.map((object) => must('POST', getListPath(object), { apiVersion: 'v1', ...object })));
 }

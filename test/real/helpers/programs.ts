@@ -1,7 +1,7 @@
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
-const programs = ['etcd', 'etcdctl', 'kube-apiserver', 'kube-controller-manager'] as const;
+const programs = ['etcd', 'etcdctl', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 export type RealProgram = (typeof programs)[number];
 
 function canRun(path: string): boolean {
