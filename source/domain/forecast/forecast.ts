@@ -58,8 +58,9 @@ function getOutcome({ lookup, unsettled, down }: DrainScene, key: string, fates:
     .get(key)
     ?.filter((one) => one.isReady && !one.isTerminating && !down.has(one.node));
   if (spare?.some((pod) => !unsettled.has(pod))) return 'keeps running';
+  if (spare?.length) return 'unknown';
   if (fates.includes('moves')) return 'restarts elsewhere';
-  return fates.includes('unknown') || spare?.length ? 'unknown' : 'down';
+  return fates.includes('unknown') ? 'unknown' : 'down';
 }
 
 /**
@@ -77,11 +78,12 @@ export function forecastDrain(placement: Placement, node: string, away: readonly
     .map(([key, pods]) => {
       const verdicts = pods.map((pod) => ({ name: pod.name, ...judgePod(scene, pod, withVictims !== null) }));
       const fates = verdicts.map(({ fate }) => fate);
+      const outcome = getOutcome(scene, key, fates);
       const telling = verdicts.find(({ fate }) => fate === 'unknown') ?? verdicts.find(({ fate }) => fate !== 'moves');
       return {
         key,
-        outcome: getOutcome(scene, key, fates),
-        reason: telling?.reason ?? null,
+        outcome,
+        reason: telling?.reason ?? (outcome === 'unknown' ? 'preemption' : null),
         pods: verdicts.map(({ name, fate }) => ({ name, fate })),
       };
     })

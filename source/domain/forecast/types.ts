@@ -12,7 +12,7 @@ export interface WorkloadForecast {
   /** "KIND NAMESPACE/NAME", as in the baseline. A pod without an owner has the kind Pod. */
   readonly key: string;
   readonly outcome: DrainOutcome;
-  /** A few words, such as "local volume". Null if all its pods move. */
+  /** A few words, such as "local volume". Null if all its pods move and the outcome is known. */
   readonly reason: string | null;
   /** Its pods on the node, named "NAMESPACE/NAME". */
   readonly pods: readonly { readonly name: string; readonly fate: PodFate }[];

@@ -20,4 +20,4 @@ export async function getWebFate(objects: readonly CoreObject[], away?: readonly
 }
 
 /** A title, the expected fate, the spec of web-0 on node a, and the rest of the cluster. */
-export type FateCase = readonly [string, string, object, ...CoreObject[]];
+export type FateCase = [string, string, object, ...CoreObject[]];

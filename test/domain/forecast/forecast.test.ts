@@ -77,6 +77,15 @@ describe('forecastDrain', () => {
     expect(await getWebFate(objects, ['b', 'c'])).toBe('stays: other nodes are unavailable');
   });
 
+  it('is unknown if one replica moves and the other may be preempted', async () => {
+    const objects = [pod('web-0', 'a'), pod('web-1', 'b', cores(3)), pod('x', 'a', { ...cores(3), priority: 1 })];
+    expect(forecastDrain(await placeOnTwoNodes(objects), 'a')[0]).toMatchObject({
+      outcome: 'unknown',
+      reason: 'preemption',
+      pods: [{ fate: 'moves' }],
+    });
+  });
+
   it('says that a cluster has only one node', async () => {
     const placement = await readPlacementOf([node('a'), pod('web', 'a')]);
     expect(forecastDrain(placement, 'a')).toMatchObject([{ outcome: 'down', reason: 'no other node' }]);
