@@ -32,8 +32,7 @@ export function readKubernetesReport(kubeconfig: string, limits: ApiRequestOptio
       storage.map(({ id }) => id),
     );
     return {
-      ...withVirtualMachines(buildDisruptionReport(core), instances, pods),
-      placement,
+      ...withVirtualMachines({ ...buildDisruptionReport(core), placement }, instances, pods),
       ...(storage.length > 0 && { storage }),
       ...(unchecked.length > 0 && { uncheckedStorage: unchecked }),
       ...(drivers.length > 0 && { drivers: drivers.map(({ name }) => name) }),

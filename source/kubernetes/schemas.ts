@@ -3,13 +3,7 @@ import { isIpAddress } from '../domain/address.ts';
 import { parseTimestamp } from '../domain/age.ts';
 import type { KubernetesMachine } from '../domain/kubernetes-nodes.ts';
 import type { LabelSelector } from '../domain/label-selector.ts';
-import type {
-  DisruptionBudget,
-  LabelledNode,
-  NodeSelectorTerm,
-  Pod,
-  Toleration,
-} from '../domain/preflight/disruptions.ts';
+import type { DisruptionBudget, LabelledNode, Pod } from '../domain/preflight/disruptions.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 
 /** Names and other short strings are sanitised because they are displayed. */
@@ -85,24 +79,6 @@ const taintsSchema = listSchema(
   z.object({ key: optionalStringSchema, value: optionalStringSchema, effect: optionalStringSchema }),
 );
 
-const tolerationsSchema = listSchema(
-  z
-    .object({
-      key: optionalStringSchema,
-      operator: optionalStringSchema,
-      value: optionalStringSchema,
-      effect: optionalStringSchema,
-    })
-    .transform(
-      ({ key, operator, value, effect }): Toleration => ({
-        key: key || null,
-        operator: operator || 'Equal',
-        value,
-        effect: effect || null,
-      }),
-    ),
-);
-
 const internalAddressesSchema = listSchema(z.object({ type: optionalStringSchema, address: oneLineSchema })).transform(
   (addresses) =>
     addresses.flatMap(({ type, address }) => (type === 'InternalIP' && isIpAddress(address) ? [address] : [])),
@@ -176,34 +152,6 @@ const requirementsSchema = listSchema(
   z.object({ key: z.string(), operator: z.string(), values: listSchema(z.string()) }),
 );
 
-const requiredNodesSchema = z.object({
-  nodeSelectorTerms: listSchema(z.object({ matchExpressions: requirementsSchema, matchFields: requirementsSchema })),
-});
-
-const podPlacementSchema = z.object({
-  nodeSelector: stringRecordSchema,
-  affinity: z
-    .object({
-      nodeAffinity: z
-        .object({ requiredDuringSchedulingIgnoredDuringExecution: requiredNodesSchema.nullish() })
-        .nullish(),
-    })
-    .nullish(),
-});
-
-/** The Gt and Lt operators are rare and are treated as satisfied, so that they raise no false warning. */
-function getNodeTerms({ nodeSelector, affinity }: z.output<typeof podPlacementSchema>): readonly NodeSelectorTerm[] {
-  const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
-  const withoutAffinity = Object.keys(nodeSelector).length > 0 ? [{ matchExpressions: [], matchFields: [] }] : [];
-  return (required ?? withoutAffinity).map(({ matchExpressions, matchFields }) => ({
-    labels: {
-      matchLabels: nodeSelector,
-      matchExpressions: matchExpressions.filter(({ operator }) => operator !== 'Gt' && operator !== 'Lt'),
-    },
-    fields: { matchLabels: {}, matchExpressions: matchFields },
-  }));
-}
-
 /** Parses one item of `GET /api/v1/pods`. */
 export const podSchema = z
   .object({
@@ -215,11 +163,10 @@ export const podSchema = z
       ownerReferences: ownerReferencesSchema,
       deletionTimestamp: z.string().nullish(),
     }),
-    spec: podPlacementSchema
-      .extend({
+    spec: z
+      .object({
         nodeName: oneLineSchema.nullish(),
         terminationGracePeriodSeconds: z.number().nullish(),
-        tolerations: tolerationsSchema,
       })
       .nullish(),
     status: z.object({ phase: oneLineSchema.nullish(), conditions: conditionsSchema }).nullish(),
@@ -227,7 +174,6 @@ export const podSchema = z
   .transform(({ metadata, spec, status }): Pod => {
     const controller = metadata.ownerReferences.find((owner) => owner.controller)?.kind ?? null;
     const graceSeconds = spec?.terminationGracePeriodSeconds ?? defaultGraceSeconds;
-    const nodeTerms = spec ? getNodeTerms(spec) : [];
     return {
       namespace: metadata.namespace,
       name: metadata.name,
@@ -238,8 +184,6 @@ export const podSchema = z
       isTerminating: Boolean(metadata.deletionTimestamp),
       isStatic: Object.hasOwn(metadata.annotations, mirrorPodAnnotation) || controller === 'Node',
       controller,
-      ...(spec?.tolerations.length ? { tolerations: spec.tolerations } : {}),
-      ...(nodeTerms.length > 0 && { nodeTerms }),
       ...(graceSeconds > defaultGraceSeconds && { graceSeconds }),
     };
   });

@@ -86,7 +86,6 @@ export const report = {
     },
   ],
   evictable: { ryzen: 2, intel: 1 },
-  places: { ryzen: { nodes: 0, stuck: 2 }, intel: { nodes: 1, stuck: 0 } },
   blocked: [
     { node: 'ryzen', pod: 'default/web-1', budget: 'default/web' },
     { node: 'intel', pod: 'default/web-2', budget: 'default/web' },

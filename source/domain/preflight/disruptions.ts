@@ -1,34 +1,5 @@
 import { type LabelSelector, matchesLabelSelector } from '../label-selector.ts';
-import type { BlockedEviction, KubernetesReport, PodDestinations, Taint } from './survey.ts';
-
-export interface Toleration {
-  /** A null key matches every taint. */
-  readonly key: string | null;
-  /** The operator is Exists or Equal. */
-  readonly operator: string;
-  readonly value: string;
-  /** A null effect matches every effect. */
-  readonly effect: string | null;
-}
-
-function isTaintCovered({ key, operator, value, effect }: Toleration, taint: Taint): boolean {
-  if (effect !== null && effect !== taint.effect) return false;
-  if (key === null) return operator === 'Exists';
-  return key === taint.key && (operator === 'Exists' || (operator === 'Equal' && value === taint.value));
-}
-
-/** Whether the scheduler may place a pod with these tolerations on a node with these taints. */
-export function isTolerated(taints: readonly Taint[], tolerations: readonly Toleration[]): boolean {
-  return taints
-    .filter(({ effect }) => effect !== 'PreferNoSchedule')
-    .every((taint) => tolerations.some((toleration) => isTaintCovered(toleration, taint)));
-}
-
-/** A node must match both selectors. The only field that Kubernetes supports is `metadata.name`. */
-export interface NodeSelectorTerm {
-  readonly labels: LabelSelector;
-  readonly fields: LabelSelector;
-}
+import type { BlockedEviction, KubernetesReport } from './survey.ts';
 
 /** This holds only the fields of a pod that matter for eviction. */
 export interface Pod {
@@ -44,9 +15,6 @@ export interface Pod {
   readonly isStatic: boolean;
   /** This is the kind of controller that would replace the pod, e.g. "ReplicaSet", or null if there is none. */
   readonly controller: string | null;
-  readonly tolerations?: readonly Toleration[];
-  /** A node must match one of these terms, which come from the node selector and required affinity, if any. */
-  readonly nodeTerms?: readonly NodeSelectorTerm[];
   /** This is `terminationGracePeriodSeconds`. It is set only if it is longer than the default. */
   readonly graceSeconds?: number;
 }
@@ -124,7 +92,6 @@ export function buildDisruptionReport({ nodes, pods, budgets }: KubernetesState)
       ...(isIrreversible && { isIrreversible }),
     });
   }
-  const places = computePodDestinations(nodes, evicted);
   const slow = evicted.flatMap(({ node, namespace, name, graceSeconds: seconds }) =>
     node === null || seconds === undefined ? [] : [{ node, pod: `${namespace}/${name}`, seconds }],
   );
@@ -134,7 +101,6 @@ export function buildDisruptionReport({ nodes, pods, budgets }: KubernetesState)
     blocked,
     ...(unmanaged.length > 0 && { unmanaged }),
     ...(slow.length > 0 && { slow }),
-    ...(places && { places }),
   };
 }
 
@@ -142,52 +108,5 @@ export type LabelledNode = KubernetesReport['nodes'][number] & {
   readonly labels?: Readonly<Record<string, string>>;
 };
 
-const isSchedulable = ({ ready, cordoned }: LabelledNode): boolean => ready && !cordoned;
-
-const isMatchingTerm = ({ name, labels = {} }: LabelledNode, term: NodeSelectorTerm): boolean =>
-  matchesLabelSelector(term.labels, labels) && matchesLabelSelector(term.fields, { 'metadata.name': name });
-
-function findEligibleNodes(
-  { tolerations = [], nodeTerms }: Pod,
-  schedulable: readonly LabelledNode[],
-): ReadonlySet<string> {
-  const fits = (node: LabelledNode): boolean =>
-    isTolerated(node.taints ?? [], tolerations) && (nodeTerms?.some((term) => isMatchingTerm(node, term)) ?? true);
-  return new Set(schedulable.filter(fits).map(({ name }) => name));
-}
-
-const countExcluding = (names: ReadonlySet<string>, name: string): number => names.size - (names.has(name) ? 1 : 0);
-
-/** Works out where each node's evicted `pods` can move. Returns null if no taint or selector restricts them. */
-function computePodDestinations(
-  nodes: readonly LabelledNode[],
-  pods: readonly Pod[],
-): Readonly<Record<string, PodDestinations>> | null {
-  const schedulable = nodes.filter(isSchedulable);
-  const isTainted = schedulable.some(({ taints = [] }) => taints.length > 0);
-  if (!isTainted && !pods.some(({ nodeTerms }) => nodeTerms)) return null;
-  // There may be thousands of pods, but most have the same tolerations and selectors.
-  const cache = new Map<string, ReadonlySet<string>>();
-  const getEligibleNodes = (pod: Pod): ReadonlySet<string> => {
-    const key = JSON.stringify([pod.tolerations, pod.nodeTerms]);
-    const names = cache.get(key) ?? findEligibleNodes(pod, schedulable);
-    cache.set(key, names);
-    return names;
-  };
-  const byNode = Map.groupBy(pods, ({ node }) => node ?? '');
-  const places = [...byNode].map(([name, own]): [string, PodDestinations] => {
-    const sets = [...new Set(own.map(getEligibleNodes))];
-    const stuck = own.filter((pod) => countExcluding(getEligibleNodes(pod), name) === 0).length;
-    const all = new Set(sets.flatMap((names) => [...names]));
-    return [name, { nodes: countExcluding(all, name), stuck }];
-  });
-  return Object.fromEntries(places);
-}
-
-/** Returns where the pods of a drained node can move. `name` is the node's Kubernetes name. */
-export function getPodDestinations({ nodes, evictable, places }: KubernetesReport, name: string): PodDestinations {
-  const reported = places?.[name];
-  if (reported) return reported;
-  const others = nodes.filter((node) => node.name !== name && isSchedulable(node)).length;
-  return { nodes: others, stuck: others === 0 ? (evictable[name] ?? 0) : 0 };
-}
+export const hasOtherOpenNode = ({ nodes }: KubernetesReport, node: string): boolean =>
+  nodes.some(({ name, ready, cordoned }) => name !== node && ready && !cordoned);

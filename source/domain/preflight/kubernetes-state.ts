@@ -4,7 +4,7 @@ import { checkKubernetesNode } from '../doctor/kubernetes.ts';
 import { getLastValue, type Loaded, loadingState } from '../loaded.ts';
 import type { KubernetesNode } from '../node.ts';
 import { markStaleIfSilent, type NodeLabel } from './answers.ts';
-import { getPodDestinations } from './disruptions.ts';
+import { hasOtherOpenNode } from './disruptions.ts';
 import { makeFinding } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
 import type { Finding, KubernetesReport } from './survey.ts';
@@ -35,18 +35,16 @@ export function filterNodesWithFinding<T extends Pick<NodePlan, 'address' | 'nam
   return nodes.filter((node) => addresses.has(node.address) || names.has(getKubernetesNodeName(input, node)));
 }
 
-/** Warns about pods that no other node can take, which stay down until this node is back. */
+/** Warns if no other node takes pods at all. The forecast tells of single workloads. */
 export function checkUnmovablePods(
   report: KubernetesReport,
   { name, address, kubernetes }: Readonly<Record<'name' | 'address' | 'kubernetes', string>>,
 ): readonly Finding[] {
-  const { stuck } = getPodDestinations(report, kubernetes);
+  const stuck = hasOtherOpenNode(report, kubernetes) ? 0 : (report.evictable[kubernetes] ?? 0);
   if (stuck === 0) return [];
   const isAlone = report.nodes.length === 1;
-  const reason = isAlone
-    ? 'there is no other node'
-    : 'every other node is cordoned, not Ready, tainted or not selected';
-  const remedy = isAlone ? '' : '; if that matters, uncordon a node, or change a toleration or node selector';
+  const reason = isAlone ? 'there is no other node' : 'every other node is cordoned or not Ready';
+  const remedy = isAlone ? '' : '; if that matters, uncordon a node';
   return [
     makeFinding(
       'warning',

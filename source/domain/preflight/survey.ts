@@ -2,6 +2,7 @@ import type { ConfigChangeStatus } from '../apply/change.ts';
 import type { DoctorFinding } from '../doctor/finding.ts';
 import type { PendingConfigKind } from '../drift/node-drift.ts';
 import type { Placement } from '../forecast/placement.ts';
+import type { NodeTaint } from '../forecast/types.ts';
 import type { HealthReport } from '../health/types.ts';
 import type { PastChange } from '../history.ts';
 import type { BootRecord } from '../installations.ts';
@@ -136,14 +137,6 @@ export interface BlockedEviction {
   readonly isIrreversible?: boolean;
 }
 
-/** This says where the pods of a drained node can move. */
-export interface PodDestinations {
-  /** This many other nodes can take at least one of the pods. */
-  readonly nodes: number;
-  /** This many pods fit on no other node. */
-  readonly stuck: number;
-}
-
 /** This is a running KubeVirt virtual machine. */
 export interface VirtualMachine {
   readonly namespace: string;
@@ -167,13 +160,6 @@ export interface UpgradeControllerObject {
   readonly isSuspended: boolean;
 }
 
-export interface Taint {
-  readonly key: string;
-  readonly value: string;
-  /** The effect is NoSchedule, PreferNoSchedule or NoExecute. */
-  readonly effect: string;
-}
-
 export interface KubernetesReport {
   /** What the forecast of a drain needs. */
   readonly placement?: Placement;
@@ -183,7 +169,7 @@ export interface KubernetesReport {
     readonly ready: boolean;
     /** These are the node's addresses within the cluster, if any. */
     readonly addresses?: readonly string[];
-    readonly taints?: readonly Taint[];
+    readonly taints?: readonly NodeTaint[];
     /** This is set if any volume is attached to the node. */
     readonly hasVolumes?: true;
   }[];
@@ -197,8 +183,6 @@ export interface KubernetesReport {
   readonly unmanaged?: readonly Pick<BlockedEviction, 'node' | 'pod'>[];
   /** These pods may take longer to stop than the default 30 seconds. */
   readonly slow?: readonly (Pick<BlockedEviction, 'node' | 'pod'> & { readonly seconds: number })[];
-  /** The keys are Kubernetes node names. This is omitted if no taint or selector restricts the pods. */
-  readonly places?: Readonly<Record<string, PodDestinations>>;
   /** These are the installed storage systems and database operators. An unreadable one has a `problem`. */
   readonly storage?: readonly StorageReading[];
   /** This is omitted if there is no such storage or if `unread.drivers` is set. */

@@ -1,6 +1,7 @@
 import { kubectlLine } from '../command-line.ts';
 import { formatNameList } from '../count-text.ts';
-import { getPodDestinations, type Pod } from './disruptions.ts';
+import { forecastDrain } from '../forecast/forecast.ts';
+import { hasOtherOpenNode, type Pod } from './disruptions.ts';
 import { makeFinding } from './finding.ts';
 import type { Finding, KubernetesReport, VirtualMachine } from './survey.ts';
 
@@ -37,16 +38,23 @@ export function withVirtualMachines(
   pods: readonly Pod[],
 ): KubernetesReport {
   const launchers = Map.groupBy(pods, ({ labels }) => labels['kubevirt.io/created-by']);
+  const { placement } = report;
+  const staying = new Set(
+    [...new Set(instances.map(({ node }) => node))]
+      .flatMap((node) => (placement ? forecastDrain(placement, node) : []))
+      .flatMap((workload) => workload.pods.flatMap(({ name, fate }) => (fate === 'stays' ? name : []))),
+  );
   const virtualMachines = instances
     .filter(({ node }) => node !== '')
     .map((instance): VirtualMachine => {
       const { namespace, name, uid, node } = instance;
+      const own = (launchers.get(uid) ?? []).map((pod) => `${pod.namespace}/${pod.name}`);
       return {
         namespace,
         name,
         node,
-        pods: (launchers.get(uid) ?? []).map((pod) => `${pod.namespace}/${pod.name}`),
-        onEviction: predictEviction(instance, getPodDestinations(report, node).nodes > 0),
+        pods: own,
+        onEviction: predictEviction(instance, hasOtherOpenNode(report, node) && !own.some((pod) => staying.has(pod))),
       };
     });
   if (virtualMachines.length === 0) return report;

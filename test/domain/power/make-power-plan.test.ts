@@ -177,10 +177,9 @@ describe('a reboot plan', () => {
     const kubernetes = ok({
       ...quietKubernetes(nodes),
       evictable: { 'cp-2': 5 },
-      places: { 'cp-2': { nodes: 0, stuck: 5 } },
+      nodes: quietKubernetes(nodes).nodes.map((node) => ({ ...node, cordoned: node.name !== 'cp-2' })),
     });
-    const stuck =
-      /^5 pods on cp-2 cannot run elsewhere: every other node is cordoned, not Ready, tainted or not selected$/;
+    const stuck = /^5 pods on cp-2 cannot run elsewhere: every other node is cordoned or not Ready$/;
     const summary = (task: PowerTask) =>
       check(planOf(task, ['10.0.0.2'], { nodes, cluster: { kubernetes } }), 'kubernetes').summary;
     expect(summary(drained)).toMatch(stuck);

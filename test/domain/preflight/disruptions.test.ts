@@ -3,8 +3,6 @@ import { describe, expect, it } from 'vitest';
 import {
   buildDisruptionReport,
   type DisruptionBudget,
-  getPodDestinations,
-  isTolerated,
   type Pod,
 } from '../../../source/domain/preflight/disruptions.ts';
 
@@ -46,41 +44,6 @@ const report = (pods: readonly Pod[], budgets: readonly DisruptionBudget[] = [])
 
 const isBlocked = (one: Partial<Pod>, ...budgets: readonly DisruptionBudget[]) =>
   report([pod(one)], budgets).blocked.length > 0;
-
-describe('where the pods of a drained node can go', () => {
-  const taints = [{ key: 'node-role.kubernetes.io/control-plane', value: '', effect: 'NoSchedule' }];
-  const toControlPlanes = [
-    { key: 'node-role.kubernetes.io/control-plane', operator: 'Exists', value: '', effect: 'NoSchedule' },
-  ];
-  const open = { cordoned: false, ready: true };
-  const controlPlanes = ['m1', 'm2'].map((name) => ({ name, ...open, taints }));
-  const placesWith = (workers: readonly string[], pods: readonly Pod[]) => {
-    const all = [...controlPlanes, ...workers.map((name) => ({ name, ...open }))];
-    return getPodDestinations(buildDisruptionReport({ nodes: all, pods, budgets: [] }), 'w1');
-  };
-  const own = pod({ node: 'w1' });
-
-  it('tainted control planes accept only pods that tolerate the taint', () => {
-    expect(placesWith(['w1'], [own])).toEqual({ nodes: 0, stuck: 1 });
-    expect(placesWith(['w1', 'w2'], [own])).toEqual({ nodes: 1, stuck: 0 });
-    const tolerant = { ...own, name: 'dns', tolerations: toControlPlanes };
-    expect(placesWith(['w1'], [own, tolerant])).toEqual({ nodes: 2, stuck: 1 });
-    expect(placesWith(['w1', 'w2'], [own, tolerant])).toEqual({ nodes: 3, stuck: 0 });
-  });
-
-  it.each([
-    ['the whole taint', { key: 'a', operator: 'Equal', value: 'b', effect: 'NoExecute' }, true],
-    ['another value', { key: 'a', operator: 'Equal', value: 'c', effect: null }, false],
-    ['another effect', { key: 'a', operator: 'Exists', value: '', effect: 'NoSchedule' }, false],
-    ['every effect', { key: 'a', operator: 'Exists', value: '', effect: null }, true],
-    ['everything', { key: null, operator: 'Exists', value: '', effect: null }, true],
-    ['another key', { key: 'b', operator: 'Exists', value: '', effect: null }, false],
-  ])('checks a taint against a toleration of %s', (_, toleration, expected) => {
-    const taint = { key: 'a', value: 'b', effect: 'NoExecute' };
-    expect(isTolerated([taint], [toleration])).toBe(expected);
-    expect(isTolerated([{ ...taint, effect: 'PreferNoSchedule' }], [])).toBe(true);
-  });
-});
 
 describe('what a drain evicts', () => {
   it.each([

@@ -25,12 +25,11 @@ it('reports how many pods will be evicted', () => {
 });
 
 it('warns for pods that no other node can take', () => {
-  const places = { ryzen: { nodes: 2, stuck: 0 }, intel: { nodes: 0, stuck: 8 } };
-  expect(said(check({ kubernetes: ok({ ...report, places }) }))).toEqual([
-    'warning',
-    'warning: 8 pods on intel cannot run elsewhere: every other node is cordoned, not Ready, tainted or not selected [192.168.1.102]',
-  ]);
-  const alone = { ...report, places, nodes: report.nodes.filter(({ name }) => name === 'intel') };
+  const nodes = report.nodes.map((node) => ({ ...node, cordoned: node.name !== 'intel' }));
+  expect(said(check({ kubernetes: ok({ ...report, nodes }) })).join()).toContain(
+    'on intel cannot run elsewhere: every other node is cordoned or not Ready',
+  );
+  const alone = { ...report, nodes: report.nodes.filter(({ name }) => name === 'intel') };
   expect(said(check({ kubernetes: ok(alone) })).join()).toContain('elsewhere: there is no other node');
 });
 
