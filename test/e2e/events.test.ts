@@ -152,7 +152,6 @@ const readings = [
   'get identity',
   'get kubeletspec',
   'get nodestatus',
-  'get extensions',
   'get etcdmember',
   'get cpustat',
   'get members',

@@ -2,7 +2,7 @@ import type { DrainForecast } from './types.ts';
 
 /** The pods of a drain by name, in the order of least harm. Any other pod leaves between `spare` and `last`. */
 export interface DrainOrder {
-  /** These move, and other replicas serve meanwhile. */
+  /** These may move, and other replicas serve meanwhile. */
   readonly spare: readonly string[];
   /** These may have nowhere to go, so they run until the others have shown that the returned nodes work. */
   readonly last: readonly string[];
@@ -47,7 +47,10 @@ export function planDrainOrder(forecast: DrainForecast, { held, withClaims }: St
       servesVolumes: held.includes(name) && !withClaims.includes(name),
     })),
   );
-  const last = pods.filter(({ fate, servesVolumes }) => fate !== 'moves' || servesVolumes);
+  // Trying costs a spare replica nothing, and an operator's pods would otherwise never test the new version.
+  const last = pods.filter(
+    ({ fate, isSpare, servesVolumes }) => servesVolumes || !(fate === 'moves' || (fate === 'unknown' && isSpare)),
+  );
   const staying = last.filter(
     ({ fate, hasClaims, servesVolumes }) => !servesVolumes && !(fate === 'unknown' && hasClaims),
   );

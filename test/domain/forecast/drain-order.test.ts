@@ -6,24 +6,24 @@ const order = (fates: Record<string, PodFate>, withClaims: string[] = [], held: 
   planDrainOrder(
     Object.entries(fates).map(([name, fate]) => ({
       key: name,
-      outcome: 'keeps running',
+      outcome: name === 'single' ? 'unknown' : 'keeps running',
       reason: null,
       pods: [{ name, fate }],
     })),
     { withClaims, held },
   );
 
-it('a spare replica goes first only if it is sure to move', () => {
-  const rest = ['b', 'c', 'd'];
-  expect(order({ a: 'moves', b: 'stays', c: 'unknown', d: 'lost' })).toEqual({
-    spare: ['a'],
+it('a spare replica goes first unless it cannot move, and a single one last unless it surely can', () => {
+  const rest = ['b', 'd', 'single'];
+  expect(order({ a: 'moves', b: 'stays', c: 'unknown', d: 'lost', single: 'unknown' })).toEqual({
+    spare: ['a', 'c'],
     last: rest,
     deferrable: rest,
   });
 });
 
 it('a pod whose volume may move is not left to talosctl', () => {
-  expect(order({ a: 'unknown', b: 'stays' }, ['a', 'b']).deferrable).toEqual(['b']);
+  expect(order({ single: 'unknown', b: 'stays' }, ['single', 'b']).deferrable).toEqual(['b']);
 });
 
 it('a pod that serves volumes goes last, and stays as long as a pod with a volume does', () => {
