@@ -117,6 +117,7 @@ describe('resolveSettings', () => {
           "installerImage": null,
           "order": "controlplanes-first",
           "patience": 300,
+          "podWatchTime": 120,
           "releases": [],
           "soak": 0,
           "steadyTime": 30,

@@ -63,10 +63,16 @@ export function isComparisonDue(run: RunState, moment: ComparisonMoment): boolea
   );
 }
 
-/** The watch comes once in an upgrade: after a drain, or before the start if the run does not drain the node. */
+/**
+ * The watch comes once in an upgrade, before the second node or, as control planes may take no pods, the second of its role.
+ * It follows the drain, or precedes the start if the run does not drain the node.
+ */
 export function isPodWatchDue(run: RunState, moment: ComparisonMoment): boolean {
   const lastMoment = getCurrentStep(run)?.nodeState.before?.isDrainedFirst ? 'drained' : 'start';
-  return run.action === 'upgrade' && run.podWatch !== 'done' && moment === lastMoment;
+  const returned = listReturnedNodes(run, false);
+  const alike = returned.filter(({ node }) => node.role === getCurrentStep(run)?.node.role);
+  const isSecond = returned.length === 1 || alike.length === 1;
+  return isSecond && run.action === 'upgrade' && run.podWatch !== 'done' && moment === lastMoment;
 }
 
 /** The nodes whose pods may have nowhere to go at this moment, and what was forecast for them. */
