@@ -72,7 +72,7 @@ function shouldRecheckApiServers(now: ClusterState, before: ClusterState): boole
     const status = node?.contact.state === 'answering' ? getLastValue(node.facts.machineStatus) : null;
     // Listing containers is costly, and must not follow every health check that times out.
     if (!now.isStruggling) return status;
-    return `${status?.stage === 'running'} ${status?.unmetConditions.some(({ name }) => name === 'staticPods')}`;
+    return status?.stage === 'running' && status.unmetConditions.some(({ name }) => name === 'staticPods');
   };
   return (
     now.nodes !== before.nodes &&

@@ -1,7 +1,10 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { measureUpgrade } from '../../helpers/measure-upgrade.ts';
 
 it('the wizard upgrades three overloaded nodes within the budget, with no key but the confirmations', async () => {
+  // The jitter of retries would change the count from run to run.
+  const random = vi.spyOn(Math, 'random').mockReturnValue(0.5);
+  onTestFinished(() => random.mockRestore());
   const { state, figures, calls } = await measureUpgrade({ faults: [{ name: 'overloaded', node: null }], seed: 2 });
   expect(figures).toMatchObject({ pauses: [], wasQuorumLost: false });
   expect(state).toMatchObject({ outcome: 'complete', finalProblems: [] });

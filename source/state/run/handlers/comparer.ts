@@ -70,6 +70,7 @@ export class Comparer {
   readonly #options: HandlerOptions;
   readonly #planes: ControlPlaneReader;
   #machines = noMachineReadings;
+  #hasHardware = false;
   /** How often the hardware has been read, and when last. */
   #hardware = { round: 0, at: Number.NEGATIVE_INFINITY };
   #verification: { readonly key: string; readonly patience: Patience | null } = { key: '', patience: null };
@@ -113,11 +114,17 @@ export class Comparer {
     if (signal.aborted) return;
     if (services) feed.note('services', services.values);
     this.#machines = machines;
+    this.#hasHardware ||= isFull;
     if (isFull) this.#hardware = { round, at: now() };
   }
 
   #isHardwareOld(): boolean {
     return this.#options.now() - this.#hardware.at >= stretchInterval(this.#options.cluster, hardwareIntervalMs);
+  }
+
+  /** On a struggling cluster, the first reading comes when all else is fine. */
+  #canWaitWithHardware(): boolean {
+    return this.#options.cluster.getState().isStruggling === true && !this.#hasHardware;
   }
 
   /** A drain is about pods, and the machines were read just before it. */
@@ -244,8 +251,9 @@ export class Comparer {
     const { now, steadyMs, patienceMs } = this.#options;
     const last = this.#verification.key === key ? this.#verification.patience : null;
     if (last === null) [this.#machines, this.#hardware] = [noMachineReadings, { ...this.#hardware, at: now() }];
+    this.#hasHardware &&= last !== null;
     const mayEnd = (last?.steadyMs == null ? 0 : last.steadyMs + now() - last.lastDate) >= steadyMs;
-    const isFull = mayEnd || (last?.steadyMs == null && this.#isHardwareOld());
+    const isFull = mayEnd || (last?.steadyMs == null && this.#isHardwareOld() && !this.#canWaitWithHardware());
     const input = await this.#readInput(run, 'verify', isFull, signal);
     if (signal.aborted) return { state: 'starting', problems: [] };
     const { comparison, patience } = trackPatience(

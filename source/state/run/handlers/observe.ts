@@ -106,10 +106,12 @@ async function readFacts(
     feed.note(fact, values);
     return values.get(address);
   }
+  const unread: ObservedFacts = { member: isMember ? 'not known' : null };
+  if (cluster.getState().isStruggling && isEnough(unread)) return unread;
   const boot = Promise.all([
     known?.version ?? read('version'),
     known?.bootId ?? client.readBootId(address, via).then(({ values }) => values.get(address)),
-  ]).then(([version, bootId]): ObservedFacts => ({ version, bootId, member: isMember ? 'not known' : null }));
+  ]).then(([version, bootId]): ObservedFacts => ({ ...unread, version, bootId }));
   if (cluster.getState().isStruggling && isEnough(await boot)) return boot;
   const [{ version, bootId }, extensions, services, kubernetes, member, configuration] = await Promise.all([
     boot,
@@ -184,7 +186,10 @@ export async function observeRunNode(
   feed.note('machineStatus', first.reading.values);
   const slowVia = { ...via, timeoutMs: defaultCallTimeoutMs, signal };
   const machineStatus = first.reading.values.get(address);
-  const isEnough = (facts: ObservedFacts): boolean => isVerdictFarOff(run, { ...facts, machineStatus });
+  const isEnough = (facts: ObservedFacts): boolean =>
+    // Only its boot id proves that a running node has not rebooted.
+    (facts.bootId !== undefined || machineStatus?.stage !== 'running') &&
+    isVerdictFarOff(run, { ...facts, machineStatus });
   const current = await completeReading(run, last, machineStatus, options, (known) =>
     readFacts(options, node, { before, isMember, known }, isEnough, slowVia),
   );
