@@ -53,6 +53,8 @@ const minDistantNodeMs = 100;
 
 /** Emulated machines need 2 s for a `get` from three nodes, and ordinary ones a tenth of that. */
 const minSlowGetMs = 1000;
+/** Slow machines respond sooner once they are spared, which must not end that. */
+const maxRecoveredGetMs = 500;
 /** The first calls are also slow if this computer is busy starting. */
 const minGetsToJudge = 5;
 
@@ -72,11 +74,23 @@ const getWeight = ({ command, nodes }: PacedCall): number => (command[0] === 'ge
 
 const getKey = ({ command, nodes }: PacedCall): string => `${command.slice(0, 2)} ${nodes.length === 1 ? nodes : ''}`;
 
+function createSlownessJudge() {
+  const gets = createRollingMedian();
+  let count = 0;
+  let isSlow = false;
+  return {
+    isSlow: (): boolean => isSlow,
+    noteGet(ms: number): void {
+      gets.note(ms);
+      isSlow = ++count >= minGetsToJudge && gets.value() > (isSlow ? maxRecoveredGetMs : minSlowGetMs);
+    },
+  };
+}
+
 /** @param minTimeoutMs - `poll.probeTimeout` */
 export function createReadPace(minTimeoutMs: number): ReadPace {
   const typical = createRollingMedian();
-  const gets = createRollingMedian();
-  let getCount = 0;
+  const { isSlow, noteGet } = createSlownessJudge();
   const calls: ReturnType<ReadPace['listRecentCalls']>[number][] = [];
   const perNode = createRollingMedian();
   const latencies = new Map<string, number>();
@@ -107,8 +121,6 @@ export function createReadPace(minTimeoutMs: number): ReadPace {
     responding.delete(String(call.nodes));
   }
 
-  const isSlow = (): boolean => getCount >= minGetsToJudge && gets.value() > minSlowGetMs;
-
   function listRecentCalls() {
     while (calls[0] && calls[0].at <= performance.now() - minuteMs) calls.shift();
     return calls;
@@ -128,10 +140,7 @@ export function createReadPace(minTimeoutMs: number): ReadPace {
       if (exitCode !== 0 || call.timeoutMs > Math.max(minTimeoutMs, maxMeasuredTimeoutMs)) return;
       const ms = durationMs / getWeight(call);
       typical.note(ms);
-      if (call.command[0] === 'get') {
-        gets.note(ms);
-        getCount++;
-      }
+      if (call.command[0] === 'get') noteGet(ms);
       if (getWeight(call) >= 4) perNode.note(durationMs / nodes.length);
       for (const node of nodes) {
         responding.add(node);

@@ -47,6 +47,7 @@ const partKindsByPriority = [
   'nodes',
   'role',
   'talos',
+  'paused',
   'kubernetes',
   'context',
   'jump host',
@@ -194,7 +195,6 @@ function buildHeaderParts(state: ClusterState, isConnecting: boolean, health: He
   const late = selectClusterDataAge(state);
   const expiry = describeExpiry(state.certificateNotAfter, state.clock);
   const endpoint = state.endpoint && `via ${state.endpoint}${selectIsVirtualEndpoint(state) ? ' (virtual)' : ''}`;
-  const paused = state.isStruggling ? 'graphs paused' : null;
   const { jump } = state;
   const notices = selectReleaseNotices(state);
   return [
@@ -209,7 +209,8 @@ function buildHeaderParts(state: ClusterState, isConnecting: boolean, health: He
     ...optionalPart('read-only', 'right', state.readOnly ? 'read-only' : null),
     ...optionalPart('role', 'right', limitedRolesText(state.roles)),
     ...optionalPart('certificate', 'right', expiry && `cert ${expiry}`),
-    ...optionalPart('lateness', 'right', late ? `data ${late} old` : paused),
+    ...optionalPart('lateness', 'right', late && `data ${late} old`),
+    ...optionalPart('paused', 'right', state.isStruggling ? 'graphs paused' : null),
     ...(isConnecting
       ? optionalPart('health', 'right', 'connecting')
       : [...etcdParts(selectEtcd(state), selectEtcdDoubt(state)), ...healthParts(state, health)]),

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getLastList, getLastValue } from '../../../source/domain/loaded.ts';
 import { abortableDelay } from '../../../source/state/pause.ts';
 import { createEventLineParser, parseEventNews } from '../../../source/talosctl/parse/events.ts';
+import { createReadPace } from '../../../source/talosctl/read-pace.ts';
 import type { StreamCall } from '../../../source/talosctl/runner.ts';
 import { addresses, type FeedLab, type FeedLabOptions, standardPoll, startLab } from '../../helpers/feed-lab.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
@@ -127,6 +128,17 @@ describe('on a struggling cluster', () => {
     await pass(120_000);
     expect((await listCalls(20_000, lab.feed.refresh)).join()).toContain('cpustat');
   });
+});
+
+it('a slow cluster counts as slow until it is clearly quick again', () => {
+  const pace = createReadPace(5000);
+  const call = { command: ['get', 'links'], nodes: [intel], endpoint: intel, timeoutMs: 5000 };
+  const verdicts = [800, 2000, 800, 200].map((durationMs) => {
+    for (let count = 0; count < 15; count++)
+      pace.record(call, { stdout: '', stderr: '', exitCode: 0, failure: null, durationMs });
+    return pace.isSlow();
+  });
+  expect(verdicts).toEqual([false, true, true, false]);
 });
 
 describe('an endpoint', () => {
