@@ -46,6 +46,8 @@ it.concurrent('upgrades three nodes with healthy storage without an override, an
   expect(
     lab
       .events()
+      // A workload may be seen back at any moment of the wait.
+      .filter((type) => type !== 'availability')
       .join()
       .match(/storage awaited,storage whole/g),
   ).toHaveLength(2);
