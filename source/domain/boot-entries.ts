@@ -21,7 +21,11 @@ export function identifyDefaultEntry(entry: string, booted: string | null): stri
 
 /** Names the running installation so that it cannot be taken for the default one. */
 export const describeRunningEntry = (running: string, defaultEntry: string): string =>
-  isBootEntryName(defaultEntry) ? 'the current image' : running;
+  isBootEntryName(defaultEntry) || defaultEntry === running ? 'the current image' : running;
+
+/** The firmware keeps the default if a newer disk image is flashed, which is likelier than a downgrade. */
+export const isLikelyFlashed = (defaultEntry: string, running: string): boolean =>
+  compareVersions(getBootEntryVersion(defaultEntry), running) < 0;
 
 interface ReportedBoot {
   readonly secureBoot: boolean;

@@ -7,7 +7,12 @@ import type { NodeRecord } from './node.ts';
 /** Describes what a command or a Kubernetes request does. */
 export type AuditedOperation =
   /** `version` is the image's tag, or null if the tag is not a version. */
-  | { readonly kind: 'upgrade'; readonly version: string | null; readonly schematic?: string }
+  | {
+      readonly kind: 'upgrade';
+      readonly version: string | null;
+      readonly schematic?: string;
+      readonly isNotInstalled?: true;
+    }
   /** With `keepsConfiguration`, the machine rejoins without needing a new configuration. */
   | { readonly kind: 'reset'; readonly wipesEtcd: boolean; readonly keepsConfiguration: boolean }
   /** `mode` is talosctl's, e.g. "try". A trial reverts after `trialMs`. For `summary`, see `AuditLine`. */
@@ -68,7 +73,20 @@ export const auditOutcomes = {
   done: 'done',
   exited: (code: number): string => `exit code ${code}`,
   notStarted: (reason: string): string => `not started: ${reason}`,
+  notInstalled: (outcome: string): string => `${outcome}, nothing installed`,
 } as const;
+
+const isNothingInstalled = (outcome: string): boolean =>
+  outcome.startsWith(auditOutcomes.notStarted('')) || outcome.endsWith(auditOutcomes.notInstalled(''));
+
+/** A step that is refused logs no start, so its outcome must not be taken for that of an earlier attempt. */
+const isLaterRefusal = ({ endedAt }: PastChange, { outcome }: AuditLine): boolean =>
+  endedAt !== null && outcome.startsWith(auditOutcomes.notStarted(''));
+
+function withOutcome(change: PastChange, { at, outcome }: AuditLine): PastChange {
+  const ended = { ...change, endedAt: at, end: parseOutcome(outcome) };
+  return ended.kind === 'upgrade' && isNothingInstalled(outcome) ? { ...ended, isNotInstalled: true } : ended;
+}
 
 function parseOutcome(outcome: string): PastChange['end'] {
   if (outcome === auditOutcomes.done || outcome === auditOutcomes.exited(0)) return 'succeeded';
@@ -218,7 +236,7 @@ export function listPastChanges(lines: readonly AuditLine[], cluster: ClusterSel
       const parsed = parseKubernetesRequest(line.what) ?? parseCommand(line);
       startIndexes.set(command, changes.length);
       changes.push({ ...parsed, at, endedAt: null, end: 'unknown', node, machine, clusterKey });
-    } else if (change) changes[index] = { ...change, endedAt: at, end: parseOutcome(line.outcome) };
+    } else if (change && !isLaterRefusal(change, line)) changes[index] = withOutcome(change, line);
   }
   return changes;
 }

@@ -1,12 +1,16 @@
 import { getBootEntryVersion } from './boot-entries.ts';
 import { hourMs } from './duration.ts';
 import type { PastChange } from './history.ts';
+import { isAtLeastMinor } from './minor-versions.ts';
 import { compareVersions } from './versions.ts';
 
 /*
  * A disk holds up to two installations of Talos, and the boot loader's default is one of them. A rollback makes the other one
  * the default and reboots (docs/dev/talos.md, "Boot entries").
  */
+
+/** An older Talos reboots by itself after every installation. */
+export const canInstallWithoutReboot = (version: string): boolean => isAtLeastMinor('1.13', version) !== false;
 
 export interface BootRecord {
   readonly at: number;
@@ -23,7 +27,7 @@ interface CurrentBoot extends BootRecord {
 export interface UnbootedUpgrade {
   readonly version: string;
   readonly at: number;
-  readonly hasFailed: boolean;
+  readonly end: PastChange['end'];
   /** The times at which the machine has booted since. */
   readonly boots: readonly number[];
 }
@@ -44,16 +48,16 @@ const initialReplayState: ReplayState = { running: null, other: null, upgrade: n
 const sameBootToleranceMs = 60_000;
 
 function replayChange(state: ReplayState, change: PastChange): ReplayState {
-  const hasFailed = change.end === 'failed';
   if (change.kind === 'upgrade') {
-    const { version, at } = change;
+    const { version, at, end } = change;
     // An upgrade that did not succeed may or may not have replaced the other installation.
-    const other = change.end === 'succeeded' ? version : null;
+    const other = end === 'succeeded' ? version : null;
+    if (change.isNotInstalled) return { ...state, other };
     // If the previous upgrade was never observed to boot, the running version is unknown.
-    const running = state.upgrade && !state.upgrade.hasFailed ? null : state.running;
-    return { running, other, upgrade: version === null ? null : { version, at, hasFailed, boots: [] } };
+    const running = state.upgrade && state.upgrade.end !== 'failed' ? null : state.running;
+    return { running, other, upgrade: version === null ? null : { version, at, end, boots: [] } };
   }
-  if (hasFailed) return state;
+  if (change.end === 'failed') return state;
   if (change.kind === 'rollback') return { ...state, upgrade: null };
   const isWiped = change.kind === 'install' || (change.kind === 'reset' && !change.keepsConfiguration);
   return isWiped ? initialReplayState : state;
@@ -103,15 +107,16 @@ export interface NextBootVersion {
   /**
    * - `did not boot`: the version is the default, but the machine came back without it.
    * - `installed`: it awaits its first boot.
+   * - `perhaps installed`: its upgrade was interrupted in this boot, and the default cannot be read.
    * - `either`: it is the default, and no record shows why. It may even be gone, as the default survives flashing the disk.
    * - `default unknown`: it did not boot, and the default cannot be read.
    */
-  readonly state: 'did not boot' | 'installed' | 'either' | 'default unknown';
+  readonly state: 'did not boot' | 'installed' | 'perhaps installed' | 'either' | 'default unknown';
 }
 
 /** Checks that the machine has booted exactly once since the upgrade. A second boot shows that the default works. */
-function isFirstBootAfter({ at, hasFailed, boots: [first, second] }: UnbootedUpgrade): boolean {
-  return first !== undefined && second === undefined && first - at < (hasFailed ? hourMs : 24 * hourMs);
+function isFirstBootAfter({ at, end, boots: [first, second] }: UnbootedUpgrade): boolean {
+  return first !== undefined && second === undefined && first - at < (end === 'failed' ? hourMs : 24 * hourMs);
 }
 
 /** `defaultVersion` comes from `identifyDefaultEntry`, and is null if it is unknown. */
@@ -121,6 +126,8 @@ export function predictNextBoot(
   { upgrade }: DiskInstallations,
 ): NextBootVersion | null {
   if (defaultVersion === null) {
+    if (upgrade?.boots.length === 0 && upgrade.end !== 'succeeded' && canInstallWithoutReboot(running))
+      return { version: upgrade.version, state: 'perhaps installed' };
     const isUnresolved = upgrade !== null && compareVersions(upgrade.version, running) > 0 && isFirstBootAfter(upgrade);
     return isUnresolved ? { version: upgrade.version, state: 'default unknown' } : null;
   }

@@ -62,6 +62,8 @@ export interface InstallAction {
   readonly at: number;
   readonly node: string;
   readonly install: string | null;
+  /** The installer runs from this time until `at`. */
+  readonly startedAt?: number;
 }
 
 /** A machine goes down and boots. The times are in ms after `at`. */

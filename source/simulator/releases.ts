@@ -35,21 +35,31 @@ export function getMachineReleases(
     .reduce((now, event) => ('install' in event ? applyInstall(now, event, posted) : applyBoot(now, event)), declared);
 }
 
+export const hasRunningInstaller = (
+  { address }: SimulatedNode,
+  actions: readonly RecordedAction[],
+  now: number,
+): boolean => actions.some((one) => 'startedAt' in one && one.node === address && one.startedAt <= now && now < one.at);
+
 function applyInstall(
   releases: MachineReleases,
   { install }: InstallAction,
   posted: readonly SchematicAction[],
 ): MachineReleases {
-  const { running, before, next } = releases;
-  if (install !== null) return { ...releases, next: getImageRelease(install, running, posted) };
+  const { running, before, next, kept } = releases;
+  // An installation keeps the default and replaces the other release, even if that runs.
+  if (install !== null)
+    return { ...releases, next: getImageRelease(install, running, posted), ...(next && { kept: next }) };
+  if (kept && next) return { ...releases, next: kept, kept: next };
   // A rollback boots the other release on the disk. If an install is pending, that is the release running now.
   return next ? { running, before: next, next: null } : { ...releases, next: before };
 }
 
 function applyBoot(
-  { running, before, next }: MachineReleases,
+  { running: last, before, next, kept }: MachineReleases,
   { outcome }: { readonly outcome: RebootOutcome },
 ): MachineReleases {
+  const running = kept ?? last;
   if (!next) return { running, before, next };
   if (outcome === 'old chosen') return { running, before: next, next };
   if (outcome === 'rolled back') return { running, before: next, next: null };

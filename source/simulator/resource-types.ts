@@ -53,6 +53,7 @@ const listedTypeRecords: readonly string[] = [
 /** These types were not recorded, so the simulated `get rd` does not list them. */
 const unlistedTypeRecords: readonly string[] = [
   'BootedEntries.talos.dev|BootedEntry|runtime|bootedentry be bes|Booted Entry={.bootedEntry}',
+  'ServicePIDs.runtime.talos.dev|ServicePID|runtime|servicepid spid spids|PID={.pid}',
   'DNSUpstreams.net.talos.dev|DNSUpstream|network||Healthy={.healthy};Address={.addr}',
   'EtcFileStatuses.files.talos.dev|EtcFileStatus|files||',
   'ImageFactorySchematics.runtime.talos.dev|ImageFactorySchematic|runtime||',

@@ -6,6 +6,7 @@ import { formatProcCmdline } from './kernel.ts';
 import { getFactorySchematicSpec, getNodeConfigurationText } from './machine-configuration.ts';
 import { networkResourceBuilders } from './network-resources.ts';
 import { findFaultIntervals } from './periods.ts';
+import { hasRunningInstaller } from './releases.ts';
 import {
   buildCpuStatResource,
   buildExtensionStatuses,
@@ -102,6 +103,10 @@ const resourceBuildersByType: ResourceBuildersByType = {
     state.installed.bootedWithUki
       ? [buildUnchangedResource(state, 'bootedentry', { bootedEntry: `talos-${state.node.talosVersion}.efi` })]
       : [],
+  servicepids: (state, { actions, now }) =>
+    Object.entries({ machined: 1, ...(hasRunningInstaller(state.node, actions, now) && { installer: 886 }) }).map(
+      ([id, pid]) => buildUnchangedResource(state, id, { pid }),
+    ),
   securitystates: (state) => [buildSecurityState(state)],
   kernelcmdlines: (state, world) => [
     buildUnchangedResource(state, 'cmdline', { cmdline: formatProcCmdline(world, state) }),
@@ -129,6 +134,7 @@ const firstMinorByType: Readonly<Record<string, number>> = {
   bootedentries: 11,
   kernelcmdlines: 11,
   oomactions: 12,
+  servicepids: 13,
   imagefactoryschematics: 14,
 };
 

@@ -27,6 +27,8 @@ export interface MachineReleases {
   readonly running: InstalledRelease;
   readonly before: InstalledRelease | null;
   readonly next: InstalledRelease | null;
+  /** After a second installation in one boot, the disk has this release in place of the running one. */
+  readonly kept?: InstalledRelease;
 }
 
 export interface ServiceEvent {

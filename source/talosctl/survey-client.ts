@@ -4,7 +4,12 @@ import type { Loaded } from '../domain/loaded.ts';
 import type { MachineConfigSummary, NodeSurvey, NodeSurveyKey } from '../domain/preflight/survey.ts';
 import { AppError } from '../text/errors.ts';
 import { splitResponseByNode } from './attribute-response.ts';
-import { defaultBootEfiVarPath, parseDefaultBootEntry, readBootedEntry } from './parse/boot-entries.ts';
+import {
+  defaultBootEfiVarPath,
+  parseDefaultBootEntry,
+  readBootedEntry,
+  readIsInstalling,
+} from './parse/boot-entries.ts';
 import { readPciDevices } from './parse/hardware.ts';
 import { type PrintedConfiguration, parseMachineConfigurations } from './parse/machine-configuration.ts';
 import { readLinks } from './parse/network.ts';
@@ -114,6 +119,7 @@ const procCmdlineReader: Reader<readonly string[]> = {
 };
 
 const clusterIdReader = resourceReader('info', readClusterId);
+const installerReader = resourceReader('servicepids', readIsInstalling);
 
 /**
  * Before 1.13, talosctl treats `-` as a file name in the working directory rather than as stdout, so it is given an
@@ -146,6 +152,8 @@ export interface SurveyClient {
     via: RequestOptions,
   ): Promise<Reading<SurveyValues[K]>>;
   readClusterId(node: string, via: RequestOptions): Promise<Reading<string>>;
+  /** Needs Talos 1.13. */
+  readIsInstalling(node: string, via: RequestOptions): Promise<Reading<boolean>>;
   /** Reads the admin kubeconfig. It contains secrets, so never show, log or save it. */
   readKubeconfig(node: string, output: KubeconfigOutput, via: RequestOptions): Promise<Reading<string>>;
   /**
@@ -255,6 +263,7 @@ export function createSurveyClient({ runner, read, readIndividually, refusal }: 
   return {
     readSurvey: (fact, nodes, via) => twoStepReaders[fact]?.(nodes, via) ?? readSurvey(fact, nodes, via),
     readClusterId: (node, via) => read(clusterIdReader, [node], via),
+    readIsInstalling: (node, via) => read(installerReader, [node], via),
     getApiServerPort: (node) => ports.get(node),
     readKubeconfig,
     pullImage,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { PastChange } from '../../source/domain/history.ts';
+import { auditOutcomes, listPastChanges, type PastChange } from '../../source/domain/history.ts';
 import { inferInstallations, predictNextBoot } from '../../source/domain/installations.ts';
 import { buildPowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { PowerTask } from '../../source/domain/power/types.ts';
@@ -121,6 +121,43 @@ describe('a plan', () => {
     expect(said(planOf({ kind: 'rollback' }, inputWith(running, upgrade(-30, newer), rollback(-2))))).toContain(
       'warning: this rollback goes forward: intel runs v1.13.1, and its other installation is v1.13.3',
     );
+  });
+});
+
+describe('a new upgrade of a node that has not rebooted since the last one', () => {
+  const notInstalled = { outcome: auditOutcomes.notInstalled(failed.outcome) };
+  const refused = { outcome: auditOutcomes.notStarted('no quorum') };
+
+  it.each<[string, string | null, readonly PastChange[], string | undefined]>([
+    ['installed', newer, [upgrade(5, newer, failed)], 'blocked'],
+    ['installed from another computer', newer, [], 'blocked'],
+    ['flashed with a newer image', older, [], 'warning'],
+    ['still the default', running, [upgrade(5, newer, failed)], undefined],
+    ['GRUB, interrupted', null, [upgrade(5, newer, failed)], 'blocked'],
+    ['GRUB, without a result', null, [upgrade(5, newer, { outcome: 'its result is unknown' })], 'blocked'],
+    ['GRUB, interrupted, then failed', null, [upgrade(5, newer, failed), upgrade(6, newer, notInstalled)], 'blocked'],
+    ['GRUB, nothing installed', null, [upgrade(5, newer, notInstalled)], undefined],
+    ['GRUB, never started', null, [upgrade(5, newer, refused)], undefined],
+    ['GRUB, upgraded, with a clock that is behind', null, [upgrade(5, running)], undefined],
+  ])('%s', (_, entry, changes, status) => {
+    expect(checkNextBoot(inputWith(entry, ...changes), homelabNode('intel'), 'intel', newer)[0]?.status).toBe(status);
+  });
+
+  it('allows the reboot that it asks for', () => {
+    const input = inputWith(null, upgrade(5, newer, failed));
+    expect(checkNextBoot(input, homelabNode('intel'), 'intel', newer)[0]?.remedy).toContain('talos-tui reboot intel');
+    expect(checkNextBoot(input, homelabNode('intel'), 'intel')[0]?.status).toBe('warning');
+  });
+
+  it('is safe before Talos 1.13', () => {
+    expect(predictNextBoot('v1.12.9', null, known([upgrade(5, newer, failed)]))).toBeNull();
+  });
+
+  it('remembers the interruption after a later attempt was refused', () => {
+    const line = { at: at(5), cluster: 'lab', node: address, what: ['talosctl', 'upgrade', '--image', `a:${newer}`] };
+    const lines = [{ outcome: auditOutcomes.begun }, failed, refused].map((end) => ({ ...line, ...end }));
+    const changes = listPastChanges(lines, { clusterKey: null, names: ['lab'] });
+    expect(predictNextBoot(running, null, known(changes))?.state).toBe('perhaps installed');
   });
 });
 

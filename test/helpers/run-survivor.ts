@@ -216,10 +216,10 @@ async function mend(user: RunDriver, terminal: Terminal, condition: NodeConditio
       await user.choose('U', 'uncordon');
       break;
     case 'installed, not rebooted':
+    case 'perhaps installed':
       user.key('b');
       break;
     case 'untouched':
-    case 'perhaps installed':
       user.key('r');
       break;
     default:

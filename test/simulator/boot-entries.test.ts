@@ -51,6 +51,21 @@ it('a version that panics stays the default until a rollback', async () => {
   ]);
 });
 
+it('finishes an installation without talosctl, and a second one deletes the running image', async () => {
+  const stopped = await simulateOverTime(`${upgradeTo('v1.13.4')} -n ${node}`, {
+    scenario,
+    now: start - 600_000,
+    endAfter: /running Talos installer/,
+  });
+  const { actions } = stopped;
+  const isInstalling = async (now: number) =>
+    (await simulate(`get servicepids -o json -n ${node}`, { scenario, actions, now })).stdout.includes('"installer"');
+  expect([stopped.exitCode, await isInstalling(stopped.now), await isInstalling(start)]).toEqual([1, true, false]);
+  const [old, installed] = ['talos-v1.13.1.efi v1.13.1', 'talos-v1.13.4.efi v1.13.4'];
+  expect(await entriesAfter(['reboot', 'rollback'], actions)).toEqual([installed, old]);
+  expect(await entriesAfter([upgradeTo('v1.13.4'), 'rollback'], actions)).toEqual([installed, installed]);
+});
+
 const variableOf = (name: string): string => `\u0007\0\0\0${Buffer.from(`${name}\0`, 'utf16le').toString()}`;
 
 it('reads the default boot version, and leaves it unknown when permission is denied', async () => {

@@ -87,9 +87,14 @@ describe('a simulated upgrade', () => {
 
 describe('the node state after talosctl is killed mid-upgrade', () => {
   const untouched = { version: 'v1.13.1', next: undefined, cordoned: false };
+  it('is not shown by the exit code, which is 0 if only the wait was left', async () => {
+    const run = await simulateOverTime(`${upgrade(m1mac)} --drain=false`, { scenario, endAfter: /stopDBus/ });
+    expect(run.exitCode).toBe(0);
+  });
+
   const cases = [
     ['pull', /^$/, untouched],
-    ['install', /copying/, untouched],
+    ['install', /copying/, { ...untouched, next: 'v1.13.3' }],
     ['drain', /evicting pod/, { version: 'v1.13.1', next: 'v1.13.3', cordoned: true }],
     ['reboot', /stopDBus/, { version: 'v1.13.3', next: undefined, cordoned: true }],
     ['boot', /startEverything action: START\n/, { version: 'v1.13.3', next: undefined, cordoned: true }],

@@ -1,11 +1,10 @@
-import { describeRunningEntry, getBootEntryVersion, identifyDefaultEntry } from '../boot-entries.ts';
+import { describeRunningEntry, identifyDefaultEntry, isLikelyFlashed } from '../boot-entries.ts';
 import { talosctlLine } from '../command-line.ts';
 import type { PastChange } from '../history.ts';
 import { inferInstallations, type NextBootVersion, predictNextBoot } from '../installations.ts';
 import { getLastValue } from '../loaded.ts';
 import { getTalosVersion } from '../node-facts.ts';
 import { getBootTime } from '../transitions.ts';
-import { compareVersions } from '../versions.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { createCheck, type DoctorCheck, type DoctorFinding } from './finding.ts';
 
@@ -22,8 +21,7 @@ function describeBootDefault(
     };
   }
   return {
-    // The firmware keeps the default if a newer disk image is flashed, which is likelier than a failed downgrade.
-    severity: compareVersions(getBootEntryVersion(version), running) < 0 ? 'notice' : 'warning',
+    severity: isLikelyFlashed(version, running) ? 'notice' : 'warning',
     text: `runs ${running}, but its default boot entry is ${version}`,
     next: `If the disk was flashed since, that entry is gone: do nothing. If ${version} was just installed, reboot. If it has failed to boot, roll back, which makes ${current} the default.`,
   };

@@ -1,5 +1,5 @@
-import { describeRunningEntry, isChosenEntryKept } from '../boot-entries.ts';
-import { talosctlLine } from '../command-line.ts';
+import { describeRunningEntry, isChosenEntryKept, isLikelyFlashed } from '../boot-entries.ts';
+import { talosctlLine, talosTuiLine } from '../command-line.ts';
 import { mapChangesToNodes } from '../history.ts';
 import { type DiskInstallations, inferInstallations, type NextBootVersion, predictNextBoot } from '../installations.ts';
 import { getLastValue } from '../loaded.ts';
@@ -46,6 +46,13 @@ export function findRollbackTarget(
   return other === null || (upgrade !== null && defaultVersion === null) ? null : { version: other, isRead: false };
 }
 
+function describeEffect(running: string, next: string, upgradeTo: string | null): string {
+  if (upgradeTo === null) return `its next boot starts ${next}, not ${running}`;
+  return isChosenEntryKept(upgradeTo)
+    ? `an upgrade may delete ${running}, which runs, and keep ${next}`
+    : `an upgrade deletes ${running}, which runs, and keeps ${next}`;
+}
+
 /**
  * Reports a node whose next boot would start another version. That matters for an upgrade, which keeps the default
  * installation and so would delete the running one.
@@ -58,33 +65,41 @@ export function checkNextBoot(
   upgradeTo: string | null = null,
 ): readonly Finding[] {
   const next = findNextBootChange(input, record);
-  if (next === null) return [];
+  if (next === null || isBeingRead(record, getNodeSurvey(input.survey, record.address).defaultVersion)) return [];
   const [{ address }, { version }] = [record, next];
   const running = describeRunningEntry(getTalosVersion(record) ?? '', version);
   const isUpgrade = upgradeTo !== null;
   const isKept = isUpgrade && isChosenEntryKept(upgradeTo);
   const rollback = talosctlLine('-n', address, 'rollback');
-  const effect = isUpgrade
-    ? `an upgrade ${isKept ? 'may delete' : 'deletes'} ${running}, which runs, and ${isKept ? 'keep' : 'keeps'} ${version}`
-    : `its next boot starts ${version}, not ${running}`;
-  const warning = (reason: string, remedy: string | null) => [makeFinding('warning', reason, remedy, { address })];
+  const effect = describeEffect(running, version, upgradeTo);
+  const rebootFirst = isUpgrade ? `reboot it first: ${talosTuiLine('reboot', name)}` : null;
+  const blockIf = (isBlocked: boolean, reason: string, remedy: string | null) => [
+    makeFinding(isBlocked ? 'blocked' : 'warning', reason, remedy, { address, key: 'boot-default' }),
+  ];
+  const warning = (reason: string, remedy: string | null) => blockIf(false, reason, remedy);
   switch (next.state) {
     case 'did not boot': {
       if (isKept)
         return warning(`${version} did not boot on ${name}: this upgrade replaces it, and keeps ${running}`, null);
       const reason = `${version} did not boot on ${name}, but is still the default: ${effect}`;
       const remedy = `roll back first, which makes ${running} the default: ${rollback}`;
-      return [makeFinding('blocked', reason, remedy, { address, key: 'boot-default' })];
+      return blockIf(true, reason, remedy);
     }
     case 'installed':
-      return warning(`${name} has ${version} installed: ${effect}`, isUpgrade ? 'reboot it first' : null);
+      return blockIf(isUpgrade, `${name} has ${version} installed: ${effect}`, rebootFirst);
+    case 'perhaps installed':
+      return blockIf(
+        isUpgrade,
+        `the last upgrade of ${name} did not finish: if it installed ${version}, ${effect}`,
+        rebootFirst,
+      );
     case 'either':
-      return warning(
+      return blockIf(
+        isUpgrade && !isLikelyFlashed(version, getTalosVersion(record) ?? ''),
         `${version} is the default on ${name}: if it is still on the disk, ${effect}`,
-        `ignore this if the disk was flashed since; if ${version} has failed to boot, roll back first: ${rollback}`,
+        `${isUpgrade ? 'if it was just installed, reboot first; ' : ''}ignore this if the disk was flashed since; if ${version} has failed to boot, roll back first: ${rollback}`,
       );
     case 'default unknown':
-      if (isBeingRead(record, getNodeSurvey(input.survey, address).defaultVersion)) return [];
       return warning(
         `${name} came back without ${version} after its upgrade; unknown whether that is still the default`,
         `keep its console open; if ${running} was chosen in the boot menu, roll back first: ${rollback}`,

@@ -31,7 +31,7 @@ function describeClientDrivenStop(name: string, progress: ReportedProgress): str
     return `The new system is installed, but ${name} has not rebooted; its next boot starts it.${cordon}`;
   }
   if (hasStepStarted(progress, 'install')) {
-    return `${name} is installing, which may continue on its own; its next boot may start the new system.`;
+    return `${name} is installing, which continues on its own; its next boot may start the new system.`;
   }
   const isUpgrade = progress.steps.some((step) => step.name === 'install');
   const cordon = hasStepStarted(progress, 'drain') ? ` ${name} may stay cordoned.` : '';
@@ -76,7 +76,7 @@ export const filterSlowEvictions = (evictions: readonly PendingEviction[], now: 
 
 const stuckDrainHints: readonly string[] = [
   'Wait: the pods may still stop, or their disruption budgets may allow it. talosctl gives up when the drain times out.',
-  'Stop talosctl, then reboot to finish. The reboot does not drain; it stops the remaining pods.',
+  'Stop talosctl, then reboot to finish. A cordoned node is not drained again; its pods stop with it.',
   'Stop talosctl and uncordon. The node keeps running the old system; its next boot starts the new one.',
 ];
 

@@ -1,6 +1,7 @@
 import { shouldDrainForStep } from '../upgrade-k8s/images.ts';
 import { canAcceptDifferences } from './comparison.ts';
 import { isLeftCordoned } from './health.ts';
+import { mayAwaitFirstBoot } from './installation.ts';
 import { isAppliedExternally, isTrialWaitingForPods } from './kinds/apply.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { stepDefinitionByKind } from './kinds.ts';
@@ -72,7 +73,6 @@ const listAcceptChoices = (state: RunState): readonly RunUserChoice[] =>
 /** A step may only be started again if nothing is in progress. */
 const retryableConditions: readonly NodeCondition[] = [
   'untouched',
-  'installed, not rebooted',
   'perhaps installed',
   'left cordoned',
   'rolled back',
@@ -92,11 +92,11 @@ const stableConditions: readonly NodeCondition[] = [
   'on trial, without an end',
 ];
 
-const conditionsOfferingReboot: readonly NodeCondition[] = [
-  'installed, not rebooted',
-  'staged',
-  'on trial, without an end',
-];
+function isWorthRebooting(turn: CurrentStep): boolean {
+  const { condition, needsReboot } = turn.nodeState;
+  if (condition === 'reverted') return needsReboot === true;
+  return condition === 'staged' || condition === 'on trial, without an end' || mayAwaitFirstBoot(turn);
+}
 
 const conditionsOfferingRollback: readonly NodeCondition[] = ['not well', 'not as planned', 'rolled back'];
 
@@ -104,7 +104,7 @@ const isWorthRollingBack = (state: RunState, { node, nodeState }: CurrentStep): 
   isEmptied(state, node) || (conditionsOfferingRollback.includes(nodeState.condition) && !isBlameElsewhere(state));
 
 function listFailureChoices(state: RunState, turn: CurrentStep): readonly RunUserChoice[] {
-  const { condition, needsReboot } = turn.nodeState;
+  const { condition } = turn.nodeState;
   const { wanted, canRetry, canRollBack } = stepDefinitionByKind[turn.task.kind];
   // If the node reached its target late, checking it once more is enough.
   const isAtTarget = condition === wanted;
@@ -121,7 +121,7 @@ function listFailureChoices(state: RunState, turn: CurrentStep): readonly RunUse
     ...listAcceptChoices(state).map((choice) => [choice, true] as const),
     ['override', state.failedDrain !== undefined],
     ['keep', isOnTrial || isAppliedExternally(turn)],
-    ['reboot', conditionsOfferingReboot.includes(condition) || (condition === 'reverted' && needsReboot === true)],
+    ['reboot', isWorthRebooting(turn)],
     ['uncordon', isCordonLeft],
     ['rollback', isWorthRollingBack(state, turn) && canRollBack?.(state, turn) === true],
     ['skip', condition !== 'on its way' && !isAtTarget],

@@ -1,3 +1,4 @@
+import { canInstallWithoutReboot } from '../installations.ts';
 import { getOtherBootVersion, hasRebooted } from './health.ts';
 import type { ConditionHistory, HeadingWithDetails } from './kinds/kind.ts';
 import { infoByAction, stepDefinitionByKind } from './kinds.ts';
@@ -48,6 +49,12 @@ function describeRolledBack(
   if (installed === 'no') {
     return [`Installer failed: nothing new was installed, and Talos booted ${fromVersion} again.`];
   }
+  if (action === 'reboot' && installed === 'not known') {
+    return [
+      `Back on ${fromVersion}: the new system was not installed, or did not boot.`,
+      'Retry, unless somebody chose the old one in the boot menu. In that case, abort the run and roll back first.',
+    ];
+  }
   const heading = `Rolled back to ${fromVersion}: the new system did not boot`;
   if (observation?.defaultVersion === fromVersion) {
     return [`${heading}, so Talos returned to the old one.`];
@@ -71,6 +78,9 @@ const describerByCondition: Readonly<Record<NodeCondition, ConditionDescriber>> 
   'perhaps installed': ({ fromVersion, toVersion }) => [
     `Perhaps installed: still ran ${fromVersion} when last seen.`,
     `talosctl stopped without reporting how far it got. The next boot may start ${toVersion}.`,
+    ...(canInstallWithoutReboot(fromVersion)
+      ? ['Reboot to find out: a second installation could delete the running image.']
+      : []),
   ],
   'left cordoned': () => [
     'Left cordoned: Kubernetes schedules no new pods on it.',
@@ -144,7 +154,7 @@ export function describeStepCondition(state: RunState, at: number, isPostCheckPa
   return describeCondition(own.condition, node, {
     action,
     task,
-    installed,
+    installed: task === 'upgrade' && action === 'reboot' ? own.installed : installed,
     isPostCheckPassed,
     observation: own.observation,
   });

@@ -1,3 +1,4 @@
+import { isSuccessfulExit } from './health.ts';
 import type { InstallStatus, RunAction, TalosctlExit } from './types.ts';
 
 /** Since 1.13, talosctl drives an upgrade. With an older talosctl or `--legacy`, the node's machined drives it. */
@@ -139,11 +140,19 @@ export function inferInstallStatus(progress: ReportedProgress, action: RunAction
   if (action !== 'upgrade') return isRefused ? 'no' : 'not known';
   const install = getStepState(progress, 'install');
   if (install === 'done') return 'yes';
-  if (install === 'failed' || isRefused) return 'no';
+  // The step also fails if talosctl is stopped or loses its connection, but then the installer continues.
+  const hasInstallerFailed =
+    progress.generation === 'legacy' ||
+    progress.problems.some(({ kind }) => kind === 'install' || kind === 'permission');
+  if ((install === 'failed' && hasInstallerFailed) || isRefused) return 'no';
   return progress.generation === 'legacy'
     ? inferLegacyInstallStatus(progress)
     : inferClientInstallStatus(progress, install, end);
 }
+
+/** A talosctl that a signal stops while it waits for the node exits with 0, which is no success. */
+export const interpretExit = ({ problems }: ReportedProgress, end: TalosctlExit): TalosctlExit =>
+  isSuccessfulExit(end) && problems.some(({ kind }) => kind === 'aborted') ? { kind: 'unknown' } : end;
 
 /** Whether talosctl disappeared during the drain. It has not requested the reboot, and nothing else will. */
 export function isInterruptedInDrain({ generation, steps }: ReportedProgress, end: TalosctlExit): boolean {

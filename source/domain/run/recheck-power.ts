@@ -21,6 +21,7 @@ import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
 import { findKubeDefaultChanges, formatPinImagesRemedy } from '../upgrade-k8s/talos-default.ts';
 import { captureStateBefore, getCordonState } from './cordons.ts';
 import { findApiServerBlocker, listNodesTakenDown } from './etcd.ts';
+import { listRepairDrainFlags } from './installation.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';
 import { isDownAfterTask } from './kinds.ts';
@@ -245,14 +246,14 @@ function buildRestartConfirmation(
 ): RecheckResult['found'] {
   const { input, record, role, node, bootId } = restart;
   const before = captureStateBefore(input, record, bootId);
-  const command = planCommandOnNode(input, record, buildRestartArgs(restart, action));
+  const drain = action === 'reboot' ? listRepairDrainFlags(restart) : [];
+  const command = planCommandOnNode(input, record, [...buildRestartArgs(restart, action), ...drain]);
   if (!before || !command) return null;
   const goingDown = { role, memberId: before.memberId, address: record.address };
   return {
     before,
     command,
     does: [],
-    // Nothing is drained, so no pods move.
     meanwhile: describeAvailability(input.etcd, goingDown, input.nodes),
     warnings: [
       ...checkStageAndEndpoints(restart)
@@ -261,7 +262,9 @@ function buildRestartConfirmation(
       ...checkSurveyPendingConfig(input.survey, node).map(({ reason }) => reason),
       ...etcdWarnings,
       ...listVersionWarnings(restart, action),
-      'the node is not drained; its remaining pods stop with it, and disruption budgets are ignored',
+      ...(drain.length > 0
+        ? []
+        : ['the node is not drained; its remaining pods stop with it, and disruption budgets are ignored']),
     ],
   };
 }

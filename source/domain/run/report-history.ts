@@ -3,7 +3,7 @@ import { summarizeBlockers } from '../storage/blockers.ts';
 import { describeRunChoice } from './choice-text.ts';
 import { infoByAction } from './kinds.ts';
 import { describeRunPhase } from './run-text.ts';
-import { advanceRun, initRunState } from './state-machine.ts';
+import { initRunState, replayRunEvent } from './state-machine.ts';
 import { getCurrentStep } from './transitions.ts';
 import type {
   InstallStatus,
@@ -74,7 +74,7 @@ interface StateTransition extends TimedEvent {
 function replayJournal(plan: RunPlan, entries: readonly TimedEvent[]): readonly StateTransition[] {
   let before = initRunState(plan).state;
   return entries.flatMap(({ at, event }) => {
-    const { state: after, effects } = advanceRun(before, event);
+    const { state: after, effects } = replayRunEvent(before, event);
     const transition = { at, event, before, after };
     before = after;
     return after !== transition.before || effects.length > 0 ? [transition] : [];

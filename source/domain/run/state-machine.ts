@@ -1,5 +1,7 @@
 import { handleChecked, handleConfirmed, listAvailableChoices } from './choices.ts';
 import { acceptDifferences } from './comparison.ts';
+import { mayAwaitFirstBoot } from './installation.ts';
+import type { CurrentStep } from './kinds/kind.ts';
 import { stepDefinitionByKind } from './kinds.ts';
 import { isAwaitingLease } from './lease.ts';
 import { describeRunLeftovers } from './leftovers.ts';
@@ -34,6 +36,16 @@ import type {
   StorageWaitState,
 } from './types.ts';
 
+const retryStep = (state: RunState, turn: CurrentStep): RunTransition =>
+  goToNextPhase({ ...state, action: turn.task.kind, ...(state.failedDrain && { failedDrain: undefined }) });
+
+/** Applies an event from a journal. Older ones may hold a retry after an installation, which is no longer offered. */
+export function replayRunEvent(state: RunState, event: RunEvent): RunTransition {
+  const turn = getCurrentStep(state);
+  const isRetry = event.type === 'chosen' && event.choice === 'retry' && state.phase === 'failed';
+  return isRetry && turn && mayAwaitFirstBoot(turn) ? retryStep(state, turn) : advanceRun(state, event);
+}
+
 /** A choice that is not currently offered is ignored. */
 function handleChoice(state: RunState, { address, choice }: RunEventOfType<'chosen'>): RunTransition {
   const turn = getCurrentStep(state);
@@ -41,7 +53,7 @@ function handleChoice(state: RunState, { address, choice }: RunEventOfType<'chos
     return withoutEffects(state);
   switch (choice) {
     case 'retry':
-      return goToNextPhase({ ...state, action: turn.task.kind, ...(state.failedDrain && { failedDrain: undefined }) });
+      return retryStep(state, turn);
     case 'reboot':
     case 'rollback':
     case 'keep':

@@ -136,6 +136,7 @@ function handleObservation(state: RunState, observation: NodeObservation, curren
     condition,
     reasons,
     needsReboot,
+    ...(condition === 'installed, not rebooted' && { installed: 'yes' }),
   });
   if (state.phase === 'failed') return withoutEffects(next);
   if (isDone && step.end !== null) return moveToNextStep(next, buildDoneNodeState(step));

@@ -214,8 +214,10 @@ export interface NodeObservation {
   readonly servesKubernetes?: boolean | undefined;
   /** This is set only after the reboot, and only if the node has a workload baseline. */
   readonly workloads?: WorkloadReport | undefined;
-  /** This is the version of the default boot entry. It is read only after a reboot that kept the version. */
+  /** This is the version of the default boot entry. It is read only if a step has left the version as it was. */
   readonly defaultVersion?: string | undefined;
+  /** Whether Talos' installer runs. It is read only if talosctl has exited without reporting an installation. */
+  readonly isInstalling?: boolean | undefined;
   /** This is the state of the node's etcd member, or null if it has none. `healthy` implies that it is in sync. */
   readonly member: 'healthy' | 'behind' | 'gone' | 'not known' | null;
 }
@@ -255,7 +257,7 @@ export interface StepVerdict {
   readonly isFinal: boolean;
 }
 
-/** `unknown` means that talosctl is gone and its exit code was not recorded. */
+/** `unknown` means that talosctl is gone and its exit code was not recorded, or says nothing. */
 export type TalosctlExit = { readonly kind: 'code'; readonly code: number } | { readonly kind: 'unknown' };
 
 /** An action is started on a node. `keep` makes a trial configuration permanent. */

@@ -63,7 +63,10 @@ async function upgradeFromClient(call: TalosctlCall, target: string, state: Node
   call.record({ at: call.readActionLog().now, image, namespace: 'system', node: address });
   call.stderr(`${target}: pulled image ${image}@${getFakeImageDigest(image)}\n`);
   const installed = await runInstaller(call, target, state, image);
-  if (installed === 'ended') return interrupted();
+  if (installed === 'ended') {
+    const cause = 'rpc error: code = Canceled desc = context canceled';
+    return failCall(call, `${signalMessage}error during upgrade: error from node ${target}: ${cause}`);
+  }
   if (installed === 'failed') {
     return failCall(call, `error during upgrade: node ${target}: upgrade failed with exit code 1`);
   }
@@ -75,7 +78,8 @@ async function upgradeFromClient(call: TalosctlCall, target: string, state: Node
   // talosctl can skip the wait only if it did not drain the node.
   if (!drains && call.line.wait === false) return 0;
   const end = await waitForReboot(call, target, action, { upgrades: false });
-  if (end === 'ended') return 1;
+  // talosctl does not count a cancelled wait as an error, unless it has an uncordon left to do.
+  if (end === 'ended') return drains ? 1 : 0;
   if (drains && !(await uncordonFromClient(call, target, end === 'back'))) return 1;
   return end === 'back' ? 0 : 1;
 }
@@ -90,7 +94,7 @@ function findPullError(call: TalosctlCall, state: NodeState, image: string): str
   return problem && `rpc error: code = Unknown desc = failed to pull image "${image}": ${problem}`;
 }
 
-/** If talosctl is stopped during the installation, nothing is installed. */
+/** Talos finishes an installation without talosctl, so its end is recorded at its start. */
 async function runInstaller(
   call: TalosctlCall,
   target: string,
@@ -122,11 +126,16 @@ async function runInstaller(
     has('overloaded')
       ? keepMachineBusy(call, node.address, overloadedInstallerLineMs)
       : pauseScaled(call, stepDurationsMs.line);
+  const { now, faults, scenario } = withCurrentWorld(call).world;
+  const fails = isFaultActive(faults, 'upgrade-install-fails', node.address);
+  const lineMs = Math.floor((has('overloaded') ? overloadedInstallerLineMs : stepDurationsMs.line) * scenario.pace);
+  const at = now + lineMs * (checks.length + writes.length);
+  if (!fails) call.record({ at, node: node.address, install: image, startedAt: now });
   for (const line of checks) {
     if (!(await isGoing())) return 'ended';
     print(line());
   }
-  if (isFaultActive(withCurrentWorld(call).world.faults, 'upgrade-install-fails', node.address)) {
+  if (fails) {
     if (!(await isGoing())) return 'ended';
     const failure = withTimestamp(`failed to install to ${disk}: no space left on device`);
     print(failure, 'Exit code: 1', 'upgrade failed with exit code 1');
@@ -137,7 +146,6 @@ async function runInstaller(
     print(line());
   }
   if (!(await isGoing())) return 'ended';
-  call.record({ at: call.readActionLog().now, node: node.address, install: image });
   print(withTimestamp(`installation of ${version} complete`), 'Exit code: 0', 'upgrade completed');
   return 'installed';
 }

@@ -238,6 +238,7 @@ const observationSchema = z.object({
   lacks: textsSchema.optional(),
   causes: textsSchema.optional(),
   defaultVersion: textSchema.optional(),
+  isInstalling: z.boolean().optional(),
   servesKubernetes: z.boolean().optional(),
   workloads: z
     .object({

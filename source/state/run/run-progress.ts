@@ -2,7 +2,7 @@ import { hasRebooted } from '../../domain/run/health.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import type { RunReport } from '../../domain/run/report.ts';
 import type { TimedEvent } from '../../domain/run/report-history.ts';
-import { advanceRun, initRunState } from '../../domain/run/state-machine.ts';
+import { initRunState, replayRunEvent } from '../../domain/run/state-machine.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import { getTrialDeadline } from '../../domain/run/trial.ts';
 import type { NodeObservation, RunNodeState, RunPlan, RunState } from '../../domain/run/types.ts';
@@ -63,7 +63,7 @@ function getNextAppliedAt(track: RunTracker, { at, event }: TimedEvent, { step }
 
 export function replayJournal(plan: RunPlan, entries: readonly TimedEvent[]): RunTracker {
   return entries.reduce(
-    (track, entry) => advanceTracker(track, entry, advanceRun(track.state, entry.event).state),
+    (track, entry) => advanceTracker(track, entry, replayRunEvent(track.state, entry.event).state),
     createTracker(plan),
   );
 }

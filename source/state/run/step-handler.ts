@@ -1,7 +1,12 @@
 import path from 'node:path';
 import { auditOutcomes } from '../../domain/history.ts';
 import { summarizeConfigChange } from '../../domain/run/change-summary.ts';
-import { inferInstallStatus, isInterruptedInDrain, type ReportedProgress } from '../../domain/run/progress.ts';
+import {
+  inferInstallStatus,
+  interpretExit,
+  isInterruptedInDrain,
+  type ReportedProgress,
+} from '../../domain/run/progress.ts';
 import type { RunEvent, RunPlan, RunPlanNode, StepAttempt, TalosctlExit } from '../../domain/run/types.ts';
 import type { StepState } from '../../run-step/step-state.ts';
 import { openPrivateInput } from '../../talosctl/private-file.ts';
@@ -177,8 +182,10 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
 
   function ended(target: StepTarget, end: TalosctlExit, reportedTicket: ReportedProgress): void {
     reportSequence(target, reportedTicket);
-    auditLog.after(target, describeStepEnd(end));
     const { ticket, action, command } = target.step;
+    const installed = inferInstallStatus(reportedTicket, action, end);
+    const outcome = describeStepEnd(end);
+    auditLog.after(target, action === 'upgrade' && installed === 'no' ? auditOutcomes.notInstalled(outcome) : outcome);
     const isLost = isInterruptedInDrain(reportedTicket, end) && !tools.stepCommandOf(command).isElsewhere;
     // Only an upgrade's errors are recorded, because those of other commands may quote a machine configuration.
     const errors = action === 'upgrade' ? reportedTicket.problems.map(({ message }) => message) : [];
@@ -187,7 +194,7 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
       address: target.node.address,
       ticket,
       end,
-      installed: inferInstallStatus(reportedTicket, action, end),
+      installed,
       ...(isLost && { isLostInDrain: true }),
       ...(errors.length > 0 && { errors }),
       ...getTimeSinceExit(tools, getFolder(target)),
@@ -197,7 +204,7 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
   /** `isStarted` means the start is in the journal, so the step can no longer count as never started. */
   function followToEnd(target: StepTarget, isStarted: boolean): void {
     output.follow(target, (state, reportedTicket) => {
-      if (state.kind === 'ended') ended(target, state.end, reportedTicket);
+      if (state.kind === 'ended') ended(target, interpretExit(reportedTicket, state.end), reportedTicket);
       else if (state.kind === 'not started' && !isStarted) void notStarted(target, explainErrorMessage(state.reason));
       else ended(target, { kind: 'unknown' }, reportedTicket);
     });

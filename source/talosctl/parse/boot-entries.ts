@@ -20,3 +20,7 @@ export function parseDefaultBootEntry(variable: string): string {
   if (!isBootEntryName(name)) throw new Error('the default boot entry is not one of Talos');
   return name;
 }
+
+/** Reads `get servicepids`, which lists the installer for as long as it runs. */
+export const readIsInstalling: ResourceReader<boolean> = (all) =>
+  all.some(({ metadata }) => metadata.id === 'installer');

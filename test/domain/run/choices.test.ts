@@ -49,7 +49,7 @@ const failures: readonly Row[] = [
       run.see({ ...unchanged, cordoned: true });
     },
     condition: 'installed, not rebooted',
-    choices: ['retry', 'watch', 'reboot', 'uncordon', 'skip', 'abort'],
+    choices: ['watch', 'reboot', 'uncordon', 'skip', 'abort'],
   },
   {
     title: 'drain blocked on an older node',
@@ -79,7 +79,7 @@ const failures: readonly Row[] = [
       run.timeIsUp();
     },
     condition: 'perhaps installed',
-    choices: ['retry', 'watch', 'skip', 'abort'],
+    choices: ['watch', 'reboot', 'skip', 'abort'],
   },
   {
     title: 'never came back',
@@ -250,7 +250,7 @@ describe('choosing "stop waiting" after talosctl exits', () => {
       phase: 'failed',
       nodes: [{ condition: 'perhaps installed' }, {}, {}],
     });
-    expect(listAvailableChoices(run.state())).toContain('retry');
+    expect(listAvailableChoices(run.state())).toContain('reboot');
   });
 
   it('reports the node as not responding if it has not been seen since', () => {

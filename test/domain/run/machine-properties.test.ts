@@ -164,7 +164,11 @@ function holdFailure({ previous, now, observation }: Move): void {
   for (const choice of ['retry', 'reboot', 'rollback', 'uncordon', 'skip'] as const) {
     if (isRunning) hold(!choices.includes(choice), `no ${choice} while talosctl runs`);
   }
-  if (choices.includes('reboot')) hold(own.condition === 'installed, not rebooted', 'reboot');
+  if (choices.includes('reboot'))
+    hold(
+      ['installed, not rebooted', 'perhaps installed'].includes(own.condition) && !choices.includes('retry'),
+      'reboot',
+    );
   if (choices.includes('uncordon')) hold(own.before?.cordoned === false, 'uncordon only ours');
   if (choices.includes('rollback')) holdRollback(state);
 }

@@ -342,7 +342,7 @@ describe('after a failure', () => {
 
   it('the run returns to the choices if a check blocks the chosen action', () => {
     const run = working(drainBlocked);
-    run.choose('retry');
+    run.choose('reboot');
     run.send({
       type: 'checked',
       address: first,
@@ -357,9 +357,9 @@ describe('after a failure', () => {
     });
   });
 
-  it('a retry is refused if the node has since booted the new version, and watching verifies it', () => {
+  it('a reboot is refused if the node has since booted the new version, and watching verifies it', () => {
     const run = working(drainBlocked);
-    run.choose('retry');
+    run.choose('reboot');
     run.toQuestion({ version: newVersion, bootId: 'boot-2' });
     expect(run.state()).toMatchObject({ phase: 'failed', reasons: [`m1mac already runs ${newVersion}`] });
     run.choose('watch');

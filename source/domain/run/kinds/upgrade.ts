@@ -12,6 +12,7 @@ import {
   listHealthProblems,
   listStageProblems,
 } from '../health.ts';
+import { listRepairDrainFlags, mayAwaitFirstBoot, resolveInstallStatus } from '../installation.ts';
 import type {
   InstallStatus,
   NodeObservation,
@@ -39,14 +40,13 @@ export const upgradeStepDefinition: StepKindDefinition = {
     const verdict = assessUpgrade(before, getExpectedSystem(node, action), now, { end, installed });
     return action === 'rollback' ? toRollbackVerdict(node, verdict, now) : verdict;
   },
-  // No retry while the failed version is the boot default, because an upgrade would then delete the working
-  // installation.
-  canRetry: (turn) => !isRunningNewSystem(turn) && !isNewStillDefault(turn),
+  // No retry while the new version may be the boot default, because an upgrade would delete the working installation.
+  canRetry: (turn) => !isRunningNewSystem(turn) && !isNewStillDefault(turn) && !mayAwaitFirstBoot(turn),
   canRollBack,
   repairs: {
     reboot: {
       purpose: ({ toVersion }) => `reboot it into ${toVersion}`,
-      does: ({ node }) => `reboots it, without a drain, into ${node.toVersion}, which is installed.`,
+      does: describeRepairReboot,
     },
     rollback: {
       purpose: ({ fromVersion }) => `roll it back to ${fromVersion}`,
@@ -69,6 +69,12 @@ export const upgradeStepDefinition: StepKindDefinition = {
     ],
   },
 };
+
+function describeRepairReboot(turn: CurrentStep): string {
+  const reboots = listRepairDrainFlags(turn).length > 0 ? 'drains it and reboots it' : 'reboots it, without a drain,';
+  const installed = turn.nodeState.condition === 'perhaps installed' ? 'if that is installed' : 'which is installed';
+  return `${reboots} into ${turn.node.toVersion}, ${installed}.`;
+}
 
 /** A rollback expects only a version, because nothing else is known about the previous installation. */
 function getExpectedSystem(node: RunPlanNode, action: RunAction): ExpectedSystem {
@@ -110,7 +116,9 @@ export function assessUpgrade(
   if (now.version !== null && now.version !== before.version) {
     return createPendingVerdict('on its way', [`reports ${now.version} but has not rebooted`]);
   }
-  return assessWithoutBoot(before, expected, now, { ...step, end: step.end });
+  if (now.isInstalling) return createPendingVerdict('on its way', ['its installer continues without talosctl']);
+  const installed = resolveInstallStatus(step.installed, expected.version, before, now);
+  return assessWithoutBoot(before, expected, now, { installed, end: step.end });
 }
 
 function assessAfterBoot(

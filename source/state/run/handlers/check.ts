@@ -1,3 +1,4 @@
+import { canInstallWithoutReboot } from '../../../domain/installations.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
 import type { PlannedCommand } from '../../../domain/preflight/plan.ts';
 import { getNodeSurvey, type PlanSurvey } from '../../../domain/preflight/survey.ts';
@@ -54,6 +55,17 @@ async function readDefaultVersion(
   updateSurvey(surveyStore, (survey) => withNodeFact(survey, 'defaultVersion', results, now()));
 }
 
+/** The installer of an earlier talosctl may still run. Only when it has exited does the default boot entry show it. */
+async function isInstallerRunning(
+  { feed, client }: HandlerOptions,
+  { address, image, fromVersion }: RunPlanNode,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (image === null || !canInstallWithoutReboot(fromVersion)) return false;
+  const result = await raceWithAbort(feed.request(address, client.readIsInstalling), signal);
+  return result?.values.get(address) === true;
+}
+
 /** Reads the data needed to check a step. Returns an error message, or null on success. */
 async function readCheckData(
   options: HandlerOptions,
@@ -101,6 +113,8 @@ export async function runStepCheck(
   // The fresh data may show that the node's address was a virtual IP, or that it has a new address.
   const known = selectNodes(options.cluster.getState().nodes);
   const [state, node] = [withCurrentAddresses(initialState, known), withCurrentAddress(planned, known)];
+  if (await isInstallerRunning(options, node, signal))
+    return toBlockedResult(`an installer is running on ${node.name}; continue once it has finished`);
   const [boot] = await Promise.all([
     readBootId(options, node, signal),
     infoByAction[action].takesDown ? readDefaultVersion(options, node, signal) : null,

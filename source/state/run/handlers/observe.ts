@@ -1,11 +1,12 @@
 import { toCanonicalHost } from '../../../domain/address.ts';
+import { canInstallWithoutReboot } from '../../../domain/installations.ts';
 import { type FactName, type FactValues, getNodeRole, type MachineStatus } from '../../../domain/node.ts';
 import { chooseEndpointForNode } from '../../../domain/preflight/endpoint.ts';
 import type { PlanInput } from '../../../domain/preflight/plan.ts';
 import { buildObservation, hasRebooted, type ObservedFacts } from '../../../domain/run/health.ts';
 import { isDownAfterTask } from '../../../domain/run/kinds.ts';
 import { getTaskAt } from '../../../domain/run/transitions.ts';
-import type { NodeObservation, RunPlanNode, RunState, RunTask, StateBeforeStep } from '../../../domain/run/types.ts';
+import type { NodeObservation, RunPlanNode, RunState, StateBeforeStep } from '../../../domain/run/types.ts';
 import type { Reading, RequestOptions } from '../../../talosctl/reading.ts';
 import { isNoResponseError } from '../../../talosctl/reading.ts';
 import { defaultCallTimeoutMs } from '../../call-limits.ts';
@@ -63,21 +64,29 @@ const readConfigDigests = async (
   signal: AbortSignal,
 ) => before?.configuration && configurations.digests(address, before.configuration, signal);
 
-/** Returns true if the node has rebooted into its previous version during an upgrade or rollback. */
-const isBackOnOldVersion = ({ kind }: RunTask, before: StateBeforeStep | null, observation: NodeObservation): boolean =>
-  (kind === 'upgrade' || kind === 'rollback') &&
-  before?.version === observation.version &&
-  hasRebooted(before, observation) === true;
-
-/** The default boot entry shows whether Talos rolled back, or somebody chose the old entry for one boot. */
-async function withDefaultVersion(
-  observation: NodeObservation,
-  task: RunTask,
-  before: StateBeforeStep | null,
-  read: () => Promise<string | null | undefined>,
-): Promise<NodeObservation> {
-  const defaultVersion = isBackOnOldVersion(task, before, observation) ? await read() : null;
-  return defaultVersion ? { ...observation, defaultVersion } : observation;
+/**
+ * Reads what a node that still runs its old version will boot. After a reboot, that shows whether Talos rolled back or
+ * somebody chose the old entry once. Before one, it shows whether the installer has finished without talosctl.
+ */
+async function readBootState(
+  { client }: HandlerOptions,
+  { plan, nodes, at, step }: RunState,
+  address: string,
+  now: NodeObservation,
+  via: RequestOptions,
+): Promise<Pick<NodeObservation, 'defaultVersion' | 'isInstalling'>> {
+  const { kind } = getTaskAt(plan, at);
+  const { before, installed } = nodes[at] ?? {};
+  if (before?.version !== now.version || (kind !== 'upgrade' && kind !== 'rollback')) return {};
+  async function readDefault() {
+    const defaultVersion = (await client.readSurvey('defaultVersion', [address], via)).values.get(address);
+    return defaultVersion ? { defaultVersion } : {};
+  }
+  if (hasRebooted(before, now)) return readDefault();
+  if (kind !== 'upgrade' || !step?.end || installed === 'yes' || !canInstallWithoutReboot(before.version)) return {};
+  // The installer is read first, because the default is final only once that has exited.
+  const isInstalling = (await client.readIsInstalling(address, via)).values.get(address);
+  return { ...(isInstalling !== undefined && { isInstalling }), ...(await readDefault()) };
 }
 
 /** The last full reading. It holds only while the attempt, the boot and the stage stay the same, and the node responds. */
@@ -166,7 +175,7 @@ export async function observeRunNode(
   const { plan, nodes, at } = run;
   const { last } = memory;
   memory.last = undefined;
-  const { client, feed, cluster } = options;
+  const { feed, cluster } = options;
   const { address } = node;
   const before = nodes[at]?.before ?? null;
   const record = cluster.getState().nodes.byId[address];
@@ -195,7 +204,5 @@ export async function observeRunNode(
   );
   memory.last = signal.aborted ? undefined : current;
   const observation = buildObservation(current.facts);
-  return withDefaultVersion(observation, getTaskAt(plan, at), before, async () =>
-    (await client.readSurvey('defaultVersion', [address], via)).values.get(address),
-  );
+  return { ...observation, ...(await readBootState(options, run, address, observation, slowVia)) };
 }
