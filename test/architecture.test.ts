@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize, sep } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
@@ -93,6 +93,34 @@ it('the feed has one entry point, except for the two files that read before or w
   expect(users.sort()).toEqual(['commands/logs/cluster.ts', 'program/first-calls.ts']);
 });
 
+/** Each sender here asks for a `ChangePermit`, only reads, or is an exception that docs/dev/safety.md lists. */
+it.each([
+  ['issue a permit', /as (?:ChangePermit|Clearance|ClearedStep|GateTurn)\b|permit: .* as /, ['state/change-gate.ts']],
+  ['start a supervised talosctl', /(?<!function )\bstartStep\(/, ['state/run/step-handler.ts']],
+  [
+    'evict a pod or delete a Node',
+    /(?<!function )\b(?:evictPods|deleteNode)\(/,
+    ['program/kubernetes-calls.ts', 'state/actions/node-objects.ts'],
+  ],
+  [
+    'write to Kubernetes',
+    /\bapi\.(?:write|patch|remove|evict)\(/,
+    ['kubernetes/change-nodes.ts', 'kubernetes/lease.ts'],
+  ],
+  [
+    'open a talosctl runner',
+    /\btransport\.open\(|(?<!function )\bcreateTalosClient\(/,
+    ['client', 'contexts/contexts', 'deploy/deploy', 'first-calls', 'machine-names', 'transport'].map(
+      (name) => `program/${name}.ts`,
+    ),
+  ],
+])('no change goes around the gate: only the listed files %s', (_, pattern, allowed) => {
+  const users = files.filter(
+    (file) => topOf(file) !== 'simulator' && pattern.test(readFileSync(join('source', file), 'utf8')),
+  );
+  expect(users.sort()).toEqual(allowed);
+});
+
 /** These list or parse all commands. */
 const wiring = /^commands\/(?:(?:all|arguments|help|main|options)\.ts|completion\/)/;
 
@@ -128,4 +156,15 @@ it.each([
   });
   const shared = [...Map.groupBy(exported, ({ name }) => name)].filter(([, places]) => places.length > 1);
   expect(shared.map(([name, places]) => `${name}: ${places.map(({ file }) => file).join(', ')}`)).toEqual([]);
+});
+
+it('every rule and test on the safety page exists', () => {
+  const promises = readFileSync('docs/dev/safety.md', 'utf8').matchAll(/^\|[^|]+\| (`[^|]+)\| (`[^|]+)\|/gm);
+  const listPaths = (root: string, cell = '') => [...cell.matchAll(/`(.+?)`/g)].map(([, name]) => `${root}/${name}`);
+  const paths = [...promises].flatMap(([, rules, tests]) => [
+    ...listPaths('source', rules),
+    ...listPaths('test', tests),
+  ]);
+  expect(paths).not.toEqual([]);
+  expect(paths.filter((one) => !existsSync(one))).toEqual([]);
 });

@@ -5,7 +5,7 @@ function settingRow([key, schema]: readonly [string, JsonSchemaNode]): string {
   const value = JSON.stringify(schema.default) ?? '';
   const usual = ['', '{}', '[]'].includes(value) ? '' : ` (\`${value}\`)`;
   const others = (schema.enum ?? []).filter((one) => one !== schema.default).map((one) => `\`${one}\``);
-  const choices = others.length === 0 ? '' : ` Other values: ${others.join(', ')}.`;
+  const choices = others.length === 0 ? '' : ` ${usual ? 'Other values' : 'Values'}: ${others.join(', ')}.`;
   return `- \`${key}\`${usual}: ${schema.description}${choices}`;
 }
 

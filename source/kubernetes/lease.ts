@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { isHeldByOther, type LeaseRequest, type LeaseResponse, leaseDurationMs } from '../domain/run/lease.ts';
+import { isHeldByOther, isSameHolder, type LeaseRequest, type LeaseResponse } from '../domain/run/lease.ts';
 import type { LeaseHolder } from '../domain/run/types.ts';
 import { AppError } from '../text/errors.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
@@ -44,7 +44,7 @@ function toHolder({ metadata, spec }: z.output<typeof leaseSchema>): LeaseHolder
 const toMicroTime = (ms: number): string => new Date(ms).toISOString().replace('Z', '000Z');
 
 function buildLease(
-  { action, identity, node }: LeaseRequest,
+  { action, identity, node, durationMs }: LeaseRequest,
   holder: LeaseHolder | null,
   resourceVersion: string | undefined,
   now: number,
@@ -57,7 +57,7 @@ function buildLease(
     metadata: { name, resourceVersion, annotations: { [nodeAnnotation]: node } },
     spec: {
       holderIdentity: identity,
-      leaseDurationSeconds: leaseDurationMs / 1000,
+      leaseDurationSeconds: durationMs / 1000,
       acquireTime: toMicroTime(isRenewal ? holder.since : now),
       renewTime: toMicroTime(now),
     },
@@ -70,14 +70,15 @@ async function attempt(api: KubernetesClient, request: LeaseRequest): Promise<Le
     parseJsonOrUndefined((await api.text(`${leasesPath}/${name}`, resource)) ?? ''),
   ).data;
   const [holder, now] = [lease ? toHolder(lease) : null, api.now()];
-  if (holder && isHeldByOther(holder, request, now)) return { holder, now };
+  if (holder && isHeldByOther(holder, request, now)) return { holder, now, renewedAt: lease?.spec?.renewTime };
   if (request.action === 'read' || (request.action === 'release' && holder?.identity !== request.identity))
     return { holder: null, now };
   const next = buildLease(request, holder, lease?.metadata.resourceVersion, now);
   const isWritten = await (lease
     ? api.write('PUT', `${leasesPath}/${name}`, resource, next)
     : api.write('POST', leasesPath, resource, next));
-  return isWritten ? { holder: null, now } : null;
+  const isTakenOver = holder !== null && isSameHolder(holder, request.takeFrom);
+  return isWritten ? { holder: null, now, ...(isTakenOver && { isTakenOver }) } : null;
 }
 
 const maxConflicts = 5;

@@ -4,6 +4,7 @@ import { createLogArchive, type LogArchive } from '../domain/logs/archive.ts';
 import { getBootMarker } from '../domain/node.ts';
 import type { LinkState, SshLink } from '../jump/link.ts';
 import { type AuditLog, openAuditLog, withAuditIds } from '../state/audit.ts';
+import type { ChangeGate } from '../state/change-gate.ts';
 import { type ClusterState, createInitialClusterState } from '../state/cluster.ts';
 import { type ClusterFeed, createClusterFeed } from '../state/feed/feed.ts';
 import { isClusterFullyRead, stretchDeadline, waitUntilFullyRead } from '../state/fully-read.ts';
@@ -29,6 +30,7 @@ import type { ContainerLogSource } from '../talosctl/parse/containers.ts';
 import type { NodeFailure } from '../talosctl/reading.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
+import { openChangeGate } from './change-gate.ts';
 import { openTalosClient } from './client.ts';
 import { createKubernetesCalls, type KubernetesCalls } from './kubernetes-calls.ts';
 import { readAllMuted } from './muted-findings.ts';
@@ -71,6 +73,7 @@ export interface Engine {
   readonly client: TalosClient;
   /** Every command that changes something is recorded in this log. */
   readonly audit: AuditLog;
+  readonly changeGate: ChangeGate;
   /** Registers a hook that runs before anything is stopped, so the shutdown is not mistaken for a cluster event. */
   beforeStop(run: () => Promise<void>): void;
   /** Stops reading and ends every child process. */
@@ -245,7 +248,7 @@ export function startEngine(options: EngineOptions): Engine {
   feed.start();
   if (keepUpdated) feed.keepUpdated();
   const silence = keepUpdated ? null : feed.failSilentNodesEarly(getMaxCpuWaitMs);
-  const { log, archive, logTail } = openLogs(settings, store, feed, client);
+  const logs = openLogs(settings, store, feed, client);
   const { survey, surveyStore } = openSurvey({ ...options, opened, cluster: store, channel: feed });
   const readKubeconfig = (signal: AbortSignal) => fetchAdminKubeconfig(survey, store, signal);
   const { storage, readStorage, requestReadyz } = openStorageWatch(store, options);
@@ -272,15 +275,14 @@ export function startEngine(options: EngineOptions): Engine {
     fixedNodes: settings.nodesFrom === 'configuration',
   });
   if (keepUpdated) apiServers.keepUpdated(options.showsHealth ?? false);
-  const stopHooks: (() => Promise<void>)[] = [];
+  const changeGate = openChangeGate({ transport, stateFolder, surveyStore, readKubeconfig, note });
+  const stopHooks = [changeGate.stop];
   const unwatch = transport.link === null ? () => {} : syncJumpHostState(store, transport.link);
   const watch = watchFileChanges(talosconfig.path, () => void reloadTalosconfig(store, feed, settleAgain));
   return {
     store,
     feed,
-    log,
-    archive,
-    logTail,
+    ...logs,
     survey,
     surveyStore,
     readKubeconfig,
@@ -289,6 +291,7 @@ export function startEngine(options: EngineOptions): Engine {
     storage,
     client,
     audit,
+    changeGate,
     async readContainers(address) {
       const { values, errors } = await feed.request(address, client.readContainers);
       return values.get(address) ?? errors.get(address) ?? [];
@@ -298,7 +301,7 @@ export function startEngine(options: EngineOptions): Engine {
       await Promise.all(stopHooks.map((run) => run()));
       watch.stop();
       unwatch();
-      logTail.stop();
+      logs.logTail.stop();
       kubernetesNodes.stop();
       apiServers.stop();
       storage.stop();

@@ -11,7 +11,6 @@ export type KubernetesCalls = Pick<ActionDependencies, 'listNodes' | 'deleteNode
     | 'readStorage'
     | 'readWorkloads'
     | 'requestReadyz'
-    | 'requestLease'
     | 'readCordons'
     | 'readAvailability'
   >;
@@ -43,8 +42,6 @@ export function createKubernetesCalls(transport: Transport): KubernetesCalls {
       (await importVolumes()).listDetachingVolumes(kubeconfig, name, dialed(limits)),
     readWorkloads: async (kubeconfig, baseline, daemonNodes, limits, owners) =>
       (await importWorkloads()).readWorkloads(kubeconfig, baseline, daemonNodes, dialed(limits), owners),
-    requestLease: async (kubeconfig, request, limits) =>
-      (await importLease()).requestLease(kubeconfig, request, dialed(limits)),
     readCordons: async (kubeconfig, nodes, limits) =>
       (await importLease()).readCordons(kubeconfig, nodes, dialed(limits)),
     readAvailability: async (kubeconfig, query, limits) =>

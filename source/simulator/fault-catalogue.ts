@@ -34,6 +34,7 @@ export const faultsByName = {
   'certificate-ends-soon': { where: 'cluster', symptom: 'The client certificate expires in 12 days.' },
   'role-operator': { where: 'cluster', symptom: 'The talosconfig has the role os:operator only.' },
   'role-reader': { where: 'cluster', symptom: 'The talosconfig has the role os:reader only.' },
+  'lease-held': { where: 'cluster', symptom: "Another computer holds the cluster's lease." },
   'api-down': { where: 'cluster', symptom: 'The Kubernetes API cannot be reached from here.' },
   'endpoint-dead': { where: 'either', symptom: 'The endpoint refuses talosctl.' },
   garbage: { where: 'either', symptom: 'Answers and logs carry control bytes, broken JSON and hostile names.' },

@@ -1,3 +1,4 @@
+import type { ChangePermit } from '../domain/change-permit.ts';
 import type { Failure, FailureKind } from '../domain/failure.ts';
 import { parseErrorReport } from './failures.ts';
 import type { RequestOptions } from './reading.ts';
@@ -9,12 +10,16 @@ export type ActionOutcome =
   /** The connection broke or timed out, so the change may or may not have been made. */
   | { readonly kind: 'lost'; readonly failure: Failure };
 
+type PermittedRequest = RequestOptions & { readonly permit: ChangePermit };
+
 /** This part of the client runs short commands that change something. */
 export interface ActionClient {
   /** Runs a command on one node and waits until it ends. The runner refuses unsafe commands. */
-  act(node: string, command: readonly string[], via: RequestOptions): Promise<ActionOutcome>;
+  act(node: string, command: readonly string[], via: PermittedRequest): Promise<ActionOutcome>;
   /** Works like `act`, for a command that prints what it changes. */
-  actWithOutput(node: string, command: readonly string[], via: RequestOptions): Promise<ActionOutcomeWithOutput>;
+  actWithOutput(node: string, command: readonly string[], via: PermittedRequest): Promise<ActionOutcomeWithOutput>;
+  /** Starts the etcd of a new cluster. */
+  bootstrap(node: string, via: RequestOptions): Promise<ActionOutcome>;
 }
 
 export interface ActionOutcomeWithOutput {
@@ -68,9 +73,13 @@ export function toActionOutcome(response: CallResult): ActionOutcome {
 }
 
 export function createActionClient({ runner, refusal }: ActionClientOptions): ActionClient {
-  const actWithOutput: ActionClient['actWithOutput'] = async (node, command, via) => {
+  const actWithOutput = async (node: string, command: readonly string[], via: RequestOptions) => {
     const response = await runner.run({ command, nodes: [node], ...via }).catch(refusal);
     return { end: toActionOutcome(response), printed: response.stdout };
   };
-  return { actWithOutput, act: async (...args) => (await actWithOutput(...args)).end };
+  return {
+    actWithOutput,
+    act: async (...args) => (await actWithOutput(...args)).end,
+    bootstrap: async (node, via) => (await actWithOutput(node, ['bootstrap'], via)).end,
+  };
 }

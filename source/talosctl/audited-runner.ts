@@ -1,5 +1,5 @@
 import { auditOutcomes } from '../domain/history.ts';
-import { isMutatingCommand } from './commands.ts';
+import { isDisruptiveCommand, isMutatingCommand } from './commands.ts';
 import type { CallResult, RunnerCall, TalosctlRunner } from './runner.ts';
 
 /** A command that may change something gets one audit log entry before it runs, and one after. */
@@ -32,7 +32,9 @@ function toNotRunResponse(error: unknown): CallResult {
  * durably, and throw if it cannot.
  */
 export function createAuditedRunner(runner: TalosctlRunner, note: (call: AuditedCall) => void): TalosctlRunner {
-  const run = async (call: RunnerCall): Promise<CallResult> => {
+  const run = async ({ permit, ...call }: RunnerCall): Promise<CallResult> => {
+    if (!permit && isDisruptiveCommand(call.command))
+      throw new Error(`talosctl ${call.command[0]} has not passed the gate`);
     const node = call.nodes.length === 0 ? null : call.nodes.join(',');
     const endpoint = call.endpoint === null ? [] : ['-e', call.endpoint];
     const words = ['talosctl', ...endpoint, ...(node === null ? [] : ['-n', node]), ...call.command];

@@ -63,6 +63,20 @@ export function isMutatingCommand(command: readonly string[]): boolean {
   return !(isReadOnlyCommand(command) || isLocalCommand(command) || isSingleNodeRead(command));
 }
 
+/** These write a file or a cache, and interrupt nothing. */
+const undisruptiveCommands: readonly (readonly string[])[] = [
+  ['etcd', 'snapshot'],
+  ['image', 'pull'],
+  ['support'],
+  ['config', 'new'],
+];
+
+/** Whether the command must pass the gate. A new cluster's `bootstrap` cannot, as there is no Kubernetes yet. */
+export const isDisruptiveCommand = (command: readonly string[]): boolean =>
+  isMutatingCommand(command) &&
+  command.join() !== 'bootstrap' &&
+  !undisruptiveCommands.some((words) => hasPrefix(command, words));
+
 /** Local commands, such as those about the talosconfig, contact no node. */
 export function isLocalCommand(command: readonly string[]): boolean {
   return localCommands.some((words) => hasPrefix(command, words));

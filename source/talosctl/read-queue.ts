@@ -11,6 +11,7 @@ import {
 
 /** A read lets others pass that were requested up to this much later, so a busy screen cannot starve the polls. */
 const delayMsByPriority: Readonly<Record<ReadPriority, number>> = {
+  deadline: 0,
   guard: Number.NEGATIVE_INFINITY,
   health: -120_000,
   screen: 0,
@@ -46,8 +47,10 @@ interface QueuedRead {
 }
 
 /** Null for a read whose input or output belongs to one caller. */
-const getJoinKey = ({ command, nodes, endpoint, timeoutMs, input, onOutput }: RunnerCall): string | null =>
-  input === undefined && !onOutput ? JSON.stringify([command, nodes, endpoint, timeoutMs]) : null;
+const getJoinKey = ({ command, nodes, endpoint, timeoutMs, input, onOutput, priority }: RunnerCall): string | null =>
+  input === undefined && !onOutput && priority !== 'deadline'
+    ? JSON.stringify([command, nodes, endpoint, timeoutMs])
+    : null;
 
 function ifFreshEnough(read: QueuedRead | undefined, maxAgeMs = 0): QueuedRead | undefined {
   if (!read || read.startedAt === null) return read;
@@ -77,12 +80,12 @@ function hasRoom(read: QueuedRead, running: readonly QueuedRead[], pace: ReadPac
 
 /** The long wait for a first response ends early if other nodes show meanwhile that the cluster is quick. */
 async function executeInTime(
-  { execute, abort }: QueuedRead,
+  { execute, abort, call: { priority } }: QueuedRead,
   call: RunnerCall,
   pace: ReadPace,
   onStart: () => void,
 ): Promise<CallResult> {
-  const timeoutMs = pace.timeoutMs(call);
+  const timeoutMs = priority === 'deadline' ? call.timeoutMs : pace.timeoutMs(call);
   let isCutShort = false;
   function cutShortIfQuick(): void {
     isCutShort = pace.timeoutMs(call) === call.timeoutMs;
@@ -199,7 +202,8 @@ export function createReadQueue(runner: TalosctlRunner, pace: ReadPace): Talosct
     read.callers.add(call);
     read.rank = Math.min(read.rank, performance.now() + delayMsByPriority[call.priority ?? 'screen']);
     call.signal?.addEventListener('abort', leave);
-    if (read.startedAt === null) startNext();
+    if (call.priority === 'deadline') void start(read);
+    else if (read.startedAt === null) startNext();
     else if (read.isSent) call.onStart?.();
     return Promise.race([read.result.promise, left.promise]).finally(() =>
       call.signal?.removeEventListener('abort', leave),

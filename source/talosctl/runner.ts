@@ -1,4 +1,5 @@
 import type { Readable } from 'node:stream';
+import type { ChangePermit } from '../domain/change-permit.ts';
 import type { Failure } from '../domain/failure.ts';
 
 export interface CallTarget {
@@ -7,7 +8,8 @@ export interface CallTarget {
   readonly nodes: readonly string[];
 }
 
-export type ReadPriority = 'guard' | 'health' | 'screen' | 'background';
+/** A `deadline` read never waits in the queue, and keeps its timeout on a slow cluster. */
+export type ReadPriority = 'deadline' | 'guard' | 'health' | 'screen' | 'background';
 
 /** What a caller tells the queue of reads (read-queue.ts). */
 export interface QueueOptions {
@@ -26,6 +28,8 @@ export interface RunnerCall extends CallTarget, QueueOptions {
   /** After this time the child gets SIGTERM, and SIGKILL 1 s later. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal;
+  /** A disruptive command is refused without it. */
+  readonly permit?: ChangePermit;
   /** This is set if the command writes its output to `privateFileChildPath`. */
   readonly file?: true;
   /** A secret text that the command reads from `privateFileChildPath`. */

@@ -26,6 +26,7 @@ import { createAddresses } from './addresses.ts';
 import { callText } from './fake-runner.ts';
 import { type FeedLab, startLab } from './feed-lab.ts';
 import { finishFileWork } from './finish-file-work.ts';
+import { openGate } from './gate.ts';
 import { releases } from './releases.ts';
 import { choices } from './upgrade.ts';
 import { workloadReading } from './workloads.ts';
@@ -149,8 +150,7 @@ export function openHandlers(
     listDetaching: async () => [],
     readStorage: async () => (await readKubernetes()).storage ?? [],
     readWorkloads: async () => workloadReading(),
-    getLeaseIdentity: () => 'admin@desktop_1',
-    requestLease: async () => ({ holder: null, now: Date.now() }),
+    changeGate: openGate(),
     readAvailability: async () => new Map(),
     readCordons: async () => [],
     patienceMs: 300_000,

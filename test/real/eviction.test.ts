@@ -8,6 +8,7 @@ import { evictUntilEmpty } from '../../source/state/actions/node-objects.ts';
 import { defaultActionTimings } from '../../source/state/actions/options.ts';
 import { createClusterStore } from '../../source/state/store.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
+import { permit } from '../helpers/gate.ts';
 import { realKubeconfig } from './helpers/client.ts';
 import {
   addNode,
@@ -55,7 +56,7 @@ function startDrain(name: string, kubeconfig = cluster.kubeconfig) {
     limits: { ...defaultActionTimings, evict: 100, kubernetes: unhurried.timeoutMs },
     now: Date.now,
   };
-  const ended = evictUntilEmpty(options, { name, address: null }, (words) => said.push(words), stop.signal);
+  const ended = evictUntilEmpty(options, { name, address: null, permit }, (words) => said.push(words), stop.signal);
   return { said, ended };
 }
 

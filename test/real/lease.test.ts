@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { LeaseRequest } from '../../source/domain/run/lease.ts';
+import { leaseDurationMs } from '../../source/domain/run/lease.ts';
 import { readCordons, requestLease } from '../../source/kubernetes/lease.ts';
 import { addNode } from './helpers/kubelet.ts';
 import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
@@ -20,7 +21,7 @@ describe.skipIf(lacksKubernetes)('the lease, on a real API server', () => {
     (
       await requestLease(
         cluster.kubeconfig,
-        { identity, action, node: `node of ${identity}`, takeFrom: takeFrom ?? undefined },
+        { identity, action, durationMs: leaseDurationMs, node: `node of ${identity}`, takeFrom: takeFrom ?? undefined },
         unhurried,
       )
     ).holder;
@@ -57,6 +58,16 @@ describe.skipIf(lacksKubernetes)('the lease, on a real API server', () => {
     expect([await send('a', 'release'), await send('a', 'hold'), await send('c', 'hold', seen)]).toMatchObject(
       Array(3).fill({ identity: 'b' }),
     );
+  });
+
+  it('reports the last renewal, and a takeover', async () => {
+    await send('a', 'hold');
+    const request = { identity: 'b', action: 'hold', node: '', durationMs: 1000 } as const;
+    const { holder, renewedAt } = await requestLease(cluster.kubeconfig, request, unhurried);
+    expect(renewedAt).toBe((holder?.until ?? 0) - leaseDurationMs);
+    expect(
+      await requestLease(cluster.kubeconfig, { ...request, takeFrom: holder ?? undefined }, unhurried),
+    ).toMatchObject({ isTakenOver: true });
   });
 
   it('reads the cordons of named nodes', async () => {

@@ -13,6 +13,7 @@ import { createClusterStore } from '../../source/state/store.ts';
 import { createReadPace } from '../../source/talosctl/read-pace.ts';
 import { foundAt, runNode, runPlan } from '../domain/run/run-lab.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
+import { permit } from '../helpers/gate.ts';
 import { homelabNode } from '../helpers/nodes.ts';
 import { addNode, addPod, podsOn, podsPath, stopTerminatingPods } from './helpers/kubelet.ts';
 import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
@@ -79,6 +80,7 @@ async function startDrain(command = byTalosctl) {
     clearInterval(kubelet);
   });
   const progress = {
+    permit,
     notify: (words: string) => said.push(words),
     warn: (words: string) => warnings.push(words),
     blocker: async () => null,

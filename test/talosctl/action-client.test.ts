@@ -5,6 +5,7 @@ import { isMutatingCommand, isSingleNodeCommand } from '../../source/talosctl/co
 import type { RequestOptions } from '../../source/talosctl/reading.ts';
 import type { CallResult } from '../../source/talosctl/runner.ts';
 import { answer, expectCalls } from '../helpers/fake-runner.ts';
+import { permit } from '../helpers/gate.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 
 const ryzen = '192.168.1.101';
@@ -13,7 +14,7 @@ const via: RequestOptions = { endpoint: '127.0.0.1', timeoutMs: 1000 };
 /** What comes of a command that is answered so. */
 function act(words: string, answered: CallResult) {
   const runner = expectCalls([[`${words} -n ${ryzen} -e 127.0.0.1`, answered]]);
-  return createTalosClient(runner).act(ryzen, words.split(' '), via);
+  return createTalosClient(runner).act(ryzen, words.split(' '), { ...via, permit });
 }
 
 const failed = (stderr: string) => answer({ exitCode: 1, stderr });
@@ -120,6 +121,6 @@ it.each([
   const notes: string[] = [];
   const text = `${command.join(' ')} -n ${ryzen} -e 127.0.0.1`;
   const runner = createAuditedRunner(expectCalls([[text, answer({})]]), ({ outcome }) => void notes.push(outcome));
-  expect(await createTalosClient(runner).act(ryzen, command, via)).toEqual({ kind: 'taken' });
+  expect(await createTalosClient(runner).act(ryzen, command, { ...via, permit })).toEqual({ kind: 'taken' });
   expect(notes).toEqual(['begun', 'exit code 0']);
 });

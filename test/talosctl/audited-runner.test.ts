@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { type AuditedCall, createAuditedRunner } from '../../source/talosctl/audited-runner.ts';
 import { answer, expectCalls } from '../helpers/fake-runner.ts';
+import { permit } from '../helpers/gate.ts';
 
-const call = (...command: readonly string[]) => ({ command, endpoint: 'e', nodes: ['n'], timeoutMs: 1000 });
+const call = (...command: readonly string[]) => ({ command, endpoint: 'e', nodes: ['n'], timeoutMs: 1000, permit });
 
 function audited(runner: ReturnType<typeof expectCalls>) {
   const notes: AuditedCall[] = [];
@@ -31,6 +32,20 @@ describe('the audited runner', () => {
     const { notes, runner } = audited(expectCalls([]));
     await expect(runner.run(call('reboot'))).rejects.toThrow('unexpected');
     expect(notes.map(({ outcome }) => outcome)).toEqual(['begun', 'refused: it must not be made']);
+  });
+
+  it.each(['reboot', 'service kubelet restart', 'bootstrap --recover-from db', 'a-new-command'])(
+    'refuses %s without a permit from the gate',
+    async (words) => {
+      const { permit: _, ...bare } = call(...words.split(' '));
+      await expect(audited(expectCalls([])).runner.run(bare)).rejects.toThrow('has not passed the gate');
+    },
+  );
+
+  it.each(['etcd snapshot db', 'image pull x', 'bootstrap'])('runs %s without a permit', async (words) => {
+    const { permit: _, ...bare } = call(...words.split(' '));
+    const { runner } = audited(expectCalls([[`${words} -n n -e e`, answer({})]]));
+    expect(await runner.run(bare)).toMatchObject({ exitCode: 0 });
   });
 
   it('does not log read-only commands', async () => {

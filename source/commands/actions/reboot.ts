@@ -1,6 +1,7 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { PowerRequest } from '../../domain/power/types.ts';
+import { assessLease, describeLeaseHolder, isAwaitingLease } from '../../domain/run/lease.ts';
 import { isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import type { Engine } from '../../program/engine.ts';
@@ -57,9 +58,15 @@ async function checkUnfinishedRun(
   return blockedPreview(updatedText, `finish or watch it first: ${talosTuiLine('upgrade', '--plain')}`);
 }
 
+async function previewHeldLease({ engine, target }: NodeChangeContext): Promise<ChangePreview | null> {
+  const reading = await engine.changeGate.read({ subject: target.name, isRunStep: true }, new AbortController().signal);
+  const [reason] = assessLease(reading).blocked;
+  return reason === undefined ? null : blockedPreview(reason);
+}
+
 /**
  * Answers a run's questions automatically. The node is already confirmed, so the user is asked again only if
- * `listChanges` returns something. A failure ends the run, because nobody is asked how to handle it.
+ * `listChanges` returns something. A failure or somebody else's lease ends the run, because nobody is asked what to do.
  */
 function createAutoDialogue(
   { prompter, target: { name } }: NodeChangeContext,
@@ -73,7 +80,7 @@ function createAutoDialogue(
     const view = run.getState();
     if (view.kind !== 'ours') return false;
     if (view.run.problem !== null) return intent.kind === 'quit';
-    const isStopped = ['failed', 'paused'].includes(view.run.state.phase);
+    const isStopped = ['failed', 'paused'].includes(view.run.state.phase) || isAwaitingLease(view.run.state);
     return isStopped && 'choice' in intent && intent.choice === 'abort';
   }
 
@@ -85,7 +92,11 @@ function createAutoDialogue(
     }
     if (typed !== null) return { kind: 'typed' };
     const index = options.findIndex(endsStalledRun);
-    return index < 0 ? null : { kind: 'option', index };
+    if (index < 0) return null;
+    const view = run.getState();
+    const holder = view.kind === 'ours' && view.run.state.awaitedLease;
+    if (holder) await prompter.print([`blocked: ${describeLeaseHolder(holder)}; try again later`]);
+    return { kind: 'option', index };
   }
 
   return {
@@ -159,7 +170,7 @@ export async function runNodeReboot(
       const plan = await waitForPlan(engine, power, request, hasClusterFacts);
       request = { ...request, overrides: resolveOverrideKeys(plan, overrides) };
     }
-    preview = earlier ?? buildRebootPreview(power.plan(request), shown);
+    preview = earlier ?? (await previewHeldLease(job)) ?? buildRebootPreview(power.plan(request), shown);
     const exitCode = await confirmPreview(preview);
     if (exitCode !== null) return exitCode;
     const refusal = power.begin(request);

@@ -110,3 +110,27 @@ export function findApiServerBlocker(
     gone: listNodesTakenDown(run, etcd).map(({ address }) => address),
   });
 }
+
+/**
+ * While talosctl runs, a lost member stops it within 45 s: two pauses of 5 s, and 35 s of reading. The `first` round
+ * reads all members together, and then the missing ones apart. The `second` confirms what that has found.
+ */
+export type QuorumRound = 'first' | 'second';
+
+const quorumReadingMs = 35_000;
+const secondRoundMs = 15_000;
+export const memberTimeoutMs = 8000;
+
+/** Slow members get all the time in the first round. @param patienceMs - how long their reads may take elsewhere */
+export function getQuorumTimeouts(round: QuorumRound, patienceMs: number): { together: number | null; apart: number } {
+  if (round === 'second') return { together: null, apart: secondRoundMs };
+  return patienceMs > memberTimeoutMs
+    ? { together: secondRoundMs, apart: quorumReadingMs - secondRoundMs }
+    : { together: memberTimeoutMs, apart: memberTimeoutMs };
+}
+
+/** Returns null if talosctl must be stopped. */
+export function getNextQuorumRound(round: QuorumRound, isAtRisk: boolean, tookMs: number): QuorumRound | null {
+  if (!isAtRisk) return 'first';
+  return round === 'first' && tookMs + secondRoundMs <= quorumReadingMs ? 'second' : null;
+}

@@ -1,16 +1,19 @@
+import { kubectlLine } from '../command-line.ts';
 import { formatCoarseDuration, minuteMs } from '../duration.ts';
 import { isTransitionalStage } from '../transitions.ts';
 import type { ClusterObservation } from './disturbances.ts';
-import { infoByAction } from './kinds.ts';
 import { getCurrentStep } from './transitions.ts';
 import type { LeaseHolder, RunState } from './types.ts';
 
 /** Outlasts talosctl's timeout of 30 minutes, because nobody renews the lease of a step that outlives talos-tui. */
 export const leaseDurationMs = 35 * minuteMs;
+/** Any other change ends with talos-tui, so a killed one must not hold up the others for long. */
+export const shortLeaseDurationMs = 2 * minuteMs;
 
 /** `hold` takes the lease or renews it. */
 export interface LeaseRequest extends Pick<LeaseHolder, 'identity' | 'node'> {
   readonly action: 'read' | 'hold' | 'release';
+  readonly durationMs: number;
   /** The user has chosen to take the lease from this holder. */
   readonly takeFrom?: LeaseHolder | undefined;
 }
@@ -19,8 +22,13 @@ export interface LeaseRequest extends Pick<LeaseHolder, 'identity' | 'node'> {
 export interface LeaseResponse {
   /** Null unless somebody else holds the lease. */
   readonly holder: LeaseHolder | null;
+  readonly renewedAt?: number | undefined;
+  /** Set if this request took the lease from `takeFrom`. */
+  readonly isTakenOver?: true;
   readonly now: number;
 }
+
+export type LeaseReading = LeaseResponse | { readonly problem: string };
 
 export const isSameHolder = (a: LeaseHolder | null | undefined, b: LeaseHolder | null | undefined): boolean =>
   a?.identity === b?.identity && a?.node === b?.node && a?.since === b?.since;
@@ -32,29 +40,49 @@ export const isHeldByOther = (holder: LeaseHolder, { identity, takeFrom }: Lease
 export const describeLeaseHolder = ({ identity, node }: LeaseHolder): string =>
   `${identity.replace(/_[^_]+$/, '')} holds the cluster's lease for ${node}`;
 
-function describeLeaseWait(holder: LeaseHolder, now: number): string {
-  const format = (ms: number): string => formatCoarseDuration(Math.max(1, Math.ceil(ms / minuteMs)) * minuteMs);
-  return `waiting: ${describeLeaseHolder(holder)} (taken ${format(now - holder.since)} ago; it expires in ${format(holder.until - now)} unless it is renewed)`;
+/** Whole minutes, so that plain output does not repeat the line at every renewal. */
+function describeHeldLease(holder: LeaseHolder, { now, renewedAt = holder.since }: LeaseResponse): string {
+  const [ago, left] = [Math.floor((now - renewedAt) / minuteMs), Math.ceil((holder.until - now) / minuteMs)];
+  const format = (minutes: number): string => formatCoarseDuration(minutes * minuteMs);
+  const renewal = ago > 0 ? `last renewed ${format(ago)} ago, expires in ${format(left)}` : 'renewed just now';
+  return `${describeLeaseHolder(holder)} (${renewal})`;
 }
+
+/** For changes that do not wait. */
+export const describeLeaseRefusal = (holder: LeaseHolder, response: LeaseResponse): string =>
+  `${describeHeldLease(holder, response)}; try again later, or if that change is over, run: ${kubectlLine('-n', 'kube-system', 'delete', 'lease', 'talos-tui')}`;
+
+export const describeMissingLease = ({ problem }: { readonly problem: string }): string =>
+  `the cluster's lease is unavailable, so make sure that nobody else takes a node down: ${problem}`;
+
+/** What a reading means for a change that does not wait. */
+export const assessLease = (reading: LeaseReading): Record<'blocked' | 'warnings', readonly string[]> =>
+  'problem' in reading
+    ? { blocked: [], warnings: [describeMissingLease(reading)] }
+    : { blocked: reading.holder ? [describeLeaseRefusal(reading.holder, reading)] : [], warnings: [] };
 
 /** Null if the run may go on. A holder's own step may take the API down, so it counts until its lease must have expired. */
 export function getLeaseWait(
-  response: LeaseResponse | { readonly problem: string },
+  response: LeaseReading,
   last: LeaseHolder | undefined,
   unreadMs: number,
 ): { readonly holder: LeaseHolder; readonly text: string } | null {
   if ('holder' in response)
-    return response.holder && { holder: response.holder, text: describeLeaseWait(response.holder, response.now) };
+    return (
+      response.holder && { holder: response.holder, text: `waiting: ${describeHeldLease(response.holder, response)}` }
+    );
   return last && unreadMs < leaseDurationMs
     ? { holder: last, text: `waiting: ${describeLeaseHolder(last)}, and Kubernetes does not respond` }
     : null;
 }
 
-/** Whether the current node may still go down, or is expected back. After any other failure, anybody may repair it. */
+/** Whether the current node may still change, or is expected back. After any other failure, anybody may repair it. */
 export function isLeaseNeeded(run: RunState): boolean {
   const { step, phase } = run;
   const own = getCurrentStep(run)?.nodeState;
-  if (!step || !infoByAction[step.action].takesDown || own?.state === 'done') return false;
+  if (!step || own?.state === 'done') return false;
+  // A trial that is not kept in time changes the node again.
+  if (own?.condition === 'on trial' && phase !== 'ended') return true;
   return phase === 'working' || (step.isStarted && (step.end === null || own?.condition === 'on its way'));
 }
 

@@ -21,6 +21,7 @@ export function openActions(
 ): ActionsSource {
   const { store, feed, client, survey, surveyStore, audit } = engine;
   const actions = createActionRunner({
+    changeGate: engine.changeGate,
     cluster: store,
     feed,
     client,

@@ -1,8 +1,5 @@
-import { statSync } from 'node:fs';
-import { hostname } from 'node:os';
 import path from 'node:path';
 import type { Settings } from '../../config/settings.ts';
-import { hashText } from '../../domain/hash.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { buildPowerPlan } from '../../domain/power/make-power-plan.ts';
@@ -88,12 +85,6 @@ function createRunSource(engine: Engine, runner: RunDriver, begin: RunSource['be
   };
 }
 
-/** A state directory has one run at a time. Its inode tells apart computers with the same name. */
-function getLeaseIdentity(stateFolder: string): string {
-  const hash = hashText(`${stateFolder} ${statSync(stateFolder, { throwIfNoEntry: false })?.ino}`).toString(36);
-  return `${process.env.USER ?? 'somebody'}@${hostname()}`.replace(/[^\w@.-]/g, '-').concat(`_${hash}`);
-}
-
 /** Assembles the journal, the lock and the effect handlers of a run. */
 export function openRun(options: OpenRunOptions): RunServices {
   const { engine, settings, transport, releases, stateFolder } = options;
@@ -117,7 +108,7 @@ export function openRun(options: OpenRunOptions): RunServices {
     supportFolder: path.join(stateFolder, 'support'),
     talosconfig: talosconfig.path,
     ...createKubernetesCalls(transport),
-    getLeaseIdentity: () => getLeaseIdentity(stateFolder),
+    changeGate: engine.changeGate,
     patienceMs,
     steadyMs: upgrade.steadyTime * 1000,
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),

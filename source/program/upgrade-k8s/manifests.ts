@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { ChangePermit } from '../../domain/change-permit.ts';
 import { getPersistedDocuments } from '../../domain/drift/node-drift.ts';
 import { mapChangesToNodes } from '../../domain/history.ts';
 import { getLastValue } from '../../domain/loaded.ts';
@@ -19,6 +20,7 @@ import {
 } from '../../domain/upgrade-k8s/manifests.ts';
 import type { ManifestsOutcome, ManifestsPrompter } from '../../domain/upgrade-k8s/manifests-prompter.ts';
 import { findPendingConfig, readCurrentConfigs } from '../../state/apply/current-config.ts';
+import { passGate } from '../../state/change-gate.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { resolveTarget } from '../../state/find-machine.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
@@ -123,24 +125,34 @@ async function readManifestsStatus({ engine, setup, upgrade }: ManifestsJob): Pr
     : { input: { ...manifests, shown: createFormatter(aim.command) }, command, target: aim.command };
 }
 
-/** The returned function refuses to run if the cluster has changed since the command `offered` was built. */
-function createGuardedRunner(job: ManifestsJob, offered: readonly string[]) {
-  const { engine, guide } = job;
+/**
+ * The returned function refuses to run if the cluster has changed since the command `offered` was built. A dry run
+ * passes the gate too, because it sends each control plane its configuration again.
+ */
+function createGuardedRunner(job: ManifestsJob, offered: readonly string[], planned: PlannedCommand) {
+  const { engine, guide, upgrade } = job;
+  let target = planned;
+  async function recheck(): Promise<string | null> {
+    const { command, target: now } = (await readManifestsStatus(job)) ?? {};
+    if (command && 'instead' in command) return command.instead.join('\n');
+    if (!now || !isDeepStrictEqual(command, offered))
+      return 'The control planes have changed, so nothing was updated. Try again.';
+    target = now;
+    return null;
+  }
   return async (words: readonly string[], timeoutMs: number): Promise<string | null> => {
-    const { command = null, target, input } = (await readManifestsStatus(job)) ?? {};
-    if (command && 'instead' in command) {
-      await guide.print(command.instead);
+    const send = (permit: ChangePermit) =>
+      engine.client.actWithOutput(target.node, words, { endpoint: target.endpoint, timeoutMs, permit });
+    const change = { subject: 'the manifests', recheck, send };
+    const passed = await passGate(engine.changeGate, change, new AbortController().signal);
+    if ('problem' in passed) {
+      await guide.print(passed.problem.split('\n'));
       return null;
     }
-    if (!target || !input || !isDeepStrictEqual(command, offered)) {
-      await guide.print(['The control planes have changed, so nothing was updated. Try again.']);
-      return null;
-    }
-    const { node, endpoint } = target;
-    const { end, printed } = await engine.client.actWithOutput(node, words, { endpoint, timeoutMs });
+    const { end, printed } = passed.result;
     if (end.kind === 'taken') return printed;
     const retryHint = 'If nothing is staged or on trial, it is safe to run it again; this deletes nothing:';
-    const retryCommand = input.shown(words.includes('--dry-run') ? words : offered) ?? '';
+    const retryCommand = upgrade.shown({ ...target, command: words.includes('--dry-run') ? words : offered });
     await guide.print([`talosctl failed: ${describeManifestsFailure(end.failure)}`, retryHint, retryCommand]);
     return null;
   };
@@ -175,6 +187,6 @@ export async function offerManifestsUpdate(
   if (!isAccepted) return 'left';
   const state = engine.store.getState();
   const clusterName = getLastValue(state.clusterName) ?? state.context;
-  const run = createGuardedRunner(job, command);
+  const run = createGuardedRunner(job, command, target);
   return (await updateManifests({ guide, clusterName, command, shown: formatCommand, run })) ? 'updated' : 'left';
 }

@@ -14,7 +14,9 @@ import type { ActionPlan, ActionRequest, ActionStep } from '../../domain/actions
 import { toCanonicalHost } from '../../domain/address.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
+import { assessLease } from '../../domain/run/lease.ts';
 import type { RequestOptions } from '../../talosctl/reading.ts';
+import type { GatedChange } from '../change-gate.ts';
 import { resolveTarget } from '../find-machine.ts';
 import { findStaleEtcdListBlocker, refreshLiveData } from '../preflight/read-live.ts';
 import { updateSurvey, withClusterFact } from '../preflight/survey-store.ts';
@@ -165,6 +167,26 @@ async function runLiveChecks(
   }
   notify('reading the Node objects');
   return withoutWarnings(await checkNodeObjectChange(options, request, step, signal));
+}
+
+export const toGatedAction = ({ kind }: ActionRequest, { name }: ActionStep): GatedChange => ({
+  subject: name,
+  isApiDown: kind === 'wipe etcd' || kind === 'restore etcd',
+});
+
+/** A cordon stops no pod, so it needs no lease. */
+export const isCordonChange = ({ kind }: ActionRequest): boolean => kind === 'cordon' || kind === 'uncordon';
+
+/** {@link checkActionStep} for the question, which also says who holds the lease. */
+export async function checkStepAndLease(options: ActionDependencies, check: StepCheckInput): Promise<CheckedStep> {
+  if (isCordonChange(check.request)) return checkActionStep(options, check);
+  const change = toGatedAction(check.request, check.step);
+  const [{ step, before }, lease] = await Promise.all([
+    checkActionStep(options, check),
+    options.changeGate.read(change, check.signal).then(assessLease),
+  ]);
+  const warnings = change.isApiDown ? step.warnings : [...step.warnings, ...lease.warnings];
+  return { step: { ...step, blocked: [...lease.blocked, ...step.blocked], warnings }, before };
 }
 
 /** Plans the step again, using only values that were read after this call started. */

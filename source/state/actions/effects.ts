@@ -7,8 +7,11 @@ import type {
   ActionRequest,
   ActionStep,
 } from '../../domain/actions/types.ts';
+import type { ChangePermit } from '../../domain/change-permit.ts';
+import type { GateTurn } from '../change-gate.ts';
 import { verifyMachineIdentity } from '../find-machine.ts';
-import { checkActionStep } from './check-step.ts';
+import type { StepCheckInput } from './check-step.ts';
+import { checkActionStep, checkStepAndLease, isCordonChange, toGatedAction } from './check-step.ts';
 import { cordonAndDrainNode, deleteNodeObject, setNodeObjectCordon } from './node-objects.ts';
 import { awaitStepOutcome } from './observe-target.ts';
 import type { ActionDependencies } from './options.ts';
@@ -18,18 +21,15 @@ async function runActionStep(
   options: ActionDependencies,
   request: ActionRequest,
   { command, about, word }: ActionStep,
-  report: (text: string) => void,
+  { permit, report }: { permit: ChangePermit; report: (text: string) => void },
   signal: AbortSignal,
 ): Promise<ActionCommandOutcome> {
-  const { client, cluster, limits } = options;
-  if (cluster.getState().readOnly) return { kind: 'refused', text: 'this session is read-only' };
-  if (request.kind === 'delete node') return deleteNodeObject(options, request.name, signal);
-  const object = { name: word, address: about };
-  if (request.kind === 'drain') return cordonAndDrainNode(options, object, report, signal);
-  if (request.kind === 'cordon' || request.kind === 'uncordon')
-    return setNodeObjectCordon(options, object, request.kind === 'cordon', signal);
+  const { client, limits } = options;
+  if (request.kind === 'delete node') return deleteNodeObject(options, { name: request.name, permit }, signal);
+  if (request.kind === 'drain')
+    return cordonAndDrainNode(options, { name: word, address: about, permit }, report, signal);
   if (command === null) return { kind: 'refused', text: 'no command fits this node' };
-  const via = { endpoint: command.endpoint, timeoutMs: limits.command[request.kind], signal };
+  const via = { endpoint: command.endpoint, timeoutMs: limits.command[request.kind], signal, permit };
   const end = await client.act(command.node, command.command, via);
   if (end.kind === 'taken') return end;
   const { kind, message, hint } = end.failure;
@@ -53,16 +53,14 @@ export interface ActionEffectsOptions {
 
 type EffectOfType<Type extends ActionEffect['type']> = Extract<ActionEffect, { readonly type: Type }>;
 
-/**
- * These actions are meant for a dead node or a lost etcd and would harm a working one, so their checks are
- * repeated after the user confirms.
- */
-const recheckedActionKinds: readonly ActionRequest['kind'][] = [
-  'remove member',
-  'delete node',
-  'wipe etcd',
-  'restore etcd',
-];
+/** The cluster may have changed while the user was reading, and a virtual IP may have moved. */
+async function recheckStep(options: ActionDependencies, check: StepCheckInput): Promise<string | null> {
+  const { blocked } = (await checkActionStep(options, check)).step;
+  if (blocked.length > 0) return blocked.join('; ');
+  const { command, machine } = check.step;
+  const found = command && machine && (await verifyMachineIdentity(options, command, machine, check.signal));
+  return found && 'problem' in found ? found.problem : null;
+}
 
 const getErrorMessage = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
@@ -71,6 +69,8 @@ export function createActionEffects(input: ActionEffectsOptions): ActionEffects 
   let checking: { readonly ticket: number; readonly abort: () => void } | null = null;
   /** The state of the current step's target at the time of the check. */
   let before: StepObservation | null = null;
+  /** Lasts from the confirmation until the result has been seen. */
+  let turn: GateTurn | null = null;
 
   const createReporter =
     (ticket: number) =>
@@ -84,7 +84,13 @@ export function createActionEffects(input: ActionEffectsOptions): ActionEffects 
     checking = { ticket, abort: () => abort.abort() };
     const signal = AbortSignal.any([abort.signal, ended]);
     try {
-      const result = await checkActionStep(options, { request, step, replan, notify: createReporter(ticket), signal });
+      const result = await checkStepAndLease(options, {
+        request,
+        step,
+        replan,
+        notify: createReporter(ticket),
+        signal,
+      });
       if (signal.aborted) return;
       before = result.before;
       dispatch({ type: 'checked', ticket, step: result.step });
@@ -94,42 +100,34 @@ export function createActionEffects(input: ActionEffectsOptions): ActionEffects 
     }
   }
 
-  /** A node that was down when the user was asked to confirm may be back by now. */
-  async function recheckBlockers(
-    { ticket, step }: EffectOfType<'start'>,
-    { request }: ActionPlan,
-  ): Promise<readonly string[]> {
-    if (!recheckedActionKinds.includes(request.kind)) return [];
-    const again = { request, step, replan, notify: createReporter(ticket), signal: ended };
-    return (await checkActionStep(options, again)).step.blocked;
-  }
-
-  /** A virtual IP may have moved since the check. */
-  async function findMachineMismatch({ command, machine }: ActionStep): Promise<string | null> {
-    if (command === null || machine === null) return null;
-    const result = await verifyMachineIdentity(options, command, machine, ended);
-    return 'problem' in result ? result.problem : null;
-  }
-
-  async function run(effect: EffectOfType<'start'>, plan: ActionPlan): Promise<ActionCommandOutcome> {
-    // Nothing has run yet, so an internal error here must block the step.
-    const blocked = await recheckBlockers(effect, plan).catch((error: unknown) => [getErrorMessage(error)]);
-    if (blocked.length > 0) return { kind: 'refused', text: blocked.join('; ') };
-    const other = await findMachineMismatch(effect.step).catch(getErrorMessage);
-    if (other !== null) return { kind: 'refused', text: other };
-    return runActionStep(options, plan.request, effect.step, createReporter(effect.ticket), ended);
+  async function run({ ticket, step }: EffectOfType<'start'>, { request }: ActionPlan): Promise<ActionCommandOutcome> {
+    if (options.cluster.getState().readOnly) return { kind: 'refused', text: 'this session is read-only' };
+    if (isCordonChange(request))
+      return setNodeObjectCordon(options, { name: step.word, address: step.about }, request.kind === 'cordon', ended);
+    const entered = await options.changeGate.enter(toGatedAction(request, step), ended);
+    if ('problem' in entered) return { kind: 'refused', text: entered.problem };
+    turn = entered;
+    const clearance = await turn.clear(() =>
+      recheckStep(options, { request, step, replan, notify() {}, signal: ended }),
+    );
+    if ('problem' in clearance) return { kind: 'refused', text: clearance.problem };
+    return runActionStep(options, request, step, { ...clearance, report: createReporter(ticket) }, ended);
   }
 
   async function start(effect: EffectOfType<'start'>, plan: ActionPlan): Promise<void> {
     const toFailure = (error: unknown) => ({ kind: 'lost' as const, text: getErrorMessage(error) });
-    dispatch({ type: 'ended', ticket: effect.ticket, end: await run(effect, plan).catch(toFailure) });
+    const end = await run(effect, plan).catch(toFailure);
+    if (end.kind === 'refused') await turn?.leave();
+    dispatch({ type: 'ended', ticket: effect.ticket, end });
   }
 
   async function watch(effect: EffectOfType<'watch'>, { request }: ActionPlan): Promise<void> {
     const { ticket } = effect;
     const watching = { request, effect, before, notify: createReporter(ticket), signal: ended };
     const toFailure = (error: unknown) => ({ isGoalReached: false, text: getErrorMessage(error) });
-    dispatch({ type: 'watched', ticket, ...(await awaitStepOutcome(options, watching).catch(toFailure)) });
+    const outcome = await awaitStepOutcome(options, watching).catch(toFailure);
+    await turn?.leave();
+    dispatch({ type: 'watched', ticket, ...outcome });
   }
 
   return {

@@ -1,4 +1,5 @@
 import type { ActionCommandOutcome, ActionRequest } from '../../domain/actions/types.ts';
+import type { ChangePermit } from '../../domain/change-permit.ts';
 import { joinFirst, pluralize } from '../../domain/count-text.ts';
 import { formatDuration } from '../../domain/duration.ts';
 import type { FailureKind } from '../../domain/failure.ts';
@@ -74,7 +75,7 @@ async function changeNodeObject(
 
 export function deleteNodeObject(
   options: ActionDependencies,
-  name: string,
+  { name }: { readonly name: string; readonly permit: ChangePermit },
   signal: AbortSignal,
 ): Promise<ActionCommandOutcome> {
   const entry = { node: null, what: ['DELETE', `/api/v1/nodes/${name}`] };
@@ -124,7 +125,7 @@ function describeRemainingPods(remaining: RemainingPods, released: readonly Oper
 
 export async function cordonAndDrainNode(
   options: ActionDependencies,
-  node: NodeObjectRef,
+  node: DrainTarget,
   report: (text: string) => void,
   signal: AbortSignal,
 ): Promise<ActionCommandOutcome> {
@@ -135,6 +136,7 @@ export async function cordonAndDrainNode(
 }
 
 interface DrainTarget extends NodeObjectRef {
+  readonly permit: ChangePermit;
   /** The default is every pod that is on the node at the start. */
   readonly select?: PodSelector;
   /** An operator holds these pods at first, so their eviction is expected to be refused until it releases them. */
@@ -159,7 +161,7 @@ export async function evictUntilEmpty(
   };
   const refused = (text: string): ActionCommandOutcome => ({ kind: 'refused', text });
   let kubeconfig: string | null = null;
-  for (;;) {
+  while (node.permit.findRival() === null) {
     let text: string;
     try {
       kubeconfig ??= await fetchKubeconfigOrThrow(options, signal);
@@ -177,4 +179,5 @@ export async function evictUntilEmpty(
     report(text);
     await abortableDelay(limits.evict, signal);
   }
+  return refused(`not drained: ${node.permit.findRival()}`);
 }

@@ -6,6 +6,7 @@ import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { AuditEntry } from '../audit.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
+import type { ChangeGate } from '../change-gate.ts';
 import type { ClusterFeed } from '../feed/feed.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
 import type { SurveyStore } from '../preflight/survey-store.ts';
@@ -56,6 +57,7 @@ export const defaultActionTimings: ActionTimings = {
 };
 
 export interface ActionDependencies {
+  readonly changeGate: ChangeGate;
   readonly cluster: ClusterStore;
   readonly feed: Pick<ClusterFeed, 'readFromNodes' | 'readNow' | 'note'>;
   /** This client is audited, so every command that changes something is logged before and after it runs. */

@@ -54,7 +54,7 @@ function getEtcdServiceState(services: readonly TalosService[] | undefined): Etc
   return etcd.state === 'Running' ? 'running' : etcd.state === 'Preparing' ? 'waiting' : null;
 }
 
-export function createMemberClient(client: Pick<TalosClient, 'readFact' | 'act'>): MemberClient {
+export function createMemberClient(client: Pick<TalosClient, 'readFact' | 'bootstrap'>): MemberClient {
   /** These machines have voting etcd members. A voter stays a voter, so its status is not read again. */
   const voters = new Set<string>();
   const via = (endpoint: string, timeoutMs: number, signal: AbortSignal): RequestOptions => ({
@@ -107,7 +107,7 @@ export function createMemberClient(client: Pick<TalosClient, 'readFact' | 'act'>
         const hint = 'Nothing was changed. Give each machine a fixed address.';
         return { kind: 'refused', failure: { kind: 'other', message, hint } };
       }
-      return client.act(address, ['bootstrap'], via(address, bootstrapTimeoutMs, signal));
+      return client.bootstrap(address, via(address, bootstrapTimeoutMs, signal));
     },
   };
 }

@@ -1,9 +1,10 @@
+import type { ChangePermit } from '../../domain/change-permit.ts';
 import type { RestartCount } from '../../domain/compare/compare.ts';
 import type { Comparison, WorkloadBaseline, WorkloadOwners, WorkloadReading } from '../../domain/compare/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { ComparisonMoment } from '../../domain/run/comparison.ts';
-import type { LeaseRequest, LeaseResponse } from '../../domain/run/lease.ts';
+import type { QuorumRound } from '../../domain/run/etcd.ts';
 import type { CordonedNode } from '../../domain/run/leftovers.ts';
 import type { PodMove } from '../../domain/run/move-back.ts';
 import type { RecheckResult } from '../../domain/run/recheck-power.ts';
@@ -27,6 +28,7 @@ import type { ActionDependencies } from '../actions/options.ts';
 import type { ConfigPreparer } from '../apply/new-configurations.ts';
 import type { AuditEntry } from '../audit.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
+import type { ChangeGate } from '../change-gate.ts';
 import type { ClusterFeed } from '../feed/feed.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
 import type { SurveyStore } from '../preflight/survey-store.ts';
@@ -37,6 +39,7 @@ import type { ControlPlaneReaderOptions } from '../upgrade-k8s/control-plane-rea
 export type StatusReporter = (text: string, until?: number) => void;
 
 export interface DrainCallbacks {
+  readonly permit: ChangePermit;
   readonly notify: StatusReporter;
   /** Reports a problem that does not stop the step. */
   readonly warn: (problem: string) => void;
@@ -72,11 +75,7 @@ export interface QuorumCheckResult {
 export interface EffectHandlers {
   /** Lengthens the interval between observations while the cluster struggles. */
   readonly stretchInterval: (ms: number) => number;
-  readonly requestLease: (
-    run: RunState,
-    action: LeaseRequest['action'],
-    signal: AbortSignal,
-  ) => Promise<LeaseResponse | { readonly problem: string }>;
+  readonly changeGate: ChangeGate;
   /** Notes the state of the other control planes. The result tells whether one has begun to go down since. */
   readonly watchPeers: (run: RunState) => (signal: AbortSignal) => Promise<string | null>;
   /** Takes the etcd snapshot and pulls the images, skipping whatever is already done. */
@@ -93,8 +92,8 @@ export interface EffectHandlers {
     report: StatusReporter,
     signal: AbortSignal,
   ): Promise<StepCheckResult>;
-  /** Checks with the other etcd members, using a short timeout, whether this node may go down. */
-  checkQuorum(state: RunState, node: RunPlanNode, signal: AbortSignal): Promise<QuorumCheckResult>;
+  /** Checks with the other etcd members, using a short timeout, whether this node may go down. `round` limits the time. */
+  checkQuorum(state: RunState, node: RunPlanNode, signal: AbortSignal, round?: QuorumRound): Promise<QuorumCheckResult>;
   /** Reads nothing. */
   assessPeers(node: RunPlanNode, action: RunAction): PeerAssessment;
   /** Checks which machine would receive the command. Returns a reason if it is not this node, or null. */
@@ -139,7 +138,12 @@ export interface EffectHandlers {
   /** Reads Kubernetes. Returns why the pods cannot move back now, or null. */
   findMoveBlocker(move: PodMove, signal: AbortSignal): Promise<string | null>;
   /** Evicts the pods of a cordoned node, except those without an owner. Returns why some remain, or null. */
-  evict(plan: RunPlan, node: RunPlanNode, report: StatusReporter, signal: AbortSignal): Promise<string | null>;
+  evict(
+    plan: RunPlan,
+    node: RunPlanNode,
+    progress: Pick<DrainCallbacks, 'permit' | 'notify'>,
+    signal: AbortSignal,
+  ): Promise<string | null>;
   /** Asks Kubernetes whether each node is cordoned. Null is unknown. */
   readCordons(nodes: readonly RunPlanNode[], signal: AbortSignal): Promise<readonly (boolean | null)[]>;
   /** Waits for the soak time, then runs the gate command until it exits 0. Returns the failure, or null. */
@@ -172,9 +176,7 @@ export interface EffectHandlers {
 type CordonSetter = (kubeconfig: string, name: string, cordoned: boolean, limits: ApiCallLimits) => Promise<void>;
 
 export interface HandlerOptions {
-  /** Names this user and computer in the cluster's lease. */
-  readonly getLeaseIdentity: () => string;
-  readonly requestLease: (kubeconfig: string, request: LeaseRequest, limits: ApiCallLimits) => Promise<LeaseResponse>;
+  readonly changeGate: ChangeGate;
   readonly readCordons: (
     kubeconfig: string,
     nodes: readonly string[],

@@ -7,11 +7,12 @@ import { awaitSettled, runFinalCheck } from './await-settled.ts';
 import { startStorageWait } from './await-storage.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive } from './effect-context.ts';
 import type { StatusReporter, StepCheckResult } from './effect-handlers.ts';
-import { createOutageGuard, createQuestionExpiry, findTargetMismatch, type OutageGuard } from './guards.ts';
+import { createOutageGuard, findTargetMismatch, type OutageGuard } from './guards.ts';
 import { LeaseKeeper } from './lease-keeper.ts';
 import { checkEmptiedNodes, movePodsBack } from './move-back.ts';
 import { createRunNodeWatcher } from './node-watcher.ts';
 import { createDrainController, type DrainController, shouldDrainBeforeStep } from './own-drain.ts';
+import { createQuestionExpiry } from './question-expiry.ts';
 
 /**
  * Watches a trial configuration while the user decides whether to keep it, because somebody else may change the node,
@@ -186,12 +187,15 @@ function runStep(
     const reason =
       (await guard.takeLease(target, signal)) ??
       (await guard.awaitSettled(target, 'start', signal)) ??
-      (await findMismatch()) ??
-      (await guard.mayStart(target, false, signal));
+      (await findMismatch());
+    const clearance = reason === null ? await guard.clear(target, false, signal) : { problem: reason };
     // If the program stops here, the resumed run will see that this step never started.
     if (signal.aborted) return;
-    if (reason === null && shouldDrainBeforeStep(state())) return drain.start(target, findMismatch, signal);
-    await (reason === null ? stepHandler.start(target, signal) : stepHandler.refuse(target, reason));
+    if ('problem' in clearance) return stepHandler.refuse(target, clearance.problem);
+    const cleared = { ...target, ...clearance };
+    await (shouldDrainBeforeStep(state())
+      ? drain.start(cleared, findMismatch, signal)
+      : stepHandler.start(cleared, signal));
   };
   // A started step cannot be abandoned, so it is followed until the program ends, whatever state the run is in.
   tasks.begin(

@@ -1,4 +1,6 @@
-import { getStopOpportunity } from '../../domain/run/etcd.ts';
+import type { Clearance } from '../../domain/change-permit.ts';
+import type { QuorumRound } from '../../domain/run/etcd.ts';
+import { getNextQuorumRound, getStopOpportunity } from '../../domain/run/etcd.ts';
 import { describeSettling } from '../../domain/run/settling.ts';
 import { findBlockersAfterDrain, findLastCopyBlockers, findNodeBlockers } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, shouldAwaitStorage } from '../../domain/run/transitions.ts';
@@ -9,51 +11,11 @@ import { abortableDelay } from '../pause.ts';
 import { awaitSettled } from './await-settled.ts';
 import { readRunStorage } from './await-storage.ts';
 import { type EffectContext, isStepActive } from './effect-context.ts';
-import type { StatusReporter } from './effect-handlers.ts';
+import type { QuorumCheckResult, StatusReporter } from './effect-handlers.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
 import type { StepTarget } from './step-handler.ts';
 
-/** Expires a question after a while, so that the user cannot confirm a step on the basis of old checks. */
-interface QuestionExpiry {
-  readonly begin: (ticket: number) => void;
-  /** Withdraws the open question if it is too old. Returns true if it did. */
-  readonly endIfExpired: () => boolean;
-}
-
-export function createQuestionExpiry({ tools, tasks, state, dispatch }: EffectContext): QuestionExpiry {
-  const { now, limits } = tools;
-  const limit = limits.question;
-  let asked: { readonly ticket: number; readonly at: number } | null = null;
-  const isConfirming = ({ phase, ticket }: RunState): boolean => phase === 'confirming' && asked?.ticket === ticket;
-
-  function end(): void {
-    const name = getCurrentStep(state())?.node.name ?? '';
-    const message = `${name} was checked more than ${Math.round(limit / 60_000)} min ago and must be checked again`;
-    dispatch({ type: 'disturbed', reasons: [message] });
-  }
-
-  return {
-    begin(ticket) {
-      asked = { ticket, at: now() };
-      tasks.begin(
-        'question age',
-        (run) => run.phase === 'confirming' && run.ticket === ticket,
-        async (signal) => {
-          await abortableDelay(limit, signal);
-          if (!signal.aborted && isConfirming(state())) end();
-        },
-      );
-    },
-    endIfExpired() {
-      // Timers stop while the computer is suspended, so the clock is checked as well.
-      if (asked === null || !isConfirming(state()) || now() - asked.at < limit) return false;
-      end();
-      return true;
-    },
-  };
-}
-
-/** One failure is tolerated: an etcd member may miss a request, or an operator may be in a switchover. */
+/** One failure is tolerated: an API server may miss a request, or an operator may be in a switchover. */
 const failuresBeforeStop = 2;
 /** Once a stop is requested, talosctl's progress is checked this often for a safe moment to stop it. */
 const stopPollIntervalMs = 100;
@@ -74,6 +36,8 @@ export interface OutageGuard {
    * itself degrades the storage.
    */
   readonly mayStart: (target: StepTarget, isDrained: boolean, signal: AbortSignal) => Promise<string | null>;
+  /** `mayStart` at the gate, which then permits the drain or talosctl. */
+  readonly clear: (target: StepTarget, isDrained: boolean, signal: AbortSignal) => Promise<Clearance>;
   /** Returns the reason the step must not start, or null. */
   readonly takeLease: (target: StepTarget, signal: AbortSignal) => Promise<string | null>;
   /** Waits while the cluster settles. Returns the reason the step must not start, or null. */
@@ -107,33 +71,53 @@ async function findStorageBlocker(
   return { reason: describeStorageChange(others), certainty: 'problem' in answer ? 'blind' : 'likely' };
 }
 
-/** Reads everything concurrently, so that no result is older than the slowest read. */
-async function findOutageBlockers(
+const readQuorum = ({ tools, state }: EffectContext, { node }: StepTarget, signal: AbortSignal, round?: QuorumRound) =>
+  tools.handlers.checkQuorum(state(), node, signal, round).catch((error: unknown) => ({
+    blocker: `could not check the other etcd members: ${explainError(error)}`,
+    hasResponse: false,
+  }));
+
+const findServerAndDataBlockers = (
   context: EffectContext,
   { node, step }: StepTarget,
   isDrained: boolean,
   signal: AbortSignal,
-) {
-  const { handlers } = context.tools;
-  const run = context.state();
-  const [members, server, data] = await Promise.all([
-    handlers.checkQuorum(run, node, signal).catch((error: unknown) => ({
-      blocker: `could not check the other etcd members: ${explainError(error)}`,
-      hasResponse: false,
-    })),
-    handlers.findRestartBlocker(run, node, step.action, signal).catch(explainError),
+) =>
+  Promise.all([
+    context.tools.handlers.findRestartBlocker(context.state(), node, step.action, signal).catch(explainError),
     findStorageBlocker(context, isDrained, signal),
   ]);
-  const reason = members.blocker ?? server;
-  const cluster: OutageBlocker | null =
-    reason === null ? null : { reason, certainty: members.hasResponse ? 'likely' : 'blind' };
-  return { cluster, data };
-}
 
-/** `blind` blockers never stop a running talosctl, because a failed read says nothing about the cluster. */
-function pickReasonToStop({ cluster, data }: Awaited<ReturnType<typeof findOutageBlockers>>): OutageBlocker | null {
-  if (data?.certainty === 'certain') return data;
-  return [cluster, data].find((one) => one?.certainty === 'likely') ?? null;
+/**
+ * Returns two checks that find a reason to stop a running talosctl. Quorum has its own, so that slow reads of anything
+ * else cannot delay it. Failed reads stop nothing while no member responds: this computer may be the one that is cut off.
+ */
+function createStopChecks(context: EffectContext, target: StepTarget, isDrained: boolean, signal: AbortSignal) {
+  const { now } = context.tools;
+  let round: QuorumRound = 'first';
+  let members: Promise<QuorumCheckResult> | undefined;
+  let failures = 0;
+
+  async function findQuorumLoss(): Promise<string | null> {
+    const startedAt = now();
+    members = readQuorum(context, target, signal, round);
+    const { blocker, hasResponse } = await members;
+    const next = getNextQuorumRound(round, hasResponse && blocker !== null, now() - startedAt);
+    if (next === null) return blocker;
+    round = next;
+    return null;
+  }
+
+  async function findOtherOutage(): Promise<string | null> {
+    const [server, data] = await findServerAndDataBlockers(context, target, isDrained, signal);
+    if (data?.certainty === 'certain') return data.reason;
+    const damage = data?.certainty === 'likely' ? data.reason : null;
+    const reason = server !== null && (await members)?.hasResponse ? server : damage;
+    failures = reason === null ? 0 : failures + 1;
+    return failures >= failuresBeforeStop ? reason : null;
+  }
+
+  return [findQuorumLoss, findOtherOutage];
 }
 
 /** Runs the checks between a confirmation and talosctl's start, which end if the user stops the step or the run. */
@@ -203,15 +187,8 @@ async function watchRunningStep(
     if (problem !== null && !signal.aborted) showMessage(problem);
   }
 
-  let failures = 0;
-  async function findOutage(): Promise<string | null> {
-    const blocker = pickReasonToStop(await findOutageBlockers(context, target, isDrained, signal));
-    failures = blocker ? failures + 1 : 0;
-    return blocker && (blocker.certainty === 'certain' || failures >= failuresBeforeStop) ? blocker.reason : null;
-  }
-
   await Promise.all([
-    stopWhen(findOutage, tools.limits.members, false),
+    ...createStopChecks(context, target, isDrained, signal).map((find) => stopWhen(find, tools.limits.members, false)),
     stopWhen(() => lease.findRival(signal), tools.limits.members / 5, true),
   ]);
 }
@@ -222,9 +199,13 @@ const busyIntervalFactor = 4;
 /** `retryMs` is null if waiting cannot help. */
 async function assessStart(context: EffectContext, target: StepTarget, isDrained: boolean, signal: AbortSignal) {
   const { handlers, limits } = context.tools;
-  const { cluster, data } = await findOutageBlockers(context, target, isDrained, signal);
+  // Everything is read at once, so that no result is older than the slowest read.
+  const [members, [server, data]] = await Promise.all([
+    readQuorum(context, target, signal),
+    findServerAndDataBlockers(context, target, isDrained, signal),
+  ]);
   const peers = handlers.assessPeers(target.node, target.step.action);
-  const reason = cluster?.reason ?? peers.blocker;
+  const reason = members.blocker ?? server ?? peers.blocker;
   const mayDataSettle = data === null || (isDrained && data.certainty === 'likely');
   if (reason === null) return data && { reason: data.reason, retryMs: mayDataSettle ? limits.members : null };
   // A trial would revert during the wait.
@@ -266,16 +247,18 @@ export function createOutageGuard(context: EffectContext, lease: LeaseKeeper): O
   const { tools, state, reporter } = context;
   const { limits } = tools;
   const checks = createStartChecks(context);
+  const mayStart: OutageGuard['mayStart'] = (target, isDrained, signal) =>
+    checks.run(target, signal, (until) => {
+      const { notify, done } = reporter(signal);
+      notify('checking the cluster once more before the start');
+      return findStartBlocker(context, target, isDrained, notify, until)
+        .then((reason) => reason ?? lease.findRival(until))
+        .finally(done);
+    });
 
   return {
-    mayStart: (target, isDrained, signal) =>
-      checks.run(target, signal, (until) => {
-        const { notify, done } = reporter(signal);
-        notify('checking the cluster once more before the start');
-        return findStartBlocker(context, target, isDrained, notify, until)
-          .then((reason) => reason ?? lease.findRival(until))
-          .finally(done);
-      }),
+    mayStart,
+    clear: (...args) => lease.clear(() => mayStart(...args)),
     awaitSettled: (target, moment, signal) =>
       checks.run(target, signal, async (until) => (await awaitSettled(context, moment, until)).join('; ') || null),
     takeLease: (target, signal) => checks.run(target, signal, (until) => lease.take(until)),

@@ -1,27 +1,35 @@
+import type { Clearance } from '../../domain/change-permit.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
-import { describeLeaseHolder, getLeaseWait, isLeaseNeeded, isSameHolder } from '../../domain/run/lease.ts';
+import { assessLease, describeLeaseHolder, getLeaseWait, isLeaseNeeded, isSameHolder } from '../../domain/run/lease.ts';
+import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { LeaseHolder, RunState } from '../../domain/run/types.ts';
-import { abortableDelay, runWithTimeout } from '../pause.ts';
+import type { GatedChange, GateTurn } from '../change-gate.ts';
+import { abortableDelay } from '../pause.ts';
 import type { EffectContext } from './effect-context.ts';
 import type { StatusReporter } from './effect-handlers.ts';
 
-const releaseTimeoutMs = 5000;
+const toGatedChange = (run: RunState): GatedChange => ({
+  subject: getCurrentStep(run)?.node.name ?? '',
+  isRunStep: true,
+  takeFrom: run.leaseTakenFrom,
+});
 
-const describeMissingLease = (problem: string): string =>
-  `the cluster's lease is unavailable, so make sure that nobody else takes a node down: ${problem}`;
+const isLeaseRenewed = (run: RunState): boolean => run.phase !== 'ended' && isLeaseNeeded(run);
 
-/** Keeps two runs on different computers from taking nodes down at the same time. */
+/** Takes each step of a run through the gate. Unlike other changes, a run waits for its turn. */
 export class LeaseKeeper {
-  /** Why the current step has started without the lease. */
-  warning: string | null = null;
   readonly #context: EffectContext;
-  #isRenewing = false;
-  #lostTo: LeaseHolder | null = null;
+  #turn: GateTurn | null = null;
   #findPeerGoingDown: ((signal: AbortSignal) => Promise<string | null>) | null = null;
-  #renewing = Promise.resolve();
+  #leaving = Promise.resolve();
 
   constructor(context: EffectContext) {
     this.#context = context;
+  }
+
+  /** Why the current step has started without the lease. */
+  get warning(): string | null {
+    return this.#turn?.warning ?? null;
   }
 
   #noteHolder(holder: LeaseHolder | null): void {
@@ -29,19 +37,28 @@ export class LeaseKeeper {
     if (!isSameHolder(holder, state().awaitedLease)) dispatch({ type: 'lease awaited', holder });
   }
 
-  /** Waits while another run holds the lease. Returns a warning for the question if it cannot be read. */
+  /** A trial is kept in the turn that began it, because a slow API would use up its time. */
+  #isTurnContinued(): boolean {
+    return this.#context.state().action === 'keep' && this.#turn?.findRival() === null;
+  }
+
+  #watchPeers(): void {
+    const { tools, state } = this.#context;
+    this.#findPeerGoingDown = infoByAction[state().action].takesDown ? tools.handlers.watchPeers(state()) : null;
+  }
+
+  /** Waits while somebody else holds the lease. Returns a warning for the question if it cannot be read. */
   async awaitFree(report: StatusReporter, signal: AbortSignal): Promise<readonly string[]> {
     const { tools, state } = this.#context;
-    let readAt = tools.now();
-    while (infoByAction[state().action].takesDown && !signal.aborted) {
-      const response = await tools.handlers.requestLease(state(), 'read', signal);
+    if (this.#isTurnContinued()) return [];
+    for (let readAt = tools.now(); !signal.aborted; await abortableDelay(tools.limits.members, signal)) {
+      const reading = await tools.handlers.changeGate.read(toGatedChange(state()), signal);
       if (signal.aborted) break;
-      if ('holder' in response) readAt = tools.now();
-      const wait = getLeaseWait(response, state().awaitedLease, tools.now() - readAt);
+      if ('holder' in reading) readAt = tools.now();
+      const wait = getLeaseWait(reading, state().awaitedLease, tools.now() - readAt);
       this.#noteHolder(wait?.holder ?? null);
-      if (!wait) return 'problem' in response ? [describeMissingLease(response.problem)] : [];
+      if (!wait) return assessLease(reading).warnings;
       report(wait.text);
-      await abortableDelay(tools.limits.members, signal);
     }
     return [];
   }
@@ -49,58 +66,60 @@ export class LeaseKeeper {
   /** Takes the lease for the step that was just confirmed. Returns the reason why that must not start, or null. */
   async take(signal: AbortSignal): Promise<string | null> {
     const { tools, state } = this.#context;
-    [this.warning, this.#lostTo, this.#findPeerGoingDown] = [null, null, null];
-    if (!isLeaseNeeded(state())) return null;
-    this.#findPeerGoingDown = tools.handlers.watchPeers(state());
+    if (this.#isTurnContinued()) return null;
+    this.#watchPeers();
     // The release for the previous node must not arrive after this.
-    if (!this.#isRenewing) await this.#renewing;
-    const response = await tools.handlers.requestLease(state(), 'hold', signal);
-    if ('problem' in response) this.warning = describeMissingLease(response.problem);
-    else if (response.holder) {
-      this.#noteHolder(response.holder);
-      return describeLeaseHolder(response.holder);
+    await this.#leaving;
+    const turn = await tools.handlers.changeGate.enter(toGatedChange(state()), signal);
+    if ('holder' in turn) {
+      this.#noteHolder(turn.holder);
+      return describeLeaseHolder(turn.holder);
     }
-    this.#renew();
+    this.#keep(turn);
     return null;
   }
 
   /** Takes up the lease of a step that an earlier talos-tui started. */
   resume(): void {
     const { tools, state } = this.#context;
-    if (this.#isRenewing || !isLeaseNeeded(state())) return;
-    this.#findPeerGoingDown = tools.handlers.watchPeers(state());
-    this.#renew();
+    if (this.#turn || !isLeaseRenewed(state())) return;
+    this.#watchPeers();
+    this.#keep(tools.handlers.changeGate.reenter(toGatedChange(state())));
   }
 
-  #renew(): void {
-    const { tools, tasks, state } = this.#context;
-    this.#isRenewing = true;
-    const isActive = (run: RunState): boolean => run.phase !== 'ended' && isLeaseNeeded(run);
-    const renew = async (signal: AbortSignal): Promise<void> => {
-      for (; !signal.aborted && isActive(state()); await abortableDelay(tools.limits.members, signal)) {
-        const response = await tools.handlers.requestLease(state(), 'hold', signal);
-        if ('holder' in response) this.#lostTo = response.holder;
-      }
+  #keep(turn: GateTurn): void {
+    const { tasks, state } = this.#context;
+    this.#turn = turn;
+    const end = (): void => {
+      if (this.#turn === turn) this.#turn = null;
       // If talos-tui exits during the step, the lease stays until it expires.
-      if (isLeaseNeeded(state())) return;
-      this.#isRenewing = false;
-      await runWithTimeout(releaseTimeoutMs, new AbortController().signal, (until) =>
-        tools.handlers.requestLease(state(), 'release', until),
-      );
+      if (isLeaseNeeded(state())) turn.abandon();
+      else this.#leaving = turn.leave();
     };
-    tasks.begin('lease', isActive, (signal) => {
-      this.#renewing = renew(signal);
-      return this.#renewing;
+    const ended = Promise.withResolvers<unknown>();
+    let isBegun = false;
+    tasks.begin('lease', isLeaseRenewed, async (signal) => {
+      isBegun = !signal.aborted && isLeaseRenewed(state());
+      if (!isBegun) return;
+      signal.addEventListener('abort', end);
+      signal.addEventListener('abort', ended.resolve);
+      await ended.promise;
+      await this.#leaving;
     });
+    if (!isBegun) end();
+  }
+
+  async clear(recheck: () => Promise<string | null>): Promise<Clearance> {
+    return (await this.#turn?.clear(recheck)) ?? { problem: 'the run has ended' };
   }
 
   /** Returns why the step must stop for somebody else, or null. */
   async findRival(signal: AbortSignal): Promise<string | null> {
-    return this.#lostTo ? describeLeaseHolder(this.#lostTo) : ((await this.#findPeerGoingDown?.(signal)) ?? null);
+    return this.#turn?.findRival() ?? (await this.#findPeerGoingDown?.(signal)) ?? null;
   }
 
   /** Resolves once a lease that is no longer needed has been released. */
   settled(): Promise<void> {
-    return this.#renewing;
+    return this.#leaving;
   }
 }

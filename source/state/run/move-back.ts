@@ -1,7 +1,9 @@
+import type { ChangePermit } from '../../domain/change-permit.ts';
 import { isEmptied, listNodesToUncordonFirst, planMoveBack } from '../../domain/run/move-back.ts';
 import { describeUncordonFirst } from '../../domain/run/move-back-text.ts';
 import type { RunPlanNode, RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
+import { passGate } from '../change-gate.ts';
 import type { EffectContext, EffectOfType } from './effect-context.ts';
 
 /** @param stopped - the run as it was when the user confirmed the move */
@@ -22,15 +24,21 @@ export function movePodsBack(
       untouched.delete(node.address);
       return handlers.setCordon(node, true, signal);
     }
+    async function forEach(nodes: readonly RunPlanNode[], change: (node: RunPlanNode) => Promise<string | null>) {
+      let problem: string | null = null;
+      for (const node of nodes) if (!signal.aborted) problem ??= await change(node).catch(explainError);
+      return problem;
+    }
+    const recheck = async () =>
+      (await forEach(move.uncordon, (node) => handlers.setCordon(node, false, signal))) ??
+      handlers.findMoveBlocker(move, signal);
     // All are cordoned first, so that no pod moves from one of them to the next.
-    const steps = [
-      ...move.uncordon.map((node) => () => handlers.setCordon(node, false, signal)),
-      () => handlers.findMoveBlocker(move, signal),
-      ...from.map((node) => () => cordon(node)),
-      ...from.map((node) => () => handlers.evict(stopped.plan, node, notify, signal)),
-    ];
-    let problem: string | null = null;
-    for (const step of steps) if (!signal.aborted) problem ??= await step().catch(explainError);
+    const send = async (permit: ChangePermit) =>
+      (await forEach(from, cordon)) ??
+      forEach(from, (node) => handlers.evict(stopped.plan, node, { permit, notify }, signal));
+    const subject = from.map(({ name }) => name).join(', ');
+    const end = await passGate(handlers.changeGate, { subject, recheck, send }, signal);
+    const problem = 'problem' in end ? end.problem : end.result;
     done();
     if (!signal.aborted) dispatch({ type: 'moved back', ticket, problem, uncordoned: [...untouched] });
   });

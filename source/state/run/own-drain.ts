@@ -4,7 +4,7 @@ import type { RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
 import { type EffectContext, isStepActive } from './effect-context.ts';
 import type { OutageGuard } from './guards.ts';
-import type { StepTarget } from './step-handler.ts';
+import type { ClearedStep, StepTarget } from './step-handler.ts';
 
 /** Returns true if the run itself drains the node before it starts talosctl for the current step. */
 export const shouldDrainBeforeStep = (state: RunState): boolean =>
@@ -14,7 +14,11 @@ export const shouldDrainBeforeStep = (state: RunState): boolean =>
 /** Performs the run's own drain, between the confirmation and the start of talosctl. */
 export interface DrainController {
   /** Drains the node, which takes minutes, then rechecks for blockers and starts or refuses the step. */
-  readonly start: (target: StepTarget, findBlocker: () => Promise<string | null>, signal: AbortSignal) => Promise<void>;
+  readonly start: (
+    target: ClearedStep,
+    findBlocker: () => Promise<string | null>,
+    signal: AbortSignal,
+  ) => Promise<void>;
   /** Adds an `undo` to the step, which removes our cordon if talosctl never starts. */
   readonly withUndo: (target: StepTarget, signal: AbortSignal) => StepTarget;
   /** Cancels the drain because the user stopped the step. Returns false if no drain is running. */
@@ -47,7 +51,7 @@ export function createDrainController(
   });
 
   /** Returns the reason the step must not start, or null. */
-  async function drain(target: StepTarget, warn: (problem: string) => void): Promise<StepRefusal | null> {
+  async function drain(target: ClearedStep, warn: (problem: string) => void): Promise<StepRefusal | null> {
     const stop = new AbortController();
     const ended = Promise.withResolvers<string | null>();
     const isNeeded = (now: RunState): boolean => isStepActive(now, target.step.ticket);
@@ -69,7 +73,7 @@ export function createDrainController(
       const awaitMoved = (isAll: boolean) =>
         guard.awaitSettled(target, isAll ? 'drained' : 'draining', signal).then(object);
       const problem = await handlers
-        .drain(state(), target.node, { notify, warn, blocker, awaitMoved }, signal)
+        .drain(state(), target.node, { permit: target.permit, notify, warn, blocker, awaitMoved }, signal)
         .catch(explainError);
       over.abort();
       await watching;
@@ -97,16 +101,14 @@ export function createDrainController(
     const warn = (problem: string) => warnings.push(problem);
     const refused = await drain(target, warn);
     if (signal.aborted) return;
-    const reason =
-      refused?.reason ??
-      (await findBlocker()) ??
-      (await handOver(target, warn, signal)) ??
-      (await guard.mayStart(target, true, signal));
+    const reason = refused?.reason ?? (await findBlocker()) ?? (await handOver(target, warn, signal));
+    const clearance = reason === null ? await guard.clear(target, true, signal) : { problem: reason };
     // If the program stops here, the resumed run will see that this step never started.
     if (signal.aborted) return;
-    if (reason !== null) return stepHandler.refuse(withUndo(target, signal), reason, refused?.isDrainFailed);
+    if ('problem' in clearance)
+      return stepHandler.refuse(withUndo(target, signal), clearance.problem, refused?.isDrainFailed);
     if (warnings.length > 0) showMessage(warnings.join('; '));
-    await stepHandler.start(withUndo(target, signal), signal);
+    await stepHandler.start({ ...withUndo(target, signal), ...clearance }, signal);
   };
 
   return {

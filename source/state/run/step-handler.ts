@@ -1,4 +1,5 @@
 import path from 'node:path';
+import type { ChangePermit } from '../../domain/change-permit.ts';
 import { auditOutcomes } from '../../domain/history.ts';
 import { summarizeConfigChange } from '../../domain/run/change-summary.ts';
 import {
@@ -54,10 +55,14 @@ export interface StepTarget {
   readonly undo?: () => Promise<string | null>;
 }
 
+export interface ClearedStep extends StepTarget {
+  readonly permit: ChangePermit;
+}
+
 /** Controls the single talosctl process that changes a node. */
 export interface StepHandler {
   /** Starts talosctl under a supervisor. It is called once per ticket, after the confirmation is recorded. */
-  readonly start: (target: StepTarget, signal: AbortSignal) => Promise<void>;
+  readonly start: (target: ClearedStep, signal: AbortSignal) => Promise<void>;
   /** Records that the step must not start after all. */
   readonly refuse: (target: StepTarget, reason: string, isDrainFailed?: boolean) => Promise<void>;
   /** Reattaches to a step of an earlier talos-tui. It never starts anything. */
@@ -144,7 +149,7 @@ function getTimeSinceExit({ steps, now }: RunDependencies, folder: string): { re
 /** @throws Error if the configuration to be sent is not available */
 async function launchStep(
   { stepCommandOf, steps, handlers }: RunDependencies,
-  target: StepTarget,
+  target: ClearedStep,
   folder: string,
 ): Promise<StepState> {
   const command = stepCommandOf(target.step.command);

@@ -5,6 +5,7 @@ import { buildPreChangeFileName } from '../../../source/domain/snapshot-names.ts
 import { buildSnapshotFile } from '../../../source/simulator/etcd-data.ts';
 import type { Fault } from '../../../source/simulator/practice.ts';
 import { createHomelabScenario } from '../../../source/simulator/practice.ts';
+import { heldByOther, type LeaseApi, otherRun } from '../../helpers/gate.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 import { openRestoreLab, type RestoreLab, type Session } from './restore-lab.ts';
 
@@ -318,4 +319,19 @@ it('takes the kernel log as proof of an empty etcd if its image is not listed', 
   });
   logged = 'etcd is waiting to join the cluster, if this node is the first node in the cluster';
   expect(await lab.preview(file)).toMatchObject({ step: 'wipe' });
+});
+
+it('neither wipes nor restores while Kubernetes says that another computer has the lease', async () => {
+  const lease: LeaseApi = { holder: otherRun() };
+  const lab = await openRestoreLab({}, undefined, lease);
+  const file = await lab.save();
+  lab.runner.fault(on('quorum-lost'));
+  expect((await lab.restore(file, { wants: 'mine' })).said.join()).toContain(heldByOther);
+  expect(lab.changes()).toEqual([]);
+  lease.holder = null;
+  const meanwhile = () => {
+    if (lab.changes().length > 0) lease.holder = otherRun();
+  };
+  expect((await lab.restore(file, { wants: 'mine', meanwhile })).said.join()).toContain(heldByOther);
+  expect(lab.changes()).toEqual([wiped]);
 });

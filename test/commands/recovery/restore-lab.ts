@@ -18,6 +18,7 @@ import { createAuditedRunner } from '../../../source/talosctl/audited-runner.ts'
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { type FeedLab, type FeedLabOptions, standardPoll, startLab } from '../../helpers/feed-lab.ts';
 import { finishFileWork } from '../../helpers/finish-file-work.ts';
+import { type LeaseApi, openGate } from '../../helpers/gate.ts';
 
 const hour = 3_600_000;
 /** How far the clock goes before files are read and written, in ms. */
@@ -66,6 +67,7 @@ export interface RestoreLab extends FeedLab {
 export async function openRestoreLab(
   scenario: Partial<Scenario> = {},
   intercept?: FeedLabOptions['intercept'],
+  lease: LeaseApi = { holder: null, isDown: true },
 ): Promise<RestoreLab> {
   vi.useFakeTimers({ now: Date.UTC(2026, 11, 21, 3) });
   const folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-restore-'));
@@ -111,7 +113,16 @@ export async function openRestoreLab(
       readKubernetes: async () => ({ nodes: [], evictable: {}, blocked: [] }),
     });
     const beforeStop: Engine['beforeStop'] = (run) => void first.push(run);
-    const engine = { store, feed, client, audit, survey, surveyStore, beforeStop } as unknown as Engine;
+    const engine = {
+      store,
+      feed,
+      client,
+      audit,
+      survey,
+      surveyStore,
+      beforeStop,
+      changeGate: openGate(lease),
+    } as unknown as Engine;
     const stop = async (): Promise<void> => {
       survey.stop();
       await Promise.all(first.map((run) => run()));

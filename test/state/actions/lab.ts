@@ -12,6 +12,7 @@ import { createTalosClient } from '../../../source/talosctl/client.ts';
 import type { CallResult, RunnerCall } from '../../../source/talosctl/runner.ts';
 import { callText } from '../../helpers/fake-runner.ts';
 import { type FeedLab, type FeedLabOptions, startLab } from '../../helpers/feed-lab.ts';
+import { type LeaseApi, openGate } from '../../helpers/gate.ts';
 import { releases } from '../../helpers/releases.ts';
 
 const choices: UpgradeChoices = {
@@ -28,6 +29,7 @@ const noReport = { nodes: [], evictable: {}, blocked: [] };
 
 export interface ActionsLab extends FeedLab {
   readonly actions: ActionRunner;
+  readonly lease: LeaseApi;
   readonly surveyStore: SurveyStore;
   /** The audit log: node, words of the command as one text, outcome. */
   readonly notes: (readonly [node: string | null, what: string, outcome: string])[];
@@ -89,7 +91,9 @@ export async function startActionsLab(given: FeedLabOptions = {}): Promise<Actio
   const setCordon = vi.fn<ActionDependencies['setCordon']>(async () => {});
   const readKubernetes = vi.fn<ActionDependencies['readKubernetes']>(async () => noReport);
   const evictPods = vi.fn<ActionDependencies['evictPods']>(async () => []);
+  const lease: LeaseApi = { holder: null };
   const actions = createActionRunner({
+    changeGate: openGate(lease),
     cluster: feedLab.store,
     feed: feedLab.feed,
     client,
@@ -115,6 +119,7 @@ export async function startActionsLab(given: FeedLabOptions = {}): Promise<Actio
   const lab: ActionsLab = {
     ...feedLab,
     actions,
+    lease,
     surveyStore,
     notes: [],
     changes: [],

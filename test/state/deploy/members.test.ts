@@ -13,11 +13,11 @@ it.each([
   // Talos refuses it itself then.
   [undefined, true],
 ])('bootstraps a machine unless it is really cp-2 (hostname: %s, bootstraps: %s)', async (says, isRun) => {
-  const act = vi.fn(async () => ({ kind: 'taken' }) as const);
+  const bootstrap = vi.fn(async () => ({ kind: 'taken' }) as const);
   const values = new Map(says === undefined ? [] : [[address, says]]);
   const readFact = async () => ({ values, errors: new Map() }) as never;
-  const end = await createMemberClient({ readFact, act }).bootstrap(address, AbortSignal.timeout(1000), ['cp-2']);
-  expect(act).toHaveBeenCalledTimes(isRun ? 1 : 0);
+  const end = await createMemberClient({ readFact, bootstrap }).bootstrap(address, AbortSignal.timeout(1000), ['cp-2']);
+  expect(bootstrap).toHaveBeenCalledTimes(isRun ? 1 : 0);
   expect(end).toMatchObject(
     isRun ? { kind: 'taken' } : { failure: { message: '192.168.1.50 now points to cp-2.home.lan' } },
   );

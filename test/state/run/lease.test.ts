@@ -1,33 +1,19 @@
 import { expect, it, vi } from 'vitest';
-import { getLeaseWait, isHeldByOther, type LeaseRequest, leaseDurationMs } from '../../../source/domain/run/lease.ts';
+import { getLeaseWait, leaseDurationMs } from '../../../source/domain/run/lease.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
 import type { LeaseHolder } from '../../../source/domain/run/types.ts';
+import { openGate, otherRun } from '../../helpers/gate.ts';
 import { passUntil } from '../../helpers/handler-lab.ts';
 import { isReported, openWholeLab, runToEnd, stateIn, talosRun } from '../../helpers/whole-lab.ts';
-
-const otherRun = (): LeaseHolder => ({
-  identity: 'admin@laptop_2',
-  node: 'intel',
-  since: Date.now(),
-  until: Date.now() + leaseDurationMs,
-});
 
 /** Starts an upgrade of m1mac, and stops at its question. */
 async function askForUpgrade({ isDown = false, cordoned = [] as string[] } = {}) {
   const lab = await openWholeLab({ pace: 1 });
   const api = { holder: null as LeaseHolder | null, isDown, cordoned };
   for (const node of cordoned) lab.runner.fault({ name: 'cordoned', node });
-  async function requestLease(_: string, request: LeaseRequest) {
-    const now = Date.now();
-    if (api.isDown) throw new Error('connection refused');
-    if (api.holder && isHeldByOther(api.holder, request, now)) return { holder: api.holder, now };
-    if (request.action !== 'read')
-      api.holder = request.action === 'hold' ? { ...otherRun(), identity: request.identity, node: request.node } : null;
-    return { holder: null, now };
-  }
   const open = () =>
     lab.open(
-      { requestLease, readCordons: async (_, names) => names.map((name) => api.cordoned.includes(name)) },
+      { changeGate: openGate(api), readCordons: async (_, names) => names.map((name) => api.cordoned.includes(name)) },
       { observe: 15_000 },
     );
   const program = open();
@@ -111,4 +97,12 @@ it('stops waiting for a lease that has been unreadable for its whole duration', 
     getLeaseWait({ problem: 'refused' }, otherRun(), ms),
   );
   expect(waits).toMatchObject([{ holder: { node: 'intel' } }, null]);
+});
+
+it('says when the holder last renewed the lease', () => {
+  const holder = otherRun();
+  const describe = (ms: number) =>
+    getLeaseWait({ holder, renewedAt: holder.since, now: holder.since + ms }, undefined, 0)?.text;
+  expect(describe(59_000)).toContain('(renewed just now)');
+  expect(describe(610_000)).toMatch(/last renewed 10 ?m.* ago, expires in 25 ?m/);
 });

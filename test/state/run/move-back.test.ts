@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { getRunQuestion, getRunStateKey } from '../../../source/commands/run/run-question.ts';
 import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
+import { heldByOther, type LeaseApi, openGate, otherRun } from '../../helpers/gate.ts';
 import { passUntil } from '../../helpers/handler-lab.ts';
 import { openWholeLab, runToEnd, stateIn, talosRun } from '../../helpers/whole-lab.ts';
 import { podOn, workloadReading } from '../../helpers/workloads.ts';
@@ -10,6 +11,7 @@ import { podOn, workloadReading } from '../../helpers/workloads.ts';
 async function stopRun() {
   const lab = await openWholeLab({}, { intel: 1, m1mac: 1 });
   const world = { isFixed: false };
+  const lease: LeaseApi = { holder: null };
   const isCordoned = (name: string) => lab.runner.world().byName.get(name)?.cordoned ?? null;
   const getPod = () =>
     lab.drained.at(-1) === 'm1mac' ? podOn('intel', world.isFixed ? null : 'FailedMount') : podOn('m1mac');
@@ -18,6 +20,7 @@ async function stopRun() {
       {
         readWorkloads: async () => workloadReading({ 'StatefulSet shop/db': { pods: [getPod()], wanted: 1 } }),
         readCordons: async (_, names) => names.map(isCordoned),
+        changeGate: openGate(lease),
         patienceMs: 60_000,
       },
       { observe: 15_000, members: 30_000, patience: 60_000 },
@@ -26,7 +29,7 @@ async function stopRun() {
   const plan = await talosRun(lab, program, 'v1.13.3', ['192.168.1.101']);
   program.runner.begin(plan);
   await runToEnd(lab, program);
-  return { lab, world, plan, program, open, isCordoned };
+  return { lab, lease, world, plan, program, open, isCordoned };
 }
 
 it('moves the pods back, and takes no node down until the blamed one is uncordoned', async () => {
@@ -68,4 +71,12 @@ it('does not take its own cordon for a disturbance during a long drain', async (
   lab.stuck.push('shop/db-0');
   program.runner.choose('move back');
   expect((await runToEnd(lab, program)).reasons).toEqual([expect.stringContaining('not drained after')]);
+});
+
+it('moves nothing while another computer has the lease', async () => {
+  const { lab, lease, program, isCordoned } = await stopRun();
+  lease.holder = otherRun();
+  program.runner.choose('move back');
+  expect((await runToEnd(lab, program)).reasons).toEqual([expect.stringContaining(heldByOther)]);
+  expect([lab.drained.at(-1), isCordoned('intel')]).toEqual(['m1mac', false]);
 });

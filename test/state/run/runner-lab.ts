@@ -12,6 +12,7 @@ import { listJournalFiles, readJournal } from '../../../source/state/run/journal
 import { createRunDriver, type RunDriver } from '../../../source/state/run/run-driver.ts';
 import type { RunProgress } from '../../../source/state/run/run-view.ts';
 import { foundAt, runPlan } from '../../domain/run/run-lab.ts';
+import { openGate } from '../../helpers/gate.ts';
 import { createWorld, type World } from './step-world.ts';
 
 export const plan = runPlan();
@@ -80,7 +81,7 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
     findMachineMismatch: async () => null,
     findConfigMismatch: async () => null,
     findRestartBlocker: async () => null,
-    requestLease: async () => ({ holder: null, now: 0 }),
+    changeGate: openGate(),
     watchPeers: () => async () => null,
     compare: async () => ({ workloads: null, differences: [] }),
     isTrialChanged: async () => false,

@@ -119,6 +119,7 @@ export function createEffectHandlers(
     },
     ...checker,
     stretchInterval: (ms) => stretchInterval(options.cluster, ms),
+    changeGate: options.changeGate,
     ...createOtherRunHandlers(options),
     ...createMoveBackHandlers(options),
     checkQuorum: (run, node, ...rest) => checkQuorumWithoutNode(options, now(run), currentNode(node), ...rest),

@@ -88,7 +88,7 @@ async function evictInOrder(job: DrainJob, state: RunState): Promise<string | nu
   const selectOnce = selectEachPodOnce(step !== null && isDrainedByTalos(step));
   async function evict(isDue: (pod: string) => boolean): Promise<string | null> {
     const select: PodSelector = (pods) => selectOnce(pods).filter((pod) => isDue(`${pod.namespace}/${pod.name}`));
-    const target = { name, address: node.address, select, released };
+    const target = { name, address: node.address, select, released, permit: job.permit };
     const end = await evictUntilEmpty(
       { ...options, limits: { ...defaultActionTimings, command } },
       target,

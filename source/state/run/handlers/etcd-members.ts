@@ -3,7 +3,13 @@ import { minuteMs } from '../../../domain/duration.ts';
 import { type EtcdMember, findEtcdMemberId, summarizeEtcd } from '../../../domain/etcd.ts';
 import type { Failure } from '../../../domain/failure.ts';
 import { type EtcdStatus, getNodeRole, type NodeRecord } from '../../../domain/node.ts';
-import { findQuorumBlocker, isMemberListRequired } from '../../../domain/run/etcd.ts';
+import type { QuorumRound } from '../../../domain/run/etcd.ts';
+import {
+  findQuorumBlocker,
+  getQuorumTimeouts,
+  isMemberListRequired,
+  memberTimeoutMs,
+} from '../../../domain/run/etcd.ts';
 import type { NodeObservation, RunPlanNode, RunState, StateBeforeStep } from '../../../domain/run/types.ts';
 import type { Reading, RequestOptions } from '../../../talosctl/reading.ts';
 import type { ClusterState } from '../../cluster.ts';
@@ -29,8 +35,6 @@ function withOnlyEtcdStatuses(
   return applyContactStatuses(applyReading(state, 'etcdStatus', statuses, errors, 0), contacts);
 }
 
-/** This is short because the user is waiting. */
-const statusTimeoutMs = 8000;
 /** A member that the first call missed is tried through this many endpoints at once. */
 const maxFallbackEndpoints = 3;
 
@@ -43,24 +47,30 @@ function rankEndpoints(address: string, all: readonly string[], inUse: string | 
   return [...all].sort((a, b) => rank(a) - rank(b));
 }
 
+const nothingRead: Pick<Reading<EtcdStatus>, 'values' | 'errors'> = { values: new Map(), errors: new Map() };
+
 /** Tries one call for all members first. Members that report no status are left out. */
 async function readMemberStatuses(
   { client, cluster }: HandlerOptions,
   addresses: readonly string[],
   signal: AbortSignal,
+  round: QuorumRound | undefined,
 ): Promise<ReadonlyMap<string, EtcdStatus>> {
   const { endpoints, endpoint: inUse } = cluster.getState();
-  const request = (nodes: readonly string[], endpoint: string) =>
-    client.readFact('etcdStatus', nodes, { endpoint, timeoutMs: statusTimeoutMs, priority: 'guard', signal });
+  const { together, apart } = round
+    ? getQuorumTimeouts(round, client.pace.patienceMs(addresses))
+    : { together: memberTimeoutMs, apart: memberTimeoutMs };
+  const request = (nodes: readonly string[], endpoint: string, timeoutMs: number) =>
+    client.readFact('etcdStatus', nodes, { endpoint, timeoutMs, priority: round ? 'deadline' : 'guard', signal });
   const [first] = rankEndpoints(addresses[0] ?? '', endpoints, inUse);
   if (first === undefined || addresses.length === 0) return new Map();
-  const { values, errors } = await request(addresses, first);
+  const { values, errors } = together === null ? nothingRead : await request(addresses, first, together);
   // One hanging member keeps talosctl from printing the others.
   const missing = addresses.filter((address) => !values.has(address) && !errors.get(address)?.isFromNode);
   const retries = missing.flatMap((address) =>
     rankEndpoints(address, endpoints, inUse)
       .slice(0, maxFallbackEndpoints)
-      .map((endpoint) => request([address], endpoint)),
+      .map((endpoint) => request([address], endpoint, apart)),
   );
   return new Map([...values, ...(await Promise.all(retries)).flatMap((reading) => [...reading.values])]);
 }
@@ -74,6 +84,7 @@ export async function checkQuorumWithoutNode(
   state: RunState,
   node: RunPlanNode,
   signal: AbortSignal,
+  round?: QuorumRound,
 ): Promise<QuorumCheckResult> {
   const { cluster, feed } = options;
   const before = getCurrentPlanInput(options, state.plan.choices);
@@ -84,7 +95,7 @@ export async function checkQuorumWithoutNode(
   const others = (members ?? []).flatMap(({ address }) =>
     address === null || address === node.address ? [] : [address],
   );
-  const statuses = await readMemberStatuses(options, others, signal);
+  const statuses = await readMemberStatuses(options, others, signal, round);
   feed.note('etcdStatus', statuses);
   const etcd = selectEtcd(withOnlyEtcdStatuses(cluster.getState(), statuses, [node.address]));
   return {

@@ -24,12 +24,12 @@ export function createMoveBackHandlers(
         ? null
         : 'no node with the old version can take them, so none was evicted';
     },
-    async evict({ choices }, node, report, signal) {
+    async evict({ choices }, node, { permit, notify }, signal) {
       const command = { ...defaultActionTimings.command, drain: choices.drainTimeout * 1000 };
       const end = await evictUntilEmpty(
         { ...options, limits: { ...defaultActionTimings, command } },
-        { name: getName(node), address: node.address, select: selectEachPodOnce(true) },
-        (text) => report(`draining ${node.name}: ${text}`),
+        { name: getName(node), address: node.address, select: selectEachPodOnce(true), permit },
+        (text) => notify(`draining ${node.name}: ${text}`),
         signal,
       );
       return end.kind === 'taken' ? null : `${node.name}: ${end.text}`;

@@ -5,14 +5,13 @@ import { isQuorumLossAccepted } from '../../../domain/run/etcd.ts';
 import { isDownAfterTask } from '../../../domain/run/kinds.ts';
 import { describePeerGoingDown, type PeerState } from '../../../domain/run/lease.ts';
 import { withCurrentAddresses } from '../../../domain/run/plan-run.ts';
-import { getCurrentStep, getTaskAt } from '../../../domain/run/transitions.ts';
+import { getTaskAt } from '../../../domain/run/transitions.ts';
 import type { RunState } from '../../../domain/run/types.ts';
 import { explainError } from '../../../text/file-text.ts';
 import { fetchAdminKubeconfig } from '../../preflight/survey.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 
-const leaseTimeoutMs = 15_000;
 const cordonsTimeoutMs = 3000;
 
 /** The other control planes, without those that this run has taken down for good. */
@@ -27,9 +26,8 @@ function listPeers({ cluster }: HandlerOptions, planned: RunState) {
 }
 
 /** Finds out whether somebody else is taking a node down. */
-export function createOtherRunHandlers(options: HandlerOptions): Pick<EffectHandlers, 'requestLease' | 'watchPeers'> {
+export function createOtherRunHandlers(options: HandlerOptions): Pick<EffectHandlers, 'watchPeers'> {
   const { survey, surveyStore, cluster } = options;
-  let identity: string | undefined;
   const getKnownApiError = () => getLoadError(surveyStore.getState().cluster.kubernetes);
 
   async function callApi<T extends object>(
@@ -42,14 +40,6 @@ export function createOtherRunHandlers(options: HandlerOptions): Pick<EffectHand
   }
 
   return {
-    requestLease(run, action, signal) {
-      // A laptop's host name can change with its network.
-      identity ??= options.getLeaseIdentity();
-      const request = { action, identity, node: getCurrentStep(run)?.node.name ?? '', takeFrom: run.leaseTakenFrom };
-      // A repair must not wait long for an API that has just failed.
-      const timeoutMs = getKnownApiError() ? cordonsTimeoutMs : leaseTimeoutMs;
-      return callApi((kubeconfig) => options.requestLease(kubeconfig, request, { signal, timeoutMs }), signal);
-    },
     watchPeers(run) {
       const observe = () => observeCluster(listPeers(options, run), selectEtcd(cluster.getState())).nodes;
       const first: Record<string, PeerState> = { ...observe() };

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RunPlanNode, StepAttempt } from '../../../../source/domain/run/types.ts';
 import type { HandlerOptions } from '../../../../source/state/run/effect-handlers.ts';
 import { before } from '../../../domain/run/run-lab.ts';
+import { permit } from '../../../helpers/gate.ts';
 import { passUntil, startHandlerLab } from '../../../helpers/handler-lab.ts';
 
 beforeEach(() => vi.useFakeTimers({ now: Date.parse('2026-11-23T05:00:00Z') }));
@@ -30,7 +31,7 @@ async function drain(evictPods: HandlerOptions['evictPods'], cordoned = false) {
     lab.handlers.drain(
       state,
       node,
-      { notify: lab.notify, warn: () => {}, blocker: async () => null, awaitMoved: async () => null },
+      { permit, notify: lab.notify, warn: () => {}, blocker: async () => null, awaitMoved: async () => null },
       new AbortController().signal,
     ),
     1000,
@@ -91,7 +92,7 @@ describe('a drain with a forecast', () => {
       steps.push(isAll ? 'wait for all' : 'wait');
       return objection;
     }
-    const callbacks = { notify: lab.notify, warn: () => {}, blocker: async () => null, awaitMoved };
+    const callbacks = { permit, notify: lab.notify, warn: () => {}, blocker: async () => null, awaitMoved };
     const reason = await passUntil(lab.handlers.drain(state, node, callbacks, new AbortController().signal), 1000);
     return [...steps, reason];
   }

@@ -1,0 +1,60 @@
+import { readFile, stat } from 'node:fs/promises';
+import { hostname } from 'node:os';
+import path from 'node:path';
+import { makePrivateFolder } from '../config/private-file.ts';
+import { hashText } from '../domain/hash.ts';
+import { getLoadError } from '../domain/loaded.ts';
+import { type ChangeGate, type ChangeGateOptions, createChangeGate } from '../state/change-gate.ts';
+import type { ReadResult, SurveyStore } from '../state/preflight/survey-store.ts';
+import { saveForNextStart } from './remembered-file.ts';
+import { type Transport, withDialer } from './transport.ts';
+
+/**
+ * The name is stored, because a laptop's host name changes with its network. The hash is not: the folder's inode tells
+ * apart computers with the same name, or with copies of one state directory.
+ */
+export function createLeaseIdentity(stateFolder: string, getHostName = hostname): ChangeGateOptions['getIdentity'] {
+  const file = path.join(stateFolder, 'lease-identity.json');
+  let used: string | undefined;
+  return async (isUsed) => {
+    if (used) return used;
+    // The audit log reports a folder that cannot be written.
+    if (isUsed) await makePrivateFolder(stateFolder).catch(() => {});
+    const folder = await stat(stateFolder).catch(() => null);
+    const suffix = `_${hashText(`${stateFolder} ${folder?.ino}`).toString(36)}`;
+    const stored = await readFile(file, 'utf8')
+      .then((text) => String(JSON.parse(text).identity))
+      .catch(() => '');
+    const name = `${process.env.USER ?? 'somebody'}@${getHostName()}`.replace(/[^\w@.-]/g, '-');
+    const identity = stored.endsWith(suffix) ? stored : name + suffix;
+    if (isUsed) used = identity;
+    if (isUsed && identity !== stored) await saveForNextStart(file, { identity });
+    return identity;
+  };
+}
+
+interface OpenGateOptions extends Pick<ChangeGateOptions, 'note'> {
+  readonly transport: Transport;
+  readonly stateFolder: string;
+  readonly surveyStore: SurveyStore;
+  readonly readKubeconfig: (signal: AbortSignal) => Promise<ReadResult<string>>;
+}
+
+export const openChangeGate = ({
+  transport,
+  stateFolder,
+  surveyStore,
+  readKubeconfig,
+  note,
+}: OpenGateOptions): ChangeGate =>
+  createChangeGate({
+    getIdentity: createLeaseIdentity(stateFolder),
+    hasApiFailed: () => getLoadError(surveyStore.getState().cluster.kubernetes) !== null,
+    note,
+    async requestLease(request, limits) {
+      const kubeconfig = await readKubeconfig(limits.signal);
+      if ('problem' in kubeconfig) throw new Error(`no kubeconfig: ${kubeconfig.problem.message}`);
+      const { requestLease } = await import('../kubernetes/lease.ts');
+      return requestLease(kubeconfig.value, request, withDialer(transport, limits));
+    },
+  });

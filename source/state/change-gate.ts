@@ -1,0 +1,165 @@
+import type { ChangePermit, Clearance } from '../domain/change-permit.ts';
+import {
+  describeLeaseHolder,
+  describeLeaseRefusal,
+  describeMissingLease,
+  type LeaseReading,
+  type LeaseRequest,
+  type LeaseResponse,
+  leaseDurationMs,
+  shortLeaseDurationMs,
+} from '../domain/run/lease.ts';
+import type { LeaseHolder } from '../domain/run/types.ts';
+import { explainError } from '../text/file-text.ts';
+import type { AuditEntry } from './audit.ts';
+import type { ApiCallLimits } from './call-limits.ts';
+import { abortableDelay, runWithTimeout } from './pause.ts';
+
+export interface GatedChange {
+  /** What the lease is held for, e.g. "intel" or "kubelet on intel". */
+  readonly subject: string;
+  /** A run's step outlives talos-tui, and so does its lease. */
+  readonly isRunStep?: boolean;
+  /** The change repairs a lost etcd, so Kubernetes gets only a moment to respond. */
+  readonly isApiDown?: boolean;
+  readonly takeFrom?: LeaseHolder | undefined;
+}
+
+/** One change's hold on the lease, which is renewed until `leave` or `abandon`. */
+export interface GateTurn {
+  /** Set if the change goes on without the lease, so that repairs stay possible while Kubernetes is down. */
+  readonly warning: string | null;
+  readonly findRival: ChangePermit['findRival'];
+  /** Gives the permit if `recheck` returns no reason against it, and the lease is not lost. */
+  clear(recheck: () => Promise<string | null>): Promise<Clearance>;
+  leave(): Promise<void>;
+  /** Leaves the lease to expire, because the change goes on without us. */
+  abandon(): void;
+}
+
+/** The only way to a {@link ChangePermit}: take the lease, then check again. See docs/dev/safety.md. */
+export interface ChangeGate {
+  /** Writes nothing. */
+  read(change: GatedChange, signal: AbortSignal): Promise<LeaseReading>;
+  enter(
+    change: GatedChange,
+    signal: AbortSignal,
+  ): Promise<GateTurn | { readonly problem: string; readonly holder: LeaseHolder }>;
+  /** For a step that an earlier talos-tui started, which can no longer be refused. */
+  reenter(change: GatedChange): GateTurn;
+  /** Ends every turn that cannot outlive talos-tui. */
+  stop(): Promise<void>;
+}
+
+export interface ChangeGateOptions {
+  /** Names this user and computer. It is stored only if `isUsed`, so that a dry run writes nothing. */
+  readonly getIdentity: (isUsed: boolean) => Promise<string>;
+  /** @throws Error without secrets */
+  readonly requestLease: (request: LeaseRequest, limits: ApiCallLimits) => Promise<LeaseResponse>;
+  readonly hasApiFailed: () => boolean;
+  /** @throws AppError if the audit log cannot be written */
+  readonly note: (entry: Omit<AuditEntry, 'cluster'>) => void;
+}
+
+const renewIntervalMs = 5000;
+const timeoutsMs = { usual: 15_000, apiDown: 3000, release: 5000 };
+
+type LeaseSender = (action: LeaseRequest['action'], signal: AbortSignal) => Promise<LeaseReading>;
+
+function createSender(options: ChangeGateOptions, change: GatedChange): LeaseSender {
+  const { subject, isRunStep, isApiDown, takeFrom } = change;
+  return async (action, signal) => {
+    const own = await options.getIdentity(action === 'hold');
+    const terms = isRunStep
+      ? { identity: own, durationMs: leaseDurationMs }
+      : { identity: `${own}-action`, durationMs: shortLeaseDurationMs };
+    const timeoutMs = isApiDown || options.hasApiFailed() ? timeoutsMs.apiDown : timeoutsMs.usual;
+    try {
+      const response = await options.requestLease({ ...terms, action, node: subject, takeFrom }, { signal, timeoutMs });
+      // The user may mend something while their own run holds the lease, which then stays with that run.
+      return response.holder?.identity === own ? { holder: null, now: response.now } : response;
+    } catch (error) {
+      return { problem: explainError(error) };
+    }
+  };
+}
+
+function startTurn(send: LeaseSender, warning: string | null, firstRenewalMs: number): GateTurn {
+  const ended = new AbortController();
+  const { signal } = ended;
+  let lostTo: LeaseHolder | null = null;
+  let leaving: Promise<unknown> | undefined;
+  const findRival = (): string | null => lostTo && describeLeaseHolder(lostTo);
+
+  async function renew(): Promise<void> {
+    await abortableDelay(firstRenewalMs, signal);
+    for (; !signal.aborted; await abortableDelay(renewIntervalMs, signal)) {
+      const reading = await send('hold', signal);
+      if ('holder' in reading) lostTo = reading.holder;
+    }
+  }
+  const renewing = renew();
+
+  return {
+    warning,
+    findRival,
+    async clear(recheck) {
+      const problem = (await recheck().catch(explainError)) ?? findRival();
+      return problem === null ? { permit: { findRival } as ChangePermit } : { problem };
+    },
+    async leave() {
+      ended.abort();
+      leaving ??= runWithTimeout(timeoutsMs.release, new AbortController().signal, (until) =>
+        renewing.then(() => send('release', until)),
+      );
+      await leaving;
+    },
+    abandon: () => ended.abort(),
+  };
+}
+
+export function createChangeGate(options: ChangeGateOptions): ChangeGate {
+  const shortTurns = new Set<GateTurn>();
+
+  function noteTakeover({ takeFrom }: GatedChange, reading: LeaseReading): void {
+    if (takeFrom && 'isTakenOver' in reading)
+      options.note({ node: null, what: ['take over the lease of', takeFrom.identity], outcome: 'done' });
+  }
+
+  return {
+    read: (change, signal) => createSender(options, change)('read', signal),
+    async enter(change, signal) {
+      const send = createSender(options, change);
+      const reading = await send('hold', signal);
+      if ('holder' in reading && reading.holder)
+        return { holder: reading.holder, problem: describeLeaseRefusal(reading.holder, reading) };
+      noteTakeover(change, reading);
+      const turn = startTurn(send, 'problem' in reading ? describeMissingLease(reading) : null, renewIntervalMs);
+      if (!change.isRunStep) shortTurns.add(turn);
+      return { ...turn, leave: () => turn.leave().then(() => void shortTurns.delete(turn)) };
+    },
+    reenter: (change) => startTurn(createSender(options, change), null, 0),
+    async stop() {
+      await Promise.all([...shortTurns].map((turn) => turn.leave()));
+    },
+  };
+}
+
+/** Takes a change through the gate that is over when `send` returns. */
+export async function passGate<T>(
+  gate: ChangeGate,
+  change: GatedChange & {
+    readonly recheck: () => Promise<string | null>;
+    readonly send: (permit: ChangePermit) => Promise<T>;
+  },
+  signal: AbortSignal,
+): Promise<{ readonly result: T } | { readonly problem: string }> {
+  const turn = await gate.enter(change, signal);
+  if ('problem' in turn) return turn;
+  try {
+    const clearance = await turn.clear(change.recheck);
+    return 'problem' in clearance ? clearance : { result: await change.send(clearance.permit) };
+  } finally {
+    await turn.leave();
+  }
+}

@@ -1,0 +1,44 @@
+import { getCurrentStep } from '../../domain/run/transitions.ts';
+import type { RunState } from '../../domain/run/types.ts';
+import { abortableDelay } from '../pause.ts';
+import type { EffectContext } from './effect-context.ts';
+
+/** Expires a question after a while, so that the user cannot confirm a step on the basis of old checks. */
+interface QuestionExpiry {
+  readonly begin: (ticket: number) => void;
+  /** Withdraws the open question if it is too old. Returns true if it did. */
+  readonly endIfExpired: () => boolean;
+}
+
+export function createQuestionExpiry({ tools, tasks, state, dispatch }: EffectContext): QuestionExpiry {
+  const { now, limits } = tools;
+  const limit = limits.question;
+  let asked: { readonly ticket: number; readonly at: number } | null = null;
+  const isConfirming = ({ phase, ticket }: RunState): boolean => phase === 'confirming' && asked?.ticket === ticket;
+
+  function end(): void {
+    const name = getCurrentStep(state())?.node.name ?? '';
+    const message = `${name} was checked more than ${Math.round(limit / 60_000)} min ago and must be checked again`;
+    dispatch({ type: 'disturbed', reasons: [message] });
+  }
+
+  return {
+    begin(ticket) {
+      asked = { ticket, at: now() };
+      tasks.begin(
+        'question age',
+        (run) => run.phase === 'confirming' && run.ticket === ticket,
+        async (signal) => {
+          await abortableDelay(limit, signal);
+          if (!signal.aborted && isConfirming(state())) end();
+        },
+      );
+    },
+    endIfExpired() {
+      // Timers stop while the computer is suspended, so the clock is checked as well.
+      if (asked === null || !isConfirming(state()) || now() - asked.at < limit) return false;
+      end();
+      return true;
+    },
+  };
+}

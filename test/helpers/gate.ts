@@ -1,0 +1,39 @@
+import type { ChangePermit } from '../../source/domain/change-permit.ts';
+import { isHeldByOther, isSameHolder, leaseDurationMs } from '../../source/domain/run/lease.ts';
+import type { LeaseHolder } from '../../source/domain/run/types.ts';
+import { type ChangeGateOptions, createChangeGate } from '../../source/state/change-gate.ts';
+
+/** For tests of what comes after the gate. */
+export const permit = { findRival: () => null } as unknown as ChangePermit;
+
+export const otherRun = (): LeaseHolder => ({
+  identity: 'admin@laptop_2',
+  node: 'intel',
+  since: Date.now(),
+  until: Date.now() + leaseDurationMs,
+});
+
+export const heldByOther = "admin@laptop holds the cluster's lease for intel";
+
+export interface LeaseApi {
+  holder: LeaseHolder | null;
+  isDown?: boolean;
+}
+
+/** The real gate, with a lease in memory. test/real/lease.test.ts has the real one. */
+export const openGate = (api: LeaseApi = { holder: null }, options: Partial<ChangeGateOptions> = {}) =>
+  createChangeGate({
+    getIdentity: async () => 'admin@desktop_1',
+    hasApiFailed: () => false,
+    note() {},
+    async requestLease(request) {
+      const [{ holder, isDown }, now] = [api, Date.now()];
+      if (isDown) throw new Error('connection refused');
+      if (holder && isHeldByOther(holder, request, now)) return { holder, now };
+      const { action, identity, node, durationMs, takeFrom } = request;
+      if (action !== 'read')
+        api.holder = action === 'hold' ? { identity, node, since: now, until: now + durationMs } : null;
+      return { holder: null, now, ...(holder && isSameHolder(holder, takeFrom) && { isTakenOver: true }) };
+    },
+    ...options,
+  });
