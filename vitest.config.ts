@@ -85,8 +85,8 @@ const slow = [
 const withJumpHost = ['test/e2e/jump/**/*.test.ts'];
 
 const wholeProgram = {
-  // They wait half of their time, for clusters and terminals: each core has work for more than one file.
-  maxWorkers: 2 * availableParallelism(),
+  // They wait most of their time, for clusters and terminals: each core has work for several files.
+  maxWorkers: 3 * availableParallelism(),
   maxConcurrency: 2,
   sequence: { groupOrder: 1 },
   globalSetup: ['test/helpers/build-once.ts'],

@@ -14,6 +14,7 @@ import { setCustomKeys } from '../domain/custom-keys.ts';
 import type { Failure } from '../domain/failure.ts';
 import type { Downloader } from '../state/releases/read-lists.ts';
 import type { TalosctlExecutable } from '../talosctl/commands.ts';
+import { withTestServer } from '../talosctl/program-server.ts';
 import { sanitizeLine } from '../text/sanitize.ts';
 import type { PracticeFaults } from '../ui/core/screen.ts';
 import { configureCommandLines } from './command-lines.ts';
@@ -146,7 +147,7 @@ async function resolveRealCluster(
   } = await resolveJumpSetup({ ...places, flags, newTalosconfig }, handOver, isInstalled);
   // In remote mode, `talosctlPath` may be a path on the jump host.
   const own = typed.jumpHost?.mode === 'remote' ? 'talosctl' : typed.talosctlPath;
-  const program = { file: own, leadingArguments: [], environment: {} };
+  const { stop, ...program } = withTestServer({ file: own, leadingArguments: [], environment: {} });
   const transport = withOmniSignIn(typed, byJump ?? createLocalTransport(typed, program));
   configureCommandLines({
     settings: typed,
@@ -158,7 +159,10 @@ async function resolveRealCluster(
     places,
   });
   const first = origin ?? { flags, context: typed.context };
-  const closeLink = (): void | Promise<void> => transport.link?.close();
+  const close = (): void | Promise<void> => {
+    stop?.();
+    return transport.link?.close();
+  };
   const { settings, typedNames } = await resolveNodeAddresses(typed, transport, places);
   return {
     settings,
@@ -186,8 +190,8 @@ async function resolveRealCluster(
       open: (context) =>
         resolveRealCluster({ ...options, flags: getContextFlags(first, settings, context) }, places, handOver, first),
     },
-    leave: closeLink,
-    remove: closeLink,
+    leave: close,
+    remove: close,
   };
 }
 

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, describe, expect, it } from 'vitest';
-import { closeLabs, openLab } from '../helpers/lab.ts';
+import { closeLabs, openServedLab } from '../helpers/lab.ts';
 import { loopbackMachines } from '../helpers/machines.ts';
 import { openProgram } from '../helpers/program.ts';
 import type { Terminal } from '../helpers/pty.ts';
@@ -87,7 +87,7 @@ describe.concurrent('talos-tui deploy', () => {
     factory.listen(0, '127.0.0.1');
     await once(factory, 'listening');
     const { port } = factory.address() as AddressInfo;
-    const { sandbox, talosctl } = openLab({
+    const { sandbox, talosctl } = openServedLab({
       scenario: loopbackMachines(0.2),
     });
     sandbox.configure({

@@ -1,11 +1,11 @@
 import { afterAll, expect, it } from 'vitest';
-import { closeLabs, openLab } from '../helpers/lab.ts';
+import { closeLabs, openServedLab } from '../helpers/lab.ts';
 import { quit, whenHealthy } from '../helpers/live-view.ts';
 
 afterAll(closeLabs);
 
 it('the disks tab reports a full disk, and leads to its usage and the image list', async () => {
-  const lab = openLab({ faults: ['disk-full:ryzen'] });
+  const lab = openServedLab({ faults: ['disk-full:ryzen'] });
   const terminal = lab.view({ columns: 150, rows: 40 });
   await whenHealthy(terminal);
   terminal.write('\r');

@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { createMirroredScenario } from '../../source/simulator/practice.ts';
-import { closeLabs, openLab } from '../helpers/lab.ts';
+import { closeLabs, openServedLab } from '../helpers/lab.ts';
 import { quit } from '../helpers/live-view.ts';
 import { runProgram } from '../helpers/program.ts';
 import { driveRun } from '../helpers/run-driver.ts';
@@ -53,7 +53,7 @@ const nodes = names.map(
 );
 
 it('the doctor page opens the log of a crashing service instead of restarting it', async () => {
-  const lab = openLab({ faults: ['service-failed:intel'] });
+  const lab = openServedLab({ faults: ['service-failed:intel'] });
   const terminal = lab.view({ columns: 100, rows: 30 });
   await terminal.waitFor(/1 degraded/);
   terminal.write('h');

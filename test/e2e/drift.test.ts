@@ -2,7 +2,7 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { canary } from '../helpers/canary.ts';
-import { closeLabs, openLab } from '../helpers/lab.ts';
+import { closeLabs, openServedLab } from '../helpers/lab.ts';
 import { openProgram } from '../helpers/program.ts';
 import { openSandbox } from '../helpers/sandbox.ts';
 
@@ -21,7 +21,7 @@ describe.concurrent('talos-tui drift', () => {
   });
 
   it.concurrent('finds the folder under the working directory, and never prints differing secrets', async () => {
-    const { practice, sandbox, run } = openLab();
+    const { practice, sandbox, run } = openServedLab();
     const missing = await run('drift');
     expect(missing).toMatchObject({ exitCode: 2, stdout: '' });
     expect(missing.stderr).toContain('no folder with machine configurations found');

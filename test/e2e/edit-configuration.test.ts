@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { canary } from '../helpers/canary.ts';
-import { closeLabs, openLab } from '../helpers/lab.ts';
+import { closeLabs, openServedLab } from '../helpers/lab.ts';
 import { quit, selectNode, whenHealthy } from '../helpers/live-view.ts';
 
 afterAll(closeLabs);
@@ -18,7 +18,7 @@ writeFileSync(file, text.includes('Not valid yet')
 `;
 
 it('reopens the editor until the configuration is valid, with secrets masked', async () => {
-  const lab = openLab();
+  const lab = openServedLab();
   const script = lab.sandbox.put('editor.cjs', editor);
   const environment = { EDITOR: `"${process.execPath}" "${script}"` };
   const terminal = lab.view({ columns: 200, rows: 30, environment });

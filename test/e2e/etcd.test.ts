@@ -3,7 +3,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { inSource } from '../helpers/in-source.ts';
-import { closeLabs, type Lab, type LabOptions, openLab } from '../helpers/lab.ts';
+import { closeLabs, type Lab, type LabOptions, openServedLab } from '../helpers/lab.ts';
 import { quit, selectNode, typeName, whenHealthy } from '../helpers/live-view.ts';
 import { runProgram } from '../helpers/program.ts';
 import type { Terminal } from '../helpers/pty.ts';
@@ -16,7 +16,7 @@ const size = { columns: 150, rows: 40 };
 
 /** The page of etcd, with all members healthy. */
 async function open(options: LabOptions = {}): Promise<{ readonly lab: Lab; readonly terminal: Terminal }> {
-  const lab = openLab(options);
+  const lab = openServedLab(options);
   const terminal = lab.view(size);
   await whenHealthy(terminal);
   terminal.write('e');
@@ -109,7 +109,7 @@ describe.concurrent('the etcd page', () => {
 
 describe.concurrent('talos-tui etcd', () => {
   it.concurrent('prints members and alarms, and reflects etcd health in the exit code', async () => {
-    const lab = openLab();
+    const lab = openServedLab();
     const { exitCode, stdout, stderr } = await lab.run('etcd');
     expect([exitCode, stderr]).toEqual([0, '']);
     expect(stdout).toMatch(/^etcd of homelab: 3 of 3 members healthy, can lose 1$/m);
@@ -123,7 +123,7 @@ describe.concurrent('talos-tui etcd', () => {
   });
 
   it.concurrent('saves a complete snapshot, and never overwrites an existing file', async () => {
-    const lab = openLab();
+    const lab = openServedLab();
     const file = path.join(lab.sandbox.workingDirectory, 'etcd.db');
     const taken = await lab.run('etcd', 'snapshot', 'etcd.db', '--json');
     expect([taken.exitCode, taken.stderr]).toEqual([0, '']);
@@ -138,7 +138,7 @@ describe.concurrent('talos-tui etcd', () => {
   });
 
   it.concurrent('generates snapshot names in a directory, and prunes old ones with --keep', async () => {
-    const lab = openLab({ faults: ['snapshot-fails:ryzen'] });
+    const lab = openServedLab({ faults: ['snapshot-fails:ryzen'] });
     const folder = path.join(lab.sandbox.workingDirectory, 'backups');
     const save = () => lab.run('etcd', 'snapshot', 'backups', '--keep', '1', '--json');
     const first = await save();
@@ -164,7 +164,7 @@ describe.concurrent('talos-tui etcd', () => {
   });
 
   it.concurrent('leaves no file if the snapshot fails on every member', async () => {
-    const lab = openLab({ faults: ['snapshot-fails:ryzen', 'snapshot-fails:intel', 'snapshot-fails:m1mac'] });
+    const lab = openServedLab({ faults: ['snapshot-fails:ryzen', 'snapshot-fails:intel', 'snapshot-fails:m1mac'] });
     const { exitCode, stdout, stderr } = await lab.run('etcd', 'snapshot', 'new/etcd.db');
     expect([exitCode, stdout]).toEqual([1, '']);
     expect(stderr).toContain('could not take an etcd snapshot from 192.168.1.101');
@@ -172,7 +172,7 @@ describe.concurrent('talos-tui etcd', () => {
   });
 
   it.concurrent('exits with 64 on wrong usage, and with 2 if no node responds', async () => {
-    const lab = openLab({ faults: ['node-refused:ryzen', 'node-refused:intel', 'node-refused:m1mac'] });
+    const lab = openServedLab({ faults: ['node-refused:ryzen', 'node-refused:intel', 'node-refused:m1mac'] });
     expect((await lab.run('etcd', 'defrag')).exitCode).toBe(64);
     expect((await lab.run('etcd')).exitCode).toBe(2);
     expect((await lab.run('etcd', 'snapshot', 'etcd.db')).exitCode).toBe(2);

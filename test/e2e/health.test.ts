@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { closeLabs, openLab } from '../helpers/lab.ts';
+import { closeLabs, openServedLab } from '../helpers/lab.ts';
 import { cleanUp, runProgram } from '../helpers/program.ts';
 import { openSandbox } from '../helpers/sandbox.ts';
 import { installReplay, putTalosconfig } from '../helpers/talosctl-programs.ts';
@@ -29,7 +29,7 @@ describe.concurrent('talos-tui health', () => {
   );
 
   it.concurrent('does not run talosctl health with --talos', async () => {
-    const lab = openLab();
+    const lab = openServedLab();
     const { exitCode, stdout } = await lab.run('health', '--talos', '--json');
     expect(exitCode).toBe(0);
     // When the certificate of this talosconfig ends cannot be told.
@@ -38,7 +38,7 @@ describe.concurrent('talos-tui health', () => {
   });
 
   it.concurrent('prints a single object with --json', async () => {
-    const { exitCode, stdout } = await openLab().run('health', '--json');
+    const { exitCode, stdout } = await openServedLab().run('health', '--json');
     expect(exitCode).toBe(0);
     const { talos, talosctl } = JSON.parse(stdout);
     expect([talos.length, talosctl.steps.length]).toEqual([10, 16]);
@@ -47,7 +47,7 @@ describe.concurrent('talos-tui health', () => {
   });
 
   it.concurrent('exits with 2 and reports checks as not run if the certificate has expired', async () => {
-    const { exitCode, stdout } = await openLab({ faults: ['certificate-expired'] }).run('health');
+    const { exitCode, stdout } = await openServedLab({ faults: ['certificate-expired'] }).run('health');
     expect(exitCode).toBe(2);
     expect(stdout).toContain('✖ did not run: ');
   });
@@ -55,7 +55,7 @@ describe.concurrent('talos-tui health', () => {
 
 describe.concurrent('talos-tui nodes, services and disks', () => {
   it.concurrent('print their data as a table or as JSON', async () => {
-    const lab = openLab();
+    const lab = openServedLab();
     const [nodes, services, disks] = await Promise.all([
       lab.run('nodes'),
       lab.run('services', 'm1mac', '--json'),
@@ -73,7 +73,7 @@ describe.concurrent('talos-tui nodes, services and disks', () => {
   });
 
   it.concurrent('reject an unknown node', async () => {
-    const { exitCode, stderr } = await openLab().run('disks', 'nope');
+    const { exitCode, stderr } = await openServedLab().run('disks', 'nope');
     expect(exitCode).toBe(64);
     expect(stderr).toContain('no node "nope"; nodes: ryzen');
   });

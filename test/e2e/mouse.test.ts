@@ -1,6 +1,6 @@
 import process from 'node:process';
 import { afterAll, expect, it } from 'vitest';
-import { closeLabs, type Lab, openLab } from '../helpers/lab.ts';
+import { closeLabs, type Lab, openServedLab } from '../helpers/lab.ts';
 import { quit, whenHealthy } from '../helpers/live-view.ts';
 import type { Terminal } from '../helpers/pty.ts';
 import { expectRestored } from '../helpers/terminal-state.ts';
@@ -25,7 +25,7 @@ function click(terminal: Terminal, text: string): void {
 }
 
 it('enables the mouse if set in config.json, and releases it for the pager and on exit', async () => {
-  const lab = openLab();
+  const lab = openServedLab();
   configure(lab, { mouse: true });
   lab.sandbox.put(
     'bin/pager',
@@ -55,7 +55,7 @@ it('enables the mouse if set in config.json, and releases it for the pager and o
 });
 
 it('does not capture the mouse until it is enabled in the command palette', async () => {
-  const terminal = openLab().view(size);
+  const terminal = openServedLab().view(size);
   await whenHealthy(terminal);
   expect(terminal.raw()).not.toContain('\x1b[?1000');
   terminal.write(':');

@@ -1,12 +1,12 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { closeLabs, openLab } from '../helpers/lab.ts';
+import { closeLabs, openServedLab } from '../helpers/lab.ts';
 import { readSnapshot } from '../helpers/snapshot.ts';
 
 afterEach(closeLabs);
 
 describe('a node name passed with -n', () => {
   it("is resolved to an address using the cluster's members", async () => {
-    const lab = openLab();
+    const lab = openServedLab();
     const { exitCode, stdout } = await lab.run('--json', '-n', 'INTEL,m1mac.home.lan');
     expect(readSnapshot(stdout).nodes.map(({ address, hostname }) => [address, hostname])).toEqual([
       ['192.168.1.102', 'intel'],
@@ -16,7 +16,7 @@ describe('a node name passed with -n', () => {
   });
 
   it('is never passed to talosctl, which would need DNS to resolve it', async () => {
-    const lab = openLab();
+    const lab = openServedLab();
     const commands = [
       ['--once'],
       ['health'],
@@ -33,7 +33,7 @@ describe('a node name passed with -n', () => {
   });
 
   it('gets a "did you mean" suggestion if it is misspelled', async () => {
-    const { stderr } = await openLab().run('get', 'hostname', '-n', 'intle');
+    const { stderr } = await openServedLab().run('get', 'hostname', '-n', 'intle');
     expect(stderr).toContain('the cluster has no node "intle"; did you mean intel?');
   });
 });

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { closeLabs, openLab } from '../helpers/lab.ts';
+import { closeLabs, openServedLab } from '../helpers/lab.ts';
 import { quit, whenHealthy } from '../helpers/live-view.ts';
 import type { Terminal } from '../helpers/pty.ts';
 
@@ -33,7 +33,7 @@ async function leave(terminal: Terminal): Promise<void> {
 
 describe.concurrent('the node screen', () => {
   it.concurrent('shows every tab, and loads its data only while it is visible', async () => {
-    const lab = openLab();
+    const lab = openServedLab();
     const terminal = lab.view({ columns: 200, rows: 50 });
     await whenHealthy(terminal);
     terminal.write('\r');
@@ -55,7 +55,7 @@ describe.concurrent('the node screen', () => {
   });
 
   it.concurrent('shows why a node cannot be read, and recovers when it is back', async () => {
-    const lab = openLab({ faults: ['node-down:ryzen'] });
+    const lab = openServedLab({ faults: ['node-down:ryzen'] });
     const terminal = lab.view({ columns: 150, rows: 40 });
     await terminal.waitFor(/ryzen .*not responding/);
     terminal.write('g\r4');
@@ -67,7 +67,7 @@ describe.concurrent('the node screen', () => {
   });
 
   it.concurrent('has CLI commands that match its tabs', async () => {
-    const lab = openLab();
+    const lab = openServedLab();
     const links = await lab.run('links', 'ryzen', '--json');
     expect(links.exitCode).toBe(0);
     const { nodes } = JSON.parse(links.stdout);

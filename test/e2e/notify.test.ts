@@ -2,7 +2,7 @@ import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, it, vi } from 'vitest';
 import { answerPlainly } from '../helpers/answer-plainly.ts';
-import { closeLabs, type Lab, openLab } from '../helpers/lab.ts';
+import { closeLabs, type Lab, openServedLab } from '../helpers/lab.ts';
 import { quit } from '../helpers/live-view.ts';
 import type { Terminal } from '../helpers/pty.ts';
 import { closeRunPractices, openRunPractice } from '../helpers/run-practice.ts';
@@ -39,7 +39,7 @@ async function loseNode(lab: Lab, notify: unknown): Promise<Terminal> {
 it.concurrent('a node going down triggers one terminal notification and one notify.command call', async ({
   expect,
 }) => {
-  const lab = openLab();
+  const lab = openServedLab();
   const file = join(lab.sandbox.temporary, 'told');
   const terminal = await loseNode(lab, { bell: true, desktop: 'osc9', command: appendTo(file) });
   // In one line, unless etcd is read much later than the node.
@@ -58,7 +58,7 @@ it.concurrent('a node going down triggers one terminal notification and one noti
 });
 
 it.concurrent('a notify.command failure is shown when the user returns', async () => {
-  const terminal = await loseNode(openLab(), { bell: true, command: ['no-such-program'] });
+  const terminal = await loseNode(openServedLab(), { bell: true, command: ['no-such-program'] });
   await terminal.waitFor((one) => one.raw().includes('\x07'), patience);
   terminal.write('j');
   await terminal.waitFor(/notify\.command failed: no-such-program cannot be started: ENOENT/);

@@ -1,10 +1,10 @@
 import { afterEach, expect, it } from 'vitest';
-import { closeLabs, openLab } from '../helpers/lab.ts';
+import { closeLabs, openServedLab } from '../helpers/lab.ts';
 
 afterEach(closeLabs);
 
 it('an unterminated bracketed paste does not swallow keys forever', async () => {
-  const terminal = openLab().view();
+  const terminal = openServedLab().view();
   await terminal.waitFor('● healthy');
   terminal.write('\x1b[200~oops');
   const keys = setInterval(() => terminal.write('G'), 100);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
 import { getPracticePaths } from '../../source/simulator/practice-folder.ts';
-import { closeLabs, openLab } from '../helpers/lab.ts';
+import { closeLabs, openServedLab } from '../helpers/lab.ts';
 import { quit, typeName } from '../helpers/live-view.ts';
 import type { Terminal } from '../helpers/pty.ts';
 
@@ -22,7 +22,7 @@ async function confirm(terminal: Terminal, word: string, question: string): Prom
 }
 
 it('backs up and restores etcd in the UI, only once even if talos-tui is killed after the wipe', async () => {
-  const lab = openLab({});
+  const lab = openServedLab({});
   // A view of intel alone must not hide ryzen from the restore.
   const first = lab.view({ ...size, args: ['--nodes', '192.168.1.102'] });
   await first.waitFor(/intel .*healthy[\s\S]*\? help/);

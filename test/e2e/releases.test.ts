@@ -1,12 +1,12 @@
 import { afterEach, expect, it } from 'vitest';
-import { closeLabs, openLab } from '../helpers/lab.ts';
+import { closeLabs, openServedLab } from '../helpers/lab.ts';
 import { type Reply, serveReleases } from '../helpers/release-server.ts';
 
 afterEach(closeLabs);
 
 async function openWith(files: Record<string, Reply>, updateReleases: boolean) {
   const served = await serveReleases(files);
-  const lab = openLab();
+  const lab = openServedLab();
   lab.sandbox.configure({
     talosconfig: lab.practice.talosconfigPath,
     talosctl: { path: lab.talosctl.path },

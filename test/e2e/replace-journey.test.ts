@@ -11,7 +11,7 @@ import { type SimulatedKubernetesApi, startKubernetesApi } from '../../source/si
 import { appendAction, getPracticePaths } from '../../source/simulator/practice-folder.ts';
 import { answerPlainly } from '../helpers/answer-plainly.ts';
 import { generateAll, openWorkbench } from '../helpers/bare-machines.ts';
-import { closeLabs, type Lab, openLab } from '../helpers/lab.ts';
+import { closeLabs, type Lab, openServedLab } from '../helpers/lab.ts';
 import { start } from '../helpers/simulate.ts';
 
 const patience = { timeoutMs: 120_000 };
@@ -59,7 +59,7 @@ async function labWithDeadPlane(): Promise<Lab> {
   const scenario = createBareScenario(Date.now() - hour);
   // The fourth machine has no Talos on its disk.
   const bare = scenario.bare?.map((one) => (one.kind === 'halted' ? { ...one, kind: 'waiting' as const } : one));
-  const lab = openLab({ scenario: { ...scenario, ...(bare && { bare }), hasVaryingLoad: true, pace: 0.1 } });
+  const lab = openServedLab({ scenario: { ...scenario, ...(bare && { bare }), hasVaryingLoad: true, pace: 0.1 } });
   const { directory, talosconfigPath } = lab.practice;
   for (const action of actions) appendAction(directory, action);
   writeFileSync(getPracticePaths(directory).talosconfig, talosconfig);

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { answerPlainly } from '../helpers/answer-plainly.ts';
-import { closeLabs, openLab } from '../helpers/lab.ts';
+import { closeLabs, openServedLab } from '../helpers/lab.ts';
 import { openProgram } from '../helpers/program.ts';
 
 afterAll(closeLabs);
@@ -10,7 +10,7 @@ afterAll(closeLabs);
 const ofDeadNode = { faults: ['node-down:m1mac'] };
 
 it('removes the etcd member only once, even if talos-tui is killed and restarted', async () => {
-  const lab = openLab(ofDeadNode);
+  const lab = openServedLab(ofDeadNode);
   const removals = (): number => lab.talosctl.calls().filter((call) => call.includes('etcd remove-member')).length;
   const first = lab.view({ args: ['replace', 'm1mac'] });
   // This cluster has no Kubernetes API.
@@ -28,7 +28,7 @@ it('removes the etcd member only once, even if talos-tui is killed and restarted
 });
 
 it('deletes the Node object after the etcd member, so the new machine can join', async () => {
-  const { sandbox } = openLab();
+  const { sandbox } = openServedLab();
   const fault = ['--demo', '--fault', 'node-down:m1mac'];
   const terminal = openProgram(sandbox, ['replace', 'm1mac', ...fault]);
   await answerPlainly(terminal, /Type m1mac to remove/, 'm1mac', /etcd has 2 members now/);
@@ -37,7 +37,7 @@ it('deletes the Node object after the etcd member, so the new machine can join',
 });
 
 it('a dry run prints the steps without a terminal, and changes nothing', async () => {
-  const lab = openLab(ofDeadNode);
+  const lab = openServedLab(ofDeadNode);
   // A context that `talos-tui talosconfig` has made lists no nodes.
   const { talosconfigPath } = lab.practice;
   const talosconfig = parse(readFileSync(talosconfigPath, 'utf8'));
@@ -60,7 +60,7 @@ it('a dry run prints the steps without a terminal, and changes nothing', async (
 });
 
 it('refuses to replace a machine that still responds', async () => {
-  const terminal = openLab().view({ args: ['replace', 'intel'] });
+  const terminal = openServedLab().view({ args: ['replace', 'intel'] });
   await terminal.waitFor('intel responds, and is a healthy member of etcd');
   expect((await terminal.waitForExit()).exitCode).toBe(1);
 });

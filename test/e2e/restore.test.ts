@@ -6,7 +6,7 @@ import { buildSnapshotFile } from '../../source/simulator/etcd-data.ts';
 import { parseFault } from '../../source/simulator/practice.ts';
 import { getPracticePaths } from '../../source/simulator/practice-folder.ts';
 import { answerPlainly } from '../helpers/answer-plainly.ts';
-import { closeLabs, openLab } from '../helpers/lab.ts';
+import { closeLabs, openServedLab } from '../helpers/lab.ts';
 
 afterAll(closeLabs);
 
@@ -17,7 +17,7 @@ const cordonOf = ({ hostname, kubernetes }: { hostname: string; kubernetes: { co
 ];
 
 it('restores an encrypted snapshot exactly once, even if talos-tui is killed midway', async () => {
-  const lab = openLab({ faults: ['cordoned:intel'] });
+  const lab = openServedLab({ faults: ['cordoned:intel'] });
   const key = await generateX25519Identity();
   writeFileSync(path.join(lab.sandbox.workingDirectory, 'key.txt'), `# created: today\n${key}\n`);
   const recipient = await identityToRecipient(key);
@@ -65,7 +65,7 @@ it('restores an encrypted snapshot exactly once, even if talos-tui is killed mid
 });
 
 it('before wiping, confirms abandoning an unreachable control plane and reports unsaved data', async () => {
-  const lab = openLab({ faults: ['quorum-lost', 'node-down:m1mac', 'snapshot-fails:ryzen'] });
+  const lab = openServedLab({ faults: ['quorum-lost', 'node-down:m1mac', 'snapshot-fails:ryzen'] });
   const backup = buildSnapshotFile({ ...{ at: 0, revision: 1, cordoned: [], deleted: [] }, hostnames: [] });
   writeFileSync(path.join(lab.sandbox.workingDirectory, 'backup.db'), backup);
   const terminal = lab.view({ args: ['etcd', 'restore', 'backup.db'] });

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { closeLabs, type Lab, openLab } from '../helpers/lab.ts';
+import { closeLabs, type Lab, openServedLab } from '../helpers/lab.ts';
 import { quit, selectNode, typeName, whenHealthy } from '../helpers/live-view.ts';
 import type { Terminal } from '../helpers/pty.ts';
 
@@ -10,7 +10,7 @@ const size = { columns: 150, rows: 30 };
 const [intel, m1mac] = ['192.168.1.102', '192.168.1.103'] as const;
 
 async function open(): Promise<{ readonly lab: Lab; readonly terminal: Terminal }> {
-  const lab = openLab();
+  const lab = openServedLab();
   const terminal = lab.view(size);
   await whenHealthy(terminal);
   return { lab, terminal };

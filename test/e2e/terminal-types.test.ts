@@ -4,7 +4,7 @@ import process from 'node:process';
 import { afterAll, describe, expect, it } from 'vitest';
 import { getTerminalTypeQuery } from '../../source/terminal/multiplexer.ts';
 import { backgroundColourQuery } from '../../source/terminal/queries.ts';
-import { closeLabs, type Lab, openLab } from '../helpers/lab.ts';
+import { closeLabs, type Lab, openServedLab } from '../helpers/lab.ts';
 import { programPath } from '../helpers/program.ts';
 import { openTerminal, type Terminal } from '../helpers/pty.ts';
 
@@ -71,7 +71,7 @@ function isAsBefore(terminal: Terminal): boolean {
 
 describe('inside a terminal multiplexer', () => {
   it.runIf(tmux)('renders correctly in tmux', async () => {
-    const lab = openLab();
+    const lab = openServedLab();
     // Its server goes with the terminal, however the test ends.
     const settings = lab.sandbox.put('tmux.conf', 'set -g status off\nset -g destroy-unattached on\n');
     const terminal = openIn(lab, tmux ?? '', ['-f', settings, 'new-session']);
@@ -81,7 +81,7 @@ describe('inside a terminal multiplexer', () => {
   });
 
   it.runIf(tmux)('copies through tmux even when TERM=screen is the only hint, as over SSH', async () => {
-    const lab = openLab();
+    const lab = openServedLab();
     const settings = lab.sandbox.put(
       'tmux.conf',
       'set -g status off\nset -g destroy-unattached on\nset -g set-clipboard on\n',
@@ -102,7 +102,7 @@ describe('inside a terminal multiplexer', () => {
   });
 
   it.runIf(gnuScreen)('renders correctly in GNU screen', async () => {
-    const lab = openLab();
+    const lab = openServedLab();
     const settings = lab.sandbox.put('screenrc', 'startup_message off\nautodetach off\n');
     chmodSync(lab.sandbox.temporary, 0o700);
     const terminal = openIn(lab, gnuScreen ?? '', ['-U', '-c', settings]);
@@ -119,7 +119,7 @@ describe.concurrent('terminal type', () => {
   it.concurrent.each(['vt100', 'linux', 'screen-256color'])(
     '%s receives only escape sequences that it supports',
     async (name) => {
-      const terminal = openLab().view({ environment: { TERM: name }, ...size });
+      const terminal = openServedLab().view({ environment: { TERM: name }, ...size });
       await lookAround(terminal);
       // GNU screen passes the first query on, and responds to the second.
       const isAsked = name === 'screen-256color';
@@ -134,7 +134,7 @@ describe.concurrent('terminal type', () => {
   );
 
   it.concurrent.each(['xterm-kitty', 'xterm-ghostty'])('%s is queried for its capabilities', async (name) => {
-    const terminal = openLab().view({ environment: { TERM: name }, ...size });
+    const terminal = openServedLab().view({ environment: { TERM: name }, ...size });
     await lookAround(terminal);
     // Not while the program starts, but with one of the next pictures.
     for (let isNext = true; !terminal.raw().includes('\x1b[?2026$p'); isNext = !isNext) {

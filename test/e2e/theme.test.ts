@@ -2,7 +2,7 @@ import { afterAll, expect, it } from 'vitest';
 import { backgroundColourQuery } from '../../source/terminal/queries.ts';
 import { palettesByContrast } from '../../source/terminal/theme.ts';
 import { inSource } from '../helpers/in-source.ts';
-import { closeLabs, openLab } from '../helpers/lab.ts';
+import { closeLabs, openServedLab } from '../helpers/lab.ts';
 import { quit, whenHealthy } from '../helpers/live-view.ts';
 import type { Terminal } from '../helpers/pty.ts';
 
@@ -18,7 +18,7 @@ function healthColour(terminal: Terminal): number | null {
 }
 
 it("adapts to the terminal's background colour, even if the reply is late or split", async () => {
-  const terminal = openLab().view(size);
+  const terminal = openServedLab().view(size);
   await whenHealthy(terminal);
   // The terminal of the tests does not answer this question: until then, its own colours are used.
   await terminal.waitFor(() => terminal.raw().includes(backgroundColourQuery));
@@ -34,7 +34,7 @@ it("adapts to the terminal's background colour, even if the reply is late or spl
 });
 
 it('uses the theme from config.json', async () => {
-  const { sandbox, practice, talosctl, view } = openLab();
+  const { sandbox, practice, talosctl, view } = openServedLab();
   const settings = { talosconfig: practice.talosconfigPath, talosctl: { path: talosctl.path } };
   sandbox.configure({ ...settings, theme: 'dark' });
   const terminal = view(size);

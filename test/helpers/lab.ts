@@ -3,7 +3,7 @@ import { createPracticeCluster, type PracticeCluster, parseFault } from '../../s
 import { appendAction } from '../../source/simulator/practice-folder.ts';
 import { cleanUp, type Ended, openProgram, runProgram } from './program.ts';
 import type { Terminal, TerminalOptions } from './pty.ts';
-import { openSandbox, type Sandbox } from './sandbox.ts';
+import { openSandbox, type Sandbox, type SandboxOptions } from './sandbox.ts';
 import { installSimulator, type TalosctlProgram } from './talosctl-programs.ts';
 
 /** talos-tui on a practice cluster of the test's own: its folder, faults and calls are known. */
@@ -23,7 +23,7 @@ export interface LabView extends Omit<TerminalOptions, 'args' | 'command' | 'cwd
   readonly args?: readonly string[];
 }
 
-export interface LabOptions {
+export interface LabOptions extends SandboxOptions {
   readonly faults?: readonly string[];
   readonly scenario?: Partial<Scenario>;
   /** Seconds, as in config.json. */
@@ -35,8 +35,8 @@ const fastPoll = { machineStatus: 1, services: 1, kubernetes: 2, etcd: 2, probeT
 
 const labs: Lab[] = [];
 
-export function openLab({ faults = [], scenario = {}, poll = fastPoll }: LabOptions = {}): Lab {
-  const sandbox = openSandbox();
+export function openLab({ faults = [], scenario = {}, poll = fastPoll, ...options }: LabOptions = {}): Lab {
+  const sandbox = openSandbox(options);
   const practice = createPracticeCluster({ faults: faults.map(parseFault), scenario });
   const talosctl = installSimulator(sandbox, practice.directory);
   sandbox.configure({ poll, talosconfig: practice.talosconfigPath, talosctl: { path: talosctl.path } });
@@ -53,6 +53,9 @@ export function openLab({ faults = [], scenario = {}, poll = fastPoll }: LabOpti
   labs.push(lab);
   return lab;
 }
+
+/** For tests that are not about the processes of talosctl. */
+export const openServedLab = (options: LabOptions = {}): Lab => openLab({ ...options, servesReads: true });
 
 /** A reboot of the node with this address, each part of which lasts until the next one begins. */
 export const rebootOf = ({ practice, fault }: Lab, node: string) => ({

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import process from 'node:process';
 import { text } from 'node:stream/consumers';
 import { closeAllTerminals, openTerminal, type Terminal, type TerminalOptions } from './pty.ts';
-import { removeSandboxes, type Sandbox } from './sandbox.ts';
+import { compileCache, removeSandboxes, type Sandbox } from './sandbox.ts';
 
 /** What users start. */
 export const programPath = resolve('bin/talos-tui.cjs');
@@ -67,7 +67,8 @@ export function openProgram(
     command,
     args: [...leading, ...args],
     cwd: sandbox.workingDirectory,
-    environment: { ...sandbox.environment, ...options.environment },
+    // The live view sets a flag of V8, which then rejects and overwrites what plain commands have compiled.
+environment: { ...sandbox.environment, NODE_COMPILE_CACHE: `${compileCache}-terminal`, ...options.environment },
   });
 }
 

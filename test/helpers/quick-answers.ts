@@ -110,6 +110,7 @@ export function answerQuickly(respond: Responder, portFile: string): { readonly 
  */
 export function quickProgram(log: string, portFile: string, own: string): string {
   return `#!/bin/bash
+[ "$1" != serve ] || ${own} serve
 printf '%s\\n' "$$ $*" >>'${log}'
 while [ -e '${log}'".$1" ] || [ -e '${log}'".$1 $2" ]; do /bin/sleep 0.05; done
 if read -r port 2>/dev/null <'${portFile}' && exec {socket}<>"/dev/tcp/127.0.0.1/$port"; then

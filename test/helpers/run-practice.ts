@@ -13,7 +13,7 @@ import { createActionReader } from '../../source/simulator/practice-folder.ts';
 import { parseJournal, type RunRecord } from '../../source/state/run/journal.ts';
 import { cleanUp, type Ended, isRunning, openProgram, runProgram } from './program.ts';
 import type { Terminal, TerminalOptions } from './pty.ts';
-import { openSandbox, type Sandbox } from './sandbox.ts';
+import { openSandbox, type Sandbox, type SandboxOptions } from './sandbox.ts';
 import { installSimulator, type TalosctlProgram } from './talosctl-programs.ts';
 
 /** A practice cluster that belongs to the test: it survives the death of the program, and is upgraded for real. */
@@ -45,7 +45,7 @@ export interface RunPractice {
   mutating(): readonly number[];
 }
 
-export interface RunPracticeOptions {
+export interface RunPracticeOptions extends SandboxOptions {
   readonly faults?: readonly string[];
   readonly scenario?: Partial<Scenario>;
   /** How long upgrades take: 1 is two minutes a node. */
@@ -65,8 +65,8 @@ const fastPoll = { machineStatus: 3, services: 6, kubernetes: 3, etcd: 3, probeT
 const size = { columns: 120, rows: 40 };
 
 export async function openRunPractice(options: RunPracticeOptions = {}): Promise<RunPractice> {
-  const { faults = [], pace = 0.1, config = {} } = options;
-  const sandbox = openSandbox();
+  const { faults = [], pace = 0.1, config = {}, servesReads = true } = options;
+  const sandbox = openSandbox({ servesReads });
   const scenario = { ...createHomelabScenario(Date.now()), ...options.scenario, pace, hasVaryingLoad: false };
   const practice = createPracticeCluster({ faults: faults.map(parseFault), scenario });
   const api = await startKubernetesApi(practice.directory);

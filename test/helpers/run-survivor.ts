@@ -134,14 +134,14 @@ async function openSurvivor(): Promise<Survivor> {
   }
 
   function moment(blow: Blow | undefined): Promise<Due> {
-    return vi.waitFor(
-      () => {
-        const what = due(blow);
-        if (what !== null) return what;
-        throw new Error(`nothing to be done at ${stageOf(lab)}, waiting for ${blow?.at}:\n${terminal.text()}`);
-      },
-      { timeout: 120_000, interval: 10 },
-    );
+    // The screen is read only for the last error: a hundred times a second, it would keep a core busy.
+    return vi
+      .waitUntil(() => due(blow), { timeout: 120_000, interval: 10 })
+      .catch((cause) => {
+        throw new Error(`nothing to be done at ${stageOf(lab)}, waiting for ${blow?.at}:\n${terminal.text()}`, {
+          cause,
+        });
+      });
   }
 
   /** Ends the run, and begins another one for what is left. */

@@ -23,7 +23,12 @@ const folders: string[] = [];
 /** What Node has compiled once starts in half the time; keyed by content, so it is never stale. */
 export const compileCache = resolve('node_modules/.cache/talos-tui-e2e');
 
-export function openSandbox(): Sandbox {
+export interface SandboxOptions {
+  /** One process of the simulated talosctl answers all reads, at a fraction of the cost. Not for tests about processes. */
+  readonly servesReads?: boolean;
+}
+
+export function openSandbox({ servesReads = false }: SandboxOptions = {}): Sandbox {
   const root = mkdtempSync(join(tmpdir(), 'talos-tui-e2e-'));
   folders.push(root);
   const at = (...names: string[]) => join(root, ...names);
@@ -54,6 +59,8 @@ export function openSandbox(): Sandbox {
       NODE_COMPILE_CACHE: compileCache,
       // Grace periods and pauses between polls pass sooner (source/state/pause.ts).
       TALOS_TUI_TEST_SPEED: '3',
+      // The test of a release has no Node that could record the calls of a server.
+      TALOS_TUI_TEST_SERVER: servesReads && !process.env.TALOS_TUI_COMMAND ? at('bin', 'talosctl') : '',
       // The times on the screen are then the same everywhere.
       TZ: 'UTC',
     },

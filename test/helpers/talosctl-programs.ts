@@ -10,9 +10,9 @@ export interface TalosctlProgram {
   readonly path: string;
   /** The command lines of all calls so far. */
   readonly calls: () => readonly string[];
-  /** The pids of all calls so far. */
+  /** The pids of all calls so far. A served read has the pid of its server. */
   readonly pids: () => readonly number[];
-  /** From now on, calls of this command (its first word, or two) begin and wait, whatever time passes elsewhere. @returns lets them go on */
+  /** From now on, calls of this command (its first word, or two) begin and wait, whatever time passes elsewhere. Served reads do not. @returns lets them go on */
   readonly hold: (command: string) => () => void;
   /** Ends the calls that still run, were talos-tui killed. */
   readonly endAll: () => void;
@@ -35,7 +35,10 @@ export function installReplay(sandbox: Sandbox, place: string): TalosctlProgram 
 export function installSimulator(sandbox: Sandbox, practiceFolder: string): TalosctlProgram {
   const log = join(sandbox.binaries, 'calls');
   const portFile = join(sandbox.binaries, 'port');
-  const script = sandbox.put('bin/talosctl.cjs', nodeProgram('simulator', practiceFolderEnvName, practiceFolder));
+  const script = sandbox.put(
+    'bin/talosctl.cjs',
+    recordServedCalls(log) + nodeProgram('simulator', practiceFolderEnvName, practiceFolder),
+  );
   const executable = process.env.TALOS_TUI_COMMAND?.split(' ').at(-1);
   // On a machine without Node, the executable has the simulator in it. It goes by the name of talosctl, as the script does.
   const own =
@@ -54,6 +57,16 @@ const scripts = {
 const nodeProgram = (script: keyof typeof scripts, variable: string, value: string): string =>
   `process.env[${JSON.stringify(variable)}] = ${JSON.stringify(value)};\nimport(${JSON.stringify(scripts[script])});\n`;
 
+/** A listener of its own would take the first messages before the simulator has loaded. */
+const recordServedCalls = (log: string): string => `
+const emit = process.emit.bind(process);
+process.emit = (event, ...values) => {
+  const words = event === 'message' && values[0][1];
+  if (words) require('node:fs').appendFileSync(${JSON.stringify(log)}, [process.pid, ...words].join(' ') + '\\n');
+  return emit(event, ...values);
+};
+`;
+
 function program(path: string, log: string, stop: () => void): TalosctlProgram {
   const logged = () => (existsSync(log) ? readFileSync(log, 'utf8').split('\n').filter(Boolean) : []);
   const pids = () => logged().map((text) => Number.parseInt(text, 10));
@@ -68,7 +81,7 @@ function program(path: string, log: string, stop: () => void): TalosctlProgram {
     },
     endAll: () => {
       stop();
-      for (const pid of pids().filter((candidate) => isCallOf(path, candidate))) {
+      for (const pid of [...new Set(pids())].filter((candidate) => isCallOf(path, candidate))) {
         try {
           process.kill(pid, 'SIGKILL');
         } catch (error) {

@@ -21,6 +21,8 @@ function openToOthers({ stateFolder }: RunPractice): readonly string[] {
 
 it.concurrent('upgrades three nodes with a gate command between them, and ends with a report', async () => {
   const run = await driveRun({
+    // One whole upgrade starts a process for every read, as on a real cluster.
+    servesReads: false,
     pace,
     config: { upgrade: { gateCommand: ['/usr/bin/test', '-e', 'gate'], gateRetries: 0, soak: 1 } },
   });
