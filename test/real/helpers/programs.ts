@@ -1,7 +1,14 @@
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 
-const programs = ['etcd', 'etcdctl', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
+const programs = [
+  'etcd',
+  'etcdctl',
+  'kube-apiserver',
+  'kube-controller-manager',
+  'kube-scheduler',
+  'talosctl',
+] as const;
 export type RealProgram = (typeof programs)[number];
 
 function canRun(path: string): boolean {
@@ -24,7 +31,8 @@ const missing = programs.filter((name) => findProgram(name) === null);
 
 /** For `describe.skipIf`. */
 export const lacksEtcd = missing.includes('etcd') || missing.includes('etcdctl');
-export const lacksKubernetes = missing.length > 0;
+export const lacksKubernetes = missing.some((name) => name !== 'talosctl');
+export const lacksTalosctl = missing.includes('talosctl');
 
 /** Vitest calls this once, before the tests. */
 export function setup(): void {
