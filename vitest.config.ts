@@ -15,7 +15,7 @@ const withoutProxy = { HTTPS_PROXY: '', https_proxy: '', NO_PROXY: '', no_proxy:
 
 /**
  * `npm test` runs the fast ones: everything but whole programs in a terminal, and real processes. `test:e2e` runs those,
- * `test:real` what needs a real Kubernetes or etcd. CI runs all three.
+ * `test:real` what needs a real Kubernetes, etcd or talosctl. CI runs all three.
  */
 const shared = {
   deps: { interopDefault: false },
@@ -156,6 +156,9 @@ export default defineConfig({
           name: 'e2e',
           include: ['test/e2e/**/*.test.{ts,tsx}'],
           exclude: withJumpHost,
+          // Nearly every file needs the simulator, which takes a second to load.
+          isolate: false,
+          setupFiles: [...shared.setupFiles, 'test/helpers/plain-commands.ts'],
         },
       },
       {

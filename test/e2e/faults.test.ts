@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { appendAction } from '../../source/simulator/practice-folder.ts';
 import { classifyFailure } from '../../source/talosctl/failures.ts';
-import { closeLabs, openLab, rebootOf } from '../helpers/lab.ts';
+import { closeLabs, openLab, openServedLab, rebootOf } from '../helpers/lab.ts';
 import {
   addresses,
   expectHeard,
@@ -70,7 +70,7 @@ describe.concurrent('a node that is unreachable at startup', () => {
     ['node-blackholed', '192.168.1.101', 'no response within'],
     ['node-blackholed', '192.168.1.103', 'no response within'],
   ])('%s %s: shows its error while the others are healthy, then recovers', async (name, node, error) => {
-    const lab = openLab({ faults: [`${name}:${node}`], poll });
+    const lab = openServedLab({ faults: [`${name}:${node}`], poll });
     const terminal = lab.view(size);
     const others = addresses.filter((address) => address !== node);
     for (const address of others) await terminal.waitFor(healthyRow(address));
@@ -90,7 +90,7 @@ describe.concurrent('a node that is unreachable at startup', () => {
 
 describe.concurrent('a node that goes down while it is watched', () => {
   it.concurrent('keeps its last known data, shows its error, and recovers', async () => {
-    const lab = openLab({ poll });
+    const lab = openServedLab({ poll });
     const terminal = lab.view(size);
     await whenHealthy(terminal);
     // Health comes before the versions.
@@ -105,7 +105,7 @@ describe.concurrent('a node that goes down while it is watched', () => {
   });
 
   it.concurrent('is replaced by another endpoint if it was the active one', async () => {
-    const lab = openLab({ poll });
+    const lab = openServedLab({ poll });
     const terminal = lab.view(wide);
     await terminal.waitFor(/via 192\.168\.1\.10\d/);
     const via = /via (192\.168\.1\.10\d)/.exec(terminal.text())?.[1] ?? '';
@@ -124,7 +124,7 @@ describe.concurrent('a node that goes down while it is watched', () => {
     ['etcd-alarm', /m1mac .*NOSPACE[\s\S]*▲ etcd alarm NOSPACE on m1mac/],
     ['etcd-learner', /m1mac .*learner[\s\S]*▲ etcd member m1mac is a learner/],
   ])('shows the fault %s until it is cleared', async (name, shown) => {
-    const lab = openLab({ poll });
+    const lab = openServedLab({ poll });
     const terminal = lab.view(size);
     await whenHealthy(terminal);
     lab.fault(`${name}:m1mac`);
@@ -138,14 +138,14 @@ describe.concurrent('a node that goes down while it is watched', () => {
 
 describe.concurrent('dead endpoints', () => {
   it.concurrent('are skipped in favor of a working one', async () => {
-    const terminal = openLab({ faults: ['endpoint-dead:ryzen'], poll }).view(wide);
+    const terminal = openServedLab({ faults: ['endpoint-dead:ryzen'], poll }).view(wide);
     await whenHealthy(terminal);
     await terminal.waitFor(/via 192\.168\.1\.10[23]/);
     await quit(terminal);
   });
 
   it.concurrent('are reported and retried if none works', async () => {
-    const lab = openLab({ faults: ['endpoint-dead'], poll });
+    const lab = openServedLab({ faults: ['endpoint-dead'], poll });
     const terminal = lab.view(size);
     await terminal.waitFor(
       /^ ✖ no endpoint reachable \(3 tried\): dial tcp 192\.168\.1\.10\d:50000: connect: connection/m,
@@ -160,7 +160,7 @@ describe.concurrent('dead endpoints', () => {
 
 describe.concurrent('an expired certificate', () => {
   it.concurrent('is reported with the full renewal command, even at 80 columns', async () => {
-    const terminal = openLab({ faults: ['certificate-expired'], poll }).view();
+    const terminal = openServedLab({ faults: ['certificate-expired'], poll }).view();
     await waitForScreen(terminal, /^ ✖ remote error: tls: expired certificate/m);
     await terminal.waitFor(/192\.168\.1\.101 .*○ certificate exp/);
     terminal.write('\r');

@@ -68,7 +68,7 @@ export function openProgram(
     args: [...leading, ...args],
     cwd: sandbox.workingDirectory,
     // The live view sets a flag of V8, which then rejects and overwrites what plain commands have compiled.
-environment: { ...sandbox.environment, NODE_COMPILE_CACHE: `${compileCache}-terminal`, ...options.environment },
+    environment: { ...sandbox.environment, NODE_COMPILE_CACHE: `${compileCache}-terminal`, ...options.environment },
   });
 }
 
