@@ -187,7 +187,7 @@ const upgradeSchema = z.strictObject({
     .array(buildPatternSchema(addressPattern, addressRuleText))
     .optional()
     .describe(
-      'Names or addresses of nodes that use `powercycle` whatever `rebootMode` says, e.g. because they hang with kexec.',
+      'Names or addresses of nodes that use `powercycle` in upgrades, reboots and applies, e.g. because they hang with kexec.',
     ),
   releases: z
     .array(releaseSchema)

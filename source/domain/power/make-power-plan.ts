@@ -7,7 +7,7 @@ import { findSoleServingAddress } from '../preflight/api-servers.ts';
 import { describeAvailability, requestForecast } from '../preflight/availability.ts';
 import { orderNodes } from '../preflight/order.ts';
 import type { CheckStatus, PlanInput } from '../preflight/plan.ts';
-import { chooseTalosctl, planCommandOnNode } from '../preflight/planned-commands.ts';
+import { chooseTalosctl, planCommandOnNode, shouldPowercycle } from '../preflight/planned-commands.ts';
 import { buildNodeApplyCommand, getChangeStatus, kubernetesUpgradeFollowUps } from './apply.ts';
 import { listPowerChecks } from './checks.ts';
 import { buildPowerCommand, describeNodeEffects } from './effects-on-node.ts';
@@ -104,6 +104,11 @@ function buildNodeCommand(input: PlanInput, task: PowerTask, going: NodeGoingDow
   return planCommandOnNode(input, record, command);
 }
 
+const withNodeRebootMode = (input: PlanInput, task: PowerTask, record: NodeRecord): PowerTask =>
+  task.kind === 'reboot' && task.mode === 'default' && shouldPowercycle(input, record)
+    ? { ...task, mode: 'powercycle' }
+    : task;
+
 function buildPowerNode(input: PlanInput, task: PowerTask, going: NodeGoingDown, place: string | null): PowerNodePlan {
   const { record, name, loss, endsCluster } = going;
   const { address } = record;
@@ -159,7 +164,7 @@ export function buildPowerPlan(
   const records = ordering.map(({ record }) => record);
   const going = listNodesGoingDown(input, task, records, gone);
   const nodes = going.map((one, index) => ({
-    ...buildPowerNode(input, task, one, ordering[index]?.place ?? null),
+    ...buildPowerNode(input, withNodeRebootMode(input, task, one.record), one, ordering[index]?.place ?? null),
     forecastRequest: requestPowerForecast(input, task, one, records.slice(0, index)),
   }));
   const checks = listPowerChecks(input, request, going, nodes, gone);

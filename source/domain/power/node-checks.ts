@@ -21,6 +21,7 @@ import { findPermissionBlocker } from '../roles.ts';
 import { findKubeDefaultChanges, formatPinImagesRemedy } from '../upgrade-k8s/talos-default.ts';
 import { isRebootFree, stagedRebootTask } from './apply.ts';
 import { isWaitingForTalosctl, type NodeGoingDown } from './going-down.ts';
+import { checkKexec } from './kexec.ts';
 import { checkRollbackVersion } from './rollback.ts';
 import { isStateWiped, isSystemDiskWiped, type PowerCommandTask, type PowerTask } from './types.ts';
 
@@ -63,6 +64,7 @@ export function checkNodeForTask(
     ...checkStage(record, input.now, repairPolicy),
     ...(task.kind === 'apply' && task.upgrade ? warnUnhealthyServices(record, name, input.now) : []),
     ...(isVersionPending ? [] : checkRebootMode(input, task, { name, version, address: record.address })),
+    ...checkKexec(input, task, record),
     ...(task.kind === 'rollback' ? checkRollbackVersion(input, record, name) : []),
     ...(isBootingDefaultEntry(input, task, record.address) ? checkNextBoot(input, record, name) : []),
     ...(isBootingStoredConfig(task) ? checkSurveyPendingConfig(input.survey, { name, address: record.address }) : []),

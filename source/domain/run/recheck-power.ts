@@ -5,6 +5,7 @@ import { getMinorVersion, isAtLeastMinor } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord, type NodeRole } from '../node.ts';
 import { findNodeMemberId, getTalosVersion } from '../node-facts.ts';
 import { stagedRebootTask } from '../power/apply.ts';
+import { checkKexec } from '../power/kexec.ts';
 import { buildPowerPlan } from '../power/make-power-plan.ts';
 import type { PowerCheck } from '../power/types.ts';
 import { describeAvailability } from '../preflight/availability.ts';
@@ -261,6 +262,7 @@ function buildRestartConfirmation(
         .map(({ reason }) => reason),
       ...checkSurveyPendingConfig(input.survey, node).map(({ reason }) => reason),
       ...etcdWarnings,
+      ...(action === 'rollback' ? checkKexec(input, { kind: action }, record) : []).map(({ reason }) => reason),
       ...listVersionWarnings(restart, action),
       ...(drain.length > 0
         ? []

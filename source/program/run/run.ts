@@ -91,7 +91,11 @@ export function openRun(options: OpenRunOptions): RunServices {
   const { store, surveyStore, survey, feed, client, audit } = engine;
   const { talosconfig, upgrade, readOnly } = settings;
   if (!talosconfig) throw new Error('no talosconfig');
-  const powerChoices: UpgradeChoices = { ...defaultUpgradeChoices, drainTimeout: upgrade.drainTimeout };
+  const powerChoices: UpgradeChoices = {
+    ...defaultUpgradeChoices,
+    drainTimeout: upgrade.drainTimeout,
+    ...(upgrade.powercycleNodes && { powercycle: upgrade.powercycleNodes }),
+  };
   const buildInput = (choices: UpgradeChoices): PlanInput =>
     buildPlanInput(store.getState(), surveyStore.getState(), choices, releases, Date.now());
   const configurations = openPendingConfigurations(engine, options.folder, options);
