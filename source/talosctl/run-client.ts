@@ -106,7 +106,7 @@ export interface RunClient {
   /** Has a control plane generate a talosconfig with these roles. The local `path` must not exist yet. */
   createTalosconfig(node: string, roles: readonly string[], path: string, via: RequestOptions): Promise<Reading<true>>;
   /**
-   * Writes a node's logs and resources, without secrets, to a local archive.
+   * Writes a node's logs and resources to a local archive.
    * @param isUnencrypted - stops talosctl 1.14+ from encrypting it for Sidero Labs; older versions lack the flag
    * @param onOutput - receives the progress bars as they are printed
    */

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { sharingWarningText } from '../../source/domain/support/bundle-texts.ts';
 import { closeLabs, openLab } from '../helpers/lab.ts';
 import { openProgram, runProgram } from '../helpers/program.ts';
 import { openSandbox } from '../helpers/sandbox.ts';
@@ -73,7 +74,7 @@ it.concurrent('treats an empty archive as a failure, and keeps no file', async (
   const { exitCode, stdout, stderr } = await runProgram(sandbox, args);
   expect(exitCode).toBe(2);
   expect(stderr).toContain('expired certificate');
-  expect(stderr).not.toContain('It contains');
+  expect(stderr).not.toContain(sharingWarningText);
   expect(stdout).toBe('');
   expect(readdirSync(sandbox.workingDirectory)).toEqual([]);
 });

@@ -137,8 +137,10 @@ async function collectSupportBundles(
   stopReporting();
   const { parts } = files.getState();
   for (const part of parts) for (const problem of listBundleProblems(part)) printWarning(`${part.name}: ${problem}`);
-  if (parts.some((part) => getBundle(part) !== null))
-    printWarning(isEncrypted ? encryptedBundleText : sharingWarningText);
+  if (parts.some((part) => getBundle(part) !== null)) {
+    printWarning(sharingWarningText);
+    if (isEncrypted) printWarning(encryptedBundleText);
+  }
   return { text: program.json ? formatBundlesJson(parts) : formatBundlePaths(parts), exitCode: getExitCode(parts) };
 }
 

@@ -68,7 +68,7 @@ const secretKeyPattern =
  * virtual machines, or HTTP request headers.
  */
 const freeFormKeyPattern =
-  /^(contents?|stringData|binaryData|userData|kubeconfig|env|environment|variables|\w*headers?)$/i;
+  /^(contents?|inlineManifest|stringData|binaryData|userData|kubeconfig|env|environment|variables|\w*headers?)$/i;
 
 /** Checks whether a field or column with this name holds secret values, in any resource type. */
 export const isSecretFieldName = (key: string): boolean => secretKeyPattern.test(key) || freeFormKeyPattern.test(key);

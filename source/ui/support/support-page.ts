@@ -148,12 +148,15 @@ export function getSelectedSupportValue(screen: Screen): string {
   return plan ? screen.upgrade.shown(plan.command) : '';
 }
 
+const sharingWarningLines = (columns: number): readonly Line[] =>
+  wrapHanging(` ${statusGlyphs.warning} `, sharingWarningText, columns, 'warning');
+
 function aboutBundleLines(screen: Screen, columns: number): readonly Line[] {
   const canEncrypt = screen.sources.files.support.canEncrypt() === true;
   return [
-    ...bundleContentLines.flatMap((text) => wrapHanging(' • ', text, columns)),
+    ...sharingWarningLines(columns),
     blankLine,
-    ...wrapHanging(` ${statusGlyphs.warning} `, sharingWarningText, columns, 'warning'),
+    ...bundleContentLines.flatMap((text) => wrapHanging(' • ', text, columns)),
     ...(canEncrypt ? wrapHanging(' ', encryptionHelpText, columns) : []),
   ];
 }
@@ -177,6 +180,7 @@ function bundleResultLines({ collected }: BundleStatus, columns: number): readon
         'warning',
       ),
     ),
+    ...sharingWarningLines(columns),
     ...(entries ?? []).map(({ name }) => toLine(`   ${name}`, 'dim')),
   ];
 }

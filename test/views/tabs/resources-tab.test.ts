@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { stringify } from 'yaml';
 import { getPartCommand, getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { resourcesTab } from '../../../source/views/tabs/resources-tab.ts';
 import { initialTabChoices, type TabChoices } from '../../../source/views/tabs/tab.ts';
@@ -270,5 +271,34 @@ describe('a resource request', () => {
     expect(forgets({ type: 'uniquemachinetokens.runtime.talos.dev' })).toBe(true);
     expect(forgets({ type: 'members.cluster.talos.dev', id: 'a' })).toBe(true);
     expect(forgets({ type: 'members.cluster.talos.dev', isWatched: true })).toBe(true);
+  });
+});
+
+describe('a Secret in a manifest, which Talos does not mark as sensitive', () => {
+  const value = 'czNjcmV0';
+  describe.each([
+    ['manifests', 'Manifests', [{ kind: 'Secret', data: { dsn: value }, stringData: { 'token-secret': value } }]],
+    [
+      'emc',
+      'ExtraManifestsConfigs',
+      { extraManifests: [{ inlineManifest: `kind: Secret\ndata:\n  dsn: ${value}\n` }] },
+    ],
+  ])('in %s', (type, title, spec) => {
+    const resource = { metadata: { type: `${title}.kubernetes.talos.dev`, id: 'a', version: 1 }, spec };
+    const event = `${JSON.stringify({ event: 'created', ...resource }, null, 4)}\n`;
+    const readings = {
+      [getPartRequestKey('resource', type, 'a')]: reported(yaml(stringify(resource))),
+      [getPartRequestKey('resourceWatch', type)]: reported(partValue({ part: 'resourceWatch', args: [type] }, event)),
+    };
+
+    it.each([false, true])('is in the YAML, the watch and the JSON only if revealed: %s', (showsSecrets) => {
+      const one = { type, id: 'a', showsSecrets };
+      const texts = [
+        textOf(readings, one),
+        textOf(readings, { type, isWatched: true, showsSecrets }),
+        JSON.stringify(resourcesTab.json?.(tabInput(readings, { choices: choose(one) }))),
+      ];
+      expect(texts.map((text) => text.includes(value))).toEqual(texts.map(() => showsSecrets));
+    });
   });
 });

@@ -7,6 +7,7 @@ import { assessPeers } from '../../../domain/run/settling.ts';
 import { getFreshStorageReadings } from '../../../domain/run/storage-wait.ts';
 import { findConfigChangeBlocker, isTrialEndedExternally } from '../../../domain/run/trial.ts';
 import type { RunAction, RunPlan, RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import { sharingWarningText } from '../../../domain/support/bundle-texts.ts';
 import { manifestsReminderLines } from '../../../domain/upgrade-k8s/manifests.ts';
 import { runGateCommand } from '../../../run-step/run-gate.ts';
 import { splitIntoChunks } from '../../batches.ts';
@@ -72,7 +73,7 @@ async function collectSupportBundle(
   if ('problem' in collected) return `no support bundle from ${name}: ${collected.problem}`;
   const [problem] = collected.bundle.problems;
   const caveat = problem ? `; it may be incomplete: ${problem.message}` : '';
-  return `the support bundle of ${name} is in ${file}${caveat}`;
+  return `the support bundle of ${name}, which may hold secrets, is in ${file}${caveat}. ${sharingWarningText}`;
 }
 
 /** Creates the handlers that act through talosctl, the Kubernetes API and the gate command. */

@@ -2,6 +2,7 @@ import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RunNodeState, RunState } from '../../../../source/domain/run/types.ts';
+import { sharingWarningText } from '../../../../source/domain/support/bundle-texts.ts';
 import { createZipArchive } from '../../../../source/simulator/checksums.ts';
 import { updateSurvey } from '../../../../source/state/preflight/survey-store.ts';
 import type { HandlerOptions } from '../../../../source/state/run/effect-handlers.ts';
@@ -243,7 +244,9 @@ describe('a support bundle', () => {
     const words = await collect(lab);
     const [file = ''] = files(lab);
     expect(file).toMatch(/^support-..-in-tel-2026-11-23T05-.*Z\.zip$/);
-    expect(words).toBe(`the support bundle of ../in tel is in ${path.join(lab.folder, 'support', file)}`);
+    expect(words).toBe(
+      `the support bundle of ../in tel, which may hold secrets, is in ${path.join(lab.folder, 'support', file)}. ${sharingWarningText}`,
+    );
     expect(statSync(path.join(lab.folder, 'support', file)).mode & 0o777).toBe(0o600);
     expect(lab.calls.find(({ text }) => text.startsWith('support'))?.timeoutMs).toBe(600_000);
   });
