@@ -1,4 +1,4 @@
-import { isAtLeastMinor } from './minor-versions.ts';
+import { hasFeature } from './talos-features.ts';
 import { compareVersions } from './versions.ts';
 
 /** A second image of one version gets a number: "Talos-v1.13.4~1.efi". The boot menu reports names in lower case. */
@@ -35,12 +35,12 @@ interface ReportedBoot {
 /** Returns null if that is unknown. Talos reports it from 1.10 on, but omits the field if it is false. */
 export function isBootedWithUki(security: ReportedBoot | null, version: string | null): boolean | null {
   if (security === null) return null;
-  return security.bootedWithUki ?? (security.secureBoot || (isAtLeastMinor('1.10', version) ? false : null));
+  return security.bootedWithUki ?? (security.secureBoot || (hasFeature('ukiBoot', version) ? false : null));
 }
 
 /** Before 1.11, a UKI is named after its version alone, and an upgrade deletes all others. */
 export const isImageOverwritten = (security: ReportedBoot | null, from: string | null, to: string | null): boolean =>
-  from === to && isAtLeastMinor('1.11', to) === false && isBootedWithUki(security, from) === true;
+  from === to && hasFeature('numberedBootEntries', to) === false && isBootedWithUki(security, from) === true;
 
 /** Older installers keep the default entry instead of one chosen in the boot menu (siderolabs/talos#14003). */
 export const isChosenEntryKept = (installerVersion: string): boolean =>

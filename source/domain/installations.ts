@@ -1,7 +1,7 @@
 import { getBootEntryVersion } from './boot-entries.ts';
 import { hourMs } from './duration.ts';
 import type { PastChange } from './history.ts';
-import { isAtLeastMinor } from './minor-versions.ts';
+import { hasFeature } from './talos-features.ts';
 import { compareVersions } from './versions.ts';
 
 /*
@@ -10,7 +10,8 @@ import { compareVersions } from './versions.ts';
  */
 
 /** An older Talos reboots by itself after every installation. */
-export const canInstallWithoutReboot = (version: string): boolean => isAtLeastMinor('1.13', version) !== false;
+export const canInstallWithoutReboot = (version: string): boolean =>
+  hasFeature('clientDrivenUpgrade', version) !== false;
 
 export interface BootRecord {
   readonly at: number;

@@ -19,7 +19,7 @@ import {
   readmeText,
   supportsAllDocumentKinds,
 } from '../domain/deploy/patches.ts';
-import { isAtLeastMinor } from '../domain/minor-versions.ts';
+import { hasFeature } from '../domain/talos-features.ts';
 import { stringifyDocuments } from '../talosctl/parse/configuration-documents.ts';
 import { AppError } from '../text/errors.ts';
 import { clusterValuesFileName, formatClusterValues } from './cluster-values.ts';
@@ -46,7 +46,7 @@ export const listMachineImages = (choices: DeployChoices, machines: readonly Bar
 
 /** @param factory - the host of the Image Factory, e.g. "factory.talos.dev" */
 function formatInstallerImage({ id, platform, isSigned }: MachineImage, talos: string, factory: string): string {
-  const prefix = isAtLeastMinor('1.10', talos) === false ? '' : `${platform}-`;
+  const prefix = hasFeature('platformInstallers', talos) === false ? '' : `${platform}-`;
   return `${factory}/${prefix}installer${isSigned ? '-secureboot' : ''}/${id}:${talos}`;
 }
 

@@ -78,3 +78,8 @@ it.concurrent('a blocked reboot starts nothing, and a failed one reports the lef
   const uncordoned = await lab.run('uncordon', 'm1mac', '--yes', 'm1mac');
   expect(uncordoned.exitCode).toBe(0);
 });
+
+it.concurrent('a reboot power cycles a node that config.json lists', async () => {
+  const lab = await openRunPractice({ config: { upgrade: { powercycleNodes: ['intel'] } } });
+  expect((await lab.run('reboot', 'intel', '--dry-run')).stdout).toContain('--mode powercycle');
+});

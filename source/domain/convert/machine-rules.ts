@@ -1,4 +1,5 @@
 import { isPlainObject } from '../plain-object.ts';
+import { firstMinorWith } from '../talos-features.ts';
 import { installSubsystem } from './install-rules.ts';
 import {
   type DocumentContent,
@@ -115,7 +116,7 @@ const diskEncryptionSubsystem: Subsystem = {
   // The encryption keys have the same fields in both forms (types/block/volume_config.go).
   name: 'disk-encryption',
   fieldPaths: ['machine.systemDiskEncryption'],
-  since: '1.14',
+  since: firstMinorWith.allDocuments,
   createDocuments(old, { earlier, others, has }) {
     const disks = old.at('machine.systemDiskEncryption');
     return [

@@ -1,3 +1,4 @@
+import { firstMinorWith } from '../talos-features.ts';
 import { interfacesSubsystem } from './interface-rules.ts';
 import { formatFieldPath } from './old-form.ts';
 import {
@@ -46,7 +47,7 @@ export const networkSubsystems: readonly Subsystem[] = [
     // Talos 1.13 has ResolverConfig, but not its `hostDNS` field.
     name: 'host-dns',
     fieldPaths: ['machine.features.hostDNS'],
-    since: '1.14',
+    since: firstMinorWith.allDocuments,
     createDocuments: (old) =>
       buildDocument('ResolverConfig', {
         hostDNS: groupFields(

@@ -1,5 +1,6 @@
 import type { LinkAddress } from '../address.ts';
 import { compareMinors } from '../minor-versions.ts';
+import { firstMinorWith } from '../talos-features.ts';
 import {
   type DeployChoices,
   getChosenEndpointHost,
@@ -19,9 +20,11 @@ const isContractAtLeast = (minor: string, contract: string): boolean =>
   compareMinors(getContractMinor(contract) ?? minor, minor) >= 0;
 
 /** Since 1.12, host name, addresses, name servers and virtual IP have documents that replace the old fields. */
-const supportsNetworkDocuments = (contract: string): boolean => isContractAtLeast('1.12', contract);
+const supportsNetworkDocuments = (contract: string): boolean =>
+  isContractAtLeast(firstMinorWith.networkDocuments, contract);
 /** Since 1.14, all the other settings used here also have their own documents. */
-export const supportsAllDocumentKinds = (contract: string): boolean => isContractAtLeast('1.14', contract);
+export const supportsAllDocumentKinds = (contract: string): boolean =>
+  isContractAtLeast(firstMinorWith.allDocuments, contract);
 
 export const buildPatchDocument = (kind: string, fields: PatchDocument): PatchDocument => ({
   apiVersion: 'v1alpha1',

@@ -2,7 +2,7 @@ import { talosctlLine } from '../command-line.ts';
 import { minuteMs } from '../duration.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import { parseLogLine } from '../logs/line.ts';
-import { isAtLeastMinor } from '../minor-versions.ts';
+import { hasFeature } from '../talos-features.ts';
 import { maxBootDurationMs } from '../transitions.ts';
 import type { NodeContext } from './diagnosed-node.ts';
 import { cleanLogLine } from './evidence-line.ts';
@@ -86,7 +86,7 @@ function getRemedy({ node }: NodeContext, stage: string, task: OpenTask | null):
   if (task === null && (stage === 'upgrading' || stage === 'resetting')) return { next: getTaskHint(task) };
   // Talos lets a reboot interrupt only a reboot or a reset (runtime/sequencer.go). A reset must not be cut short.
   const version = getLastValue(node.facts.version)?.talosVersion ?? null;
-  return stage === 'rebooting' && isAtLeastMinor('1.12', version) === true
+  return stage === 'rebooting' && hasFeature('forcedReboot', version) === true
     ? {
         next: `${getTaskHint(task)} If that does not help, force the reboot, which skips stopping pods and services.`,
         run: talosctlLine('-n', node.address, 'reboot', '--mode=force'),

@@ -1,9 +1,9 @@
 import { getKubernetesName } from '../kubernetes-nodes.ts';
 import { getLastValue } from '../loaded.ts';
-import { isAtLeastMinor } from '../minor-versions.ts';
 import { describeDrainWaits } from '../preflight/drain-waits.ts';
 import { findEtcdBlockers } from '../preflight/etcd.ts';
 import type { PlanInput } from '../preflight/plan.ts';
+import { hasFeature } from '../talos-features.ts';
 import { describeApplySteps } from './apply.ts';
 import { decideDrain, type NodeGoingDown } from './going-down.ts';
 import { describeRollback } from './rollback.ts';
@@ -46,7 +46,7 @@ export function buildPowerCommand(task: PowerCommandTask, input: PowerCommandInp
 
 /** The mode `default` is not passed, because every version uses it anyway. */
 function buildRebootCommand(mode: string, { talosctlVersion, drainSeconds }: PowerCommandInput): readonly string[] {
-  const isNewProgram = isAtLeastMinor('1.13', talosctlVersion) === true;
+  const isNewProgram = hasFeature('rebootDrain', talosctlVersion) === true;
   return [
     'reboot',
     ...waitFlags,

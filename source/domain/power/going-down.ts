@@ -1,5 +1,4 @@
 import { getLastValue, getLoadError } from '../loaded.ts';
-import { isAtLeastMinor } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord, nodeName } from '../node.ts';
 import { findNodeMemberId, getTalosVersion, isControlPlane, isKubeletStopped } from '../node-facts.ts';
 import type { EtcdNodeOutage } from '../preflight/etcd.ts';
@@ -7,6 +6,7 @@ import type { PlanInput } from '../preflight/plan.ts';
 import { chooseTalosctl } from '../preflight/planned-commands.ts';
 import { computeQuorum } from '../quorum.ts';
 import { findPermissionBlocker } from '../roles.ts';
+import { hasFeature } from '../talos-features.ts';
 import { isEphemeralWiped, isRejoiningAfterReset, type PowerTask } from './types.ts';
 
 export interface NodeGoingDown {
@@ -110,7 +110,7 @@ function findQuorumBlocker({ etcd }: PlanInput, { loss }: NodeGoingDown): string
 function findDrainBlocker(input: PlanInput, record: NodeGoingDown['record']): string | null {
   const { survey } = input;
   const { version } = chooseTalosctl(getTalosVersion(record), survey.cluster.programs);
-  if (isAtLeastMinor('1.13', getLastValue(version)) !== true) return 'this needs talosctl 1.13 or newer';
+  if (hasFeature('rebootDrain', getLastValue(version)) !== true) return 'this needs talosctl 1.13 or newer';
   if (getLoadError(survey.cluster.kubernetes)) {
     return findPermissionBlocker(input, 'kubeconfig') ?? 'the Kubernetes API cannot be reached from here';
   }

@@ -2,7 +2,7 @@ import { formatNameList } from '../count-text.ts';
 import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import { checkServices } from '../doctor/services.ts';
 import { getLastValue, getLoadError } from '../loaded.ts';
-import { getMinorVersion, getNextMinor, isAtLeastMinor } from '../minor-versions.ts';
+import { getMinorVersion, getNextMinor } from '../minor-versions.ts';
 import { isContainerNode, isUnresponsive, type NodeRecord } from '../node.ts';
 import { getTalosVersion } from '../node-facts.ts';
 import { isBeingRead, type NodeLabel } from '../preflight/answers.ts';
@@ -18,6 +18,7 @@ import { chooseTalosctl } from '../preflight/planned-commands.ts';
 import { repairPolicy } from '../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
 import { findPermissionBlocker } from '../roles.ts';
+import { hasFeature } from '../talos-features.ts';
 import { findKubeDefaultChanges, formatPinImagesRemedy } from '../upgrade-k8s/talos-default.ts';
 import { isRebootFree, stagedRebootTask } from './apply.ts';
 import { isWaitingForTalosctl, type NodeGoingDown } from './going-down.ts';
@@ -96,7 +97,7 @@ function checkRebootMode(
 ): readonly Finding[] {
   if (task.kind !== 'reboot' || task.mode !== 'force') return [];
   const program = chooseTalosctl(version, survey.cluster.programs);
-  const isKnown = [version, getLastValue(program.version)].every((one) => isAtLeastMinor('1.12', one) === true);
+  const isKnown = [version, getLastValue(program.version)].every((one) => hasFeature('forcedReboot', one) === true);
   if (!isKnown) {
     const reason = `${name}: the mode "force" needs Talos and talosctl 1.12 or newer`;
     return [makeFinding('blocked', reason, 'choose another mode', { address })];
@@ -108,9 +109,6 @@ function checkRebootMode(
   ];
 }
 
-/** From this version on, an upgrade may skip a minor, so the other installation may be two minors older. */
-const firstMinorWithSkipUpgrade = '1.15';
-
 /**
  * Checks that a rollback leaves the stored configuration readable, and does not change the Kubernetes version. Talos does
  * not report its previous version, so the oldest possible one is assumed and the user may override.
@@ -118,8 +116,7 @@ const firstMinorWithSkipUpgrade = '1.15';
 export function checkRollbackConfig(input: PlanInput, { record, name }: NodeGoingDown): readonly Finding[] {
   const version = getTalosVersion(record);
   const minor = version === null ? null : getMinorVersion(version);
-  const previous =
-    minor === null ? null : getNextMinor(minor, isAtLeastMinor(firstMinorWithSkipUpgrade, version) ? -2 : -1);
+  const previous = minor === null ? null : getNextMinor(minor, hasFeature('skippingUpgrade', version) ? -2 : -1);
   // If `isRead` is set, the rollback boots the version that is already running.
   if (previous === null || findRollbackTarget(input, record)?.isRead) return [];
   const { configuration } = getNodeSurvey(input.survey, record.address);

@@ -1,6 +1,7 @@
 import { formatNameList } from '../count-text.ts';
 import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
 import { getMinorVersion, isAtLeastMinor } from '../minor-versions.ts';
+import { hasFeature } from '../talos-features.ts';
 import type { MachineConfigSummary } from './survey.ts';
 
 /**
@@ -66,9 +67,6 @@ export function findDocumentBlocker(name: string, kinds: readonly string[], vers
   return `${talos} would never respond again on ${name}: it does not know ${formatNameList(unknown)}`;
 }
 
-/** From this version on, `talosctl gen config` writes documents that the previous minor does not know. */
-const firstMultiDocumentMinor = '1.12';
-
 /**
  * Explains why a node's configuration prevents going back from `running` to `previous`, or returns null. An unreadable
  * configuration also blocks, because it may contain any document.
@@ -81,8 +79,7 @@ export function findDowngradeConfigBlocker(
 ): string | null {
   const blocker = findDocumentBlocker(name, getLastValue(configuration)?.documents ?? [], previous);
   const mayHaveOthers =
-    isAtLeastMinor(firstMultiDocumentMinor, running) === true &&
-    getMinorVersion(previous) !== getMinorVersion(running ?? '');
+    hasFeature('networkDocuments', running) === true && getMinorVersion(previous) !== getMinorVersion(running ?? '');
   if (blocker !== null || !mayHaveOthers) return blocker;
   const reason = configuration.status === 'loading' ? 'it is not read yet' : getLoadError(configuration)?.message;
   return reason === undefined

@@ -1,7 +1,8 @@
 import { getLastValue, getLoadError } from '../loaded.ts';
-import { getMinorDistance, getMinorVersion, isAtLeastMinor } from '../minor-versions.ts';
+import { getMinorDistance, getMinorVersion } from '../minor-versions.ts';
 import type { NodeRecord } from '../node.ts';
 import { getTalosVersion, hasNameOrAddress, isControlPlane, isKubeletStopped } from '../node-facts.ts';
+import { hasFeature } from '../talos-features.ts';
 import { chooseEndpointForNode } from './endpoint.ts';
 import type {
   KubernetesUpgradeStep,
@@ -63,10 +64,10 @@ export function buildUpgradeArgs(input: UpgradeCommandInput): readonly string[] 
   const { nodeVersion, talosctlVersion, image, drain, isLegacyForced } = input;
   if (getMinorVersion(nodeVersion) === null) return null;
   const upgrade = ['upgrade', '--image', image];
-  const isNewProgram = isAtLeastMinor('1.13', talosctlVersion) === true;
+  const isNewProgram = hasFeature('clientDrivenUpgrade', talosctlVersion) === true;
   const progress = isNewProgram ? ['--progress', 'plain'] : [];
-  if (!isAtLeastMinor('1.8', nodeVersion)) return [...upgrade, '--preserve', ...waitFlags, ...progress];
-  if (!isNewProgram || !isAtLeastMinor('1.13', nodeVersion)) return [...upgrade, ...waitFlags, ...progress];
+  if (!hasFeature('preservingUpgrade', nodeVersion)) return [...upgrade, '--preserve', ...waitFlags, ...progress];
+  if (!isNewProgram || !hasFeature('clientDrivenUpgrade', nodeVersion)) return [...upgrade, ...waitFlags, ...progress];
   if (isLegacyForced) return [...upgrade, '--legacy', ...waitFlags, ...progress];
   const drained = drain === null ? ['--drain=false'] : ['--drain-timeout', `${drain.timeoutSeconds}s`];
   return [...upgrade, ...progress, ...drained];
@@ -121,7 +122,7 @@ function chooseDrainOptions(input: PlanInput, node: NodeRecord): { readonly time
  * its boot loader or configuration is unknown, `--legacy` is the safe choice.
  */
 function isLegacyForced(input: PlanInput, node: NodeRecord): boolean {
-  if (isAtLeastMinor('1.13', getTalosVersion(node)) !== true) return false;
+  if (hasFeature('clientDrivenUpgrade', getTalosVersion(node)) !== true) return false;
   const { security, configuration } = getNodeSurvey(input.survey, node.address);
   const state = getLastValue(security);
   const isUki = state?.bootedWithUki ?? state?.secureBoot ?? false;

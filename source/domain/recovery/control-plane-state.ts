@@ -4,6 +4,7 @@ import { hasServiceFailed } from '../health.ts';
 import { getLastValue, loadingState } from '../loaded.ts';
 import { compareMinors, getMinorVersion } from '../minor-versions.ts';
 import type { NodeRecord, TalosService } from '../node.ts';
+import { firstMinorWith } from '../talos-features.ts';
 import { type ControlPlaneDetails, type RestoreObservation, restoreTimeoutsMs } from './restore-state.ts';
 
 /** The state of etcd on a control plane that responds. */
@@ -96,7 +97,7 @@ export function hasOwnEtcdVolume(observation: Pick<RestoreObservation, 'details'
   const { volumes } = getControlPlaneDetails(observation, node);
   if (volumes) return hasEtcdPartition(volumes);
   const minor = getMinorVersion(getLastValue(node.facts.version)?.talosVersion ?? '');
-  return minor !== null && compareMinors(minor, '1.14') < 0 ? false : null;
+  return minor !== null && compareMinors(minor, firstMinorWith.etcdVolume) < 0 ? false : null;
 }
 
 /** Talos refuses a restore, and does not start etcd, until the time is in sync. */

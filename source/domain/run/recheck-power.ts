@@ -1,7 +1,7 @@
 import { getBootEntryVersion, isImageOverwritten } from '../boot-entries.ts';
 import { formatRemedyClause } from '../doctor/finding.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
-import { getMinorVersion, isAtLeastMinor } from '../minor-versions.ts';
+import { getMinorVersion } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord, type NodeRole } from '../node.ts';
 import { findNodeMemberId, getTalosVersion } from '../node-facts.ts';
 import { stagedRebootTask } from '../power/apply.ts';
@@ -19,6 +19,7 @@ import type { Check, PlanInput, UpgradePlan } from '../preflight/plan.ts';
 import { chooseTalosctl, planCommandOnNode, shouldPowercycle } from '../preflight/planned-commands.ts';
 import { repairPolicy } from '../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
+import { hasFeature } from '../talos-features.ts';
 import { findKubeDefaultChanges, formatPinImagesRemedy } from '../upgrade-k8s/talos-default.ts';
 import { captureStateBefore, getCordonState } from './cordons.ts';
 import { findApiServerBlocker, listNodesTakenDown } from './etcd.ts';
@@ -275,7 +276,7 @@ function buildRestartConfirmation(
 function buildRestartArgs({ input, record }: RebootOrRollbackContext, action: RestartAction): readonly string[] {
   if (action === 'rollback') return ['rollback'];
   const { version } = chooseTalosctl(getTalosVersion(record), input.survey.cluster.programs);
-  const isNewProgram = isAtLeastMinor('1.13', getLastValue(version)) === true;
+  const isNewProgram = hasFeature('rebootDrain', getLastValue(version)) === true;
   const mode = shouldPowercycle(input, record) ? ['--mode', 'powercycle'] : [];
   return ['reboot', ...mode, '--wait', '--timeout', '30m', ...(isNewProgram ? ['--progress', 'plain'] : [])];
 }

@@ -1,4 +1,5 @@
 import { isAtLeastMinor } from '../minor-versions.ts';
+import { firstMinorWith } from '../talos-features.ts';
 
 /** The data comes from `get securitystate`. A value is null if this Talos version does not report it. */
 export interface SecurityState {
@@ -20,10 +21,10 @@ export interface SecurityState {
  * 12001 of siderolabs/talos.
  */
 export const minTalosVersionByField = {
-  bootedWithUki: '1.10',
-  selinux: '1.10',
-  fips: '1.11',
-  moduleSignatureEnforced: '1.12',
+  bootedWithUki: firstMinorWith.ukiBoot,
+  selinux: firstMinorWith.selinuxStatus,
+  fips: firstMinorWith.fipsStatus,
+  moduleSignatureEnforced: firstMinorWith.moduleSignatureStatus,
 } as const satisfies Partial<Record<keyof SecurityState, string>>;
 
 /** Talos omits values that are false or disabled, so they are filled in if the version supports the field. */

@@ -5,8 +5,9 @@ import type { ConfigDocument } from '../drift/difference.ts';
 import type { PendingConfigKind } from '../drift/node-drift.ts';
 import type { Failure } from '../failure.ts';
 import { parseImage } from '../image-reference.ts';
-import { compareMinors, getMinorVersion, isAtLeastMinor, isFullVersion } from '../minor-versions.ts';
+import { compareMinors, getMinorVersion, isFullVersion } from '../minor-versions.ts';
 import { findRelease, type ReleaseTable } from '../releases.ts';
+import { hasFeature } from '../talos-features.ts';
 import { compareVersions } from '../versions.ts';
 import {
   buildManifestsCommand,
@@ -147,7 +148,7 @@ const noPruneFlag = '--manifests-no-prune';
 
 /** Adds the flag that stops talosctl 1.13+ from deleting objects missing from the manifests. Older versions lack it. */
 const withNoPruneFlag = (command: readonly string[], { talosctl, talos }: ManifestsInput): readonly string[] =>
-  isAtLeastMinor('1.13', talosctl ?? talos) === false ? command : [...command, noPruneFlag];
+  hasFeature('manifestPruning', talosctl ?? talos) === false ? command : [...command, noPruneFlag];
 
 /** The resulting command deletes the objects that are no longer in the manifests. */
 export const withoutNoPruneFlag = (command: readonly string[]): readonly string[] =>

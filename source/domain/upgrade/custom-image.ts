@@ -5,8 +5,9 @@ import {
   parseInstallerName,
   vanillaSchematicId,
 } from '../image-reference.ts';
-import { isAtLeastMinor, isFullVersion } from '../minor-versions.ts';
+import { isFullVersion } from '../minor-versions.ts';
 import type { ImageChoice, ImageRefusal } from '../preflight/plan.ts';
+import { hasFeature } from '../talos-features.ts';
 import { compareVersions } from '../versions.ts';
 import { type RunningImage, unknownBoard } from './running-image.ts';
 
@@ -110,13 +111,13 @@ function formatWrongVersionRemedy({ targetVersion }: UserImageContext, version: 
 /** Rejects names under which no image is published. */
 function checkImageNameExists({ reference, installer, version, running }: UserImageContext): ImageRefusal | null {
   if (installer === null || version === null) return null;
-  if (installer.isStock && reference.registry === 'ghcr.io' && isAtLeastMinor('1.14', version)) {
+  if (installer.isStock && reference.registry === 'ghcr.io' && hasFeature('factoryOnlyInstallers', version)) {
     const platform = running.platform ?? 'metal';
     const instead = `factory.talos.dev/${platform}-installer/${vanillaSchematicId}:${version}`;
     const remedy = running.schematic === null ? `use ${instead}, or ${omitImageRemedy}` : omitImageRemedy;
     return createImageRefusal('ghcr.io/siderolabs/installer is not published after 1.13', remedy, null);
   }
-  if (installer.platform !== null && isAtLeastMinor('1.10', version) === false) {
+  if (installer.platform !== null && hasFeature('platformInstallers', version) === false) {
     const name = `installer${installer.secureBoot ? '-secureboot' : ''}`;
     return createImageRefusal(
       `Image Factory has no ${installer.name} before 1.10`,
@@ -167,7 +168,7 @@ function checkImageContent(context: UserImageContext): ImageRefusal | null {
 /** Checks that the image keeps the node's platform. For a UKI (1.10 and newer), the plain name "installer" means metal. */
 function checkImagePlatform({ installer, version, running }: UserImageContext): ImageRefusal | null {
   if (installer === null) return null;
-  const isFromUki = running.mayBootUki && version !== null && isAtLeastMinor('1.10', version) === true;
+  const isFromUki = running.mayBootUki && version !== null && hasFeature('platformInstallers', version) === true;
   const platform = installer.platform ?? (isFromUki ? 'metal' : null);
   if (platform === null || platform === running.platform) return null;
   if (running.platform === null) {
@@ -206,7 +207,7 @@ function checkImageSecureBoot({ installer, running }: UserImageContext): ImageRe
 /** Boards need an overlay since Talos 1.7. The node's current schematic cannot have one, as 1.6 had no overlays. */
 function checkImageBoardOverlay({ installer, version, running }: UserImageContext): ImageRefusal | null {
   const { board, schematic } = running;
-  if (board === null || version === null || isAtLeastMinor('1.7', version) === false) return null;
+  if (board === null || version === null || hasFeature('boardOverlays', version) === false) return null;
   const isOther = installer !== null && !installer.isStock && installer.schematic !== schematic;
   if (isOther && installer.schematic !== vanillaSchematicId) return null;
   const name = board === unknownBoard ? 'may be a board' : `runs on the board ${board}`;
@@ -271,7 +272,7 @@ function listVersionNotes({ reference, version }: UserImageContext): readonly st
 function listCustomImageNotes({ installer, version, running }: UserImageContext): readonly string[] {
   if (installer !== null) return [];
   const { secureBoot, platform, mayBootUki } = running;
-  const carriesPlatform = mayBootUki && version !== null && isAtLeastMinor('1.10', version) === true;
+  const carriesPlatform = mayBootUki && version !== null && hasFeature('platformInstallers', version) === true;
   return [
     'the extensions of this custom image are unknown',
     ...(secureBoot === false ? [] : ['unknown whether it is signed for secure boot']),

@@ -1,4 +1,5 @@
 import { isAtLeastMinor } from '../minor-versions.ts';
+import { firstMinorWith } from '../talos-features.ts';
 
 /** Lists what an extension needs besides being in the image. Source: the services and READMEs of siderolabs/extensions. */
 export interface ExtensionNeeds {
@@ -56,9 +57,21 @@ export const needsByExtension: ReadonlyMap<string, ExtensionNeeds> = new Map<str
 
 /** No service waits for a document before the Talos minor that introduced its kind. */
 const awaitedKinds = [
-  { need: 'serviceConfig', key: 'config', label: 'an ExtensionServiceConfig', field: 'serviceConfigs', since: '1.7' },
-  { need: 'etcFile', key: 'file', label: 'an EtcFileConfig', field: 'etcFiles', since: '1.14' },
-  { need: 'userVolume', key: 'volume', label: 'a UserVolumeConfig', field: 'userVolumes', since: '1.10' },
+  {
+    need: 'serviceConfig',
+    key: 'config',
+    label: 'an ExtensionServiceConfig',
+    field: 'serviceConfigs',
+    since: firstMinorWith.extensionServiceConfig,
+  },
+  { need: 'etcFile', key: 'file', label: 'an EtcFileConfig', field: 'etcFiles', since: firstMinorWith.etcFileConfig },
+  {
+    need: 'userVolume',
+    key: 'volume',
+    label: 'a UserVolumeConfig',
+    field: 'userVolumes',
+    since: firstMinorWith.userVolumeConfig,
+  },
 ] as const;
 
 /** Lists the documents of the machine configuration without which the extension holds up the boot of this Talos. */

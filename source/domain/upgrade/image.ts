@@ -7,11 +7,12 @@ import {
   vanillaSchematicId,
 } from '../image-reference.ts';
 import { getLastValue } from '../loaded.ts';
-import { isAtLeastMinor, isFullVersion } from '../minor-versions.ts';
+import { isFullVersion } from '../minor-versions.ts';
 import type { NodeRecord } from '../node.ts';
 import type { ImageChoice, ImageRefusal } from '../preflight/plan.ts';
 import type { NodeSurvey } from '../preflight/survey.ts';
 import { findSchematicChange, type SchematicChange } from '../schematic-change.ts';
+import { hasFeature } from '../talos-features.ts';
 import { compareVersions } from '../versions.ts';
 import { assessUserImage } from './custom-image.ts';
 import { checkImageSource, listImageSourceNotes, resolveSchematicImage } from './image-source.ts';
@@ -32,11 +33,11 @@ interface DerivedImage {
 }
 
 /** The default installer image is not published after Talos 1.13 (release notes of 1.14). */
-const isDefaultImageRetired = (version: string) => isAtLeastMinor('1.14', version) === true;
+const isDefaultImageRetired = (version: string) => hasFeature('factoryOnlyInstallers', version) === true;
 
 /** The default image is built for the metal platform, so it would switch a UKI node of another platform to metal. */
 function wouldSwitchToMetal({ platform, mayBootUki }: RunningImage, version: string): boolean {
-  return isAtLeastMinor('1.10', version) === true && mayBootUki && platform !== 'metal';
+  return hasFeature('platformInstallers', version) === true && mayBootUki && platform !== 'metal';
 }
 
 /**
@@ -187,7 +188,7 @@ function findImageBlocker(running: RunningImage, version: string | null): ImageR
 
 /** Since 1.7, images for boards need an overlay in their schematic (release notes of 1.7). */
 function findBoardBlocker({ board }: RunningImage, version: string): ImageRefusal | null {
-  if (board === null || isAtLeastMinor('1.7', version) === false) return null;
+  if (board === null || hasFeature('boardOverlays', version) === false) return null;
   const remedy = 'create a schematic with the overlay of the board at Image Factory, and set its image with --image';
   return board === unknownBoard
     ? createRefusal('unknown whether it is a board, which needs an overlay since 1.7', remedy)
@@ -204,8 +205,8 @@ function findCustomImageBlocker(running: RunningImage, version: string): ImageRe
 }
 
 function findPlatformBlocker(running: RunningImage, version: string): ImageRefusal | null {
-  if (running.platform !== null || !isAtLeastMinor('1.10', version)) return null;
-  const isStock = running.schematic === null && !isAtLeastMinor('1.14', version) && !running.mayBootUki;
+  if (running.platform !== null || !hasFeature('platformInstallers', version)) return null;
+  const isStock = running.schematic === null && !hasFeature('factoryOnlyInstallers', version) && !running.mayBootUki;
   return isStock
     ? null
     : createRefusal('its platform is unknown, but is part of the image name since 1.10', setImageRemedy);

@@ -1,9 +1,9 @@
 import { isBootedWithUki } from '../boot-entries.ts';
 import { type ImageReference, parseImage, parseInstallerName, vanillaSchematicId } from '../image-reference.ts';
 import { getLastValue, type Loaded } from '../loaded.ts';
-import { isAtLeastMinor } from '../minor-versions.ts';
 import type { NodeRecord } from '../node.ts';
 import type { NodeSurvey } from '../preflight/survey.ts';
+import { hasFeature } from '../talos-features.ts';
 
 /** Holds the properties of a node's running installation that determine its next image. */
 export interface RunningImage {
@@ -45,8 +45,8 @@ function listImageReadings(
     ['the extensions', node.facts.extensions, true],
     ['the security state', survey.security, true],
     ['the machine configuration', survey.configuration, true],
-    ['the kernel arguments', survey.kernelArguments, isAtLeastMinor('1.7', version) === false],
-    ['the Image Factory in use', survey.factory, isAtLeastMinor('1.14', version) === true],
+    ['the kernel arguments', survey.kernelArguments, hasFeature('boardOverlays', version) === false],
+    ['the Image Factory in use', survey.factory, hasFeature('factoryResource', version) === true],
   ];
   return readings.flatMap(([name, reading, isNeeded]) => (isNeeded ? [[name, reading] as const] : []));
 }
@@ -99,7 +99,7 @@ function canBootUki({ security, bootVolumes }: NodeSurvey, version: string | nul
   const reported = getLastValue(security);
   const hasGrubVolume = getLastValue(bootVolumes)?.some(({ label }) => label === 'BOOT');
   if (hasGrubVolume && isBootedWithUki(reported, version) === false) return false;
-  return reported?.bootedWithUki ?? isAtLeastMinor('1.10', version) !== false;
+  return reported?.bootedWithUki ?? hasFeature('ukiBoot', version) !== false;
 }
 
 function parseConfiguredImage(text: string | null): RunningImage['configured'] {
@@ -131,7 +131,7 @@ function detectBoard(
   version: string | null,
   architecture: string | null,
 ): string | null {
-  if (isAtLeastMinor('1.7', version) !== false) return null;
+  if (hasFeature('boardOverlays', version) !== false) return null;
   // All boards are arm64.
   if (kernelArguments === null) return architecture === 'amd64' ? null : unknownBoard;
   const argument = kernelArguments.findLast((one) => one.startsWith('talos.board='));
@@ -154,7 +154,7 @@ export function formatFactoryImage(
   { platform, secureBoot }: RunningImage,
   version: string,
 ): string | null {
-  const prefix = isAtLeastMinor('1.10', version) ? `${platform}-` : '';
+  const prefix = hasFeature('platformInstallers', version) ? `${platform}-` : '';
   const name = `${prefix}installer${secureBoot ? '-secureboot' : ''}`;
   const image = `${location === '' ? '' : `${location}/`}${name}/${schematic}:${version}`;
   const reference = parseImage(image);

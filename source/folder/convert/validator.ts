@@ -3,8 +3,8 @@ import { convertWholeConfiguration } from '../../domain/convert/result.ts';
 import { isPathWithin } from '../../domain/convert/uncertainties.ts';
 import type { ConfigDocuments } from '../../domain/drift/difference.ts';
 import { isValuePlaceholder } from '../../domain/drift/placeholder-values.ts';
-import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import { isPlainObject, type PlainObject } from '../../domain/plain-object.ts';
+import { hasFeature } from '../../domain/talos-features.ts';
 import { stringifyDocuments } from '../../talosctl/parse/configuration-documents.ts';
 import { type ValidationTools, validateConfiguration } from '../../talosctl/validate-configuration.ts';
 import { type BaseConfigsByRole, generateBaseConfigs, lastLegacyContract } from './generated-base.ts';
@@ -106,7 +106,7 @@ export function createConversionValidator({
   }
 
   const isTooOldFor = async (machine: MachineToConvert): Promise<boolean> =>
-    isAtLeastMinor('1.14', machine.version) === true &&
+    hasFeature('allDocuments', machine.version) === true &&
     (await listErrors(versionProbeDocuments, machine)).some((one) => one.isUnknown);
 
   async function fillUnknownValues(one: MachineConversion): Promise<MachineConversion> {

@@ -4,8 +4,8 @@ import { pluralize } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import { getBootMarker, type NodeRecord, nodeName } from '../../domain/node.ts';
+import { hasFeature } from '../../domain/talos-features.ts';
 import type { DriftReader } from '../../state/drift/drift-reader.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import { AppError } from '../../text/errors.ts';
@@ -76,7 +76,7 @@ export function openConversionSource(
 
   const hasNewTalos = (): boolean =>
     selectNodes(engine.store.getState().nodes).some(
-      ({ facts }) => isAtLeastMinor('1.14', getLastValue(facts.version)?.talosVersion ?? null) === true,
+      ({ facts }) => hasFeature('allDocuments', getLastValue(facts.version)?.talosVersion ?? null) === true,
     );
 
   async function plan(isQuick: boolean): Promise<PreparedConversion> {

@@ -3,6 +3,7 @@ import { type Conversion, type ConversionReport, listChangedFiles } from '../../
 import { getLastValue } from '../../domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../domain/node.ts';
 import { chooseTalosctl } from '../../domain/preflight/planned-commands.ts';
+import { firstMinorWith } from '../../domain/talos-features.ts';
 import { type ConvertTools, planFolderConversion } from '../../folder/convert/convert-folder.ts';
 import { readSourceFolder, type SourceFolderOptions } from '../../folder/convert/read-folder.ts';
 import { findOldTalosctlPins } from '../../folder/convert/talosctl-pins.ts';
@@ -142,7 +143,7 @@ export async function prepareConversion(
   });
   const conversion = await planFolderConversion(source, only, { ...tools, isQuick });
   const changes = listChangedFiles(conversion).flatMap(({ change }) => change ?? []);
-  const others = changes.length > 0 && !isQuick ? await findOldTalosctlPins(folder, '1.14') : [];
+  const others = changes.length > 0 && !isQuick ? await findOldTalosctlPins(folder, firstMinorWith.allDocuments) : [];
   return {
     shown: { ...conversion, folder, others, unread: machineInfo.unread },
     uncommitted: () => findUncommittedFiles(changes, runLocalProgram, signal),

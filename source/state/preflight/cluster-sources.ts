@@ -5,6 +5,7 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { compareMinors, getMinorVersion } from '../../domain/minor-versions.ts';
 import { failureThreshold, getNodeRole, type NodeRecord, nodeName } from '../../domain/node.ts';
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
+import { firstMinorWith } from '../../domain/talos-features.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { wholeBootMs } from '../../talosctl/kept-responses.ts';
 import type { Reading, RequestOptions } from '../../talosctl/reading.ts';
@@ -68,8 +69,6 @@ export type KubernetesReportReader = (kubeconfig: string, options: ApiCallLimits
 
 export type TalosctlVersionReader = (path: string, signal: AbortSignal) => Promise<ReadResult<string>>;
 
-/** From this version on, talosctl accepts `-` as the kubeconfig path. In the recordings, 1.6.4 and 1.9.5 do not. */
-const minVersionForStdoutConfig = '1.13';
 const kubernetesTimeoutMs = 20_000;
 
 export const noControlPlaneFailure: Failure = {
@@ -132,7 +131,7 @@ export function createClusterFactSources(options: ClusterFactSourcesOptions): Cl
     const [program] = survey.getState().cluster.programs;
     const minor = getMinorVersion((program && getLastValue(program.version)) ?? '');
     if (minor === null) return null;
-    return compareMinors(minor, minVersionForStdoutConfig) < 0 ? 'file' : 'standard output';
+    return compareMinors(minor, firstMinorWith.kubeconfigToStdout) < 0 ? 'file' : 'standard output';
   }
 
   async function readKubeconfig(controlPlanes: readonly string[]): Promise<ReadResult<string>> {

@@ -2,7 +2,7 @@ import { chmod, open, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { createStore } from 'zustand/vanilla';
 import { minuteMs } from '../../domain/duration.ts';
-import { isAtLeastMinor } from '../../domain/minor-versions.ts';
+import { hasFeature } from '../../domain/talos-features.ts';
 import { makePrivateFolderSync, pathExistsSync, syncFolder } from '../../run-step/durable-files.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { stripErrorPrefixes } from '../../talosctl/failures.ts';
@@ -41,12 +41,9 @@ async function readEncryptedPayloadSize(path: string): Promise<number | null> {
 
 const collectTimeoutMs = 10 * minuteMs;
 
-/** Since this version, talosctl encrypts bundles for Sidero Labs by default. */
-const firstEncryptingVersion = '1.14';
-
 /** A talosctl that can encrypt bundles does so by default. `version` is null if it is unknown. */
 export function canEncryptBundles(version: string | null): boolean {
-  return isAtLeastMinor(firstEncryptingVersion, version) === true;
+  return hasFeature('encryptedBundles', version) === true;
 }
 
 /** The name is unique to the millisecond. */

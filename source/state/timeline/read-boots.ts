@@ -1,4 +1,4 @@
-import { isAtLeastMinor } from '../../domain/minor-versions.ts';
+import { hasFeature } from '../../domain/talos-features.ts';
 import { parseBoots } from '../../domain/timeline/boots.ts';
 import type { PastBoot } from '../../domain/timeline/types.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
@@ -13,7 +13,7 @@ interface ReadBootsOptions {
 }
 
 export const canRetainBootLogs = (talosVersion: string | null): boolean =>
-  isAtLeastMinor('1.12', talosVersion) !== false;
+  hasFeature('retainedLogs', talosVersion) !== false;
 
 /** Returns the boots in a machine's saved kernel log, oldest first. The last one is the current boot. */
 export async function readBootHistory(

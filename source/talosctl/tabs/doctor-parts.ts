@@ -8,6 +8,7 @@ import type {
   ServiceHistory,
   VirtualIpSpec,
 } from '../../domain/doctor/diagnosed-node.ts';
+import { firstMinorWith } from '../../domain/talos-features.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { readBootedEntry } from '../parse/boot-entries.ts';
 import { messageSchema, type ResourceReader, textSchema } from '../parse/resources.ts';
@@ -150,12 +151,12 @@ const evidenceLineCount = 300;
 
 export const doctorParts = {
   kubeSpanPeers: createResourcePart('kubespanpeerstatuses', readKubeSpanPeers),
-  memoryActions: createResourcePart('oomactions', readOomActions, { since: '1.12' }),
-  nameServers: createResourcePart('dnsupstreams', readNameServers, { since: '1.7' }),
+  memoryActions: createResourcePart('oomactions', readOomActions, { since: firstMinorWith.oomActions }),
+  nameServers: createResourcePart('dnsupstreams', readNameServers, { since: firstMinorWith.dnsUpstreams }),
   wantedLinks: createResourcePart('linkspecs', readDesiredLinks),
   sharedAddresses: createResourcePart('operatorspecs', readVirtualIps),
   clusterEndpoint: createResourcePart('kubeprismendpoints', readClusterEndpoint),
-  bootedEntry: createResourcePart('bootedentry', readBootedEntry, { since: '1.11' }),
+  bootedEntry: createResourcePart('bootedentry', readBootedEntry, { since: firstMinorWith.bootedEntry }),
   defaultEntry: polledPart(defaultEntryReader),
   configurationAt: polledPart({
     command: configDateCommand,

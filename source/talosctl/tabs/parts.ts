@@ -1,6 +1,7 @@
 import { hourMs, minuteMs } from '../../domain/duration.ts';
 import { diskUsageDepth } from '../../domain/tabs/files.ts';
 import type { Process, ProcessParents } from '../../domain/tabs/processes.ts';
+import { firstMinorWith } from '../../domain/talos-features.ts';
 import type { PastServiceEvent } from '../../domain/timeline/machine-history.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { meterParts } from '../meters/meter-parts.ts';
@@ -71,28 +72,30 @@ const containerParts = {
 
 const diagnosticParts = {
   /** A healthy node has no diagnostics. */
-  diagnostics: polledPart(resourceReader('diagnostics', readDiagnostics, 'null-when-none'), { since: '1.8' }),
+  diagnostics: polledPart(resourceReader('diagnostics', readDiagnostics, 'null-when-none'), {
+    since: firstMinorWith.diagnostics,
+  }),
 } as const;
 
-/** Since this version, disks and their contents are available as resources. */
-const minDiskResourceVersion = '1.8';
 /** Disks rarely change, unlike the usage of the file systems on them. */
 const maxDiskAgeMs = 5 * minuteMs;
-const diskPartOptions = { since: minDiskResourceVersion, maxAgeMs: maxDiskAgeMs } as const;
+const diskPartOptions = { since: firstMinorWith.diskResources, maxAgeMs: maxDiskAgeMs } as const;
 
 export const diskParts = {
   mounts: polledPart(proxiedReader(['mounts'], parseMounts)),
   disks: polledPart(resourceReader('disks', readDisks, 'null-when-none'), diskPartOptions),
   systemDisk: polledPart(resourceReader('systemdisk', readSystemDisk, 'null-when-none'), diskPartOptions),
   partitions: polledPart(resourceReader('discoveredvolumes', readPartitions, 'null-when-none'), diskPartOptions),
-  volumes: polledPart(resourceReader('volumestatus', readVolumes, 'null-when-none'), { since: minDiskResourceVersion }),
+  volumes: polledPart(resourceReader('volumestatus', readVolumes, 'null-when-none'), {
+    since: firstMinorWith.diskResources,
+  }),
   diskHealth: polledPart(resourceReader('smartstatuses', readDiskHealth, 'null-when-none'), {
-    since: '1.15',
+    since: firstMinorWith.diskHealth,
     maxAgeMs: maxDiskAgeMs,
   }),
   /** talosctl 1.9 and newer refuse this command with an error message of their own. */
   diskTable: polledPart(proxiedReader(['disks'], parseDisks), {
-    before: minDiskResourceVersion,
+    before: firstMinorWith.diskResources,
     maxAgeMs: maxDiskAgeMs,
   }),
 } as const;
@@ -138,7 +141,7 @@ export const networkParts = {
   addresses: polledPart(resourceReader('addresses', readAddresses, 'null-when-none')),
   links: polledPart(resourceReader('links', readLinks, 'null-when-none')),
   neighbors: polledPart(resourceReader('lldpneighborstatus', readNeighbors, 'null-when-none'), {
-    since: '1.15',
+    since: firstMinorWith.lldpNeighbors,
     ...networkConfigOptions,
   }),
   routes: polledPart(resourceReader('routes', readRoutes, 'null-when-none'), networkConfigOptions),
@@ -174,9 +177,14 @@ export const overviewParts = {
     resourceReader('memorymodules', hardware.readMemoryModules, 'null-when-none'),
     hardwarePartOptions,
   ),
-  kernelModules: polledPart(moduleReader('loadedkernelmodules'), { since: '1.11', before: '1.14' }),
+  kernelModules: polledPart(moduleReader('loadedkernelmodules'), {
+    since: firstMinorWith.loadedKernelModules,
+    before: firstMinorWith.kernelModuleStatuses,
+  }),
   /** Also lists the modules that are built into the kernel. */
-  kernelModuleStatuses: polledPart(moduleReader('kernelmodulestatuses'), { since: '1.14' }),
+  kernelModuleStatuses: polledPart(moduleReader('kernelmodulestatuses'), {
+    since: firstMinorWith.kernelModuleStatuses,
+  }),
   timeStatus: polledPart(resourceReader('timestatus', hardware.readTimeStatus), { maxAgeMs: 60_000 }),
   /** Each check makes the node query a third-party time server, so checks should be rare. */
   timeCheck: polledPart(
@@ -241,19 +249,21 @@ export const resourceParts = {
 
 const securityParts = {
   securityState: polledPart(resourceReader('securitystate', security.readFullSecurityState)),
-  kernelProtection: polledPart(resourceReader('cmdline', security.readKernelProtection), { since: '1.11' }),
+  kernelProtection: polledPart(resourceReader('cmdline', security.readKernelProtection), {
+    since: firstMinorWith.cmdlineResource,
+  }),
   /** Reading a file needs os:admin. */
   kernelProtectionFile: polledPart(
     proxiedReader(['read', '/proc/cmdline'], createTextParser(security.parseKernelProtection)),
     {
-      before: '1.11',
+      before: firstMinorWith.cmdlineResource,
     },
   ),
   encryption: polledPart(resourceReader('volumestatus', security.readVolumeEncryption, 'null-when-none'), {
-    since: '1.8',
+    since: firstMinorWith.diskResources,
   }),
   mountEncryption: polledPart(resourceReader('mounts', security.readMountEncryption, 'null-when-none'), {
-    before: '1.8',
+    before: firstMinorWith.diskResources,
   }),
 } as const;
 

@@ -5,6 +5,7 @@ import { cannotUncordonMessage, isOnlyControlPlane } from '../../domain/power/go
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
 import { chooseTalosctl } from '../../domain/preflight/planned-commands.ts';
 import type { Finding, PlanSurvey } from '../../domain/preflight/survey.ts';
+import { firstMinorWith } from '../../domain/talos-features.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { selectEtcd, selectNodes } from '../../state/selectors.ts';
@@ -21,9 +22,6 @@ export interface PowerCapabilities {
   readonly hasControlPlane: boolean;
 }
 
-/** These versions added `reboot --drain` and `reboot --mode force` (docs/dev/talos.md, "Reboot, shutdown, reset"). */
-const minVersionsByFeature = { drain: '1.13', force: '1.12' } as const;
-
 function isOlderThanMinor(version: string | null, minor: string): boolean {
   const own = version === null ? null : getMinorVersion(version);
   return own !== null && compareMinors(own, minor) < 0;
@@ -37,8 +35,8 @@ function getTalosctlVersion(screen: Screen, node: NodeRecord): string | null {
 
 function findDrainBlocker(screen: Screen, nodes: readonly NodeRecord[]): string | null {
   const versions = nodes.map((node) => getTalosctlVersion(screen, node));
-  const old = versions.find((version) => isOlderThanMinor(version, minVersionsByFeature.drain));
-  if (old != null) return `talosctl ${old} cannot drain before a reboot, ${minVersionsByFeature.drain} can`;
+  const old = versions.find((version) => isOlderThanMinor(version, firstMinorWith.rebootDrain));
+  if (old != null) return `talosctl ${old} cannot drain before a reboot, ${firstMinorWith.rebootDrain} can`;
   const isUnknown = nodes.every(({ facts: { kubernetes } }) => {
     const isRead = kubernetes.status === 'ok' || kubernetes.status === 'stale';
     return isRead && kubernetes.value === null;
@@ -50,7 +48,7 @@ function findDrainBlocker(screen: Screen, nodes: readonly NodeRecord[]): string 
 }
 
 function findForceBlocker(screen: Screen, nodes: readonly NodeRecord[]): string | null {
-  const { force } = minVersionsByFeature;
+  const force = firstMinorWith.forcedReboot;
   const program = nodes.map((node) => getTalosctlVersion(screen, node)).find((one) => isOlderThanMinor(one, force));
   if (program != null) return `talosctl ${program} does not support it, ${force} does`;
   const system = nodes

@@ -8,8 +8,8 @@ import {
 } from '../../domain/disks.ts';
 import { type FileSystem, getFullnessExemption, listFileSystems } from '../../domain/file-systems.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import type { NodeRecord } from '../../domain/node.ts';
+import { hasFeature } from '../../domain/talos-features.ts';
 import { explainMissingValue } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
 import {
@@ -107,9 +107,9 @@ const legacyDiskTableParts = [partRequest('diskTable')];
 /** Talos before 1.8 only has a simple table of disks. If the version is unknown, request both. */
 function selectDiskParts(node: NodeRecord | null): readonly PartRequest[] {
   const version = (node && getLastValue(node.facts.version)?.talosVersion) ?? null;
-  const hasResources = isAtLeastMinor('1.8', version);
+  const hasResources = hasFeature('diskResources', version);
   if (hasResources === null) return [...diskResourceParts, ...legacyDiskTableParts];
-  if (isAtLeastMinor('1.15', version)) return [...diskResourceParts, partRequest('diskHealth')];
+  if (hasFeature('diskHealth', version)) return [...diskResourceParts, partRequest('diskHealth')];
   return hasResources ? diskResourceParts : legacyDiskTableParts;
 }
 

@@ -3,7 +3,6 @@ import { formatBytes } from '../../domain/bytes.ts';
 import { pluralize } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastList, getLastValue, getLoadError } from '../../domain/loaded.ts';
-import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import type {
   DeviceCounters,
   DeviceRate,
@@ -22,6 +21,7 @@ import {
   sortAddresses,
   sortRoutes,
 } from '../../domain/tabs/network.ts';
+import { hasFeature } from '../../domain/talos-features.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
 import { byteRateText, explainMissingValue, linkSpeedText, linkStateText, unknownText } from '../format.ts';
 import type { DetailLine, SheetColumn, SheetRow, SheetSection } from '../sheet.ts';
@@ -322,7 +322,7 @@ export const networkTab: TabDefinition = {
   parts: ({ network }, node) => [
     partRequest('links'),
     partRequest('deviceCounters'),
-    ...(isAtLeastMinor('1.15', (node && getLastValue(node.facts.version)?.talosVersion) ?? null)
+    ...(hasFeature('lldpNeighbors', (node && getLastValue(node.facts.version)?.talosVersion) ?? null)
       ? [partRequest('neighbors')]
       : []),
     partRequest('addresses'),

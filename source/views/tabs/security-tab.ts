@@ -1,8 +1,8 @@
 import { pluralize } from '../../domain/count-text.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { type ReleaseNotice, shouldShowNotice } from '../../domain/releases/notices.ts';
+import { hasFeature } from '../../domain/talos-features.ts';
 import { getNodeReleaseNotices } from '../../state/release-notices.ts';
 import { upgradeCommandText, upgradeKeyHint } from '../releases.ts';
 import type { DetailLine, SheetSection } from '../sheet.ts';
@@ -31,8 +31,8 @@ function selectPartsForVersion(node: NodeRecord | null): {
 } {
   const version = (node && getLastValue(node.facts.version)?.talosVersion) ?? null;
   return {
-    kernel: isAtLeastMinor('1.11', version) === false ? kernelArgsFilePart : kernelArgsResourcePart,
-    volumes: isAtLeastMinor('1.8', version) === false ? mountEncryptionPart : volumeEncryptionPart,
+    kernel: hasFeature('cmdlineResource', version) === false ? kernelArgsFilePart : kernelArgsResourcePart,
+    volumes: hasFeature('diskResources', version) === false ? mountEncryptionPart : volumeEncryptionPart,
   };
 }
 

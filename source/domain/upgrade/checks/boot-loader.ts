@@ -1,12 +1,12 @@
 import { isBootedWithUki, isImageOverwritten } from '../../boot-entries.ts';
 import { getLastValue } from '../../loaded.ts';
-import { isAtLeastMinor } from '../../minor-versions.ts';
 import { hasNameOrAddress } from '../../node-facts.ts';
 import { createUnreadWarnings, describePendingRead, groupReadResults } from '../../preflight/answers.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import { checkNextBoot } from '../../preflight/next-boot.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey, type NodeSurvey } from '../../preflight/survey.ts';
+import { hasFeature } from '../../talos-features.ts';
 import { getDrainMode, getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
 
 const bootLoaderSubjectText = 'the boot loader';
@@ -33,7 +33,7 @@ function checkKernelArgsConflict(node: NodePlan, survey: NodeSurvey, input: Plan
   const platform = (record && getLastValue(record.facts.version)?.platform) ?? null;
   const isInstalling = platform === null || selfInstallPlatforms.includes(platform);
   if (!grubUsesImageArguments || extraKernelArguments.length === 0 || !isInstalling) return [];
-  if (isAtLeastMinor('1.12', to) === false) return [];
+  if (hasFeature('kernelArgsValidation', to) === false) return [];
   return [
     makeFinding(
       'blocked',
@@ -50,7 +50,7 @@ function checkGrubKernelArgs(node: NodePlan, survey: NodeSurvey): readonly Findi
   const configuration = getLastValue(survey.configuration);
   const extra = configuration?.grubUsesImageArguments ? [] : (configuration?.extraKernelArguments ?? []);
   const isUki = isBootedWithUki(getLastValue(survey.security), from);
-  if (extra.length === 0 || isUki === true || isAtLeastMinor('1.13', from) !== true) return [];
+  if (extra.length === 0 || isUki === true || hasFeature('clientDrivenUpgrade', from) !== true) return [];
   const boots = isUki === null ? 'may boot with GRUB' : 'boots with GRUB';
   const reason = `${name} ${boots} and has extraKernelArgs (${extra.join(' ')}): ${describeKernelArgsOutcome(node)}`;
   return [makeFinding('warning', reason, "move them to the image's schematic when you can", { address })];
@@ -61,7 +61,7 @@ function checkBoardOverlay({ name, address, from, to, image }: NodePlan, survey:
   const board = getLastValue(survey.kernelArguments)
     ?.find((word) => word.startsWith(boardArgumentPrefix))
     ?.slice(boardArgumentPrefix.length);
-  const isAffected = isAtLeastMinor('1.7', from) === false && isAtLeastMinor('1.7', to) !== false;
+  const isAffected = hasFeature('boardOverlays', from) === false && hasFeature('boardOverlays', to) !== false;
   // Only an image given by the user needs this warning, because the `images` check rejects derived images for a board.
   if (!board || board === 'none' || !isAffected || image?.how !== 'given') return [];
   return [
@@ -78,7 +78,8 @@ function checkBoardOverlay({ name, address, from, to, image }: NodePlan, survey:
 function checkIpvsModules({ name, address, from, to }: NodePlan, { survey }: PlanInput): readonly Finding[] {
   const configurations = Object.values(survey.nodes).map(({ configuration }) => getLastValue(configuration));
   const isLoaded = getLastValue(getNodeSurvey(survey, address).configuration)?.kernelModules?.includes('ip_vs');
-  const isAffected = isAtLeastMinor('1.15', from) === false && isAtLeastMinor('1.15', to) === true;
+  const isAffected =
+    hasFeature('optionalIpvsModules', from) === false && hasFeature('optionalIpvsModules', to) === true;
   if (!isAffected || isLoaded || !configurations.some((one) => one?.usesIpvs)) return [];
   const reason = `kube-proxy uses IPVS, but Talos ${to} does not load its kernel modules on ${name}: Services would fail`;
   const remedy = 'first add ip_vs and its schedulers to the kernel modules in the machine configuration';
@@ -90,7 +91,7 @@ function checkIpvsModules({ name, address, from, to }: NodePlan, { survey }: Pla
  * it has no `nvidia` runtime (Talos 1.15 release notes).
  */
 function checkContainerdSettings({ name, address, from, to }: NodePlan, input: PlanInput): readonly Finding[] {
-  if (isAtLeastMinor('1.15', from) !== false || isAtLeastMinor('1.15', to) !== true) return [];
+  if (hasFeature('containerdConfigV4', from) !== false || hasFeature('containerdConfigV4', to) !== true) return [];
   const { oldContainerd = [] } = getLastValue(getNodeSurvey(input.survey, address).configuration) ?? {};
   const record = input.nodes.find((one) => one.address === address);
   const extensions = (record && getLastValue(record.facts.extensions)?.list) ?? [];
@@ -143,14 +144,14 @@ const checkPowercycleNames = ({ nodes, choices: { powercycle = [] } }: PlanInput
       ),
     );
 
-const hasNewUpgradeApi = ({ from }: NodePlan) => isAtLeastMinor('1.13', from) !== false;
-const hasValidatingInstaller = ({ to }: NodePlan) => isAtLeastMinor('1.12', to) !== false;
+const hasNewUpgradeApi = ({ from }: NodePlan) => hasFeature('clientDrivenUpgrade', from) !== false;
+const hasValidatingInstaller = ({ to }: NodePlan) => hasFeature('kernelArgsValidation', to) !== false;
 
 /** Each fact is read only from the nodes for which it makes a difference. */
 const requiredFacts = [
   { fact: 'security', isNeeded: (node: NodePlan) => hasNewUpgradeApi(node) || node.from === node.to },
   { fact: 'configuration', isNeeded: hasValidatingInstaller },
-  { fact: 'kernelArguments', isNeeded: ({ from }: NodePlan) => isAtLeastMinor('1.7', from) !== true },
+  { fact: 'kernelArguments', isNeeded: ({ from }: NodePlan) => hasFeature('boardOverlays', from) !== true },
 ] as const;
 
 /** Checks that the boot loader keeps its kernel arguments, and that a board gets its firmware. */

@@ -1,8 +1,8 @@
-import { isAtLeastMinor } from '../../minor-versions.ts';
 import { findNodeMemberId } from '../../node-facts.ts';
 import { buildCheck, type CheckDraft } from '../../preflight/finding.ts';
 import type { Check, CheckId, NodePlan, PlanInput, TalosUpgradeStep, UpgradePath } from '../../preflight/plan.ts';
 import type { DownNode } from '../../preflight/policy.ts';
+import { hasFeature } from '../../talos-features.ts';
 
 /** The checks receive the upgrade step and the plan for each node, besides the state of the cluster. */
 export interface PlanDraft {
@@ -23,7 +23,7 @@ type DrainMode = 'talosctl' | 'node' | 'nobody';
 
 /** The mode follows from the command or, if there is none, from the node's version. */
 export function getDrainMode({ command, from }: NodePlan): DrainMode {
-  if (command === null) return isAtLeastMinor('1.13', from) ? 'talosctl' : 'node';
+  if (command === null) return hasFeature('clientDrivenUpgrade', from) ? 'talosctl' : 'node';
   if (command.command.includes('--drain=false')) return 'nobody';
   return command.command.some((word) => word.startsWith('--drain')) ? 'talosctl' : 'node';
 }

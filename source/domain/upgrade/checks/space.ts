@@ -1,7 +1,6 @@
 import { formatNameList } from '../../count-text.ts';
 import { getFullness } from '../../file-systems.ts';
 import { getLastValue } from '../../loaded.ts';
-import { isAtLeastMinor } from '../../minor-versions.ts';
 import { createUnreadWarnings, describePendingRead, groupReadResults } from '../../preflight/answers.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
@@ -14,6 +13,7 @@ import {
   getNodeSurvey,
 } from '../../preflight/survey.ts';
 import { applyExtensionEdits } from '../../schematic-change.ts';
+import { hasFeature } from '../../talos-features.ts';
 import { getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
 
 const megabyte = 1_000_000;
@@ -112,7 +112,7 @@ export const spaceCheck: UpgradeRule = (input, draft) => {
   const space = groupReadResults(targets, input, (address) => getNodeSurvey(input.survey, address).ephemeral);
   const boot = groupReadResults(targets, input, (address) => getNodeSurvey(input.survey, address).bootVolumes);
   const isUnreported = ({ node, value }: (typeof boot.responses)[number]) =>
-    value.length === 0 && isAtLeastMinor('1.8', node.from) === false;
+    value.length === 0 && hasFeature('diskResources', node.from) === false;
   const unreported = boot.responses.filter(isUnreported).map(({ node }) => ({ node, reason: talosTooOldText }));
   const reported = boot.responses.filter((one) => !isUnreported(one));
   return upgradeCheck(

@@ -1,0 +1,67 @@
+import { isAtLeastMinor } from './minor-versions.ts';
+
+/** What each minor of Talos and talosctl changes. For a new one, see docs/dev/talos.md, "A new Talos minor". */
+export const firstMinorWith = {
+  /** A board's firmware comes from an overlay in its image. */
+  boardOverlays: '1.7',
+  extensionServiceConfig: '1.7',
+  dnsUpstreams: '1.7',
+
+  /** An upgrade keeps EPHEMERAL without `--preserve`. */
+  preservingUpgrade: '1.8',
+  diskResources: '1.8',
+  diagnostics: '1.8',
+
+  /** An installer is built for one platform, and named after it. */
+  platformInstallers: '1.10',
+  /** A node may boot a UKI without Secure Boot, and reports that. */
+  ukiBoot: '1.10',
+  selinuxStatus: '1.10',
+  userVolumeConfig: '1.10',
+
+  /** A second image of one version no longer overwrites the first. */
+  numberedBootEntries: '1.11',
+  bootedEntry: '1.11',
+  cmdlineResource: '1.11',
+  loadedKernelModules: '1.11',
+  fipsStatus: '1.11',
+
+  forcedReboot: '1.12',
+  /** The installer rejects `extraKernelArgs` together with `grubUseUKICmdline`. */
+  kernelArgsValidation: '1.12',
+  /** `gen config` writes documents that the previous minor does not know. */
+  networkDocuments: '1.12',
+  retainedLogs: '1.12',
+  oomActions: '1.12',
+  moduleSignatureStatus: '1.12',
+
+  /** talosctl pulls, installs, drains and reboots, each with its own request. */
+  clientDrivenUpgrade: '1.13',
+  /** `talosctl reboot` has `--drain` and `--progress`. */
+  rebootDrain: '1.13',
+  manifestPruning: '1.13',
+  /** talosctl accepts `-` as the path. In the recordings, 1.6.4 and 1.9.5 do not. */
+  kubeconfigToStdout: '1.13',
+
+  /** There is no ghcr.io/siderolabs/installer. */
+  factoryOnlyInstallers: '1.14',
+  factoryResource: '1.14',
+  /** Kubernetes and most other settings have documents of their own. */
+  allDocuments: '1.14',
+  etcFileConfig: '1.14',
+  etcdVolume: '1.14',
+  kernelModuleStatuses: '1.14',
+  /** talosctl encrypts support bundles for Sidero Labs by default. */
+  encryptedBundles: '1.14',
+
+  /** An upgrade may skip a minor, so the other installation may be two minors older. */
+  skippingUpgrade: '1.15',
+  optionalIpvsModules: '1.15',
+  containerdConfigV4: '1.15',
+  diskHealth: '1.15',
+  lldpNeighbors: '1.15',
+} as const;
+
+/** Returns null if the version is unknown or invalid. */
+export const hasFeature = (feature: keyof typeof firstMinorWith, version: string | null): boolean | null =>
+  isAtLeastMinor(firstMinorWith[feature], version);
