@@ -105,12 +105,12 @@ const withOwnModules = [
 ];
 
 /** These files are small but take longest. If they started last, the cores would be idle while they end. */
-const longRunningPattern = /kill|journey|power|upgrade|kubernetes|recovery|restore|notify|deploy/;
+const longRunningPattern = /kill|journey|power|upgrade|kubernetes|recovery|restore|notify|deploy|guard|logs|drain/;
 
 class LongRunningFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const isLong = ({ moduleId }: TestSpecification) =>
-      Number(longRunningPattern.test(moduleId.split('/test/e2e/')[1] ?? ''));
+      Number(longRunningPattern.test(moduleId.split(/\/test\/(?:e2e|real)\//)[1] ?? ''));
     return (await super.sort(files)).sort((a, b) => isLong(b) - isLong(a));
   }
 }
