@@ -33,3 +33,7 @@ describe('etcd quorum', () => {
     );
   });
 });
+
+it('no quorum is held without voters', () => {
+  expect(computeQuorum(0, 1).held).toBe(false);
+});

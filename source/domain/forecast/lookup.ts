@@ -10,8 +10,7 @@ export function cacheResults<I, T>(compute: (input: I) => T, getKey?: (input: I)
     if (known !== undefined) return known;
     const key = getKey ? getKey(input) : input;
     const result = results.get(key) ?? compute(input);
-    results.set(input, result);
-    if (getKey) results.set(key, result);
+    results.set(input, result).set(key, result);
     return result;
   };
 }

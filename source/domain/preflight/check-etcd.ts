@@ -74,32 +74,32 @@ function chooseQuorumRemedy(etcd: EtcdSummary, { loss }: DownNode, policy: NodeD
 }
 
 /** Handles the last control plane, which has no quorum to keep. Returns null for other nodes or a sole member. */
-function checkLastMember(etcd: EtcdSummary, { address, name, loss, isLast, losesMember }: DownNode): Finding | null {
+function checkLastMember(etcd: EtcdSummary, { name, loss, isLast, losesMember }: DownNode): Finding | null {
   if (!isLast) return null;
   if (loss.leaves && loss.role !== 'worker') {
     const reason = `${name} is the last control plane, so its member cannot leave etcd`;
-    return makeFinding('blocked', reason, 'turn off graceful; the cluster is lost then', { address });
+    return makeFinding('blocked', reason, 'turn off graceful; the cluster is lost then');
   }
   const { unknown, breaks } = findEtcdBlockers(etcd, loss);
   if (!losesMember || (unknown ?? breaks) === null) return null;
-  return makeFinding('warning', 'no other etcd member is up, so there is no quorum to keep', null, { address });
+  return makeFinding('warning', 'no other etcd member is up, so there is no quorum to keep', null);
 }
 
 function findQuorumRisk(etcd: EtcdSummary, node: DownNode, policy: NodeDownPolicy): Finding | null {
-  const { address, name, loss } = node;
+  const { name, loss } = node;
   const { unknown, breaks } = findEtcdBlockers(etcd, loss);
   const isMember = loss.role !== 'worker';
   if (unknown !== null) {
     // Only warn here, because `checkEtcdMembers` already asks for an override.
     return policy.etcd.unknown === 'override'
-      ? makeFinding('warning', 'unknown whether etcd keeps quorum', null, { address })
+      ? makeFinding('warning', 'unknown whether etcd keeps quorum', null)
       : makeFinding('blocked', unknown, explainUnknownEtcdState(etcd)?.hint ?? null);
   }
   const [lost] = policy.needsWorkingNode ? checkEtcdQuorum(etcd).findings : [];
   if (lost) return makeFinding('blocked', lost.text, formatRemedyClause(lost));
   if (breaks !== null) {
     const key = policy.canOverrideQuorum ? 'break-quorum' : undefined;
-    return makeFinding('blocked', breaks, chooseQuorumRemedy(etcd, node, policy), { address, key });
+    return makeFinding('blocked', breaks, chooseQuorumRemedy(etcd, node, policy), { key });
   }
   if (policy.needsWorkingNode && isMember && !etcd.members?.some(({ id }) => id === loss.memberId)) {
     const remedy = `check its etcd: ${talosctlLine('etcd', 'status')}, ${talosctlLine('service', 'etcd')}`;

@@ -94,11 +94,10 @@ function computeRemainingQuorum(
 ): RemainingQuorum {
   const voters = members.filter(({ learner }) => !learner);
   const others = voters.filter(({ id }) => id !== memberId);
-  const isOwnVote = others.length < voters.length;
   const known = others.filter((member) => member.healthy && !down.includes(member.id)).length;
   // If the node's own member is unknown, it may be one of the healthy ones.
-  const healthy = Math.max(0, known - (isOwnVote || memberId !== null ? 0 : 1));
-  const count = leaves && isOwnVote ? others.length : voters.length;
+  const healthy = Math.max(0, known - (memberId === null ? 1 : 0));
+  const count = leaves ? others.length : voters.length;
   return { voters: count, healthy, ...computeQuorum(count, healthy) };
 }
 

@@ -195,7 +195,7 @@ function isAlreadyAtTarget(node: RunPlanNode, before: StateBeforeStep): boolean 
 /** The previous step's confirmation also covers a step that does the same thing to the next node. */
 function isCoveredByPreviousStep(plan: RunPlan, at: number): boolean {
   const [before, upgrade] = [at - 1, at].map((index) => getKubeUpgrade(getTaskAt(plan, index)));
-  if (at === 0 || !upgrade?.part || before?.part !== upgrade.part) return false;
+  if (!upgrade?.part || before?.part !== upgrade.part) return false;
   const areWorkers = [plan.nodes[at - 1], plan.nodes[at]].every((node) => node?.role === 'worker');
   return upgrade.part !== 'kubelet' || (upgrade.workersInRow === true && areWorkers);
 }

@@ -1,22 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import type { InventorySources } from '../../../source/domain/compare/inventory.ts';
 import { listHealthProblems } from '../../../source/domain/run/health.ts';
-import { selectDiagnosedNodes } from '../../../source/state/doctor/select-diagnosis.ts';
-import { clusterOf } from '../../helpers/cluster.ts';
-import { doctorInput } from '../../helpers/doctor.ts';
 import { ago, iso } from '../../helpers/doctor-findings.ts';
 import { compareSources, inventorySources } from '../../helpers/inventory.ts';
-import { homelabNode, ok, readAt } from '../../helpers/nodes.ts';
+import { ok, readAt } from '../../helpers/nodes.ts';
 import { podOn, workloadReading } from '../../helpers/workloads.ts';
 import { upgraded } from '../run/run-lab.ts';
-
-function ryzen(details: object = {}, more: Partial<InventorySources> = {}, facts: object = {}) {
-  const { cluster, viewState } = doctorInput({
-    cluster: clusterOf([homelabNode('ryzen', facts)]),
-    read: { ryzen: { kernelLog: [], ...details } },
-  });
-  return inventorySources(selectDiagnosedNodes(cluster, viewState)[0] ?? expect.unreachable(), more);
-}
+import { ryzen } from './compare-lab.ts';
 
 const differences = (...pair: Parameters<typeof compareSources>) =>
   compareSources(...pair).map(({ verdict, text }) => `${verdict}: ${text}`);

@@ -65,3 +65,17 @@ it('holds only NoExecute against a pinned pod', async () => {
   expect(await listLost({}, taint('new'), pinned)).toEqual([]);
   expect(await listLost({}, taint('new', '', 'NoExecute'), pinned)).toHaveLength(1);
 });
+
+it('blames only the label that has changed', async () => {
+  const web = pod(
+    'web',
+    'b',
+    onNodes({ matchExpressions: [onSsd, nodeTerm('rack', 'Exists')].flatMap((one) => one.matchExpressions) }),
+  );
+  expect(await listLost({ labels: { disk: 'ssd', rack: '1' } }, ssd, web)).toMatchObject([{ cause: 'label rack' }]);
+});
+
+it('finds nothing for a node that Kubernetes no longer lists', async () => {
+  const traits = { labels: {}, taints: [], allocatable: { pods: 110 } };
+  expect(listLostAbilities(await placeOnTwoNodes([pod('web', 'b')]), 'gone', traits)).toEqual([]);
+});

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { planDrainOrder } from '../../../source/domain/forecast/drain-order.ts';
+import { planDrainOrder, selectEachPodOnce } from '../../../source/domain/forecast/drain-order.ts';
 import type { PodFate } from '../../../source/domain/forecast/types.ts';
 
 const order = (fates: Record<string, PodFate>, withClaims: string[] = [], held: string[] = []) =>
@@ -35,4 +35,17 @@ it('a pod that serves volumes goes last, and stays as long as a pod with a volum
   });
   expect(order(fates, ['db'], ['manager']).deferrable).toEqual(['db', 'web', 'manager']);
   expect(order({ vm: 'moves' }, ['vm'], ['vm']).last).toEqual([]);
+});
+
+const owned = { namespace: 'shop', name: 'db-0', uid: '1', controller: 'StatefulSet', isTerminating: false };
+const bare = { ...owned, name: 'debug', controller: null };
+
+it('a drain does not evict the successor of a pod', () => {
+  const select = selectEachPodOnce();
+  expect(select([owned, bare])).toEqual([owned, bare]);
+  expect(select([{ ...owned, uid: '2' }, bare])).toEqual([bare]);
+});
+
+it('a drain can keep the pods without an owner', () => {
+  expect(selectEachPodOnce(true)([owned, bare])).toEqual([owned]);
 });

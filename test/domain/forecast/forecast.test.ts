@@ -53,6 +53,19 @@ describe('forecastDrain', () => {
     ['is on a node that is down', 'down', pod('web-1', 'b'), node('b', { isReady: false })],
     ['is on a cordoned node', 'keeps running', pod('web-1', 'b'), node('b', { spec: { unschedulable: true } })],
     ['may be preempted', 'unknown', pod('web-1', 'b', cores(3)), pod('x', 'a', { ...cores(3), priority: 1 })],
+    [
+      'is safe from preemption on a cordoned node',
+      'keeps running',
+      pod('web-1', 'b', cores(3)),
+      node('b', { spec: { unschedulable: true } }),
+      pod('x', 'a', { ...cores(3), priority: 1 }),
+    ],
+    [
+      'is too small to be worth preempting',
+      'keeps running',
+      pod('web-1', 'b', cores(1)),
+      ...['a', 'b'].map((name) => pod(name.repeat(2), name, { ...cores(3), priority: 1 })),
+    ],
     ['moves', 'restarts elsewhere', pod('web-1', 'a')],
   ])('if one replica stays and the other %s: %s', async (_, outcome, ...rest) => {
     const forecast = forecastDrain(await placeOnTwoNodes([...rest, pod('web-0', 'a', onA)]), 'a');
@@ -86,6 +99,25 @@ describe('forecastDrain', () => {
     });
   });
 
+  it.each([
+    ['unschedulable', 'unknown: tolerates the cordon'],
+    ['not-ready', 'moves'],
+  ])('beside a dead, cordoned node, a pod that tolerates only %s: %s', async (taint, fate) => {
+    const tolerations = [{ key: `node.kubernetes.io/${taint}`, operator: 'Exists' }];
+    const dead = node('c', { isReady: false, spec: { unschedulable: true } });
+    expect(await getWebFate([pod('web', 'a', { tolerations }), dead])).toBe(fate);
+  });
+
+  it('gives the reason of the replica whose fate is unknown', async () => {
+    expect(await getWebFate([pod('web-0', 'a', onA), pod('web-1', 'a', { schedulerName: 'x' })])).toBe(
+      'stays: another scheduler',
+    );
+  });
+
+  it('tells a pinned pod from one that is otherwise the same', async () => {
+    expect(await getWebFate([pod('x', 'a', {}, pinnedBy('kube-controller-manager')), pod('web', 'a')])).toBe('moves');
+  });
+
   it('says that a cluster has only one node', async () => {
     const placement = await readPlacementOf([node('a'), pod('web', 'a')]);
     expect(forecastDrain(placement, 'a')).toMatchObject([{ outcome: 'down', reason: 'no other node' }]);
@@ -106,6 +138,7 @@ describe('isWaitingForNode', () => {
     ['follows a pod that needs the node', true, nextTo(appTerm('db')), rebooting, pod('db', null, onA)],
     ['has an unknown volume', true, claiming('data')],
     ['has another scheduler', true, { schedulerName: 'volcano' }],
+    ['fits elsewhere, unlike another pending one', false, {}, pod('db', null, onA)],
     ['is scheduled', false, { ...onA, nodeName: 'a' }],
   ])('a pod that %s: %s', async (_, isWaiting, spec, ...rest) => {
     expect(isWaitingForNode(await placeOnTwoNodes([...rest, pod('web', null, spec)]), 'default/web', ['a'])).toBe(

@@ -11,7 +11,7 @@ import {
   requesting,
   spreadBy,
 } from '../../helpers/scheduling.ts';
-import { type FateCase, getWebFate, inZone, tainted } from './fate-lab.ts';
+import { cores, type FateCase, getWebFate, inZone, tainted } from './fate-lab.ts';
 
 const [tight, apart, lonely, skewed] = [
   'unknown: tight fit',
@@ -32,6 +32,11 @@ const byExpression = (operator: string) =>
   avoid('', hostKey, { labelSelector: nodeTerm('app', operator, 'db', 'cache') });
 const replicas = (nodes: string, spec = {}) => [...nodes].map((name, index) => pod(`web-${index + 1}`, name, spec));
 const honor = { nodeTaintsPolicy: 'Honor' };
+const only = (name: string) => ({ nodeSelector: { [hostKey]: name } });
+const tolerant = { tolerations: [{ key: 'special', value: 'yes' }] };
+const spareNodes = (count: number) => Array.from({ length: count }, (_, index) => node(`n${index}`));
+const portTakenOnC = [node('c'), pod('proxy', 'c', port())];
+const unsure = 'unknown: pod affinity';
 const notOnC = onNodes(nodeTerm(hostKey, 'NotIn', 'c'));
 
 it.each<FateCase>([
@@ -45,6 +50,12 @@ it.each<FateCase>([
   ['all addresses are needed', 'stays: host port', port(), pod('x', 'b', first)],
   ['a rival that is kept away', 'moves', port(), pod('x', null, { ...port(), ...follow('nobody') })],
   ['a rival', tight, port(), pod('x', null, port())],
+  [
+    'one of two',
+    'stays: host port',
+    requesting({}, { ports: [{ hostPort: 80 }, { hostPort: 81 }] }),
+    pod('x', 'b', port()),
+  ],
 ])('host ports: %s → %s', async (_, fate, spec, ...rest) => {
   expect(await getWebFate([pod('web-0', 'a', spec), ...rest])).toBe(fate);
 });
@@ -77,6 +88,7 @@ it.each<FateCase>([
   ['In', apart, byExpression('In'), pod('cache', 'b')],
   ['NotIn', apart, byExpression('NotIn'), pod('x', 'b')],
   ['no selector', 'moves', apartFrom({ topologyKey: hostKey }), pod('x', 'b')],
+  ['a rival for one node of the zone', tight, avoid('db', 'zone'), ...zones, pod('db', null, only('c'))],
 ])('anti-affinity: %s → %s', async (_, fate, spec, ...rest) => {
   expect(await getWebFate([pod('web-0', 'a', spec), ...rest])).toBe(fate);
 });
@@ -86,22 +98,16 @@ it.each<FateCase>([
   ['no partner', lonely, follow('db')],
   ['a partner in the zone', 'moves', follow('db', 'zone'), ...zones, pod('db', 'c')],
   ['no zone', 'stays: needs the label zone', follow('db', 'zone'), pod('db', 'b')],
-  [
-    'a partner that may go out of reach',
-    'unknown: pod affinity',
-    follow('db'),
-    pod('db', 'a', { tolerations: [{ key: 'special', value: 'yes' }] }),
-    tainted('c'),
-  ],
-  ['a partner that may not fit', 'unknown: pod affinity', follow('db'), pod('db', 'a', port()), pod('x', null, port())],
-  ['a partner in doubt', 'unknown: pod affinity', follow('db'), pod('db', 'a', { resourceClaims: [{}] })],
-  ['a partner with another scheduler', 'unknown: pod affinity', follow('db'), pod('db', 'a', { schedulerName: 'x' })],
-  ['a pending partner', 'unknown: pod affinity', follow('db'), pod('db', null)],
-  ['partners that wait for each other', 'unknown: pod affinity', follow('db'), pod('db', 'a', follow('web'))],
+  ['a partner that may go out of reach', unsure, follow('db'), pod('db', 'a', tolerant), tainted('c')],
+  ['a partner that may not fit', unsure, follow('db'), pod('db', 'a', port()), pod('x', null, port())],
+  ['a partner in doubt', unsure, follow('db'), pod('db', 'a', { resourceClaims: [{}] })],
+  ['a partner with another scheduler', unsure, follow('db'), pod('db', 'a', { schedulerName: 'x' })],
+  ['a pending partner', unsure, follow('db'), pod('db', null)],
+  ['partners that wait for each other', unsure, follow('db'), pod('db', 'a', follow('web'))],
   ['a partner that moves', 'moves', follow('db'), pod('db', 'a')],
   [
     'a partner that may leave the zone',
-    'unknown: pod affinity',
+    unsure,
     follow('db', 'zone'),
     inZone('a', 'y'),
     inZone('b', 'y'),
@@ -114,6 +120,43 @@ it.each<FateCase>([
   ['a group that moves', 'moves', follow('web'), ...replicas('a', follow('web'))],
   ['a group on a closed node', lonely, follow('web'), tainted('c'), ...replicas('c')],
   ['a group outside all zones', 'moves', follow('web', 'zone'), ...zones, node('d'), ...replicas('d')],
+  ['a free replica that may go out of reach', unsure, follow('web'), ...replicas('a', tolerant), tainted('c')],
+  ['a group that may stay on a dead node', unsure, follow('web'), node('c', { isReady: false }), ...replicas('c')],
+  ['the first of its group needs only one node', 'moves', { ...follow('web'), ...port() }, ...portTakenOnC],
+  [
+    'a group on a node with one of two labels',
+    lonely,
+    nextTo(appTerm('web'), appTerm('web', 'zone')),
+    ...zones,
+    node('d'),
+    ...replicas('d'),
+  ],
+  [
+    'a rival for the place beside the partner',
+    unsure,
+    { ...follow('db'), ...port() },
+    pod('db', 'b'),
+    pod('x', null, port()),
+  ],
+  ['a pending partner for one node of the zone', unsure, follow('db', 'zone'), ...zones, pod('db', null, only('b'))],
+  ['a partner that may take its room', unsure, { ...follow('db'), ...cores(3) }, pod('db', 'a', cores(3)), node('c')],
+  [
+    'a partner without room on a closed node',
+    'moves',
+    follow('db'),
+    pod('db', 'a', { ...cores(3), ...tolerant }),
+    tainted('c'),
+    pod('big', 'c', cores(3)),
+  ],
+  ['a partner with 64 nodes to go to', 'moves', follow('db'), pod('db', 'a'), ...spareNodes(63)],
+  ['a partner with too many to follow', unsure, follow('db'), pod('db', 'a'), ...spareNodes(64)],
+  [
+    'a group that may go out of reach',
+    unsure,
+    follow('web'),
+    ...replicas('a', { ...follow('web'), ...tolerant }),
+    tainted('c'),
+  ],
 ])('affinity: %s → %s', async (_, fate, spec, ...rest) => {
   expect(await getWebFate([pod('web-0', 'a', spec), ...rest])).toBe(fate);
 });
@@ -150,6 +193,51 @@ it.each<FateCase>([
     spread({ labelSelector: nodeTerm('app', 'Exists'), matchLabelKeys: ['app'] }),
     pod('x', 'b'),
   ],
+  ['no selector', 'moves', spreadBy({ topologyKey: hostKey }), ...replicas('b')],
+  [
+    'a node without the label of another rule',
+    'moves',
+    spreadBy(appTerm('web', hostKey, honor), appTerm('web', 'zone', honor)),
+    inZone('b', 'y'),
+    node('c'),
+    ...replicas('b'),
+  ],
+  [
+    'a larger skew and a rival',
+    tight,
+    { ...spread({ maxSkew: 2 }), ...port() },
+    ...replicas('b'),
+    pod('x', null, port()),
+  ],
 ])('spread: %s → %s', async (_, fate, spec, ...rest) => {
   expect(await getWebFate([pod('web-0', 'a', spec), ...rest])).toBe(fate);
+});
+
+it.each<FateCase>([
+  ['no replica can fill it', skewed, {}, pod('x', 'a')],
+  ['a replica may fill it', tight, {}, pod('web-2', null)],
+  ['a replica may fill it, and there are just enough zones', tight, { minDomains: 2 }, pod('web-2', null)],
+  [
+    'a replica may fill one of its nodes',
+    tight,
+    {},
+    pod('web-2', null),
+    node('d', { labels: { zone: 'z' }, isReady: false }),
+  ],
+  ['one of its nodes is down', skewed, {}, node('d', { labels: { zone: 'z' }, isReady: false })],
+  ['the other replica cannot go there', skewed, {}, pod('web-2', null, only('b'))],
+])('spread, if the empty zone is closed to the pod: %s → %s', async (_, fate, rule, ...rest) => {
+  const cluster = [inZone('a', 'x'), inZone('b', 'y'), inZone('c', 'z'), pod('proxy', 'c', port()), ...replicas('b')];
+  const web = pod('web-0', 'a', { ...spread({ ...honor, ...rule }, 'zone'), ...port() });
+  expect(await getWebFate([web, ...cluster, ...rest])).toBe(fate);
+});
+
+it.each([
+  ['moves', { ownerReferences: [] }],
+  [tight, {}],
+])('spread counts an evicted replica only if it may come back to the zone: %s', async (fate, metadata) => {
+  const cluster = [inZone('a', 'x'), inZone('b', 'x'), node('c', { labels: { zone: 'y' }, isReady: false })];
+  expect(await getWebFate([pod('web-0', 'a', spread({}, 'zone')), pod('web-1', 'a', {}, metadata), ...cluster])).toBe(
+    fate,
+  );
 });

@@ -1,5 +1,12 @@
 import { expect, it } from 'vitest';
-import { controlledBy, hostKey, nodeObject as node, podObject as pod } from '../../helpers/scheduling.ts';
+import {
+  apartFrom,
+  appTerm,
+  controlledBy,
+  hostKey,
+  nodeObject as node,
+  podObject as pod,
+} from '../../helpers/scheduling.ts';
 import { cores, type FateCase, getWebFate, terminating } from './fate-lab.ts';
 
 const [full, tight] = ['stays: no room elsewhere', 'unknown: tight fit'];
@@ -10,6 +17,10 @@ const down = node('c', { isReady: false });
 const rivals = (...counts: number[]) => counts.map((count, index) => pod(`rival-${index}`, 'a', cores(count)));
 const stopping = (metadata: object) => pod('old', 'b', cores(3), { ...terminating, ...metadata });
 const ofDeployment = { labels: { 'pod-template-hash': '1' }, ...controlledBy('ReplicaSet', 'old-1') };
+const contest = (nodes: number, pending: number) => [
+  ...Array.from({ length: nodes - 1 }, (_, index) => node(`n${index}`)),
+  ...Array.from({ length: pending }, (_, index) => pod(`rival-${index}`, null, cores(3))),
+];
 const crowd = (count: number) => [
   node('b', { allocatable: { pods: String(count) } }),
   ...Array.from({ length: count }, (_, index) => pod(`small-${index}`, 'b')),
@@ -40,6 +51,11 @@ it.each<FateCase>([
   ['a stopping pod that is replaced already', 'moves', cores(3), stopping(ofDeployment)],
   ['a stopping pod that will be replaced', tight, cores(3), stopping(controlledBy('StatefulSet'))],
   ['a rival of a Deployment', tight, cores(3), pod('x', 'a', cores(3), ofDeployment)],
+  ['an exact fit once a pod has stopped', 'moves', cores(4), stopping(ofDeployment)],
+  ['a pending rival that is deleted', 'moves', cores(3), pod('x', null, cores(3), { ...terminating, ...ofDeployment })],
+  ['too large even without its node selector', full, { ...cores(5), ...only('a') }],
+  ['64 nodes for 64', 'moves', cores(3), ...contest(64, 63)],
+  ['64 nodes for 65', tight, cores(3), ...contest(64, 64)],
 ])('room: %s → %s', async (_, fate, spec, ...rest) => {
   expect(await getWebFate([pod('web-0', 'a', spec), ...rest])).toBe(fate);
 });
@@ -54,6 +70,14 @@ it.each<FateCase>([
   ['a victim becomes a rival', tight, cores(2), big, node('c'), pod('x', 'a', { ...urgent(2), ...only('b') })],
   ['200 victims', tight, urgent(1), ...crowd(200)],
   ['more victims', 'unknown: preemption', urgent(1), ...crowd(201)],
+  ['one useful victim among others', tight, urgent(2), big, pod('idle', 'b')],
+  [
+    'a victim may stay',
+    tight,
+    cores(2),
+    pod('big', 'b', cores(3), { ownerReferences: [] }),
+    pod('x', null, { priority: 10, ...apartFrom(appTerm('big')) }),
+  ],
 ])('preemption: %s → %s', async (_, fate, spec, ...rest) => {
   expect(await getWebFate([pod('web-0', 'a', spec), ...rest])).toBe(fate);
 });

@@ -78,6 +78,10 @@ describe('the choices after a failure', () => {
   });
 });
 
+const awaited = [{ key: 'a', extent: 0, message: '', remedy: null }];
+const storage = { awaited, overridden: [], wasNodeDown: false, isRepair: false };
+const differences = [{ key: 'a', node: null, verdict: 'worse', text: '', extent: 1 }] as const;
+
 it.each<[Partial<RunState>, Partial<RunNodeState>, string]>([
   [{ phase: 'paused' }, {}, 'skip, abort'],
   [{ phase: 'paused', isMovingBack: true }, {}, 'abort'],
@@ -91,6 +95,9 @@ it.each<[Partial<RunState>, Partial<RunNodeState>, string]>([
   [{ phase: 'between', finalProblems: ['etcd'] }, {}, 'stop waiting, abort'],
   [{ phase: 'working', podWatch: 'running' }, {}, 'stop waiting, abort, skip watch'],
   [{ phase: 'working', podWatch: 'done' }, {}, 'stop waiting, abort'],
+  [{ phase: 'between', isGatePassed: true, storage }, {}, 'override, abort'],
+  [{ phase: 'checking', awaitedLease: { identity: '', node: '', since: 0, until: 1 } }, {}, 'take over, abort'],
+  [{ phase: 'paused', comparison: { workloads: null, differences } }, {}, 'accept, accept all, skip, abort'],
 ])('a run with %j and a node with %j offers: %s', (run, node, choices) => {
   expect(listAvailableChoices(withNodeState({ ...drive().state(), ...run }, node)).join(', ')).toBe(choices);
 });

@@ -8,7 +8,7 @@ import {
 import { withNodeState } from '../../../source/domain/run/transitions.ts';
 import type { RunPlanNode, RunState, RunTask, StateBeforeStep } from '../../../source/domain/run/types.ts';
 import type { KubernetesUpgrade } from '../../../source/domain/upgrade-k8s/images.ts';
-import { before, drive, foundAt, newVersion, runNode, runPlan } from './run-lab.ts';
+import { before, drive, foundAt, newVersion, runNode, runPlan, working } from './run-lab.ts';
 
 const address = '10.0.0.3';
 const stateOf = (...nodes: readonly Partial<RunPlanNode>[]): RunState =>
@@ -36,6 +36,10 @@ describe('a checked node', () => {
 
   it('may be rolled back from the target version', () => {
     expect(check({ ...stateOf({}), action: 'rollback' }, { version: newVersion }).phase).toBe('confirming');
+  });
+
+  it('is watched until its trial ends, if that must not be kept', () => {
+    expect(check({ ...working().state(), action: 'keep' }, {}, ['quorum']).phase).toBe('working');
   });
 
   it('is not asked about despite a blocker, even if it has a command', () => {
@@ -112,6 +116,15 @@ describe('a confirmation', () => {
   it('needs a question and some text, even for a node without a name', () => {
     expect(confirm(stateOf({}), 'n0').effects).toEqual([]);
     expect(confirm(check(stateOf({ name: '' })), '').effects).toEqual([]);
+  });
+
+  it('of an upgrade outdates the status of the storage', () => {
+    const storage = { awaited: [], overridden: [], wasNodeDown: false, isRepair: false };
+    expect(confirm(check({ ...stateOf({}), storage }), 'n0').state).toMatchObject({
+      storage: { wasNodeDown: true },
+      accepted: [],
+      reasons: [],
+    });
   });
 
   it('counts the attempt, adds its warnings to the accepted ones, and uses up the override of a drain', () => {

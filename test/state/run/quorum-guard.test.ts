@@ -1,5 +1,4 @@
 import { expect, it, vi } from 'vitest';
-import { getNextQuorumRound, type QuorumRound } from '../../../source/domain/run/etcd.ts';
 import { abortableDelay } from '../../../source/state/pause.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { toTerminationFailure } from '../../../source/talosctl/runner.ts';
@@ -42,13 +41,3 @@ it.each([0, 3000, 6000, 12_000])(
     expect(JSON.stringify(state())).toContain('talosctl was stopped before the reboot');
   },
 );
-
-it.each<[QuorumRound, boolean, number, QuorumRound | null]>([
-  ['first', false, 30_000, 'first'],
-  ['first', true, 20_000, 'second'],
-  ['first', true, 20_001, null],
-  ['second', true, 0, null],
-  ['second', false, 0, 'first'],
-])('after a %s round that found a risk: %s in %i ms, the next is %s', (round, isAtRisk, tookMs, next) => {
-  expect(getNextQuorumRound(round, isAtRisk, tookMs)).toBe(next);
-});

@@ -1,0 +1,17 @@
+import { initRunState } from '../../../source/domain/run/state-machine.ts';
+import type { RunNodeState, RunPlan, RunState } from '../../../source/domain/run/types.ts';
+
+/** A run whose first nodes are in these states. It is the turn of the last of them. */
+export function runWith(
+  plan: RunPlan,
+  nodes: readonly Partial<RunNodeState>[] = [{}],
+  more: Partial<RunState> = {},
+): RunState {
+  const { state } = initRunState(plan);
+  return {
+    ...state,
+    at: nodes.length - 1,
+    nodes: state.nodes.map((own, index) => ({ ...own, ...nodes[index] })),
+    ...more,
+  };
+}
