@@ -1,0 +1,43 @@
+import { globSync } from 'node:fs';
+
+const group = (name: string, rules: readonly string[], tests: readonly string[]) => ({
+  name,
+  rules: globSync(rules.map((pattern) => `source/${pattern}.ts`)).filter((file) => !file.endsWith('/text.ts')),
+  tests: globSync(tests.map((pattern) => `test/${pattern}.test.ts`)),
+});
+
+/** The safety rules, and the quick tests that must kill their mutants. */
+export const mutationGroups = [
+  group(
+    'quorum',
+    ['domain/quorum', 'domain/preflight/{etcd,check-etcd}', 'domain/run/etcd'],
+    [
+      'domain/quorum',
+      'domain/preflight/etcd',
+      'domain/upgrade/checks/{quorum,etcd}',
+      'domain/power/make-power-plan',
+      'domain/run/{etcd,recheck-power}',
+    ],
+  ),
+  group(
+    'Lease',
+    ['domain/run/lease', 'state/change-gate', 'state/run/lease-keeper'],
+    ['domain/run/lease', 'state/gate-turn', 'state/run/lease-keeper'],
+  ),
+  group('guards', ['state/run/{guards,question-expiry}'], ['state/run/guards']),
+  group(
+    'last replicas',
+    ['domain/preflight/replicas', 'domain/storage/blockers', 'domain/run/storage-wait'],
+    ['domain/preflight/{replicas,storage}', 'domain/run/storage-*'],
+  ),
+  group(
+    'choice of repairs',
+    ['domain/run/{choices,installation,kinds/upgrade}'],
+    [
+      'domain/run/{choices,*-edges,installation,kinds/upgrade*,real-rollbacks,run-text,trial}',
+      'domain/run/{state-machine,apply-machine,power-machine,kubernetes-upgrade,final-check,move-back,steps}',
+    ],
+  ),
+  group('forecast', ['domain/forecast/*'], ['domain/forecast/*']),
+  group('comparison', ['domain/compare/*', 'domain/run/comparison'], ['domain/compare/*', 'domain/run/comparison']),
+];

@@ -1,0 +1,24 @@
+import { format } from 'node:util';
+
+export { expect, vi } from 'vitest';
+
+// Vitest's fake timers read their defaults here.
+Object.assign(globalThis, { __vitest_worker__: { config: { fakeTimers: {} } } });
+
+type Body = (...row: unknown[]) => unknown;
+
+/** The tests of the file that was imported last. */
+export const declaredTests: { readonly name: string; readonly run: Body }[] = [];
+export const cleanUps: Body[] = [];
+
+const withEach = (declare: (name: string, body: Body) => unknown) =>
+  Object.assign(declare, {
+    each: (rows: readonly unknown[]) => (name: string, body: Body) => {
+      for (const row of rows.every(Array.isArray) ? rows : rows.map((one) => [one]))
+        declare(format(name, ...row.slice(0, name.split('%').length - 1)), () => body(...row));
+    },
+  });
+
+export const describe = withEach((_, body) => body());
+export const it = withEach((name, run) => declaredTests.push({ name, run }));
+export const onTestFinished = (cleanUp: Body) => cleanUps.push(cleanUp);
