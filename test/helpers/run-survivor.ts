@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, vi } from 'vitest';
 import { getCurrentStep } from '../../source/domain/run/transitions.ts';
-import type { NodeCondition, RunState } from '../../source/domain/run/types.ts';
+import type { NodeCondition } from '../../source/domain/run/types.ts';
 import type { JsonSnapshot } from '../../source/state/json-snapshot.ts';
 import { isRunning } from './program.ts';
 import type { Terminal } from './pty.ts';
@@ -48,7 +48,7 @@ const addresses: Readonly<Record<string, string>> = {
 /** These commands wait until they were hit. hold-step.cjs does the same for the stages of a node's step. */
 const brief: Partial<Record<Stage, string>> = { snapshot: 'etcd snapshot', images: 'image pull' };
 
-type Due = 'blow' | 'confirm' | 'choose' | 'abort' | 'over';
+type Due = 'blow' | 'confirm' | 'choose' | 'over';
 
 /** Seconds: several of these runs share two cores, on which an answer may take long without a node that is away. */
 const poll = { machineStatus: 5, services: 15, kubernetes: 10, etcd: 10, probeTimeout: 60 };
@@ -129,7 +129,7 @@ async function openSurvivor(): Promise<Survivor> {
       case 'failed':
         return 'choose';
       default:
-        return isLongWait(state) ? 'abort' : null;
+        return null;
     }
   }
 
@@ -144,20 +144,7 @@ async function openSurvivor(): Promise<Survivor> {
       });
   }
 
-  /** Ends the run, and begins another one for what is left. */
-  async function beginAnew(): Promise<void> {
-    await user.choose('x', 'abort');
-    // Once it is written, nothing is left to be taken up.
-    await user.sees('read the full report');
-    await user.quit();
-    terminal = open();
-    user = drive(lab, terminal);
-    answered.clear();
-    await user.begin();
-  }
-
-  async function act(what: 'confirm' | 'choose' | 'abort'): Promise<void> {
-    if (what === 'abort') return beginAnew();
+  async function act(what: 'confirm' | 'choose'): Promise<void> {
     const state = stateOf(lab);
     const turn = state && getCurrentStep(state);
     if (!state || !turn) throw new Error('nobody is asked for');
@@ -184,10 +171,6 @@ async function openSurvivor(): Promise<Survivor> {
     },
   };
 }
-
-/** Whether the installer goes on without its talosctl is not known: it is waited for, for ten minutes. */
-const isLongWait = (state: RunState | null): boolean =>
-  state?.phase === 'working' && getCurrentStep(state)?.nodeState.condition === 'perhaps installed';
 
 const isLeft = (kills: readonly Victim[]): boolean => kills.includes('talos-tui') || kills.includes('terminal');
 

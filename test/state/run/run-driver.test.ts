@@ -303,6 +303,23 @@ describe('a run', () => {
     ]);
   });
 
+  it.each([
+    ['Signal received, aborting', 0, 'its result is unknown'],
+    [
+      'error performing upgrade: rpc error: code = PermissionDenied desc = not authorized',
+      1,
+      'exit code 1, nothing installed',
+    ],
+  ])('logs "%s" with exit code %i as: %s', async (line, code, outcome) => {
+    lab.world.play = (step) => {
+      step.output = `${line}\n`;
+      step.state = exited(code);
+    };
+    await confirmed();
+    await pass(second);
+    expect(lab.audit().at(-1)?.outcome).toBe(outcome);
+  });
+
   it("shows sanitized talosctl output and the node's observed progress", async () => {
     lab.world.play = (step) => {
       step.output = 'one\u001b[2J\rtwo\nhalf';
