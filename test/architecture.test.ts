@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize, sep } from 'node:path';
 import { describe, expect, it } from 'vitest';
 
@@ -156,15 +156,4 @@ it.each([
   });
   const shared = [...Map.groupBy(exported, ({ name }) => name)].filter(([, places]) => places.length > 1);
   expect(shared.map(([name, places]) => `${name}: ${places.map(({ file }) => file).join(', ')}`)).toEqual([]);
-});
-
-it('every rule and test on the safety page exists', () => {
-  const promises = readFileSync('docs/dev/safety.md', 'utf8').matchAll(/^\|[^|]+\| (`[^|]+)\| (`[^|]+)\|/gm);
-  const listPaths = (root: string, cell = '') => [...cell.matchAll(/`(.+?)`/g)].map(([, name]) => `${root}/${name}`);
-  const paths = [...promises].flatMap(([, rules, tests]) => [
-    ...listPaths('source', rules),
-    ...listPaths('test', tests),
-  ]);
-  expect(paths).not.toEqual([]);
-  expect(paths.filter((one) => !existsSync(one))).toEqual([]);
 });

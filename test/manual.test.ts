@@ -94,8 +94,13 @@ describe('the manual', () => {
 });
 
 describe('the pages for contributors', () => {
-  it('name tests that exist', () => {
-    const files = found(read('docs/dev/architecture.md') + read('docs/dev/runs.md'), /`(test\/[^`]+)`/g);
+  it('name rules and tests that exist', () => {
+    const promises = read('docs/dev/safety.md').matchAll(/^\|[^|]+\| (`[^|]+)\| (`[^|]+)\|/gm);
+    const listPaths = (root: string, cell = '') => found(cell, /`(.+?)`/g).map((name) => `${root}/${name}`);
+    const files = [
+      ...found(read('docs/dev/architecture.md') + read('docs/dev/runs.md'), /`(test\/[^`]+)`/g),
+      ...[...promises].flatMap(([, rules, tests]) => [...listPaths('source', rules), ...listPaths('test', tests)]),
+    ];
     expect(files.length).toBeGreaterThan(20);
     expect(files.filter((file) => !existsSync(file))).toEqual([]);
   });
