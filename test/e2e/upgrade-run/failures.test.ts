@@ -154,9 +154,11 @@ it.concurrent('a version that breaks the network stops the run at its first node
   await run.begin();
   await run.confirm('intel');
   await run.sees(/waiting: pod \S+kube-flannel/);
+  await run.sees('W stop waiting');
   run.key('W');
   await run.sees('intel has failed');
   await run.sees(/kube-flannel-\d+ is not ready: CrashLoopBackOff/);
+  await run.sees('B roll back');
   run.key('B');
   await run.confirm('intel');
   await run.sees('Rolled back to v1.13.1, as chosen.');
