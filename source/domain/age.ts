@@ -33,6 +33,13 @@ export function formatStaleAge(answeredAt: number | null, now: number): string |
   return staleAgeLabels.find(([minAgeMs]) => age >= minAgeMs)?.[1] ?? null;
 }
 
+/** Returns "10 s" … "50 s", "1 min" … "59 min", "5 h" or "2 d". */
+export function formatOutageAge(ms: number): string {
+  const seconds = Math.max(1, Math.ceil(ms / 10_000)) * 10;
+  if (seconds < 60) return `${seconds} s`;
+  return ms < hourMs ? `${Math.floor(seconds / 60)} min` : formatWholeUnit(ms);
+}
+
 /** Returns ms since the epoch, or null for a missing time and for Go's year 1, which means "never". */
 export function parseTimestamp(text: string | null | undefined): number | null {
   const at = Date.parse(text ?? '');

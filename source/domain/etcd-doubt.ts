@@ -19,6 +19,8 @@ interface EtcdReadTimes {
   readonly readAt: Readonly<Record<string, number>>;
   readonly pollMs: number;
   readonly now: number;
+  /** While the link is lost, every status is at least this old. */
+  readonly lostAge?: string | null;
 }
 
 /** A member reports its status even while etcd stalls, so a later status does not refute a timeout. */
@@ -31,7 +33,7 @@ function hasFailedSince(node: NodeRecord, readAt: number): boolean {
 export function findEtcdDoubt(
   { members }: EtcdSummary,
   nodes: Readonly<Record<string, NodeRecord>>,
-  { readAt, pollMs, now }: EtcdReadTimes,
+  { readAt, pollMs, now, lostAge = null }: EtcdReadTimes,
 ): EtcdDoubt | null {
   // A slow cluster may be polled only once a minute.
   const maxAgeMs = 2 * Math.max(pollMs, minuteMs);
@@ -39,7 +41,7 @@ export function findEtcdDoubt(
     const node = healthy && !learner ? nodes[address ?? ''] : undefined;
     if (!node) return [];
     const at = readAt[node.address] ?? now;
-    const age = now - at > maxAgeMs ? formatStaleAge(at, now) : null;
+    const age = lostAge ?? (now - at > maxAgeMs ? formatStaleAge(at, now) : null);
     return age !== null || hasFailedSince(node, at) ? [{ name, at, age }] : [];
   });
   const [oldest] = doubted.toSorted((a, b) => a.at - b.at);

@@ -21,6 +21,14 @@ export interface JumpHostConnection {
     | { readonly kind: 'lost'; readonly failure: Failure; readonly retryInSeconds: number | null };
 }
 
+/** What feed/link-watch.ts has observed. Screens read it through `selectLinkLoss`. */
+export interface LinkOutage {
+  /** The jump host's last failure, or null if the endpoints are silent. */
+  readonly jumpFailure: Failure | null;
+  /** In ms since the epoch. It advances in finer steps than `clock`. */
+  readonly checkedAt: number;
+}
+
 /** The current data about the cluster. Derived values are in selectors.ts. */
 export interface ClusterState {
   readonly context: string;
@@ -73,6 +81,8 @@ export interface ClusterState {
   readonly reloadFailure: Failure | null;
   /** This is null if no jump host is used. */
   readonly jump: JumpHostConnection | null;
+  /** This is set while nothing gets through. */
+  readonly linkOutage?: LinkOutage | undefined;
   /** The roles of the client certificate, such as `os:admin`, or null if they are unknown. */
   readonly roles: readonly string[] | null;
   /** The expiry of the client certificate in ms since the epoch, or null if it is unknown. */

@@ -24,6 +24,7 @@ import {
   selectNodeNameLookup,
   selectNodes,
   selectNodeVerdict,
+  withLinkLoss,
 } from './selectors.ts';
 
 /** Converts the live view's data into the input of the doctor's rules. The doctor adds its own readings later. */
@@ -203,5 +204,5 @@ export const selectClusterVerdict = memoize((state: ClusterState): HealthVerdict
     ...problems.map(getImpliedHealth),
     ...selectUnreadStorageReasons(state).map(() => 'unknown' as const),
   ];
-  return { health: getWorstHealth(healths), reasons: [...machines.reasons, ...others] };
+  return withLinkLoss(state, { health: getWorstHealth(healths), reasons: [...machines.reasons, ...others] });
 });

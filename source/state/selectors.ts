@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ActionPlan } from '../domain/actions/types.ts';
-import { formatStaleAge } from '../domain/age.ts';
+import { formatOutageAge, formatStaleAge } from '../domain/age.ts';
 import { isKubernetesApiDown } from '../domain/api-server.ts';
 import { type EtcdSummary, summarizeEtcd } from '../domain/etcd.ts';
 import { type EtcdDoubt, findEtcdDoubt } from '../domain/etcd-doubt.ts';
@@ -18,6 +18,7 @@ import type { RemovalRequest, ReplacementObservation } from '../domain/recovery/
 import type { StorageReading } from '../domain/storage/types.ts';
 import { compareVersions } from '../domain/versions.ts';
 import type { ClusterState } from './cluster.ts';
+import { describeLinkLoss, selectLinkLoss } from './link-loss.ts';
 
 /** Caches results by the identity of the input, which is safe because state is never mutated. */
 export function memoize<S extends object, T>(compute: (input: S) => T): (input: S) => T {
@@ -58,6 +59,12 @@ export function selectNodeNameLookup({ nodes }: ClusterState): (address: string)
 
 export const selectNodeVerdict: (node: NodeRecord) => HealthVerdict = memoize(assessNode);
 
+/** While the link is lost, what was healthy is unknown. Known problems stay. */
+export function withLinkLoss(state: ClusterState, verdict: HealthVerdict): HealthVerdict {
+  const loss = verdict.health === 'healthy' ? selectLinkLoss(state) : null;
+  return loss ? { health: 'unknown', reasons: [describeLinkLoss(loss)] } : verdict;
+}
+
 /** The result depends on two parts of the state, so it is memoised on both. */
 const memoizedEtcdSummary = memoize((nodes: ClusterState['nodes']) =>
   memoize((etcdMembers: ClusterState['etcdMembers']) => summarizeEtcd(selectNodes(nodes), etcdMembers)),
@@ -71,6 +78,7 @@ export const selectEtcdDoubt: (state: ClusterState) => EtcdDoubt | null = memoiz
   findEtcdDoubt(selectEtcd(state), state.nodes.byId, {
     readAt: state.etcdReadAt ?? {},
     pollMs: state.etcdPollMs ?? 0,
+    lostAge: selectLinkLoss(state)?.age ?? null,
     // The clock lags by up to a minute.
     now: Math.max(state.clock, ...Object.values(state.answeredAt)),
   }),
@@ -116,10 +124,10 @@ export const selectKubernetesVersions = memoize((nodes: ClusterState['nodes']) =
 
 /** Returns the age of each stale node's data as text, such as "5 min", by address. */
 export const selectStaleNodeAges: (state: ClusterState) => Readonly<Record<string, string>> = memoizeStable(
-  ({ answeredAt, clock }) =>
+  ({ answeredAt, clock, linkOutage }) =>
     Object.fromEntries(
       Object.entries(answeredAt).flatMap(([address, at]) => {
-        const late = formatStaleAge(at, clock);
+        const late = linkOutage ? formatOutageAge(linkOutage.checkedAt - at) : formatStaleAge(at, clock);
         return late === null ? [] : [[address, late]];
       }),
     ),

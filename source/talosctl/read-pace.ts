@@ -20,9 +20,9 @@ export interface ReadPace {
   maxCalls(): number;
   /** Whether a typical `get` takes long, be it for the machines or for the link. */
   isSlow(): boolean;
-  countCall(endpoint: string | null): void;
+  countCall(endpoint: string | null, isStream?: boolean): void;
   /** The calls of the last minute, oldest first. `at` is on the monotonic clock. */
-  listRecentCalls(): readonly { readonly at: number; readonly endpoint: string | null }[];
+  listRecentCalls(): readonly { readonly at: number; readonly endpoint: string | null; readonly isStream?: boolean }[];
 }
 
 /** A median over this many responses is not skewed by a few slow nodes. */
@@ -129,7 +129,8 @@ export function createReadPace(minTimeoutMs: number): ReadPace {
   return {
     isSlow,
     listRecentCalls,
-    countCall: (endpoint) => void listRecentCalls().push({ at: performance.now(), endpoint }),
+    countCall: (endpoint, isStream = false) =>
+      void listRecentCalls().push({ at: performance.now(), endpoint, isStream }),
     latencyMs,
     patienceMs,
     record(call, { exitCode, failure, durationMs }) {

@@ -218,7 +218,7 @@ export function createReadQueue(runner: TalosctlRunner, pace: ReadPace): Talosct
     async follow(call) {
       // Unlike other streams, `health` keeps the nodes busy for as long as it runs.
       if (call.command[0] !== 'health') {
-        pace.countCall(call.endpoint);
+        pace.countCall(call.endpoint, true);
         return runner.follow(call);
       }
       const execute = async () => ({ ...(await runner.follow(call)), stdout: '' });

@@ -11,6 +11,7 @@ import type { RunView } from '../../state/run/run-view.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
+import { reportLinkChanges } from '../shared/link-reporter.ts';
 import { openDialogue } from '../shared/open-dialogue.ts';
 import { printWarning } from '../shared/print.ts';
 
@@ -80,9 +81,11 @@ export function openPlainSession(setup: ClusterSetup, typed: UpgradeArgs | null,
   for (const warning of opened.warnings) printWarning(warning);
   const { run } = opened.upgrade;
   const dialogue = openDialogue(shutdown);
+  const stopReporting = reportLinkChanges(engine.store, (line) => void dialogue.print([line]));
   // A practice cluster and its run end with the program, so there is nothing to report on exit.
   let isConcluded = setup.faults !== null;
   shutdown.onCleanUp('screen', async () => {
+    stopReporting();
     dialogue.stop();
     const lines = isConcluded ? [] : exitNoticeLinesForRun(run.getState(), run.leftRunning());
     // The empty line is needed because Ctrl+C leaves "^C" on the current line.

@@ -10,7 +10,7 @@ import { type ClusterStore, updateStore } from '../store.ts';
 import type { FailoverChannel } from './channel.ts';
 import type { EndpointSelector } from './endpoints.ts';
 
-const findEndpointNode = ({ nodes }: ClusterState, endpoint: string): NodeRecord | undefined => {
+export const findEndpointNode = ({ nodes }: ClusterState, endpoint: string): NodeRecord | undefined => {
   const host = toCanonicalHost(endpoint);
   return nodes.byId[endpoint] ?? selectNodes(nodes).find(({ address }) => toCanonicalHost(address) === host);
 };

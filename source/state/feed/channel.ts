@@ -40,6 +40,8 @@ export type StreamRequest = Pick<StreamCall, 'command' | 'signal' | 'onBytes' | 
 
 export interface ChannelCallbacks {
   onAnswer(): void;
+  /** A stream has printed something. */
+  onOutput?(): void;
   /** Names an endpoint that takes this read off the current one. */
   share?(nodes: readonly string[]): string | undefined;
   readonly awaitTurn?: CallBudget['awaitTurn'];
@@ -128,7 +130,16 @@ export function createFailoverChannel(
       if (reading.endpointAnswered) recordOutcome(reading, endpoint);
       return reading;
     },
-    follow: (nodes, stream) => client.follow({ ...stream, nodes, endpoint: endpoints.for(nodes[0] ?? '') }),
+    follow: (nodes, stream) =>
+      client.follow({
+        ...stream,
+        nodes,
+        endpoint: endpoints.for(nodes[0] ?? ''),
+        onBytes(chunk) {
+          events.onOutput?.();
+          stream.onBytes(chunk);
+        },
+      }),
     request: (node, read) =>
       readShared([node], (endpoint) => read(node, { endpoint, timeoutMs: defaultCallTimeoutMs })),
     async readFromNodes(nodes, read, { timeoutMs = defaultCallTimeoutMs, ...options }) {

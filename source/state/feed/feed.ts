@@ -27,6 +27,7 @@ import type { EventReactions } from './event-reactions.ts';
 import { createEventReactions } from './event-reactions.ts';
 import { createEventFeed, type EventFeed } from './event-stream.ts';
 import { createFactReader } from './facts.ts';
+import { createLinkWatch, type LinkWatch } from './link-watch.ts';
 import { type ClusterListReader, createClusterListReader, createMembersWatch, watchEtcdList } from './lists.ts';
 import { createPollScheduler, createPollTasks, getBudgetScale, type PollIntervals, startCoarseClock } from './polls.ts';
 import { createNodeProber, pollTransitioningNodes } from './probes.ts';
@@ -92,6 +93,7 @@ interface FeedComponents {
   readonly events: EventFeed;
   readonly reactions: EventReactions;
   readonly budget: CallBudget;
+  readonly link: LinkWatch;
   readonly watchEndpoints: () => () => void;
   readonly probeNewNodes: () => void;
   readonly stop: () => void;
@@ -117,7 +119,9 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     awaitTurn: budget.awaitTurn,
     share: (nodes) =>
       chooseSharedEndpoint(store.getState(), endpoints.listWorking(), nodes, client.pace.listRecentCalls()),
+    onOutput: () => link.noteOutput(),
     onAnswer() {
+      link.noteResponse();
       budget.update();
       updateStore(store, (state) => withPatience(withWorkingEndpoint(state, endpoints.current()), client));
       // Any response means that the outage is over, so the nodes whose retries were paused are probed again.
@@ -126,6 +130,7 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     },
     onFailure: (failure, tried) => updateStore(store, (state) => withEndpointFailure(state, failure, tried)),
   });
+  const link: LinkWatch = createLinkWatch({ store, channel, pace: client.pace });
   const arrivals = createArrivalBatcher((addresses) => void readArrived(addresses));
   const common = { ...options, budget, channel, endpoints, pace, arrivals, overdueMs, timeoutMs: poll.probeTimeout };
   const prober = createNodeProber({
@@ -152,12 +157,8 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     onBoot: readAgain,
   });
   const lists = createClusterListReader(common);
-  const opening = createStartupReader({
-    client,
-    channel,
-    note: facts.note,
-    noteMembers: (value) => saveMemberList(options, value, askNew),
-  });
+  const noteMembers = (value: readonly DiscoveryMember[]): void => saveMemberList(options, value, askNew);
+  const opening = createStartupReader({ client, channel, note: facts.note, noteMembers });
   const endpointChecker = createEndpointChecker(common);
   const reactions: EventReactions = createEventReactions(store, facts, budget);
   const events = createEventFeed({
@@ -199,11 +200,12 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     events,
     reactions,
     budget,
+    link,
     watchEndpoints: endpointChecker.watch,
     probeNewNodes: afterLists,
     stop() {
       unwatchEtcdList();
-      for (const part of [arrivals, contacts, finder, events, reactions, transitions, budget]) part.stop();
+      for (const part of [arrivals, contacts, finder, events, reactions, transitions, budget, link]) part.stop();
     },
   };
 }
@@ -280,6 +282,7 @@ export function createClusterFeed(options: FeedOptions): ClusterFeed {
     keepUpdated() {
       schedule.start();
       events.start();
+      parts.link.start();
       stops.push(parts.watchEndpoints());
       // If the user named the nodes, no others are added, so the member list is not watched.
       if (!options.fixedNodes) membersWatch.start();
@@ -288,7 +291,10 @@ export function createClusterFeed(options: FeedOptions): ClusterFeed {
     setWatched: membersWatch.setWatched,
     refresh,
     awaitTurn: parts.budget.awaitTurn,
-    setRunActive: parts.budget.setRunActive,
+    setRunActive(isActive) {
+      parts.budget.setRunActive(isActive);
+      parts.link.setRunActive(isActive);
+    },
     readNow: createPreflightRefresher({ ...parts, store: options.store }),
     note: parts.facts.note,
     saveKubernetesNodes(result) {

@@ -8,6 +8,7 @@ import { isClientSideFailure } from '../../domain/health.ts';
 import { nodeName } from '../../domain/node.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { selectOtherHealthReasons, selectUnavailableData } from '../../state/findings.ts';
+import { describeLinkLoss, selectLinkLoss } from '../../state/link-loss.ts';
 import {
   selectEtcd,
   selectIncompleteListReason,
@@ -53,13 +54,20 @@ function otherProblemNotice(state: ClusterState, hiddenBy: HiddenNodeCause): str
   return `▲ ${first}${andMore(others.length, ', ')}`;
 }
 
-/** Without the jump host, no node can be reached. */
-function jumpHostNotice({ jump }: ClusterState): string | null {
-  if (jump?.state.kind !== 'lost') return null;
-  const { failure, retryInSeconds } = jump.state;
-  const next =
-    retryInSeconds === null ? `press ${keyLabel('refresh', 'r')} to retry` : `retrying in ${retryInSeconds} s`;
-  return `${errorGlyph} ${failure.message}: ${next}${failure.hint ? ` → ${failure.hint}` : ''}`;
+/** The key comes first, because a small screen cuts the rest off. */
+function linkLossNotice(state: ClusterState): string | null {
+  const loss = selectLinkLoss(state);
+  if (!loss) return null;
+  const link = state.jump?.state;
+  const start = `${errorGlyph} ${describeLinkLoss(loss)}`;
+  const isSilent = !link || link.kind === 'up';
+  const { message, hint } = (isSilent ? state.accessFailure : null) ?? loss.reason;
+  const remedy = hint ? ` → ${hint}` : '';
+  if (isSilent) return `${start} · ${message}${remedy}`;
+  if (link.kind !== 'lost') return `${start} · ${message}: reconnecting${remedy}`;
+  return link.retryInSeconds === null
+    ? `${start}: press ${keyLabel('refresh', 'r')} to log in · ${message}${remedy}`
+    : `${start} · ${message}: retrying in ${link.retryInSeconds} s${remedy}`;
 }
 
 function tipNotice(state: ClusterState): string | null {
@@ -83,7 +91,7 @@ export function pickClusterNotice(
   hiddenBy: HiddenNodeCause = 'order',
   isPlanned = false,
 ): string | null {
-  const lost = jumpHostNotice(state);
+  const lost = linkLossNotice(state);
   if (lost !== null) return lost;
   const { accessFailure } = state;
   if (outageText !== null && (accessFailure === null || !isClientSideFailure(accessFailure))) return `▲ ${outageText}`;

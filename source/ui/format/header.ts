@@ -8,6 +8,7 @@ import type { Quorum } from '../../domain/quorum.ts';
 import { listReleaseBadgeVariants, type ReleaseNotice, shouldShowNotice } from '../../domain/releases/notices.ts';
 import type { ClusterState, JumpHostConnection } from '../../state/cluster.ts';
 import { selectClusterVerdict, selectExcuse } from '../../state/findings.ts';
+import { selectLinkLoss } from '../../state/link-loss.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import {
   memoizeStable,
@@ -35,7 +36,7 @@ const partKindsByPriority = [
   'name',
   'practice',
   'production',
-  'jump host lost',
+  'link lost',
   'upgrade',
   'action',
   'marked',
@@ -144,6 +145,7 @@ function etcdCountParts(
 
 /** Says why the cluster's health is unknown although that of every node is known. */
 function describeUnknownPart(state: ClusterState): string | null {
+  if (selectLinkLoss(state)) return null;
   const etcd = selectEtcd(state);
   if (etcd.isPending) return 'waiting for etcd';
   if (state.isCheckingApi || state.isKubernetesSlow) return 'waiting for Kubernetes';
@@ -178,8 +180,7 @@ function healthParts(state: ClusterState, health: Health): HeaderPart[] {
 
 /** Shows e.g. "through kim@host, 23 ms". An unreachable jump host gets a part with a higher priority. */
 function jumpHostParts({ destination, state }: JumpHostConnection): HeaderPart[] {
-  if (state.kind === 'lost') return optionalPart('jump host lost', 'right', '✖ jump host lost');
-  if (state.kind === 'connecting') return optionalPart('jump host lost', 'right', '… jump host');
+  if (state.kind !== 'up') return optionalPart('link lost', 'right', '… jump host');
   const time = state.roundTripMs === null ? '' : `, ${state.roundTripMs} ms`;
   return optionalPart('jump host', 'left', `through ${destination}${time}`, `through ${destination}`);
 }
@@ -192,7 +193,8 @@ function limitedRolesText(roles: readonly string[] | null): string | null {
 function buildHeaderParts(state: ClusterState, isConnecting: boolean, health: Health): readonly HeaderPart[] {
   const count = state.nodes.ids.length;
   const name = getLastValue(state.clusterName) ?? state.context;
-  const late = selectClusterDataAge(state);
+  const loss = selectLinkLoss(state);
+  const late = loss?.age ?? selectClusterDataAge(state);
   const expiry = describeExpiry(state.certificateNotAfter, state.clock);
   const endpoint = state.endpoint && `via ${state.endpoint}${selectIsVirtualEndpoint(state) ? ' (virtual)' : ''}`;
   const { jump } = state;
@@ -205,7 +207,8 @@ function buildHeaderParts(state: ClusterState, isConnecting: boolean, health: He
     ...versionParts('talos', 'Talos', selectTalosVersions(state.nodes), notices),
     ...versionParts('kubernetes', 'Kubernetes', selectKubernetesVersions(state.nodes), notices),
     ...optionalPart('endpoint', 'left', endpoint),
-    ...(jump === null ? [] : jumpHostParts(jump)),
+    ...optionalPart('link lost', 'right', loss && `✖ ${loss.title}`),
+    ...(jump === null || loss ? [] : jumpHostParts(jump)),
     ...optionalPart('read-only', 'right', state.readOnly ? 'read-only' : null),
     ...optionalPart('role', 'right', limitedRolesText(state.roles)),
     ...optionalPart('certificate', 'right', expiry && `cert ${expiry}`),

@@ -167,12 +167,13 @@ function problemLines({ node, planned, columns }: CardInput, rows: number): read
   return [...cut.slice(0, rows - 1), toLine(andMore(cut.length - rows + 1, '  '), 'dim')];
 }
 
-function healthyServicesLine({ node, planned, columns }: CardInput): Line {
+function healthyServicesLine({ node, cells, planned, columns }: CardInput): Line {
   const label = span('services  ', 'dim');
   const services = getLastValue(node.facts.services);
   const up = (services ?? []).filter((service) => classifyServiceStatus(service) === 'up');
   // The problem line above this one already says why the node is not responding, and since when.
-  if (contactProblemText(node) !== null && (node.contact.state !== 'waiting' || services === null)) {
+  const isSilent = contactProblemText(node) !== null && (node.contact.state !== 'waiting' || services === null);
+  if (isSilent || (services !== null && cells.age !== '')) {
     return [label, span(services ? `last known: ${up.length} healthy` : 'unknown', 'dim')];
   }
   const notice = getServicesNotice(node);

@@ -2,6 +2,7 @@ import { useSyncExternalStore } from 'react';
 import { infoByAction } from '../../domain/run/kinds.ts';
 import type { RunAction } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
+import { selectLinkLoss } from '../../state/link-loss.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { memoizeStable, selectEtcd, selectNodes, selectNodeVerdict } from '../../state/selectors.ts';
 import type { RunSource } from '../core/screen.ts';
@@ -42,7 +43,7 @@ export function usePlannedOutage({ subscribe, getState }: RunSource): PlannedOut
 }
 
 export function isExplainedByOutage(state: ClusterState, planned: PlannedOutage | null): boolean {
-  if (planned === null) return false;
+  if (planned === null || selectLinkLoss(state)) return false;
   const { quorum, alarms, members, healthyVoters } = selectEtcd(state);
   const voters = members?.filter(({ learner }) => !learner).length ?? 0;
   const isEtcdFine = voters <= 1 || (quorum?.held === true && voters - (healthyVoters ?? 0) <= 1);

@@ -34,7 +34,7 @@ function healthCell({ node, cells, placed, planned }: NodeRowInput, width: numbe
   if (planned?.address === node.address) return cell(`${plannedOutageGlyph} ${planned.activity}`, 'accent');
   const { health } = selectNodeVerdict(node);
   if (health === 'healthy' && cells.age !== '' && !getCachedNodeInfo(node)) {
-    return cell(`${healthGlyphs.healthy} as of ${cells.age} ago`, 'warning');
+    return cell(`${healthGlyphs.unknown} as of ${cells.age} ago`, 'warning');
   }
   const isCordoned = getLastValue(node.facts.kubernetes)?.cordoned === true;
   if (health === 'healthy' && isCordoned && !placed.some(({ name }) => name === 'kubernetes')) {

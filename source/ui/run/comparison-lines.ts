@@ -6,6 +6,7 @@ import { nodeName } from '../../domain/node.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
+import { describeLinkLoss, selectLinkLoss } from '../../state/link-loss.ts';
 import { selectNodes, selectNodeVerdict } from '../../state/selectors.ts';
 import { type Line, statusGlyphs, toLine, wrapHanging } from '../text/lines.ts';
 
@@ -47,8 +48,10 @@ export function comparisonLines(state: RunState, now: number, columns: number, m
 }
 
 /** Returns e.g. "2 healthy; m1mac: kubelet failed", or an empty text if there is no other node. */
-export function describeOtherNodes({ nodes }: ClusterState, state: RunState): string {
-  const others = selectNodes(nodes).filter(({ address }) => address !== getCurrentStep(state)?.node.address);
+export function describeOtherNodes(cluster: ClusterState, state: RunState): string {
+  const others = selectNodes(cluster.nodes).filter(({ address }) => address !== getCurrentStep(state)?.node.address);
+  const loss = selectLinkLoss(cluster);
+  if (loss && others.length > 0) return `unknown (${describeLinkLoss(loss)})`;
   const healthy = others.filter((node) => selectNodeVerdict(node).health === 'healthy');
   const unwell = others
     .filter((node) => !healthy.includes(node))

@@ -24,7 +24,7 @@ import { useRunText } from '../run/use-run.ts';
 import type { Tone } from '../text/lines.ts';
 
 const warningPartKinds: readonly FittedHeaderPart['kind'][] = [
-  'jump host lost',
+  'link lost',
   'lateness',
   'certificate',
   'read-only',

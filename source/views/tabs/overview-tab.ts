@@ -15,7 +15,7 @@ import {
 import type { DeviceRate, NetworkLink } from '../../domain/tabs/network.ts';
 import { computeDeviceRates, isLinkUp, isVirtualLink, sortAddresses, sortLinks } from '../../domain/tabs/network.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { selectNodeVerdict } from '../../state/selectors.ts';
+import { selectNodeVerdict, withLinkLoss } from '../../state/selectors.ts';
 import {
   byteRateText,
   contactProblemText,
@@ -48,8 +48,8 @@ const toneByHealth = { healthy: 'good', degraded: 'warning', unhealthy: 'bad', u
 const glyphByHealth = { healthy: '●', degraded: '▲', unhealthy: '✖', unknown: '○' } as const;
 
 /** Shows the node's health with one reason per row, problems first. */
-function healthRows(node: NodeRecord): readonly SheetRow[] {
-  const { health, reasons } = selectNodeVerdict(node);
+function healthRows(node: NodeRecord, cluster: ClusterState): readonly SheetRow[] {
+  const { health, reasons } = withLinkLoss(cluster, selectNodeVerdict(node));
   const contact = contactProblemText(node);
   const cordoned = getLastValue(node.facts.kubernetes)?.cordoned === true;
   const words = contact === null ? reasons : [contact];
@@ -277,7 +277,7 @@ const stateSection = ({ node, cluster }: TabInput): SheetSection => ({
   key: 'state',
   title: 'State',
   columns: labelValueColumns,
-  rows: [...healthRows(node), ...factRows(node, cluster)],
+  rows: [...healthRows(node, cluster), ...factRows(node, cluster)],
 });
 
 export const overviewTab: TabDefinition = {
@@ -304,7 +304,7 @@ export const overviewTab: TabDefinition = {
     ['get', 'extensions'],
   ],
   sheet: (input) => ({
-    summary: `${input.node.address}, ${selectNodeVerdict(input.node).health}`,
+    summary: `${input.node.address}, ${withLinkLoss(input.cluster, selectNodeVerdict(input.node)).health}`,
     sections: [stateSection(input), loadSection(input), linksSection(input), hardwareSection(input)],
     notes: [],
   }),

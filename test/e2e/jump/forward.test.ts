@@ -98,7 +98,7 @@ describe.skipIf(whyNoJumpServer !== null)(`local talosctl in forward mode ${whyN
     const terminal = lab.open(['--jump', jump.destination]);
     await terminal.waitFor(/3 nodes .*through jump.*● healthy/);
     jump.stop();
-    await terminal.waitFor(/✖ jump host lost .*● healthy/);
+    await terminal.waitFor(/✖ jump host lost .*○ unknown/);
     await jump.start();
     await terminal.waitFor(/3 nodes .*through jump.*● healthy/);
     terminal.write('q');

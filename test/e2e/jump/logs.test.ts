@@ -39,7 +39,7 @@ describe.skipIf(whyNoJumpServer !== null)(`logs through a jump host ${whyNoJumpS
     expect(seen).toEqual(known.slice(from, from + seen.length));
   });
 
-  it('resume after the connection stalls without closing', async () => {
+  it('resume after the connection stalls without closing, which the screen says within 30 s', async () => {
     const jump = await openJumpServer();
     const lab = openLab({ scenario: { hasVaryingLoad: true } });
     jump.install(lab.sandbox);
@@ -47,9 +47,12 @@ describe.skipIf(whyNoJumpServer !== null)(`logs through a jump host ${whyNoJumpS
     const terminal = lab.view({ args, columns: 120, rows: 40 });
     const patience = { timeoutMs: 120_000 };
     await terminal.waitFor(/kubelet log · following/, patience);
+    await terminal.waitFor(/through jump.*● healthy/, patience);
     jump.freeze();
-    await terminal.waitFor(/jump host lost|… jump host/, patience);
-    await terminal.waitFor(/through jump/, patience);
+    await terminal.waitFor(/✖ jump host lost +data .* old +etcd \?\/3.*○ unknown[\s\S]*m1mac .*○ as of .* ago/, {
+      timeoutMs: 30_000,
+    });
+    await terminal.waitFor(/through jump.*● healthy/, patience);
     await terminal.waitFor(/kubelet log · following/, patience);
     terminal.write('q');
     expect((await terminal.waitForExit(patience)).exitCode).toBe(0);

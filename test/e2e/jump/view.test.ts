@@ -28,9 +28,9 @@ describe.skipIf(whyNoJumpServer !== null)(`the cluster view through a jump host 
     await terminal.waitFor(/3 nodes .*through jump.*● healthy/, patience);
     expect(jump.left()).toHaveLength(1);
     jump.stop();
-    await terminal.waitFor(/✖ jump host lost .*● healthy/, patience);
+    await terminal.waitFor(/✖ jump host lost .*○ unknown/, patience);
     await terminal.waitFor(/✖ .*jump host jump.*: retrying in \d+ s/, patience);
-    expect(terminal.text()).toMatch(/m1mac .*● healthy/);
+    expect(terminal.text()).toMatch(/m1mac .*○ as of .* ago/);
     lab.fault('service-failed:intel');
     await jump.start();
     await terminal.waitFor(/intel .* ▲ kubelet failed/, patience);

@@ -1,0 +1,29 @@
+import { formatOutageAge } from '../domain/age.ts';
+import type { Failure } from '../domain/failure.ts';
+import type { ClusterState } from './cluster.ts';
+
+/** Nothing gets through, so every value is old, and nothing is known to be healthy. */
+export interface LinkLoss {
+  readonly title: 'jump host lost' | 'link lost';
+  readonly reason: Pick<Failure, 'message' | 'hint'>;
+  /** The age of the newest value, e.g. "30 s". It is null if nothing was ever read. */
+  readonly age: string | null;
+}
+
+const silenceReason = { message: 'no endpoint responds', hint: 'check your network or VPN' };
+
+/** Every screen takes the state of the link from here. A loss lasts through all attempts to reconnect. */
+export function selectLinkLoss({ linkOutage, answeredAt }: ClusterState): LinkLoss | null {
+  if (!linkOutage) return null;
+  const { jumpFailure, checkedAt } = linkOutage;
+  const since = Math.max(0, ...Object.values(answeredAt));
+  return {
+    title: jumpFailure ? 'jump host lost' : 'link lost',
+    reason: jumpFailure ?? silenceReason,
+    age: since === 0 ? null : formatOutageAge(checkedAt - since),
+  };
+}
+
+/** Returns e.g. "link lost, data 30 s old". */
+export const describeLinkLoss = ({ title, age }: LinkLoss): string =>
+  age === null ? title : `${title}, data ${age} old`;

@@ -1,0 +1,124 @@
+import { once } from 'node:events';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { reportLinkChanges } from '../../../source/commands/shared/link-reporter.ts';
+import { createHomelabScenario } from '../../../source/simulator/practice.ts';
+import type { JumpHostConnection } from '../../../source/state/cluster.ts';
+import { selectLinkLoss } from '../../../source/state/link-loss.ts';
+import { abortableDelay } from '../../../source/state/pause.ts';
+import type { RunnerCall } from '../../../source/talosctl/runner.ts';
+import { pickClusterNotice } from '../../../source/ui/components/notice.tsx';
+import { headerTexts } from '../../../source/ui/format/header.ts';
+import { addresses, type FeedLab, type FeedLabOptions, standardPoll, startLab } from '../../helpers/feed-lab.ts';
+
+let lab: FeedLab;
+let getDelayMs: (call: RunnerCall) => number;
+let printed: string[];
+
+const pass = (seconds: number) => vi.advanceTimersByTimeAsync(seconds * 1000);
+const header = () => headerTexts(lab.state()).join(' | ');
+const notice = () => pickClusterNotice(lab.state(), [], null);
+const forever = Number.POSITIVE_INFINITY;
+
+async function watchFor(seconds: number, options: FeedLabOptions = {}): Promise<void> {
+  lab = startLab({
+    ...options,
+    poll: standardPoll,
+    follow: async ({ signal }) => {
+      await once(signal, 'abort');
+      return { stderr: '', exitCode: null, durationMs: 0, failure: null };
+    },
+    async intercept(call, answer) {
+      const durationMs = Math.min(getDelayMs(call), call.timeoutMs);
+      await abortableDelay(durationMs, call.signal);
+      if (durationMs < call.timeoutMs) return { ...(await answer()), durationMs };
+      const kind = call.signal?.aborted ? 'cancelled' : 'timeout';
+      return { stdout: '', stderr: '', exitCode: null, durationMs, failure: { kind, message: kind, hint: null } };
+    },
+  });
+  reportLinkChanges(lab.store, (line) => printed.push(line));
+  await pass(seconds);
+}
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  getDelayMs = () => 50;
+  printed = [];
+});
+
+afterEach(() => {
+  lab.feed.stop();
+  vi.useRealTimers();
+});
+
+describe('a direct link', () => {
+  it.each([3, 40, 61, 200])('that falls silent after %i s is lost within 30 s, until it returns', async (seconds) => {
+    await watchFor(seconds);
+    getDelayMs = () => forever;
+    await pass(30);
+    expect(header()).toMatch(/✖ link lost \| data \d0 s old \| etcd( \?\/3|: not responding).* \| [○✖]/);
+    await pass(120);
+    expect(notice()).toMatch(/^✖ link lost, data 2 min old/);
+    getDelayMs = () => 50;
+    await pass(90);
+    expect(header()).toMatch(/● healthy$/);
+    expect(printed).toEqual([expect.stringMatching(/^link lost, data/), 'the link is back']);
+  });
+
+  it.each<[string, number, typeof getDelayMs]>([
+    ['it becomes slow', 50, () => 6000],
+    ['slow machines become overloaded', 6000, () => 25_000],
+    ['one endpoint is left', 50, ({ endpoint }) => (endpoint === addresses[2] ? 50 : forever)],
+  ])('is not lost if %s', async (_, beforeMs, after) => {
+    getDelayMs = () => beforeMs;
+    await watchFor(100);
+    getDelayMs = after;
+    await pass(300);
+    expect(printed).toEqual([]);
+  });
+
+  it('is not lost while a run reboots the only node', async () => {
+    const only = addresses.slice(0, 1);
+    const scenario = { nodes: createHomelabScenario(Date.now()).nodes.slice(0, 1) };
+    await watchFor(10, { scenario, nodes: only, endpoints: only });
+    lab.feed.setRunActive(true);
+    getDelayMs = () => forever;
+    await pass(120);
+    expect(printed).toEqual([]);
+    lab.feed.setRunActive(false);
+    await pass(30);
+    expect(selectLinkLoss(lab.state())?.title).toBe('link lost');
+  });
+
+  it('is not probed while the cluster is idle', async () => {
+    await watchFor(3);
+    const commands: unknown[] = [];
+    getDelayMs = ({ command }) => {
+      commands.push(command[0]);
+      return 50;
+    };
+    await pass(55);
+    expect(commands).not.toContain('version');
+  });
+});
+
+describe('a jump host', () => {
+  const failure = { kind: 'jump-host', message: 'it is silent', hint: null } as const;
+  const setLink = (state: JumpHostConnection['state']) => lab.store.setState({ jump: { destination: 'h', state } });
+
+  it('stays lost through every attempt to reconnect', async () => {
+    await watchFor(3);
+    setLink({ kind: 'connecting' });
+    expect(notice()).toBeNull();
+    setLink({ kind: 'lost', failure, retryInSeconds: 2 });
+    const lost = header();
+    expect(lost).toMatch(/✖ jump host lost .*○ unknown$/);
+    setLink({ kind: 'connecting' });
+    expect(header()).toBe(lost);
+    expect(notice()).toBe('✖ jump host lost, data 10 s old · it is silent: reconnecting');
+    setLink({ kind: 'lost', failure, retryInSeconds: null });
+    expect(notice()).toBe('✖ jump host lost, data 10 s old: press r to log in · it is silent');
+    setLink({ kind: 'up', roundTripMs: 4000 });
+    expect(header()).toMatch(/● healthy$/);
+    expect(printed).toHaveLength(2);
+  });
+});
