@@ -196,6 +196,14 @@ function suggestPatchRemedy(message: string, unknownField: string | null): strin
 
 /** @param reason - talosctl's error message */
 export function refusedPatchError(patch: PatchFile, reason: string, unknownField: string | null): FolderFileError {
+  // talosctl takes a file without a document for a JSON patch.
+  if (patch.documents.length === 0 && patch.problem === undefined && reason.includes('JSON6902'))
+    return {
+      file: patch.file,
+      line: null,
+      reason: 'the file is empty, or has only comments',
+      next: 'Delete it, or write a patch into it.',
+    };
   const message = reason.replace(/^error parsing config JSON patch: /, '');
   const next = suggestPatchRemedy(message, unknownField);
   return {

@@ -98,6 +98,15 @@ describe('a patch that talosctl refuses', () => {
     expect(of('ryzen')).toContainEqual(expect.stringContaining('max_user_instances'));
   });
 
+  it.each(['', '# later\n', '---\n'])('is called empty if it holds %j', async (text) => {
+    const { top, put } = open();
+    put('patches/all.yaml', text);
+    const run = talosctl((line) => (line.includes('all.yaml') ? 'JSON6902 patches are not supported' : null));
+    expect((await openCompared(top, changed, { run }).compare()).folder).toMatchObject({
+      fileErrors: [{ file: 'patches/all.yaml', reason: expect.stringContaining('is empty') }],
+    });
+  });
+
   it('gets a hint to use a strategic merge patch if it is a JSON patch', async () => {
     const { top, put } = open();
     put('patches/all.yaml', '- op: add\n  path: /machine/sysctls/fs.inotify.max_user_instances\n  value: "8192"\n');

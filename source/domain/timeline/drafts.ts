@@ -51,6 +51,7 @@ function mergeDrafts(first: EntryDraft, drafts: readonly EntryDraft[]): EntryDra
   const end = drafts.reduce((latest, one) => Math.max(latest, one.endedAt ?? one.at), first.at);
   return {
     ...entry,
+    ...(!isPlannedChange(first) && { lastAt: Math.max(...drafts.map((one) => one.lastAt ?? one.at)) }),
     nodes,
     text,
     isOngoing,

@@ -59,6 +59,8 @@ export interface TimelineEntry {
   readonly details: readonly string[];
   /** Points to the relevant log of the first node. `isBeforeBoot` selects the last lines before the boot at `at`. */
   readonly log?: { readonly id: string; readonly at: number; readonly isBeforeBoot: boolean };
+  /** When the last event began, if the entry stands for a series of incidents. */
+  readonly lastAt?: number;
 }
 
 /** The timeline pane, page and command all show this data. */

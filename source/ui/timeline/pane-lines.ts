@@ -50,7 +50,9 @@ function formatEntryLines(entries: readonly TimelineEntry[], now: number, column
 function fitEntryLines(entries: readonly TimelineEntry[], now: number, columns: number, rows: number): Line[] {
   const rank = ({ kind, gravity, isOngoing }: TimelineEntry): number =>
     kind === 'unwatched' ? 3 : rankBySeverity[gravity] - (isOngoing ? 3 : 0);
-  const ranked = entries.toSorted((a, b) => rank(a) - rank(b) || b.at - a.at);
+  const ranked = entries
+    .map((one) => ({ ...one, at: one.lastAt ?? one.at }))
+    .sort((a, b) => rank(a) - rank(b) || b.at - a.at);
   const count = ranked.length > rows ? rows - 1 : ranked.length;
   if (count <= 0) return [];
   const shown = ranked.slice(0, count).sort((a, b) => b.at - a.at);

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { mergeDraftSeries } from '../../../source/domain/timeline/drafts.ts';
 import type { Timeline, TimelineEntry } from '../../../source/domain/timeline/types.ts';
 import { lineToText } from '../../../source/ui/text/lines.ts';
 import { timelinePaneLines } from '../../../source/ui/timeline/pane-lines.ts';
@@ -64,4 +65,14 @@ it('keeps the most severe events when short of room, and counts the rest', () =>
 it('does not report “no events” while loading, or without naming missing data', () => {
   expect(shown({ isReading: true })).toEqual(['asking the nodes …']);
   expect(shown({ missing: ['needs os:admin'] }).slice(1)).toEqual(['no events recorded', 'needs os:admin']);
+});
+
+it('dates and sorts a series by its latest event', () => {
+  const reboot = (hoursAgo: number) =>
+    ({ ...entry(hoursAgo, 'rebooted'), gravity: 'bad', series: { name: 'x', withinMs: 5 * hour } }) as const;
+  const others = [3, 2].map((hoursAgo) => entry(hoursAgo, 'stopped', { gravity: 'bad' }));
+  expect(shown({ entries: mergeDraftSeries([reboot(5), reboot(1), ...others]) }, 3).slice(1)).toEqual([
+    '07:00 ✖ intel  rebooted',
+    'and 2 more events',
+  ]);
 });

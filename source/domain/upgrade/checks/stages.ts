@@ -1,4 +1,5 @@
 import { formatTimeSince } from '../../age.ts';
+import { mapChangesToNodes } from '../../history.ts';
 import { parseImage, parseInstallerName } from '../../image-reference.ts';
 import { getLastValue } from '../../loaded.ts';
 import { isFullVersion } from '../../minor-versions.ts';
@@ -63,10 +64,19 @@ function checkTransitionalStage({ name, address }: NodePlan, stage: string | und
   return [makeFinding('blocked', reason, 'wait until it is done, or find out who is working on it', { address })];
 }
 
-function checkRecentReboot(record: NodeRecord, name: string, now: number): readonly Finding[] {
+/** Whether a command from this computer explains the boot. */
+const isOwnReboot = ({ survey, nodes }: PlanInput, address: string, bootAt: number): boolean =>
+  mapChangesToNodes(survey.past?.changes ?? [], nodes).some(({ node, restarts, waits, end, at, endedAt }) => {
+    const until = (endedAt ?? at) + (waits ? maxClockSkewMs : maxBootDurationMs);
+    return node === address && restarts && end === 'succeeded' && bootAt >= at - maxClockSkewMs && bootAt <= until;
+  });
+
+function checkRecentReboot(record: NodeRecord, name: string, input: PlanInput): readonly Finding[] {
+  const { now } = input;
   const { address } = record;
   const at = getBootTime(record);
   if (at === null || now - at >= maxBootDurationMs || at - now > maxClockSkewMs) return [];
+  if (isOwnReboot(input, address, at)) return [];
   const reason = `${name} rebooted ${formatTimeSince(at, now)} ago: somebody else may be upgrading`;
   return [makeFinding('warning', reason, 'make sure nobody else is upgrading', { address })];
 }
@@ -103,7 +113,7 @@ export const otherUpgradeCheck: UpgradeRule = (input, draft) => {
     if (!record || explainStuckBoot(record, input.now) !== null) return [];
     const stage = checkTransitionalStage(node, value.stage);
     // A node in a transitional stage is not also reported as recently rebooted, because both have the same cause.
-    return stage.length > 0 ? stage : checkRecentReboot(record, node.name, input.now);
+    return stage.length > 0 ? stage : checkRecentReboot(record, node.name, input);
   });
   return upgradeCheck(
     {

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
+import { pastChange, succeeded } from '../../../helpers/history.ts';
 import { denied, type FactOverrides, homelabNode, ok, readAt } from '../../../helpers/nodes.ts';
 import { checkOf, makeInput, readSurvey } from '../../../helpers/plans.ts';
 
@@ -49,6 +50,18 @@ describe('other-upgrade', () => {
     [-20, 'm1mac rebooted <1 min ago: somebody else may be upgrading'],
   ])('warns of a node that booted %i s ago', (ago, summary) => {
     expect(otherCheck(booted(ago))).toMatchObject({ status: 'warning', summary });
+  });
+
+  it.each([
+    ['192.168.1.103', 60, 'passed'],
+    ['192.168.1.103', 3600, 'warning'],
+    ['192.168.1.102', 60, 'warning'],
+  ])('after our own reboot of %s %i s ago, a fresh boot of 192.168.1.103 is: %s', (address, ago, status) => {
+    const input = makeInput({ nodes: [homelabNode('ryzen'), homelabNode('intel'), homelabNode('m1mac', booted(30))] });
+    const past = { changes: [pastChange(readAt - ago * 1000, address, 'reboot', succeeded)], boots: {} };
+    expect(checkOf(buildUpgradePlan({ ...input, survey: { ...input.survey, past } }), 'other-upgrade').status).toBe(
+      status,
+    );
   });
 
   it.each([300, 86_400, -7200])('ignores a node that booted %i s ago', (ago) => {
