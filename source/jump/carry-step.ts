@@ -1,3 +1,4 @@
+import { spawnUnattendedSsh } from './unattended.ts';
 /**
  * This separate program runs a step through the jump host. It stands in for talosctl under the supervisor (run-step),
  * with the same output and exit code. Like the supervisor, it outlives talos-tui and loads no code after startup.
@@ -110,13 +111,9 @@ function followRemoteOutput(
   const sshTarget = access.sshTarget();
   if (!sshTarget) return Promise.resolve(null);
   return new Promise((resolve) => {
-    const ssh = spawn(
-      'ssh',
-      [...buildSessionArgs(sshTarget), buildFollowStepCommand(step, offsets, access.isTakingTurns())],
-      {
-        stdio: ['ignore', 'pipe', 'pipe'],
-      },
-    );
+    const line = buildFollowStepCommand(step, offsets, access.isTakingTurns());
+    const ssh = spawnUnattendedSsh(sshTarget, [...buildSessionArgs(sshTarget), line], false);
+    ssh.stdin.end();
     let code: number | null = null;
     let sshOutput = '';
     ssh.stderr.setEncoding('utf8').on('data', (chunk: string) => {

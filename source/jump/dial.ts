@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process';
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -6,6 +5,7 @@ import { Duplex } from 'node:stream';
 import { isSessionRefused, toTunnelError } from './failures.ts';
 import { buildTunnelArgs, type SshTarget } from './jump-host.ts';
 import { readMasterLog } from './master-log.ts';
+import { spawnUnattendedSsh } from './unattended.ts';
 
 const maxStderrLength = 1024;
 
@@ -16,7 +16,7 @@ const maxStderrLength = 1024;
  */
 export function dialViaJumpHost(sshTarget: SshTarget, to: string, onFailure?: (sshOutput: string) => void): Duplex {
   const logStart = readMasterLog(sshTarget).length;
-  const ssh = spawn('ssh', buildTunnelArgs(sshTarget, to), { detached: true, stdio: ['pipe', 'pipe', 'pipe'] });
+  const ssh = spawnUnattendedSsh(sshTarget, buildTunnelArgs(sshTarget, to));
   let stderrTail = '';
   // `Duplex.from` is not used, because it drops received data when the other side closes first, as servers do.
   const stream = new Duplex({

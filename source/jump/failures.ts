@@ -16,6 +16,9 @@ export const sshFailureExitCode = 255;
 /** ssh prints this if the server refuses a session, e.g. with `MaxSessions 0` (OpenSSH, channels.c). */
 export const refusedSessionPattern = /open failed: [a-z ]+: open failed(?!\s+stdio forwarding failed)/;
 
+/** Printed in place of a prompt that nobody could answer (unattended.ts). */
+export const promptMarker = 'TALOS_TUI_LOGIN_NEEDED';
+
 /** Whether the server refused one more session on the shared connection (OpenSSH, mux.c). */
 export const isSessionRefused = (sshOutput: string): boolean => /Session open refused by peer/.test(sshOutput);
 
@@ -30,11 +33,17 @@ interface SshFailureRule {
   readonly pattern?: RegExp;
   /** The message follows the words "the jump host NAME". */
   readonly message: string;
-  /** @param wasUp - true if the jump host was connected earlier in this run */
-  readonly hint: (destination: string, wasUp: boolean) => string | null;
+  /** The rule applies only if the jump host was connected earlier. */
+  readonly isAfterLogin?: true;
+  readonly hint: (destination: string) => string | null;
   /** This is false if the user must act first, because repeated refused logins may lock the account. */
   readonly isRetryable: boolean;
 }
+
+const refusedLoginPattern = new RegExp(
+  `${/Permission denied(?: \(|,)|Too many authentication failures/.source}|${promptMarker}`,
+  'i',
+);
 
 /** The patterns match messages of OpenSSH 8 to 10 (ssh.c, sshconnect.c, sshconnect2.c), most specific first. */
 const sshFailureRules: readonly SshFailureRule[] = [
@@ -74,12 +83,18 @@ const sshFailureRules: readonly SshFailureRule[] = [
   },
   {
     cause: 'login-refused',
-    pattern: /Permission denied(?: \(|,)|Too many authentication failures/i,
+    pattern: refusedLoginPattern,
+    isAfterLogin: true,
+    message: 'needs a new login',
+    hint: () => null,
+    isRetryable: false,
+  },
+  {
+    cause: 'login-refused',
+    pattern: refusedLoginPattern,
     message: 'refuses the login',
-    hint: (destination, wasUp) =>
-      wasUp
-        ? 'you can type a password or passphrase only before the screen opens: restart talos-tui, or add your key to the agent (`ssh-add`)'
-        : `talos-tui opens its own connection, even if you have one open: run \`ssh -S none ${destination}\` for details; if your key has a passphrase, add it to the agent (\`ssh-add\`)`,
+    hint: (destination) =>
+      `talos-tui opens its own connection, even if you have one open: run \`ssh -S none ${destination}\` for details; if your key has a passphrase, add it to the agent (\`ssh-add\`)`,
     isRetryable: false,
   },
   {
@@ -136,6 +151,7 @@ export function classifySshFailure(
   const last = sanitizeLine(lines.findLast((line) => !line.includes('open failed')) ?? '');
   const quoted = last === '' ? '' : `: ${last}`;
   const rule = sshFailureRules.find((one) => {
+    if (one.isAfterLogin && !wasUp) return false;
     // A connection that has worked is always worth another try, whatever was printed while it lasted.
     if (cause === 'dropped') return one.isRetryable && one.pattern?.test(last);
     return cause === null ? one.pattern?.test(stderr) : one.cause === cause;
@@ -145,7 +161,7 @@ export function classifySshFailure(
     return {
       kind: 'jump-host',
       message: `the jump host ${name} ${message}${cause === 'no-commands' ? quoted : ''}`,
-      hint: hint(name, wasUp),
+      hint: hint(name),
       isRetryable,
     };
   }

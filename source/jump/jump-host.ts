@@ -15,8 +15,11 @@ export interface SshTarget {
   readonly controlPath: string;
   /** If true, ssh logs in by itself when the shared connection is gone or full. */
   readonly canLogIn?: boolean;
-  /** These options undo tunnel-only settings in the user's ssh configuration; see `findSshOverrides`. */
+  /** These options undo tunnel-only settings in the user's ssh configuration; see `inspectSshConfig`. */
   readonly overrides?: readonly string[];
+  /** See unattended.ts. */
+  readonly askpassPath?: string;
+  readonly mayHaveHops?: boolean;
 }
 
 /**
@@ -59,14 +62,17 @@ const tunnelSettingOverrides = [
 const sshConfigQueryTimeoutMs = 5000;
 
 /** OpenSSH before 8.7 rejects these options, so each is passed only if the user's configuration needs it. */
-export function findSshOverrides(host: SshTarget['host']): readonly string[] {
-  const { stdout } = spawnSync('ssh', ['-G', ...buildDestinationArgs(host)], {
+export function inspectSshConfig(host: SshTarget['host']): { overrides: readonly string[]; mayHaveHops: boolean } {
+  const { stdout, status } = spawnSync('ssh', ['-G', ...buildDestinationArgs(host)], {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'ignore'],
     timeout: sshConfigQueryTimeoutMs,
   });
   // If ssh is not installed, there is no output. The first connection attempt reports that problem.
-  return tunnelSettingOverrides.filter(([pattern]) => pattern.test(stdout ?? '')).map(([, option]) => option);
+  return {
+    overrides: tunnelSettingOverrides.filter(([pattern]) => pattern.test(stdout ?? '')).map(([, option]) => option),
+    mayHaveHops: status !== 0 || /^proxy(?:jump|command) /m.test(stdout),
+  };
 }
 
 /** `-N` and `-W` set the session type themselves, and ssh refuses a second one. */

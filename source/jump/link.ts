@@ -23,7 +23,7 @@ export interface SshLink extends Pick<StoreApi<LinkState>, 'getState' | 'subscri
   inSession(run: (sshTarget: SshTarget) => Promise<RemoteCommandResult>): Promise<RemoteCommandResult>;
   canRunCommands(): boolean;
   /**
-   * Connects for the first time, and resolves to `up` or `lost`.
+   * Connects for the first time or after a loss, and resolves to `up` or `lost`.
    * @param isInteractive - ssh may prompt on the terminal, which nothing else uses until this call resolves
    */
   open(isInteractive: boolean): Promise<LinkState>;
@@ -32,6 +32,8 @@ export interface SshLink extends Pick<StoreApi<LinkState>, 'getState' | 'subscri
   /** Pings the jump host now, and resolves once the state reflects the result. */
   check(signal: AbortSignal): Promise<void>;
   retry(): void;
+  /** From now on, calls also wait while the user must act, because the caller offers a new login. */
+  waitForLogins(): void;
   /** Writes this talosconfig to the folder on the jump host, now and after each reconnect. */
   sendTalosconfig(text: string): void;
   /** Cleans up on the jump host without interrupting other users of the connection. */
@@ -42,15 +44,23 @@ const retryDelaysSeconds = [1, 2, 4, 8, 15, 30] as const;
 const pingIntervalMs = 15_000;
 const pingTimeoutMs = 10_000;
 
-/** Returns the result for a caller that waits for the connection, or null while it must keep waiting. */
-function getWaitResult(state: LinkState): 'up' | Failure | null {
-  if (state.kind === 'up') return 'up';
-  return state.kind === 'lost' && state.retryInSeconds === null ? state.failure : null;
-}
-
-async function waitForUp(store: StoreApi<LinkState>, signal: AbortSignal): Promise<'up' | Failure | null> {
-  const state = await waitForState(store, (now) => getWaitResult(now) !== null, signal);
-  return signal.aborted ? null : getWaitResult(state);
+function createLinkWaits(store: StoreApi<LinkState>, closed: AbortSignal): Pick<SshLink, 'whenUp' | 'waitForLogins'> {
+  let waitsForUser = false;
+  /** Null while the caller must keep waiting. */
+  function getResult(state: LinkState): 'up' | Failure | null {
+    if (state.kind === 'up') return 'up';
+    return state.kind === 'lost' && state.retryInSeconds === null && !waitsForUser ? state.failure : null;
+  }
+  return {
+    async whenUp(signal) {
+      const until = AbortSignal.any([signal, closed]);
+      const state = await waitForState(store, (now) => getResult(now) !== null, until);
+      return until.aborted ? null : getResult(state);
+    },
+    waitForLogins() {
+      waitsForUser = true;
+    },
+  };
 }
 
 async function waitForStateChange(store: StoreApi<LinkState>, signal: AbortSignal): Promise<void> {
@@ -163,7 +173,7 @@ export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): Ssh
       connect(isInteractive);
       return waitForState(store, ({ kind }) => kind !== 'connecting', closing.signal);
     },
-    whenUp: (signal) => waitForUp(store, AbortSignal.any([signal, closing.signal])),
+    ...createLinkWaits(store, closing.signal),
     async check(signal) {
       if (getState().kind !== 'up') return;
       const stateChanged = waitForStateChange(store, AbortSignal.any([signal, closing.signal]));

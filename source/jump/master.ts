@@ -18,6 +18,7 @@ import {
   outputStartMarker,
 } from './scripts.ts';
 import { runRemoteCommand } from './session.ts';
+import { spawnUnattendedSsh } from './unattended.ts';
 
 /** This ssh process holds the shared connection, and runs the script that owns our remote folder (scripts.ts). */
 export interface SshMaster {
@@ -43,9 +44,10 @@ const keepAliveIntervalMs = 3000;
 const exitGraceMs = 500;
 const maxStderrLength = 8192;
 
-/** A killed ssh leaves its socket behind, and the next one would then not share its connection. */
-function removeOldFiles(sshTarget: SshTarget): void {
+function spawnMaster(sshTarget: SshTarget, isInteractive: boolean, args: readonly string[]) {
+  // A killed ssh leaves its socket behind, and the next one would then not share its connection.
   for (const file of [sshTarget.controlPath, getMasterLogPath(sshTarget)]) rmSync(file, { force: true });
+  return isInteractive ? spawn('ssh', args) : spawnUnattendedSsh(sshTarget, args);
 }
 
 /**
@@ -58,12 +60,10 @@ export function startSshMaster(
   isInteractive: boolean,
   { onAnswer, onEnd }: MasterEvents,
 ): SshMaster {
-  removeOldFiles(sshTarget);
-  const ssh = spawn('ssh', [...buildMasterArgs(sshTarget, isInteractive), buildFolderKeeperCommand(folder)], {
-    stdio: ['pipe', 'pipe', 'pipe'],
-    // A detached ssh has no terminal, so it cannot prompt and does not receive Ctrl+C.
-    detached: !isInteractive,
-  });
+  const ssh = spawnMaster(sshTarget, isInteractive, [
+    ...buildMasterArgs(sshTarget, isInteractive),
+    buildFolderKeeperCommand(folder),
+  ]);
   let sshOutput = '';
   let line = '';
   let isConnected = false;
@@ -101,7 +101,7 @@ export function startSshMaster(
       // When ssh itself fails, it exits with 255 or is killed by a signal.
       const isRefused = !hasStarted && code !== null && code !== 255;
       if (isRefused) onEnd(line || last || sshOutput.trim(), 'no-commands');
-      else if (!hasStarted) onEnd(sshOutput, null);
+      else if (!hasStarted) onEnd(readMasterLog(sshTarget) || sshOutput, null);
       else onEnd(getOutputAfterMarker(sshOutput), code === noSpaceExitCode ? 'no-space' : 'dropped');
     }),
   );
@@ -134,11 +134,9 @@ export const isCommandRefused = (sshOutput: string, cause: SshFailureCause | nul
  * login, and exits a minute after its last use, even if talos-tui is gone.
  */
 export function startForwardMaster(sshTarget: SshTarget, isInteractive: boolean, events: MasterEvents): SshMaster {
-  removeOldFiles(sshTarget);
-  const ssh = spawn('ssh', buildForwardOnlyArgs(sshTarget, isInteractive), {
-    stdio: ['ignore', 'ignore', 'pipe'],
-    detached: !isInteractive,
-  });
+  const ssh = spawnMaster(sshTarget, isInteractive, buildForwardOnlyArgs(sshTarget, isInteractive));
+  ssh.stdin.destroy();
+  ssh.stdout.destroy();
   let sshOutput = '';
   let isOver = false;
   let watcher: FSWatcher | null = null;

@@ -1,9 +1,10 @@
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promises, type Readable, type Writable } from 'node:stream';
 import { decodeText } from '../text/decode.ts';
 import { buildSessionArgs, type SshTarget } from './jump-host.ts';
 import { createMarkerFilter, getOutputAfterMarker, outputStartMarker } from './scripts.ts';
+import { spawnUnattendedSsh } from './unattended.ts';
 
 export interface RemoteCommandResult {
   /** This is 255 if ssh itself failed, and null if it was killed or its output could not be written. */
@@ -32,9 +33,9 @@ function pipeAfterMarker(output: Readable, into: Writable): Promise<string | nul
   );
 }
 
-/** Starts a command line (scripts.ts) on the jump host. ssh is detached so that Ctrl+C does not reach it. */
+/** Starts a command line (scripts.ts) on the jump host. */
 export const spawnRemoteCommand = (sshTarget: SshTarget, commandLine: string): ChildProcessWithoutNullStreams =>
-  spawn('ssh', [...buildSessionArgs(sshTarget), commandLine], { detached: true });
+  spawnUnattendedSsh(sshTarget, [...buildSessionArgs(sshTarget), commandLine]);
 
 /** Runs a short command on the jump host. The promise never rejects. */
 export function runRemoteCommand(

@@ -29,6 +29,9 @@ export interface LinkOutage {
   readonly checkedAt: number;
 }
 
+export const isLoginNeeded = (state: JumpHostConnection['state'] | undefined): boolean =>
+  state?.kind === 'lost' && state.retryInSeconds === null;
+
 /** The current data about the cluster. Derived values are in selectors.ts. */
 export interface ClusterState {
   readonly context: string;

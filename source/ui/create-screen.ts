@@ -112,6 +112,7 @@ export interface ScreenOptions {
   /** Runs a callback once after a delay, and returns a function that cancels it. */
   readonly later: Screen['later'];
   readonly refresh: () => void;
+  readonly logIn?: () => void;
   readonly quit: () => void;
   readonly suspend: () => void;
   readonly repaint: () => void;
@@ -251,6 +252,10 @@ function createNoticeReader(
   };
 }
 
+function pickTerminalActions({ refresh, logIn = () => {}, quit, suspend, repaint, nextTheme }: ScreenOptions) {
+  return { refresh, logIn, quit, suspend, repaint, nextTheme };
+}
+
 export function createScreen(options: ScreenOptions): Screen {
   const { cluster, log, archive, faults, upgrade, size, readContainers, exporter, now, later } = options;
   const { keys = {}, start = {}, deploy = null } = options;
@@ -331,11 +336,7 @@ export function createScreen(options: ScreenOptions): Screen {
     layout,
     dialogOverflow: () => Math.max(0, countDialogLines(screen, size().columns) - getDialogTextHeight(layout().page)),
     syncLogs,
-    refresh: options.refresh,
-    quit: options.quit,
-    suspend: options.suspend,
-    repaint: options.repaint,
-    nextTheme: options.nextTheme,
+    ...pickTerminalActions(options),
   };
   autoHideNotes(screen);
   startBlockerRechecks(screen);

@@ -72,6 +72,8 @@ export interface StartScreenOptions {
   readonly remembered: Readonly<Record<string, unknown>>;
   readonly colours: boolean;
   readonly mouse: boolean;
+  /** Runs while the terminal is handed over. */
+  readonly onLogIn?: () => Promise<unknown>;
   readonly onRefresh: () => void;
   readonly onQuit: () => void;
   /** This is called for an uncaught error while rendering. Ink has already closed the screen by then. */
@@ -221,6 +223,7 @@ export function startScreen(options: StartScreenOptions): ScreenHandle {
       return () => clearTimeout(timer);
     },
     refresh: onRefresh,
+    logIn: () => void suspension?.handOver(async () => void (await options.onLogIn?.())),
     quit: onQuit,
     suspend: () => void suspension?.suspend(),
     repaint: () => {

@@ -17,6 +17,8 @@ export interface JumpServer {
   /** Whether anybody is connected. */
   isUsed(): boolean;
   countFailedLogins(): number;
+  /** Also counts empty ones, which the server logs as "none" the first time. */
+  countWrongPasswords(): number;
   /** Ends all connections, as a network does that has gone; new ones are refused until `start`. */
   stop(): void;
   /** Ends all connections; new ones are taken. */
@@ -112,7 +114,17 @@ export async function openJumpServer(ownSettings: readonly string[] = []): Promi
     ForkAfterAuthentication: 'yes',
   };
   const options = Object.entries(client).map(([name, value]) => `  ${name} ${value}`);
-  writeFileSync(at('ssh_config'), `Host jump\n${options.join('\n')}\n`);
+  // These lead to the same server through itself.
+  const hops = [
+    'Host one-hop\n  ProxyJump hop',
+    'Host two-hops\n  ProxyJump hop,hop2',
+    `Host by-command\n  ProxyCommand /usr/bin/ssh -F ${at('ssh_config')} -W %h:%p hop 2>/dev/null`,
+    'Host hop hop2\n  StdinNull no\n  ForkAfterAuthentication no',
+  ];
+  writeFileSync(
+    at('ssh_config'),
+    `${[...hops, 'Host jump hop hop2 one-hop two-hops by-command', ...options].join('\n')}\n`,
+  );
 
   let child: ReturnType<typeof spawn> | null = null;
   /** The processes of its connections, which lead no group of their own. */
@@ -168,6 +180,7 @@ export async function openJumpServer(ownSettings: readonly string[] = []): Promi
     },
     isUsed: () => connections().length > 0,
     countFailedLogins: () => readFileSync(at('log'), 'utf8').match(/authenticating user.*preauth/g)?.length ?? 0,
+    countWrongPasswords: () => readFileSync(at('log'), 'utf8').match(/Failed (password|none)/g)?.length ?? 0,
     cut: () => kill(connections()),
     freeze: () => kill(connections(), 'SIGSTOP'),
     stop() {

@@ -54,7 +54,7 @@ describe('classifySshFailure', () => {
 
   it('suggests restarting talos-tui when a password login that worked before is denied', () => {
     const refused = 'kim@h: Permission denied (publickey,password).';
-    expect(classifySshFailure('kim@h', refused, true).hint).toContain('restart talos-tui');
+    expect(classifySshFailure('kim@h', refused, true).message).toContain('needs a new login');
     expect(classifySshFailure('kim@h', refused).hint).toContain('run `ssh -S none kim@h` for details');
   });
 

@@ -58,6 +58,8 @@ export interface FollowLogsOptions {
   readonly nodeNames: (address: string) => string;
   /** Prints a message to standard error. */
   readonly note: (text: string) => void;
+  /** Lets ssh prompt on the terminal, if there is one. */
+  readonly logIn?: (() => Promise<void>) | null;
   readonly signal: AbortSignal;
 }
 
@@ -153,6 +155,7 @@ export async function printFollowedLogs(options: FollowLogsOptions): Promise<voi
     });
     for (const ring of readyRings(followed, performance.now())) merger.admit(ring);
     if (!(await printer.print())) return;
+    await options.logIn?.();
     reportJumpHost();
   }
 }

@@ -6,6 +6,7 @@ import type { LogRing } from '../../domain/logs/ring.ts';
 import type { LogSource } from '../../domain/logs/source.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { startEngine } from '../../program/engine.ts';
+import { offerLogins } from '../../program/jump/log-in.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { openTerminalOutput } from '../../terminal/output.ts';
 import { watchHangup } from '../../terminal/restore.ts';
@@ -117,7 +118,8 @@ async function printLogsContinuously(job: LogPrintContext, setup: ClusterSetup, 
   const merger = createLogMerger({ test, since, until: null, tail: lines < 0 ? null : lines, isFiltered });
   const dropReason = 'the output is read too slowly, or a log is too large';
   const printer = createLogPrinter({ merger, format, output, nodeNames, note: printWarning, dropReason });
-  await printFollowedLogs({ engine, sources, merger, printer, nodeNames, note: printWarning, signal });
+  const logIn = offerLogins(setup.transport.link);
+  await printFollowedLogs({ logIn, engine, sources, merger, printer, nodeNames, note: printWarning, signal });
 }
 
 async function resolveNodesAndSources(

@@ -4,6 +4,7 @@ import { getHostEnv } from '../../config/paths.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import type { Engine } from '../../program/engine.ts';
 import { prefetchStartupCalls, type StartupPrefetch } from '../../program/first-calls.ts';
+import { offerLogins } from '../../program/jump/log-in.ts';
 import type { FirstPage, ProgramOptions } from '../../program/program-options.ts';
 import { type RememberedCluster, readRememberedCluster, saveRememberedCluster } from '../../program/remembered-file.ts';
 import { type RememberedNodes, toSavedNodeNames } from '../../program/remembered-nodes.ts';
@@ -164,6 +165,7 @@ async function showCluster(
     openUpgradeServices,
     openPageSources,
     createExporter,
+    startForegroundJob,
     startForegroundProgram,
     startReleaseRefresh,
     syncReleasesToStore,
@@ -176,6 +178,8 @@ async function showCluster(
     engine.beforeStop(async () => stop());
   stopPlaceholder();
   const sources = openPageSources(engine, setup, opened, onContext);
+  const { link } = setup.transport;
+  const logIn = offerLogins(link);
   const screen = startScreen({
     ...viewTerminal,
     cluster: engine.store,
@@ -187,7 +191,7 @@ async function showCluster(
       const takeAway = createExporter({
         places: getHostEnv(),
         temporaryFolder: tmpdir(),
-        start: startForegroundProgram,
+        start: link ? startForegroundJob : startForegroundProgram,
         write: (sequence) => process.stdout.write(sequence),
         handOver: (callback) => shutdown.withInterruptsIgnored(() => handOver(callback)),
       });
@@ -203,8 +207,9 @@ async function showCluster(
     keys: setup.settings.keys,
     remembered: getInitialViewState(remembered, viewContext.program, cluster),
     mouse: setup.settings.mouse,
+    onLogIn: async () => logIn && shutdown.withInterruptsIgnored(logIn),
     onRefresh() {
-      setup.transport.link?.retry();
+      link?.retry();
       engine.feed.refresh();
     },
     onQuit() {

@@ -5,6 +5,7 @@ import { isSessionRefused, sessionLimitFailure } from '../../jump/failures.ts';
 import type { SshLink } from '../../jump/link.ts';
 import { AppError } from '../../text/errors.ts';
 import type { Transport } from '../transport.ts';
+import { hasControllingTerminal } from './log-in.ts';
 
 /** Lends the terminal to ssh while it connects, as it may ask for a password, a passphrase or host trust. */
 export type TerminalHandover = <T>(work: () => Promise<T>) => Promise<T>;
@@ -15,7 +16,10 @@ export type TerminalHandover = <T>(work: () => Promise<T>) => Promise<T>;
 async function connectToJumpHost(jumpHost: JumpHostSettings, handOver: TerminalHandover): Promise<SshLink> {
   const { prepareSshLink } = await import('./jump-transport.ts');
   const link = prepareSshLink(jumpHost);
-  const state = await handOver(() => link.open(true));
+  // The user's own askpass program needs no terminal, but ssh uses it only with a display, or if told to.
+  const { SSH_ASKPASS, SSH_ASKPASS_REQUIRE = '', DISPLAY } = process.env;
+  const hasAskpass = SSH_ASKPASS && (SSH_ASKPASS_REQUIRE === 'force' || (DISPLAY && SSH_ASKPASS_REQUIRE !== 'never'));
+  const state = await handOver(() => link.open(Boolean(hasAskpass) || hasControllingTerminal()));
   if (state.kind !== 'lost' || state.retryInSeconds !== null) return link;
   await link.close();
   const { message, hint } = state.failure;

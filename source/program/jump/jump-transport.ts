@@ -3,12 +3,13 @@ import { rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { getHostEnv, getStateFolder } from '../../config/paths.ts';
 import type { JumpHostSettings, Settings } from '../../config/settings.ts';
 import { dialViaJumpHost } from '../../jump/dial.ts';
 import { openForwarder, withForwarder } from '../../jump/forwarder.ts';
 import {
-  findSshOverrides,
   getControlSocketPath,
+  inspectSshConfig,
   type JumpStepRequest,
   makeControlFolder,
   type SshTarget,
@@ -38,7 +39,9 @@ export function prepareSshLink({ destination, port, mode, mayForward }: JumpHost
   const host = { destination, port };
   const folder = makeControlFolder(findSocketFolder(), host);
   removeFolderOnExit(folder);
-  const sshTarget = { host, controlPath: getControlSocketPath(folder), overrides: findSshOverrides(host) };
+  // Steps still need it after the socket's folder is gone.
+  const askpassPath = path.join(getStateFolder(getHostEnv()), 'refuse-prompt');
+  const sshTarget = { host, askpassPath, controlPath: getControlSocketPath(folder), ...inspectSshConfig(host) };
   const link = createSshLink(sshTarget, mode === 'remote' && !mayForward);
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   // Ctrl+C at the password prompt ends the program before there is anything to close.

@@ -251,6 +251,8 @@ export interface Screen {
   /** Requests the logs that the screen needs now, e.g. after the terminal was resized. */
   syncLogs(): void;
   refresh(): void;
+  /** Hands the terminal to ssh's prompt. */
+  logIn(): void;
   quit(): void;
   suspend(): void;
   /** Redraws every cell of the terminal, including those that are believed to be unchanged. */

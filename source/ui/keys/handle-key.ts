@@ -1,7 +1,8 @@
 import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
+import { isLoginNeeded } from '../../state/cluster.ts';
 import { runActionByKey } from '../actions/actions-page.ts';
 import type { FieldState } from '../core/page-states.ts';
-import type { Screen } from '../core/screen.ts';
+import type { KeyBinding, Screen } from '../core/screen.ts';
 import { getFocus, type KeyboardFocus } from '../core/view-state.ts';
 import { isTextKey, type KeyName } from '../input/keys.ts';
 import {
@@ -131,6 +132,21 @@ const alwaysActiveKeys: readonly KeyName[] = ['ctrl+c', 'ctrl+z'];
 const isHandledByField = ({ isQuestion }: ActiveField, key: KeyName): boolean =>
   !alwaysActiveKeys.includes(key) && (!isQuestion || isFieldKey(key));
 
+/** A question opens its field by itself, and cannot be answered without the link. */
+const isTyping = (isEditing: boolean, field: ActiveField | null): boolean =>
+  isEditing && !(field?.isQuestion && field.state.text === '');
+
+/** While the jump host needs a login, the key for refreshing starts that on every page. */
+const isLoginKey = (key: KeyName, { cluster, bindings }: Screen): boolean =>
+  isLoginNeeded(cluster().jump?.state) && findBinding(key, 'table', bindings)?.name === 'refresh';
+
+function runBinding(key: KeyName, binding: KeyBinding, screen: Screen): void {
+  const reason = binding.unavailable?.(screen) ?? null;
+  if (reason === null) binding.run(screen);
+  // People press Escape just to be safe, so it needs no message.
+  else if (key !== 'escape') screen.showNote(`${formatKey(key)}: ${reason}`);
+}
+
 function handleUnboundKey(key: KeyName, focus: KeyboardFocus, screen: Screen): void {
   if (focus === 'sources') handleQueryKey(screen, key);
   else if (focus === 'actions' && runActionByKey(screen, key)) return;
@@ -156,22 +172,17 @@ export function handleKey(key: KeyName, screen: Screen, isAlone = true): void {
   const focus = getFocus(screen.view.getState());
   const binding = findBinding(key, focus, screen.bindings);
   const isEditing = (field !== null || focus === 'sources') && isFieldKey(key);
+  if (isLoginKey(key, screen) && !isTyping(isEditing, field)) {
+    screen.logIn();
+    return;
+  }
   if (isAlone && escapeThenKeyPattern.test(key) && !binding && !isEditing) {
     for (const one of ['escape', key.replace('alt+', '')]) handleKey(one, screen, false);
     return;
   }
-  if (field && isHandledByField(field, key)) {
-    field.press(key, isAlone);
-    return;
-  }
-  if (!binding) {
-    handleUnboundKey(key, focus, screen);
-    return;
-  }
-  const reason = binding.unavailable?.(screen) ?? null;
-  if (reason === null) binding.run(screen);
-  // People press Escape just to be safe, so it needs no message.
-  else if (key !== 'escape') screen.showNote(`${formatKey(key)}: ${reason}`);
+  if (field && isHandledByField(field, key)) field.press(key, isAlone);
+  else if (binding) runBinding(key, binding, screen);
+  else handleUnboundKey(key, focus, screen);
 }
 
 /** Pasted text never acts as keys: it goes into an open text field or is ignored. */

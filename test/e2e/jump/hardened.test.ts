@@ -105,6 +105,7 @@ describe.skipIf(whyNoJumpServer !== null)(`a hardened jump host ${whyNoJumpServe
     const sandbox = openSandbox();
     const jump = await openJumpServer([...sshd, `SetEnv HOME=${sandbox.environment.HOME}`]);
     jump.install(sandbox);
+    vi.stubEnv('XDG_STATE_HOME', sandbox.temporary);
     vi.stubEnv('PATH', `${sandbox.environment.PATH}:${process.env.PATH}`);
     const talosctl = sandbox.put('bin/talosctl', talosctlScript, 0o755);
     const link = prepareSshLink(jumpHost);

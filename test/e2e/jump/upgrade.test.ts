@@ -81,7 +81,7 @@ describe.skipIf(whyNoJumpServer !== null)(`an upgrade through a jump host ${whyN
     await left.confirm('intel');
     await vi.waitFor(() => expect(lab.mutating()).toHaveLength(1), { timeout: 60_000 });
     jump.cut();
-    await left.sees('restart talos-tui');
+    await left.sees('needs a new login');
     await left.quit();
     const run = await open();
     await run.sees(/✔ intel .*verified: version, boot id/);
