@@ -76,16 +76,17 @@ function createJumpHostAccess(sshTarget: SshTarget, isCrowded = false) {
 
 type JumpHostAccess = ReturnType<typeof createJumpHostAccess>;
 
-/** Retries until the step has definitely started; a retry never starts it twice. Returns false if it cannot start. */
+/** Retries until the step has started or is stopped; a retry never starts it twice. Returns false if it cannot start. */
 async function startRemoteStep(
   access: JumpHostAccess,
   { step, program, arguments: args, talosconfig, hasInput }: RemoteStep,
+  stopped: AbortSignal,
 ): Promise<boolean> {
   const input = [
     encodeFileLines(talosconfig === null ? '' : readTalosconfigText(talosconfig)),
     encodeFileLines(hasInput ? readFileSync(inputFileDescriptor, 'utf8') : ''),
   ].join('');
-  for (;;) {
+  while (!stopped.aborted) {
     const sshTarget = access.sshTarget();
     if (sshTarget) {
       const { exitCode, stderr } = await runRemoteCommand(sshTarget, buildStartStepCommand(step, program, args), {
@@ -100,6 +101,8 @@ async function startRemoteStep(
     }
     await access.waitBeforeRetry();
   }
+  // An interrupted attempt may have started it.
+  return true;
 }
 
 /** Streams the step's output from the last position until the step ends or the connection is lost. */
@@ -152,9 +155,15 @@ async function runStepRemotely(carried: RemoteStep): Promise<number> {
     await access.waitBeforeRetry();
     return run(line);
   };
-  // When the user stops the step, the signal is passed on to talosctl, and this program waits until it exits.
-  process.on('SIGTERM', () => void run(buildStopStepCommand(step)));
-  if (!(await startRemoteStep(access, carried))) return 1;
+  // When the user stops the step, that is passed on as soon as the link allows. This program waits for the exit.
+  const stopping = new AbortController();
+  const started = startRemoteStep(access, carried, stopping.signal);
+  process.on('SIGTERM', async () => {
+    stopping.abort();
+    await started;
+    while (!(await run(buildStopStepCommand(step)))) await access.waitBeforeRetry();
+  });
+  if (!(await started)) return 1;
   const offsets = { out: 0, err: 0 };
   for (;;) {
     const code = await followRemoteOutput(access, step, offsets);

@@ -111,7 +111,10 @@ export const buildFollowStepCommand = (
     isBrief ? 'brief' : '',
   ]);
 
+/** A stop may arrive before the PID is written, or so late that another process has it. */
 const stopStepScript = `
+[ -s "$1/pid" ] || sleep 1
+[ -e "$1/exit" ] && exit 0
 p=$(cat "$1/pid")
 kill -TERM "$p" 2>/dev/null || kill -TERM "\${p#-}" || exit 1
 for i in 1 2 3 4 5; do

@@ -17,6 +17,9 @@ import { followStepOutput, getStepFolder, type StepFollower } from './followed-s
 import type { RunDependencies } from './run-tools.ts';
 import type { FollowedStep } from './run-view.ts';
 
+/** jump/carry-step.ts keeps trying. */
+const pendingStopText = 'talosctl may still be running: the stop is sent again until the jump host gets it';
+
 interface StepAuditLog {
   /** @throws AppError if the entry cannot be logged, in which case the step must not run */
   readonly before: (target: StepTarget, outcome: string) => void;
@@ -263,6 +266,7 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
       try {
         auditLog.before(target, 'to be ended, as chosen');
         const state = await steps.endStep(getFolder(target));
+        if (state.kind === 'running' && tools.stepCommandOf(target.step.command).isElsewhere) return pendingStopText;
         const isLeft = state.kind === 'running' || state.kind === 'waiting';
         return isLeft ? 'talosctl could not be stopped: its process cannot be reached from here' : null;
       } catch (error) {

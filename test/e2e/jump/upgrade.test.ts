@@ -42,6 +42,23 @@ describe.skipIf(whyNoJumpServer !== null)(`an upgrade through a jump host ${whyN
     await vi.waitFor(() => expect(jump.left()).toEqual([]), { timeout: 60_000 });
   });
 
+  it('delivers a stop that was chosen while the connection was down', async () => {
+    const jump = await openJumpServer();
+    const lab = await openRunPractice({ pace: 0.2 });
+    jump.install(lab.sandbox);
+    const run = drive(lab, lab.open(['upgrade', '--to', 'v1.13.3', '--nodes', 'intel', '--jump', jump.destination]));
+    await run.begin();
+    lab.talosctl.hold('upgrade');
+    await run.confirm('intel');
+    await vi.waitFor(() => expect(lab.mutating()).toHaveLength(1), { timeout: 60_000 });
+    jump.stop();
+    await run.sees('jump host lost');
+    await run.choose('E', 'end');
+    await run.sees('the stop is sent again');
+    await jump.start();
+    await vi.waitFor(() => expect(lab.mutating()).toEqual([]), { timeout: 60_000 });
+  });
+
   it('continues after talos-tui is killed, and is resumed at the next start', async () => {
     const jump = await openJumpServer();
     const lab = await openRunPractice({ pace: 0.2 });

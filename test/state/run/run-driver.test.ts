@@ -461,14 +461,18 @@ describe('a step', () => {
     expect(stateOf(runner).step?.end).toEqual({ kind: 'code', code: 143 });
   });
 
-  it('says when talosctl could not be ended', async () => {
+  it.each([
+    [false, 'could not be stopped'],
+    [true, 'the stop is sent again'],
+  ])('says when talosctl could not be ended (on a jump host: %s)', async (isElsewhere, text) => {
+    lab.world.isElsewhere = isElsewhere;
     lab.world.play = () => undefined;
     const runner = await confirmed();
     await pass(second);
     lab.world.canEnd = false;
     runner.choose('end talosctl');
     await pass(second);
-    expect(runOf(runner).activity?.text).toContain('could not be stopped');
+    expect(runOf(runner).activity?.text).toContain(text);
   });
 });
 
