@@ -233,7 +233,8 @@ export function startEngine(options: EngineOptions): Engine {
   const audit = withAuditIds(openAuditLog(stateFolder), talosconfig.clusterKey, () => store.getState());
   const note = (call: AuditedCall) => audit.note({ cluster: context ?? '', ...call });
   const initial = clusterStateFromSettings(settings, options.remembered);
-  const store = createClusterStore({ ...initial, muted: readAllMuted(options, initial) });
+  const isForwarded = transport.identity.jump?.mode === 'forward';
+  const store = createClusterStore({ ...initial, isForwarded, muted: readAllMuted(options, initial) });
   const notAfter = () => store.getState().certificateNotAfter;
   const opened = openTalosClient(transport, settings, notAfter, note);
   const { client, stop } = opened;

@@ -84,6 +84,8 @@ export interface ClusterState {
   readonly reloadFailure: Failure | null;
   /** This is null if no jump host is used. */
   readonly jump: JumpHostConnection | null;
+  /** If true, talosctl runs here and connects through the jump host. */
+  readonly isForwarded?: boolean;
   /** This is set while nothing gets through. */
   readonly linkOutage?: LinkOutage | undefined;
   /** The roles of the client certificate, such as `os:admin`, or null if they are unknown. */

@@ -36,7 +36,13 @@ import {
   isBootingDefaultEntry,
   isBootingStoredConfig,
 } from './node-checks.ts';
-import { checkAddOnConflicts, checkDrainDuration, checkStorageOutages, checkWipedReplicas } from './outages.ts';
+import {
+  checkAddOnConflicts,
+  checkDrainDuration,
+  checkDrainRoute,
+  checkStorageOutages,
+  checkWipedReplicas,
+} from './outages.ts';
 import type { PowerCheck, PowerCheckId, PowerNodePlan, PowerRequest, PowerTask } from './types.ts';
 
 const checkTitles: Readonly<Record<PowerCheckId, string>> = {
@@ -188,6 +194,7 @@ export function listPowerChecks(
       ...(isTalosctlPending ? [] : down.flatMap((one) => checkPodImpact(input, downTask, one))),
       ...all((one) => checkKubeletDrain(input, task, one)),
       ...checkDrainDuration(input, task, going),
+      ...checkDrainRoute(input, task, going),
       ...checkAddOnConflicts(input, task, going),
       ...checkUnreadyNodes(input, going),
     ],

@@ -159,6 +159,20 @@ export function listClusterEndpoints({ survey }: PlanInput, nodes: readonly Node
   return [...new Set(endpoints.map(toCanonicalHost))];
 }
 
+const loopbackHostPattern = /^(localhost|::1|127(\.\d+){3})$/;
+
+/**
+ * talosctl drains through the cluster endpoint, and Go never uses a proxy for a loopback address
+ * (golang.org/x/net/http/httpproxy).
+ * @param drained - the nodes that talosctl drains
+ */
+export function checkForwardedDrain(input: PlanInput, drained: readonly NodeLabel[]): readonly Finding[] {
+  const host = listClusterEndpoints(input, drained).find((one) => loopbackHostPattern.test(one));
+  if (!input.isForwarded || host === undefined) return [];
+  const reason = `the Kubernetes API is at ${host}, so talosctl's drain connects to this computer, not to the jump host`;
+  return [makeFinding('warning', reason, 'use --jump-mode remote, or forward its port with ssh -L')];
+}
+
 /**
  * Warns if one of the nodes that go down is this cluster endpoint.
  *

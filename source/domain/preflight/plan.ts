@@ -59,6 +59,8 @@ export interface PlanInput {
   /** These are the configured endpoints. `endpoint` is the one in use, or null until one has responded. */
   readonly endpoints: readonly string[];
   readonly endpoint: string | null;
+  /** If true, talosctl runs here and connects through a jump host. */
+  readonly isForwarded?: boolean | undefined;
   /** Each entry holds all addresses of one machine in discovery. The list is empty until discovery is read. */
   readonly memberAddresses: readonly (readonly string[])[];
   readonly roles: readonly string[] | null;

@@ -44,6 +44,7 @@ export function buildPlanInput(
     etcd: selectEtcd(cluster),
     endpoints: cluster.endpoints,
     endpoint: cluster.endpoint,
+    isForwarded: cluster.isForwarded,
     memberAddresses: getLastList(cluster.members).map(({ addresses }) => addresses),
     roles: cluster.roles,
     certificateNotAfter: cluster.certificateNotAfter,

@@ -7,6 +7,7 @@ import {
   describePendingRead,
   groupReadResults,
 } from '../../preflight/answers.ts';
+import { checkForwardedDrain } from '../../preflight/check-endpoints.ts';
 import { checkSlowPods, listRefusedEvictions } from '../../preflight/evictions.ts';
 import { type CheckDraft, makeFinding } from '../../preflight/finding.ts';
 import {
@@ -197,6 +198,10 @@ function assessDrains(input: PlanInput, draft: PlanDraft): Omit<CheckDraft<'drai
       pods === 0 ? 'no pods to evict' : `nothing blocks it: ${pluralize(pods, 'pod')} to evict, one node at a time`,
     findings: [
       ...targets.flatMap((node) => checkNodeDrain(node, input, report)),
+      ...checkForwardedDrain(
+        input,
+        targets.filter((node) => getDrainMode(node) === 'talosctl'),
+      ),
       ...checkSlowPods(report, drained, input.choices.drainTimeout),
       ...warnUnreadVirtualMachines(report),
     ],

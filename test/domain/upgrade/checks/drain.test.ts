@@ -24,6 +24,18 @@ it('reports how many pods will be evicted', () => {
   });
 });
 
+it.each([
+  ['127.0.0.1', true, 'warning'],
+  ['[::1]', true, 'warning'],
+  ['127.0.0.1', false, 'passed'],
+  ['192.168.1.100', true, 'passed'],
+])('rates a drain through %s (forward mode: %s) as %s', (host, isForwarded, status) => {
+  const clusterEndpoint = `https://${host}:6443`;
+  const configuration = ok({ installImage: null, extraKernelArguments: [], clusterEndpoint, virtualAddresses: [] });
+  const input = { ...makeInput(), isForwarded, survey: surveyWith({ configuration }, { kubernetes: ok(report) }) };
+  expect(drainCheck(input, makeDraft(input)).status).toBe(status);
+});
+
 it('warns for pods that no other node can take', () => {
   const nodes = report.nodes.map((node) => ({ ...node, cordoned: node.name !== 'intel' }));
   expect(said(check({ kubernetes: ok({ ...report, nodes }) })).join()).toContain(
