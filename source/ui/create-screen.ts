@@ -34,6 +34,7 @@ import { countDesiredTableRows, selectNodeAddresses, selectVisibleNodes } from '
 import { defaultBindings, findBinding } from './keys/keymap.ts';
 import { seekFirstMatch } from './logs/fields.ts';
 import { selectedLineDetailLines } from './logs/log-line.tsx';
+import { createEarlierLinesSync } from './logs/look-back.ts';
 import { filterLogChoices, listLogChoices } from './logs/picker.ts';
 import { createLogReader } from './logs/reader.ts';
 import { createLogSync } from './logs/sync-followed-logs.ts';
@@ -95,6 +96,7 @@ export interface ScreenOptions {
   readonly log: LogsSource;
   readonly archive: LogArchive;
   readonly showLogs: (sources: readonly LogSource[]) => void;
+  readonly loadEarlierLines: Screen['loadEarlierLines'];
   readonly readContainers: ContainerReader;
   readonly exporter: LineExporter;
   readonly faults: PracticeFaults | null;
@@ -124,6 +126,8 @@ function scheduleImmediate(callback: () => void): () => void {
   const immediate = setImmediate(callback);
   return () => clearImmediate(immediate);
 }
+
+const scanClock = { now: () => performance.now(), later: scheduleImmediate };
 
 /** Redraws the log and looks for the first match again, because the search has scanned more lines. */
 function handleSearchProgress(screen: Screen): void {
@@ -171,7 +175,7 @@ function openInitialPage(screen: Screen): void {
 }
 
 /** Updates the prompt guard, the marks and the followed logs after every change. */
-function subscribeToChanges(screen: Screen, { cluster, upgrade, sources, later }: ScreenOptions): PromptGuard {
+function subscribeToChanges(screen: Screen, { cluster, log, upgrade, sources, later }: ScreenOptions): PromptGuard {
   const { view, syncLogs } = screen;
   const guard = createPromptGuard({
     view,
@@ -187,6 +191,9 @@ function subscribeToChanges(screen: Screen, { cluster, upgrade, sources, later }
     sources.tabs.want(buildTabReadRequest(screen));
   };
   view.subscribe(follow);
+  const syncEarlierLines = createEarlierLinesSync(screen, () => handleSearchProgress(screen));
+  view.subscribe(syncEarlierLines);
+  log.subscribe(syncEarlierLines);
   upgrade.run.subscribe(follow);
   sources.actions.subscribe(follow);
   cluster.subscribe(() => {
@@ -311,12 +318,8 @@ export function createScreen(options: ScreenOptions): Screen {
     selectedId: () => selectedNode()?.address ?? null,
     shownServices,
     log: log.getState,
-    reader: createLogReader({
-      archive,
-      now: () => performance.now(),
-      later: scheduleImmediate,
-      onObserved: () => handleSearchProgress(screen),
-    }),
+    reader: createLogReader({ archive, nodeName, ...scanClock, onObserved: () => handleSearchProgress(screen) }),
+    loadEarlierLines: options.loadEarlierLines,
     logSize,
     choices: () => listMatchingLogChoices(cluster.getState(), selectedNode()?.address ?? null, view.getState()),
     readContainers,

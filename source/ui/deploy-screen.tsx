@@ -83,6 +83,7 @@ export async function runDeployScreen({
     log: createLogStore(),
     archive: createLogArchive(0),
     onShowLogs: noop,
+    loadEarlierLines: () => null,
     readContainers: async () => [],
     exporter: () => createStubSource<LineExporter>(),
     faults: null,

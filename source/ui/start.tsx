@@ -53,6 +53,7 @@ export interface StartScreenOptions {
   readonly log: LogsSource;
   readonly archive: LogArchive;
   readonly onShowLogs: (sources: readonly LogSource[]) => void;
+  readonly loadEarlierLines: Screen['loadEarlierLines'];
   readonly readContainers: ContainerReader;
   /** Creates the exporter, which uses `handOver` to lend the terminal to another program. */
   readonly exporter: (handOver: SuspendTerminal) => LineExporter;
@@ -207,6 +208,7 @@ export function startScreen(options: StartScreenOptions): ScreenHandle {
     log,
     archive: options.archive,
     showLogs: options.onShowLogs,
+    loadEarlierLines: options.loadEarlierLines,
     readContainers: options.readContainers,
     exporter: options.exporter(async (callback) => suspension?.handOver(callback)),
     faults: options.faults,

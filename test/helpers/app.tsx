@@ -52,6 +52,7 @@ export interface AppFrameOptions {
   readonly faults?: PracticeFaults;
   readonly readContainers?: ContainerReader;
   readonly exporter?: Partial<LineExporter>;
+  readonly loadEarlierLines?: Screen['loadEarlierLines'];
   readonly memoryBytes?: number;
   readonly upgrade?: UpgradeSource;
   readonly sources?: Partial<PageSources>;
@@ -143,6 +144,7 @@ export async function renderApp(state: ClusterState, options: AppFrameOptions = 
         sources: sources.map((source) => ({ source, status: 'starting', error: null })),
       });
     },
+    loadEarlierLines: options.loadEarlierLines ?? (() => null),
     readContainers: options.readContainers ?? (async () => []),
     exporter: { ...strictTakeAway(asked), ...options.exporter },
     faults,

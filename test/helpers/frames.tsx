@@ -22,7 +22,13 @@ export async function renderPart(
   const cluster = createStore<ClusterState>()(() => state);
   const view = createViewStore();
   const archive = createLogArchive(100_000);
-  const reader = createLogReader({ archive, now: () => 0, later: () => () => {}, onObserved: () => {} });
+  const reader = createLogReader({
+    nodeName: String,
+    archive,
+    now: () => 0,
+    later: () => () => {},
+    onObserved: () => {},
+  });
   const frame = await renderFrame(
     <StoresProvider cluster={cluster} view={view} log={createLogStore()} reader={reader}>
       {part}

@@ -186,6 +186,7 @@ async function showCluster(
     log: engine.log,
     archive: engine.archive,
     onShowLogs: engine.logTail.show,
+    loadEarlierLines: engine.logTail.loadEarlier,
     readContainers: engine.readContainers,
     exporter: (handOver) => {
       const takeAway = createExporter({

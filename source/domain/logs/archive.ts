@@ -1,4 +1,5 @@
 import type { StoredLineLevel } from './chunk.ts';
+import { parseArchiveEntry } from './line.ts';
 import { createLogRing, type LogMark, type LogRing, type MutableLogRing } from './ring.ts';
 import { getLogSourceKey, type LogSource } from './source.ts';
 
@@ -8,7 +9,7 @@ export interface LogArchive {
   readonly version: number;
   /** The number of lines ever appended to all rings, excluding marks. */
   readonly arrived: number;
-  /** The rings are in the order in which they were opened. */
+  /** The rings are in the order in which they were opened. Prepending lines makes this a new array. */
   readonly rings: readonly LogRing[];
   ring(source: LogSource): LogRing | null;
   /** Returns the existing ring or creates one. */
@@ -29,6 +30,8 @@ export interface LogArchive {
     level: StoredLineLevel,
     arrivedAt: number,
   ): void;
+  /** Adds sanitised lines before the ring's first, unless it has dropped any. They do not count as arrived. */
+  prepend(ring: LogRing, texts: readonly string[], now: number): void;
   /** The mark gets the sort time of the previous line. */
   mark(ring: LogRing, mark: LogMark): void;
   /** Replaces a mark that is still retained, e.g. if a gap turns out to be a reboot. */
@@ -38,6 +41,17 @@ export interface LogArchive {
 const maxChunkBytes = 256 * 1024;
 /** Chunks are dropped whole, so each must be a small share of the memory. Its line index can double its size. */
 const minChunkCount = 64;
+
+function buildRing(source: LogSource, chunkBytes: number, texts: readonly string[], now: number): LogRing {
+  const ring = createLogRing(source, chunkBytes);
+  const encoder = new TextEncoder();
+  for (const text of texts) {
+    const bytes = encoder.encode(text);
+    const { time, level } = parseArchiveEntry(source, text, now);
+    ring.append(bytes, 0, bytes.length, time, level, now);
+  }
+  return ring;
+}
 
 /** `memoryBytes` is the limit for all lines together. */
 export function createLogArchive(memoryBytes: number): LogArchive {
@@ -104,6 +118,12 @@ export function createLogArchive(memoryBytes: number): LogArchive {
       version++;
       arrived++;
       if (total > memoryBytes) enforceMemoryLimit();
+    },
+    prepend: (ring, texts, now) => {
+      if (texts.length === 0) return;
+      updateRing(ring, (own) => own.prepend(buildRing(ring.source, chunkBytes, texts, now)));
+      rings = [...rings];
+      enforceMemoryLimit();
     },
     mark: (ring, mark) => {
       updateRing(ring, (own) => own.appendMark(mark));

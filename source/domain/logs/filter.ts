@@ -1,11 +1,11 @@
 import type { LogChunk } from './chunk.ts';
 import type { LogLevel } from './level.ts';
+import { joinShownText, parseLogLine } from './line.ts';
 import { type LineMatcher, parseUserRegex, type SearchProblem } from './regex.ts';
+import { findRegexClues, findTextClues, type SearchClues, toJsonTolerantSource } from './search-clues.ts';
 
 /** A search for plain text, or for a /regular expression/ between slashes. */
-export interface SearchPattern extends LineMatcher {
-  /** For plain text, this global regex searches many lines in one run. Set `lastIndex` before each use. */
-  readonly literal: RegExp | null;
+export interface SearchPattern extends LineMatcher, SearchClues {
   /** The length of the search text, or 0 for a regular expression. */
   readonly length: number;
 }
@@ -24,25 +24,28 @@ export function parseSearch(text: string): SearchPattern | SearchProblem | null 
 export function compileRegexSearch(source: string): SearchPattern | SearchProblem {
   const read = parseUserRegex(source);
   if ('problem' in read) return read;
-  return { ...read, literal: null, length: 0 };
+  return { ...read, ...findRegexClues(source), length: 0 };
 }
 
 /** Searches for the literal text, even if it has slashes. Returns null for an empty text. */
 export function compileTextSearch(text: string): SearchPattern | null {
   if (text === '') return null;
-  const escaped = text.replace(/[\\^$.*+?()[\]{}|/]/gu, '\\$&');
   // Literal text cannot cause backtracking, so V8's own case-insensitive mode is safe here.
   const flags = /\p{Lu}/u.test(text) ? 'g' : 'gi';
-  const regex = new RegExp(escaped, flags);
+  const regex = new RegExp(toJsonTolerantSource(text), flags);
   return {
-    literal: new RegExp(regex),
+    ...findTextClues(text),
     length: text.length,
     test: (line) => line.search(regex) >= 0,
-    findAll: (line) => [...line.matchAll(regex)].map(({ index }) => ({ from: index, to: index + text.length })),
+    findAll: (line) =>
+      [...line.matchAll(regex)].map(({ index, 0: match }) => ({ from: index, to: index + match.length })),
   };
 }
 
-export const matchesSearch = (pattern: SearchPattern, line: string): boolean => pattern.test(line);
+/** Returns true if the raw line matches, or the text that is shown for it. */
+export function matchesSearch(pattern: SearchPattern, line: string): boolean {
+  return pattern.test(line) || (pattern.mayMatchShown(line) && pattern.test(joinShownText(parseLogLine(line, 0))));
+}
 
 /** Returns UTF-16 offsets. A range is never empty. */
 export function findMatchRanges(pattern: SearchPattern, line: string): ReturnType<LineMatcher['findAll']> {
@@ -63,6 +66,8 @@ export interface LogFilter {
 export interface CompiledLogFilter extends LogFilter {
   /** The most selective pattern, which is scanned for first. It is null if no pattern is required. */
   readonly scan: SearchPattern | null;
+  /** These replace the filter for the nodes that it names. */
+  readonly byAddress?: ReadonlyMap<string, CompiledLogFilter>;
 }
 
 /** The result accepts the lines that pass the filter and match the search, if there is one. */

@@ -151,7 +151,12 @@ export function toMessageParts(
   return { message: decodeFieldValue(text, message), rest: formatLogFields(text, others, head) };
 }
 
-/** Formats all fields except time and level as `key=value`. The `caller` field goes last, as it is rarely needed. */
+/** What failed and why must not be pushed off the screen, and the caller is rarely needed. */
+function getFieldRank({ key }: FieldRange): number {
+  return key === 'controller' || key === 'err' || key === 'error' ? -1 : Number(key === 'caller');
+}
+
+/** Formats all fields except time and level as `key=value`. */
 export function formatLogFields(text: string, fields: readonly FieldRange[], head: TimeAndLevel): string {
   const { time, level } = head;
   const timeField = fields.find(
@@ -161,8 +166,10 @@ export function formatLogFields(text: string, fields: readonly FieldRange[], hea
     ({ key, from, to }) => level !== noLevel && levelKeys.has(key) && parseLevelField(text, key, from, to) === level,
   );
   const others = fields.filter((field) => field !== timeField && field !== levelField);
-  const [rest, callers] = [false, true].map((isCaller) => others.filter(({ key }) => (key === 'caller') === isCaller));
-  return [...(rest ?? []), ...(callers ?? [])].map((field) => formatField(text, field)).join(' ');
+  return others
+    .sort((a, b) => getFieldRank(a) - getFieldRank(b))
+    .map((field) => formatField(text, field))
+    .join(' ');
 }
 
 function decodeFieldValue(text: string, { from, to }: FieldRange): string {

@@ -27,6 +27,11 @@ function createChunkHits(chunk: LogChunk): ChunkHits {
   return { chunk, base: chunk.first, from: end, to: end, members: new Uint32Array(0), size: 0, count: 0 };
 }
 
+function withPrependedChunks(all: ChunkHits[], chunks: readonly LogChunk[]): ChunkHits[] {
+  const count = all[0] ? chunks.indexOf(all[0].chunk) : 0;
+  return count > 0 ? [...chunks.slice(0, count).map(createChunkHits), ...all] : all;
+}
+
 function isFullyScanned({ chunk, from, to }: ChunkHits): boolean {
   return from <= chunk.first && to >= chunk.first + chunk.count;
 }
@@ -141,6 +146,7 @@ export function createRingHits(ring: LogRing, test: CompiledLogFilter, withMarks
   let looked = 0;
 
   function sync(): void {
+    all = withPrependedChunks(all, chunks);
     const gone = chunks.length === 0 ? all.length : all.findIndex(({ chunk }) => chunk === chunks[0]);
     const left = gone < 0 ? all.length : gone;
     if (left > 0) {

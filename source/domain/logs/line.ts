@@ -33,6 +33,9 @@ export function parseLogLine(text: string, near: number): LogLine {
   return { time: cri === null ? head.time : cri.time, level: head.level, message, rest };
 }
 
+export const joinShownText = ({ message, rest }: LogLine): string =>
+  message === '' || rest === '' ? message + rest : `${message}  ${rest}`;
+
 /** Returns the same time and level as `parseLogLine`, but is cheap enough for every arriving line. */
 export function parseTimeAndLevel(
   text: string,

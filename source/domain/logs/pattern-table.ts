@@ -85,7 +85,7 @@ export function countOverTime(pattern: LogPattern, from: number, to: number, col
 export function createPatternTable(
   rings: readonly LogRing[],
   test: CompiledLogFilter,
-  getRange: (ring: LogRing) => { from: number; to: number } = () => ({ from: 0, to: Infinity }),
+  getRange: (ring: LogRing) => { from: number; to: number } = () => ({ from: -Infinity, to: Infinity }),
 ): PatternTable {
   const patterns = new Map<string, LogPattern>();
   const startByRing = new Map<LogRing, number>();
@@ -113,7 +113,7 @@ export function createPatternTable(
     const start = first - chunk.first;
     const end = Math.min(findStepEnd(chunk, start), cursor.to - chunk.first);
     if (!startByRing.has(ring)) startByRing.set(ring, ring.time(first));
-    scanLines(test, chunk, start, end, (line) => {
+    scanLines(test.byAddress?.get(ring.source.address) ?? test, chunk, start, end, (line) => {
       const pattern = findPattern(chunk, line);
       lineCount++;
       if (pattern) addLine(pattern, ring, chunk.first + line, chunk.times[line] as number);

@@ -32,7 +32,7 @@ export type LogMark =
 /** The retained lines of one log, with the newest last. */
 export interface LogRing {
   readonly source: LogSource;
-  /** Lines are numbered from 0 for the lifetime of the ring. Those in [first, next) are retained. */
+  /** A line keeps its number: from 0 up, or negative if it was prepended. Those in [first, next) are retained. */
   readonly first: number;
   readonly next: number;
   /** The number of retained lines, excluding marks. */
@@ -65,6 +65,8 @@ export interface MutableLogRing extends LogRing {
     level: StoredLineLevel,
     arrivedAt: number,
   ): void;
+  /** Takes over the chunks of a ring without marks, as the lines before the first. */
+  prepend(earlier: LogRing): void;
   appendMark(mark: LogMark): void;
   /** Does nothing if the line is not retained or is not a mark. */
   replaceMark(line: number, mark: LogMark): void;
@@ -145,6 +147,7 @@ export function createLogRing(source: LogSource, chunkBytes: number): MutableLog
       appendLine(contents, chunkBytes, bytes, from, to, time, contents.lastLevel);
       contents.count++;
     },
+    prepend: (earlier) => prependLines(contents, earlier),
     appendMark: (mark) => {
       marks.set(contents.next, mark);
       appendLine(contents, chunkBytes, emptyBytes, 0, 0, contents.lastTime ?? mark.to, markLevelCode);
@@ -184,6 +187,20 @@ function appendLine(
   contents.bytes += getChunkMemoryBytes(chunk) - before;
   contents.lastTime = time;
   contents.next++;
+}
+
+function prependLines(contents: RingState, earlier: LogRing): void {
+  const [oldest] = contents.chunks;
+  // Dropped lines would leave a gap.
+  if (oldest === undefined || contents.dropped > 0) return;
+  for (const chunk of earlier.chunks) {
+    sealChunk(chunk);
+    chunk.first += oldest.first - earlier.next;
+    chunk.times = chunk.times.map((time) => Math.min(time, oldest.times[0] as number));
+    contents.bytes += getChunkMemoryBytes(chunk);
+  }
+  contents.chunks.unshift(...earlier.chunks);
+  contents.count += earlier.count;
 }
 
 function resolveSortTime(contents: RingState, at: number | null, arrivedAt: number): number {

@@ -24,7 +24,7 @@ export function scanLines(
   const text = decodeLines(chunk, first, to);
   const ends = findLineEnds(chunk, first, to, text);
   const { scan } = test;
-  const include = scan && !scan.literal ? [scan, ...test.include] : test.include;
+  const include = scan ? [scan, ...test.include] : test.include;
   const check = (index: number): void => {
     if (!passes(first + index)) return;
     if (include.length > 0 || test.exclude.length > 0) {
@@ -34,8 +34,8 @@ export function scanLines(
     }
     onMatch(first + index);
   };
-  if (scan?.literal) {
-    scanText(scan.literal, text, ends, check);
+  if (scan?.clue) {
+    scanText(scan.clue, text, ends, check);
     return;
   }
   for (let index = 0; index < to - first; index++) {
@@ -75,7 +75,7 @@ function sliceLine(text: string, ends: LineEnds, index: number): string {
   return text.slice(index === 0 ? 0 : ends.at(index - 1) + 1, ends.at(index));
 }
 
-/** Reports the lines that have the literal text, with a single run over the whole text. */
+/** Reports the lines that have the clue, with a single run over the whole text. */
 function scanText(regex: RegExp, text: string, ends: LineEnds, onMatch: (index: number) => void): void {
   let line = 0;
   let at = 0;

@@ -29,7 +29,8 @@ export function createFilteredSequence(
   let arrived = 0;
 
   function getHits(ring: LogRing): RingHits {
-    const hits = hitsByRing.get(ring) ?? createRingHits(ring, test, options.withMarks, starts.get(ring) ?? 0);
+    const own = test.byAddress?.get(ring.source.address) ?? test;
+    const hits = hitsByRing.get(ring) ?? createRingHits(ring, own, options.withMarks, starts.get(ring) ?? 0);
     hitsByRing.set(ring, hits);
     return hits;
   }

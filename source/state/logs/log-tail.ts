@@ -4,6 +4,7 @@ import { getLogSourceKey, type LogSource } from '../../domain/logs/source.ts';
 import type { ClusterFeed, FailoverChannel } from '../feed/feed.ts';
 import { type LogProcessGroup, planLogProcesses } from './commands.ts';
 import { loadEarlierBootLog } from './earlier-boot.ts';
+import { createEarlierLines, type EarlierLinesLoader, type EarlierLinesStatus } from './earlier-lines.ts';
 import { followLogs } from './follower.ts';
 import { createProbeRateLimiter } from './stall-watch.ts';
 import type { ContainerLister } from './successor-watch.ts';
@@ -15,6 +16,7 @@ export interface LogState {
   readonly version: number;
   /** The logs that are shown, in the order in which they were requested. */
   readonly sources: readonly FollowedLog[];
+  readonly earlier?: EarlierLinesStatus | undefined;
 }
 
 export type LogStore = StoreApi<LogState>;
@@ -27,6 +29,7 @@ export function createLogStore(): LogStore {
 export interface LogTailer {
   /** Follows exactly these logs from now on. Logs already followed continue, and unlisted logs lose their lines. */
   show(sources: readonly LogSource[]): void;
+  readonly loadEarlier: EarlierLinesLoader;
   stop(): void;
 }
 
@@ -56,10 +59,13 @@ interface RunningLogProcess {
   readonly tracks: readonly LogTrack[];
 }
 
+const planKey = (plan: LogProcessGroup): string => plan.map(getLogSourceKey).toSorted().join('\n');
+
 /** Updates the store, at most as often as the screen can show it. */
 function createStoreUpdater(
   store: LogStore,
   archive: LogArchive,
+  getEarlierStatus: () => LogState['earlier'],
   current: () => readonly FollowedLog[],
 ): { soon(): void; now(): void; stop(): void } {
   let timer: NodeJS.Timeout | null = null;
@@ -75,7 +81,9 @@ function createStoreUpdater(
     const next = current();
     const isSame = next.length === before.sources.length && next.every((one, index) => one === before.sources[index]);
     const sources = isSame ? before.sources : next;
-    if (!isSame || before.version !== archive.version) store.setState({ version: archive.version, sources });
+    const earlier = getEarlierStatus();
+    if (isSame && before.version === archive.version && before.earlier === earlier) return;
+    store.setState({ version: archive.version, sources, earlier });
   }
 
   return {
@@ -95,10 +103,11 @@ export function createLogTailer(options: LogTailerOptions): LogTailer {
   /** The key is the set of sources that the process follows. */
   const children = new Map<string, RunningLogProcess>();
   const stalling = new Set<string>();
-  const updater = createStoreUpdater(store, archive, () => [...tracks.values()].map(({ followed }) => followed));
+  const earlier = createEarlierLines(options, () => updater.soon());
+  const updater = createStoreUpdater(store, archive, earlier.getStatus, () =>
+    [...tracks.values()].map(({ followed }) => followed),
+  );
   let reconcileTimer: NodeJS.Timeout | null = null;
-
-  const planKey = (plan: LogProcessGroup): string => plan.map(getLogSourceKey).toSorted().join('\n');
 
   function start(plan: LogProcessGroup): void {
     const abort = new AbortController();
@@ -147,13 +156,8 @@ export function createLogTailer(options: LogTailerOptions): LogTailer {
 
   function open(source: LogSource): LogTrack {
     const marker = (): string | null => bootMarker(source.address);
-    return createLogTrack({
-      source,
-      archive,
-      tailLines: source.moment ? -1 : tailLines,
-      bootMarker: marker,
-      onChange: updater.soon,
-    });
+    const tail = source.moment ? -1 : tailLines;
+    return createLogTrack({ source, archive, tailLines: tail, bootMarker: marker, onChange: updater.soon });
   }
 
   /** Stops followers at once if none of their logs is on the screen. */
@@ -179,6 +183,7 @@ export function createLogTailer(options: LogTailerOptions): LogTailer {
       stalling.delete(key);
     }
     stopHiddenFollowers();
+    earlier.forgetClosedLogs();
     updater.now();
     const hasChanged = tracks.size !== before.size || [...tracks.keys()].some((key) => !before.has(key));
     if (hasChanged) scheduleReconcile();
@@ -186,6 +191,7 @@ export function createLogTailer(options: LogTailerOptions): LogTailer {
 
   return {
     show,
+    loadEarlier: earlier.load,
     stop() {
       show([]);
       if (reconcileTimer) clearTimeout(reconcileTimer);

@@ -32,6 +32,8 @@ export interface LogField extends FieldState {
   readonly kind: LogFieldKind;
   /** The state that Escape restores. */
   readonly before: Pick<LogView, 'search' | 'filter' | 'pause'>;
+  /** What the user had typed before recalling an earlier text. */
+  readonly draft?: string;
 }
 
 export interface LogView {
@@ -53,6 +55,8 @@ export interface LogView {
   /** The starting point of a search that is still scanning for its first match, or null if none is pending. */
   readonly seeking: Pick<LogView, 'pause'> | null;
   readonly field: LogField | null;
+  /** Earlier searches and filters, newest first. */
+  readonly history: Readonly<Partial<Record<LogFieldKind, readonly string[]>>>;
   readonly wrap: boolean;
   /** The horizontal scroll position in columns. It is 0 if lines are wrapped. */
   readonly shift: number;
@@ -79,6 +83,7 @@ export const initialLogView: LogView = {
   search: '',
   seeking: null,
   field: null,
+  history: {},
   wrap: false,
   shift: 0,
   times: 'local',

@@ -10,6 +10,7 @@ import type { RunUserChoice } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { DataSource } from '../../state/data-source.ts';
 import type { DeploymentController } from '../../state/deploy/deployment.ts';
+import type { EarlierLinesLoader } from '../../state/logs/earlier-lines.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import type { PaletteEntryNames } from '../../views/view.ts';
@@ -220,6 +221,7 @@ export interface Screen {
   shownServices(): readonly TalosService[];
   log(): LogState;
   readonly reader: LogReader;
+  readonly loadEarlierLines: EarlierLinesLoader;
   logSize(): LogWindowSize;
   /** Returns the log picker's entries that match the typed text. */
   choices(): readonly LogPickerEntry[];

@@ -73,6 +73,10 @@ function createFieldFromDefinition<F extends FieldState>(
     change(typed);
     definition.typed?.(screen, typed);
   }
+  function pressArrow(step: 1 | -1): void {
+    if (definition.movesRows) movePageCursor(screen, step);
+    else definition.recall?.(screen, field, step);
+  }
   return {
     state: field.state,
     problem: field.problem,
@@ -80,11 +84,8 @@ function createFieldFromDefinition<F extends FieldState>(
     hint: definition.hint(field),
     isQuestion,
     press(key, isAlone) {
-      const steps = definition.movesRows ? { up: -1, down: 1 }[key] : undefined;
-      if (steps !== undefined) {
-        movePageCursor(screen, steps);
-        return;
-      }
+      const step = ({ up: -1, down: 1 } as const)[key];
+      if (step) return pressArrow(step);
       const next = applyKeyToField(field.state, key);
       if (next === 'cancel') {
         change(null);

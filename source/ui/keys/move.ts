@@ -4,6 +4,7 @@ import { getServiceCursorIndex } from '../core/services.ts';
 import { getFocus, getSelectedService, type KeyboardFocus, moveSelection } from '../core/view-state.ts';
 import type { Pane } from '../format/layout.ts';
 import { pauseAtNewestLine, updateLogView } from '../logs/commands.ts';
+import { repeatWithEarlierLines } from '../logs/look-back.ts';
 import { movePickerCursor } from '../logs/sources-commands.ts';
 import { moveFaultPickerCursor } from '../rehearsal/bindings.ts';
 import { getTopPageScrollStep, movePageCursor } from '../router/content.ts';
@@ -24,7 +25,7 @@ function moveServiceCursor(screen: Screen, steps: number): void {
 /** This is more steps than any list has rows, so it moves to the first or last row. */
 export const stepsToEnd = 100_000;
 
-function moveLogCursor(screen: Screen, steps: number): void {
+function stepLogCursor(screen: Screen, steps: number): void {
   const { log } = screen.view.getState();
   if (log.pause === null && steps === -1) {
     pauseAtNewestLine(screen);
@@ -34,6 +35,11 @@ function moveLogCursor(screen: Screen, steps: number): void {
   const pause = screen.reader.moved(log, size, steps);
   // At the end of the log, following resumes unless lines are selected.
   updateLogView(screen, { pause: pause ?? (log.selectionStart ? screen.reader.atEnd(log, size) : null) });
+}
+
+function moveLogCursor(screen: Screen, steps: number): void {
+  stepLogCursor(screen, steps);
+  if (steps <= -stepsToEnd) void repeatWithEarlierLines(screen, () => stepLogCursor(screen, steps));
 }
 
 function scrollDialog(screen: Screen, steps: number): void {

@@ -49,7 +49,8 @@ export function goToNextMatch(screen: Screen, direction: 1 | -1): void {
 export function explainNoMatch(screen: Screen, searchDirection: 1 | -1): string {
   const log = getLogView(screen);
   const { count, progress } = screen.reader.hits(log) ?? { count: 0, progress: 1 };
-  if (progress < 1) return 'still searching; press the key again';
+  if (progress < 1 || (searchDirection === -1 && screen.loadEarlierLines()))
+    return 'still searching; press the key again';
   if (count > 0)
     return `no more matches ${searchDirection === 1 ? `below; ${keyLabel('previous-match', 'N')} searches up` : `above; ${keyLabel('next-match', 'n')} searches down`}`;
   const subject = screen.reader.passed(log) ? 'no filtered line' : 'no line';

@@ -6,7 +6,16 @@ import type { Screen } from '../core/screen.ts';
 import { buildTimestampedFileName } from '../format/file-name.ts';
 import { createTextField } from '../input/text-field.ts';
 import type { FieldDefinition } from '../pages/page.ts';
-import { explainNoMatch, getLogExportTitle, goToLogLine, iterateLinesToSave, updateLogView } from './commands.ts';
+import {
+  explainNoMatch,
+  getLogExportTitle,
+  getLogView,
+  goToLogLine,
+  iterateLinesToSave,
+  updateLogView,
+} from './commands.ts';
+import { addToFieldHistory, recallFieldText } from './field-history.ts';
+import { repeatWithEarlierLines } from './look-back.ts';
 
 function getInitialFieldText(screen: Screen, kind: LogFieldKind): string {
   const { filter } = screen.view.getState().log;
@@ -40,8 +49,13 @@ async function submitWithRegexEngine(screen: Screen, field: LogField): Promise<v
   const openedSince = screen.view.getState().log.field;
   applyTypedText(screen, field);
   if (findInputError(field.kind, field.state.text) !== null) return;
-  updateLogView(screen, { field: openedSince });
-  seekFirstMatch(screen);
+  acceptQuery(screen, field, openedSince);
+}
+
+function acceptQuery(screen: Screen, field: LogField, nextField: LogField | null): void {
+  void screen.loadEarlierLines(true);
+  updateLogView(screen, { field: nextField, history: addToFieldHistory(getLogView(screen).history, field) });
+  if (field.kind === 'search') seekFirstMatch(screen);
 }
 
 /** A search or filter applies while the user types. Invalid text changes nothing. */
@@ -69,7 +83,7 @@ export function seekFirstMatch(screen: Screen): void {
   const hit = screen.reader.nextHit(log, pause?.cursor ?? null, -1);
   if (hit) goToLogLine(screen, hit);
   // The search stays pending while the field is open, because a new line may still match.
-  else if (field === null && screen.reader.hits(log)?.progress === 1) {
+  else if (field === null && screen.reader.hits(log)?.progress === 1 && !screen.loadEarlierLines()) {
     updateLogView(screen, { seeking: null });
     screen.showNote(explainNoMatch(screen, -1));
   }
@@ -90,7 +104,10 @@ function formatLocalDateTime(time: number): string {
 
 function goToTypedTime(screen: Screen, text: string): string | null {
   const time = parseTimeInput(text, Date.now());
-  return typeof time === 'number' ? goToLogTime(screen, time) : time.problem;
+  if (typeof time !== 'number') return time.problem;
+  const problem = goToLogTime(screen, time);
+  if (problem === null) void repeatWithEarlierLines(screen, () => goToLogTime(screen, time));
+  return problem;
 }
 
 /** Pauses at the first line at or after this time. Returns an error message, or null on success. */
@@ -114,11 +131,7 @@ async function submitLogField(screen: Screen, field: LogField): Promise<void> {
   // The user may have left or edited the field while the file was being written.
   const isFieldUnchanged = () => screen.view.getState().log.field?.state === state;
   if (problem !== null && (kind === 'search' || kind === 'filter')) return;
-  if (kind === 'search' || kind === 'filter') {
-    updateLogView(screen, { field: null });
-    if (kind === 'search') seekFirstMatch(screen);
-    return;
-  }
+  if (kind === 'search' || kind === 'filter') return acceptQuery(screen, field, null);
   const error =
     kind === 'time'
       ? goToTypedTime(screen, state.text)
@@ -162,6 +175,10 @@ export const logFieldDefinition: FieldDefinition<LogField> = {
   hint: ({ kind }) => fieldHints[kind],
   submit: (screen, field) => void submitLogField(screen, field),
   typed: applyTypedText,
+  recall(screen, field, step) {
+    const recalled = recallFieldText(getLogView(screen).history, field, step);
+    if (recalled) applyTypedText(screen, recalled);
+  },
   cancelled: (screen, { before }) => updateLogView(screen, { ...before, seeking: null }),
   confirms: () => false,
 };

@@ -1,5 +1,5 @@
-import type { LogLine } from '../../domain/logs/line.ts';
-import { sliceColumns, splitGraphemes } from '../../text/width.ts';
+import { joinShownText, type LogLine } from '../../domain/logs/line.ts';
+import { displayWidth, sliceColumns, splitGraphemes } from '../../text/width.ts';
 import type { TextRange } from '../core/log-view.ts';
 
 export type LogSpanKind = 'message' | 'rest' | 'hit' | 'sign';
@@ -18,14 +18,11 @@ export interface LineBody {
   readonly messageEnd: number;
 }
 
-const messageSeparatorText = '  ';
-
 /** Joins the message and the remaining fields. With `raw`, the original line is used instead. */
-export function buildLineBody(text: string, { message, rest }: LogLine, raw: boolean): LineBody {
+export function buildLineBody(text: string, line: LogLine, raw: boolean): LineBody {
   if (raw) return { text, messageEnd: text.length };
-  if (rest === '') return { text: message, messageEnd: message.length };
-  const first = message === '' ? '' : message + messageSeparatorText;
-  return { text: first + rest, messageEnd: first.length };
+  const shown = joinShownText(line);
+  return { text: shown, messageEnd: shown.length - line.rest.length };
 }
 
 function listGraphemeBoundaries(text: string, { from, to }: TextRange): readonly number[] {
@@ -101,6 +98,32 @@ export function buildTruncatedRow(
     ...(blanks > 0 ? [{ text: ' '.repeat(blanks), kind: 'message' as const }] : []),
     ...splitIntoSpans(body, slice, matches),
     ...(isCut ? [ellipsisSpan] : []),
+  ];
+}
+
+const minColumnsToSkipText = 20;
+
+/** Like `buildTruncatedRow`, but skips text after the line's start if the first match would be beyond the right edge. */
+export function buildRowWithMatch(
+  body: LineBody,
+  matches: readonly TextRange[],
+  shift: number,
+  columns: number,
+): LogSpanRow {
+  const [match] = matches;
+  const row = buildTruncatedRow(body, matches, shift, columns);
+  if (!match || shift > 0 || columns < minColumnsToSkipText) return row;
+  const [from = 0, to = 0, end = 0] = [match.from, match.to, body.text.length].map((at) =>
+    displayWidth(body.text.slice(0, at)),
+  );
+  const headWidth = Math.floor(columns / 3);
+  const tailWidth = columns - headWidth;
+  const margin = Math.max(1, Math.floor((tailWidth - (to - from)) / 2));
+  const tailShift = Math.min(from - margin, end - tailWidth);
+  if (to < columns || tailShift <= headWidth) return row;
+  return [
+    ...splitIntoSpans(body, sliceColumns(body.text, 0, headWidth), []),
+    ...buildTruncatedRow(body, matches, tailShift, tailWidth),
   ];
 }
 

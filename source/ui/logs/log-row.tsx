@@ -17,7 +17,7 @@ import {
   maxWrappedRows,
   parseLogLineAt,
 } from './format.ts';
-import { buildLineBody, buildTruncatedRow, buildWrappedRows, type LogSpan, type LogSpanRow } from './line-rows.ts';
+import { buildLineBody, buildRowWithMatch, buildWrappedRows, type LogSpan, type LogSpanRow } from './line-rows.ts';
 
 interface RenderedLine {
   readonly head: LinePrefix;
@@ -67,7 +67,7 @@ export function createLineRenderer(reader: LogReader, nodeNames: (address: strin
       level: line.level,
       rows: view.wrap
         ? buildWrappedRows(body, hits, bodyWidth, Math.min(maxWrappedRows, rows))
-        : [buildTruncatedRow(body, hits, view.shift, bodyWidth)],
+        : [buildRowWithMatch(body, hits, view.shift, bodyWidth)],
       isHit: hits.length > 0 || reader.hitsIn(view, line.text).length > 0,
     };
   }

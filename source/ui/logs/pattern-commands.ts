@@ -1,6 +1,7 @@
 import { keyLabel } from '../../domain/custom-keys.ts';
+import { listNamedNodes, mapNodeNames } from '../../domain/logs/node-filter.ts';
 import { getPatternText } from '../../domain/logs/pattern-line.ts';
-import type { PatternMoment } from '../../domain/logs/pattern-marks.ts';
+import { listPatternNodes, type PatternMoment } from '../../domain/logs/pattern-marks.ts';
 import { patternOrders, sortPatterns } from '../../domain/logs/pattern-order.ts';
 import type { LogPattern } from '../../domain/logs/pattern-table.ts';
 import { createEarlierBootLogSource } from '../../domain/logs/source.ts';
@@ -9,13 +10,24 @@ import type { Screen } from '../core/screen.ts';
 import { closePage, closePageField, getPageViewState, showFieldError, updatePageView } from '../pages/commands.ts';
 import type { FieldDefinition } from '../pages/page.ts';
 import { getLogView, updateLogView } from './commands.ts';
+import { getPatternMessage } from './pattern-rows.ts';
+
+/** A word matches a pattern's text, the message in its row, or one of its nodes. */
+function createWordTest(screen: Screen, word: string): (pattern: LogPattern) => boolean {
+  const hasWord = (text: string): boolean => text.toLowerCase().includes(word);
+  const named = listNamedNodes(mapNodeNames(screen.reader.archive.rings, screen.nodeName), hasWord);
+  return (pattern) =>
+    hasWord(getPatternText(pattern.id)) ||
+    listPatternNodes(pattern).some((address) => named.includes(address)) ||
+    hasWord(getPatternMessage(pattern));
+}
 
 export function listShownPatterns(screen: Screen): readonly LogPattern[] {
   const view = getLogView(screen);
   const words = getPageViewState(screen, 'patterns').filter.toLowerCase().split(' ').filter(Boolean);
+  const tests = words.map((word) => createWordTest(screen, word));
   const shown = [...screen.reader.patterns(view).patterns.values()].filter(
-    ({ id }) =>
-      !view.hiddenPatterns.includes(id) && words.every((word) => getPatternText(id).toLowerCase().includes(word)),
+    (pattern) => !view.hiddenPatterns.includes(pattern.id) && tests.every((test) => test(pattern)),
   );
   return sortPatterns(shown, view.patternOrder);
 }

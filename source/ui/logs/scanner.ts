@@ -1,11 +1,6 @@
 import type { LogArchive } from '../../domain/logs/archive.ts';
-import {
-  compileLogFilter,
-  type LogFilter,
-  parseLogFilter,
-  parseSearch,
-  type SearchPattern,
-} from '../../domain/logs/filter.ts';
+import { type LogFilter, parseLogFilter, parseSearch, type SearchPattern } from '../../domain/logs/filter.ts';
+import { compileNodeFilter, mapNodeNames } from '../../domain/logs/node-filter.ts';
 import { createPatternLookup } from '../../domain/logs/pattern-line.ts';
 import { createPatternTable, type PatternTable } from '../../domain/logs/pattern-table.ts';
 import { createFilteredSequence, type FilteredLogSequence } from '../../domain/logs/selection.ts';
@@ -31,6 +26,7 @@ export interface LogScanner {
 
 export interface LogScannerOptions {
   readonly archive: LogArchive;
+  readonly nodeName: (address: string) => string;
   /** Returns a time in ms, which is only used to measure durations. */
   readonly now: () => number;
   /** Calls back soon, after pending keys and timers. Returns a function that cancels the call. */
@@ -84,28 +80,32 @@ const getFilterKey = ({ level, filter, pattern, hiddenPatterns }: LogView): stri
 export const hasLogFilter = ({ filter, level, pattern }: LogView): boolean =>
   filter.trim() !== '' || level > 0 || pattern !== null;
 
-export function createLogScanner({ archive, now, later, onObserved }: LogScannerOptions): LogScanner {
+export function createLogScanner({ archive, nodeName, now, later, onObserved }: LogScannerOptions): LogScanner {
   let cancelScan: (() => void) | null = null;
   let drawnAt = 0;
   let activeSelections: readonly Pick<FilteredLogSequence, 'advance'>[] = [];
   let grouped: { readonly key: string; readonly rings: LogArchive['rings']; readonly table: PatternTable } | null =
     null;
 
+  const getNames = () => mapNodeNames(archive.rings, nodeName);
+  const getNamesKey = ({ filter }: LogView): string => (filter === '' ? '' : [...getNames()].join());
+  const compile = (filter: LogFilter, search: SearchPattern | null) => compileNodeFilter(filter, search, getNames());
+
   const hidesRequests = (view: LogView): boolean =>
     archive.rings.some(({ source }) => isRequestLog(source)) && buildLogFilter(view).hidesRequests === true;
   const selectLines = (view: LogView): FilteredLogSequence | null =>
     hasLogFilter(view) || hidesRequests(view) || view.hiddenPatterns.length > 0
-      ? createFilteredSequence(archive, compileLogFilter(buildLineFilter(view), null), { withMarks: true })
+      ? createFilteredSequence(archive, compile(buildLineFilter(view), null), { withMarks: true })
       : null;
   const filtered = memoizeLast(selectLines);
   const searched = memoizeLast((view) => {
     const pattern = parseSearchPattern(view.search);
     return pattern
-      ? createFilteredSequence(archive, compileLogFilter(buildLineFilter(view), pattern), { withMarks: false })
+      ? createFilteredSequence(archive, compile(buildLineFilter(view), pattern), { withMarks: false })
       : null;
   });
-  const passed = (view: LogView) => filtered(`${hidesRequests(view)} ${getFilterKey(view)}`, view);
-  const hits = (view: LogView) => searched(`${getFilterKey(view)}\n${view.search}`, view);
+  const passed = (view: LogView) => filtered(`${getNamesKey(view)} ${hidesRequests(view)} ${getFilterKey(view)}`, view);
+  const hits = (view: LogView) => searched(`${getNamesKey(view)} ${getFilterKey(view)}\n${view.search}`, view);
 
   /** Returns true if lines remain to be scanned. */
   function scanSlice(): boolean {
@@ -134,10 +134,10 @@ export function createLogScanner({ archive, now, later, onObserved }: LogScanner
       if (activeSelections.length > 0 && scanSlice()) scheduleScan();
     },
     patterns(view) {
-      const key = `${hidesRequests(view)} ${view.level} ${view.filter}`;
+      const key = `${getNamesKey(view)} ${hidesRequests(view)} ${view.level} ${view.filter}`;
       const { rings } = archive;
       if (grouped?.key !== key || grouped.rings !== rings) {
-        grouped = { key, rings, table: createPatternTable(rings, compileLogFilter(buildLogFilter(view), null)) };
+        grouped = { key, rings, table: createPatternTable(rings, compile(buildLogFilter(view), null)) };
       }
       activeSelections = [grouped.table];
       if (cancelScan === null && scanSlice()) scheduleScan();

@@ -92,6 +92,7 @@ export function describeSelectedLines(reader: LogReader, view: LogView): string 
   return chosen === 1 ? '1 line' : `${formatLineCount(chosen)} lines`;
 }
 
+const earlierLinesLabels = { loading: 'reading earlier lines', unread: 'earlier lines not read' } as const;
 const minLogNameWidth = 16;
 const titleSeparator = ' · ';
 
@@ -109,7 +110,7 @@ interface TitleOptions {
  * results. If space is short, the log names are cut first.
  */
 export function formatLogTitle(
-  { sources }: LogState,
+  { sources, earlier }: LogState,
   view: LogView,
   reader: LogReader,
   { cursor, unseen }: VisibleLogPage,
@@ -121,11 +122,13 @@ export function formatLogTitle(
   );
   const paused = unseen === 0 ? 'paused' : `paused, ${formatLineCount(unseen)} new`;
   const dropped = reader.archive.rings.reduce((sum, ring) => sum + ring.dropped, 0);
+  const earlierLabel = earlier && earlierLinesLabels[earlier];
   const formatDetails = (queryWidth: number): string =>
     [
       cursor || view.pause ? paused : (silence ?? describeFollowStatus(sources, nodeNames)),
       describeSearch(view, reader.hits(view), queryWidth),
       filterLabel ?? describeFilter(view, reader.passed(view), queryWidth),
+      earlierLabel,
       view.hiddenPatterns.length > 0 ? `${pluralize(view.hiddenPatterns.length, 'pattern')} hidden` : null,
       reader.hidesRequests(view) ? `API requests hidden (${getRawModeKey()})` : null,
       view.selectionStart ? `${describeSelectedLines(reader, view)} selected` : null,

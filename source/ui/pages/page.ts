@@ -27,6 +27,8 @@ export interface FieldDefinition<F extends FieldState = PageField> {
    * keys.
    */
   isUndoable?(field: F): boolean;
+  /** Shows an older (-1, for ↑) or newer (1) text. */
+  recall?(screen: Screen, field: F, step: 1 | -1): void;
   /** If this is set, the arrow keys select a row while the user types. */
   readonly movesRows?: true;
 }

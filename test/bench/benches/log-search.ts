@@ -1,10 +1,11 @@
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { promisify } from 'node:util';
+import { gunzipSync } from 'node:zlib';
 import { createLogArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
 import { compileLogFilter, parseLogFilter } from '../../../source/domain/logs/filter.ts';
 import type { LogLevel } from '../../../source/domain/logs/level.ts';
@@ -60,6 +61,9 @@ export async function logSearch(): Promise<readonly Figure[]> {
       ...measureGrouping('patterns', archive),
       ...measureGrouping('patterns of random text', loadRandomText()),
     );
+    const kubelet = loadRecordedKubelet();
+    for (const filter of kubeletFilters)
+      figures.push(...(await measure(kubelet, { name: `kubelet: ${filter}`, filter }, path)));
     return [...figures, figure('resident memory', grown, 'MB', `more than before; ${Math.round(held)} MB are held`)];
   } finally {
     rmSync(folder, { recursive: true });
@@ -135,6 +139,20 @@ function measureGrouping(name: string, { rings }: LogArchive): readonly Figure[]
     ),
     figure('- longest slice', Math.max(...slices), 'ms', `of ${slices.length}; a key waits for one slice`),
   ];
+}
+
+const kubeletFilters = ['pid=273', 'err=', '"failed to"', '/pid=\\d+/', '/error.*refused/'];
+
+function loadRecordedKubelet(): LogArchive {
+  const recorded = gunzipSync(readFileSync('test/fixtures/service-logs.txt.gz')).toString().split('\n');
+  const lines = recorded.filter((line) => line.startsWith('{"ts":1')).map((line) => Buffer.from(line));
+  const archive = createLogArchive(2 * memoryBytes);
+  const ring = archive.open(createServiceLogSource('10.0.0.1', 'kubelet'));
+  for (let line = 0; line < lineCount; line++) {
+    const bytes = lines[line % lines.length] as Buffer;
+    archive.append(ring, bytes, 0, bytes.length, startTime + line, 2, startTime);
+  }
+  return archive;
 }
 
 /** No two of these lines have the same pattern. */

@@ -109,7 +109,7 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
       at('2026-11-23T04:57:51Z'),
       0,
       '[talos] controller failed',
-      'component=controller-runtime controller=k8s.X error="a {\\"b\\"}"',
+      'controller=k8s.X error="a {\\"b\\"}" component=controller-runtime',
     ],
     ['[talos] 2024/12/09 14:47:33 created x', at('2024-12-09T14:47:33Z'), 0, 'created x', ''],
     [
@@ -156,7 +156,7 @@ const examples: Readonly<Record<string, readonly Example[]>> = {
       at('2024-05-02T06:38:37.183Z'),
       3,
       '[talos] failed',
-      'user component=c error="Get \\"https://x\\": y"',
+      'user error="Get \\"https://x\\": y" component=c',
     ],
     ['local7: emerg: [2024-05-02T06:38:37Z]: ', at('2024-05-02T06:38:37Z'), 5, '', 'local7'],
     ['kern: info: [2024-25-02T06:38:37Z]: x', null, 0, 'kern: info: [2024-25-02T06:38:37Z]: x', ''],

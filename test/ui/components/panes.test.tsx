@@ -30,7 +30,13 @@ it('new log lines re-render only the log, not the table or the services', async 
   const cluster = createStore(() => state);
   const log = createLogStore();
   const archive = createLogArchive(100_000);
-  const reader = createLogReader({ archive, now: () => 0, later: () => () => {}, onObserved: () => {} });
+  const reader = createLogReader({
+    nodeName: String,
+    archive,
+    now: () => 0,
+    later: () => () => {},
+    onObserved: () => {},
+  });
   const frame = await renderFrame(
     <StoresProvider cluster={cluster} log={log} reader={reader} view={createViewStore()}>
       <Box flexDirection="column">

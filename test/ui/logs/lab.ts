@@ -56,6 +56,7 @@ export function readerLab(options: { readonly memoryBytes?: number; readonly msP
   let looked = 0;
   const reader = createLogReader({
     archive,
+    nodeName: (address) => address,
     now: () => {
       now += options.msPerLook ?? 0;
       return now;

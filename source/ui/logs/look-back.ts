@@ -1,0 +1,25 @@
+import type { LogView } from '../core/log-view.ts';
+import type { Screen } from '../core/screen.ts';
+
+const isLookingBack = ({ pause, search, filter, level, field }: LogView): boolean =>
+  pause !== null || search !== '' || filter !== '' || level > 0 || field?.kind === 'time';
+
+/** The returned function fetches earlier lines if the user scrolls, searches or filters. Call it after every change. */
+export function createEarlierLinesSync(screen: Screen, onLoaded: () => void): () => void {
+  let awaited: Promise<void> | null = null;
+  return () => {
+    const loading = isLookingBack(screen.view.getState().log) ? screen.loadEarlierLines() : null;
+    if (loading !== awaited) void loading?.then(onLoaded);
+    awaited = loading;
+  };
+}
+
+/** Repeats a jump once the earlier lines have arrived, unless the user has moved on. */
+export async function repeatWithEarlierLines(screen: Screen, jump: () => void): Promise<void> {
+  const { pause } = screen.view.getState().log;
+  const loading = screen.loadEarlierLines(true);
+  if (!loading || !pause) return;
+  await loading;
+  await screen.reader.allLines(screen.view.getState().log);
+  if (screen.view.getState().log.pause === pause) jump();
+}
