@@ -35,6 +35,8 @@ describe('earlier lines on the screen', () => {
   it.each([
     ['/line 42\r', /^▸.* line 42\b/m],
     ['g', /^▸.* line 1\b/m],
+    ['gj/line 140\r', /^▸.* line 140\b/m],
+    ['g/line 42\r', /^▸.* line 42\b/m],
     ['gj', /^▸.* line 101\b/m],
     ['T2020-01-01 00:00\r', /^▸.* line 1\b/m],
     ['&"line 4"\r', /: 11 lines/],

@@ -73,17 +73,19 @@ function applyTypedText(screen: Screen, field: LogField): void {
 }
 
 /**
- * Jumps to the nearest match above the starting point, or to the newest one if the log was following. In a long log,
+ * Jumps to the nearest match above the starting point, or else to the nearest one below it. In a long log,
  * the match may only be found after the user has pressed Enter.
  */
 export function seekFirstMatch(screen: Screen): void {
   const { log } = screen.view.getState();
   const { seeking, field, pause } = log;
   if (!seeking || pause !== seeking.pause) return;
-  const hit = screen.reader.nextHit(log, pause?.cursor ?? null, -1);
+  const above = screen.reader.nextHit(log, pause?.cursor ?? null, -1);
+  const isComplete = screen.reader.hits(log)?.progress === 1 && !screen.loadEarlierLines();
+  const hit = above ?? (isComplete ? screen.reader.nextHit(log, null, 1) : null);
   if (hit) goToLogLine(screen, hit);
   // The search stays pending while the field is open, because a new line may still match.
-  else if (field === null && screen.reader.hits(log)?.progress === 1 && !screen.loadEarlierLines()) {
+  else if (field === null && isComplete) {
     updateLogView(screen, { seeking: null });
     screen.showNote(explainNoMatch(screen, -1));
   }
