@@ -53,6 +53,12 @@ describe('log patterns', () => {
     expect(bright).toEqual(['E disk  is full', 'I started', '']);
   });
 
+  it('show the time that they are sorted by, if only one fits', async () => {
+    const app = await openApp();
+    await expectAfter(app, 'lc', /newest first[\s\S]*TREND +FIRST +MESSAGE/);
+    await expectAfter(app, 's', /TREND +LAST +MESSAGE/);
+  });
+
   it('open their lines, and return to the same row', async () => {
     const app = await openApp();
     await expectAfter(app, 'lcG', /▸ +13 /);

@@ -32,7 +32,7 @@ interface PatternPrinterOptions extends Pick<LogPrinterOptions, 'output' | 'note
 function formatPatternJson(pattern: LogPattern, { marks, nodeNames }: PatternRowOptions): string {
   const onlyNode = marks.findOnlyNode(pattern);
   return JSON.stringify({
-    pattern: getPatternText(pattern.id),
+    pattern: getPatternText(pattern),
     level: pattern.level === 0 ? null : levelNames[pattern.level],
     count: pattern.count,
     firstAt: toIsoTime(pattern.firstAt),
@@ -94,7 +94,15 @@ export function createPatternPrinter(options: PatternPrinterOptions): LogPrinter
       const table = createPatternTable(rings, limits.test, getRange);
       while (table.advance(sliceMs, () => performance.now())) await setImmediate();
       const marks = createPatternMarks(table, query.newSince);
-      const layout = { table, marks, columns, nodeNames: style.nodeNames, times: 'local', now: style.clock() } as const;
+      const layout = {
+        table,
+        marks,
+        columns,
+        order: query.order,
+        nodeNames: style.nodeNames,
+        times: 'local',
+        now: style.clock(),
+      } as const;
       const patterns = sortPatterns([...table.patterns.values()], query.order);
       const lines =
         style.kind === 'json'

@@ -1,5 +1,5 @@
 /** Stands for a variable part in a pattern. */
-const placeholder = '<*>';
+export const placeholder = '<*>';
 
 /** These names contain a digit, but never vary. */
 export const fixedWords: readonly string[] = ['x509', 'ipv4', 'ipv6', 'http2', 'ext4', 'k8s'];
@@ -10,13 +10,13 @@ export const causeWords: readonly string[] = [
   ...['signal', 'reason', 'http', 'returned'],
 ];
 
-export const maxCodeLength = 3;
+const maxCodeLength = 3;
 
 const causePrefixPattern = new RegExp(`(?:^|[^a-z\\d])(?:${causeWords.join('|')})[ :=("\\\\]{1,5}$`, 'i');
 const maxCausePrefixLength = 16;
 const codePattern = new RegExp(`^(?:-?\\d{1,${maxCodeLength}}$|\\\\?"\\D*$)`);
 
-const tokenPattern = new RegExp(
+export const tokenPattern = new RegExp(
   [
     // A quoted name. A capital starts a state such as "OOMKilled", and a colon mostly introduces a cause.
     /(?<!(?<![Nn]ame|namespace|\bu?id): ?\\?|\w\\?)\\?"[a-z\d/][\w./:@%?&=+-]{0,400}\\?"(?!\w|:\S)/,
@@ -38,22 +38,32 @@ const variablePattern =
 /** Variables that only these characters separate count as one, so lists of any length are alike. */
 const separatorPattern = /^[ ,:.+/-]{0,2}$/;
 
-function isVariable(token: string, message: string, at: number): boolean {
+export function isVariableToken(token: string, message: string, at: number): boolean {
   if (!variablePattern.test(token) || fixedWords.includes(token.toLowerCase())) return false;
   return !(
     codePattern.test(token) && causePrefixPattern.test(message.slice(Math.max(0, at - maxCausePrefixLength), at))
   );
 }
 
+export interface MaskRules {
+  readonly tokenPattern: RegExp;
+  readonly separatorPattern: RegExp;
+  isVariable(token: string, message: string, at: number, previousToken: string): boolean;
+}
+
+const keyRules: MaskRules = { tokenPattern, separatorPattern, isVariable: isVariableToken };
+
 /** Splits a message into fixed and variable parts. The variable ones have the odd indexes. */
-export function splitVariableParts(message: string): readonly string[] {
+export function splitVariableParts(message: string, rules = keyRules): readonly string[] {
   const parts: string[] = [];
   let end = 0;
-  for (let match = tokenPattern.exec(message); match !== null; match = tokenPattern.exec(message)) {
-    const [token] = match;
-    if (!isVariable(token, message, match.index)) continue;
+  let token = '';
+  for (let match = rules.tokenPattern.exec(message); match !== null; match = rules.tokenPattern.exec(message)) {
+    const previous = token;
+    token = match[0];
+    if (!rules.isVariable(token, message, match.index, previous)) continue;
     const fixed = message.slice(end, match.index);
-    if (end > 0 && separatorPattern.test(fixed)) parts[parts.length - 1] += fixed + token;
+    if (end > 0 && rules.separatorPattern.test(fixed)) parts[parts.length - 1] += fixed + token;
     else parts.push(fixed, token);
     end = match.index + token.length;
   }
@@ -61,14 +71,19 @@ export function splitVariableParts(message: string): readonly string[] {
   return parts;
 }
 
-/** Masks a message's numbers, addresses, IDs, times, paths and quoted names. Words and error codes stay. */
-export function getPatternKey(message: string): string {
-  return splitVariableParts(message)
+export function maskVariableParts(parts: readonly string[]): string {
+  return parts
     .map((part, index) => (index % 2 === 0 ? part : placeholder))
     .join('')
     .replace(/ {2,}/g, ' ')
     .trim();
 }
+
+/**
+ * Masks a message's numbers, addresses, IDs, times, paths and quoted names. Words and error codes stay.
+ * Stored inventories hold digests of these keys, so new rules belong in `pattern-parts.ts`.
+ */
+export const getPatternKey = (message: string): string => maskVariableParts(splitVariableParts(message));
 
 /** A coarser key, for counting a message together with all its endings. */
 export const getPatternPrefix = (message: string, length = 40): string =>

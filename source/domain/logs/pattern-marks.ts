@@ -9,7 +9,7 @@ export type PatternMoment = 'upgrade' | 'boot' | number;
 export interface PatternMarks {
   /** This is false if no log has lines from before the moment. */
   readonly hasEarlierLines: boolean;
-  /** Returns null if that is unknown, because none of the pattern's logs reaches back to the moment. */
+  /** Returns null if that is unknown, because the pattern is partial or none of its logs reaches back to the moment. */
   isNew(pattern: LogPattern): boolean | null;
   /** Returns the address of the only node with this pattern, if the same log of another node could have had it. */
   findOnlyNode(pattern: LogPattern): string | null;
@@ -73,11 +73,13 @@ export function createPatternMarks(
 
   return {
     hasEarlierLines: timeByRing.size > 0,
-    isNew({ byRing }) {
+    isNew({ byRing, isPartial }) {
+      if (isPartial) return null;
       const known = [...byRing].filter(([ring]) => timeByRing.has(ring));
       return known.length === 0 ? null : known.every(([ring, { firstAt }]) => firstAt >= (timeByRing.get(ring) ?? 0));
     },
     findOnlyNode(pattern) {
+      if (pattern.isPartial) return null;
       const [address = null, ...others] = listPatternNodes(pattern);
       return others.length === 0 && [...pattern.byRing.keys()].some((ring) => hasPeer(ring, pattern)) ? address : null;
     },

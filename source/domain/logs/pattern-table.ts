@@ -3,7 +3,7 @@ import type { CompiledLogFilter } from './filter.ts';
 import { findStepEnd } from './hits.ts';
 import type { LogLevel } from './level.ts';
 import type { LinePosition } from './order.ts';
-import { createPatternLookup } from './pattern-line.ts';
+import { createPatternLookup, keepCommonNames } from './pattern-line.ts';
 import { findChunkIndex, type LogRing } from './ring.ts';
 import { scanLines } from './scan.ts';
 
@@ -11,6 +11,10 @@ import { scanLines } from './scan.ts';
 export interface LogPattern {
   readonly id: string;
   readonly level: LogLevel;
+  /** The names that all its lines share, for `getPatternText`. */
+  names: string;
+  /** It began after others had given way, so earlier lines of it may be missing. */
+  readonly isPartial: boolean;
   count: number;
   firstAt: number;
   lastAt: number;
@@ -29,7 +33,7 @@ export interface PatternTable {
   readonly startByRing: ReadonlyMap<LogRing, number>;
   /** The number of lines that passed the filter. */
   readonly lineCount: number;
-  /** The number of those lines that got no pattern, because their level has too many. */
+  /** The number of those lines whose pattern gave way, because their level had too many. */
   readonly ungroupedCount: number;
   /** The share of the lines that has been read, from 0 to 1. */
   readonly progress: number;
@@ -39,11 +43,24 @@ export interface PatternTable {
 
 /** Each level has its own limit, so that random text at one level leaves space for the errors. */
 export const maxPatternsPerLevel = 2000;
+/** Many give way at once, so that a new pattern has time to repeat. */
+const evictionCount = maxPatternsPerLevel / 4;
 const maxBuckets = 64;
 
-function createPattern(id: string, level: LogLevel): LogPattern {
-  const times = { firstAt: Infinity, lastAt: -Infinity, buckets: new Map(), bucketMs: 1 };
-  return { id, level, count: 0, newest: null, byRing: new Map(), ...times };
+function createPattern(id: string, level: LogLevel, names: string, isPartial: boolean): LogPattern {
+  return {
+    id,
+    level,
+    names,
+    isPartial,
+    count: 0,
+    newest: null,
+    byRing: new Map(),
+    firstAt: Infinity,
+    lastAt: -Infinity,
+    buckets: new Map(),
+    bucketMs: 1,
+  };
 }
 
 function addToBucket(buckets: Map<number, number>, position: number, count: number): void {
@@ -89,19 +106,39 @@ export function createPatternTable(
 ): PatternTable {
   const patterns = new Map<string, LogPattern>();
   const startByRing = new Map<LogRing, number>();
-  const sizeByLevel = new Map<LogLevel, number>();
+  const patternsByLevel = new Map<LogLevel, LogPattern[]>();
+  const fullLevels = new Set<LogLevel>();
   const cursors = rings.map((ring) => ({ ring, ...getRange(ring) }));
   type Cursor = (typeof cursors)[number];
   let [lineCount, ungroupedCount, readCount] = [0, 0, 0];
 
-  const findPattern = createPatternLookup((id, level) => {
-    const size = sizeByLevel.get(level) ?? 0;
-    if (!patterns.has(id) && size < maxPatternsPerLevel) {
-      patterns.set(id, createPattern(id, level));
-      sizeByLevel.set(level, size + 1);
+  let findPattern = createPatternLookup(resolvePattern);
+
+  /** Of equally rare patterns, those that were read first give way. */
+  function evictRarest(peers: LogPattern[]): void {
+    for (const { id, level, count } of peers.sort((a, b) => a.count - b.count).splice(0, evictionCount)) {
+      patterns.delete(id);
+      fullLevels.add(level);
+      ungroupedCount += count;
     }
-    return patterns.get(id) ?? null;
-  });
+    // The old lookup has the evicted patterns in its cache.
+    findPattern = createPatternLookup(resolvePattern);
+  }
+
+  function resolvePattern(id: string, level: LogLevel, names: string): LogPattern {
+    const known = patterns.get(id);
+    if (known) {
+      known.names = keepCommonNames(known.names, names);
+      return known;
+    }
+    const peers = patternsByLevel.get(level) ?? [];
+    if (peers.length >= maxPatternsPerLevel) evictRarest(peers);
+    const pattern = createPattern(id, level, names, fullLevels.has(level));
+    peers.push(pattern);
+    patternsByLevel.set(level, peers);
+    patterns.set(id, pattern);
+    return pattern;
+  }
 
   const countUnread = ({ ring, from, to }: Cursor): number =>
     Math.max(0, Math.min(to, ring.next) - Math.max(from, ring.first));
@@ -116,8 +153,7 @@ export function createPatternTable(
     scanLines(test.byAddress?.get(ring.source.address) ?? test, chunk, start, end, (line) => {
       const pattern = findPattern(chunk, line);
       lineCount++;
-      if (pattern) addLine(pattern, ring, chunk.first + line, chunk.times[line] as number);
-      else ungroupedCount++;
+      addLine(pattern, ring, chunk.first + line, chunk.times[line] as number);
     });
     readCount += end - start;
     cursor.from = chunk.first + end;

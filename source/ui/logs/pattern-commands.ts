@@ -17,7 +17,7 @@ function createWordTest(screen: Screen, word: string): (pattern: LogPattern) => 
   const hasWord = (text: string): boolean => text.toLowerCase().includes(word);
   const named = listNamedNodes(mapNodeNames(screen.reader.archive.rings, screen.nodeName), hasWord);
   return (pattern) =>
-    hasWord(getPatternText(pattern.id)) ||
+    hasWord(getPatternText(pattern)) ||
     listPatternNodes(pattern).some((address) => named.includes(address)) ||
     hasWord(getPatternMessage(pattern));
 }

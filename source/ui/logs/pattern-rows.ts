@@ -2,9 +2,10 @@ import { cleanMessage } from '../../domain/doctor/evidence-line.ts';
 import { isHarmlessMessage } from '../../domain/doctor/harmless-messages.ts';
 import { levelLetters } from '../../domain/logs/level.ts';
 import { parseLogLine } from '../../domain/logs/line.ts';
-import { getPatternKey, splitVariableParts } from '../../domain/logs/pattern-key.ts';
 import { getMessageWithCause, getPatternText } from '../../domain/logs/pattern-line.ts';
 import { listPatternNodes, type PatternMarks } from '../../domain/logs/pattern-marks.ts';
+import type { PatternOrder } from '../../domain/logs/pattern-order.ts';
+import { splitPatternParts } from '../../domain/logs/pattern-parts.ts';
 import { countOverTime, type LogPattern, type PatternTable } from '../../domain/logs/pattern-table.ts';
 import { formatShortLogTime, type LogTimeMode } from '../../domain/logs/times.ts';
 import { fitToWidth, maxWidth, truncateMiddle } from '../../text/width.ts';
@@ -15,7 +16,7 @@ import { type Line, type Span, span, type Tone } from '../text/lines.ts';
 export const getPatternExample = ({ newest }: LogPattern): string => newest?.ring.text(newest.line) ?? '';
 
 export function getPatternMessage(pattern: LogPattern): string {
-  return cleanMessage(getMessageWithCause(parseLogLine(getPatternExample(pattern), 0))) || getPatternText(pattern.id);
+  return cleanMessage(getMessageWithCause(parseLogLine(getPatternExample(pattern), 0))) || getPatternText(pattern);
 }
 
 export function isHarmlessPattern(pattern: LogPattern, message = getPatternMessage(pattern)): boolean {
@@ -30,11 +31,11 @@ const tonesByLevel: readonly Tone[] = ['plain', 'plain', 'plain', 'warning', 'bl
 /** Shows the level and the newest message. A long message loses its middle, because the cause is at the end. */
 export function patternMessageLine(pattern: LogPattern, columns: number, isMasked = false): Line {
   const example = getPatternMessage(pattern);
-  const message = isMasked && pattern.count > 1 ? getPatternKey(example) : example;
+  const message = isMasked && pattern.count > 1 ? cleanMessage(getPatternText(pattern)) : example;
   // Measuring all of a 64 KiB line would delay the frame.
   const ends = message.length > 4 * columns ? message.slice(0, 2 * columns) + message.slice(-2 * columns) : message;
   const tone = isHarmlessPattern(pattern, example) ? 'dim' : tonesByLevel[pattern.level];
-  const parts = splitVariableParts(truncateMiddle(ends, Math.max(1, columns - 2)));
+  const parts = splitPatternParts(truncateMiddle(ends, Math.max(1, columns - 2)));
   return [span(`${levelLetters[pattern.level]} `, tone), ...parts.map((part, at) => span(part, at % 2 ? 'dim' : tone))];
 }
 
@@ -42,6 +43,8 @@ export interface PatternRowOptions {
   readonly table: PatternTable;
   readonly marks: PatternMarks;
   readonly nodeNames: (address: string) => string;
+  /** A narrow table has one time: the first if it is sorted by that, or else the last. */
+  readonly order: PatternOrder;
   readonly columns: number;
   readonly times: LogTimeMode;
   readonly now: number;
@@ -88,15 +91,15 @@ function defineNodesColumn({ table, marks, nodeNames }: PatternRowOptions): Patt
 
 /** Lays out the table of patterns, for the page and for `logs --patterns`. */
 export function layoutPatternRows(options: PatternRowOptions): { head: string; toRow(pattern: LogPattern): Line } {
-  const { table, marks, columns, times, now } = options;
+  const { table, marks, order, columns, times, now } = options;
   const isWide = columns >= minWideColumns;
   const time = (at: number): Span => span(formatShortLogTime(at, times, now), 'dim');
   const countWidth = Math.max(5, String(table.lineCount).length);
   const all: readonly PatternColumn[] = [
     { title: 'COUNT', width: countWidth, align: 'right', cell: ({ count }) => span(String(count)) },
     defineTrendColumn(table, isWide ? 12 : 6),
-    { title: 'FIRST', width: isWide ? 8 : 0, cell: ({ firstAt }) => time(firstAt) },
-    { title: 'LAST', width: 8, cell: ({ lastAt }) => time(lastAt) },
+    { title: 'FIRST', width: isWide || order === 'newest' ? 8 : 0, cell: ({ firstAt }) => time(firstAt) },
+    { title: 'LAST', width: isWide || order !== 'newest' ? 8 : 0, cell: ({ lastAt }) => time(lastAt) },
     defineNodesColumn(options),
     { title: '', width: marks.hasEarlierLines ? 3 : 0, cell: (one) => span(marks.isNew(one) ? 'new' : '', 'bold') },
   ];

@@ -111,7 +111,7 @@ export const patternsPage: PageDefinition = {
     const patterns = listShownPatterns(screen);
     const marks = createPatternMarks(table, view.newSince, (address) => findUpgradeTime(screen, address));
     const style = { nodeNames: screen.nodeName, columns: columns - 4, times: view.times, now: screen.now() };
-    const { head, toRow } = layoutPatternRows({ table, marks, ...style });
+    const { head, toRow } = layoutPatternRows({ table, marks, order: view.patternOrder, ...style });
     const cursor = findPatternCursor(screen, patterns);
     const selected = patterns[cursor];
     const { page } = screen.layout();

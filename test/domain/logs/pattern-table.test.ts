@@ -41,6 +41,48 @@ describe('grouping', () => {
     expect(countPatterns(a, b)).toBe(2);
   });
 
+  it.each([
+    ['10.0.0.1 - - [26/Dec/2026:21:00:00 +0000] "GET /a?b=c HTTP/1.1" % 612 "-" "curl/8.5"', '200', '502'],
+    ['GET /healthz % 3ms', '200', '502'],
+    ['[GIN] | % | 1.2ms | 10.0.0.1 | GET "/a"', '200', '502'],
+    ['web app/a1 0/0/1/2/3 % 612', '200', '502'],
+    ['upstream says % Bad', '400', '502'],
+    ['level=info msg=request status=%', '200', '502'],
+    ['{"level":"info","msg":"request","DownstreamStatus":%}', '200', '502'],
+    ['{"level":"info","msg":"request","res":{"statusCode":%}}', '200', '502'],
+    ['{"level":"info","msg":"call","grpcCode":%}', '0', '14'],
+    ['{"level":"info","msg":"call","grpc.code":"%"}', 'OK', 'Unavailable'],
+    ['job exited with %', '0', '1'],
+    ['job ended, rc=%', '0', '1'],
+    ['query: Error %', '1045', '1213'],
+    ['reset, status %', '0x01', '0x51'],
+    ['link is "%"', 'up', 'down'],
+    ['service[%](Running): Health check failed', 'etcd', 'cri'],
+    ['user %', 'created', 'deleted'],
+    ['node % is done', 'drain', 'reboot'],
+    ['node %', 'disk-pressure', 'memory-pressure'],
+    ['container % failed', 'pre-stop', 'post-start'],
+    ['caught org.db.%', 'LockException', 'DiskException'],
+  ])('keeps "%s" apart for %s and %s', (line, a, b) => {
+    expect(countPatterns(line.replace('%', a), line.replace('%', b))).toBe(2);
+  });
+
+  it.each([
+    ['"GET /a HTTP/1.1" 200 %', '200', '502', '"GET <*>" 200 <*>'],
+    ['GET /a?% 200', 'q=cat', 'sort=up', 'GET <*> 200'],
+    ['took % ms', '200', '502', 'took <*> ms'],
+    ['sent %', '9 bytes', '2048 bytes (2 KiB)', 'sent <*>'],
+    ['node % is ready', 'ryzen', 'intel', 'node <*> is ready'],
+    ['user % logged in on host ryzen', 'alice', 'bob', 'user <*> logged in on host ryzen'],
+    ['wrong password for %', 'alice', 'bob', 'wrong password for <*>'],
+    ['restarting container=%', 'web', 'db1', 'restarting container=<*>'],
+    ['scaled deployment %', 'web-shop', 'cert-manager', 'scaled deployment <*>'],
+    ['dial %:443', 'example.de', '10.0.0.1', 'dial <*>'],
+  ])('merges "%s" for %s and %s, and marks what varies', (line, a, b, text) => {
+    const { patterns } = group(archiveWith([one, [line.replace('%', a), line.replace('%', b)]]));
+    expect(patterns.map(getPatternText)).toEqual([text]);
+  });
+
   it('ignores the format, and fields that give no cause', () => {
     expect(
       countPatterns('{"level":"error","msg":"try 1","pod":"web","err":"EOF"}', 'level=error msg="try 22" error=EOF'),
@@ -65,11 +107,31 @@ describe('grouping', () => {
     expect([...table.patterns.values()].map(({ count }) => count)).toEqual([counted, archive.ring(one)?.count]);
   });
 
-  it('caps random text, and still groups an error after it', () => {
-    const toWord = (at: number) => String(at).replace(/\d/g, (digit) => 'ghijklmnop'.charAt(Number(digit)));
-    const noise = Array.from({ length: maxPatternsPerLevel + 7 }, (_, at) => `INFO ${toWord(at)}`);
-    const { table, patterns } = group(archiveWith([one, [...noise, 'ERROR broken']]));
-    expect([patterns.length, table.ungroupedCount, patterns.at(-1)?.level]).toEqual([maxPatternsPerLevel + 1, 7, 4]);
+  const toWord = (at: number) => String(at).replace(/\d/g, (digit) => 'ghijklmnop'.charAt(Number(digit)));
+  const noise = Array.from({ length: 3 * maxPatternsPerLevel }, (_, at) => `INFO ${toWord(at)}`);
+
+  it('caps random text, and keeps single errors around it', () => {
+    const { table, patterns } = group(archiveWith([one, ['ERROR bent', ...noise, 'ERROR broken']]));
+    expect([patterns.length, table.ungroupedCount]).toEqual([maxPatternsPerLevel + 2, 2 * maxPatternsPerLevel]);
+    expect(patterns.filter(({ level }) => level === 4).map(getPatternText)).toEqual(['bent', 'broken']);
+  });
+
+  it('lets rare patterns give way to one that repeats', () => {
+    const lines = noise.flatMap((line, at) =>
+      at >= maxPatternsPerLevel && at % 8 === 0 ? [line, 'INFO often'] : line,
+    );
+    const { patterns } = group(archiveWith([one, lines]));
+    expect(sortPatterns(patterns, 'frequent')[0]).toMatchObject({ id: '2often', count: 500 });
+  });
+
+  it('calls a pattern that gave way and returned neither new nor one node’s', () => {
+    const early = ['INFO back', ...noise].map((line) => timedLine(1, line));
+    const late = [timedLine(30, 'INFO back')];
+    const { table, patterns } = group(archiveWith([one, early], [two, [timedLine(1, 'INFO other'), ...late]]));
+    const { isNew, findOnlyNode } = createPatternMarks(table, atMinute(20));
+    expect(patterns.slice(-1).map((back) => [back.id, isNew(back), findOnlyNode(back)])).toEqual([
+      ['2back', null, null],
+    ]);
   });
 });
 
@@ -81,11 +143,7 @@ describe('the recorded service logs of two clusters', () => {
     const { table, patterns } = group(archive);
     expect(table.lineCount).toBe(5905);
     expect(patterns.length).toBeLessThanOrEqual(470);
-    expect(
-      sortPatterns(patterns, 'rarest')
-        .slice(0, 10)
-        .map(({ id }) => getPatternText(id)),
-    ).toContain('the disk is on fire');
+    expect(sortPatterns(patterns, 'rarest').slice(0, 10).map(getPatternText)).toContain('the disk is on fire');
   });
 
   it('get the same patterns with and without the cache', () => {
