@@ -1,4 +1,3 @@
-import { spawnUnattendedSsh } from './unattended.ts';
 /**
  * This separate program runs a step through the jump host. It stands in for talosctl under the supervisor (run-step),
  * with the same output and exit code. Like the supervisor, it outlives talos-tui and loads no code after startup.
@@ -28,6 +27,7 @@ import {
   buildStopStepCommand,
   createFrameReader,
 } from './step-scripts.ts';
+import { spawnUnattendedSsh } from './unattended.ts';
 
 /** Retries have no limit: they continue as long as the step's result may still be on the jump host. */
 const retryDelayMs = 3000;
