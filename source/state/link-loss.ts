@@ -10,7 +10,7 @@ export interface LinkLoss {
   readonly age: string | null;
 }
 
-const silenceReason = { message: 'no endpoint responds', hint: 'check your network or VPN' };
+const silenceReason = { message: 'no endpoint responds', hint: 'check your network' };
 
 /** Every screen takes the state of the link from here. A loss lasts through all attempts to reconnect. */
 export function selectLinkLoss({ linkOutage, answeredAt }: ClusterState): LinkLoss | null {

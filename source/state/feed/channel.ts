@@ -39,7 +39,7 @@ export interface FailoverChannel {
 export type StreamRequest = Pick<StreamCall, 'command' | 'signal' | 'onBytes' | 'onErrors' | 'onWait' | 'onStart'>;
 
 export interface ChannelCallbacks {
-  onAnswer(): void;
+  onAnswer(reading: Reading<unknown>): void;
   /** A stream has printed something. */
   onOutput?(): void;
   /** Names an endpoint that takes this read off the current one. */
@@ -59,7 +59,7 @@ export function createFailoverChannel(
   function recordOutcome<T>(reading: Reading<T>, endpoint: string, isRequired = true): void {
     if (reading.endpointAnswered) {
       endpoints.recordResponse(endpoint, Date.now());
-      events.onAnswer();
+      events.onAnswer(reading);
       return;
     }
     // Neither a node nor an endpoint responded, so talosctl itself failed here.

@@ -120,8 +120,8 @@ function createFeedComponents(options: FeedOptions): FeedComponents {
     share: (nodes) =>
       chooseSharedEndpoint(store.getState(), endpoints.listWorking(), nodes, client.pace.listRecentCalls()),
     onOutput: () => link.noteOutput(),
-    onAnswer() {
-      link.noteResponse();
+    onAnswer(reading) {
+      link.noteResponse(reading);
       budget.update();
       updateStore(store, (state) => withPatience(withWorkingEndpoint(state, endpoints.current()), client));
       // Any response means that the outage is over, so the nodes whose retries were paused are probed again.

@@ -1,7 +1,9 @@
+import { toCanonicalHost } from '../../domain/address.ts';
 import type { FailureKind } from '../../domain/failure.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { getNodeRole } from '../../domain/node.ts';
 import type { ReadPace } from '../../talosctl/read-pace.ts';
+import type { Reading } from '../../talosctl/reading.ts';
 import type { ClusterState, LinkOutage } from '../cluster.ts';
 import { selectNodes } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
@@ -11,7 +13,7 @@ import type { FailoverChannel } from './channel.ts';
 /** Records in the store that nothing gets through: the jump host is lost, or every endpoint is silent. */
 export interface LinkWatch {
   start(): void;
-  noteResponse(): void;
+  noteResponse(reading: Reading<unknown>): void;
   /** A stream's output shows that the link works, but renews no value, so it ends no outage. */
   noteOutput(): void;
   setRunActive(isActive: boolean): void;
@@ -30,7 +32,12 @@ const ageStepMs = 10_000;
 const timeoutsBeforeProbe = 3;
 const timeoutsBeforeLoss = 5;
 /** Any other failure, such as a refused connection, either came over the link or never used it. */
-const silentFailureKinds: readonly FailureKind[] = ['timeout', 'no-route'];
+const silentFailureKinds: readonly FailureKind[] = ['timeout', 'no-route', 'unavailable', 'name'];
+
+/** A handshake that timed out reads the same whether talosctl or the endpoint reports it. */
+const hasCrossedLink = ({ values, errors }: Reading<unknown>): boolean =>
+  values.size > 0 ||
+  [...errors.values()].some(({ isFromNode, kind }) => isFromNode || kind === 'refused' || kind === 'no-route');
 
 /** Nothing can respond while the only control plane reboots, and it may go down before it has said so. */
 function isSilenceExpected({ nodes }: ClusterState, isRunActive: boolean): boolean {
@@ -43,10 +50,13 @@ function isSilenceExpected({ nodes }: ClusterState, isRunActive: boolean): boole
 function probeEndpoints({ store, channel, pace }: LinkWatchOptions): void {
   const state = store.getState();
   const timeoutMs = timeoutsBeforeProbe * pace.patienceMs();
-  const [latest] = state.nodes.ids.toSorted((a, b) => (state.answeredAt[b] ?? 0) - (state.answeredAt[a] ?? 0));
+  const byLastResponse = state.nodes.ids.toSorted((a, b) => (state.answeredAt[b] ?? 0) - (state.answeredAt[a] ?? 0));
   for (const endpoint of state.endpoints) {
-    const address = findEndpointNode(state, endpoint)?.address ?? latest;
-    if (address) void channel.readFact('version', [address], { endpoint, timeoutMs, priority: 'guard' });
+    const own = findEndpointNode(state, endpoint);
+    // An endpoint that is no listed node is either a machine that `--nodes` left out, or a load balancer.
+    const addresses = own ? [own.address] : [toCanonicalHost(endpoint), ...byLastResponse.slice(0, 1)];
+    for (const address of addresses)
+      void channel.readFact('version', [address], { endpoint, timeoutMs, priority: 'guard' });
   }
 }
 
@@ -106,7 +116,8 @@ export function createLinkWatch(options: LinkWatchOptions): LinkWatch {
       unsubscribe = store.subscribe(() => followJumpHost(store.getState()));
     },
     noteOutput,
-    noteResponse() {
+    noteResponse(reading) {
+      if (!hasCrossedLink(reading)) return;
       noteOutput();
       if (!store.getState().linkOutage?.jumpFailure) setOutage(undefined);
     },

@@ -145,7 +145,6 @@ function etcdCountParts(
 
 /** Says why the cluster's health is unknown although that of every node is known. */
 function describeUnknownPart(state: ClusterState): string | null {
-  if (selectLinkLoss(state)) return null;
   const etcd = selectEtcd(state);
   if (etcd.isPending) return 'waiting for etcd';
   if (state.isCheckingApi || state.isKubernetesSlow) return 'waiting for Kubernetes';
@@ -155,6 +154,7 @@ function describeUnknownPart(state: ClusterState): string | null {
 
 /** Shows the cluster's health with the number of affected nodes, followed by the other problem states. */
 function healthParts(state: ClusterState, health: Health): HeaderPart[] {
+  if (selectLinkLoss(state)) return optionalPart('health', 'right', `${healthGlyphs.unknown} unknown`);
   const excuse = selectExcuse(state);
   if (excuse) {
     const text = `${excuse.kind === 'muted' ? `${health}, ` : ''}${excuse.count} ${excuse.kind}`;
@@ -233,7 +233,7 @@ export const selectHeader: (state: ClusterState) => HeaderContent = memoizeStabl
     nodes.every(({ contact }) => ['unasked', 'waiting'].includes(contact.state)) &&
     Object.keys(answeredAt).length === 0 &&
     (jump === null || jump.state.kind === 'up');
-  const { health } = selectClusterVerdict(state);
+  const health = selectLinkLoss(state) ? 'unknown' : selectClusterVerdict(state).health;
   return { isConnecting, health, parts: buildHeaderParts(state, isConnecting, health) };
 });
 

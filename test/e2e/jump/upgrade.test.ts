@@ -57,6 +57,8 @@ describe.skipIf(whyNoJumpServer !== null)(`an upgrade through a jump host ${whyN
     await run.sees('the stop is sent again');
     await jump.start();
     await vi.waitFor(() => expect(lab.mutating()).toEqual([]), { timeout: 60_000 });
+    await run.quit();
+    await vi.waitFor(() => expect(jump.left()).toEqual([]), { timeout: 60_000 });
   });
 
   it('continues after talos-tui is killed, and is resumed at the next start', async () => {

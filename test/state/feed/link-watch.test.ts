@@ -18,6 +18,15 @@ const pass = (seconds: number) => vi.advanceTimersByTimeAsync(seconds * 1000);
 const header = () => headerTexts(lab.state()).join(' | ');
 const notice = () => pickClusterNotice(lab.state(), [], null);
 const forever = Number.POSITIVE_INFINITY;
+/** What talosctl 1.13.3 prints if its endpoint has frozen. */
+const dialTimeout = {
+  stdout: '',
+  stderr:
+    'rpc error: code = Unavailable desc = connection error: desc = "transport: authentication handshake failed: context deadline exceeded"\n',
+  exitCode: 1,
+  durationMs: 20_000,
+  failure: null,
+};
 
 async function watchFor(seconds: number, options: FeedLabOptions = {}): Promise<void> {
   lab = startLab({
@@ -28,7 +37,12 @@ async function watchFor(seconds: number, options: FeedLabOptions = {}): Promise<
       return { stderr: '', exitCode: null, durationMs: 0, failure: null };
     },
     async intercept(call, answer) {
-      const durationMs = Math.min(getDelayMs(call), call.timeoutMs);
+      const delayMs = getDelayMs(call);
+      if (delayMs === forever && call.timeoutMs >= dialTimeout.durationMs) {
+        await abortableDelay(dialTimeout.durationMs);
+        return dialTimeout;
+      }
+      const durationMs = Math.min(delayMs, call.timeoutMs);
       await abortableDelay(durationMs, call.signal);
       if (durationMs < call.timeoutMs) return { ...(await answer()), durationMs };
       const kind = call.signal?.aborted ? 'cancelled' : 'timeout';
@@ -55,7 +69,7 @@ describe('a direct link', () => {
     await watchFor(seconds);
     getDelayMs = () => forever;
     await pass(30);
-    expect(header()).toMatch(/✖ link lost \| data \d0 s old \| etcd( \?\/3|: not responding).* \| [○✖]/);
+    expect(header()).toMatch(/✖ link lost \| data \d0 s old \| etcd( \?\/3|: not responding).* \| ○ unknown$/);
     await pass(120);
     expect(notice()).toMatch(/^✖ link lost, data 2 min old/);
     getDelayMs = () => 50;
@@ -87,6 +101,13 @@ describe('a direct link', () => {
     lab.feed.setRunActive(false);
     await pass(30);
     expect(selectLinkLoss(lab.state())?.title).toBe('link lost');
+  });
+
+  it('is not lost if only the nodes that the user named are silent', async () => {
+    await watchFor(10, { source: 'configuration', nodes: addresses.slice(1), endpoints: addresses.slice(0, 1) });
+    getDelayMs = ({ nodes }) => (nodes.includes(addresses[0]) ? 50 : forever);
+    await pass(300);
+    expect(printed).toEqual([]);
   });
 
   it('is not probed while the cluster is idle', async () => {
