@@ -16,6 +16,9 @@ const localFailureKinds: readonly FailureKind[] = [
   'other',
 ];
 
+/** Other commands, such as `version`, also print without a connection. */
+const nodeOutputCommands: readonly string[] = ['logs', 'dmesg', 'events'];
+
 /** Reads from nodes through whichever endpoint works. */
 export interface FailoverChannel {
   /** Unless `isShared`, this uses the current endpoint, because a probe must not depend on a third machine. */
@@ -40,7 +43,7 @@ export type StreamRequest = Pick<StreamCall, 'command' | 'signal' | 'onBytes' | 
 
 export interface ChannelCallbacks {
   onAnswer(reading: Reading<unknown>): void;
-  /** A stream has printed something. */
+  /** A stream has delivered something from a node. */
   onOutput?(): void;
   /** Names an endpoint that takes this read off the current one. */
   share?(nodes: readonly string[]): string | undefined;
@@ -136,7 +139,7 @@ export function createFailoverChannel(
         nodes,
         endpoint: endpoints.for(nodes[0] ?? ''),
         onBytes(chunk) {
-          events.onOutput?.();
+          if (nodeOutputCommands.includes(stream.command[0] ?? '')) events.onOutput?.();
           stream.onBytes(chunk);
         },
       }),

@@ -32,7 +32,8 @@ async function watchFor(seconds: number, options: FeedLabOptions = {}): Promise<
   lab = startLab({
     ...options,
     poll: standardPoll,
-    follow: async ({ signal }) => {
+    follow: async ({ signal, command, onBytes }) => {
+      if (command.length === 1) onBytes(Buffer.from('a line\n'));
       await once(signal, 'abort');
       return { stderr: '', exitCode: null, durationMs: 0, failure: null };
     },
@@ -108,6 +109,18 @@ describe('a direct link', () => {
     getDelayMs = ({ nodes }) => (nodes.includes(addresses[0]) ? 50 : forever);
     await pass(300);
     expect(printed).toEqual([]);
+  });
+
+  it.each([
+    ['logs', 0],
+    ['version', 1],
+  ])('counts only output from a node as a sign of life: %s', async (name, losses) => {
+    await watchFor(10);
+    getDelayMs = () => forever;
+    const { signal } = new AbortController();
+    setInterval(() => void lab.feed.follow([addresses[0]], { command: [name], signal, onBytes: () => {} }), 10_000);
+    await pass(40);
+    expect(printed).toHaveLength(losses);
   });
 
   it('is not probed while the cluster is idle', async () => {
