@@ -136,7 +136,7 @@ const rulesByName = {
     ],
     normalWhile: 'reconfigured',
   }),
-  bootstrap: defineKind('unhealthy', 'guard', 'wait', 'ignore'),
+  bootstrap: defineKind('unhealthy', 'guard', 'wait', 'ignore', { causes: ['clock', 'image-pull'] }),
   'etcd-slow': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     causes: [...hardwareCauses, 'disk-full', 'memory'],
   }),

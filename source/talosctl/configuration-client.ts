@@ -1,6 +1,10 @@
 import * as YAML from 'yaml';
 import * as z from 'zod';
+import type { ConfigDocuments } from '../domain/drift/difference.ts';
 import type { ActiveAndDiskConfigs, NodeConfiguration } from '../domain/drift/node-drift.ts';
+import { isPlainObject } from '../domain/plain-object.ts';
+import { withoutSecrets } from '../domain/tabs/secrets.ts';
+import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import { toActionOutcome } from './action-client.ts';
 import { parseConfigDocuments } from './parse/configuration-documents.ts';
 import { unquoteConfigSpec } from './parse/configuration-text.ts';
@@ -83,6 +87,25 @@ const configurationsReader: Reader<ActiveAndDiskConfigs> = {
   command: ['get', 'machineconfig', '-o', 'yaml'],
   fanOut: 'sequential',
   parse: parseConfigurationsByNode,
+};
+
+function toPlainText(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(toPlainText);
+  if (!isPlainObject(value)) return typeof value === 'string' ? sanitizeMessage(value) : value;
+  return Object.fromEntries(Object.entries(value).map(([key, one]) => [sanitizeLine(key), toPlainText(one)]));
+}
+
+/** Reads the active configurations in a form that may be kept and shown. */
+export const settingsReader: Reader<ConfigDocuments> = {
+  ...configurationsReader,
+  parse(...args) {
+    const { values, ...rest } = parseConfigurationsByNode(...args);
+    const shown = [...values].flatMap(([node, { active }]) => {
+      const documents = active?.documents?.map((one) => ({ ...one, value: withoutSecrets(one.value) }));
+      return documents ? [[node, toPlainText(documents) as ConfigDocuments] as const] : [];
+    });
+    return { ...rest, values: new Map(shown) };
+  },
 };
 
 /**

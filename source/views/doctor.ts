@@ -3,7 +3,7 @@ import { talosTuiLine } from '../domain/command-line.ts';
 import { formatNameList, pluralize } from '../domain/count-text.ts';
 import { keyLabel } from '../domain/custom-keys.ts';
 import type { RecentChange } from '../domain/doctor/changes-before.ts';
-import type { Diagnosis, FindingGroup } from '../domain/doctor/diagnose.ts';
+import type { Diagnosis } from '../domain/doctor/diagnose.ts';
 import {
   type DoctorCheck,
   type DoctorFinding,
@@ -11,6 +11,7 @@ import {
   isPermanentFailure,
   listEvidence,
 } from '../domain/doctor/finding.ts';
+import type { FindingGroup } from '../domain/doctor/finding-groups.ts';
 import { isAwaitingResponse } from '../domain/doctor/unexplained.ts';
 import { hasTrait, isApplicationFinding } from '../domain/finding-kinds.ts';
 import { listReleaseBadgeVariants, shouldShowNotice } from '../domain/releases/notices.ts';
@@ -197,7 +198,7 @@ const kubernetesCheckNames = ['Node objects', 'pods that cannot start', 'storage
 function unreadCheckDetails(unread: readonly CheckSummary[], input: DoctorInput): readonly DetailLine[] {
   const findings = listDoctorRows(input).map(({ finding }) => finding);
   const explained = [
-    ...(findings.some(({ key }) => key === 'etcd:quorum' || key === 'etcd:unknown') ? etcdCheckNames : []),
+    ...(findings.some(({ key }) => ['etcd:quorum', 'etcd:unknown', 'bootstrap'].includes(key)) ? etcdCheckNames : []),
     ...(findings.some(({ name }) => name === 'api-down') ? kubernetesCheckNames : []),
   ];
   const byReason = Map.groupBy(unread, ({ name, error }) => (explained.includes(name) ? null : error));

@@ -7,7 +7,8 @@ import {
   isProblemFinding,
 } from '../finding-kinds.ts';
 import { compareBySeverity, type DoctorFinding } from './finding.ts';
-import { canCause } from './plausible-causes.ts';
+import { beganBefore } from './onset.ts';
+import { canCause, isPlausibleByTime } from './plausible-causes.ts';
 
 /** Findings indexed by name and node. Cluster-wide findings have no node. */
 type FindingIndex = ReadonlyMap<string, readonly DoctorFinding[]>;
@@ -51,7 +52,10 @@ export function groupByRootCause(findings: readonly DoctorFinding[]): readonly C
     ({ name, node }) => toIndexKey(name, node),
   );
   const findRoot = (finding: DoctorFinding, visited: readonly DoctorFinding[] = []): DoctorFinding => {
-    const [cause] = isQuorumFinding(finding) ? [] : listPossibleCauses(finding, index);
+    // A link without a time must not lead to a root that began too late.
+    const isEarlier = (one: DoctorFinding): boolean =>
+      visited.every((effect) => !beganBefore(effect, one) || isPlausibleByTime(one, effect));
+    const cause = isQuorumFinding(finding) ? undefined : listPossibleCauses(finding, index).find(isEarlier);
     if (cause === undefined) return finding;
     if (!visited.includes(cause)) return findRoot(cause, [...visited, finding]);
     // In a cycle of causes, the same finding must be the root wherever the search starts.
@@ -65,7 +69,8 @@ export function groupByRootCause(findings: readonly DoctorFinding[]): readonly C
   const quorumCauses = new Set(suspects.map((one) => findRoot(one)));
   const getRank = (problem: CauseWithEffects): number =>
     isQuorumFinding(problem.cause) ? -1 : quorumCauses.has(problem.cause) ? -2 : getUrgencyRank(problem);
-  return [...Map.groupBy(findings, (finding) => findRoot(finding))]
+  const roots = new Set(findings.map((one) => findRoot(one)));
+  return [...Map.groupBy(findings, (finding) => (roots.has(finding) ? finding : findRoot(finding)))]
     .map(([cause, group]) => ({ cause, follows: group.filter((one) => one !== cause).toSorted(compareByKind) }))
     .toSorted(
       (a, b) => getRank(a) - getRank(b) || compareByKind(a.cause, b.cause) || compareBySeverity(a.cause, b.cause),

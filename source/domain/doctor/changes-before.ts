@@ -117,6 +117,13 @@ const listAuditedChanges = (changes: readonly PastChange[]): readonly RecentChan
     own.flatMap((one, at) => (isTrialConfirmation(one, own[at - 1]) ? [] : toRecentChange(one, own[at + 1]))),
   );
 
+/** Lists the changes to a node's configuration or version. */
+export function listSettingChanges(diagnosed: DiagnosedNode, changes: readonly PastChange[]): readonly RecentChange[] {
+  const own = changes.filter(({ node }) => node === diagnosed.node.address);
+  const made = own.filter(({ kind, end }) => ['configure', 'upgrade', 'rollback'].includes(kind) && end !== 'failed');
+  return [...listAuditedChanges(made), ...findExternalChange(diagnosed, own)];
+}
+
 /** The same change on several nodes becomes one entry, with the time of the latest. */
 function mergeAcrossNodes(newestFirst: readonly RecentChange[]): readonly RecentChange[] {
   const same = Map.groupBy(newestFirst, (one) => ('end' in one ? `${one.what} ${one.end}` : one.what));

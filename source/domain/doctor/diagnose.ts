@@ -9,13 +9,12 @@ import type { StorageReading } from '../storage/types.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { type ClusterAccessState, checkClientCertificate, checkClusterAccess, findIssuerAddress } from './access.ts';
 import { checkBootDefault } from './boot-default.ts';
-import { type CauseWithEffects, groupByRootCause, includesProblem, mayExplain } from './causes.ts';
-import { listChangesBeforeProblem, type RecentChange } from './changes-before.ts';
+import { groupByRootCause, includesProblem } from './causes.ts';
 import { checkSettingsAcrossNodes } from './compare-nodes.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { runEtcdClusterChecks } from './etcd-cluster.ts';
 import { foreignEtcdDataKey } from './etcd-data.ts';
-import { checkBootstrap, checkEtcdMember } from './etcd-member.ts';
+import { checkBootstrap, checkEtcdMember, withoutUntimelyBootstrap } from './etcd-member.ts';
 import { checkEtcdSpeed } from './etcd-speed.ts';
 import { withLogEvidence } from './evidence-logs.ts';
 import {
@@ -26,6 +25,8 @@ import {
   isPermanentFailure,
   mapFindings,
 } from './finding.ts';
+import type { FindingGroup } from './finding-groups.ts';
+import { buildFindingGroups } from './finding-groups.ts';
 import { withFreshTimeoutsAsNotices } from './fresh-timeouts.ts';
 import { checkRemovedNode, checkUpgradeApplied, explainPlannedShutdown } from './history.ts';
 import { checkKernelLog } from './kernel.ts';
@@ -44,7 +45,8 @@ import { checkClock, checkMachineStage, checkMemoryUsage, checkOutOfMemory, chec
 import { getMuteId, isFindingMuted } from './mute.ts';
 import { checkKubeSpan, checkNameServers, checkVirtualIp } from './network.ts';
 import { findLostNodes, findNodeConditionProblems } from './node-objects.ts';
-import { groupMatchingFindings, mergeFindings } from './same-problem.ts';
+import { markUnseenStarts } from './onset.ts';
+import { findSuspects, listNodesToCompare } from './peer-leads.ts';
 import { checkServices } from './services.ts';
 import { withoutTransientFindings } from './starting.ts';
 import { checkStaticPods } from './static-pods.ts';
@@ -174,24 +176,6 @@ export function runClusterChecks(cluster: DiagnosedCluster): readonly DoctorChec
   ];
 }
 
-/** One problem that occurs on one or more nodes, with its effects on all of them. */
-export interface FindingGroup {
-  /** The key is unique, and stable from one reading to the next. */
-  readonly key: string;
-  readonly cause: DoctorFinding;
-  readonly each: readonly DoctorFinding[];
-  /** These are the node names. The list is empty for a cluster-wide problem. */
-  readonly nodes: readonly string[];
-  readonly addresses: readonly string[];
-  readonly follows: readonly {
-    readonly finding: DoctorFinding;
-    readonly nodes: readonly string[];
-    readonly addresses: readonly string[];
-  }[];
-  /** These changes happened on the nodes just before the problem, newest first. */
-  readonly before: readonly RecentChange[];
-}
-
 export interface Diagnosis {
   /** Root causes come first and application problems last (see `groupByRootCause`). */
   readonly groups: readonly FindingGroup[];
@@ -205,61 +189,9 @@ export interface Diagnosis {
   readonly recovering: readonly string[];
   /** These storage systems are installed, but could not be read. */
   readonly unreadStorage: readonly string[];
+  /** The addresses of the nodes whose configurations may give a lead. */
+  readonly toCompare: readonly string[];
   readonly checks: readonly DoctorCheck[];
-}
-
-/** Falls back to the Kubernetes name, which is still known for an unresponsive machine. */
-function getDisplayName({ node, object }: DiagnosedNode): string {
-  const own = nodeName(node);
-  return own === node.address ? (object?.name ?? own) : own;
-}
-
-const maxNoticesQuoted = 2;
-
-/** @param notices - the notices to quote under the problems that they may explain */
-function buildFindingGroups(
-  problemChains: readonly CauseWithEffects[],
-  notices: readonly DoctorFinding[],
-  cluster: DiagnosedCluster,
-): readonly FindingGroup[] {
-  const names = new Map(cluster.diagnosedNodes.map((diagnosed) => [diagnosed.node.address, getDisplayName(diagnosed)]));
-  const nameOf = (address: string): string => names.get(address) ?? address;
-  const listNodeNames = (findings: readonly DoctorFinding[]): readonly string[] => [
-    ...new Set(findings.flatMap(({ node }) => (node === null ? [] : nameOf(node)))),
-  ];
-  const effectsByCause = new Map(problemChains.map(({ cause, follows }) => [cause, follows]));
-  const about = (same: readonly DoctorFinding[]) => ({
-    nodes: listNodeNames(same),
-    addresses: same.flatMap(({ node }) => node ?? []),
-  });
-  return groupMatchingFindings([...effectsByCause.keys()], nameOf).map((same): FindingGroup => {
-    const [{ name, key, text }] = same;
-    const cause = mergeFindings(same, nameOf);
-    const { nodes, addresses } = about(same);
-    const follows = same.flatMap((one) => effectsByCause.get(one) ?? []);
-    const quotes = notices
-      .filter((notice) => same.some((one) => mayExplain(notice, one)))
-      .map((one) =>
-        [one.text, one.evidence?.[0]?.text]
-          .filter((part, at) => part && (at === 0 || !one.text.includes(part)))
-          .join(': '),
-      );
-    const quoted = [...new Set(quotes)].slice(0, maxNoticesQuoted).map((text) => ({ label: 'notice', text }));
-    const explains = !isProblemFinding(cause) && follows.some(isProblemFinding);
-    const shown: DoctorFinding = explains ? { ...cause, severity: 'warning' } : cause;
-    return {
-      key: JSON.stringify([name, key, text]),
-      cause: quoted.length === 0 ? shown : { ...shown, evidence: [...(shown.evidence ?? []), ...quoted] },
-      each: same,
-      nodes,
-      addresses,
-      before: listChangesBeforeProblem({ cause, addresses }, cluster.changes, cluster.diagnosedNodes, cluster.now),
-      follows: groupMatchingFindings(follows, nameOf).map((all) => ({
-        finding: mergeFindings(all, nameOf),
-        ...about(all),
-      })),
-    };
-  });
 }
 
 /** Returns true for a finding about missing data replicas that are expected to come back. */
@@ -277,11 +209,14 @@ function collectCurrentFindings(cluster: DiagnosedCluster, all: readonly DoctorF
   const rest = findUnexplainedProblems({ ...cluster, nodes: cluster.diagnosedNodes.map(({ node }) => node) }, problems);
   const storms = flattenFindings(findLogStorms(cluster.diagnosedNodes, [...problems, ...rest]));
   const { starting, left } = withoutTransientFindings(
-    [...candidates, ...rest, ...storms],
+    [...withoutUntimelyBootstrap(candidates), ...rest, ...storms],
     cluster.diagnosedNodes,
     cluster.changes,
   );
-  return { starting, left: withFreshTimeoutsAsNotices(left, cluster.diagnosedNodes) };
+  return {
+    starting,
+    left: markUnseenStarts(withFreshTimeoutsAsNotices(left, cluster.diagnosedNodes), cluster.diagnosedNodes),
+  };
 }
 
 /** Muting a kind of problem by name also hides its effects. Muting one finding, or a notice, hides nothing else. */
@@ -311,12 +246,15 @@ export function diagnoseCluster(cluster: DiagnosedCluster, muted: readonly strin
   const { starting, left } = collectCurrentFindings(cluster, all);
   const { open, hidden } = splitMutedFindings(left, muted);
   const notices = open.flatMap((one) => (includesProblem(one) ? [] : [one.cause, ...one.follows]));
+  const chains = open.filter(includesProblem);
+  const suspects = findSuspects([...chains.map(({ cause }) => cause), ...notices], left, cluster.diagnosedNodes);
   return {
-    groups: buildFindingGroups(open.filter(includesProblem), notices, cluster),
+    toCompare: listNodesToCompare(suspects),
+    groups: buildFindingGroups(chains, notices, { ...cluster, suspects }),
     notices: buildFindingGroups(
       notices.map((cause) => ({ cause, follows: [] })),
       [],
-      cluster,
+      { ...cluster, suspects },
     ),
     problems: open.flatMap(({ cause, follows }) => [cause, ...follows]).filter(isProblemFinding),
     muted: Object.fromEntries([...Map.groupBy(hidden, ({ name }) => name)].map(([name, all]) => [name, all.length])),

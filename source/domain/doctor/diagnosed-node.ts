@@ -1,5 +1,6 @@
 import type { LinkAddress } from '../address.ts';
 import type { Disk, DiskHealth, VolumeStatus } from '../disks.ts';
+import type { ConfigDocuments } from '../drift/difference.ts';
 import { type EtcdSummary, getFreshEtcdStatus } from '../etcd.ts';
 import type { EtcdMemberView } from '../etcd-members.ts';
 import type { Mount } from '../file-systems.ts';
@@ -91,6 +92,8 @@ export interface NodeDetails {
   readonly defaultEntry: string;
   /** The time of the last configuration change, by the machine's clock. */
   readonly configurationAt: number | null;
+  /** The active configuration, without its secrets. */
+  readonly settings: ConfigDocuments;
   /** Each log holds only its last lines, oldest first. */
   readonly etcdLog: readonly string[];
   readonly kubeletLog: readonly string[];

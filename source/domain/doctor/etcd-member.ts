@@ -12,6 +12,7 @@ import type { DiagnosedNode } from './diagnosed-node.ts';
 import { buildAlarmProblem, buildUnhealthyProblem, type EtcdMemberProblem, learnerProblem } from './etcd.ts';
 import { findForeignEtcdData } from './etcd-data.ts';
 import { createCheck, type DoctorCheck, type DoctorFinding, etcdTabLink, type Findings } from './finding.ts';
+import { isEtcdStartBlocker } from './plausible-causes.ts';
 import { getWaitingServiceRemedy } from './service-waits.ts';
 import { tryAgainRemedy } from './unexplained.ts';
 
@@ -41,6 +42,7 @@ export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): Doctor
   const finding: DoctorFinding = {
     name: 'bootstrap',
     key: 'bootstrap',
+    concerns: controlPlanes.map(({ node }) => node.address),
     node: null,
     severity: 'bad',
     text: 'etcd has not started on any control plane: a new cluster waits for its bootstrap',
@@ -50,6 +52,17 @@ export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): Doctor
     since: since || null,
   };
   return createCheck('bootstrap', 'service etcd', isDue && finding, { summary: 'done' });
+}
+
+/** While etcd cannot start, nothing shows whether it needs a bootstrap, and a second one makes a second cluster. */
+export function withoutUntimelyBootstrap(findings: readonly DoctorFinding[]): readonly DoctorFinding[] {
+  const blocked = findings.filter(isEtcdStartBlocker).map(({ node }) => node);
+  return findings.map((one) => {
+    if (one.name !== 'bootstrap' || !one.concerns?.some((address) => blocked.includes(address))) return one;
+    const { run: _, ...rest } = one;
+    const next = 'Fix what keeps etcd from starting, then run the doctor again.';
+    return { ...rest, text: 'etcd has not started on any control plane', next, since: null };
+  });
 }
 
 /** Explains why a control plane without data cannot join. Its etcd has never run, so there is no log. */

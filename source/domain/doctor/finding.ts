@@ -59,6 +59,8 @@ export interface DoctorFinding {
   readonly opens: FindingLink;
   /** The start time in ms since the epoch, if known. */
   readonly since?: number | null;
+  /** It may have begun before `since`. */
+  readonly mayBeOlder?: true;
   readonly evidence?: readonly { readonly label: string; readonly text: string }[];
   /** The first of these logs that has an error is quoted as evidence. The default is the log in `opens`. */
   readonly evidenceLogs?: readonly EvidenceLog[];

@@ -1,6 +1,7 @@
 import { hourMs } from '../duration.ts';
 import { hasTrait } from '../finding-kinds.ts';
 import { type DoctorFinding, isPermanentFailure } from './finding.ts';
+import { beganBefore } from './onset.ts';
 
 const joinEvidenceText = ({ evidence = [] }: DoctorFinding): string => evidence.map(({ text }) => text).join('\n');
 
@@ -22,6 +23,9 @@ const servicesUnrelatedToEtcd = ['kubelet', 'dashboard', 'syslogd', 'auditd'];
 
 const isEtcdFinding = ({ name, key }: DoctorFinding): boolean =>
   name.startsWith('etcd-') || key === 'service:etcd' || key === 'etcd:unknown';
+
+/** etcd needs these before it even waits for a bootstrap. */
+export const isEtcdStartBlocker = ({ key }: DoctorFinding): boolean => key === 'image:etcd' || key === 'clock:sync';
 
 function dependsOnEtcd(effect: DoctorFinding, { name }: DoctorFinding): boolean {
   if (![null, 'etcd', 'trustd'].includes(getServiceId(effect))) return false;
@@ -56,14 +60,14 @@ function isPlausibleByKind(cause: DoctorFinding, effect: DoctorFinding): boolean
   return !isEtcdFinding(effect) || !servicesUnrelatedToEtcd.includes(getServiceId(cause) ?? '');
 }
 
-function isPlausibleByTime(cause: DoctorFinding, effect: DoctorFinding): boolean {
+export function isPlausibleByTime(cause: DoctorFinding, effect: DoctorFinding): boolean {
   // A volume's time is unreliable: if it cannot be closed, it keeps the time of its last phase change.
   if (cause.since == null || effect.since == null || effect.name === 'volume') return true;
   const lead = effect.since - cause.since;
   // A process that is killed repeatedly started failing long before the latest kill.
   if (cause.name === 'out-of-memory' && effect.evidenceLogs?.some(({ wasKilled }) => wasKilled)) return lead < hourMs;
-  if (cause.severity !== 'bad' && hasTrait(cause.name, 'incident')) return Math.abs(lead) < hourMs;
-  return !hasTrait(cause.name, 'dated') || lead > -hourMs;
+  if (beganBefore(effect, cause) && !cause.mayBeOlder) return false;
+  return cause.severity === 'bad' || !hasTrait(cause.name, 'incident') || Math.abs(lead) < hourMs;
 }
 
 const isKubeProxyFinding = ({ key }: DoctorFinding): boolean => key.endsWith(':kube-proxy');
@@ -79,4 +83,5 @@ export const canCause = (cause: DoctorFinding, effect: DoctorFinding): boolean =
   isPlausibleByKind(cause, effect) &&
   isPlausibleByTime(cause, effect) &&
   isPlausibleNetworkOrder(cause, effect) &&
+  (effect.name !== 'bootstrap' || isEtcdStartBlocker(cause)) &&
   (cause.name !== 'pod-security' || cause.namespace === effect.namespace);

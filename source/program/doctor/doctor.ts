@@ -76,6 +76,7 @@ export function openDoctor(
   }
 
   const doctor = createDoctor({
+    comparesPeers: true,
     cluster,
     client,
     readFromNodes: feed.readFromNodes,

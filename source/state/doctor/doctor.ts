@@ -20,6 +20,7 @@ import {
   type DoctorPartRequest,
   maxSmallClusterSize,
   planFirstPass,
+  planPeerComparison,
   planSecondPass,
   toLogRequest,
 } from './part-requests.ts';
@@ -57,6 +58,8 @@ export interface DoctorOptions {
   readonly readUnexpectedBoots?: (since: number, signal: AbortSignal) => Promise<DoctorState['stops']>;
   /** Updates the API servers' status from the first pass. Only `read` needs this, as a live view refreshes it itself. */
   readonly checkApiServers?: (firstPass: Promise<DoctorState['nodes']>) => Promise<void>;
+  /** Also reads the configurations that give leads. A plan needs none. */
+  readonly comparesPeers?: boolean;
   readonly toFailure: (error: unknown) => Failure;
   readonly muted: readonly string[];
   readonly now: () => number;
@@ -187,6 +190,8 @@ export function createDoctor(options: DoctorOptions): DoctorController {
       known.then(() => Promise.all([readSecondPass(signal), readLogs(signal)])),
       booted.then(() => loadUnexpectedStops(options, store, signal)),
     ]);
+    if (options.comparesPeers && !cluster.getState().isStruggling)
+      await readParts(planPeerComparison(selectDiagnosis(cluster.getState(), store.getState()).toCompare), signal);
     if (signal.aborted) return;
     // The read is incomplete while any machine has neither responded nor failed, as it could have any problem.
     const isComplete = isClusterFullyRead(cluster.getState());

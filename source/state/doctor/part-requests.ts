@@ -136,4 +136,9 @@ export const planSecondPass = (
   ...listDefaultEntryRequests(diagnosedNodes, unhealthy),
 ];
 
+export const planPeerComparison = (addresses: readonly string[]): readonly DoctorPartRequest[] => [
+  ['settings', only(addresses)],
+  ['configurationAt', only(addresses)],
+];
+
 export const toLogRequest = ({ part, name, addresses }: LogToRead): DoctorPartRequest => [part, only(addresses), name];

@@ -10,6 +10,7 @@ import type {
 } from '../../domain/doctor/diagnosed-node.ts';
 import { firstMinorWith } from '../../domain/talos-features.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
+import { settingsReader } from '../configuration-client.ts';
 import { readBootedEntry } from '../parse/boot-entries.ts';
 import { messageSchema, type ResourceReader, textSchema } from '../parse/resources.ts';
 import { parseServiceEventLines } from '../parse/services.ts';
@@ -158,6 +159,7 @@ export const doctorParts = {
   clusterEndpoint: createResourcePart('kubeprismendpoints', readClusterEndpoint),
   bootedEntry: createResourcePart('bootedentry', readBootedEntry, { since: firstMinorWith.bootedEntry }),
   defaultEntry: polledPart(defaultEntryReader),
+  settings: polledPart(settingsReader),
   configurationAt: polledPart({
     command: configDateCommand,
     fanOut: 'sequential',

@@ -153,13 +153,13 @@ describe('kernel log findings', () => {
   it('a dead system disk is reported as the cause of failed services, with log lines as evidence', () => {
     const dead = 'nvme nvme0: Disabling device after reset failure: -19';
     const log = [
-      line('warning', 40, dead),
-      line('err', 40, ioError('nvme0n1')),
-      line('alert', 39, shutDown('nvme0n1p4')),
+      line('warning', 60, dead),
+      line('err', 60, ioError('nvme0n1')),
+      line('alert', 59, shutDown('nvme0n1p4')),
     ];
     const [first, ...others] = findingsIn(log, {}, kubeletDown);
     expect(others).toEqual([]);
-    expect(first?.cause).toMatchObject({ name: 'disk', severity: 'bad', since: readAt - 40 * 60_000 });
+    expect(first?.cause).toMatchObject({ name: 'disk', severity: 'bad', since: readAt - 60 * 60_000 });
     expect(first?.cause.evidence?.map(({ text }) => text)).toEqual([dead, shutDown('nvme0n1p4'), ioError('nvme0n1')]);
     expect(first?.follows.map(({ finding }) => finding.key)).toContain('service:kubelet');
   });

@@ -1,0 +1,102 @@
+import { isProblemFinding } from '../finding-kinds.ts';
+import type { PastChange } from '../history.ts';
+import { nodeName } from '../node.ts';
+import type { CauseWithEffects } from './causes.ts';
+import { mayExplain } from './causes.ts';
+import type { RecentChange } from './changes-before.ts';
+import { listChangesBeforeProblem } from './changes-before.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
+import type { DoctorFinding } from './finding.ts';
+import { getEarliestTime } from './finding.ts';
+import { withoutRefutedStart } from './onset.ts';
+import type { Suspect } from './peer-leads.ts';
+import { findPeerLeads } from './peer-leads.ts';
+import { groupMatchingFindings, mergeFindings } from './same-problem.ts';
+/** One problem that occurs on one or more nodes, with its effects on all of them. */
+export interface FindingGroup {
+  /** The key is unique, and stable from one reading to the next. */
+  readonly key: string;
+  readonly cause: DoctorFinding;
+  readonly each: readonly DoctorFinding[];
+  /** These are the node names. The list is empty for a cluster-wide problem. */
+  readonly nodes: readonly string[];
+  readonly addresses: readonly string[];
+  readonly follows: readonly {
+    readonly finding: DoctorFinding;
+    readonly nodes: readonly string[];
+    readonly addresses: readonly string[];
+  }[];
+  /** These changes happened on the nodes just before the problem, newest first. */
+  readonly before: readonly RecentChange[];
+}
+
+/** Falls back to the Kubernetes name, which is still known for an unresponsive machine. */
+function getDisplayName({ node, object }: DiagnosedNode): string {
+  const own = nodeName(node);
+  return own === node.address ? (object?.name ?? own) : own;
+}
+
+interface GroupingContext {
+  readonly diagnosedNodes: readonly DiagnosedNode[];
+  readonly changes: readonly PastChange[];
+  readonly suspects: readonly Suspect[];
+  readonly now: number;
+}
+
+const maxNoticesQuoted = 2;
+
+/** @param notices - the notices to quote under the problems that they may explain */
+export function buildFindingGroups(
+  problemChains: readonly CauseWithEffects[],
+  notices: readonly DoctorFinding[],
+  cluster: GroupingContext,
+): readonly FindingGroup[] {
+  const names = new Map(cluster.diagnosedNodes.map((diagnosed) => [diagnosed.node.address, getDisplayName(diagnosed)]));
+  const nameOf = (address: string): string => names.get(address) ?? address;
+  const listNodeNames = (findings: readonly DoctorFinding[]): readonly string[] => [
+    ...new Set(findings.flatMap(({ node }) => (node === null ? [] : nameOf(node)))),
+  ];
+  const effectsByCause = new Map(problemChains.map(({ cause, follows }) => [cause, follows]));
+  const about = (same: readonly DoctorFinding[]) => ({
+    nodes: listNodeNames(same),
+    addresses: same.flatMap(({ node }) => node ?? []),
+  });
+  return groupMatchingFindings([...effectsByCause.keys()], nameOf).map((same): FindingGroup => {
+    const [{ name, key, text }] = same;
+    const { nodes, addresses } = about(same);
+    const follows = same.flatMap((one) => effectsByCause.get(one) ?? []);
+    const cause = withoutRefutedStart(mergeFindings(same, nameOf), follows);
+    const quotes = notices
+      .filter((notice) => same.some((one) => mayExplain(notice, one)))
+      .map((one) =>
+        [one.text, one.evidence?.[0]?.text]
+          .filter((part, at) => part && (at === 0 || !one.text.includes(part)))
+          .join(': '),
+      );
+    const quoted = [
+      ...[...new Set(quotes)].slice(0, maxNoticesQuoted).map((text) => ({ label: 'notice', text })),
+      ...cluster.suspects
+        .filter(({ finding }) => finding === same[0])
+        .flatMap((one) => findPeerLeads(one, cluster.changes)),
+    ];
+    const explains = !isProblemFinding(cause) && follows.some(isProblemFinding);
+    const shown: DoctorFinding = explains ? { ...cause, severity: 'warning' } : cause;
+    return {
+      key: JSON.stringify([name, key, text]),
+      cause: quoted.length === 0 ? shown : { ...shown, evidence: [...(shown.evidence ?? []), ...quoted] },
+      each: same,
+      nodes,
+      addresses,
+      before: listChangesBeforeProblem(
+        { cause: { since: cause.since ?? getEarliestTime(follows.map(({ since }) => since)) }, addresses },
+        cluster.changes,
+        cluster.diagnosedNodes,
+        cluster.now,
+      ),
+      follows: groupMatchingFindings(follows, nameOf).map((all) => ({
+        finding: mergeFindings(all, nameOf),
+        ...about(all),
+      })),
+    };
+  });
+}
