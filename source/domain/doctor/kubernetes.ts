@@ -8,6 +8,7 @@ import { getLastList, getLastValue, getLoadError, type Loaded } from '../loaded.
 import { type KubernetesNode, type NodeRecord, nodeName } from '../node.ts';
 import { getKubernetesVersion } from '../node-facts.ts';
 import { type Diagnostic, getDiagnosticDocsUrl } from '../tabs/diagnostics.ts';
+import { getBootTime } from '../transitions.ts';
 import { type DiagnosedNode, getNotReadySince, type NodeContext } from './diagnosed-node.ts';
 import { cleanLogLine, cleanMessage } from './evidence-line.ts';
 import {
@@ -47,7 +48,9 @@ function describeCutOffKubelet(line: string, { object }: NodeContext): Pick<Node
 }
 
 function buildNotReadyFinding(diagnosed: NodeContext): NodeFinding {
-  const since = getNotReadySince(diagnosed);
+  const changedAt = getNotReadySince(diagnosed);
+  // Its causes are all dated within this boot, so an earlier time would rule each of them out.
+  const since = (changedAt ?? 0) < (getBootTime(diagnosed.node) ?? 0) ? null : changedAt;
   const log = getLastList(diagnosed.getDetail('kubeletLog'));
   const line = log.findLast((one) => missingCniPattern.test(one) || reportFailurePattern.test(one));
   if (line === undefined || !missingCniPattern.test(line)) {

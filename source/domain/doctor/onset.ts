@@ -20,9 +20,9 @@ function isAtStartOfLog(since: number, { node, getDetail }: DiagnosedNode): bool
   });
 }
 
-/** Talos and the kubelet keep only the last restarts. */
+/** Talos and the kubelet keep only the last restarts, and the last update of a diagnostic. */
 const isDatedByLastAttempt = (finding: DoctorFinding): boolean =>
-  isPermanentFailure(finding) || ['network-pod', 'system-pod'].includes(finding.name);
+  isPermanentFailure(finding) || ['network-pod', 'system-pod', 'diagnostic', 'address-overlap'].includes(finding.name);
 
 /** Marks the findings whose real start may be out of sight. */
 export function markUnseenStarts(

@@ -1,5 +1,6 @@
 import { compareConfigurations } from '../drift/compare.ts';
 import { type ConfigDifference, type ConfigDocuments, formatConfigLocation } from '../drift/difference.ts';
+import type { FindingName } from '../finding-kinds.ts';
 import { getLastValue } from '../loaded.ts';
 import { getNodeRole, type NodeRecord } from '../node.ts';
 import { getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
@@ -20,14 +21,17 @@ function compareVersion(
     : [];
 }
 
-/** Microcode follows the processor. */
-const listExtensionNames = ({ facts }: NodeRecord): readonly string[] | undefined =>
+/** These follow the hardware, which differs in most clusters. */
+const hardwareExtensionPattern = /ucode|firmware|guest-agent|^(?:i915|amdgpu|mei|thunderbolt|xe)$/;
+const hardwareKinds: readonly FindingName[] = ['kernel', 'driver', 'network-card', 'link', 'reboots'];
+
+const listExtensionNames = ({ facts }: NodeRecord, kind: FindingName): readonly string[] | undefined =>
   getLastValue(facts.extensions)
     ?.list.map(({ name }) => name)
-    .filter((name) => !name.endsWith('-ucode'));
+    .filter((name) => hardwareKinds.includes(kind) || !hardwareExtensionPattern.test(name));
 
-function compareExtensions(node: NodeRecord, peers: readonly NodeRecord[]): readonly string[] {
-  const [own, theirs] = [listExtensionNames(node), peers.map(listExtensionNames)];
+function compareExtensions(node: NodeRecord, peers: readonly NodeRecord[], kind: FindingName): readonly string[] {
+  const [own, ...theirs] = [node, ...peers].map((one) => listExtensionNames(one, kind));
   if (!own) return [];
   const extra = own.filter((name) => theirs.every((names) => names?.includes(name) === false));
   const missing = (theirs[0] ?? []).filter(
@@ -89,12 +93,16 @@ function listOwnSettings({ node, getDetail }: DiagnosedNode, peers: readonly Dia
   return first.filter((text) => others.every((texts) => texts.includes(text)));
 }
 
-export function listPeerDifferences(own: DiagnosedNode, peers: readonly DiagnosedNode[]): readonly string[] {
+export function listPeerDifferences(
+  own: DiagnosedNode,
+  peers: readonly DiagnosedNode[],
+  kind: FindingName,
+): readonly string[] {
   const records = peers.map(({ node }) => node);
   return [
     ...compareVersion('Talos', getTalosVersion, own.node, records),
     ...compareVersion('kubelet', getKubernetesVersion, own.node, records),
     ...listOwnSettings(own, peers),
-    ...compareExtensions(own.node, records),
+    ...compareExtensions(own.node, records, kind),
   ];
 }

@@ -162,7 +162,7 @@ export function findPeerLeads(
   const words = splitIntoWords([finding.text, error, ...quotes].join(' '));
   const countShared = (text: string): number =>
     [...splitIntoWords(text)].filter((word) => words.has(word) && !commonWords.has(word)).length;
-  const differences = [...listOwnChanges(suspect, changes), ...listPeerDifferences(own, peers)]
+  const differences = [...listOwnChanges(suspect, changes), ...listPeerDifferences(own, peers, finding.name)]
     .map((text) => ({ text, shared: countShared(text) }))
     .sort((a, b) => b.shared - a.shared)
     .slice(0, maxDifferences)

@@ -104,3 +104,8 @@ it('names a change of the day before, unless a peer had one too', () => {
   expect(leadsOf({}, [], [finding], changes.slice(0, 1))).toContain('was changed 10 h ago');
   expect(leadsOf({}, [], [finding], changes)).toBe('');
 });
+
+it('names an extension for hardware only under a problem of the kernel or its drivers', () => {
+  expect(leadsOf({ extensions: ['i915'] })).toBe('');
+  expect(leadsOf({ extensions: ['i915'] }, [], [{ ...finding, name: 'kernel' }])).toContain('has the extension i915');
+});
