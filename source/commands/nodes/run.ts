@@ -1,3 +1,4 @@
+import { talosTuiLine } from '../../domain/command-line.ts';
 import { getCpuPercentSinceBoot } from '../../domain/cpu.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { describeUnknownStorage } from '../../domain/health/storage-checks.ts';
@@ -70,6 +71,8 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
     ...describeUnknownStorage(selectStorage(state)).map((reason) => `○ ${reason}`),
   ];
   const due = dueReleaseLines(selectReleaseNotices(state));
+  const exitCode = getExitCode(state, now);
+  const unchecked = `not checked: logs, disks, pods, DNS, image pulls; run: ${talosTuiLine('doctor')}`;
   const lines = [
     headerTexts(state).join(' · '),
     '',
@@ -79,9 +82,10 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
     ...(data.length > 0 ? ['', ...data] : []),
     ...(incomplete === null ? [] : ['', `The node list may be incomplete: ${incomplete}.`]),
     ...(state.accessFailure?.hint ? [`→ ${state.accessFailure.hint}`] : []),
+    ...(exitCode === exitCodes.healthy ? ['', unchecked] : []),
     ...(due.length > 0 ? ['', ...due] : []),
   ];
-  return { text: `${lines.join('\n')}\n`, exitCode: getExitCode(state, now) };
+  return { text: `${lines.join('\n')}\n`, exitCode };
 }
 
 /** Marks every node as failing, so that each one shows why it has no data. */

@@ -55,7 +55,10 @@ export function groupByRootCause(findings: readonly DoctorFinding[]): readonly C
     // A link without a time must not lead to a root that began too late.
     const isEarlier = (one: DoctorFinding): boolean =>
       visited.every((effect) => !beganBefore(effect, one) || isPlausibleByTime(one, effect));
-    const cause = isQuorumFinding(finding) ? undefined : listPossibleCauses(finding, index).find(isEarlier);
+    const named = finding.causeKey === undefined ? [] : findings.filter(({ key }) => key === finding.causeKey);
+    const cause = isQuorumFinding(finding)
+      ? undefined
+      : [...listPossibleCauses(finding, index), ...named].find(isEarlier);
     if (cause === undefined) return finding;
     if (!visited.includes(cause)) return findRoot(cause, [...visited, finding]);
     // In a cycle of causes, the same finding must be the root wherever the search starts.

@@ -6,6 +6,7 @@ import { getMessageSignature } from '../logs/pattern-key.ts';
 import type { NodeRecord } from '../node.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
 import type { Findings, NodeFinding } from './finding.ts';
+import { withFailedSetting } from './job-settings.ts';
 import { quoteKernelErrorsBefore } from './kernel.ts';
 import { findCurrentStreak, formatTalosMessage, type TalosMessage } from './talos-log.ts';
 
@@ -111,7 +112,8 @@ function findFailingControllers(messages: readonly TalosMessage[], diagnosed: Di
     const streak = findCurrentStreak(logErrors, now, minRepeatedFailures, minDurationMs);
     if (streak) {
       const shouldReport = !isToleratedError(streak.last) || (isNodeWaiting(node) && !hasJustBooted(diagnosed));
-      return shouldReport && buildControllerFinding(streak.last, streak.since, 'keeps failing', diagnosed);
+      const finding = buildControllerFinding(streak.last, streak.since, 'keeps failing', diagnosed);
+      return shouldReport && withFailedSetting(finding, streak.last, node);
     }
     // Some controllers log once what they are missing, and then wait silently.
     const last = all.findLast(({ level }) => level !== 1);
@@ -172,6 +174,7 @@ function findApiAccessProblems(messages: readonly TalosMessage[], diagnosed: Dia
         }
       : {
           text: `cannot reach the Kubernetes API at ${host}: ${reason}`,
+          endpoint: host,
           next: 'Check cluster.controlPlane.endpoint in its machine config, and the DNS name, load balancer or firewall in front of the API servers.',
         }),
     opens: controllerLogLink,

@@ -29,6 +29,7 @@ import type { FindingGroup } from './finding-groups.ts';
 import { buildFindingGroups } from './finding-groups.ts';
 import { withFreshTimeoutsAsNotices } from './fresh-timeouts.ts';
 import { checkRemovedNode, checkUpgradeApplied, explainPlannedShutdown } from './history.ts';
+import { withFailingJobs } from './jobs.ts';
 import { checkKernelLog } from './kernel.ts';
 import {
   checkKubernetesNode,
@@ -209,7 +210,12 @@ function collectCurrentFindings(cluster: DiagnosedCluster, all: readonly DoctorF
   const rest = findUnexplainedProblems({ ...cluster, nodes: cluster.diagnosedNodes.map(({ node }) => node) }, problems);
   const storms = flattenFindings(findLogStorms(cluster.diagnosedNodes, [...problems, ...rest]));
   const { starting, left } = withoutTransientFindings(
-    [...withoutUntimelyBootstrap(candidates), ...rest, ...storms],
+    withFailingJobs(
+      [...withoutUntimelyBootstrap(candidates), ...rest, ...storms],
+      cluster.diagnosedNodes,
+      getLastList(cluster.warnings),
+      cluster.now,
+    ),
     cluster.diagnosedNodes,
     cluster.changes,
   );

@@ -24,7 +24,7 @@ function parseFieldValue(value: string): string {
 }
 
 /** Cuts the middle of a long text instead of its end, because a Go error has its cause at the end. */
-const truncateMiddle = (text: string): string =>
+export const shortenQuote = (text: string): string =>
   text.length <= maxLengths.line
     ? text
     : `${text.slice(0, maxLengths.line / 2)} … ${text.slice(-maxLengths.line / 2)}`.toWellFormed();
@@ -43,7 +43,7 @@ export function parseEvidenceLine(text: string, near: number): LogLine {
 }
 
 /** Returns the message, its error and a few short fields. */
-export function formatLogQuote({ message, rest }: Pick<LogLine, 'message' | 'rest'>): string {
+export function formatWholeLogLine({ message, rest }: Pick<LogLine, 'message' | 'rest'>): string {
   const fields = [...rest.slice(0, maxLengths.input).matchAll(logFieldPattern)].map(([, key = '', value = '']) => ({
     key,
     value: parseFieldValue(value),
@@ -56,8 +56,10 @@ export function formatLogQuote({ message, rest }: Pick<LogLine, 'message' | 'res
     .slice(0, maxQuotedFields)
     .map(({ key, value }) => (value.includes(' ') ? `${key}="${value}"` : `${key}=${value}`));
   const whole = others.length === 0 ? summary : `${summary} (${others.join(', ')})`;
-  return truncateMiddle(cleanMessage(whole));
+  return cleanMessage(whole);
 }
+
+export const formatLogQuote: typeof formatWholeLogLine = (line) => shortenQuote(formatWholeLogLine(line));
 
 /** Strips the time, level, caller, stack and JSON syntax from a line of any log. */
 export const cleanLogLine = (text: string): string => formatLogQuote(parseEvidenceLine(text, 0));

@@ -56,6 +56,12 @@ export interface DoctorFinding {
   /** Marks a crash or a restart loop, which cannot be blamed on a recent start or a lost quorum. */
   readonly hasFailed?: true;
   readonly cannotBeMuted?: true;
+  /** The severity in the ID under which it is muted, if that differs from its own. */
+  readonly mutedAs?: 'notice';
+  /** The key of a finding that its error shows to be its cause, whatever their kinds. */
+  readonly causeKey?: string;
+  /** The host, and port if any, at which the node fails to reach Kubernetes. */
+  readonly endpoint?: string;
   readonly opens: FindingLink;
   /** The start time in ms since the epoch, if known. */
   readonly since?: number | null;

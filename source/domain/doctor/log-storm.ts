@@ -44,7 +44,7 @@ interface RunningComponent extends Pick<LogToRead, 'part' | 'name'> {
 }
 
 /** Lists a node's control plane pods, system pods and extensions. DNS is first because all pods need it. */
-function listRunningComponents({ node, getDetail }: DiagnosedNode): readonly RunningComponent[] {
+export function listRunningComponents({ node, getDetail }: DiagnosedNode): readonly RunningComponent[] {
   const containers = getLastList(getDetail('pods')).flatMap((one): readonly RunningComponent[] => {
     const { pod } = parseContainerId(one.id);
     const id = getControlPlaneComponent(pod) ?? (isSystemPod(pod) ? getWorkloadName(pod) : null);
@@ -58,12 +58,13 @@ function listRunningComponents({ node, getDetail }: DiagnosedNode): readonly Run
   return [...containers, ...extensions].filter(({ name }) => isSafeLogName(name)).toSorted((a, b) => rank(a) - rank(b));
 }
 
-const isPastStartup = (one: DiagnosedNode): boolean => one.node.contact.state === 'answering' && !hasJustBooted(one);
+export const isPastStartup = (one: DiagnosedNode): boolean =>
+  one.node.contact.state === 'answering' && !hasJustBooted(one);
 
 /** The number is limited because reading each log starts a process. */
 const maxLogsToRead = 18;
 
-/** Selects every API server, one instance of each other workload, and everything on unhealthy nodes. */
+/** Selects every API server, two of CoreDNS, one instance of each other workload, and everything on unhealthy nodes. */
 export function listStormLogsToRead(
   diagnosedNodes: readonly DiagnosedNode[],
   findings: readonly DoctorFinding[],
@@ -81,7 +82,12 @@ export function listStormLogsToRead(
     })),
   );
   return [...Map.groupBy(logs, ({ id }) => id).values()]
-    .flatMap((same) => same.map((log, turn) => ({ log, turn: log.id === 'kube-apiserver' ? 0 : turn })))
+    .flatMap((same) =>
+      same.map((log, turn) => ({
+        log,
+        turn: log.id === 'kube-apiserver' || (log.id === 'coredns' && turn === 1) ? 0 : turn,
+      })),
+    )
     .filter(({ log, turn }) => turn === 0 || unhealthy.includes(log.diagnosedNode.node.address))
     .toSorted((a, b) => a.turn - b.turn)
     .slice(0, maxLogsToRead)
@@ -145,7 +151,15 @@ function findStormInLog(
   return storms.slice(0, 1);
 }
 
-const coreServices = ['kubelet', 'cri', 'etcd'].map((id): RunningComponent => ({ id, part: 'serviceLog', name: id }));
+export const coreServices = ['kubelet', 'cri', 'etcd'].map(
+  (id): RunningComponent => ({ id, part: 'serviceLog', name: id }),
+);
+
+/** Every component logs errors while a control plane reboots. */
+export function getControlPlaneSettledAt(diagnosedNodes: readonly DiagnosedNode[]): number {
+  const boots = diagnosedNodes.flatMap(({ node }) => (getNodeRole(node) === 'controlplane' && getBootTime(node)) || []);
+  return Math.max(0, ...boots) + maxBootDurationMs;
+}
 
 /** Finds recurring errors on otherwise healthy nodes. During a cluster outage, every node logs errors. */
 export function findLogStorms(
@@ -161,9 +175,7 @@ export function findLogStorms(
   const arePodsStuck = findings.some(({ name }) => name === 'pods');
   const isEcho = (id: string): boolean =>
     arePodsStuck && ['kubelet', 'cri', 'kube-controller-manager', 'kube-scheduler'].includes(id);
-  // Every component logs errors while a control plane reboots.
-  const boots = diagnosedNodes.flatMap(({ node }) => (getNodeRole(node) === 'controlplane' && getBootTime(node)) || []);
-  const from = Math.max(0, ...boots) + maxBootDurationMs;
+  const from = getControlPlaneSettledAt(diagnosedNodes);
   return diagnosedNodes.filter(isPastStartup).flatMap((diagnosed) => {
     const { address } = diagnosed.node;
     const logs = [...coreServices, ...listRunningComponents(diagnosed)].filter(

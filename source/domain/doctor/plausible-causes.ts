@@ -43,6 +43,9 @@ function dependsOnController(effect: DoctorFinding, { key }: DoctorFinding): boo
 const canResultFromShutdown = (effect: DoctorFinding): boolean =>
   getServiceId(effect) === null || !isPermanentFailure(effect);
 
+/** The error of a failing job says what is wrong, so only the network and the clock can lie deeper. */
+const jobCauses = ['network-card', 'link', 'address-overlap', 'virtual-ip', 'setting', 'dns', 'clock'];
+
 function isPlausibleByKind(cause: DoctorFinding, effect: DoctorFinding): boolean {
   const isService = getServiceId(effect) !== null;
   if (cause.name === 'dns') return dependsOnDns(effect);
@@ -81,6 +84,7 @@ const isPlausibleNetworkOrder = (cause: DoctorFinding, effect: DoctorFinding): b
 /** Checks whether one finding can have caused another, given their kinds, times and namespaces. */
 export const canCause = (cause: DoctorFinding, effect: DoctorFinding): boolean =>
   isPlausibleByKind(cause, effect) &&
+  (!effect.key.startsWith('job:') || jobCauses.includes(cause.name)) &&
   isPlausibleByTime(cause, effect) &&
   isPlausibleNetworkOrder(cause, effect) &&
   (effect.name !== 'bootstrap' || isEtcdStartBlocker(cause)) &&

@@ -3,6 +3,7 @@ import { type Diagnosis, diagnoseCluster } from '../../domain/doctor/diagnose.ts
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { type LogToRead, planLogReads } from '../../domain/doctor/evidence-logs.ts';
 import { collectFindings } from '../../domain/doctor/finding.ts';
+import { listReplicaLogsToRead } from '../../domain/doctor/jobs.ts';
 import type { KubernetesRollback, PodWarning } from '../../domain/doctor/kubernetes.ts';
 import { listStormLogsToRead } from '../../domain/doctor/log-storm.ts';
 import { mapChangesToNodes, type PastChange } from '../../domain/history.ts';
@@ -89,5 +90,6 @@ export function selectLogsToRead(cluster: ClusterState, read: DoctorState, round
   // Logs of running services are read only if nothing serious is wrong, because in an outage they all have errors.
   const seemsHealthy = !shown.some(({ severity }) => severity === 'bad');
   const running = seemsHealthy && round === 0 ? listStormLogsToRead(diagnosedNodes, shown) : [];
-  return [...planLogReads(shown, diagnosedNodes, round), ...running];
+  const replicas = seemsHealthy && round === 1 ? listReplicaLogsToRead(diagnosedNodes, toDoctorInput(cluster).now) : [];
+  return [...planLogReads(shown, diagnosedNodes, round), ...running, ...replicas];
 }

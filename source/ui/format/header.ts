@@ -3,7 +3,7 @@ import { pluralize } from '../../domain/count-text.ts';
 import { describeTooFewRead, type EtcdSummary } from '../../domain/etcd.ts';
 import type { EtcdDoubt } from '../../domain/etcd-doubt.ts';
 import type { Health } from '../../domain/health.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastValue, getLoadError } from '../../domain/loaded.ts';
 import type { Quorum } from '../../domain/quorum.ts';
 import { listReleaseBadgeVariants, type ReleaseNotice, shouldShowNotice } from '../../domain/releases/notices.ts';
 import type { ClusterState, JumpHostConnection } from '../../state/cluster.ts';
@@ -159,6 +159,12 @@ function healthParts(state: ClusterState, health: Health): HeaderPart[] {
   if (excuse) {
     const text = `${excuse.kind === 'muted' ? `${health}, ` : ''}${excuse.count} ${excuse.kind}`;
     return optionalPart('health', 'right', `${healthGlyphs[health]} ${text}`);
+  }
+  const apiError = getLoadError(state.kubernetesNodes);
+  // This may only be a firewall in front of this computer, so the health stays, but it covers only the nodes.
+  if (health === 'healthy' && apiError && apiError.kind !== 'permission') {
+    const text = `${healthGlyphs.healthy} healthy nodes`;
+    return optionalPart('health', 'right', `${text}, Kubernetes not reached`, text);
   }
   const counts = new Map<Health, number>();
   for (const node of selectNodes(state.nodes)) {

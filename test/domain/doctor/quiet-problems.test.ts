@@ -176,7 +176,7 @@ describe('a running system pod', () => {
     const other = 'kube-system/coredns-97b497d9-x7k2p:coredns:4e5f';
     const timeStatus = { synced: false, syncDisabled: false };
     const read = { ryzen: { pods: [running(dns)] }, m1mac: { pods: [running(other)], timeStatus } };
-    expect(podLogs({ read }, 0)).toEqual([other]);
+    expect(podLogs({ read }, 0)).toEqual([other, dns]);
   });
 
   it('has its log read on one replica, or on every node with a problem', () => {

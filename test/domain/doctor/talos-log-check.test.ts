@@ -50,7 +50,7 @@ describe('controllers', () => {
   );
 
   it('quotes a controller that keeps failing, even from a truncated kernel log line', () => {
-    const text = 'runtime.KernelParamSpecController keeps failing: no such file';
+    const text = 'its sysctls are not all applied: runtime.KernelParamSpecController keeps failing: no such file';
     expect(textsOf(repeated(10, 0, sysctl))).toEqual([text]);
     expect(textsOf(repeated(10, 0, sysctl.slice(0, -6)))).toEqual([text]);
   });

@@ -1,0 +1,190 @@
+import { minuteMs, secondMs } from '../duration.ts';
+import type { FindingName } from '../finding-kinds.ts';
+import {
+  apiClientCauses,
+  earlyTokenPattern,
+  findJobCause,
+  type JobCauses,
+  registryCauses,
+  tokenCauses,
+  upstreamCauses,
+} from './job-causes.ts';
+import type { JobLine, JobLog } from './job-logs.ts';
+
+/** A log in which the errors of one job go on now. */
+export interface FailingLog extends JobLog {
+  readonly errors: readonly JobLine[];
+  /** The median time between two occasions. */
+  readonly gapMs: number;
+}
+
+/** Something that every cluster must do, and the errors that show it failing. */
+export interface Job {
+  readonly id: string;
+  readonly name: FindingName;
+  /** Matches the components whose logs count. By default, all do. */
+  readonly from?: RegExp;
+  /** The first group is the target, e.g. a registry. Each target is a problem of its own. */
+  readonly error: RegExp;
+  /** The longest pause between two attempts, if it is unusually long. */
+  readonly maxGapMs?: number;
+  /** Tells a failure from noise. By default, every error that goes on is a failure. */
+  readonly hasFailed?: (failing: readonly FailingLog[], all: readonly JobLog[]) => boolean;
+  /** If there is a problem of one of these kinds or keys, the errors only repeat it. */
+  readonly explainedBy?: readonly (FindingName | 'pod:coredns')[];
+  /** Matches the evidence of findings that follow from the failure, besides those that quote its error. */
+  readonly effect?: RegExp;
+  readonly text: (target: string) => string;
+  readonly causes?: JobCauses;
+  /** The remedy if none of the causes matches. */
+  readonly next: string;
+}
+
+const countDistinct = (logs: readonly FailingLog[], pattern: RegExp): number =>
+  new Set(logs.flatMap(({ errors }) => errors.flatMap(({ text }) => pattern.exec(text)?.at(-1) ?? []))).size;
+
+const isOnEveryReplica = (failing: readonly FailingLog[], all: readonly JobLog[]): boolean =>
+  failing.length > 0 && failing.length === all.filter(({ component }) => component === failing[0]?.component).length;
+
+/** With a query log, the flag "ra" marks a response that came from an upstream server. */
+const isMostlyFailing = ({ lines, errors }: FailingLog): boolean =>
+  lines.filter(({ at, text }) => at >= (errors[0]?.at ?? 0) && /" NOERROR \S*\bra\b/.test(text)).length < errors.length;
+
+/** A working name server also loses a query now and then, or all queries for one name or record type. */
+function hasUpstreamFailed(failing: readonly FailingLog[], all: readonly JobLog[]): boolean {
+  const steady = failing.filter((log) => log.gapMs <= 20 * secondMs && log.errors.length >= 10 && isMostlyFailing(log));
+  const isGeneral = countDistinct(steady, /(\S+) A: /) >= 2 || countDistinct(steady, /refused|unreachable|route/) > 0;
+  const isFlooded = steady.some(({ gapMs, errors }) => gapMs <= 10 * secondMs && errors.length >= 50);
+  return isGeneral && (isFlooded || isOnEveryReplica(steady, all));
+}
+
+const staleClientPattern = /expired|invalidated|not found|does not match|x509: /;
+
+/** One forgotten client makes an API server log errors too, so a part of the cluster or every server must be affected. */
+function areTokensRejected(failing: readonly FailingLog[], all: readonly JobLog[]): boolean {
+  if (failing.some(({ component }) => component !== 'kube-apiserver')) return true;
+  const maxGapMs = (failing.length > 1 ? 20 : 3) * secondMs;
+  const steady = failing.filter(
+    ({ gapMs, errors }) =>
+      gapMs <= maxGapMs && errors.filter(({ text }) => !staleClientPattern.test(text)).length >= 10,
+  );
+  return isOnEveryReplica(steady, all) || countDistinct(failing, earlyTokenPattern) > 0;
+}
+
+export const pulledImagePattern = /\bimage \\*"([^"\\]+)/;
+
+/** A missing tag is not the registry's fault. Without a waiting pod, one image in a log proves nothing. */
+const hasRegistryFailed = (failing: readonly FailingLog[]): boolean =>
+  failing.some(({ errors }) => findJobCause(registryCauses, errors.at(-1)?.text ?? '')) &&
+  (failing.some(({ component }) => component === 'event') || countDistinct(failing, pulledImagePattern) >= 2);
+
+const podNetworkKinds = ['address-overlap', 'network-pod', 'cni', 'kubespan', 'kubernetes'] as const;
+const apiServerPattern = /^kube-apiserver$/;
+const failedLookupPattern = /\blookup \S+(?: on \S+)?: .*(?:i\/o timeout|server misbehaving|connection refused)/;
+
+/** A job comes before those that depend on it. job-endpoint.ts and job-settings.ts cover Talos' own controllers. */
+export const jobs: readonly Job[] = [
+  {
+    id: 'host-names',
+    name: 'dns',
+    error: /\blookup \S+ on 127\.0\.0\.53:53: .*(?:i\/o timeout|server misbehaving|connection refused)/,
+    hasFailed: (failing) => countDistinct(failing, /\blookup \S*?([\w-]+\.\w+)\.? on/) >= 2,
+    explainedBy: ['dns'],
+    effect: failedLookupPattern,
+    text: () => 'names do not resolve on the host: its name servers fail',
+    next: 'Check that the node reaches its name servers and that they serve it, or set others in machine.network.nameservers.',
+  },
+  {
+    id: 'endpoint',
+    name: 'api-access',
+    from: /^(?!Talos$|kube-apiserver$|ext-)/,
+    error: /"https:\/\/([^/"]+)\/(?:apis\/|api\/v1\/|api\?|version\b).*(?:dial tcp|x509: |TLS handshake timeout)/,
+    // Other servers have such paths too, but client-go names the port, and uses an address inside a pod.
+    hasFailed: (failing) => countDistinct(failing, /"https:\/\/(?:[^/"]+:(?:6443|7445)|[^/"]+[\d\]]:443)\//) > 0,
+    explainedBy: ['api-access', 'static-pods', 'service', ...podNetworkKinds],
+    text: (host) => `the Kubernetes API cannot be reached at ${host}`,
+    causes: apiClientCauses,
+    next: 'Check this address, and the load balancer or firewall in front of it. If the endpoint has changed, correct it in the component that logs the error.',
+  },
+  {
+    id: 'tokens',
+    name: 'api-access',
+    from: /^(?!Talos$|ext-)/,
+    error:
+      /Unable to authenticate the request|(?<!401): Unauthorized(?:$| \(|")|asked for the client to provide credentials/,
+    hasFailed: areTokensRejected,
+    explainedBy: ['clock'],
+    text: () => 'the Kubernetes API rejects credentials',
+    causes: tokenCauses,
+    next: 'Restart what logs the error, so that it gets new credentials. Check that the control planes have the same endpoint, secrets and time.',
+  },
+  {
+    id: 'oidc',
+    name: 'api-access',
+    from: apiServerPattern,
+    error: /oidc authenticator: initializing plugin/,
+    effect: /\boidc: /,
+    text: () => 'OIDC tokens are not accepted: the API server cannot use their issuer',
+    next: 'Correct the URL or the CA of the issuer in cluster.apiServer, and check that the control planes resolve and reach it.',
+  },
+  {
+    id: 'outside-names',
+    name: 'dns',
+    from: /^coredns$/,
+    error: /plugin\/errors: \d+ \S+ (?:A|AAAA): /,
+    hasFailed: hasUpstreamFailed,
+    explainedBy: ['dns', 'network-pod', 'cni'],
+    effect: failedLookupPattern,
+    text: () => 'pods cannot resolve outside names',
+    causes: upstreamCauses,
+    next: 'Correct the forward rule in the ConfigMap kube-system/coredns, or the name server that it uses.',
+  },
+  {
+    id: 'cluster-names',
+    name: 'dns',
+    error:
+      /\blookup \S+ on (\S+(?:\.10|:a\])):53: .*(?:i\/o timeout|connection refused|no route to host|not permitted)/,
+    hasFailed: (failing) => failing.length >= 2 || failing.some(({ gapMs }) => gapMs <= 30 * secondMs),
+    explainedBy: ['dns', 'pod:coredns', ...podNetworkKinds],
+    text: (address) => `pods get no response from the cluster DNS at ${address}`,
+    next: 'Check that CoreDNS runs behind this address, and the pod network between the nodes: the firewall (UDP 4789 or 8472), checksum offloading, network policies.',
+  },
+  {
+    id: 'images',
+    name: 'image-pull',
+    from: /^(?:event|kubelet|cri)$/,
+    error: /(?:failed to pull and unpack|failed to get sandbox) image \\*"([^/"]+)\/(?!.*: not found)/,
+    maxGapMs: 6 * minuteMs,
+    hasFailed: hasRegistryFailed,
+    text: (registry) => `images cannot be pulled from ${registry}`,
+    causes: registryCauses,
+    next: 'Check the registry, and its settings in machine.registries.',
+  },
+  {
+    id: 'secrets',
+    name: 'api-access',
+    from: apiServerPattern,
+    error: /unable to transform key|failed to decrypt data/,
+    effect: /failed to sync secret cache/,
+    text: () => 'the API server cannot decrypt stored Secrets',
+    next: 'Give every control plane the cluster.secretboxEncryptionSecret and aescbcEncryptionSecret that they were written with.',
+  },
+  {
+    id: 'kubelets',
+    name: 'api-access',
+    from: apiServerPattern,
+    error: /error dialing backend/,
+    explainedBy: ['kubelet-certificate', 'service', 'kubernetes', 'kubespan', 'lost-node'],
+    text: () => 'the API server cannot connect to a kubelet, so kubectl logs and exec fail',
+    next: 'Check the serving certificate of the kubelet, machine.kubelet.nodeIP, and that the firewall allows TCP port 10250.',
+  },
+  {
+    id: 'webhooks',
+    name: 'api-access',
+    from: apiServerPattern,
+    error: /Failed calling webhook, failing closed ([\w.-]+)/,
+    explainedBy: ['pods', 'system-pod', 'application', 'image-pull', ...podNetworkKinds],
+    text: (name) => `the Kubernetes API refuses changes: the webhook ${name} fails`,
+    next: 'Check the pods behind it, and that the control planes reach them. If it is left from an uninstalled add-on, delete its webhook configuration.',
+  },
+];
