@@ -55,6 +55,7 @@ const diskCauses = ['disk', 'file-system'] as const;
 const hardwareCauses = [...diskCauses, 'hardware', 'network-card'] as const;
 const resourceCauses = ['address-overlap', 'clock', 'disk-full', 'volume', 'link', 'out-of-memory', 'memory'] as const;
 const machineCauses = [
+  'image-damaged',
   ...hardwareCauses,
   ...resourceCauses,
   'kernel',
@@ -85,6 +86,7 @@ const rulesByName = {
   hardware: defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['incident', 'logged once'] }),
   disk: defineKind('unhealthy', 'warn', 'stop', 'ignore'),
   'file-system': defineKind('unhealthy', 'warn', 'stop', 'ignore', { causes: ['disk'] }),
+  'image-damaged': defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: diskCauses }),
   'network-card': defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['incident'] }),
   'address-overlap': defineKind('degraded', 'warn', 'ignore', 'ignore'),
   clock: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['network-card', 'link', 'dns'] }),
@@ -111,7 +113,7 @@ const rulesByName = {
     causes: ['etcd-split', 'etcd-data', 'network-card', 'clock', 'link', 'kubespan'],
   }),
   'image-pull': defineKind('degraded', 'warn', 'ignore', 'ignore', {
-    causes: [...hardwareCauses, 'clock', 'disk-full', 'link', 'dns'],
+    causes: ['image-damaged', ...hardwareCauses, 'clock', 'disk-full', 'link', 'dns'],
   }),
   controller: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     causes: [...diskCauses, 'clock', 'disk-full', 'volume', 'link', 'dns', 'task', 'image-pull'],
@@ -260,7 +262,7 @@ const rulesByName = {
   'log-errors': noticeKind,
   storage: defineKind('degraded', 'guard', 'ignore', 'ignore'),
   events: defineKind('degraded', 'ignore', 'ignore', 'ignore'),
-  pods: defineKind('degraded', 'warn', 'ignore', 'ignore'),
+  pods: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['image-damaged'] }),
   'two-nodes': defineKind('degraded', 'guard', 'ignore', 'ignore', { traits: ['lasting'] }),
   'lost-node': defineKind('degraded', 'guard', 'ignore', 'ignore'),
   'pod-security': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['lasting'] }),
@@ -276,7 +278,7 @@ const rulesByName = {
     normalWhile: 'booting',
   }),
   unexplained: defineKind('degraded', 'guard', 'wait', 'ignore'),
-  application: defineKind('apart', 'ignore', 'ignore', 'ignore'),
+  application: defineKind('apart', 'ignore', 'ignore', 'ignore', { causes: ['image-damaged'] }),
   cordon: defineKind('notice', 'ignore', 'ignore', 'pause'),
   withdrawn: noticeKind,
   unsupported: noticeKind,

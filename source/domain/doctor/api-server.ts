@@ -19,7 +19,7 @@ export function checkApiServer({ node }: Pick<DiagnosedNode, 'node'>): readonly 
     node: node.address,
     severity: 'bad',
     text: describeApiServerProblem(problem).filter(Boolean).join(': '),
-    next: 'Check the kube-apiserver log, and undo the last change to its configuration.',
+    next: 'Undo the last change to its configuration. If there was none, check etcd and the memory of the node.',
     opens: { tab: 'containers' },
   } as const;
   return [createCheck('API server', 'containers -k', finding)];

@@ -169,7 +169,7 @@ function findApiAccessProblems(messages: readonly TalosMessage[], diagnosed: Dia
           text: `Talos' requests to Kubernetes keep failing: ${reason}`,
           next: /:10250.*tls: internal error/.test(quote)
             ? `The kubelet has no serving certificate. Check that its request is approved: ${kubectlLine('get', 'csr')}`
-            : 'Check the logs of the kubelet and the API server.',
+            : 'Check that the kubelet and the API server are up, and that no firewall blocks ports 10250 and 6443.',
           isAlone: true,
         }
       : {

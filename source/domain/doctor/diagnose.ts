@@ -48,6 +48,7 @@ import { checkKubeSpan, checkNameServers, checkVirtualIp } from './network.ts';
 import { findLostNodes, findNodeConditionProblems } from './node-objects.ts';
 import { markUnseenStarts } from './onset.ts';
 import { findSuspects, listNodesToCompare } from './peer-leads.ts';
+import { withSpecificRemedies } from './remedies.ts';
 import { checkServices } from './services.ts';
 import { withoutTransientFindings } from './starting.ts';
 import { checkStaticPods } from './static-pods.ts';
@@ -248,7 +249,7 @@ export function findProblems(cluster: DiagnosedCluster, muted: readonly string[]
 /** Returns the cluster's problems, causes first. See `isFindingMuted` for the format of `muted`. */
 export function diagnoseCluster(cluster: DiagnosedCluster, muted: readonly string[]): Diagnosis {
   const checks = withLogEvidence(runClusterChecks(cluster), cluster.diagnosedNodes);
-  const all = collectFindings(checks);
+  const all = withSpecificRemedies(collectFindings(checks), cluster.diagnosedNodes);
   const { starting, left } = collectCurrentFindings(cluster, all);
   const { open, hidden } = splitMutedFindings(left, muted);
   const notices = open.flatMap((one) => (includesProblem(one) ? [] : [one.cause, ...one.follows]));

@@ -110,7 +110,7 @@ function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): Docto
         ? `its etcd member ${learnerProblem.wording}, without a vote`
         : 'its etcd has not joined the others',
     next: isLate
-      ? 'Check its etcd log, and that it and the other control planes can reach each other on port 2380.'
+      ? 'Check that it and the other control planes can reach each other on port 2380.'
       : learnerProblem.next,
     opens: since === null ? etcdTabLink : { tab: 'services' },
     since: startedAt,
@@ -174,7 +174,10 @@ function findMemberProblems(
       { ...unhealthy, name: 'unknown', severity: 'warning', text, next: tryAgainRemedy, evidenceLogs: [] },
     ];
   }
-  const unlistedFields = { text: problem.wording, next: 'Check its etcd log.' };
+  const unlistedFields = {
+    text: problem.wording,
+    next: 'Check its disk, and that the other members reach its port 2380.',
+  };
   const concerns = others.flatMap(({ address }) => address ?? []);
   return [raised, { ...unhealthy, ...(!isListed && unlistedFields), since: silentSince, concerns }];
 }

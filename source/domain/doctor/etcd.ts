@@ -64,10 +64,10 @@ export function buildUnhealthyProblem(reason: string | null, hasStatus: boolean,
   const wording = (reason ?? 'is not healthy').replace(/^etcdserver: no/, 'sees no');
   const problem = { name: 'etcd-member', wording } as const;
   if (hasStatus) {
-    return { ...problem, next: 'Wait until it catches up; if it does not, check its log.' };
+    return { ...problem, next: 'Wait until it catches up; if it does not, check its disk and network.' };
   }
   return remove === undefined
-    ? { ...problem, next: 'Check its etcd log, and that the other members reach its port 2380.' }
+    ? { ...problem, next: 'Check its disk, and that the other members reach its port 2380.' }
     : { ...problem, next: 'Bring it back; if its machine is permanently gone, remove it.', run: remove };
 }
 
@@ -128,7 +128,7 @@ export function listEtcdMemberProblems(etcd: EtcdSummary): readonly NamedMemberP
 /** A restore loses everything since the snapshot, so it is only suggested if members may be gone. */
 export function getLostQuorumRemedy(missing: readonly string[], areAllRunning = false): string {
   if (areAllRunning) {
-    return 'The members still have their data. Check that they can reach each other on port 2380, and read their etcd logs. Do not bootstrap again: that creates a second cluster.';
+    return 'The members still have their data. Check that they can reach each other on port 2380. Do not bootstrap again: that creates a second cluster.';
   }
   return `Bring ${missing.length === 0 ? 'the other control planes' : `etcd on ${formatNameList(missing)}`} back; the cluster then recovers automatically. Do not bootstrap again: that creates a second cluster. Only if their data is permanently lost, restore a snapshot with ${talosTuiLine('etcd', 'restore', 'SNAPSHOT')}.`;
 }

@@ -11,7 +11,7 @@ import { getEarliestTime } from './finding.ts';
 import { withoutRefutedStart } from './onset.ts';
 import type { Suspect } from './peer-leads.ts';
 import { findPeerLeads } from './peer-leads.ts';
-import { groupMatchingFindings, mergeFindings } from './same-problem.ts';
+import { groupMatchingFindings, mergeFindings, toGroupKey } from './same-problem.ts';
 /** One problem that occurs on one or more nodes, with its effects on all of them. */
 export interface FindingGroup {
   /** The key is unique, and stable from one reading to the next. */
@@ -62,7 +62,6 @@ export function buildFindingGroups(
     addresses: same.flatMap(({ node }) => node ?? []),
   });
   return groupMatchingFindings([...effectsByCause.keys()], nameOf).map((same): FindingGroup => {
-    const [{ name, key, text }] = same;
     const { nodes, addresses } = about(same);
     const follows = same.flatMap((one) => effectsByCause.get(one) ?? []);
     const cause = withoutRefutedStart(mergeFindings(same, nameOf), follows);
@@ -82,7 +81,7 @@ export function buildFindingGroups(
     const explains = !isProblemFinding(cause) && follows.some(isProblemFinding);
     const shown: DoctorFinding = explains ? { ...cause, severity: 'warning' } : cause;
     return {
-      key: JSON.stringify([name, key, text]),
+      key: toGroupKey(same[0], same[0].text),
       cause: quoted.length === 0 ? shown : { ...shown, evidence: [...(shown.evidence ?? []), ...quoted] },
       each: same,
       nodes,

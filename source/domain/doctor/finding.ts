@@ -16,7 +16,9 @@ export type FindingLink =
 export type FindingFix =
   | { readonly action: 'restart'; readonly service: string }
   | { readonly action: 'delete node'; readonly name: string }
-  | { readonly action: 'defragment' | 'reboot' | 'upgrade' | 'renew' };
+  /** Only EPHEMERAL is wiped. */
+  | { readonly action: 'wipe'; readonly isGraceful: boolean }
+  | { readonly action: 'defragment' | 'reboot' | 'force reboot' | 'upgrade' | 'renew' };
 
 export interface EvidenceLog {
   readonly kind: 'service' | 'container';
@@ -55,6 +57,12 @@ export interface DoctorFinding {
   readonly isAlone?: true;
   /** Marks a crash or a restart loop, which cannot be blamed on a recent start or a lost quorum. */
   readonly hasFailed?: true;
+  /** The stored data whose damage this finding shows. */
+  readonly damaged?: 'image' | 'EPHEMERAL';
+  /** The remedy may harm another node, so the finding is never merged with theirs. */
+  readonly isPerNode?: true;
+  /** The Kubernetes name of the node, if all pods of a cluster-wide finding are on one. */
+  readonly podHost?: string;
   readonly cannotBeMuted?: true;
   /** The severity in the ID under which it is muted, if that differs from its own. */
   readonly mutedAs?: 'notice';
@@ -75,6 +83,17 @@ export interface DoctorFinding {
   /** This is the `command` of the check that produced the finding. */
   readonly command?: string;
 }
+
+export type Remedy = Pick<DoctorFinding, 'next' | 'run' | 'fix'>;
+
+/** Also drops the command and the action of the old remedy, which would contradict the new one. */
+export const withRemedy = ({ run: _run, fix: _fix, ...finding }: DoctorFinding, remedy: Remedy): DoctorFinding => ({
+  ...finding,
+  ...remedy,
+});
+
+export const findQuote = ({ evidence }: DoctorFinding, pattern: RegExp) =>
+  evidence?.find(({ text }) => pattern.test(text));
 
 /** A finding that has not been assigned its node yet. */
 export type NodeFinding = Omit<DoctorFinding, 'node'>;

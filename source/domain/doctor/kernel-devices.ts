@@ -66,6 +66,17 @@ function findSystemDiskIds(
   return new Set([...ids, ...above.map(({ id }) => id)]);
 }
 
+/** Old Talos versions list no volumes, but log the task that cannot mount it. */
+export function isEphemeralDevice(device: string, { getDetail }: Pick<DiagnosedNode, 'getDetail'>): boolean {
+  const paths = [
+    ...getLastList(getDetail('volumes')).flatMap((one) => (one.name === 'EPHEMERAL' ? [one.path, one.device] : [])),
+    ...getLastList(getDetail('mounts')).flatMap((one) => (one.place === '/var' ? one.device : [])),
+  ];
+  return paths.length > 0
+    ? paths.includes(`/dev/${device}`)
+    : getLastList(getDetail('kernelLog')).some((line) => /mountEphemeralPartition \S+ failed/.test(line));
+}
+
 const isNetworkDisk = ({ transport, model, busPath }: Disk): boolean =>
   transport === 'iscsi' || model === 'VIRTUAL-DISK' || /\/session\d|nvme-fabrics/.test(busPath ?? '');
 

@@ -1,7 +1,16 @@
+import { talosctlLine } from '../command-line.ts';
 import { minuteMs } from '../duration.ts';
+import { getLastValue } from '../loaded.ts';
+import { hasFeature } from '../talos-features.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import type { NodeFinding } from './finding.ts';
-import { buildDiskEvidence, createDiskResolver, formatDiskLabel, type IdentifiedDisk } from './kernel-devices.ts';
+import type { NodeFinding, Remedy } from './finding.ts';
+import {
+  buildDiskEvidence,
+  createDiskResolver,
+  formatDiskLabel,
+  type IdentifiedDisk,
+  isEphemeralDevice,
+} from './kernel-devices.ts';
 import {
   countOccurrences,
   filterLastMinutes,
@@ -102,16 +111,28 @@ function findPodVolumeProblem(
 }
 
 const diskRemedies = {
-  lost: 'Check its cable, power supply and SMART data, or the storage of the hypervisor. Then reboot the node to mount the file system again.',
+  lost: 'Check its cable and power supply, or the storage of the hypervisor. Then power-cycle the machine to mount the file system again.',
   dead: 'Power-cycle the machine: a reboot may not reset the disk. Then check its cable, cooling and firmware, and replace it if it fails again.',
   errors:
-    'Back up its data. Then check its cable, power supply and controller, or the storage of the hypervisor. Replace the disk only if its SMART data or another machine confirms the errors.',
-  stopped: 'Reboot the node to mount the file system again. If it stops again, check the disk and the memory.',
+    'Back up its data. Then check its cable, power supply and controller, or the storage of the hypervisor. Replace the disk only if a test in the BIOS or in another machine confirms the errors.',
   corrupt:
-    'Back up what is still readable, and check the disk and the memory. Then repair the file system while it is unmounted (xfs_repair, e2fsck).',
+    'Back up what is still readable, and check the disk and the memory. Talos tries a repair whenever a mount fails. If the damage stays, create the volume anew and restore it from a backup.',
 };
 
-interface DiskVerdict extends Pick<NodeFinding, 'name' | 'text' | 'next'> {
+/** Without /var, pods cannot be stopped, so an orderly reboot hangs. */
+function getRemountRemedy({ use }: IdentifiedDisk, { node }: DiagnosedNode): Remedy {
+  const rest = 'to mount the file system again. If it stops again, check the disk and the memory.';
+  if (use !== 'system') return { next: `Reboot the node ${rest}`, fix: { action: 'reboot' } };
+  return hasFeature('forcedReboot', getLastValue(node.facts.version)?.talosVersion ?? null) === true
+    ? {
+        next: `A normal reboot may hang. Force one ${rest}`,
+        run: talosctlLine('-n', node.address, 'reboot', '--mode=force'),
+        fix: { action: 'force reboot' },
+      }
+    : { next: `A normal reboot may hang. Power-cycle the machine ${rest}` };
+}
+
+interface DiskVerdict extends Remedy, Pick<NodeFinding, 'name' | 'text' | 'damaged'> {
   /** These messages support the verdict. */
   readonly proof: readonly DiskMessage[];
   readonly isOver?: true;
@@ -155,10 +176,14 @@ function assessLastingFailure(
   const [corrupt] = filterLastMinutes(filterByEvent(open, 'corrupt'), stop ? Infinity : minutesPerDay, diagnosed);
   if (corrupt) {
     const text = `the file system on ${title} is corrupt${stop ? ' and has shut down' : ''}`;
-    return { name: 'file-system', text, next: diskRemedies.corrupt, proof: [corrupt, ...stopped] };
+    const verdict = { name: 'file-system', text, next: diskRemedies.corrupt, proof: [corrupt, ...stopped] } as const;
+    // XFS also reports a block that it has read, but found corrupt, as an I/O error.
+    const belowFileSystem = all.filter((one) => !one.text.startsWith('XFS'));
+    if (assessTransientErrors(disk, belowFileSystem, diagnosed)) return { ...verdict, next: diskRemedies.errors };
+    return isEphemeralDevice(corrupt.device, diagnosed) ? { ...verdict, damaged: 'EPHEMERAL' } : verdict;
   }
   const text = `the file system on ${title} has shut down`;
-  return stop ? { name: 'file-system', text, next: diskRemedies.stopped, proof: stopped } : null;
+  return stop ? { name: 'file-system', text, ...getRemountRemedy(disk, diagnosed), proof: stopped } : null;
 }
 
 /** Detects errors and resets of a disk that still works. */

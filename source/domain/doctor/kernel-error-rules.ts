@@ -63,7 +63,7 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     minutes: 60,
     isAlone: true,
     text: (address) => `the disk at SCSI address ${address} keeps resetting`,
-    next: 'Back up its data, and check its cable, its power and its SMART data.',
+    next: 'Back up its data, and check its cable and its power supply.',
   },
   {
     name: 'hardware',

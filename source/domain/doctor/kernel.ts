@@ -140,7 +140,7 @@ const findFailedDrivers = (messages: readonly KernelMessage[], diagnosed: Diagno
         next:
           firmware.length > 0
             ? 'Upgrade to an image with the system extension that has this firmware. If you do not need the device, mute this problem.'
-            : 'Check the device, its BIOS settings and the kernel log. If you do not need the device, mute this problem.',
+            : 'Check the device and its BIOS settings. If you do not need the device, mute this problem.',
         ...kernelEvidence(own, diagnosed, [...firmware.slice(0, 1), ...failures]),
       };
     });

@@ -43,7 +43,7 @@ function describeCutOffKubelet(line: string, { object }: NodeContext): Pick<Node
       }
     : {
         text,
-        next: 'Fix the error in the kubelet log. Check that the API server is up and that this node can reach it.',
+        next: 'Check that the API server is up and that this node can reach it.',
       };
 }
 
@@ -59,7 +59,7 @@ function buildNotReadyFinding(diagnosed: NodeContext): NodeFinding {
       key: 'kubernetes',
       severity: 'warning',
       text: 'not ready in Kubernetes',
-      next: 'Check the kubelet log.',
+      next: 'Check that the node reaches the API server and has free memory and disk space. Then restart the kubelet.',
       opens: { log: 'kubelet' },
       since,
       ...(line !== undefined && describeCutOffKubelet(line, diagnosed)),

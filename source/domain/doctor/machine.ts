@@ -98,9 +98,15 @@ const remediesByCondition: Readonly<Record<string, readonly [next: string, opens
     'It is waiting for an address, a route or its host name. Check links, addresses and routes.',
     { tab: 'network' },
   ],
-  services: ['Check the state and the logs of these services.', { tab: 'services' }],
-  staticPods: ['The control plane pods are not ready. Check their logs.', { tab: 'containers' }],
-  nodeReady: ['Talos does not see the node as Ready in Kubernetes. Check the kubelet log.', { log: 'kubelet' }],
+  services: ['Fix these services first.', { tab: 'services' }],
+  staticPods: [
+    'The control plane pods are not ready. Check etcd, and undo the last change to their configuration.',
+    { tab: 'containers' },
+  ],
+  nodeReady: [
+    'Talos does not see the node as Ready in Kubernetes. Check the pod network, and that the node reaches the API server.',
+    { log: 'kubelet' },
+  ],
 };
 
 /** Talos' connectivity condition depends on the default route and on network probes (network/status.go). */

@@ -19,7 +19,7 @@ export const findNodeConditionProblems = ({ node, object }: DiagnosedNode): Find
     node: node.address,
     severity: 'warning',
     text: `Kubernetes reports ${type}`,
-    next: remediesByCondition[type] ?? 'Check the kernel log and the kubelet log.',
+    next: remediesByCondition[type] ?? 'Fix what the condition names. Whatever set it then clears it.',
     opens: { tab: type === 'DiskPressure' ? 'disks' : 'overview' },
     evidenceLogs: [{ kind: 'service', name: 'kubelet' }],
     since,

@@ -88,4 +88,5 @@ export const canCause = (cause: DoctorFinding, effect: DoctorFinding): boolean =
   isPlausibleByTime(cause, effect) &&
   isPlausibleNetworkOrder(cause, effect) &&
   (effect.name !== 'bootstrap' || isEtcdStartBlocker(cause)) &&
+  (cause.name !== 'image-damaged' || effect.damaged === 'image') &&
   (cause.name !== 'pod-security' || cause.namespace === effect.namespace);

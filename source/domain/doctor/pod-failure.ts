@@ -107,15 +107,17 @@ function getPodRemedy({ waiting, lastExit, running }: PodFailure, hasCrashed: bo
     return 'The runtime cannot start its container. Fix what the error names, usually its command, mounts or capabilities.';
   }
   if (hasCrashed && lastExit?.code === sigkillExitCode) {
-    return 'It was killed, usually for lack of memory or by a failed liveness probe. Check its memory limit and its log.';
+    return 'It was killed, usually for lack of memory or by a failed liveness probe. Check its memory limit and the load of the node.';
   }
   if (hasCrashed && lastExit?.code === 0) {
-    return 'It exited without an error, often after a failed liveness probe. Check the load of the node, and the events and log of the pod.';
+    return 'It exited without an error, often after a failed liveness probe. Check the load of the node, and the events of the pod.';
   }
   if (hasCrashed) {
-    return 'Fix the error in its log, or undo the last change to its configuration or version. Restarting it will not help.';
+    return 'Undo the last change to its configuration or version, or fix what its error names, if it gives one. Restarting it will not help.';
   }
-  return running ? 'It is running but fails its readiness probe. Check its log.' : 'Check its log and the kubelet log.';
+  return running
+    ? 'It is running but fails its readiness probe. Check what it connects to, and undo the last change to its configuration.'
+    : 'Check that its volumes and the pod network are ready, and undo the last change to its configuration.';
 }
 
 /** Returns the fields that all pod findings share: the remedy, the last exit and the logs to quote. */

@@ -8,12 +8,14 @@ function maskNodeName(text: string, node: string | null, getNodeName: NodeNameLo
   return text.replace(/\w(?:[\w.-]*\w)?/g, (word) => (word === own ? '<node>' : word));
 }
 
+export const toGroupKey = ({ name, key, node, isPerNode }: DoctorFinding, text: string): string =>
+  JSON.stringify([name, key, text, ...(isPerNode ? [node] : [])]);
+
 /** Groups findings that are one problem on several nodes, even if each text names its own node. Order is kept. */
 export function groupMatchingFindings(
   findings: readonly DoctorFinding[],
   getNodeName: NodeNameLookup,
 ): readonly MatchingFindings[] {
-  const toGroupKey = ({ name, key }: DoctorFinding, text: string): string => JSON.stringify([name, key, text]);
   const equal = Map.groupBy(findings, (one) => toGroupKey(one, one.text));
   const groups = Map.groupBy(findings, (one) => {
     // If several nodes have the identical text, it may list all their names, so it is left unmasked.

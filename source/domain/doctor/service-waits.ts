@@ -58,5 +58,7 @@ export function getWaitingServiceRemedy({ id, message }: TalosService, services:
   if (next !== undefined) return { next };
   if (other !== undefined) return getDependencyRemedy(other, services);
   if (path !== undefined) return getMissingFileRemedy(path);
-  return { next: 'It starts once this condition is met. Check the machined log for what blocks it.' };
+  return {
+    next: 'It starts once this condition is met. Undo any recent change to the machine config that concerns it.',
+  };
 }

@@ -116,7 +116,7 @@ function buildExitFinding(service: TalosService, loop: RestartLoop | null): Node
     severity: 'bad',
     hasFailed: true,
     text: loop ? `${id} is in a restart loop${code ? `: ${code}` : ''}` : `${id} failed: ${exit}`,
-    next: known?.next ?? `Talos restarts it automatically. Check its log for why it exits, and ${settings}.`,
+    next: known?.next ?? `Talos restarts it automatically. Look for the cause in ${settings}.`,
     opens: { log: id },
     evidenceLogs: getLastRunLogs(id, exit, wasKilled),
     since: loop?.since ?? changedAt,
@@ -138,18 +138,18 @@ function getDownServiceRemedy(
   if (state === 'Stopping') return { next: 'Talos is stopping it. If that takes minutes, check the kernel log.' };
   if (state !== 'Running' && state !== 'Failed') {
     return {
-      next: 'Talos is preparing it, which usually means pulling its image. If that takes minutes, check the machined log for the error that Talos keeps retrying.',
+      next: 'Talos is preparing it, which usually means pulling its image. If that takes minutes, check that the machine reaches the registry.',
     };
   }
   const isFailed = state === 'Failed';
   // The service was unhealthy before this start, so it may be in a loop whose events have not been read.
   if (message.startsWith('Started task')) {
     return {
-      next: 'It has not been healthy since it started. Check its log, and its events for earlier exits.',
+      next: 'It has not been healthy since it started. If that lasts, undo the last change to its settings.',
     };
   }
   if (explainUnsupportedVerb(id, 'restart') === null) {
-    const first = isFailed ? 'Fix this error, then' : 'Check its log. If it shows no cause,';
+    const first = isFailed ? 'Fix this error, then' : 'If no error names a cause,';
     return {
       next: `${first} restart the service.`,
       fix: { action: 'restart', service: id },
@@ -163,10 +163,10 @@ function getDownServiceRemedy(
   }
   return id === 'etcd'
     ? {
-        next: 'Check its log and the other members: etcd is also unhealthy while it has no quorum.',
+        next: 'Check the other members: etcd is also unhealthy while it has no quorum.',
       }
     : {
-        next: 'Check its log, and whether the node lacks memory or waits for a disk. Only a reboot of the node restarts it.',
+        next: 'Check whether the node lacks memory or waits for a disk. Only a reboot of the node restarts it.',
         fix: { action: 'reboot' },
       };
 }
@@ -221,7 +221,7 @@ function findFlappingService(service: TalosService, machine: NodeContext): Findi
     key: `service:${id}`,
     severity: isLastingFlapping(flaps) ? 'warning' : 'notice',
     text: `${id} is healthy now, but keeps failing its health check`,
-    next: `Check its log, and the load on the node's CPU, memory and disk${id === 'etcd' ? ', and the network between the members' : ''}.`,
+    next: `Check the load on the node's CPU, memory and disk${id === 'etcd' ? ', and the network between the members' : ''}.`,
     opens: { log: id },
     since: flaps.since,
     evidence: [{ label: 'last failure', text: `${flaps.message} (${flaps.times.length} times)` }],

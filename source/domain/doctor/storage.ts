@@ -47,7 +47,7 @@ export const checkFileSystems = ({ node, getDetail }: DiagnosedNode): DoctorChec
 
 /** The patterns match errors from Talos' volume manager. The first match wins. */
 const volumeRemedies: readonly (readonly [RegExp, string])[] = [
-  [/input\/output error/, 'Check its disk: the kernel log shows why it cannot be read or written.'],
+  [/input\/output error/, 'Check its disk, cable and power supply, or the storage of the hypervisor.'],
   [/still in use|resource busy/, 'Something still uses it, usually a pod or a network volume. Its data is intact.'],
   [
     /type mismatch: \w+ != luks/,
@@ -67,6 +67,9 @@ const volumeRemedies: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
+/** After an I/O error, a repair fails because of the disk. */
+const corruptVolumePattern = /^(?!.*input\/output error).*(?:structure needs cleaning|error repairing)/is;
+
 function buildVolumeFinding({ name, phase, error, changedAt }: VolumeStatus, node: NodeRecord): NodeFinding {
   const hasFailed = phase === 'failed' || error !== null;
   // The boot waits for the partitions in `machine.disks`, which are named after their device.
@@ -79,6 +82,7 @@ function buildVolumeFinding({ name, phase, error, changedAt }: VolumeStatus, nod
     next:
       volumeRemedies.find(([pattern]) => pattern.test(error ?? ''))?.[1] ??
       'Check that its disk is there, that the disk selector matches it, and that it has free space.',
+    ...(name === 'EPHEMERAL' && corruptVolumePattern.test(error ?? '') && { damaged: 'EPHEMERAL' }),
     ...(!systemVolumeNames.includes(name) && !isBlockingBoot && { isAlone: true }),
     opens: { tab: 'disks' },
     since: toLocalClock(node, changedAt),

@@ -144,6 +144,7 @@ function buildPodGroupFindings(group: readonly StuckPod[], key: string): Finding
     node: null,
     severity: 'warning',
     text: `${subject} ${state}${reason && `: ${reason}`}`,
+    ...(nodeText !== '' && { podHost: node }),
     ...getRemedy(first, pods.length),
     isAlone: true,
     opens: { tab: 'containers' },

@@ -73,8 +73,7 @@ const taskHints: readonly (readonly [task: RegExp, hint: string])[] = [
 ];
 
 const getTaskHint = (task: OpenTask | null): string =>
-  taskHints.find(([name]) => name.test(task?.name ?? ''))?.[1] ??
-  'Check its kernel log or its console for what it is waiting for.';
+  taskHints.find(([name]) => name.test(task?.name ?? ''))?.[1] ?? 'Check its console for what it is waiting for.';
 
 function getRemedy({ node }: NodeContext, stage: string, task: OpenTask | null): Pick<NodeFinding, 'next' | 'run'> {
   if (diskWritingTaskPattern.test(task?.name ?? '')) {

@@ -60,7 +60,7 @@ function findFailedTasks(messages: TalosMessages, diagnosed: DiagnosedNode): Fin
     severity: isRunning ? 'warning' : 'bad',
     text: `${isInstaller ? `the Talos ${operation}` : `the Talos task ${task}`} failed: ${reason}`,
     next: isInstaller
-      ? 'Fix what the error names, then try again. The log of machined has the output of the installer.'
+      ? 'Fix what the error names, then try again.'
       : 'Fix what the error names, usually in the machine config. A reboot alone is likely to fail the same way.',
     hasFailed: true,
     ...(isRunning && { isAlone: true }),

@@ -69,7 +69,7 @@ function explainMissingEtcdStatus(
     key: 'etcd:unknown',
     text: etcd.error ? 'no etcd member reports its status' : describeUnknownEtcd(etcd),
     evidence: etcd.error ? [{ label: 'error', text: etcd.error.message }] : [],
-    next: 'etcd may have lost its quorum. Check the etcd service and its log on each control plane.',
+    next: 'etcd may have lost its quorum. Check the etcd service on each control plane.',
     // Talos' own etcd health check needs a quorum, so etcd probably has one if no service is down.
     ...(etcd.error?.kind === 'timeout' && down.length === 0 && { severity: 'warning', next: tryAgainRemedy }),
   };
@@ -93,7 +93,7 @@ function findUnexplainedInEtcd(
     node: null,
     severity: 'warning',
     text: unreported.map(({ sentence }) => sentence).join('; '),
-    next: 'The cause is unknown. Check the members and the etcd log.',
+    next: 'The cause is unknown. Check the members, their disks and the network between them.',
     opens: { tab: 'etcd' },
   };
 }
@@ -110,7 +110,7 @@ function findApiOutage(
     concerns: listAddresses(controlPlanes),
   } as const;
   if (controlPlanes.length > 0 && isKubernetesApiDown(nodes, etcd)) {
-    const next = 'Check the kube-apiserver log on each control plane.';
+    const next = 'Check etcd, and undo the last change to the configuration of the API servers.';
     return { ...common, severity: 'bad', text: noApiServerMessage, next };
   }
   const error = getLoadError(machines);

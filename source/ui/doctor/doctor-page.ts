@@ -4,6 +4,7 @@ import { type FindingFix, listRemedyCommands } from '../../domain/doctor/finding
 import { getMuteId } from '../../domain/doctor/mute.ts';
 import { findingNames } from '../../domain/finding-kinds.ts';
 import { createKernelLogSource, createServiceLogSource } from '../../domain/logs/source.ts';
+import type { PowerTask } from '../../domain/power/types.ts';
 import { shouldShowNotice } from '../../domain/releases/notices.ts';
 import { findPermissionBlocker, type GuardedCommand } from '../../domain/roles.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
@@ -17,7 +18,7 @@ import { closeAllPages, openPage } from '../pages/commands.ts';
 import { updateUpgradeChoices, updateUpgradeView } from '../pages/upgrade-view.ts';
 import { getViewNodeAtCursor, getViewRowAtCursor } from '../pages/view-table.ts';
 import { findPowerPageBlocker, openPowerPageFor } from '../power/commands.ts';
-import { defaultTasksByKind } from '../power/tasks.ts';
+import { defaultResetTask, defaultTasksByKind } from '../power/tasks.ts';
 import { openNodeScreen, showTabLog, updateTabChoices } from '../tabs/commands.ts';
 import { openWizardAndRefresh } from '../upgrade/commands.ts';
 import { createViewPage } from '../views/view-page.ts';
@@ -72,6 +73,11 @@ function toActionRequest(
   return fix.action === 'defragment' ? ['etcd defragment', { kind: 'defragment', addresses }] : null;
 }
 
+function toPowerTask(fix: FindingFix): PowerTask {
+  if (fix.action === 'wipe') return { ...defaultResetTask, graceful: fix.isGraceful, labels: ['EPHEMERAL'] };
+  return fix.action === 'force reboot' ? { kind: 'reboot', mode: 'force', drain: false } : defaultTasksByKind.reboot;
+}
+
 /** The fix goes through the regular page for that operation, with its checks and its confirmation. */
 const fixFindingAction = defineKeyAction((screen) => {
   const row = getSelectedRow(screen);
@@ -90,9 +96,8 @@ const fixFindingAction = defineKeyAction((screen) => {
   }
   if (fix.action === 'renew') return findRenewalBlocker(screen) ?? (() => openCertificatePage(screen));
   if (fix.action === 'upgrade') return () => openUpgradeForNodes(screen, addresses);
-  return (
-    findPowerPageBlocker(screen, 'reboot') ?? (() => openPowerPageFor(screen, defaultTasksByKind.reboot, addresses))
-  );
+  const task = toPowerTask(fix);
+  return findPowerPageBlocker(screen, task.kind) ?? (() => openPowerPageFor(screen, task, addresses));
 });
 
 async function saveMuteChange(screen: Screen, id: string | null, successMessage: string): Promise<void> {

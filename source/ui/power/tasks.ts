@@ -25,20 +25,22 @@ export const getPowerTaskTitle = (task: PowerTask): string => titlesByKind[task.
 
 export const defaultApplyTask: ApplyTask = { kind: 'apply', source: 'folder', trial: 120, kubernetes: false };
 
+// `reboot` is true here, unlike in talosctl, which powers the machine off by default.
+export const defaultResetTask: ResetTask = {
+  kind: 'reset',
+  graceful: true,
+  reboot: true,
+  wipeMode: 'all',
+  labels: [],
+  userDisks: [],
+  snapshot: true,
+};
+
 export const defaultTasksByKind: Readonly<Record<PowerKind, PowerTask>> = {
   reboot: { kind: 'reboot', mode: 'default', drain: true },
   shutdown: { kind: 'shutdown', force: false },
   rollback: { kind: 'rollback' },
-  // `reboot` is true here, unlike in talosctl, which powers the machine off by default.
-  reset: {
-    kind: 'reset',
-    graceful: true,
-    reboot: true,
-    wipeMode: 'all',
-    labels: [],
-    userDisks: [],
-    snapshot: true,
-  },
+  reset: defaultResetTask,
   apply: defaultApplyTask,
 };
 

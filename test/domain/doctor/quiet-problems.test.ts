@@ -319,7 +319,7 @@ it('a "no space left" mount error points to fs.mount-max, not to a full disk', (
 
 it('an XFS log that cannot be replayed needs a repair, not a reboot', () => {
   const kernelLog = [`kern: warning: [${iso(5)}]: XFS (sda4): log mount/recovery failed: error -117`];
-  expect(causesOf({ read: { ryzen: { kernelLog } } })[0]?.next).toContain('xfs_repair');
+  expect(causesOf({ read: { ryzen: { kernelLog } } })[0]?.next).toContain('Talos tries a repair');
 });
 
 it('a system pod whose containers have exited is a problem, unless its node was drained', () => {

@@ -14,7 +14,8 @@ async function fix(wanted: Case) {
   const { cluster, viewState } = doctorInput(wanted);
   const actions = fakeActions();
   const doctor = { ...fakeSources().doctor, getState: () => viewState };
-  const app = await renderApp(cluster, { columns: 120, rows: 40, sources: { actions, doctor } });
+  const power = { ...fakeSources().power, prepare() {} };
+  const app = await renderApp(cluster, { columns: 120, rows: 40, sources: { actions, doctor, power } });
   await app.press('h');
   await app.press('f');
   return { app, begun: actions.begun };
@@ -48,6 +49,19 @@ describe('pressing f on a problem', () => {
     expect(begun).toEqual([]);
     const { pages, upgrade } = app.screen.view.getState();
     expect([pages, upgrade.choices.leftOut]).toEqual([['target'], [addresses.intel, addresses.m1mac]]);
+  });
+
+  it('opens the reset plan for only the EPHEMERAL partition of a node with damaged images', async () => {
+    const message = 'failed to create container: parent snapshot sha256:4feb does not exist: not found';
+    const services = [{ ...waiting, id: 'kubelet', state: 'Failed', message }];
+    const cluster = clusterOf([homelabNode('ryzen', { services }), ...homelabNodes.slice(1)]);
+    const { app, begun } = await fix({ cluster, read: { ryzen: { kernelLog: [] } } });
+    expect(begun).toEqual([]);
+    expect(app.screen.view.getState().power?.request).toMatchObject({
+      task: { kind: 'reset', labels: ['EPHEMERAL'], userDisks: [], reboot: true, snapshot: true },
+      addresses: [addresses.ryzen],
+      overrides: [],
+    });
   });
 
   it('reports when the problem can only be fixed manually', async () => {

@@ -1,0 +1,27 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+
+const lines = [...readdirSync('source/domain/doctor').map((file) => `doctor/${file}`), 'etcd-text.ts']
+  .flatMap((file) => readFileSync(`source/domain/${file}`, 'utf8').split('\n'))
+  .filter((line) => !/^\s*(?:\/[/*]|\*)/.test(line));
+const texts = lines
+  .flatMap((line) => line.match(/'[^']*'|`[^`]*`|"[^"]*"/g) ?? [])
+  .filter((text) => text.includes(' '));
+
+it('no remedy needs a shell on the machine', () => {
+  const toolPattern =
+    /\b(?:xfs_repair|e2fsck|fsck|systemctl|journalctl|crictl|ctr|etcdctl|smartctl|ethtool|modprobe|sudo|ssh|chmod|umount|nslookup|dig|rm -|sysctl -)\b/;
+  expect(texts.length).toBeGreaterThan(300);
+  expect(texts.filter((text) => toolPattern.test(text))).toEqual([]);
+});
+
+it('a remedy sends the user only to a log that its finding does not quote', () => {
+  const advice = texts.flatMap((text) => /\b(?:check|read|see) [^.]*? logs?\b[^.'`]*/i.exec(text) ?? []);
+  expect(advice).toEqual([
+    'Check the kernel log for the boot step that blocks it',
+    'check the kernel log',
+    'check the log of its operator',
+    expect.stringContaining('its log for what it needs'),
+    'Check the log of its last pod',
+  ]);
+});
