@@ -32,7 +32,7 @@ describe.concurrent('--once', () => {
     const { exitCode, stdout, stderr } = await runProgram(replaying('v1.9.5/healthy'), ['--once']);
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
     expect(withoutUptime(stdout)).toMatchInlineSnapshot(`
-      "homelab · 3 nodes · Talos v1.9.3 · Kubernetes v1.32.3 · via 127.0.0.1 · etcd 3/3, can lose 1 · ● healthy nodes, Kubernetes not reached
+      "homelab · 3 nodes · Talos v1.9.3 · Kubernetes v1.32.3 · via 127.0.0.1 · etcd 3/3, can lose 1 · ● healthy nodes · Kubernetes not reached
 
       NODE   ADDRESS        ROLE           HEALTH     STAGE    TALOS   KUBERNETES  IMAGE     SERVICES  ETCD    K8S    CPU SINCE BOOT   MEM
       ryzen  192.168.1.101  control plane  ● healthy  running  v1.9.3  v1.32.3     b8e8fbbe     11/11  leader  Ready             6 %  34 %
@@ -95,7 +95,7 @@ describe.concurrent('without a terminal', () => {
   it('prints the table once and exits', async () => {
     const { exitCode, stdout } = await runProgram(replaying('v1.13.3/healthy'), []);
     expect(exitCode).toBe(0);
-    expect(stdout).toMatch(/^homelab · 3 nodes · .*● healthy nodes, Kubernetes not reached\n\nNODE /);
+    expect(stdout).toMatch(/^homelab · 3 nodes · .*● healthy nodes · Kubernetes not reached\n\nNODE /);
   });
 
   it.each(['</dev/null', '| cat'])(
@@ -110,7 +110,7 @@ describe.concurrent('without a terminal', () => {
         columns: 200,
       });
       await terminal.waitForExit();
-      expect(terminal.text()).toMatch(/^homelab · 3 nodes · .*● healthy nodes, Kubernetes not reached\n\nNODE /);
+      expect(terminal.text()).toMatch(/^homelab · 3 nodes · .*● healthy nodes · Kubernetes not reached\n\nNODE /);
       expect(terminal.raw()).not.toContain('\x1b');
     },
   );
@@ -135,7 +135,7 @@ describe.concurrent('a closed output pipe', () => {
       columns: 200,
     });
     await terminal.waitForExit();
-    expect(terminal.text()).toMatch(/^homelab · 3 nodes .*● healthy nodes, Kubernetes not reached\ndone$/);
+    expect(terminal.text()).toMatch(/^homelab · 3 nodes .*● healthy nodes · Kubernetes not reached\ndone$/);
   });
 });
 

@@ -34,10 +34,12 @@ describe.concurrent.each(sizes)('at %i×%i', (columns, rows) => {
   it.concurrent('header, table and footer are there, and nothing is wider than the terminal', async () => {
     const terminal = await openView({ columns, rows });
     await terminal.waitFor(/etcd 3\/3, can lose 1/);
-    await terminal.waitFor(/^ homelab .*● healthy *$/m);
+    await terminal.waitFor(/^ homelab .*● healthy nodes/m);
     const screen = terminal.screen();
     expect(screen).toHaveLength(rows);
-    expect(screen[0]).toMatch(/^ homelab · 3 nodes.* etcd 3\/3, can lose 1 +● healthy$/);
+    expect(screen[0]).toMatch(
+      /^ homelab · 3 nodes.* etcd 3\/3, can lose 1 +● healthy nodes( +Kubernetes not reached)?$/,
+    );
     expect(screen[1]).toMatch(/^ {3}NODE .*HEALTH/);
     for (const [index, name] of ['ryzen', 'intel', 'm1mac'].entries()) {
       expect(screen[2 + index]).toMatch(new RegExp(`^ ${index === 0 ? '▸' : ' '} ${name} .*● healthy`));

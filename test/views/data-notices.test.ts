@@ -121,7 +121,7 @@ describe('the live view and snapshots', () => {
     const kubernetesNodes = withError(loadingState, { kind: 'timeout', message: 'timed out', hint: null }, readAt);
     const { text, exitCode } = buildNodesTableOutput(clusterOf(homelabNodes, { kubernetesNodes }), readAt);
     expect([text, exitCode]).toEqual([expect.stringContaining('○ the state of the storage is unknown: timed out'), 0]);
-    expect(text).toMatch(/● healthy nodes, Kubernetes not reached\n.*\nnot checked: .*doctor/s);
+    expect(text).toMatch(/● healthy nodes · Kubernetes not reached\n.*\nnot checked: .*doctor/s);
   });
 
   it('report the storage state as unknown if its status is too old', () => {

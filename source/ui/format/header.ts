@@ -49,6 +49,7 @@ const partKindsByPriority = [
   'role',
   'talos',
   'paused',
+  'unreached',
   'kubernetes',
   'context',
   'jump host',
@@ -163,8 +164,10 @@ function healthParts(state: ClusterState, health: Health): HeaderPart[] {
   const apiError = getLoadError(state.kubernetesNodes);
   // This may only be a firewall in front of this computer, so the health stays, but it covers only the nodes.
   if (health === 'healthy' && apiError && apiError.kind !== 'permission') {
-    const text = `${healthGlyphs.healthy} healthy nodes`;
-    return optionalPart('health', 'right', `${text}, Kubernetes not reached`, text);
+    return [
+      ...optionalPart('health', 'right', `${healthGlyphs.healthy} healthy nodes`),
+      ...optionalPart('unreached', 'right', 'Kubernetes not reached'),
+    ];
   }
   const counts = new Map<Health, number>();
   for (const node of selectNodes(state.nodes)) {
