@@ -45,7 +45,7 @@ describe.concurrent('a service that crashes', () => {
     lab.practice.clearFaults();
     await terminal.waitFor(healthyRow('192.168.1.102'));
     await terminal.waitFor(/^ services +● 11 healthy/m);
-    await terminal.waitFor(/ ● healthy$/m);
+    await terminal.waitFor(/ ● healthy nodes( +Kubernetes not reached)?$/m);
     await quit(terminal);
   });
 

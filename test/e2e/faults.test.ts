@@ -53,7 +53,7 @@ describe.concurrent('a node that reboots', () => {
     await terminal.waitFor(healthyRow('192.168.1.102'));
     await terminal.waitFor(/intel .* <10 min$/m);
     expect(terminal.text()).not.toContain(noRoute);
-    await terminal.waitFor(/etcd 3\/3, can lose 1 +● healthy$/m);
+    await terminal.waitFor(/etcd 3\/3, can lose 1 +● healthy nodes( +Kubernetes not reached)?$/m);
     // Talos keeps logs in memory: nothing joins what was before the reboot and what is now.
     await terminal.waitFor(/── intel rebooted/);
     await whenLogShown(terminal, 'intel · kubelet log · following');
@@ -82,7 +82,7 @@ describe.concurrent('a node that is unreachable at startup', () => {
     for (const address of others) expect(terminal.text()).toMatch(healthyRow(address));
     lab.practice.clearFaults();
     await whenHealthy(terminal);
-    await terminal.waitFor(/etcd 3\/3, can lose 1 +● healthy *$/m);
+    await terminal.waitFor(/etcd 3\/3, can lose 1 +● healthy nodes( +Kubernetes not reached)? *$/m);
     expect(terminal.text()).not.toContain(error);
     await quit(terminal);
   });

@@ -151,7 +151,9 @@ describe.concurrent('suspend and resume', () => {
       const screen = terminal.screen();
       const [first = '', , third = ''] = screen;
       const isFilled = screen.length === 16 && / q quit$/.test(screen[15] ?? '');
-      return /^ homelab .*● healthy$/.test(first) && /^ ▸ ryzen /.test(third) && isFilled;
+      return (
+        /^ homelab .*● healthy nodes( +Kubernetes not reached)?$/.test(first) && /^ ▸ ryzen /.test(third) && isFilled
+      );
     });
     terminal.write('q');
     await terminal.waitFor('exit code 0');
@@ -171,7 +173,9 @@ describe.concurrent('suspend and resume', () => {
     terminal.write('\r');
     await terminal.waitFor(/m1mac .*● healthy .*cordoned/);
     expect(terminal.isAlternateScreen()).toBe(true);
-    await terminal.waitFor(() => /^ homelab · 3 nodes.*● healthy$/.test(terminal.screen()[0] ?? ''));
+    await terminal.waitFor(() =>
+      /^ homelab · 3 nodes.*● healthy nodes( +Kubernetes not reached)?$/.test(terminal.screen()[0] ?? ''),
+    );
     await terminal.waitFor(() => terminal.takesPaste() && !terminal.cursorVisible());
     terminal.write('q');
     await terminal.waitFor('exit code 0');

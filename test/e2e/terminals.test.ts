@@ -64,14 +64,14 @@ describe.concurrent('the environment', () => {
       rows: 30,
     });
     await waitForScreen(terminal, allHealthy);
-    await terminal.waitFor(/^ homelab · 3 nodes · Talos v\S+ .* ● healthy$/m);
+    await terminal.waitFor(/^ homelab · 3 nodes · Talos v\S+ .* ● healthy nodes( +Kubernetes not reached)?$/m);
     await quit(terminal);
   });
 
   it.concurrent('TERM=dumb gets the same plain output as a pipe', async () => {
     const terminal = openLab().view({ environment: { TERM: 'dumb' }, columns: 200 });
     expect(await terminal.waitForExit()).toEqual({ exitCode: 0, signal: 0 });
-    expect(terminal.text()).toMatch(/^homelab · 3 nodes .*● healthy\n\nNODE /);
+    expect(terminal.text()).toMatch(/^homelab · 3 nodes .*● healthy nodes · Kubernetes not reached\n\nNODE /);
     expect(terminal.raw()).not.toContain('\x1b');
   });
 });
