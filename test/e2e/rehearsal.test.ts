@@ -60,3 +60,9 @@ it('`--demo upgrade` asks which fault to simulate, and injects it on the chosen 
   terminal.write('q');
   expect(await terminal.waitForExit()).toEqual({ exitCode: 0, signal: 0 });
 });
+
+it('`upgrade --demo --plain` says how to choose a fault', async () => {
+  await openProgram(openSandbox(), ['upgrade', '--demo', '--plain'], { columns: 120, rows: 50 }).waitFor(
+    '--fault upgrade-rolls-back',
+  );
+});

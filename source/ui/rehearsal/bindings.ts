@@ -1,3 +1,4 @@
+import { pluralize } from '../../domain/count-text.ts';
 import { type FaultPickerState, initialFaultPicker } from '../core/page-states.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import {
@@ -5,6 +6,7 @@ import {
   cycleFaultTarget,
   getFaultTarget,
   getSelectedFault,
+  listChosenFaults,
   toggleFaultMark,
   withFaultCursorMoved,
 } from './fault-picker-state.ts';
@@ -58,17 +60,33 @@ function toggleSelectedFault(screen: Screen): void {
   setPickerState(screen, toggleFaultMark(getPickerState(screen), getDefaultFaultTarget(screen)));
 }
 
-function applyMarkedFaults(screen: Screen): void {
+function describeStart(screen: Screen): string {
+  const view = getPickerState(screen);
+  if (view.marked.length > 0) return `start with ${pluralize(view.marked.length, 'marked fault')}`;
+  return listChosenFaults(view).length > 0 ? 'start with this fault' : 'start without faults';
+}
+
+function findStartBlocker(screen: Screen): string | null {
+  const view = getPickerState(screen);
+  const lacksNode = listChosenFaults(view).some(
+    (row) => row.isOfNode && getFaultTarget(view, row, getDefaultFaultTarget(screen)) === null,
+  );
+  return lacksNode ? 'the nodes are still being read' : null;
+}
+
+function applyChosenFaults(screen: Screen): void {
   const { faults } = screen;
   const view = getPickerState(screen);
-  for (const row of view.rows) {
-    if (row.fault === null || !view.marked.includes(row.fault)) continue;
+  const chosen = listChosenFaults(view);
+  for (const row of chosen) {
+    if (row.fault === null) continue;
     const target = getFaultTarget(view, row, getDefaultFaultTarget(screen)) ?? '';
     const isActive = faults?.list(target).some(({ name, active }) => name === row.fault && active);
     if (!isActive) faults?.toggle(row.fault, target);
   }
   screen.view.setState({ dialog: 'none' });
-  if (view.marked.length === 0) return;
+  if (chosen.length === 0) return;
+  screen.showNote(`turned on: ${chosen.map(({ fault }) => fault).join(', ')}`);
   screen.refresh();
   screen.upgrade.refresh();
 }
@@ -83,9 +101,11 @@ export const faultPickerBindings: readonly KeyBinding[] = [
     keys: ['enter'],
     focus: ['rehearsal'],
     footer: 'start',
-    description: 'start the rehearsal with the marked faults',
+    footerNow: describeStart,
+    description: 'start with the marked faults, or the selected one',
     practice: true,
-    run: applyMarkedFaults,
+    unavailable: findStartBlocker,
+    run: applyChosenFaults,
   },
   {
     keys: [' '],

@@ -55,6 +55,10 @@ export function cycleFaultTarget(
   return next === undefined ? view : { ...view, places: { ...view.places, [row.fault]: next } };
 }
 
+/** Returns the faults that Enter starts with: the marked ones, or otherwise the selected one. */
+export const listChosenFaults = ({ rows, marked, cursor }: FaultPickerState): readonly FaultPickerRow[] =>
+  rows.filter(({ fault }, at) => fault !== null && (marked.length === 0 ? at === cursor : marked.includes(fault)));
+
 /** Marks or unmarks the selected fault. A marked fault keeps its node even if the default node changes later. */
 export function toggleFaultMark(view: FaultPickerState, defaultTarget: string | null): FaultPickerState {
   const row = getSelectedFault(view);

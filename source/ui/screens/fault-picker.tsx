@@ -10,7 +10,7 @@ import type { PageProps, Screen } from '../core/screen.ts';
 import { useCluster, useSurvey, useView } from '../core/stores.tsx';
 import { getDialogTextHeight, getRowsAroundCursor } from '../format/layout.ts';
 import { getDefaultFaultTarget } from '../rehearsal/bindings.ts';
-import { getFaultTarget } from '../rehearsal/fault-picker-state.ts';
+import { getFaultTarget, listChosenFaults } from '../rehearsal/fault-picker-state.ts';
 import { blankLine, type Line, span, wrapHanging } from '../text/lines.ts';
 
 interface PracticeFaultsPageProps {
@@ -52,8 +52,8 @@ function describeFaultTarget(screen: Screen, view: FaultPickerState, row: FaultP
   return target === null ? '–' : screen.nodeName(target);
 }
 
-const isFaultMarked = ({ marked }: FaultPickerState, { fault }: FaultPickerRow): boolean =>
-  fault === null ? marked.length === 0 : marked.includes(fault);
+const isFaultMarked = (view: FaultPickerState, { fault }: FaultPickerRow): boolean =>
+  fault === null ? listChosenFaults(view).length === 0 : view.marked.includes(fault);
 
 /** Lets the user choose several faults for a practice upgrade, each on its own node. */
 export function FaultPickerDialog({ screen, columns, rows }: PageProps): ReactElement {

@@ -64,6 +64,19 @@ describe('an upgrade rehearsal', () => {
     expect(upgrade.asked).toContain('refresh');
   });
 
+  it.each([
+    ['start without faults', '', []],
+    ['start with this fault', down, ['upgrade-pull-fails']],
+    ['start with 1 marked fault', `G g${down}`, ['api-down']],
+  ])('does what Enter offers: %s', async (label, keys, names) => {
+    const { app, practice } = await open();
+    await app.press(keys);
+    await app.waitFor(`↵ ${label}`);
+    await app.press(enter);
+    expect(practice.activeFaults().map(({ name }) => name)).toEqual(names);
+    expect(app.lastFrame().includes(`turned on: ${names}`)).toBe(names.length > 0);
+  });
+
   it('injects a cluster-wide fault without a target node', async () => {
     const { app, practice } = await open();
     await app.press(`G${left}`);

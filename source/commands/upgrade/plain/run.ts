@@ -10,6 +10,8 @@ import { loadCommandSetup } from '../../shared/print.ts';
 import { offerPlainManifestsUpdate } from '../../upgrade-k8s/manifests.ts';
 import { runPlainWizard } from './wizard.ts';
 
+const noFaultHint = 'To practise a failure, start again with --fault NAME, such as --fault upgrade-rolls-back.';
+
 /** Lets another command change the choices before planning. If it returns a number, that is the exit code. */
 type PrepareChoicesHook = (
   setup: ClusterSetup,
@@ -28,6 +30,7 @@ async function upgradeCluster(
   const { engine, opened, dialogue } = session;
   const { store, feed } = engine;
   void opened.upgrade.releaseList?.refresh();
+  if (setup.faults?.wereGiven === false) await dialogue.print([noFaultHint]);
   const exitCode = await runPlainWizard({
     isNamed: typed.nodes.length > 0,
     dialogue,
