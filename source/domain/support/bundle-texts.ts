@@ -14,7 +14,7 @@ export const bundleContentLines: readonly string[] = [
 ];
 
 export const sharingWarningText =
-  "Check it before you share it. A control plane's bundle has the bootstrap token and the Secrets of your manifests in plain text, in resources/manifests.kubernetes.talos.dev.yaml. Other resources and the logs may hold secrets too.";
+  "Check a bundle before you share it. A control plane's bundle has the bootstrap token and the Secrets of your manifests in plain text, in resources/manifests.kubernetes.talos.dev.yaml. Other resources and the logs may hold secrets too.";
 
 export const encryptedBundleText =
   'Encrypted for Sidero Labs, the makers of Talos; only they can read it. --no-encryption turns this off.';
