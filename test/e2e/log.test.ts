@@ -97,7 +97,7 @@ describe.concurrent('the log pane', () => {
     const terminal = lab.view(size);
     await whenHealthy(terminal);
     const isFlood = () => newestLogLine(terminal)?.includes('Error syncing pod') === true;
-    await terminal.waitFor(isFlood);
+    await terminal.waitFor(/\d{3}× E Error syncing pod/);
     terminal.write('j');
     await terminal.waitFor(() => selectedNode(terminal) === 'intel');
     terminal.write('k?');

@@ -22,9 +22,9 @@ async function expectAfter(app: AppFrame, keys: string, pattern: RegExp): Promis
   await vi.waitFor(() => expect(app.lastFrame()).toMatch(pattern));
 }
 
-async function openApp(): Promise<AppFrame> {
+async function openApp(more: readonly string[] = []): Promise<AppFrame> {
   const app = await renderApp(clusterOf([...homelabNodes]), { columns: 100, rows: 30 });
-  app.showLines(createServiceLogSource('192.168.1.101', 'kubelet'), lines);
+  app.showLines(createServiceLogSource('192.168.1.101', 'kubelet'), [...lines, ...more]);
   await expectAfter(app, '', /disk 7/);
   return app;
 }
@@ -36,6 +36,21 @@ describe('log patterns', () => {
       '',
       /warnings only.*\n.* 13× E Nameserver limits exceeded by 12\n.*\d +E disk 7 is full/,
     );
+  });
+
+  it('keep their place on the first screen when they repeat', async () => {
+    const app = await openApp([`${timeOf(55)} ERROR Nameserver limits exceeded by 13`]);
+    await expectAfter(app, '', /14× E Nameserver.*\n.*disk 7/);
+  });
+
+  it.each([
+    ['wrap into spare rows', 20, 0, /E sync[ a-z]+\n {17}[ a-z]+refused/],
+    ['keep the end of a message that exceeds three rows', 45, 0, /E sync.*\n.*\n {17}.*….*refused/],
+    ['take one row each in a full pane', 20, 7, /Nameserver[^…]*E sync.*….*refused/],
+  ])('%s', async (_title, words, others, expected) => {
+    const names = ['mount', 'probe', 'pull', 'watch', 'lease', 'evict', 'attach'].slice(0, others);
+    const messages = [...names, `sync ${'again '.repeat(words)}refused`];
+    await expectAfter(await openApp(messages.map((text) => `${timeOf(55)} ERROR ${text}`)), '', expected);
   });
 
   it('follow a regular expression that was entered before its engine had loaded', async () => {

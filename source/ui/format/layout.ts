@@ -16,6 +16,8 @@ export interface ScreenLayoutInput {
   readonly pane: Pane;
   /** If this is true, the log takes the whole page while it has the focus. */
   readonly isLogFull: boolean;
+  /** This is true until the user focuses, chooses or searches a log. */
+  readonly isLogUntouched: boolean;
 }
 
 /** The heights of the screen's sections, including their titles. A hidden section has 0. */
@@ -49,7 +51,13 @@ const smallCardHeight = 5;
 const minCardHeight = 3;
 /** `lines` is the height that the card and the log have together. */
 const minSizeForLargeCard = { lines: 20, columns: 100 };
-const maxCardHeight = 16;
+/** A card needs this many rows, including its title, to list the busiest pods. */
+export const minCardRowsForPods = 15;
+/** Any rows of a card beyond this height list more pods. */
+export const fullCardHeight = 16;
+const maxCardHeight = 24;
+/** This fits a title and a few wrapped warnings. */
+const untouchedLogHeight = 8;
 /** `lines` is the height below the table. At this size, the graphs of three nodes fit side by side. */
 const minSizeForGraphStrip = { lines: 36, columns: 150 };
 const graphStripHeightRatio = 0.42;
@@ -83,8 +91,15 @@ function getCardHeight(lines: number, { columns, pane }: ScreenLayoutInput): num
     return lines < minCardHeight + minPanesHeight ? 0 : minCardHeight;
   }
   const isLarge = lines >= minSizeForLargeCard.lines && columns >= minSizeForLargeCard.columns;
-  const card = isLarge ? Math.min(maxCardHeight, Math.round(lines / 2)) : smallCardHeight;
+  const card = isLarge ? Math.min(fullCardHeight, Math.round(lines / 2)) : smallCardHeight;
   return pane === 'services' ? Math.max(card, Math.min(expandedServicesHeight, lines - minPanesHeight)) : card;
+}
+
+/** An untouched log shows only a few warnings, so a card with pods takes its spare rows. */
+function getGrownCardHeight(lines: number, hasStrip: boolean, needs: ScreenLayoutInput): number {
+  const card = hasStrip && needs.pane !== 'services' ? cardHeightBelowStrip : getCardHeight(lines, needs);
+  const canGrow = needs.isLogUntouched && (hasStrip || card >= minCardRowsForPods);
+  return canGrow ? Math.min(maxCardHeight, lines - untouchedLogHeight) : card;
 }
 
 function getMaxTableHeight(page: number, tableShare: number): number {
@@ -120,7 +135,7 @@ export function layoutScreen(needs: ScreenLayoutInput): ScreenLayout {
   }
   const table = getTableHeight(lines, needs) + Math.max(0, notice - 1);
   const graphs = getGraphStripHeight(lines - table, needs);
-  const card = graphs > 0 && pane !== 'services' ? cardHeightBelowStrip : getCardHeight(lines - table - graphs, needs);
+  const card = getGrownCardHeight(lines - table - graphs, graphs > 0, needs);
   const side = card > 0 && columns >= minColumnsForSidePane ? Math.round(columns * sidePaneWidthRatio) : 0;
   return { notice, page, table, graphs, card, side, log: lines - table - graphs - card };
 }

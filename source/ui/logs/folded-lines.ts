@@ -3,38 +3,46 @@ import { findLastMark } from '../../domain/logs/ring.ts';
 import { formatShortLogTime } from '../../domain/logs/times.ts';
 import { type Line, span, toLine } from '../text/lines.ts';
 import { describeLogMark, type LogLayout } from './format.ts';
-import { patternMessageLine } from './pattern-rows.ts';
+import { patternMessageLines } from './pattern-rows.ts';
 
-const formatRepeats = ({ count }: LogPattern): string => (count > 1 ? `${count}×` : '');
+const formatRepeats = (count: number): string => (count > 1 ? `${count}×` : '');
 
-/** Shows each message once, with its last time and count, and each log's last interruption. The newest comes last. */
+const maxRowsPerMessage = 3;
+
+/**
+ * Shows each recent message once, with its last time and count, and each log's last interruption. A new message comes
+ * last, and a repeated one keeps its place. Messages wrap into the spare rows.
+ */
 export function foldedLogLines(
   { patterns, startByRing }: PatternTable,
   { rows, columns, view, clock }: LogLayout,
   nodeNames: (address: string) => string,
 ): readonly Line[] {
-  const shown = [...patterns.values()]
-    .filter(({ id }) => !view.hiddenPatterns.includes(id))
-    .sort((a, b) => a.lastAt - b.lastAt)
-    .slice(-rows);
-  const countWidth = Math.max(4, ...shown.map((pattern) => formatRepeats(pattern).length));
-  const messages = shown.map((pattern) => {
-    const time = formatShortLogTime(pattern.lastAt, view.times, clock).padStart(8);
-    const count = ` ${formatRepeats(pattern).padStart(countWidth)} `;
-    const message = patternMessageLine(pattern, columns - 2 - time.length - count.length);
-    return { at: pattern.lastAt, line: [span(time, 'dim'), span(count), ...message] };
-  });
   const interruptions = [...startByRing.keys()].flatMap((ring) => {
     const line = findLastMark(ring) ?? -1;
     const mark = ring.mark(line);
     if (!mark) return [];
-    return {
-      at: ring.time(line),
-      line: toLine(`── ${describeLogMark(mark, nodeNames(ring.source.address))} ──`, 'dim'),
-    };
+    const notice = `── ${describeLogMark(mark, nodeNames(ring.source.address))} ──`;
+    return { firstAt: ring.time(line), lastAt: ring.time(line), count: 1, notice };
   });
-  return [...messages, ...interruptions]
-    .sort((a, b) => a.at - b.at)
-    .slice(-rows)
-    .map(({ line }) => line);
+  const messages = [...patterns.values()].filter(({ id }) => !view.hiddenPatterns.includes(id));
+  const all = [...messages, ...interruptions];
+  const recent = new Set(all.toSorted((a, b) => a.lastAt - b.lastAt).slice(-rows));
+  const shown = all.filter((one) => recent.has(one)).sort((a, b) => a.firstAt - b.firstAt);
+  const countWidth = Math.max(4, ...shown.map(({ count }) => formatRepeats(count).length));
+
+  function messageLines(pattern: LogPattern, maxRows: number): readonly Line[] {
+    const time = formatShortLogTime(pattern.lastAt, view.times, clock).padStart(8);
+    const count = ` ${formatRepeats(pattern.count).padStart(countWidth)} `;
+    const indent = time.length + count.length;
+    return patternMessageLines(pattern, columns - 2 - indent, maxRows).map((line, row) =>
+      row === 0 ? [span(time, 'dim'), span(count), ...line] : [span(' '.repeat(indent)), ...line],
+    );
+  }
+
+  // The newest message gets spare rows first. Each one above it needs one row.
+  return shown.reduceRight<readonly Line[]>((below, one, above) => {
+    const maxRows = Math.min(maxRowsPerMessage, rows - below.length - above);
+    return ('notice' in one ? [toLine(one.notice, 'dim')] : messageLines(one, maxRows)).concat(below);
+  }, []);
 }

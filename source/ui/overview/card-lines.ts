@@ -11,6 +11,7 @@ import { classifyServiceStatus, getServicesNotice } from '../core/services.ts';
 import { healthTones } from '../core/theme.ts';
 import { formatPercentCell, healthGlyphs, type NodeCells, unknownCellText } from '../format/cells.ts';
 import { formatBitRate } from '../format/graph.ts';
+import { fullCardHeight, minCardRowsForPods } from '../format/layout.ts';
 import { blankLine, type Line, lineToText, span, type Tone, toLine } from '../text/lines.ts';
 import { graphLines } from './graph-lines.ts';
 import { type PlannedOutage, plannedOutageGlyph } from './planned-outage.ts';
@@ -96,17 +97,15 @@ function gaugesLine(input: CardInput): Line {
   return [3, 2, 1].map(first).find((line) => displayWidth(lineToText(line)) <= input.columns) ?? blankLine;
 }
 
-/** A card needs this many rows, including its title, to list the busiest pods. */
-export const minCardRowsForPods = 15;
-const maxShownPods = 3;
+const minShownPods = 3;
 
 /** The number of lines is constant, so that the graphs keep their height while the pods are read. */
-function busiestPodLines({ node, meters, columns }: CardInput): readonly Line[] {
+function busiestPodLines({ node, meters, columns }: CardInput, count: number): readonly Line[] {
   const { pods } = getNodeMeters(meters, node.address);
   const figures = (cpu: string, memory: string): string =>
     `${fitToWidth(cpu, 9, 'right')}${fitToWidth(memory, 9, 'right')}`;
   const width = columns - displayWidth(figures('', ''));
-  const rows = Array.from({ length: maxShownPods }, (_, at): Line => {
+  const rows = Array.from({ length: count }, (_, at): Line => {
     const pod = pods?.[at];
     if (!pod) return at === 0 ? toLine(pods ? 'none running' : 'not read yet', 'dim') : blankLine;
     const cpu = pod.cpuPercent === null ? unknownCellText : `${pod.cpuPercent.toFixed(1)} %`;
@@ -120,12 +119,12 @@ const minSideBySideWidth = 100;
 const gaugeNameWidth = 10;
 
 /** In a wide card, the pods go below the first graph and the gauges below the second. */
-function linesBelowGraphs(input: CardInput, hasPods: boolean): readonly Line[] {
-  if (!hasPods) return [gaugesLine(input), blankLine];
-  if (input.columns < minSideBySideWidth) return [gaugesLine(input), blankLine, ...busiestPodLines(input)];
+function linesBelowGraphs(input: CardInput, podCount: number): readonly Line[] {
+  if (podCount === 0) return [gaugesLine(input), blankLine];
+  if (input.columns < minSideBySideWidth) return [gaugesLine(input), blankLine, ...busiestPodLines(input, podCount)];
   const width = getGraphWidth(input);
   const gauges = listGauges(input);
-  const beside = busiestPodLines({ ...input, columns: width }).map((line, at) => {
+  const beside = busiestPodLines({ ...input, columns: width }, podCount).map((line, at) => {
     const gauge = gauges[at - 1];
     if (!gauge) return line;
     const before = ' '.repeat(width + graphGap - displayWidth(lineToText(line)));
@@ -191,19 +190,20 @@ function linesWithGraphs(input: CardInput, rows: number): readonly Line[] {
   const hasBlankLines = rows + 1 >= minRowsForBlankLines;
   const above = hasBlankLines ? [nodeFactsLine(input), blankLine] : [nodeFactsLine(input)];
   const hasPods = rows + 2 >= minCardRowsForPods && !isUnresponsive(input.node);
-  const below = hasBlankLines ? linesBelowGraphs(input, hasPods) : [];
+  const podCount = hasPods ? minShownPods + Math.max(0, rows + 2 - fullCardHeight) : 0;
+  const below = hasBlankLines ? linesBelowGraphs(input, podCount) : [];
   const height = rows - above.length - 1 - below.length;
   return height < 1 ? [...above, gaugesLine(input)] : [...above, ...cpuAndMemoryGraphLines(input, height), ...below];
 }
 
-/** Returns exactly `rows` lines. The graphs shrink to make room for problem lines, so nothing else moves. */
+/** Returns exactly `rows` lines. The pods and graphs shrink to make room for problem lines, so nothing else moves. */
 export function nodeCardLines(input: CardInput): readonly Line[] {
   const { rows } = input;
   const problems = problemLines(input, Math.max(1, rows - 1));
   const bottom = [...problems, healthyServicesLine(input)];
   const topRows = Math.max(0, rows - bottom.length);
   const top = input.hasStrip
-    ? [nodeFactsLine(input), ...linesBelowGraphs(input, !isUnresponsive(input.node))]
+    ? [nodeFactsLine(input), ...linesBelowGraphs(input, isUnresponsive(input.node) ? 0 : topRows)]
     : linesWithGraphs(input, topRows);
   return [...Array.from({ length: topRows }, (_, at) => top[at] ?? blankLine), ...bottom].slice(0, rows);
 }

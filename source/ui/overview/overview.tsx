@@ -1,7 +1,6 @@
 import type { ReactElement } from 'react';
 import type { Screen } from '../core/screen.ts';
-import type { ScreenLayout } from '../format/layout.ts';
-import { minCardRowsForPods } from './card-lines.ts';
+import { minCardRowsForPods, type ScreenLayout } from '../format/layout.ts';
 import { NodeTable } from './node-table.tsx';
 import { DetailPanes } from './panes.tsx';
 import { usePlannedOutage } from './planned-outage.ts';

@@ -25,28 +25,36 @@ const shortSubjectText = (entry: TimelineEntry): string =>
     ? '2 nodes'
     : entrySubjectText(entry);
 
-/** Returns one line for each entry, with aligned columns. A gap has no time, which would repeat the heading's. */
-function formatEntryLines(entries: readonly TimelineEntry[], now: number, columns: number): readonly Line[] {
+/** Lists the entries in aligned columns. A gap has no time, which would repeat the heading's. */
+function formatEntryLines(
+  entries: readonly TimelineEntry[],
+  now: number,
+  columns: number,
+  isWrapped: boolean,
+): readonly Line[] {
   const format = columns < minWidthForMinutes ? formatDayOrTime : formatDayAndTime;
   const formatTime = (entry: TimelineEntry): string =>
     entry.kind === 'unwatched' ? '' : formatEntryTime(entry, (at) => format(at, now));
   const getMaxWidth = (texts: readonly string[]): number => Math.max(0, ...texts.map(displayWidth));
   const timeWidth = getMaxWidth(entries.map(formatTime));
   const subjectWidth = Math.min(maxSubjectWidth, getMaxWidth(entries.map(shortSubjectText)));
-  return entries.map((entry) => {
+  return entries.flatMap((entry) => {
     const subject = entry.nodes.length === 0 ? '' : `${fitToWidth(shortSubjectText(entry), subjectWidth)}  `;
     const textWidth = columns - timeWidth - 3 - displayWidth(subject);
     const isGap = entry.kind === 'unwatched';
-    return [
+    const head = [
       span(`${formatTime(entry).padStart(timeWidth)} `, 'dim'),
       span(`${timelineEntryGlyph(entry)} `, isGap ? 'dim' : toneBySeverity[entry.gravity]),
       span(subject, 'bold'),
-      span(truncate(timelineEntryText(entry), textWidth), isGap ? 'dim' : 'plain'),
     ];
+    const indent = [span(' '.repeat(columns - textWidth))];
+    const text = timelineEntryText(entry);
+    const texts = isWrapped ? wrapWords(text, textWidth) : [truncate(text, textWidth)];
+    return texts.map((one, at) => [...(at === 0 ? head : indent), span(one, isGap ? 'dim' : 'plain')]);
   });
 }
 
-/** Shows as many entries as fit, newest first. Ongoing, then severe, then recent entries have priority. */
+/** Shows as many entries as fit, newest first, and wrapped if there is room. Ongoing, then severe ones have priority. */
 function fitEntryLines(entries: readonly TimelineEntry[], now: number, columns: number, rows: number): Line[] {
   const rank = ({ kind, gravity, isOngoing }: TimelineEntry): number =>
     kind === 'unwatched' ? 3 : rankBySeverity[gravity] - (isOngoing ? 3 : 0);
@@ -57,7 +65,8 @@ function fitEntryLines(entries: readonly TimelineEntry[], now: number, columns: 
   if (count <= 0) return [];
   const shown = ranked.slice(0, count).sort((a, b) => b.at - a.at);
   const more = count < ranked.length ? [toLine(`and ${pluralize(ranked.length - count, 'more event')}`, 'dim')] : [];
-  return [...formatEntryLines(shown, now, columns), ...more];
+  const wrapped = [...formatEntryLines(shown, now, columns, true), ...more];
+  return wrapped.length <= rows ? wrapped : [...formatEntryLines(shown, now, columns, false), ...more];
 }
 
 /** For the main screen, lists the events since the user's last visit, then earlier ones if they fit. */

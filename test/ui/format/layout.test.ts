@@ -18,6 +18,7 @@ const needs: ScreenLayoutInput = {
   tableShare: 55,
   pane: 'table',
   isLogFull: false,
+  isLogUntouched: true,
 };
 
 describe('the layout', () => {
@@ -32,6 +33,7 @@ describe('the layout', () => {
           tableShare: fc.integer({ min: 10, max: 90 }),
           pane: fc.constantFrom(...panesInTabOrder),
           isLogFull: fc.boolean(),
+          isLogUntouched: fc.boolean(),
         }),
         (some) => {
           const { notice, page, table, graphs, card, log } = layoutScreen(some);
@@ -47,7 +49,9 @@ describe('the layout', () => {
   });
 
   it.each([
-    [120, 40, 3, { table: 5, card: 16, side: 50, log: 17 }],
+    [120, 40, 3, { table: 5, card: 24, side: 50, log: 9 }],
+    [140, 38, 3, { table: 5, card: 23, log: 8 }],
+    [200, 50, 3, { table: 5, graphs: 18, card: 17, log: 8 }],
     [120, 40, 12, { table: 14, card: 12, side: 50, log: 12 }],
     [120, 40, 50, { table: 21, card: 5, side: 50, log: 12 }],
     [80, 24, 12, { table: 14, card: 3, side: 0, log: 5 }],
@@ -63,7 +67,11 @@ describe('the layout', () => {
 
   it('gives the table what it needs, up to its share', () => {
     expect(layoutScreen({ ...needs, nodes: 500, tableShare: 90 })).toMatchObject({ table: 34, log: 4 });
-    expect(layoutScreen({ ...needs, nodes: 500, tableShare: 10 })).toMatchObject({ table: 4, log: 18 });
+    expect(layoutScreen({ ...needs, nodes: 500, tableShare: 10 })).toMatchObject({ table: 4, log: 10 });
+  });
+
+  it('gives the spare rows back to the log once the user turns to it', () => {
+    expect(layoutScreen({ ...needs, isLogUntouched: false })).toMatchObject({ card: 16, log: 17 });
   });
 
   it('expands a small card into the log area when the services have focus', () => {

@@ -39,13 +39,17 @@ it('separates new events from earlier ones, and marks approximate times', () => 
   ]);
 });
 
-it('gives each event one line, newest first, and does not repeat the time of the last look', () => {
+it('lists the newest event first, wraps if there is room, and does not repeat the time of the last look', () => {
   const entries = [
     entry(10, 'not watched for 10 h', { kind: 'unwatched', nodes: [], endedAt: now }),
     entry(5, 'out of memory: default/web-6d4cf56db6-00002 killed'),
     entry(2, 'started'),
   ];
-  expect(shown({ entries })).toEqual([
+  expect(shown({ entries }).slice(2, 4)).toEqual([
+    '03:00 ● intel  out of memory:',
+    '               default/web-6d4cf56db6-00002 killed',
+  ]);
+  expect(shown({ entries }, 4)).toEqual([
     'since you last looked, Mon 22:00',
     '06:00 ● intel  started',
     '03:00 ● intel  out of memory: default/web-6d4cf56…',
