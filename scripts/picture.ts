@@ -34,8 +34,10 @@ async function press(terminal: Terminal, keys: string, ...patterns: readonly Reg
 
 /** Turns `service-failed` on or off for the selected node. */
 async function toggleKubelet(terminal: Terminal, mark: 'x' | ' '): Promise<void> {
-  await press(terminal, 'F', /faults of/);
-  await press(terminal, 'gjjj\r', new RegExp(`\\[${mark}\\] service-failed`));
+  await press(terminal, 'F', /\] service-failed/);
+  const faults = terminal.screen().filter((line) => /\[[ x]\] /.test(line));
+  const row = faults.findIndex((line) => line.includes('service-failed'));
+  await press(terminal, `g${'j'.repeat(row)}\r`, new RegExp(`\\[${mark}\\] service-failed`));
   await press(terminal, escapeKey, /HEALTH/);
 }
 
@@ -92,11 +94,14 @@ async function story(terminal: Terminal): Promise<void> {
   await press(terminal, '\r3', /✔ ready/, /checks passed/);
   show('Press u to upgrade: the whole cluster is checked first', 3);
   await press(terminal, '4', /R start run/);
-  await press(terminal, 'R', /Type intel /);
-  const question = 'You see the exact command, and confirm each node';
-  show(question, 1.5);
+  await press(terminal, 'R', /Type intel /, /(down until intel is back|keeps running): /);
+  show('Before each node, a forecast says what will be down, and what keeps running', 4);
+  await press(terminal, escapeKey, /^(?![\s\S]*Esc: other keys)/);
+  await press(terminal, 'd', /^ (down until intel is back|keeps running):$/m);
+  show('Press d for the forecast of every workload', 4);
+  await press(terminal, escapeKey, /Type intel /);
   await press(terminal, 'intel', /Type intel .*: intel/);
-  show(question, 1.5);
+  show('You see the exact command, and confirm each node', 2);
 
   await press(terminal, '\r', /✔ pull/);
   await press(terminal, 'l', /talosctl says/);
@@ -113,7 +118,10 @@ async function story(terminal: Terminal): Promise<void> {
   await confirm(terminal, 'ryzen');
   await terminal.waitFor(/─ summary/, { timeoutMs: 300_000 });
   show('All three nodes are upgraded, and etcd never lost its quorum', 5);
-  save('demo.svg', animatedSvg(shots, 'talos-tui finds a failed kubelet, and upgrades three nodes'));
+  save(
+    'demo.svg',
+    animatedSvg(shots, 'talos-tui finds a failed kubelet, forecasts each reboot, and upgrades three nodes'),
+  );
 }
 
 async function logs(terminal: Terminal): Promise<void> {
@@ -156,9 +164,7 @@ const scenes = [
   { play: deploy, rows: 20, args: 'deploy --demo=bare 192.168.1.101-103' },
 ];
 
-const wanted = process.argv.slice(2);
-for (const { play, rows, args } of scenes) {
-  if (wanted.length > 0 && !wanted.includes(play.name)) continue;
+async function record({ play, rows, args }: (typeof scenes)[number]): Promise<void> {
   const terminal = openTerminal({
     args: ['dist/talos-tui.js', ...args.split(' ')],
     // A dark background, which selects the program's own palette.
@@ -167,13 +173,22 @@ for (const { play, rows, args } of scenes) {
     columns,
     rows,
   });
-  try {
-    await play(terminal);
-    // Twice, because a run asks first. The program then deletes its practice cluster.
-    terminal.write('\x03');
-    terminal.write('\x03');
-    await terminal.waitForExit();
-  } finally {
-    await closeAllTerminals();
-  }
+  await play(terminal);
+  // Twice, because a run asks first. The program then deletes its practice cluster.
+  terminal.write('\x03');
+  terminal.write('\x03');
+  await terminal.waitForExit();
 }
+
+const wanted = process.argv.slice(2);
+const chosen = scenes.filter(({ play }) => wanted.length === 0 || wanted.includes(play.name));
+// The scenes mostly wait, so they run together. One that fails does not stop the others.
+await Promise.all(
+  chosen.map((scene) =>
+    record(scene).catch((error: unknown) => {
+      console.error(`${scene.play.name} failed:`, error);
+      process.exitCode = 1;
+    }),
+  ),
+);
+await closeAllTerminals();
