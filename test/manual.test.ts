@@ -27,7 +27,7 @@ describe('the manual', () => {
 
   it('stays short: move details to docs/dev', () => {
     expect(wordsIn('README.md')).toBeLessThanOrEqual(550);
-    expect(wordsIn(...manualFiles)).toBeLessThanOrEqual(25_000);
+    expect(wordsIn(...manualFiles)).toBeLessThanOrEqual(19_000);
   });
 
   it('has every page in `talos-tui docs` and in the README', () => {
