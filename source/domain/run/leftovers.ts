@@ -66,7 +66,8 @@ function describePendingChanges(
   const broken = getOtherBootVersion(observation);
   if (broken !== null) {
     const rollback = talosctlLine('-n', address, 'rollback');
-    return [`${name} starts ${broken} again at its next boot; to prevent that, run: ${rollback}`];
+    const again = condition === 'installed, not rebooted' ? '' : ' again';
+    return [`${name} starts ${broken}${again} at its next boot; to prevent that, run: ${rollback}`];
   }
   switch (condition) {
     case 'installed, not rebooted':

@@ -178,6 +178,16 @@ function withoutFalseDuration(row: StepRow, { nodeState }: CurrentStep): StepRow
   return isOwnDrain || (name === 'boot' && endedAt - startedAt < secondMs) ? { ...row, startedAt: null } : row;
 }
 
+/** Talos finishes an installation without talosctl, so the node knows better how it went. */
+function withObservedInstall(row: StepRow, { nodeState: { condition, observation } }: CurrentStep): StepRow {
+  if (row.name !== 'install' || row.state === 'done') return row;
+  const untimed = { ...row, text: null, startedAt: null, endedAt: null };
+  if (condition === 'installed, not rebooted') return { ...untimed, state: 'done' };
+  if (row.state !== 'failed') return row;
+  if (observation?.isInstalling) return { ...row, text: null, state: 'running' };
+  return condition === 'perhaps installed' ? { ...untimed, state: 'not seen' } : row;
+}
+
 interface StepActivity {
   readonly isAtWork: boolean;
   readonly step: StepAttempt;
@@ -269,7 +279,7 @@ export function buildNodeStepRows({ state, step: followed, milestones }: NodeSte
     reported,
     milestones: seen,
   });
-  const rows = watched.map((row) => withoutFalseDuration(row, turn));
+  const rows = watched.map((row) => withoutFalseDuration(withObservedInstall(row, turn), turn));
   return withSingleRunningRow(rows, { isAtWork: turn.nodeState.state === 'working', step });
 }
 

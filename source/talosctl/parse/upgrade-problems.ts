@@ -60,7 +60,7 @@ const getHintsByKind = (): Readonly<Record<ReportedProblemKind, string | null>> 
   uncordon: `the node may still be cordoned: \`${kubectlLine('uncordon', 'NODE')}\``,
   connection: null,
   'given up': 'the node may still come back: check the node itself',
-  aborted: 'what was started on the node may continue without talosctl, and the node may be left cordoned',
+  aborted: 'the node may continue, or be left cordoned',
   other: null,
 });
 

@@ -44,7 +44,7 @@ function createGeneralLineHandlers(
       state.steps = createUpgradeStepTracker({ ...state.command, generation: 'legacy' }, startedAt);
     },
     aborted() {
-      state.problems.add('aborted', 'talosctl was stopped by a signal', hasTouchedNode(state));
+      state.problems.add('aborted', 'stopped by a signal', hasTouchedNode(state));
     },
     error({ text }, at) {
       const isRepeated = /upgrade failed with exit code/.test(text) && state.steps.hasEnded('install');

@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
+import { buildNodeStepRows } from '../../../source/domain/run/node-steps.ts';
 import { createHomelabScenario } from '../../../source/simulator/scenario.ts';
 import { openWholeLab, runToEnd, stateIn, talosRun } from '../../helpers/whole-lab.ts';
 
@@ -30,6 +32,10 @@ it.each([
   const failed = await runToEnd(lab, program);
   expect(getNode()?.condition).toBe(condition);
   expect(listAvailableChoices(failed)).toEqual(['watch', 'reboot', 'skip', 'abort']);
+  const view = runner.getState();
+  const install = view.kind === 'ours' && buildNodeStepRows(view.run).find(({ name }) => name === 'install');
+  expect(install).toMatchObject({ state: isUki ? 'done' : 'not seen' });
+  if (isUki) expect(describeRunLeftovers(failed).join()).toContain('starts v1.13.3 at its next boot');
   runner.choose('reboot');
   await lab.until(() => stateIn(program).phase === 'confirming', 'asked again', 60_000);
   expect(stateIn(program).pendingConfirmation?.command.command).toContain('--drain');
