@@ -84,14 +84,14 @@ export interface RebootAction {
  */
 export type RebootOutcome = 'well' | 'never' | 'rolled back' | 'old chosen' | 'not ready' | 'etcd lost' | 'maintenance';
 
-/** Records that the machine's pods were evicted. They come back when it is uncordoned. */
+/** Records that the machine's web pod was evicted. It comes back when the machine is uncordoned. */
 interface EvictAction {
   readonly at: number;
   readonly node: string;
   readonly evicted: true;
 }
 
-/** Records the eviction of one pod that belongs to a storage system or uses one. */
+/** Records the eviction of one pod of an application or a storage system. */
 interface EvictPodAction {
   readonly at: number;
   readonly node: string;

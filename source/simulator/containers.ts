@@ -1,6 +1,10 @@
+import { createApplicationLog, getApplicationPid, isPodCrashing } from './applications/runtime.ts';
+import { listPodsAt } from './applications/schedule.ts';
+import type { ApplicationPod } from './applications/types.ts';
 import { formatKlogLine, type LogGenerator } from './log-texts.ts';
 import { pickBySeed, seededRandom } from './seeded-random.ts';
 import { countApiServerExits } from './static-pods.ts';
+import { parseNamespacedName } from './storage/workloads.ts';
 import { secondMs } from './units.ts';
 import type { NodeState, World } from './world-state.ts';
 
@@ -16,6 +20,7 @@ export interface SimulatedContainer {
   readonly stream: 'stdout' | 'stderr';
   readonly prompter: LogGenerator;
   readonly hasExited?: boolean;
+  readonly applicationPod?: ApplicationPod;
 }
 
 interface PodTemplate {
@@ -86,27 +91,52 @@ const apiServerCrashLogGenerator: LogGenerator = {
   text: (_, at) => formatKlogLine('E', at, 1, 'run.go:72', '"command failed" err="context deadline exceeded"'),
 };
 
+/** The recordings have placeholders instead. */
+const getRealisticImage = ({ node }: NodeState, container: string): string =>
+  container === 'flannel'
+    ? 'ghcr.io/siderolabs/flannel:v0.27.4'
+    : `registry.k8s.io/${container}:${node.kubernetesVersion}`;
+
 const firstPodPid = 3000;
 const pidStep = 17;
+
+function getContainerId({ node }: NodeState, pod: string, container: string): string {
+  const hash = [1, 2].map((part) => seededRandom(node.nodeId, pod, part).toString(16).padStart(8, '0')).join('');
+  return `${pod}:${container}:${hash.slice(0, 12)}`;
+}
+
+function listApplicationContainers(world: World, state: NodeState): readonly SimulatedContainer[] {
+  return listPodsAt(state, world.now).map((pod) => {
+    const hasExited = isPodCrashing(world, state, pod);
+    return {
+      pod: pod.id,
+      id: getContainerId(state, pod.id, parseNamespacedName(pod.application.id).name),
+      image: pod.application.image,
+      pid: getApplicationPid(pod),
+      stream: 'stdout',
+      prompter: createApplicationLog(pod, hasExited),
+      hasExited,
+      applicationPod: pod,
+    };
+  });
+}
 
 /** Returns the Kubernetes containers on a machine, sorted by pod name. */
 export function listSimulatedContainers(world: World, state: NodeState): readonly SimulatedContainer[] {
   const [{ scenario }, { node, drained }] = [world, state];
-  const number = String(scenario.nodes.findIndex(({ address }) => address === node.address)).padStart(5, '0');
   const hasStaticPods = node.role === 'controlplane' && !state.has('static-pods-missing');
   // These are in the order of their process IDs.
   const templates = [
     ...daemonSetPods.map((one) => toPodTemplate(one, false)),
     ...(hasStaticPods ? staticPodDefinitions.map((one) => toPodTemplate(one, true)) : []),
-    ...(drained ? [] : [webPodTemplate]),
+    ...(drained || scenario.applications ? [] : [webPodTemplate]),
   ];
   const all = templates.map(({ namespace, name, container, isStatic, stream, prompter }, index) => {
-    const pod = `${namespace}/${name}-${isStatic ? node.hostname : number}`;
-    const hash = [1, 2].map((part) => seededRandom(node.nodeId, pod, part).toString(16).padStart(8, '0')).join('');
+    const pod = `${namespace}/${name}-${isStatic ? node.hostname : state.podSuffix}`;
     return {
       pod,
-      id: `${pod}:${container}:${hash.slice(0, 12)}`,
-      image: `registry.k8s.io/${container}:v1`,
+      id: getContainerId(state, pod, container),
+      image: scenario.applications ? getRealisticImage(state, container) : `registry.k8s.io/${container}:v1`,
       pid: firstPodPid + index * pidStep,
       stream,
       prompter,
@@ -116,5 +146,7 @@ export function listSimulatedContainers(world: World, state: NodeState): readonl
   const server = all.find(({ pod }) => pod.startsWith('kube-system/kube-apiserver-'));
   const exited = exits && server && { ...server, id: `${server.id.slice(0, -12)}${String(exits).padStart(12, 'c')}` };
   const dead = exited ? [{ ...exited, prompter: apiServerCrashLogGenerator, hasExited: true }] : [];
-  return [...all, ...dead].toSorted((a, b) => Number(a.pod > b.pod) - Number(a.pod < b.pod));
+  return [...all, ...dead, ...listApplicationContainers(world, state)].toSorted(
+    (a, b) => Number(a.pod > b.pod) - Number(a.pod < b.pod),
+  );
 }

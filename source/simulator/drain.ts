@@ -1,3 +1,4 @@
+import { listDrainedApplicationPods } from './applications/objects.ts';
 import { getInitialNodeState } from './await-down.ts';
 import { connectToNode, pauseScaled, type TalosctlCall, withCurrentWorld } from './call.ts';
 import { formatGoDuration } from './go-format.ts';
@@ -15,10 +16,14 @@ export async function drainFromClient(call: TalosctlCall, state: NodeState): Pro
   call.stderr(`${hostname}: cordoning node\n`);
   call.record({ at: call.readActionLog().now, fault: 'cordoned', node: state.node.address });
   call.stderr(`${hostname}: node cordoned\n${hostname}: draining node\n`);
-  const pods = listEvictablePods(withCurrentWorld(call).world, state);
-  for (const { name, isFollowed } of pods) {
+  const { world } = withCurrentWorld(call);
+  const current = world.byName.get(state.node.address) ?? state;
+  // talosctl evicts all pods at once, so those that no budget holds add no time.
+  const applications = listDrainedApplicationPods(current);
+  for (const { name, isHeld, isFollowed } of listEvictablePods(world, current)) {
     call.stderr(`${hostname}: evicting pod ${name}\n`);
-    if (!(await waitForEviction(call, state, name))) return false;
+    const isQuick = !isHeld && applications.includes(name);
+    if (!isQuick && !(await waitForEviction(call, state, name))) return false;
     if (isFollowed) call.record({ at: call.readActionLog().now, node: state.node.address, evictedPod: name });
     call.stderr(`${hostname}: evicted pod ${name}\n`);
   }
@@ -99,5 +104,7 @@ export function recordSelfDrain(call: TalosctlCall, state: NodeState, at: number
     call.record({ at, fault: 'cordoned', node });
     call.record({ at, node, ownCordon: true });
   }
+  for (const evictedPod of listDrainedApplicationPods(world.byName.get(node) ?? state))
+    call.record({ at, node, evictedPod });
   call.record({ at: at + Math.round(shutdownDurationsMs.drain * world.scenario.pace), node, evicted: true });
 }

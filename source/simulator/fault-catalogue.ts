@@ -65,6 +65,7 @@ export const faultsByName = {
     where: 'node',
     symptom: 'On a new version of Talos, the pod of the CNI keeps crashing.',
   },
+  'upgrade-crashes-apps': { where: 'either', symptom: 'Applications crash on the new version of Talos.' },
   'upgrade-etcd-lost': { where: 'node', symptom: 'The etcd member is lost in a reboot.' },
   'upgrade-hangs': { where: 'node', symptom: 'talosctl hangs in the reboot, though the node is fine.' },
   'upgrade-other-dies': { where: 'node', symptom: 'The node dies while another one is upgraded.' },

@@ -33,10 +33,12 @@ export function getSystemInformation({ node }: NodeState): SystemInformation {
   }
   if (node.address === '192.168.1.101') return ryzenSystemInformation;
   const hex = (part: number): string => seededRandom(node.nodeId, 'machine', part).toString(16).padStart(8, '0');
+  // Only the first model has an Intel GPU.
+  const model = node.hostname === 'intel' ? 0 : seededRandom(node.nodeId, 'make');
   const [manufacturer, productName, processor] =
     node.architecture === 'arm64'
       ? (['Apple', 'Mac mini (M1, 2020)', 'Apple M1'] as const)
-      : (pickBySeed(otherMachineModels, seededRandom(node.nodeId, 'make')) as (typeof otherMachineModels)[number]);
+      : (pickBySeed(otherMachineModels, model) as (typeof otherMachineModels)[number]);
   const all = [0, 1, 2, 3].map(hex).join('');
   return {
     manufacturer,

@@ -72,7 +72,7 @@ export function listSimulatedImages(
     (one) => one.node === address && one.namespace === namespace && isRetained(one.at),
   );
   const dated = [
-    ...names.map((name) => ({ name, createdAt: state.bootedAt - initialPullLeadMs })),
+    ...[...new Set(names)].map((name) => ({ name, createdAt: state.bootedAt - initialPullLeadMs })),
     ...pulled.map(({ image, at }) => ({ name: image, createdAt: at })),
   ];
   return dated.map((image) => ({

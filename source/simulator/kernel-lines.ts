@@ -30,7 +30,7 @@ export function createDmesgLine(
 export function buildOomKillLogLines(world: World, state: NodeState): readonly SimulatedLogLine[] {
   const at = state.node.memoryKillAt;
   if (at === undefined) return [];
-  const web = listSimulatedContainers(world, { ...state, drained: false }).find(({ pod }) =>
+  const web = listSimulatedContainers({ ...world, now: at }, { ...state, drained: false }).find(({ pod }) =>
     pod.startsWith('default/web'),
   );
   const group = `/kubepods/burstable/pod${getSimulatedPodUid(state.node, web?.pod ?? '')}`;

@@ -1,3 +1,5 @@
+import { getPodCpuSeconds, getPodMemoryBytes } from './applications/runtime.ts';
+import { listPodsAt } from './applications/schedule.ts';
 import { getBusySeconds, getUsedMemoryShare } from './meters/load.ts';
 import { seededRandom } from './seeded-random.ts';
 import type { NodeState, World } from './world-state.ts';
@@ -28,11 +30,11 @@ export function getSimulatedBootId({ node, bootedAt }: NodeState): string {
 }
 
 /** The load average fluctuates only with `life` on. */
-export function formatProcLoadavg({ now }: World, { node, hasVaryingLoad, bootedAt }: NodeState): string {
-  const minutes = (now - bootedAt) / 60_000;
-  const swing = (period: number): number => (hasVaryingLoad ? 0.4 * Math.sin((2 * Math.PI * minutes) / period) : 0);
-  const average = (period: number): string => (node.cores * node.load * (1 + swing(period))).toFixed(2);
-  return `${average(3)} ${average(9)} ${average(23)} 2/1213 40112`;
+export function formatProcLoadavg({ now }: World, state: NodeState): string {
+  const { node, hasVaryingLoad } = state;
+  const average = (minutes: number): string =>
+    (hasVaryingLoad ? getAverageBusyCores(state, now, 60 * minutes) : node.cores * node.load).toFixed(2);
+  return `${average(1)} ${average(5)} ${average(15)} 2/1213 40112`;
 }
 
 /** Talos samples CPU and memory at this interval. */
@@ -52,13 +54,26 @@ interface ProcessorTime {
   readonly uptime: number;
 }
 
-/** The load is constant unless `life` is on. */
-export function getProcessorTime({ node, bootedAt, hasVaryingLoad }: NodeState, now: number): ProcessorTime {
-  const { cores, load } = node;
-  const uptime = Math.max(0, (now - bootedAt) / 1000);
-  const busy = hasVaryingLoad
-    ? cores * getBusySeconds(node, bootedAt, bootedAt + 1000 * uptime)
-    : cores * load * uptime;
+/** What Talos and Kubernetes use beside the applications. */
+const systemUsage = { cores: 0.4, bytes: 2.4e9 } as const;
+
+function getBusyCoreSeconds(state: NodeState, uptime: number): number {
+  const { node, bootedAt, hasVaryingLoad, applicationPods } = state;
+  const now = bootedAt + 1000 * uptime;
+  if (applicationPods.length > 0)
+    return applicationPods.reduce((sum, pod) => sum + getPodCpuSeconds(pod, state, now), systemUsage.cores * uptime);
+  return hasVaryingLoad ? node.cores * getBusySeconds(node, bootedAt, now) : node.cores * node.load * uptime;
+}
+
+export function getAverageBusyCores(state: NodeState, now: number, seconds: number): number {
+  const uptime = Math.max(0, (now - state.bootedAt) / 1000);
+  return (getBusyCoreSeconds(state, uptime) - getBusyCoreSeconds(state, Math.max(0, uptime - seconds))) / seconds;
+}
+
+export function getProcessorTime(state: NodeState, now: number): ProcessorTime {
+  const { cores } = state.node;
+  const uptime = Math.max(0, (now - state.bootedAt) / 1000);
+  const busy = getBusyCoreSeconds(state, uptime);
   return { user: busy * 0.75, system: busy * 0.25, idle: cores * uptime - busy, uptime };
 }
 
@@ -81,10 +96,19 @@ interface MemoryUsageKilobytes {
   readonly available: number;
 }
 
-/** About a third of the memory is in use. */
+const maxMemoryShare = 0.88;
+
+/** Without applications, about a third of the memory is in use. */
+function getMemoryShare(state: NodeState, now: number): number {
+  const { node, bootedAt, hasVaryingLoad, applicationPods } = state;
+  if (applicationPods.length === 0) return hasVaryingLoad ? getUsedMemoryShare(node, now - bootedAt, now) : 0.35;
+  const bytes = listPodsAt(state, now).reduce((sum, pod) => sum + getPodMemoryBytes(pod, now), 0);
+  return Math.min(maxMemoryShare, (systemUsage.bytes + bytes) / (node.memoryMegabytes * 2 ** 20));
+}
+
 export function getSimulatedMemoryUsage(state: NodeState, now: number): MemoryUsageKilobytes {
   const total = state.node.memoryMegabytes * 1024;
-  const share = state.hasVaryingLoad ? getUsedMemoryShare(state.node, now - state.bootedAt, now) : 0.35;
+  const share = getMemoryShare(state, now);
   const available = Math.floor(total * (1 - share));
   return {
     total,

@@ -4,6 +4,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from 'node:net';
 import { stringify } from 'yaml';
 import type { RecordedAction } from './actions.ts';
+import { findApplicationOwner } from './applications/objects.ts';
 import { buildNodeObject, listEvictablePods, objectListersByPath } from './kubernetes-objects.ts';
 import { appendAction, createActionReader, getPracticePaths, readScenario } from './practice-folder.ts';
 import { isApiServerServing } from './static-pods.ts';
@@ -192,7 +193,7 @@ function routeRequest(
   // The metrics show no requests for APIs that a newer Kubernetes removes.
   if (url.pathname === '/metrics') return { code: 200, value: 'apiserver_audit_event_total 0\n' };
   if (url.pathname === '/apis') return { code: 200, value: buildApiGroupList(world) };
-  return list ? { code: 200, value: paginateList(list(world), url.searchParams) } : listCustomResources(url, world);
+  return list ? { code: 200, value: paginateList(list(world), url.searchParams) } : readGroupResource(url, world);
 }
 
 function buildApiGroupList(world: World): object {
@@ -203,7 +204,9 @@ function buildApiGroupList(world: World): object {
   return { kind: 'APIGroupList', apiVersion: 'v1', groups };
 }
 
-function listCustomResources({ pathname, searchParams }: URL, world: World): ApiResponse {
+function readGroupResource({ pathname, searchParams }: URL, world: World): ApiResponse {
+  const owner = findApplicationOwner(world, pathname);
+  if (owner) return { code: 200, value: owner };
   const [, group, version, resource = ''] = /^\/apis\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(pathname) ?? [];
   const api = `${group}/${version}`;
   if (!listStorageApis(world).includes(api))
@@ -276,7 +279,7 @@ function parseUnschedulable(body: string): boolean | null | undefined {
   }
 }
 
-/** Filters pods by node name. All pods are running, so a selector by phase matches all of them or none. */
+/** Filters pods by node name. A selector by phase treats them all as running. */
 function applyFieldSelector(all: readonly object[], query: URLSearchParams): readonly object[] {
   const selector = query.get('fieldSelector') ?? '';
   if (/status\.phase=(?!Running)/.test(selector)) return [];

@@ -1,3 +1,12 @@
+import {
+  buildCrashLoopStatus,
+  getAllocatableDevices,
+  listApplicationPodObjects,
+  listDrainedApplicationPods,
+  listLocalClaims,
+  listLocalVolumes,
+} from './applications/objects.ts';
+import { doApplicationsCrash, hasNewTalosVersion } from './applications/runtime.ts';
 import { listSimulatedContainers, type SimulatedContainer } from './containers.ts';
 import { isFaultActive } from './faults.ts';
 import { inventKernelVersion } from './kernel-log-file.ts';
@@ -20,10 +29,11 @@ export const objectListersByPath: Readonly<Record<string, (world: World) => read
   ],
   '/api/v1/pods': (world) => [
     ...listRegisteredNodes(world).flatMap((state) => listPodObjects(world, state)),
+    ...listApplicationPodObjects(world, isNodeReady),
     ...listStoragePods(world),
   ],
-  '/api/v1/persistentvolumeclaims': listVolumeClaims,
-  '/api/v1/persistentvolumes': listPersistentVolumes,
+  '/api/v1/persistentvolumeclaims': (world) => [...listLocalClaims(world), ...listVolumeClaims(world)],
+  '/api/v1/persistentvolumes': (world) => [...listLocalVolumes(world), ...listPersistentVolumes(world)],
   '/apis/policy/v1/poddisruptionbudgets': (world) => [...listDisruptionBudgets(world), ...listStorageBudgets(world)],
   '/apis/storage.k8s.io/v1/volumeattachments': listVolumeAttachments,
 };
@@ -57,7 +67,12 @@ export function buildNodeObject(state: NodeState): object {
     spec: cordoned ? { unschedulable: true } : {},
     status: {
       conditions: [buildReadyCondition(state)],
-      allocatable: { cpu: String(node.cores), memory: `${node.memoryMegabytes}Mi`, pods: '110' },
+      allocatable: {
+        cpu: String(node.cores),
+        memory: `${node.memoryMegabytes}Mi`,
+        pods: '110',
+        ...getAllocatableDevices(state),
+      },
       nodeInfo: { kernelVersion: inventKernelVersion(node.talosVersion) },
       addresses: [
         { type: 'InternalIP', address: node.address },
@@ -103,12 +118,13 @@ const ownerKindByApp: Readonly<Record<string, OwnerKind>> = {
   web: 'ReplicaSet',
 };
 
-/** Lists the pods that `talosctl containers -k` shows, plus the pod of the `budget` fault. */
+/** Lists the pods that `talosctl containers -k` shows, without the applications, plus the pod of the `budget` fault. */
 function listPodObjects(world: World, state: NodeState): readonly object[] {
-  const running = listSimulatedContainers(world, state).map(({ pod: name, id }: SimulatedContainer) => {
+  const containers = listSimulatedContainers(world, state).filter(({ applicationPod }) => !applicationPod);
+  const running = containers.map(({ pod: name, id }: SimulatedContainer) => {
     const app = id.split(':')[1] ?? '';
     const one = buildPodObject(state, name, app, ownerKindByApp[app] ?? 'ReplicaSet');
-    return app === 'flannel' && isNetworkBroken(world, state) ? { ...one, status: buildCrashLoopStatus(app) } : one;
+    return isCrashing(world, state, app) ? { ...one, status: buildCrashLoopStatus(app) } : one;
   });
   return hasBudgetFault(world, state)
     ? [
@@ -118,23 +134,11 @@ function listPodObjects(world: World, state: NodeState): readonly object[] {
     : running;
 }
 
-function isNetworkBroken({ scenario }: World, { has, node }: NodeState): boolean {
-  const first = scenario.nodes.find(({ address }) => address === node.address);
-  return has('upgrade-breaks-network') && node.talosVersion !== first?.talosVersion;
+function isCrashing(world: World, state: NodeState, app: string): boolean {
+  // In a cluster without applications, web stands in for them.
+  if (app === 'web') return doApplicationsCrash(world, state);
+  return app === 'flannel' && state.has('upgrade-breaks-network') && hasNewTalosVersion(world, state);
 }
-
-const buildCrashLoopStatus = (name: string): object => ({
-  phase: 'Running',
-  conditions: [{ type: 'Ready', status: 'False' }],
-  containerStatuses: [
-    {
-      name,
-      restartCount: 6,
-      state: { waiting: { reason: 'CrashLoopBackOff' } },
-      lastState: { terminated: { exitCode: 1, reason: 'Error' } },
-    },
-  ],
-});
 
 function buildPodObject(state: NodeState, fullName: string, app: string, kind: OwnerKind): object {
   const [namespace, name] = fullName.split('/');
@@ -189,7 +193,7 @@ export interface EvictablePod {
   readonly isHeld: boolean;
   /** This is the API server's explanation if the eviction is refused. */
   readonly cause: string;
-  /** Storage operators track this pod, so its eviction is recorded by name. */
+  /** This pod gets a successor, so its eviction is recorded by name. */
   readonly isFollowed?: true;
 }
 
@@ -210,11 +214,15 @@ export function listEvictablePods(world: World, state: NodeState): readonly Evic
           },
         ]
       : []),
-    ...web.map(({ pod: name }) => ({
+    ...web.map(({ pod: name, applicationPod }) => ({
       name,
       isHeld: healthy <= desired,
       cause: formatBudgetCause('web', healthy, desired),
+      ...(applicationPod && { isFollowed: true as const }),
     })),
+    ...listDrainedApplicationPods(state)
+      .filter((name) => !web.some(({ pod }) => pod === name))
+      .map((name) => ({ name, isHeld: false, cause: '', isFollowed: true as const })),
     ...listPodEvictionBlockers(world)
       .filter(({ node }) => node === state.hostname)
       .map(({ id, heldBy }) => ({

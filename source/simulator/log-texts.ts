@@ -1,3 +1,4 @@
+import { listPodsAt } from './applications/schedule.ts';
 import { pickBySeed, seededRandom } from './seeded-random.ts';
 import { minuteMs, secondMs } from './units.ts';
 import type { NodeState } from './world-state.ts';
@@ -45,6 +46,8 @@ export interface LogGenerator {
   /** One line is written every `every` ms, at a random offset within the first `spread` ms. */
   readonly every: number;
   readonly spread: number;
+  /** Nothing was written before this time, nor before the boot. */
+  readonly since?: number;
   /** Returns the line written at `at` (ms since the epoch). The random number `chance` picks the message. */
   readonly text: (state: NodeState, at: number, chance: number) => string;
 }
@@ -56,16 +59,10 @@ const createSeededUuid = (seed: number) => {
 
 export const kubeletPid = 2271;
 
-const samplePodNames = [
-  'media/jellyfin-0',
-  'home/home-assistant-0',
-  'monitoring/prometheus-0',
-  'default/registry-5d8f7c9b6-x2k4q',
-];
-
-function generateKubeletLine(_: NodeState, at: number, chance: number): string {
+function generateKubeletLine(state: NodeState, at: number, chance: number): string {
   const info = (source: string, message: string) => formatKlogLine('I', at, kubeletPid, source, message);
-  const pod = pickBySeed(samplePodNames, seededRandom(chance, 'pod'));
+  const pods = [`kube-system/kube-proxy-${state.podSuffix}`, ...listPodsAt(state, at).map(({ id }) => id)];
+  const pod = pickBySeed(pods, seededRandom(chance, 'pod'));
   const kind = chance % 20;
   if (kind < 9) {
     const path = `/var/lib/kubelet/pods/${createSeededUuid(chance)}/volumes`;
@@ -101,7 +98,7 @@ function generateKubeletLine(_: NodeState, at: number, chance: number): string {
     at,
     kubeletPid,
     'prober_manager.go:197',
-    `"Startup probe already exists for container" pod="${samplePodNames[2]}" containerName="app"`,
+    `"Startup probe already exists for container" pod="${pod}"`,
   );
 }
 
@@ -201,23 +198,6 @@ function generateControllerLine(_: NodeState, at: number, chance: number): strin
   );
   return `${formatIsoMicroTime(at)} DEBUG controller finished {"component": "controller-runtime", "controller": "${controller}"}`;
 }
-
-const kernelMessages = [
-  ['info', 'eth0: Link is Up - 1000/Full'],
-  ['info', 'cni0: port 3(veth1a2b) entered forwarding state'],
-  ['warning', 'TCP: request_sock_TCP: Possible SYN flooding on port 443. Sending cookies.'],
-  ['err', 'nvme nvme0: I/O 118 QID 4 timeout, completion polled'],
-] as const;
-
-/** The lines include the facility and priority, as `talosctl dmesg` prints them. */
-export const kernelLogGenerator: LogGenerator = {
-  every: 80 * secondMs,
-  spread: 60 * secondMs,
-  text(_, at, chance) {
-    const [priority, message] = pickBySeed(kernelMessages, chance);
-    return `kern: ${priority}: [${formatIsoNanoTime(at)}]: ${message}`;
-  },
-};
 
 /** The kubelet writes every 4 to 10 s, and most other services less often. */
 export const logGeneratorsByService: Readonly<Record<string, LogGenerator>> = {

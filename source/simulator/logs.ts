@@ -3,13 +3,13 @@ import { listSimulatedContainers } from './containers.ts';
 import { listRuntimeEvents } from './events.ts';
 import type { FaultName } from './fault-catalogue.ts';
 import { buildOomKillLogLines, type SimulatedLogLine } from './kernel-lines.ts';
+import { getKernelLogGenerator, listKernelEventLines } from './kernel-messages.ts';
 import {
   extensionLogGenerator,
   formatCriLogLine,
   formatGoLogTime,
   formatKlogLine,
   hostileLogLines,
-  kernelLogGenerator,
   kubeletPid,
   type LogGenerator,
   logGeneratorsByService,
@@ -107,8 +107,8 @@ export function getSimulatedKernelLog(world: World, state: NodeState): ServiceLo
   const text = `user: warning: [${new Date(at).toISOString()}]: [talos] task unmountPodMounts (1/1): starting`;
   const kills = buildOomKillLogLines(world, state).filter((line) => line.at > state.bootedAt);
   return mergeLogSources(
-    [...kills, ...(state.has('reboot-hangs') ? [{ at, text }] : [])],
-    [routineSeries(world, state, 'kernel', kernelLogGenerator)],
+    [...listKernelEventLines(state), ...kills, ...(state.has('reboot-hangs') ? [{ at, text }] : [])],
+    [routineSeries(world, state, 'kernel', getKernelLogGenerator(world))],
   );
 }
 
@@ -195,7 +195,7 @@ function routineSeries(world: World, state: NodeState, service: string, generato
   return {
     at,
     lastBy: (time) => Math.floor(Math.min(time, end) / every),
-    since: state.bootedAt + 12_000,
+    since: Math.max(state.bootedAt + 12_000, generator.since ?? 0),
     line: (number) => {
       const moment = at(number);
       if (moment > end || silences.some(({ from, to }) => moment >= from && moment < to)) return null;

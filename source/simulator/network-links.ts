@@ -36,7 +36,7 @@ export const getUplinkName = (state: NodeState): string => {
 const isCableUnplugged = ({ node }: NodeState, at: number): boolean =>
   at === 1 && seededRandom(node.address, 'cable') % 24 === 0;
 
-function listHostLinks(state: NodeState): readonly SimulatedLink[] {
+export function listHostLinks(state: NodeState): readonly SimulatedLink[] {
   const ports = listNetworkPorts(state);
   const isBond = ports.length > 1;
   const bond = { name: 'bond0', index: 2 + ports.length, kind: 'bond', mtu: 1500, isUp: true };
@@ -51,6 +51,9 @@ function listHostLinks(state: NodeState): readonly SimulatedLink[] {
   return isBond ? [...links, bond] : links;
 }
 
+export const getVethName = ({ node }: NodeState, pod: string): string =>
+  `veth${seededRandom(node.address, pod).toString(16).padStart(8, '0')}`;
+
 const hostNetworkPodPattern = /^kube-system\/(kube-(flannel|proxy|apiserver|controller-manager|scheduler))/;
 
 /** With `life` on, each pod that has its own network has one end of a veth pair in the bridge. */
@@ -59,7 +62,7 @@ function listVethLinks(world: World, state: NodeState, from: number, bridge: num
   return listSimulatedContainers(world, state)
     .filter(({ pod }) => !hostNetworkPodPattern.test(pod))
     .map(({ pod }, at) => ({
-      name: `veth${seededRandom(state.node.address, pod).toString(16).padStart(8, '0')}`,
+      name: getVethName(state, pod),
       index: from + at,
       kind: 'veth',
       mtu: 1450,

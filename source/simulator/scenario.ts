@@ -1,3 +1,4 @@
+import type { SimulatedApplication } from './applications/types.ts';
 import type { ControlPlaneComponents } from './bare/life-cycle-actions.ts';
 import type { Fault } from './fault-catalogue.ts';
 import { createInstallation, type SimulatedInstallation } from './installation.ts';
@@ -171,6 +172,8 @@ export interface Scenario {
   readonly bootstrappedAt?: number | null;
   /** If set, all control planes share one configuration and all workers another. Neither file sets a hostname. */
   readonly sharesConfigurations?: true;
+  /** What the cluster runs beside Flannel and kube-proxy. Without these, each node has one web pod, as recorded. */
+  readonly applications?: readonly SimulatedApplication[];
   /** If set, the cluster runs Longhorn, Rook-Ceph and CloudNativePG. */
   readonly storage?: true;
   /** The talosconfig's endpoints. An endpoint that is not a node acts as a load balancer and always responds. */

@@ -6,6 +6,7 @@ import type {
   ServiceAction,
   TimeInterval,
 } from './actions.ts';
+import type { ApplicationPod } from './applications/types.ts';
 import type { NodeConfigurationState } from './configuration-history.ts';
 import type { EffectiveInstallation } from './effective-installation.ts';
 import type { SimulatedRaftState } from './etcd-membership.ts';
@@ -107,7 +108,11 @@ export interface NodeState {
   readonly staleMembers: readonly string[];
   /** Whether the Node object was deleted and the kubelet has not recreated it. */
   readonly nodeDeleted: boolean;
-  /** Whether the node's pods were evicted. They return when it is uncordoned. */
+  /** The end of the names of the node's Flannel, kube-proxy and web pods. */
+  readonly podSuffix: string;
+  /** The application pods that run on the node, or once did. */
+  readonly applicationPods: readonly ApplicationPod[];
+  /** Whether the node's web pod was evicted. It returns when the node is uncordoned. */
   readonly drained: boolean;
   /** The number of raft entries by which this etcd member lags behind the others. */
   readonly raftLag: number;
@@ -141,6 +146,8 @@ export interface World {
   readonly faults: readonly ActiveFault[];
   /** The service restarts up to `now`, except those during a fault that disrupts their node, such as a reboot. */
   readonly restarts: readonly ServiceRestart[];
+  /** All application pods up to `now`, also the pending and the evicted ones. */
+  readonly applicationPods: readonly ApplicationPod[];
   readonly nodes: readonly NodeState[];
   /** Each node is indexed by both its address and its hostname. */
   readonly byName: ReadonlyMap<string, NodeState>;

@@ -5,6 +5,7 @@ import {
   type RecordedAction,
   type TimeInterval,
 } from './actions.ts';
+import { generateName, scheduleApplications } from './applications/schedule.ts';
 import { withFormedCluster } from './bare/cluster.ts';
 import { listConfigurationStates, withActiveConfiguration } from './configuration-history.ts';
 import { getInstallation } from './effective-installation.ts';
@@ -35,8 +36,9 @@ function buildWorld(declared: Scenario, actions: readonly RecordedAction[], now:
   const faults = history.at(-1)?.faults ?? [];
   const undisturbed = listServiceRestarts(scenario, now).filter((restart) => !isDuringDisruption(history, restart));
   const etcd = computeRaftState(history, now);
-  const past = { scenario, actions, history, faults, now, restarts: undisturbed, etcd };
-  const nodes = scenario.nodes.map((node) => buildNodeState(node, past));
+  const applicationPods = scheduleApplications({ scenario, actions, history, now });
+  const past = { scenario, actions, history, faults, now, restarts: undisturbed, etcd, applicationPods };
+  const nodes = scenario.nodes.map((node, index) => buildNodeState(node, index, past));
   return {
     scenario,
     actions,
@@ -44,6 +46,7 @@ function buildWorld(declared: Scenario, actions: readonly RecordedAction[], now:
     faults,
     now,
     restarts: undisturbed,
+    applicationPods,
     nodes,
     byName: new Map(nodes.flatMap((state) => [state.node.hostname, state.node.address].map((name) => [name, state]))),
     etcd,
@@ -98,14 +101,15 @@ const notReadyFaults: readonly FaultName[] = ['not-ready', 'booting', 'cni-missi
 
 const unreachableFaults: readonly FaultName[] = ['node-down', 'node-refused', 'node-blackholed', 'powered-off'];
 
-interface WorldHistory extends Pick<World, 'scenario' | 'history' | 'faults' | 'now' | 'restarts' | 'etcd'> {
+interface WorldHistory
+  extends Pick<World, 'scenario' | 'history' | 'faults' | 'now' | 'restarts' | 'etcd' | 'applicationPods'> {
   readonly actions: readonly RecordedAction[];
 }
 
 const getIntervalEnd = (interval: TimeInterval | null): number | null =>
   interval && Number.isFinite(interval.to) ? interval.to : null;
 
-function buildNodeState(original: SimulatedNode, past: WorldHistory): NodeState {
+function buildNodeState(original: SimulatedNode, index: number, past: WorldHistory): NodeState {
   const { scenario, actions, history, faults } = past;
   const { address } = original;
   const releases = getMachineReleases(original, actions, history, past.now);
@@ -131,6 +135,7 @@ function buildNodeState(original: SimulatedNode, past: WorldHistory): NodeState 
   const etcdUnhealthy = listEtcdUnhealthyIntervals(bootedAt, past, membership);
   const bootFinishedAt = getIntervalEnd(boot);
   const healthTimeouts = listTimeoutsSinceBoot(bootedAt, past, address, transitions);
+  const restoredAt = getLastRestoreTime(actions, past.now);
   const podsAt = getStaticPodsReadyTime({ ...scenario, node, has: now }, scenario, bootFinishedAt) ?? bootedAt;
   return {
     node,
@@ -161,15 +166,10 @@ function buildNodeState(original: SimulatedNode, past: WorldHistory): NodeState 
     etcdUnhealthy,
     healthTimeouts,
     timedOutServices: listTimedOutServices(healthTimeouts, past.now),
-    nodeDeleted: hasRecordedAction(
-      past,
-      address,
-      'nodeDeleted',
-      Math.max(bootedAt, getLastRestoreTime(actions, past.now)),
-    ),
-    drained:
-      (now('cordoned') && isDrained(past, address)) ||
-      hasRecordedAction(past, address, 'wiped', getLastRestoreTime(actions, past.now)),
+    nodeDeleted: hasRecordedAction(past, address, 'nodeDeleted', Math.max(bootedAt, restoredAt)),
+    applicationPods: past.applicationPods.filter(({ hostname }) => hostname === original.hostname),
+    podSuffix: scenario.applications ? generateName(5, address) : String(index).padStart(5, '0'),
+    drained: (now('cordoned') && isDrained(past, address)) || hasRecordedAction(past, address, 'wiped', restoredAt),
     raftLag: now('etcd-behind') ? raftLagEntries : 0,
     installed: getInstallation(node, faults),
     has: now,

@@ -86,7 +86,8 @@ describe.each(recordedVersions())('simulated streams match the recordings of tal
         .replaceAll(/(?<!^)192\.168\.1\.101: /gm, '')
         .split('\n')
         .slice(0, -1);
-    const grammar = /^192\.168\.1\.101: kern: +(info|warning|err): \[\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{1,9}Z\]: \S/;
+    const grammar =
+      /^192\.168\.1\.101: (kern: +(info|warning|err)|user: warning): \[\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{1,9}Z\]: \S/;
     for (const line of [...lines(simulated.stdout), ...lines(recording.stdout)]) expect(line).toMatch(grammar);
     // A healthy machine that is not followed tells all of its 400 messages; only new ones come with `--tail`.
     if (!command.includes('-f')) {

@@ -3,6 +3,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findSimilarName } from '../../config/names.ts';
 import { joinFirst } from '../../domain/count-text.ts';
+import { homelabApplications } from '../../simulator/applications/homelab.ts';
 import { withOvernightIncidents } from '../../simulator/clusters.ts';
 import type { SimulatedKubernetesApi } from '../../simulator/kubernetes-api.ts';
 import {
@@ -46,9 +47,14 @@ function getCompileCacheEnv(): Readonly<Record<string, string>> {
 /** The recorded v1.13.1 was withdrawn. Anything newer than this would turn `--demo --to v1.13.3` into an error or a no-op. */
 const homelabTalosVersion = 'v1.13.2';
 
+const createFullHomelab = (now: number): Scenario => ({
+  ...createHomelabScenario(now, homelabTalosVersion),
+  applications: homelabApplications,
+});
+
 const scenarioBuilders = {
-  homelab: (now: number): Scenario => withOvernightIncidents(createHomelabScenario(now, homelabTalosVersion)),
-  storage: (now: number): Scenario => ({ ...createHomelabScenario(now, homelabTalosVersion), storage: true }),
+  homelab: (now: number): Scenario => withOvernightIncidents(createFullHomelab(now)),
+  storage: (now: number): Scenario => ({ ...createFullHomelab(now), storage: true }),
   fleet: createFleetWithFaults,
   aged: createAgedScenario,
   bare: createBareScenario,

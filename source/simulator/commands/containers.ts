@@ -1,3 +1,4 @@
+import { getPodCpuSeconds, getPodMemoryBytes } from '../applications/runtime.ts';
 import { requestAllNodes, type TalosctlCall } from '../call.ts';
 import { listSimulatedContainers } from '../containers.ts';
 import { formatGoTable } from '../go-format.ts';
@@ -28,14 +29,11 @@ export async function simulateContainers(call: TalosctlCall): Promise<number> {
 }
 
 function buildKubeContainerRows(world: World, state: NodeState): readonly (readonly string[])[] {
-  return listSimulatedContainers(world, state).flatMap(({ pod, id, image, pid, hasExited }) =>
-    hasExited
-      ? [['k8s.io', `└─ ${id}`, image, '0', 'CONTAINER_EXITED']]
-      : [
-          ['k8s.io', pod, pauseImage, String(pid), 'SANDBOX_READY'],
-          ['k8s.io', `└─ ${id}`, image, String(pid + 1), 'CONTAINER_RUNNING'],
-        ],
-  );
+  return listSimulatedContainers(world, state).flatMap(({ pod, id, image, pid, hasExited, applicationPod }) => [
+    // An API server that has exited shares the sandbox of its successor.
+    ...(hasExited && !applicationPod ? [] : [['k8s.io', pod, pauseImage, String(pid), 'SANDBOX_READY']]),
+    ['k8s.io', `└─ ${id}`, image, ...(hasExited ? ['0', 'CONTAINER_EXITED'] : [String(pid + 1), 'CONTAINER_RUNNING'])],
+  ]);
 }
 
 /** With `life` on, etcd and the kubelet are omitted, as on real machines. The recorded machines did list them. */
@@ -67,25 +65,31 @@ function buildStatsRow(
   const minutes = hasVaryingLoad ? Math.max(0, now - bootedAt) / 60_000 : 0;
   const seconds = baseCpuSeconds * (at + 1) + minutes * 0.5 * ((at % 7) + 1);
   const bytes = baseMemoryBytes * (at + 1) * (1 + 0.03 * Math.sin(minutes / 3 + at) * (hasVaryingLoad ? 1 : 0));
+  return formatStatsRow(id, bytes, seconds);
+}
+
+function formatStatsRow(id: string, bytes: number, seconds: number): readonly string[] {
   return [id, (bytes / 1_000_000).toFixed(2), String(Math.round(seconds * 1e9))];
 }
 
 function buildKubeStatsRows(world: World, state: NodeState): readonly (readonly string[])[] {
-  const ids = listSimulatedContainers(world, state).flatMap(({ pod, id }) => [pod, `└─ ${id}`]);
+  const containers = listSimulatedContainers(world, state);
   // As in the recordings, usage grows with the order in which the pods started.
-  const rankByPod = new Map(
-    listSimulatedContainers(world, state)
-      .toSorted((a, b) => a.pid - b.pid)
-      .map(({ pod }, at) => [pod, at]),
-  );
-  return ids.map((id) => {
-    const pod = id.replace(/^└─ /, '').split(':')[0] ?? '';
-    const at = 2 * (rankByPod.get(pod) ?? 0) + (id.startsWith('└─') ? 1 : 0);
-    // Talos reports zero for the pod's own row.
+  const rankByPod = new Map(containers.toSorted((a, b) => a.pid - b.pid).map(({ pod }, at) => [pod, at]));
+  return containers.flatMap(({ pod, id, applicationPod, hasExited }) => {
+    if (applicationPod && hasExited) return [];
+    const at = 2 * (rankByPod.get(pod) ?? 0);
     return [
-      'k8s.io',
-      ...(id === pod && state.hasVaryingLoad ? [id, '0.00', '0'] : buildStatsRow(id, at, world, state)),
-    ];
+      // Talos reports zero for the pod's own row.
+      state.hasVaryingLoad ? formatStatsRow(pod, 0, 0) : buildStatsRow(pod, at, world, state),
+      applicationPod
+        ? formatStatsRow(
+            `└─ ${id}`,
+            getPodMemoryBytes(applicationPod, world.now),
+            getPodCpuSeconds(applicationPod, state, world.now),
+          )
+        : buildStatsRow(`└─ ${id}`, at + 1, world, state),
+    ].map((row) => ['k8s.io', ...row]);
   });
 }
 

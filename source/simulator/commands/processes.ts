@@ -1,5 +1,8 @@
+import { getApplicationPid, getPodCpuSeconds, getPodMemoryBytes, isPodCrashing } from '../applications/runtime.ts';
+import { listPodsAt } from '../applications/schedule.ts';
 import { requestAllNodes, type TalosctlCall } from '../call.ts';
 import { humanizeBytes } from '../go-format.ts';
+import { parseNamespacedName } from '../storage/workloads.ts';
 import type { NodeState, World } from '../world-state.ts';
 
 interface ProcessTemplate {
@@ -45,7 +48,25 @@ function getCpuSeconds(at: number, { bootedAt, hasVaryingLoad }: NodeState, now:
   return share * (uptime + (hasVaryingLoad ? 20 * (1 - Math.cos(uptime / 30 + at)) : 0));
 }
 
-function listProcesses({ now }: World, state: NodeState): readonly RunningProcess[] {
+const containerdIndex = 1;
+
+function listProcesses(world: World, state: NodeState): readonly RunningProcess[] {
+  const { now } = world;
+  const applications = listPodsAt(state, now)
+    .filter((pod) => !isPodCrashing(world, state, pod))
+    .map((pod) => ({
+      pid: getApplicationPid(pod) + 1,
+      parent: getPidForIndex(containerdIndex),
+      threads: 6 + (pod.serial % 17),
+      cpuSeconds: getPodCpuSeconds(pod, state, now),
+      virtualBytes: 3 * getPodMemoryBytes(pod, now),
+      residentBytes: getPodMemoryBytes(pod, now),
+      command: `/usr/bin/${parseNamespacedName(pod.application.id).name}`,
+    }));
+  return [...listSystemProcesses(world, state), ...applications];
+}
+
+function listSystemProcesses({ now }: World, state: NodeState): readonly RunningProcess[] {
   const { role, hostname } = state.node;
   return processTemplates.flatMap(({ command, parent, isOfControlPlane }, at): readonly RunningProcess[] => {
     if (isOfControlPlane && role !== 'controlplane') return [];

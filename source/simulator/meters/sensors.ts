@@ -1,6 +1,6 @@
 import { getSystemInformation } from '../hardware.ts';
+import { getAverageBusyCores } from '../kernel.ts';
 import type { NodeState } from '../world-state.ts';
-import { getBusySeconds } from './load.ts';
 
 /** A sensor chip, as listed in /sys/class/hwmon. */
 export interface SimulatedChip {
@@ -18,7 +18,7 @@ const nvmeChip: SimulatedChip = {
 export function listSensorChips(state: NodeState, now: number): readonly SimulatedChip[] {
   const { node, hasVaryingLoad } = state;
   if (node.architecture === 'arm64') return [];
-  const load = hasVaryingLoad ? getBusySeconds(node, now - 60_000, now) / 60 : node.load;
+  const load = hasVaryingLoad ? getAverageBusyCores(state, now, 60) / node.cores : node.load;
   const input = (idle: number): number => 1000 * Math.round(idle + 35 * load);
   const cpu: SimulatedChip = getSystemInformation(state).processor.startsWith('AMD')
     ? {

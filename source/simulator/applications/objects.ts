@@ -1,0 +1,122 @@
+import { getClaimVolumeName, parseNamespacedName, toKubernetesTimestamp } from '../storage/workloads.ts';
+import type { NodeState, World } from '../world-state.ts';
+import { countPodCrashes, isPodCrashing } from './runtime.ts';
+import { getTemplateHash, isCurrentPod } from './schedule.ts';
+import type { ApplicationPod, SimulatedApplication } from './types.ts';
+
+const gpuResource = 'gpu.intel.com/i915';
+
+/** This is scaled by `pace`. */
+const podStartMs = 2000;
+
+export function getAllocatableDevices({ node, applicationPods }: NodeState): Readonly<Record<string, string>> {
+  const hasPlugin = applicationPods.some(({ application }) => application.needs === 'gpu');
+  return hasPlugin && node.extensions.some(({ name }) => name === 'i915') ? { [gpuResource]: '1' } : {};
+}
+
+export const buildCrashLoopStatus = (name: string, restartCount = 6): object => ({
+  phase: 'Running',
+  conditions: [{ type: 'Ready', status: 'False' }],
+  containerStatuses: [
+    {
+      name,
+      restartCount,
+      state: { waiting: { reason: 'CrashLoopBackOff' } },
+      lastState: { terminated: { exitCode: 1, reason: 'Error' } },
+    },
+  ],
+});
+
+type ReadinessCheck = (state: NodeState) => boolean;
+
+function buildStatus(
+  world: World,
+  pod: ApplicationPod,
+  state: NodeState | undefined,
+  isNodeReady: ReadinessCheck,
+): object {
+  if (!state) {
+    const message = `0/${world.nodes.length} nodes are available`;
+    return {
+      phase: 'Pending',
+      conditions: [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }],
+    };
+  }
+  const { name } = parseNamespacedName(pod.application.id);
+  if (isPodCrashing(world, state, pod)) return buildCrashLoopStatus(name, countPodCrashes(world, pod));
+  const readyAt = Math.max(pod.from, state.bootedAt) + podStartMs * world.scenario.pace;
+  const status = isNodeReady(state) && readyAt <= world.now ? 'True' : 'False';
+  const lastTransitionTime = toKubernetesTimestamp(Math.min(readyAt, world.now));
+  return { phase: 'Running', conditions: [{ type: 'Ready', status, lastTransitionTime }] };
+}
+
+function buildSpec({ id, kind, image, needs, millicores, megabytes }: SimulatedApplication): object {
+  const { name } = parseNamespacedName(id);
+  const devices = needs === 'gpu' && kind !== 'DaemonSet' ? { [gpuResource]: '1' } : {};
+  const resources = {
+    requests: { cpu: `${Math.ceil(millicores / 50) * 25}m`, memory: `${Math.ceil(megabytes / 64) * 64}Mi`, ...devices },
+    limits: { memory: `${2 ** Math.ceil(Math.log2(1.5 * megabytes))}Mi`, ...devices },
+  };
+  return {
+    containers: [{ name, image, resources }],
+    volumes: needs === 'local volume' ? [{ name: 'data', persistentVolumeClaim: { claimName: name } }] : [],
+  };
+}
+
+export function listApplicationPodObjects(world: World, isNodeReady: ReadinessCheck): readonly object[] {
+  return world.applicationPods.filter(isCurrentPod).flatMap((pod) => {
+    const { application } = pod;
+    const { kind } = application;
+    const state = world.nodes.find(({ applicationPods }) => applicationPods.includes(pod));
+    if (state?.nodeDeleted) return [];
+    const [{ name }, hash] = [parseNamespacedName(application.id), getTemplateHash(application)];
+    return {
+      metadata: {
+        ...parseNamespacedName(pod.id),
+        uid: `practice-${pod.serial}`,
+        labels: { 'app.kubernetes.io/name': name, ...(!kind && { 'pod-template-hash': hash }) },
+        ownerReferences: [{ kind: kind ?? 'ReplicaSet', name: kind ? name : `${name}-${hash}`, controller: true }],
+      },
+      spec: { nodeName: state?.hostname, ...buildSpec(application) },
+      status: buildStatus(world, pod, state, isNodeReady),
+    };
+  });
+}
+
+/** Returns the Deployment, StatefulSet or DaemonSet at this path of the API. */
+export function findApplicationOwner({ scenario }: World, path: string): object | null {
+  for (const { id, kind = 'Deployment', homes } of scenario.applications ?? []) {
+    const metadata = parseNamespacedName(id);
+    if (path !== `/apis/apps/v1/namespaces/${metadata.namespace}/${kind.toLowerCase()}s/${metadata.name}`) continue;
+    return kind === 'DaemonSet'
+      ? { metadata, status: { desiredNumberScheduled: homes.length } }
+      : { metadata, spec: { replicas: homes.length } };
+  }
+  return null;
+}
+
+const listVolumeUsers = ({ scenario }: World): readonly SimulatedApplication[] =>
+  scenario.applications?.filter(({ needs }) => needs === 'local volume') ?? [];
+
+export const listLocalClaims = (world: World): readonly object[] =>
+  listVolumeUsers(world).map(({ id }) => ({
+    metadata: parseNamespacedName(id),
+    spec: { volumeName: getClaimVolumeName(id) },
+  }));
+
+export const listLocalVolumes = (world: World): readonly object[] =>
+  listVolumeUsers(world).map(({ id, homes }) => {
+    const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: homes }];
+    return {
+      metadata: { name: getClaimVolumeName(id) },
+      spec: {
+        claimRef: parseNamespacedName(id),
+        nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+      },
+      status: { phase: 'Bound' },
+    };
+  });
+
+/** Returns the `NAMESPACE/NAME` of the application pods that a drain evicts. */
+export const listDrainedApplicationPods = ({ applicationPods }: NodeState): readonly string[] =>
+  applicationPods.filter((pod) => isCurrentPod(pod) && pod.application.kind !== 'DaemonSet').map(({ id }) => id);

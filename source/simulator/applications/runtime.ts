@@ -1,0 +1,54 @@
+import type { LogGenerator } from '../log-texts.ts';
+import { getBusySeconds } from '../meters/load.ts';
+import { pickBySeed, seededRandom } from '../seeded-random.ts';
+import { minuteMs, secondMs } from '../units.ts';
+import type { NodeState, World } from '../world-state.ts';
+import type { ApplicationPod } from './types.ts';
+
+export const getApplicationPid = ({ serial }: ApplicationPod): number => 7000 + 61 * serial;
+
+const loadCurve = { load: 0.1, bootedAt: 0, average: 0.186 } as const;
+
+/** Returns the processor time that the pod has used since its node booted. */
+export function getPodCpuSeconds(
+  { application, from, to }: ApplicationPod,
+  { bootedAt }: NodeState,
+  now: number,
+): number {
+  const [start, end] = [Math.max(from, bootedAt), Math.min(to, now)];
+  if (end <= start) return 0;
+  const busy = getBusySeconds({ ...loadCurve, address: application.id }, start, end);
+  return (busy / loadCurve.average) * (application.millicores / 1000);
+}
+
+export const getPodMemoryBytes = ({ application, serial }: ApplicationPod, now: number): number =>
+  Math.round(application.megabytes * 2 ** 20 * (1 + 0.1 * Math.sin(now / (11 * minuteMs) + serial)));
+
+export const hasNewTalosVersion = ({ scenario }: World, { node }: NodeState): boolean =>
+  node.talosVersion !== scenario.nodes.find(({ address }) => address === node.address)?.talosVersion;
+
+export const doApplicationsCrash = (world: World, state: NodeState): boolean =>
+  state.has('upgrade-crashes-apps') && hasNewTalosVersion(world, state);
+
+/** Pods that cannot move are spared, so the node looks healthy until the next drain sends others to it. */
+export const isPodCrashing = (world: World, state: NodeState, { application }: ApplicationPod): boolean =>
+  !application.needs && doApplicationsCrash(world, state);
+
+/** The back-off grows, but is much shorter than the kubelet's, so that nobody waits for minutes. */
+export const countPodCrashes = ({ now, scenario }: World, { from }: ApplicationPod): number =>
+  Math.floor(Math.sqrt((2 * (now - Math.max(from, scenario.startedAt))) / (secondMs * scenario.pace)));
+
+const crashLog = ['@ FATAL cannot open a socket: operation not permitted'];
+
+export function createApplicationLog({ application, from }: ApplicationPod, isCrashing: boolean): LogGenerator {
+  const every = (isCrashing ? 3 : 20) * secondMs;
+  return {
+    every,
+    spread: every,
+    since: from,
+    text: (_, at, chance) =>
+      pickBySeed(isCrashing ? crashLog : application.log, chance)
+        .replaceAll('#', (_mark, offset: number) => String(2 + (seededRandom(chance, offset) % 98)))
+        .replace('@', new Date(at).toISOString()),
+  };
+}

@@ -1,0 +1,33 @@
+/** One workload. Its pods, containers, processes, logs, load and Kubernetes objects all follow from this. */
+export interface SimulatedApplication {
+  /** The format is `NAMESPACE/NAME`. */
+  readonly id: string;
+  /** The default is a Deployment. */
+  readonly kind?: 'StatefulSet' | 'DaemonSet';
+  readonly image: string;
+  /** The host names on which its replicas first run. */
+  readonly homes: readonly string[];
+  /** What keeps it on its first node. */
+  readonly needs?: 'local volume' | 'gpu';
+  /** This and the memory are what one replica uses on average. */
+  readonly millicores: number;
+  readonly megabytes: number;
+  /** Its log lines. `#` stands for a number, and `@` for the time. */
+  readonly log: readonly string[];
+}
+
+/** The life of one pod. Times are in ms since the epoch. */
+export interface ApplicationPod {
+  readonly application: SimulatedApplication;
+  /** The format is `NAMESPACE/NAME`. */
+  readonly id: string;
+  /** No two pods have the same number, even if they have the same name. */
+  readonly serial: number;
+  /** This is null while the pod is pending. */
+  readonly hostname: string | null;
+  readonly home: string;
+  /** This is 0 if the pod is older than the practice cluster. */
+  readonly from: number;
+  /** This is infinite while the pod exists. */
+  readonly to: number;
+}
