@@ -27,11 +27,11 @@ function loadedWith(outputs: Outputs, files: readonly string[]): ReadonlySet<str
   return loaded;
 }
 
-/** Its exports, from the joined file, where each file's have a name of their own. */
+/** Its exports, from the joined file, where each has a short name of its own: V8 keeps all of them in memory. */
 function exportsOf(outputs: Outputs, file: string, from: string, isJoined: boolean): string {
-  const prefix = path.basename(file).replace(/\W/g, '_');
-  const names = (outputs[file]?.exports ?? []).map((name) =>
-    isJoined ? `${prefix}_${name} as ${name}` : `${name} as ${prefix}_${name}`,
+  const prefix = `$${Object.keys(outputs).indexOf(file).toString(36)}_`;
+  const names = (outputs[file]?.exports ?? []).map((name, index) =>
+    isJoined ? `${prefix}${index} as ${name}` : `${name} as ${prefix}${index}`,
   );
   return `export { ${names.join(', ')} } from ${JSON.stringify(from)};\n`;
 }

@@ -27,10 +27,13 @@ export function withPrivateUmask<T>(start: () => T): T {
  * talosctl gets one thread, because it mostly waits for the network and would spend a quarter of its time waking
  * further threads. The user's own setting takes precedence.
  */
-export const streamEnvironment = { GOMAXPROCS: process.env.GOMAXPROCS ?? '1' };
+const oneThread = { GOMAXPROCS: process.env.GOMAXPROCS ?? '1' };
 
-/** A short call also collects garbage less often, because collection takes a fifth of its CPU time at start-up. */
-export const shortCallEnvironment = { ...streamEnvironment, GOGC: process.env.GOGC ?? '400' };
+/** A stream lives long, so it collects garbage sooner. */
+export const streamEnvironment = { ...oneThread, GOGC: process.env.GOGC ?? '25' };
+
+/** A short call collects garbage less often, because collection takes a fifth of its CPU time at start-up. */
+export const shortCallEnvironment = { ...oneThread, GOGC: process.env.GOGC ?? '400' };
 
 /**
  * From 1.15 on, talosctl escapes control characters, as in `\x1b`. This makes it print what the node sent, as older
@@ -41,9 +44,13 @@ export const rawOutputEnvironment = { TALOSCTL_RAW_OUTPUT: 'true' } as const;
 /**
  * Starts a read-only talosctl command before execa and the rest of the program are loaded. The first caller that later
  * runs the same command gets this child instead of a new one (log-process.ts).
- * @returns its standard output, once it has ended
+ * @returns its standard output, once that `isComplete` or the child has ended
  */
-export function startEarlyChild(file: string, args: readonly string[]): Promise<string> {
+export function startEarlyChild(
+  file: string,
+  args: readonly string[],
+  isComplete?: (stdout: string) => boolean,
+): Promise<string> {
   const env = { ...process.env, ...rawOutputEnvironment, ...shortCallEnvironment };
   const child = withPrivateUmask(() => spawn(file, args, { detached: true, stdio: ['ignore', 'pipe', 'pipe'], env }));
   const ended = new Promise<ChildExit>((resolve) => {
@@ -56,13 +63,19 @@ export function startEarlyChild(file: string, args: readonly string[]): Promise<
   // The output is buffered, because Node would discard it if the child ended before `takeEarlyChild` is called.
   const [stdout, stderr] = [child.stdout.pipe(new PassThrough()), child.stderr.pipe(new PassThrough())];
   const parts: Buffer[] = [];
-  child.stdout.on('data', (part: Buffer) => parts.push(part));
+  const getOutput = (): string => Buffer.concat(parts).toString();
+  const completed = new Promise<void>((resolve) =>
+    child.stdout.on('data', (part: Buffer) => {
+      parts.push(part);
+      if (isComplete?.(getOutput())) resolve();
+    }),
+  );
   earlyChild = {
     command: toCommandKey(file, args),
     child: { pid, stdout, stderr, ended },
     forget: killGroupOnExit(pid),
   };
-  return ended.then(() => Buffer.concat(parts).toString());
+  return Promise.race([ended, completed]).then(getOutput);
 }
 
 /** Returns the early child, at most once, if it was started with this command. */

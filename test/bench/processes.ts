@@ -55,11 +55,17 @@ export interface TreeUsage {
   readonly cpuMs: number;
   /** Memory now, in MB; what several processes share counts once. */
   readonly memoryMb: number;
+  /** Without the pages of executables, whose share varies with what else runs. */
+  readonly privateMb: number;
 }
 
-function proportionalMb(pid: number): number {
+function proportionalMb(pid: number, field: 'Pss' | 'Pss_Anon'): number {
   try {
-    return Number(/^Pss:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1] ?? 0) / 1000;
+    return (
+      Number(
+        new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm').exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1] ?? 0,
+      ) / 1000
+    );
   } catch {
     // It has ended meanwhile.
     return 0;
@@ -69,12 +75,13 @@ function proportionalMb(pid: number): number {
 export function treeUsageOf(pid: number): TreeUsage {
   const ticks = statOf(pid);
   // Its parent counts what has ended.
-  if (!ticks) return { cpuMs: 0, memoryMb: 0 };
+  if (!ticks) return { cpuMs: 0, memoryMb: 0, privateMb: 0 };
   const children = readdirSync('/proc').filter((name) => /^\d+$/.test(name) && statOf(Number(name))?.(4) === pid);
   const below = children.map((name) => treeUsageOf(Number(name)));
   const own = (ticks(14) + ticks(15) + ticks(16) + ticks(17)) * tickMs;
   return {
     cpuMs: below.reduce((sum, { cpuMs }) => sum + cpuMs, own),
-    memoryMb: below.reduce((sum, { memoryMb }) => sum + memoryMb, proportionalMb(pid)),
+    memoryMb: below.reduce((sum, { memoryMb }) => sum + memoryMb, proportionalMb(pid, 'Pss')),
+    privateMb: below.reduce((sum, { privateMb }) => sum + privateMb, proportionalMb(pid, 'Pss_Anon')),
   };
 }

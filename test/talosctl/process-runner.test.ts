@@ -53,14 +53,14 @@ describe('a child process', () => {
     expect(answer).toMatchObject({ stderr: 'warning\n', exitCode: 3, failure: null });
   });
 
-  it('defaults to GOMAXPROCS=1, and to GOGC=400 unless it is a stream', async () => {
+  it('defaults to GOMAXPROCS=1, and to GOGC=400, or 25 for a stream', async () => {
     const script = 'process.stdout.write([process.env.GOGC, process.env.GOMAXPROCS].join())';
     const { GOGC: own, GOMAXPROCS: threads = '1' } = process.env;
     expect((await runnerOf(script).run(call)).stdout).toBe([own ?? '400', threads].join());
     const said: string[] = [];
     const onBytes = (piece: Buffer) => void said.push(piece.toString());
     await runnerOf(script).follow({ ...call, signal: new AbortController().signal, onBytes });
-    expect(said.join('')).toBe([own, threads].join());
+    expect(said.join('')).toBe([own ?? '25', threads].join());
   });
 
   it('streams output of any size to onOutput instead of buffering it', async () => {

@@ -20,7 +20,10 @@ export function drawPlaceholderFrame({ terminal, colours }: ViewTerminal, conten
   const { columns, rows } = stdout;
   const context = sanitizeLine(content.context);
   for (const bytes of [enterAltScreenSequence, hideCursorSequence]) stdout.write(bytes);
+  // It is painted anew and at once, because a timer cannot fire while the rest of the program loads.
+  terminal.forget();
   stdout.write(renderLoadingScreen({ ...content, context, columns, rows, colours }));
+  terminal.repaint();
 }
 
 /**
@@ -34,7 +37,8 @@ export async function startFromLastLaunch(
 ): Promise<ViewTerminal | null> {
   const last = readLastStart(getHostEnv(), flags);
   if (!last) return null;
-  const answer = startEarlyChild(last.file, last.args);
+  // talosctl needs some milliseconds to exit after its last object.
+  const answer = startEarlyChild(last.file, last.args, (stdout) => stdout.split('\n}').length > last.nodes.length);
   const viewTerminal = acquireTerminal();
   drawPlaceholderFrame(viewTerminal, { ...last, states: new Map() });
   const states = parseInitialNodeStates(await Promise.race([answer, delay(maxStateWaitMs, '')]));

@@ -18,10 +18,11 @@ import { sendInitialRequests, showClusters } from './show-clusters.ts';
 import { takeOverTerminal, type ViewTerminal } from './terminal.ts';
 
 /**
- * Stops Node.js from growing its heap space for new objects. At start-up many of them survive, so it would grow by
- * up to 32 MB that are never needed again and never released.
+ * A view that mostly waits stays open all day, so V8 should save memory: it keeps its space for new objects small,
+ * collects garbage sooner, and makes machine code only for what is really hot. Every supported Node has these flags.
  */
-const limitHeapGrowth = (): void => setFlagsFromString('--semi-space-growth-factor=1');
+const saveMemory = (): void =>
+  setFlagsFromString('--semi-space-growth-factor=1 --optimize-for-size --no-sparkplug --no-maglev');
 
 interface TerminalLendingContext {
   readonly shutdown: Shutdown;
@@ -101,7 +102,7 @@ export async function runLiveView(
   shutdown: Shutdown,
   earlyTerminal: ViewTerminal | null,
 ): Promise<void> {
-  limitHeapGrowth();
+  saveMemory();
   let viewTerminal = earlyTerminal;
   const lend: TerminalHandover = (work) => {
     const lent = async () => {

@@ -1,3 +1,4 @@
+import module from 'node:module';
 import { tmpdir } from 'node:os';
 import { setTimeout as delay, setImmediate } from 'node:timers/promises';
 import { getHostEnv } from '../../config/paths.ts';
@@ -141,6 +142,12 @@ async function startViewEngine(
   return engine;
 }
 
+/** Lets the nodes' responses be processed, and frees the megabytes of cached code that Node would keep until exit. */
+function endLoadingStage(): Promise<void> {
+  module.flushCompileCache?.();
+  return setImmediate();
+}
+
 /** `onContext` is called when the user chooses another cluster. */
 async function showCluster(
   cluster: ClusterToShow,
@@ -159,8 +166,7 @@ async function showCluster(
   const stopPlaceholder = picture === 'none' ? () => {} : await showPlaceholder(setup, placeholder);
   const initialRequests = cluster.prefetch ?? (await sendInitialRequests(setup));
   const engine = await startViewEngine({ ...cluster, prefetch: initialRequests }, remembered.nodes, viewContext);
-  // Yielding between the imports lets the responses of the nodes be processed.
-  await setImmediate();
+  await endLoadingStage();
   const {
     openUpgradeServices,
     openPageSources,
@@ -170,8 +176,9 @@ async function showCluster(
     startReleaseRefresh,
     syncReleasesToStore,
   } = await import('./sources.ts');
-  await setImmediate();
+  await endLoadingStage();
   const { startScreen, formatExitMessage } = await import('./screen.ts');
+  await endLoadingStage();
   const opened = openUpgradeServices(engine, setup, first !== null && 'upgrade' in first ? first.upgrade : null);
   const { upgrade, warnings } = opened;
   for (const stop of [syncReleasesToStore(engine.store, setup), startReleaseRefresh(setup)])

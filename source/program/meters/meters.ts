@@ -29,6 +29,7 @@ export function openMeters(
     sampler.wake();
     reader.wake();
   });
+  feed.setWatched(attention.isWatched());
   const options = { store, client, channel: feed, isWatched: attention.isWatched };
   const sampler = startLoadSampler(options);
   const reader = new GaugeReader(options);

@@ -266,11 +266,7 @@ export function createClusterFeed(options: FeedOptions): ClusterFeed {
     schedule.now();
   };
   const clock = startCoarseClock(options.store, refresh);
-  const membersWatch = createMembersWatch({
-    store: options.store,
-    channel,
-    onChange: () => void parts.lists.readInTurn('members').then(probeNewNodes),
-  });
+  const membersWatch = createMembersWatch(options.store, () => parts.lists.readInTurn('members').then(probeNewNodes));
 
   return {
     start() {
@@ -288,12 +284,13 @@ export function createClusterFeed(options: FeedOptions): ClusterFeed {
       if (!options.fixedNodes) membersWatch.start();
     },
     failSilentNodesEarly: (starvedMs) => failSilentNodesEarly(options.store, options.client.pace, starvedMs),
-    setWatched: membersWatch.setWatched,
+    setWatched: (isWatched) => membersWatch.update({ isWatched }),
     refresh,
     awaitTurn: parts.budget.awaitTurn,
     setRunActive(isActive) {
       parts.budget.setRunActive(isActive);
       parts.link.setRunActive(isActive);
+      membersWatch.update({ isRunActive: isActive });
     },
     readNow: createPreflightRefresher({ ...parts, store: options.store }),
     note: parts.facts.note,

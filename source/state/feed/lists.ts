@@ -2,7 +2,8 @@ import { isEtcdNotRunning } from '../../domain/bootstrap.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
-import { selectEtcd, selectNodes } from '../selectors.ts';
+import { abortableDelay } from '../pause.ts';
+import { selectEtcd } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
 import { applyClusterList, type ClusterListName, type ClusterListValue } from '../updates.ts';
 import type { CallBudget } from './budget.ts';
@@ -131,92 +132,32 @@ export function createClusterListReader({
   };
 }
 
-/** The watch starts late, so that it does not compete with the start-up reads. */
-const initialDelayMs = 15_000;
-/** A joining machine is listed several times while it boots. */
-const changeDebounceMs = 2000;
-const retryDelayMs = 15_000;
-/** The watch resumes only after this delay, so that focusing the window briefly does not start a process. */
-const resumeDelayMs = 2000;
-/** This delay follows a stream without output, which means that the role or this talosctl cannot watch members. */
-const refusedRetryDelayMs = 600_000;
+/** Talos sends no event when a machine joins, and a stream of `get members --watch` would take 13 MiB. */
+const membersIntervalMs = 20_000;
+/** The list grows with the cluster, and so does the interval. */
+const membersIntervalPerNodeMs = 400;
 
-interface MembersWatchOptions {
-  readonly store: ClusterStore;
-  readonly channel: Pick<FailoverChannel, 'follow'>;
-  readonly onChange: () => void;
-}
+/** Looks for joining machines while the user is watching. A run reads the list in its checks. */
+export function createMembersWatch(store: ClusterStore, read: () => Promise<unknown>) {
+  const stopped = new AbortController();
+  const flags = { isWatched: false, isRunActive: false };
 
-/**
- * Runs `talosctl get members --watch` to detect joining machines at once. The process takes 13 MiB, so it runs
- * only while the user is watching. Nothing is missed, because each new stream begins with the whole list.
- */
-export function createMembersWatch({ store, channel, onChange }: MembersWatchOptions) {
-  let open: { readonly node: string; readonly abort: AbortController } | null = null;
-  let retryTimer: NodeJS.Timeout | undefined;
-  let debounceTimer: NodeJS.Timeout | null = null;
-  let unsubscribe = (): void => {};
-  let isStopped = true;
-  let isWatched = true;
-
-  /** A control plane is used because it has the whole list. */
-  const findControlPlane = (): string | undefined =>
-    selectNodes(store.getState().nodes).find(
-      (node) => node.contact.state === 'answering' && getNodeRole(node) === 'controlplane',
-    )?.address;
-
-  function reportChange(): void {
-    debounceTimer = null;
-    onChange();
-  }
-
-  async function follow(node: string): Promise<void> {
-    const abort = new AbortController();
-    open = { node, abort };
-    let hasOutput = false;
-    await channel.follow([node], {
-      command: ['get', 'members', '--watch'],
-      signal: abort.signal,
-      onBytes() {
-        hasOutput = true;
-        if (!isStopped) debounceTimer ??= setTimeout(reportChange, changeDebounceMs);
-      },
-    });
-    open = null;
-    if (!isStopped && isWatched) scheduleWatch(hasOutput || abort.signal.aborted ? retryDelayMs : refusedRetryDelayMs);
-  }
-
-  function scheduleWatch(ms: number): void {
-    clearTimeout(retryTimer);
-    retryTimer = setTimeout(() => {
-      const node = findControlPlane();
-      if (node === undefined || store.getState().isStruggling) scheduleWatch(retryDelayMs);
-      else void follow(node);
-    }, ms);
+  async function keepReading({ signal }: AbortController): Promise<void> {
+    for (;;) {
+      await abortableDelay(
+        Math.max(membersIntervalMs, store.getState().nodes.ids.length * membersIntervalPerNodeMs),
+        signal,
+      );
+      if (signal.aborted) return;
+      const { isStruggling, members } = store.getState();
+      if (flags.isWatched && !flags.isRunActive && !isStruggling && members.status === 'ok') await read();
+    }
   }
 
   return {
-    start(): void {
-      isStopped = false;
-      scheduleWatch(initialDelayMs);
-      // The stream is aborted when its node stops responding, because it would never end after a power loss.
-      unsubscribe = store.subscribe(({ nodes }) => {
-        if (open && nodes.byId[open.node]?.contact.state !== 'answering') open.abort.abort();
-      });
-    },
-    setWatched(value: boolean): void {
-      isWatched = value;
-      clearTimeout(retryTimer);
-      if (!isWatched) open?.abort.abort();
-      else if (!isStopped && !open) scheduleWatch(resumeDelayMs);
-    },
-    stop(): void {
-      isStopped = true;
-      unsubscribe();
-      clearTimeout(retryTimer);
-      clearTimeout(debounceTimer ?? undefined);
-      open?.abort.abort();
-    },
+    start: (): void => void keepReading(stopped),
+    update: (change: Partial<typeof flags>): void => void Object.assign(flags, change),
+    stop: (): void => stopped.abort(),
   };
 }
 

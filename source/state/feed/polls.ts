@@ -148,7 +148,7 @@ const secondCpuSampleMs = 31_000;
 const noEventsSpeedupFactor = 3;
 /** Facts that change only at boot are reread after each boot anyway, so they are polled this many times less often. */
 const staticFactIntervalFactor = 3;
-/** The etcd member list is mainly read when a member changes (members-watch.ts), so it is polled rarely. */
+/** The etcd member list is mainly read when a member changes (lists.ts), so it is polled rarely. */
 const etcdListIntervalFactor = 10;
 /** An unhealthy etcd member may soon be removed, so for this long each status poll also reads the member list. */
 const lostMemberWatchMs = 300_000;

@@ -108,7 +108,9 @@ export async function idle({ start, health }: Pick<Contender, 'start' | 'health'
     await terminal.waitFor(health);
     await delay(settledMs);
     const atStart = treeUsageOf(terminal.pid);
-    await delay(idleMs);
+    const samples: number[] = [];
+    for (const end = performance.now() + idleMs; performance.now() < end; await delay(1000))
+      samples.push(treeUsageOf(terminal.pid).privateMb);
     const watched = (100 * (treeUsageOf(terminal.pid).cpuMs - atStart.cpuMs)) / idleMs;
     await delay(settledMs);
     const [before, bytes] = [treeUsageOf(terminal.pid), terminal.bytes()];
@@ -116,6 +118,7 @@ export async function idle({ start, health }: Pick<Contender, 'start' | 'health'
     const after = treeUsageOf(terminal.pid);
     return {
       watched,
+      privateMb: percentile(samples, 0.5),
       share: (100 * (after.cpuMs - before.cpuMs)) / idleMs,
       memoryMb: after.memoryMb,
       bytes: terminal.bytes() - bytes,
@@ -179,7 +182,7 @@ export async function beside(): Promise<readonly Figure[]> {
     const costs = await Promise.all(contenders.map((contender) => idle(contender, home)));
     const figures = contenders.flatMap(({ name }, index) => {
       const goal = (text: string): string => (index === 0 ? `; goal: ${text}` : '');
-      const { watched = 0, share = 0, memoryMb = 0, bytes = 0 } = costs[index] ?? {};
+      const { watched = 0, share = 0, memoryMb = 0, privateMb = 0, bytes = 0 } = costs[index] ?? {};
       const median = (key: 'first' | 'healthy') =>
         percentile(
           (times[index] ?? []).map((one) => one[key]),
@@ -195,7 +198,13 @@ export async function beside(): Promise<readonly Figure[]> {
         ),
         figure(`${name}: idle`, share, '%', `of a core, whole process tree${goal('less than the dashboard')}`),
         figure(`${name}: watched`, watched, '%', `of a core, whole process tree${goal('three times the dashboard')}`),
-        figure(`${name}: memory`, memoryMb / 1.024, 'MiB', `whole process tree${goal('150 MiB')}`),
+        figure(`${name}: memory`, memoryMb / 1.024, 'MiB', 'whole process tree, at idle'),
+        figure(
+          `${name}: private memory`,
+          privateMb / 1.024,
+          'MiB',
+          `whole process tree, median of the watched minute${goal('75 MiB')}`,
+        ),
         figure(`${name}: to the terminal`, bytes / 1000, 'kB/min', `at idle${goal('10 kB')}`),
       ];
     });
