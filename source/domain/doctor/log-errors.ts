@@ -146,3 +146,11 @@ export function findKeyErrorLines(lines: readonly string[], options: LogSearchOp
   const best = errors.length > 0 ? errors : others.slice(0, 1);
   return [...Map.groupBy(best, getMessageTemplate).values()].flatMap(([first]) => first?.text ?? []).slice(0, 2);
 }
+
+/** For a log without times: returns the error that its last lines repeat, if they are nearly all errors. */
+export function findTrailingError(lines: readonly string[], now: number): string | undefined {
+  const errors = getRelevantEntries(lines, now)
+    .slice(-25)
+    .filter((one) => one.at === null && isError(one));
+  return errors.length >= 20 ? rankByFrequency(errors)[0]?.text : undefined;
+}

@@ -12,7 +12,7 @@ import type { LogToRead } from './evidence-logs.ts';
 import type { DoctorFinding, Findings } from './finding.ts';
 import { isHarmlessMessage } from './harmless-messages.ts';
 import { memoizeByLog } from './kernel-log.ts';
-import { findKeyErrorLines, joinMultilineValues } from './log-errors.ts';
+import { findKeyErrorLines, findTrailingError, joinMultilineValues } from './log-errors.ts';
 import { findRecurrence, type Recurrence } from './recurring.ts';
 import { getControlPlaneComponent } from './static-pods.ts';
 import { getWorkloadName, isNetworkWorkload, isSystemPod } from './system-pods.ts';
@@ -111,6 +111,21 @@ function isErrorStorm(
   return errorLines.length >= 100 || (errorLines.length >= 25 && times.length >= 10 && lastsMs >= 30_000);
 }
 
+const buildLogNotice = ({ id, part, name }: RunningComponent, node: string, quote: string): DoctorFinding => ({
+  // Other pods fail when the network pods do, so their findings are listed under this one.
+  ...(isNetworkWorkload(id) ? { name: 'network-pod' } : { name: 'log-errors', isAlone: true }),
+  key: `log-errors:${id}`,
+  subject: getMessageSignature(quote),
+  node,
+  severity: 'notice',
+  text: `${id} is running, but keeps logging the same error`,
+  next: 'If something does not work, start with this error.',
+  opens: part === 'serviceLog' ? { log: id } : { tab: 'containers' },
+  evidenceLogs: [],
+  evidence: [{ label: `${id} log`, text: quote }],
+  command: part === 'serviceLog' ? `logs ${id}` : `logs -k ${name}`,
+});
+
 /** @param from - a time by our clock; errors only count if they have continued after it */
 function findStormInLog(
   { id, part, name }: RunningComponent,
@@ -133,22 +148,23 @@ function findStormInLog(
     return findKeyErrorLines(errorLines, { now: nodeNow })
       .slice(0, 1)
       .map((quote) => ({
-        // Other pods fail when the network pods do, so their findings are listed under this one.
-        ...(isNetworkWorkload(id) ? { name: 'network-pod' } : { name: 'log-errors', isAlone: true }),
-        key: `log-errors:${id}`,
-        subject: getMessageSignature(quote),
-        node: node.address,
-        severity: 'notice',
-        text: `${id} is running, but keeps logging the same error`,
-        next: 'If something does not work, start with this error.',
-        opens: part === 'serviceLog' ? { log: id } : { tab: 'containers' },
-        evidenceLogs: [],
+        ...buildLogNotice({ id, part, name }, node.address, quote),
         since: series.since - node.clockDifferenceMs,
-        evidence: [{ label: `${id} log`, text: quote }],
-        command: part === 'serviceLog' ? `logs ${id}` : `logs -k ${name}`,
       }));
   });
   return storms.slice(0, 1);
+}
+
+/** Many extensions log no times, so nothing shows whether their errors go on. */
+function findUntimedErrors(
+  { id }: RunningComponent,
+  lines: readonly string[],
+  { node, now }: DiagnosedNode,
+): readonly DoctorFinding[] {
+  const quote = id.startsWith('ext-') ? findTrailingError(lines, now) : undefined;
+  if (quote === undefined) return [];
+  const text = `${id} is running, but its log ends with many errors`;
+  return [{ ...buildLogNotice({ id, part: 'serviceLog', name: id }, node.address, quote), text }];
 }
 
 export const coreServices = ['kubelet', 'cri', 'etcd'].map(
@@ -186,7 +202,7 @@ export function findLogStorms(
     );
     const storms = logs.flatMap((one) => {
       const log = one.id === 'etcd' ? diagnosed.getDetail('etcdLog') : diagnosed.getDetail(one.part, one.name);
-      return findStormInLog(one, getLastList(log), diagnosed, from);
+      return [findStormInLog, findUntimedErrors].flatMap((find) => find(one, getLastList(log), diagnosed, from));
     });
     return storms.filter(({ key }, index) => storms.findIndex((one) => one.key === key) === index);
   });

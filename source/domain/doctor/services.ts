@@ -23,6 +23,7 @@ import {
   type RestartLoop,
 } from './service-loop.ts';
 import { getWaitingServiceRemedy } from './service-waits.ts';
+import { findAccompanyingMessage, formatTalosMessage, listTalosMessages } from './talos-log.ts';
 
 interface StartErrorRule {
   readonly pattern: RegExp;
@@ -192,19 +193,23 @@ function buildDownFinding(service: TalosService, { node, getDetail }: NodeContex
   };
 }
 
-function buildStopStartFinding({ id }: TalosService, { times, since }: Recurrence): NodeFinding {
+function buildStopStartFinding({ id }: TalosService, { times, since }: Recurrence, machine: NodeContext): NodeFinding {
+  const trigger = findAccompanyingMessage(listTalosMessages(machine), times);
   return {
     name: isExtensionService(id) ? 'extension' : 'service',
     key: `service:${id}`,
     severity: 'bad',
     hasFailed: true,
     text: `${id} is in a restart loop: Talos keeps stopping and starting it`,
-    next: 'Talos restarts a service when its settings change, such as an address, the host name or a certificate. Find what keeps changing in the Talos log, and set it in the machine config.',
+    next: 'Talos restarts a service when its settings change, such as an address, the host name or a certificate. Give the one that keeps changing a fixed value in the machine config.',
     opens: { log: 'controller-runtime' },
     // Reading this log also shows which restarts were requested.
     evidenceLogs: [{ kind: 'service', name: 'machined', about: `service[${id}](Failed)` }],
     since,
-    evidence: [{ label: 'restarted', text: `at least ${times.length} times` }],
+    evidence: [
+      ...(trigger ? [{ label: 'with it', text: `${formatTalosMessage(trigger)} (${trigger.controller})` }] : []),
+      { label: 'restarted', text: `at least ${times.length} times` },
+    ],
   };
 }
 
@@ -232,7 +237,7 @@ function findServiceProblems(service: TalosService, machine: NodeContext): Findi
   const loop = findRestartLoop(service, machine);
   if (loop || isUnexpectedExit(service)) return buildExitFinding(service, loop);
   const stopStartLoop = findStopStartLoop(service, machine);
-  if (stopStartLoop) return buildStopStartFinding(service, stopStartLoop);
+  if (stopStartLoop) return buildStopStartFinding(service, stopStartLoop, machine);
   return isServiceDown(service) ? buildDownFinding(service, machine) : findFlappingService(service, machine);
 }
 

@@ -110,3 +110,18 @@ export function findCurrentStreak(messages: readonly TalosMessage[], now: number
   }
   return count >= minCount && last.at - since >= minMs ? { since, last } : null;
 }
+
+/** Returns the controller's message that keeps coming with these moments, and hardly at any other. */
+export function findAccompanyingMessage(
+  messages: readonly TalosMessage[],
+  times: readonly number[],
+): TalosMessage | undefined {
+  const isNear = ({ at }: TalosMessage, time: number): boolean => Math.abs(at - time) < 5000;
+  const candidates = messages.filter(({ controller, at }) => controller !== null && at > (times[0] ?? 0));
+  return [...Map.groupBy(candidates, ({ controller, text }) => `${controller} ${text}`).values()]
+    .filter(
+      (same) => times.filter((time) => same.some((one) => isNear(one, time))).length >= Math.max(3, times.length / 3),
+    )
+    .find((same) => same.filter((one) => times.some((time) => isNear(one, time))).length >= 0.8 * same.length)
+    ?.at(-1);
+}

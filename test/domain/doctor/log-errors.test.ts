@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { cleanLogLine } from '../../../source/domain/doctor/evidence-line.ts';
-import { findKeyErrorLines } from '../../../source/domain/doctor/log-errors.ts';
+import { findKeyErrorLines, findTrailingError } from '../../../source/domain/doctor/log-errors.ts';
+import { findAccompanyingMessage } from '../../../source/domain/doctor/talos-log.ts';
 import { sanitizeMessage } from '../../../source/text/sanitize.ts';
 
 const now = Date.parse('2026-03-01T12:00:00Z');
@@ -120,4 +121,29 @@ it("quotes the kubelet's back-off only for the API server, and its wait for the 
   const backOff = (name: string) => said(`failed to "StartContainer" for "${name}" with CrashLoopBackOff`);
   expect([backOff('kube-apiserver'), backOff('web')]).toEqual([1, 0]);
   expect(said('container runtime status check may not have completed yet')).toBe(1);
+});
+
+it('finds the error at the end of a log without times, unless it is rare, over or dated', () => {
+  const errors = Array<string>(20).fill('reload failed');
+  const logs = [errors, errors.slice(1), [...errors, ...Array<string>(6).fill('map added')], errors.map(cri)];
+  expect(logs.map((lines) => findTrailingError(lines, now))).toEqual([
+    'reload failed',
+    undefined,
+    undefined,
+    undefined,
+  ]);
+});
+
+it('finds the message that comes with each restart, but not one that comes all the time', () => {
+  const repeat = (text: string, seconds: number) =>
+    Array.from({ length: 600 / seconds }, (_, index) => ({
+      at: index * seconds * 1000,
+      level: null,
+      controller: 'a.B',
+      text,
+      error: '',
+    }));
+  const times = repeat('', 60).map(({ at }) => at + 1000);
+  expect(findAccompanyingMessage([...repeat('chatter', 10), ...repeat('changed', 120)], times)?.text).toBe('changed');
+  expect(findAccompanyingMessage(repeat('chatter', 10), times)).toBeUndefined();
 });
