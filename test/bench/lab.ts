@@ -11,10 +11,7 @@ const root = join(import.meta.dirname, '../..');
 
 /** The program as users start it, and the stand-in for talosctl beside it. */
 export const programFile = join(root, 'bin/talos-tui.cjs');
-export const bundleFolder = join(root, 'dist');
-
-/** There after `npm run build:executable`. */
-export const executableFile = join(bundleFolder, `talos-tui-${process.platform}-${process.arch}`);
+const bundleFolder = join(root, 'dist');
 
 /** The program in a terminal, on a simulated cluster, with every start of talosctl counted. */
 export interface Lab {

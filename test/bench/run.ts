@@ -6,29 +6,20 @@ import { beside } from './benches/beside.ts';
 import { events } from './benches/events.ts';
 import { fleet } from './benches/fleet.ts';
 import { forecast } from './benches/forecast.ts';
-import { idle, life } from './benches/idle.ts';
 import { keys } from './benches/keys.ts';
 import { link } from './benches/link.ts';
 import { logs } from './benches/logs.ts';
-import { practice } from './benches/practice.ts';
-import { size } from './benches/size.ts';
 import { stall } from './benches/stall.ts';
-import { start } from './benches/start.ts';
 import { type Bench, type Figure, table } from './report.ts';
 
 const benches: Readonly<Record<string, Bench>> = {
-  size,
   beside,
-  start,
-  idle,
-  life,
   events,
   keys,
   link,
   fleet,
   stall,
   logs,
-  practice,
   forecast,
 };
 

@@ -350,7 +350,7 @@ describe('the header and the exit code of the doctor', () => {
 
   it.each([
     ['refused', '▲ degraded', 1],
-    ['timeout', '● healthy', 0],
+    ['timeout', 'Kubernetes not reached', 0],
   ] as const)('agree when the Kubernetes endpoint fails with "%s"', (kind, ...expected) => {
     const error = { ...noStatus.error, kind };
     const neverReached = examined({}, { kubernetesNodes: { ...noStatus, error } });

@@ -102,7 +102,7 @@ async function timed({ start, quit, picture, health }: Contender, home: Home) {
 }
 
 /** Two minutes in which nothing happens: one while somebody looks, and one while nobody does. */
-export async function idle({ start, health }: Pick<Contender, 'start' | 'health'>, home: Home) {
+async function idle({ start, health }: Contender, home: Home) {
   const terminal = start(home);
   try {
     await terminal.waitFor(health);

@@ -1,7 +1,7 @@
 import { createFleetScenario, getFleetHostname } from '../../../source/simulator/clusters.ts';
 import { type Lab, withLab } from '../lab.ts';
+import { minuteOf } from '../quiet-minute.ts';
 import { type Figure, figure } from '../report.ts';
-import { minuteOf } from './idle.ts';
 
 const count = 500;
 /** What a row says when everything of it was read: health, versions, services, and Kubernetes. */

@@ -2,8 +2,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { createFleetScenario, getFleetHostname } from '../../../source/simulator/clusters.ts';
 import type { Terminal } from '../../helpers/pty.ts';
 import { type Lab, withLab } from '../lab.ts';
+import { whenLoaded } from '../quiet-minute.ts';
 import { distribution, type Figure, figure } from '../report.ts';
-import { whenLoaded } from './idle.ts';
 import { withWriter } from './logs.ts';
 
 const minuteMs = 60_000;

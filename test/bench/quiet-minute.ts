@@ -1,24 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { type Lab, withLab } from '../lab.ts';
-import { type Figure, figure } from '../report.ts';
+import type { Lab } from './lab.ts';
+import { type Figure, figure } from './report.ts';
 
 const minuteMs = 60_000;
-
-/** What the open screen costs when nothing happens: one real minute on three healthy nodes, all loaded. */
-export function idle(): Promise<readonly Figure[]> {
-  return withLab({ columns: 120, rows: 40 }, async (lab) => {
-    await whenLoaded(lab);
-    return minuteOf(lab);
-  });
-}
-
-/** The same where there is life: load that moves, log lines in the log pane, a service that restarts. */
-export function life(): Promise<readonly Figure[]> {
-  return withLab({ scenario: { hasVaryingLoad: true }, columns: 120, rows: 40 }, async (lab) => {
-    await whenLoaded(lab);
-    return minuteOf(lab);
-  });
-}
 
 /** What one minute costs from now on. */
 export async function minuteOf(lab: Lab): Promise<readonly Figure[]> {
