@@ -33,6 +33,8 @@ import { spawnUnattendedSsh } from './unattended.ts';
 const retryDelayMs = 3000;
 /** A full connection has a free session only between two reads. */
 const sessionRetryDelayMs = 300;
+/** After this long, the checks that allowed the step are too old to start it. */
+const maxStartDelayMs = 60_000;
 const maxCleanupAttempts = 5;
 /** The supervisor passes the step's input on this descriptor. */
 const inputFileDescriptor = 3;
@@ -76,7 +78,7 @@ function createJumpHostAccess(sshTarget: SshTarget, isCrowded = false) {
 
 type JumpHostAccess = ReturnType<typeof createJumpHostAccess>;
 
-/** Retries until the step has started or is stopped; a retry never starts it twice. Returns false if it cannot start. */
+/** Retries until the step has started, is stopped or is late, but never starts it twice. Returns false if it cannot start. */
 async function startRemoteStep(
   access: JumpHostAccess,
   { step, program, arguments: args, talosconfig, hasInput }: RemoteStep,
@@ -86,7 +88,8 @@ async function startRemoteStep(
     encodeFileLines(talosconfig === null ? '' : readTalosconfigText(talosconfig)),
     encodeFileLines(hasInput ? readFileSync(inputFileDescriptor, 'utf8') : ''),
   ].join('');
-  while (!stopped.aborted) {
+  const deadline = Date.now() + maxStartDelayMs;
+  while (!stopped.aborted && Date.now() < deadline) {
     const sshTarget = access.sshTarget();
     if (sshTarget) {
       const { exitCode, stderr } = await runRemoteCommand(sshTarget, buildStartStepCommand(step, program, args), {
@@ -101,6 +104,7 @@ async function startRemoteStep(
     }
     await access.waitBeforeRetry();
   }
+  if (!stopped.aborted) printError('the jump host was not reached in time, so the start is not tried again');
   // An interrupted attempt may have started it.
   return true;
 }
@@ -157,12 +161,13 @@ async function runStepRemotely(carried: RemoteStep): Promise<number> {
   };
   // When the user stops the step, that is passed on as soon as the link allows. This program waits for the exit.
   const stopping = new AbortController();
-  const started = startRemoteStep(access, carried, stopping.signal);
   process.on('SIGTERM', async () => {
     stopping.abort();
     await started;
     while (!(await run(buildStopStepCommand(step)))) await access.waitBeforeRetry();
   });
+  // The handler comes first, or a stop could end this program while its ssh starts the step.
+  const started = startRemoteStep(access, carried, stopping.signal);
   if (!(await started)) return 1;
   const offsets = { out: 0, err: 0 };
   for (;;) {

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
 import pLimit from 'p-limit';
 import type { Failure } from '../domain/failure.ts';
-import { isMutatingCommand } from '../talosctl/commands.ts';
+import { isDisruptiveCommand, isMutatingCommand } from '../talosctl/commands.ts';
 import { privateFileChildPath } from '../talosctl/private-file.ts';
 import {
   type CallResult,
@@ -28,6 +28,12 @@ const connectionLostFailure: Failure = {
   kind: 'jump-host',
   message: 'the connection to the jump host was lost',
   hint: null,
+};
+/** Unlike a lost connection, this leaves no doubt that nothing ran. */
+const notSentFailure: Failure = {
+  kind: 'other',
+  message: 'not sent, because the jump host is lost',
+  hint: 'try again once it is back',
 };
 /** A shell exits with these codes if it cannot start a program. */
 const notStartedExitCodes = [126, 127];
@@ -61,6 +67,7 @@ const withRemotePath = (call: RunnerCall, file: string, remotePath: string): Run
 
 /**
  * Makes calls wait while the connection is lost, and repeats lost reads. Mutating commands never run twice.
+ * A disruptive command does not wait, because its checks would be old by then.
  * @param inner - starts talosctl, remotely or locally, and calls `onStart`
  */
 export function withReconnect(inner: TalosctlRunner, link: SshLink): TalosctlRunner {
@@ -69,6 +76,8 @@ export function withReconnect(inner: TalosctlRunner, link: SshLink): TalosctlRun
     !failure && (exitCode === sshFailureExitCode || (exitCode !== 0 && link.getState().kind !== 'up'));
 
   async function request(call: RunnerCall, tries = 1): Promise<CallResult> {
+    if (link.getState().kind !== 'up' && isDisruptiveCommand(call.command))
+      return { ...notRunResult, stdout: '', failure: notSentFailure };
     const signal = call.signal ?? new AbortController().signal;
     const linkResult = await link.whenUp(signal);
     if (linkResult !== 'up') return { ...notRunResult, stdout: '', failure: linkResult ?? cancelledFailure };

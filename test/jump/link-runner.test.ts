@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { SshLink } from '../../source/jump/link.ts';
 import { withReconnect } from '../../source/jump/link-runner.ts';
+import { toActionOutcome } from '../../source/talosctl/action-client.ts';
 import type { StreamResult, TalosctlRunner } from '../../source/talosctl/runner.ts';
 
 const link = {
@@ -53,4 +54,18 @@ it.each([
     onBytes() {},
   });
   expect([reads, failure?.kind]).toEqual([times, 'jump-host']);
+});
+
+it.each([
+  ['service etcd restart', 'connecting', 'refused'],
+  ['service etcd restart', 'up', 'taken'],
+  ['image pull installer', 'connecting', 'taken'],
+])('%s, while the link is %s, is %s', async (words, kind, outcome) => {
+  const run = async () => ({ ...refused, stdout: '', stderr: '', exitCode: 0 });
+  const runner = withReconnect({ run, follow: unused, stop: unused }, {
+    ...link,
+    getState: () => ({ kind }),
+  } as SshLink);
+  const response = await runner.run({ command: words.split(' '), endpoint: 'a', nodes: ['a'], timeoutMs: 1000 });
+  expect(toActionOutcome(response).kind).toBe(outcome);
 });
