@@ -107,7 +107,7 @@ function findQuorumBlocker({ etcd }: PlanInput, { loss }: NodeGoingDown): string
     : 'etcd has no quorum by then, so Kubernetes cannot move pods';
 }
 
-function findDrainBlocker(input: PlanInput, record: NodeGoingDown['record']): string | null {
+export function findDrainBlocker(input: PlanInput, record: NodeGoingDown['record']): string | null {
   const { survey } = input;
   const { version } = chooseTalosctl(getTalosVersion(record), survey.cluster.programs);
   if (hasFeature('rebootDrain', getLastValue(version)) !== true) return 'this needs talosctl 1.13 or newer';

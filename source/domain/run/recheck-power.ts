@@ -5,6 +5,7 @@ import { getMinorVersion } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord, type NodeRole } from '../node.ts';
 import { findNodeMemberId, getTalosVersion } from '../node-facts.ts';
 import { stagedRebootTask } from '../power/apply.ts';
+import { findDrainBlocker } from '../power/going-down.ts';
 import { checkKexec } from '../power/kexec.ts';
 import { buildPowerPlan } from '../power/make-power-plan.ts';
 import type { PowerCheck } from '../power/types.ts';
@@ -241,6 +242,16 @@ function findKubeDowngradeBlockers(restart: RebootOrRollbackContext): readonly s
     .map(({ message }) => `${node.name}: ${message}; ${formatPinImagesRemedy()}`);
 }
 
+/** A drain that cannot work is left out, because talosctl would then never reboot the node. */
+function planRepairDrain(restart: RebootOrRollbackContext, action: RestartAction) {
+  const flags = action === 'reboot' ? listRepairDrainFlags(restart) : [];
+  const blocker = flags.length > 0 && findDrainBlocker(restart.input, restart.record);
+  if (blocker === null) return { flags, warnings: [] };
+  const reason = blocker ? ` (${blocker})` : '';
+  const warning = `the node is not drained${reason}; its remaining pods stop with it, and disruption budgets are ignored`;
+  return { flags: [], warnings: [warning] };
+}
+
 function buildRestartConfirmation(
   restart: RebootOrRollbackContext,
   action: RestartAction,
@@ -248,8 +259,8 @@ function buildRestartConfirmation(
 ): RecheckResult['found'] {
   const { input, record, role, node, bootId } = restart;
   const before = captureStateBefore(input, record, bootId);
-  const drain = action === 'reboot' ? listRepairDrainFlags(restart) : [];
-  const command = planCommandOnNode(input, record, [...buildRestartArgs(restart, action), ...drain]);
+  const drain = planRepairDrain(restart, action);
+  const command = planCommandOnNode(input, record, [...buildRestartArgs(restart, action), ...drain.flags]);
   if (!before || !command) return null;
   const goingDown = { role, memberId: before.memberId, address: record.address };
   return {
@@ -265,9 +276,7 @@ function buildRestartConfirmation(
       ...etcdWarnings,
       ...(action === 'rollback' ? checkKexec(input, { kind: action }, record) : []).map(({ reason }) => reason),
       ...listVersionWarnings(restart, action),
-      ...(drain.length > 0
-        ? []
-        : ['the node is not drained; its remaining pods stop with it, and disruption budgets are ignored']),
+      ...drain.warnings,
     ],
   };
 }

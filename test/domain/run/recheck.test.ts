@@ -3,6 +3,7 @@ import { summarizeEtcd } from '../../../source/domain/etcd.ts';
 import { loadingState } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import type { NodeSurvey } from '../../../source/domain/preflight/survey.ts';
+import type { NodeObservation } from '../../../source/domain/run/types.ts';
 import { denied, failingContact, makeNode, ok, readAt } from '../../helpers/nodes.ts';
 import { controlPlanes, type InputOptions, readSurvey, workers } from '../../helpers/plans.ts';
 import { beforeTry, recheckOf, type Scene, version } from './recheck-lab.ts';
@@ -276,6 +277,20 @@ describe('recheck of a reboot', () => {
     expect(found?.warnings).toEqual([
       'the node is not drained; its remaining pods stop with it, and disruption budgets are ignored',
     ]);
+  });
+
+  it.each([
+    ['responds', {}, true],
+    [
+      'is down',
+      { kubernetes: { status: 'failed', error: { kind: 'timeout', message: 'timed out', hint: null } } },
+      false,
+    ],
+  ])('drains only if it can: Kubernetes %s', (_, cluster, isDrained) => {
+    const states = { 'cp-2': { observation: { cordoned: false } as NodeObservation } };
+    const { blocked, found } = reboot({ nodes: controlPlanes(3), cluster } as InputOptions, { states });
+    expect([blocked, found?.command.command.includes('--drain')]).toEqual([[], isDrained]);
+    expect(found?.warnings.join().includes('not drained (the Kubernetes API')).toBe(!isDrained);
   });
 
   it('omits flags that an older talosctl does not support', () => {

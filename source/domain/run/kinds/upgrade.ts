@@ -71,7 +71,8 @@ export const upgradeStepDefinition: StepKindDefinition = {
 };
 
 function describeRepairReboot(turn: CurrentStep): string {
-  const reboots = listRepairDrainFlags(turn).length > 0 ? 'drains it and reboots it' : 'reboots it, without a drain,';
+  const reboots =
+    listRepairDrainFlags(turn).length > 0 ? 'drains it if possible, and reboots it' : 'reboots it, without a drain,';
   const installed = turn.nodeState.condition === 'perhaps installed' ? 'if that is installed' : 'which is installed';
   return `${reboots} into ${turn.node.toVersion}, ${installed}.`;
 }
