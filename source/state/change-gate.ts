@@ -62,6 +62,8 @@ export interface ChangeGateOptions {
 }
 
 const renewIntervalMs = 5000;
+/** Longer checks may have waited for a lost link or a sleeping computer, so they run once more. */
+const maxCheckMs = 60_000;
 const timeoutsMs = { usual: 15_000, apiDown: 3000, release: 5000 };
 
 type LeaseSender = (action: LeaseRequest['action'], signal: AbortSignal) => Promise<LeaseReading>;
@@ -91,12 +93,22 @@ function startTurn(send: LeaseSender, warning: string | null, firstRenewalMs: nu
   let leaving: Promise<unknown> | undefined;
   const findRival = (): string | null => lostTo && describeLeaseHolder(lostTo);
 
+  async function hold(): Promise<void> {
+    const reading = await send('hold', signal);
+    if ('holder' in reading) lostTo = reading.holder;
+  }
+
+  async function findBlocker(recheck: () => Promise<string | null>): Promise<string | null> {
+    const startedAt = Date.now();
+    const problem = await recheck();
+    if (problem !== null || signal.aborted || Date.now() - startedAt <= maxCheckMs) return problem;
+    await hold();
+    return recheck();
+  }
+
   async function renew(): Promise<void> {
     await abortableDelay(firstRenewalMs, signal);
-    for (; !signal.aborted; await abortableDelay(renewIntervalMs, signal)) {
-      const reading = await send('hold', signal);
-      if ('holder' in reading) lostTo = reading.holder;
-    }
+    for (; !signal.aborted; await abortableDelay(renewIntervalMs, signal)) await hold();
   }
   const renewing = renew();
 
@@ -104,7 +116,7 @@ function startTurn(send: LeaseSender, warning: string | null, firstRenewalMs: nu
     warning,
     findRival,
     async clear(recheck) {
-      const problem = (await recheck().catch(explainError)) ?? findRival();
+      const problem = (await findBlocker(recheck).catch(explainError)) ?? findRival();
       return problem === null ? { permit: { findRival } as ChangePermit } : { problem };
     },
     async leave() {
@@ -133,7 +145,12 @@ export function createChangeGate(options: ChangeGateOptions): ChangeGate {
       const reading = await send('hold', signal);
       if ('holder' in reading && reading.holder)
         return { holder: reading.holder, problem: describeLeaseRefusal(reading.holder, reading) };
-      noteTakeover(change, reading);
+      try {
+        noteTakeover(change, reading);
+      } catch (error) {
+        await send('release', signal);
+        throw error;
+      }
       const turn = startTurn(send, 'problem' in reading ? describeMissingLease(reading) : null, renewIntervalMs);
       if (!change.isRunStep) shortTurns.add(turn);
       return { ...turn, leave: () => turn.leave().then(() => void shortTurns.delete(turn)) };
@@ -150,6 +167,7 @@ export async function passGate<T>(
   gate: ChangeGate,
   change: GatedChange & {
     readonly recheck: () => Promise<string | null>;
+    readonly warn: (text: string) => void;
     readonly send: (permit: ChangePermit) => Promise<T>;
   },
   signal: AbortSignal,
@@ -157,6 +175,7 @@ export async function passGate<T>(
   const turn = await gate.enter(change, signal);
   if ('problem' in turn) return turn;
   try {
+    if (turn.warning !== null) change.warn(turn.warning);
     const clearance = await turn.clear(change.recheck);
     return 'problem' in clearance ? clearance : { result: await change.send(clearance.permit) };
   } finally {

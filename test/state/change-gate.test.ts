@@ -19,6 +19,8 @@ describe('a short change', () => {
 
   const restart = { kind: 'service', verb: 'restart', targets: [{ address: intel, service: 'kubelet' }] } as const;
 
+  const change = { subject: 'x', recheck: async () => null, send: async () => 'sent', warn() {} };
+
   async function removeDeadMember(lab: ActionsLab): Promise<ActionRequest> {
     const id = lab.node(m1mac).facts.etcdMemberId;
     lab.runner.fault({ name: 'node-refused', node: m1mac });
@@ -103,7 +105,6 @@ describe('a short change', () => {
   it('goes on under the lease of a run on the same computer, and leaves it there', async () => {
     const holder = { ...otherRun(), identity: 'admin@desktop_1' };
     const api = { holder };
-    const change = { subject: 'x', recheck: async () => null, send: async () => 'sent' };
     expect([await passGate(openGate(api), change, never), api.holder]).toEqual([{ result: 'sent' }, holder]);
   });
 
@@ -116,6 +117,35 @@ describe('a short change', () => {
     await gate.enter({ subject: 'intel', isRunStep }, never);
     await gate.stop();
     expect(api.holder !== null).toBe(isHeld);
+  });
+
+  it.each([true, false])('without a question of its own, warns if Kubernetes is down: %s', async (isDown) => {
+    const warn = vi.fn();
+    await passGate(openGate({ holder: null, isDown }), { ...change, warn }, never);
+    expect(warn).toHaveBeenCalledTimes(Number(isDown));
+  });
+
+  it.each([
+    [1, 'a lost member', { result: 'sent' }],
+    [3600, 'a lost member', { problem: 'a lost member' }],
+    [3600, 'a rival', { problem: expect.stringContaining(heldByOther) }],
+    [3600, 'nothing', { result: 'sent' }],
+  ])('after checks that took %i s and missed %s', async (seconds, missed, end) => {
+    const api: LeaseApi = { holder: null };
+    let count = 0;
+    async function recheck() {
+      vi.setSystemTime(Date.now() + seconds * 1000);
+      if (missed === 'a rival') api.holder = otherRun();
+      return count++ > 0 && missed === 'a lost member' ? missed : null;
+    }
+    expect(await passGate(openGate(api), { ...change, recheck }, never)).toEqual(end);
+  });
+
+  it('frees the lease if its takeover cannot be logged', async () => {
+    const api = { holder: otherRun() };
+    const gate = openGate(api, { note: () => expect.fail('disk full') });
+    await expect(gate.enter({ subject: 'intel', takeFrom: api.holder }, never)).rejects.toThrow('disk full');
+    expect(api.holder).toBeNull();
   });
 
   it('writes a takeover to the audit log, once', async () => {

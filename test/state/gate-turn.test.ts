@@ -4,7 +4,7 @@ import { abortableDelay } from '../../source/state/pause.ts';
 import { heldByOther, type LeaseApi, openGate, otherRun } from '../helpers/gate.ts';
 import { inTurn, never, passSeconds, stopClock, timeResult } from './run/context-lab.ts';
 
-const change = { subject: 'intel', recheck: inTurn<string | null>(null), send: inTurn('sent') };
+const change = { warn() {}, subject: 'intel', recheck: inTurn<string | null>(null), send: inTurn('sent') };
 
 it.each([
   ['nobody', null, null, { result: 'sent' }],

@@ -143,7 +143,7 @@ function createGuardedRunner(job: ManifestsJob, offered: readonly string[], plan
   return async (words: readonly string[], timeoutMs: number): Promise<string | null> => {
     const send = (permit: ChangePermit) =>
       engine.client.actWithOutput(target.node, words, { endpoint: target.endpoint, timeoutMs, permit });
-    const change = { subject: 'the manifests', recheck, send };
+    const change = { subject: 'the manifests', recheck, send, warn: (text: string) => void guide.print([text]) };
     const passed = await passGate(engine.changeGate, change, new AbortController().signal);
     if ('problem' in passed) {
       await guide.print(passed.problem.split('\n'));

@@ -247,18 +247,26 @@ export function createOutageGuard(context: EffectContext, lease: LeaseKeeper): O
   const { tools, state, reporter } = context;
   const { limits } = tools;
   const checks = createStartChecks(context);
-  const mayStart: OutageGuard['mayStart'] = (target, isDrained, signal) =>
-    checks.run(target, signal, (until) => {
-      const { notify, done } = reporter(signal);
-      notify('checking the cluster once more before the start');
-      return findStartBlocker(context, target, isDrained, notify, until)
-        .then((reason) => reason ?? lease.findRival(until))
-        .finally(done);
-    });
+  function checkStart(target: StepTarget, isDrained: boolean, signal: AbortSignal, until: AbortSignal) {
+    const { notify, done } = reporter(signal);
+    notify('checking the cluster once more before the start');
+    return findStartBlocker(context, target, isDrained, notify, until)
+      .then((reason) => reason ?? lease.findRival(until))
+      .finally(done);
+  }
 
   return {
-    mayStart,
-    clear: (...args) => lease.clear(() => mayStart(...args)),
+    mayStart: (target, isDrained, signal) =>
+      checks.run(target, signal, (until) => checkStart(target, isDrained, signal, until)),
+    // The gate may check twice, and the user must be able to stop it in between too.
+    async clear(target, isDrained, signal) {
+      let clearance: Clearance = { problem: 'the run has ended' };
+      const problem = await checks.run(target, signal, async (until) => {
+        clearance = await lease.clear(() => checkStart(target, isDrained, signal, until));
+        return null;
+      });
+      return problem === null ? clearance : { problem };
+    },
     awaitSettled: (target, moment, signal) =>
       checks.run(target, signal, async (until) => (await awaitSettled(context, moment, until)).join('; ') || null),
     takeLease: (target, signal) => checks.run(target, signal, (until) => lease.take(until)),

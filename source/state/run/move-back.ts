@@ -8,7 +8,7 @@ import type { EffectContext, EffectOfType } from './effect-context.ts';
 
 /** @param stopped - the run as it was when the user confirmed the move */
 export function movePodsBack(
-  { tools: { handlers }, tasks, dispatch, reporter }: EffectContext,
+  { tools: { handlers }, tasks, dispatch, reporter, showMessage }: EffectContext,
   { ticket }: EffectOfType<'move back'>,
   stopped: RunState,
 ): void {
@@ -37,7 +37,7 @@ export function movePodsBack(
       (await forEach(from, cordon)) ??
       forEach(from, (node) => handlers.evict(stopped.plan, node, { permit, notify }, signal));
     const subject = from.map(({ name }) => name).join(', ');
-    const end = await passGate(handlers.changeGate, { subject, recheck, send }, signal);
+    const end = await passGate(handlers.changeGate, { subject, recheck, send, warn: showMessage }, signal);
     const problem = 'problem' in end ? end.problem : end.result;
     done();
     if (!signal.aborted) dispatch({ type: 'moved back', ticket, problem, uncordoned: [...untouched] });

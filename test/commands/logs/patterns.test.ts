@@ -85,3 +85,18 @@ it('counts the matching lines that --level hides for having no level', () => {
   expect(count('--level error --grep tick')).toEqual([0, 0]);
   expect(count('--grep plain')).toEqual([0, 0]);
 });
+
+it.each([
+  ['pid=273', 1],
+  ['pid=27\\d$', 1],
+  ['"pid":273', 1],
+  ['pid=274', 0],
+])('--grep %s finds %i of a JSON line, as shown or as written', (text, count) => {
+  const json = archiveWith([
+    createServiceLogSource('a', 'kubelet'),
+    ['{"ts":1798321800000.1,"msg":"Killed","pid":273}'],
+  ]);
+  expect(json.rings.map((ring) => countLinesWithoutLevel(ring, parse(`--level error --grep ${text}`)))).toEqual([
+    count,
+  ]);
+});
