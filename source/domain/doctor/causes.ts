@@ -56,9 +56,10 @@ export function groupByRootCause(findings: readonly DoctorFinding[]): readonly C
     const isEarlier = (one: DoctorFinding): boolean =>
       visited.every((effect) => !beganBefore(effect, one) || isPlausibleByTime(one, effect));
     const named = finding.causeKey === undefined ? [] : findings.filter(({ key }) => key === finding.causeKey);
+    const timely = named.filter((one) => one.mayBeOlder || !beganBefore(finding, one));
     const cause = isQuorumFinding(finding)
       ? undefined
-      : [...listPossibleCauses(finding, index), ...named].find(isEarlier);
+      : [...listPossibleCauses(finding, index), ...timely].find(isEarlier);
     if (cause === undefined) return finding;
     if (!visited.includes(cause)) return findRoot(cause, [...visited, finding]);
     // In a cycle of causes, the same finding must be the root wherever the search starts.

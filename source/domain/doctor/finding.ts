@@ -74,7 +74,7 @@ export interface DoctorFinding {
   /** The start time in ms since the epoch, if known. */
   readonly since?: number | null;
   /** It may have begun before `since`. */
-  readonly mayBeOlder?: true;
+  readonly mayBeOlder?: boolean;
   readonly evidence?: readonly { readonly label: string; readonly text: string }[];
   /** The first of these logs that has an error is quoted as evidence. The default is the log in `opens`. */
   readonly evidenceLogs?: readonly EvidenceLog[];

@@ -123,11 +123,16 @@ export const registryCauses: JobCauses = [
     'it does not use TLS',
     'Give it an http:// endpoint in machine.registries.mirrors.',
   ],
+  [
+    /(?:missing|unsupported) protocol scheme/,
+    'the endpoint of its mirror is no URL',
+    'Start each endpoint in machine.registries.mirrors with https:// or http://.',
+  ],
   ...connectionCauses,
   [
     /\b401 Unauthorized|\b403 Forbidden|no basic auth credentials|pull access denied/,
     'it denies access',
-    'Check the name of the image, then the credentials in imagePullSecrets or machine.registries.config. A mirror needs them under its own host name.',
+    "Check the name of the image, then the credentials in machine.registries.config or a pod's imagePullSecrets. A mirror needs them under its own host name.",
   ],
   [
     /unexpected media type|: 50\d [A-Z]/,

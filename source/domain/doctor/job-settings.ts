@@ -61,8 +61,9 @@ export function withFailedSetting(finding: NodeFinding, last: TalosMessage, node
   const settings = settingsByController.find(([pattern]) => pattern.test(controller))?.[1];
   // A container may not change the kernel or the devices of its host.
   const isExpected = harmlessErrorPattern.test(last.error) || (isContainerNode(node) && !controller.startsWith('k8s.'));
-  if (!settings || isExpected || finding.severity !== 'notice' || last.text !== 'controller failed') return finding;
+  if (!settings || isExpected || last.text !== 'controller failed') return finding;
   const cause = findJobCause(settingCauses, formatTalosMessage(last));
+  if (finding.severity !== 'notice') return cause ? { ...finding, next: cause.next } : finding;
   return {
     ...finding,
     severity: 'warning',

@@ -50,10 +50,14 @@ const isOnEveryReplica = (failing: readonly FailingLog[], all: readonly JobLog[]
 const isMostlyFailing = ({ lines, errors }: FailingLog): boolean =>
   lines.filter(({ at, text }) => at >= (errors[0]?.at ?? 0) && /" NOERROR \S*\bra\b/.test(text)).length < errors.length;
 
+/** Many name servers drop queries for a name without a domain, such as a pod's own. */
+const dottedQueryPattern = / ([^\s.]+\.\S+) A: /;
+
 /** A working name server also loses a query now and then, or all queries for one name or record type. */
 function hasUpstreamFailed(failing: readonly FailingLog[], all: readonly JobLog[]): boolean {
   const steady = failing.filter((log) => log.gapMs <= 20 * secondMs && log.errors.length >= 10 && isMostlyFailing(log));
-  const isGeneral = countDistinct(steady, /(\S+) A: /) >= 2 || countDistinct(steady, /refused|unreachable|route/) > 0;
+  const isGeneral =
+    countDistinct(steady, dottedQueryPattern) >= 2 || countDistinct(steady, /refused|unreachable|route/) > 0;
   const isFlooded = steady.some(({ gapMs, errors }) => gapMs <= 10 * secondMs && errors.length >= 50);
   return isGeneral && (isFlooded || isOnEveryReplica(steady, all));
 }
@@ -168,6 +172,16 @@ export const jobs: readonly Job[] = [
     effect: /failed to sync secret cache/,
     text: () => 'the API server cannot decrypt stored Secrets',
     next: 'Give every control plane the cluster.secretboxEncryptionSecret and aescbcEncryptionSecret that they were written with.',
+  },
+  {
+    id: 'stored-objects',
+    name: 'api-access',
+    from: apiServerPattern,
+    // Only built-in kinds have a Go type here. etcd and decryption have their own findings.
+    error:
+      /unexpected ListAndWatch error: failed to list \*\w+\.(\w+): (?!.*(?:etcdserver|rpc error|context|unable to transform key))/,
+    text: (kind) => `the API server cannot read the stored objects of the kind ${kind}`,
+    next: 'Give all API servers the encryption settings and the Kubernetes version that wrote them. If the data itself is damaged, restore an etcd snapshot.',
   },
   {
     id: 'kubelets',

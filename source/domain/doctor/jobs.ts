@@ -18,6 +18,8 @@ import { findRecurrence, getMedianGapMs } from './recurring.ts';
 const minFailureMs = 4 * minuteMs;
 const maxIdleMs = 5 * minuteMs;
 
+const getMaxGapMs = ({ maxGapMs }: Job): number => maxGapMs ?? 2.5 * minuteMs;
+
 /** Returns the log if these errors have lasted, and still go on. */
 function toFailingLog(log: JobLog, matches: readonly JobLine[], job: Job, now: number): readonly FailingLog[] {
   const times = matches.map(({ at }) => at);
@@ -26,7 +28,7 @@ function toFailingLog(log: JobLog, matches: readonly JobLine[], job: Job, now: n
     const isOngoing = last - first >= minFailureMs && now - last < maxIdleMs;
     return isOngoing ? [{ ...log, errors: matches, gapMs: last - first }] : [];
   }
-  const series = findRecurrence(times, now, job.maxGapMs ?? 2.5 * minuteMs);
+  const series = findRecurrence(times, now, getMaxGapMs(job));
   if (!series) return [];
   const errors = matches.filter(({ at }) => at >= series.since);
   // Only the end of a log is read, so a flood hides how long it has lasted. A restarting server causes one too.
@@ -74,6 +76,10 @@ function describeExtent(failing: readonly JobLog[], all: readonly JobLog[], node
     .join('; ');
 }
 
+/** A log shows the start of a failure only if it reaches back further than one pause. An event never does. */
+const isStartUnseen = ({ errors, lines }: FailingLog, job: Job): boolean =>
+  (errors[0]?.at ?? 0) - (lines[0]?.at ?? 0) <= getMaxGapMs(job);
+
 function buildJobFinding(job: Job, target: string, failing: readonly FailingLog[], extent: string): DoctorFinding {
   const getCause = (log: FailingLog) => findJobCause(job.causes ?? [], getLastError(log));
   const ranked = failing.toSorted((a, b) => Number(!getCause(a)) - Number(!getCause(b)));
@@ -97,6 +103,7 @@ function buildJobFinding(job: Job, target: string, failing: readonly FailingLog[
     opens: (node !== null && first?.opens) || { tab: 'containers' },
     ...(node !== null && first?.command && { command: first.command }),
     since: getEarliestTime(failing.map(({ errors }) => errors[0]?.at)),
+    mayBeOlder: failing.some((log) => isStartUnseen(log, job)),
     evidence: [...quotes.slice(0, 2), ...(extent === '' ? [] : [{ label: 'logged by', text: extent }])],
     evidenceLogs: [],
   };
@@ -124,8 +131,7 @@ function withCause(findings: readonly DoctorFinding[], cause: DoctorFinding, eff
       : evidence.slice(0, 1);
     return [...others, { ...only, text, next, concerns, evidence: [...quotes, ...(only.evidence ?? [])] }];
   }
-  const since = getEarliestTime([cause, ...problems].map((one) => one.since));
-  return [...others, { ...cause, since }, ...problems.map((one) => ({ causeKey: cause.key, ...one }))];
+  return [...others, cause, ...problems.map((one) => ({ causeKey: cause.key, ...one }))];
 }
 
 /** Adds one problem for each job that the cluster fails to do, even if every pod is Ready. */

@@ -24,7 +24,7 @@ function isAtStartOfLog(since: number, { node, getDetail }: DiagnosedNode): bool
 const isDatedByLastAttempt = (finding: DoctorFinding): boolean =>
   isPermanentFailure(finding) || ['network-pod', 'system-pod', 'diagnostic', 'address-overlap'].includes(finding.name);
 
-/** Marks the findings whose real start may be out of sight. */
+/** Marks the findings whose real start may be out of sight, unless their check knows. */
 export function markUnseenStarts(
   findings: readonly DoctorFinding[],
   nodes: readonly DiagnosedNode[],
@@ -33,7 +33,7 @@ export function markUnseenStarts(
   return findings.map((finding) => {
     const { name, since, node } = finding;
     const diagnosed = byAddress.get(node);
-    if (since == null || hasTrait(name, 'dated')) return finding;
+    if (since == null || finding.mayBeOlder !== undefined || hasTrait(name, 'dated')) return finding;
     // Kubernetes' events tell only when they last occurred.
     const mayBeOlder = isDatedByLastAttempt(finding) || !diagnosed || isAtStartOfLog(since, diagnosed);
     return mayBeOlder ? { ...finding, mayBeOlder } : finding;

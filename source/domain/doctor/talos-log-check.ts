@@ -7,6 +7,7 @@ import { isContainerNode } from '../node.ts';
 import { errorKeywordPattern, findControllerProblems } from './controller-errors.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
 import { assignToNode, buildNodeCheck, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
+import { findJobCause, registryCauses } from './job-causes.ts';
 import { quoteKernelErrorsBefore } from './kernel.ts';
 import { imagePullRemedy } from './services.ts';
 import {
@@ -93,6 +94,8 @@ function findFailedRestore(diagnosed: DiagnosedNode): Findings {
 const parsePulledImage = ({ text }: TalosMessage): string | undefined =>
   (/failed to pull image "([^"]+)"/.exec(text) ?? /^level=.* image=(\S+)/.exec(text))?.[1];
 
+const getPullRemedy = ({ text }: TalosMessage): string => findJobCause(registryCauses, text)?.next ?? imagePullRemedy;
+
 /** A custom kubelet image can have any name, so it is recognised by ruling out etcd and the installer. */
 const isImageOfService = (id: string, image: string | undefined): boolean =>
   image !== undefined && (id === 'kubelet' ? !/etcd|installer/.test(image) : image.includes(id));
@@ -117,7 +120,7 @@ function findServicePullFailures(messages: TalosMessages, diagnosed: DiagnosedNo
       key: `image:${id}`,
       severity: 'bad',
       text: `${id} cannot start: its image ${cleanTalosError(parsePulledImage(last) ?? '')} cannot be pulled`,
-      next: imagePullRemedy,
+      next: getPullRemedy(last),
       ...getLogLinkFields(diagnosed),
       since: changedAt,
       evidence: [{ label: 'Talos log', text: cleanTalosError(last.text.replace(/^level=\w+ msg=/, '')) }],
@@ -145,7 +148,7 @@ function findInstallerPullFailure(messages: TalosMessages, diagnosed: DiagnosedN
           text: 'the installer image of an upgrade could not be pulled',
           isAlone: true,
         }),
-    next: imagePullRemedy,
+    next: getPullRemedy(last),
     ...getLogLinkFields(diagnosed),
     since: last.at,
     evidence: messageToEvidence(last),

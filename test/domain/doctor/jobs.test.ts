@@ -5,6 +5,7 @@ import { selectLogsToRead } from '../../../source/state/doctor/select-diagnosis.
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { type Case, doctorInput } from '../../helpers/doctor.ts';
 import { ago, causesOf, every, iso, talos } from '../../helpers/doctor-findings.ts';
+import { homelabNode } from '../../helpers/nodes.ts';
 
 const steady = every(0.25, 30, 0);
 const textsOf = (wanted: Case) => causesOf(wanted).map(({ text }) => text);
@@ -33,6 +34,9 @@ const rejects = (error: string) => ({ 'kube-apiserver': klog('Unable to authenti
 const dial = (host: string) => klog('Failed to watch', `Get "https://${host}/api/v1/pods": dial tcp: i/o timeout`);
 const lookup = (name: string, server: string) =>
   klog('failed', `lookup ${name} on ${server}:53: read udp: i/o timeout`);
+const cannotList = (error: string) => ({
+  'kube-apiserver': `cacher (a): unexpected ListAndWatch error: failed to list ${error}; reinitializing...`,
+});
 
 describe.each([
   ['from the host DNS', { coredns: query('h#.org. A') }],
@@ -43,6 +47,8 @@ describe.each([
   ['no longer valid', { ...rejects('token has expired'), coredns: klog('Failed to watch', 'Unauthorized') }],
   ['OIDC', { 'kube-apiserver': 'oidc authenticator: initializing plugin: 404 Not Found' }],
   ['cannot decrypt', { 'kube-apiserver': klog('failed to decrypt data', 'no matching prefix found') }],
+  ['decrypt stored', cannotList('*core.Secret: unable to transform key "a"')],
+  ['of the kind Secret', cannotList('*core.Secret: illegal base64 data at input byte 3')],
   ['to a kubelet', { 'kube-apiserver': klog('Unhandled Error', 'error dialing backend: tls: internal error') }],
   ['webhook a.io', { 'kube-apiserver': 'Failed calling webhook, failing closed a.io: service "a" not found' }],
 ])('a failing job: %s', (text, lines) => {
@@ -57,6 +63,9 @@ describe.each([
 
 it.each([
   ['one name that times out', { coredns: query('a.org. A') }],
+  ['names without a domain', { coredns: query('pod-#. A') }],
+  ['a list that etcd delays', cannotList('*core.Pod: etcdserver: request timed out')],
+  ['a leftover custom resource', cannotList('a.io/v1, Kind=A: conversion webhook failed')],
   ['reverse lookups', { coredns: query('#.in-addr.arpa. PTR') }],
   ['AAAA queries alone', { coredns: query('h#.org. AAAA') }],
   ['lost queries among good ones', { coredns: `${query('h#.org. A')}\n[INFO] "A IN a.org." NOERROR qr,rd,ra 5` }],
@@ -88,6 +97,22 @@ describe('the other replicas', () => {
   });
 });
 
+describe('the start of a failing job', () => {
+  function listStarts(effectMinutes: number, ...earlier: string[]) {
+    const read = logging({ agent: lookup('h#.org', '127.0.0.53') });
+    read[`containerLog ${read.pods[0].id}`].unshift(...earlier);
+    const message = 'ErrImagePull: lookup a.org: i/o timeout';
+    const value = [{ namespace: 'a', object: 'Pod/a', at: ago(effectMinutes), reason: 'ErrImagePull', message }];
+    const warnings = { status: 'ok', value, at: ago(0) } as const;
+    return causesOf({ read: { ryzen: read, intel: read }, warnings }).map(({ since }) => since);
+  }
+  const calm = `${iso(90)} stderr F started`;
+
+  it('is its first error', () => expect(listStarts(9, calm)).toEqual([ago(7.25)]));
+  it('keeps an older problem apart', () => expect(listStarts(60, calm)).toEqual([ago(60), ago(7.25)]));
+  it('is unknown if the log is cut and an effect is older', () => expect(listStarts(60)).toEqual([null]));
+});
+
 describe('image pulls', () => {
   function failing(error: string, ...namespaces: string[]): Case {
     const value = namespaces.flatMap((namespace) => {
@@ -112,6 +137,15 @@ describe('image pulls', () => {
     expect(texts).toEqual([...only('rate limit'), ...only('rejects credentials')]);
   });
 
+  it.each([
+    ['missing protocol scheme', 'https://'],
+    ['x509: certificate signed by unknown authority', 'Add its CA'],
+    ['not found', 'the tag exists'],
+  ])('by Talos itself get the remedy for their error: %s', (error, remedy) => {
+    const kernelLog = [talos(5, `retrying error: failed to pull image "a.io/installer:1": ${error}`)];
+    expect(causesOf({ read: { ryzen: { kernelLog } } }).map(({ next }) => next)).toEqual(only(remedy));
+  });
+
   it('stay muted once their cause is known', () => {
     const muted = causesOf(failing('not found', 'a')).map(getMuteId);
     expect(textsOf({ ...failing('429 Too Many Requests', 'a'), muted })).toEqual([]);
@@ -131,6 +165,18 @@ describe("Talos' controllers", () => {
     expect(causesOf(wanted).map(getMuteId)).toEqual(only('"notice"'));
     expect(textsOf(failing('network.RouteSpecController', 'file exists'))).toEqual([]);
     expect(textsOf(failing('hardware.SystemInfoController', 'no SMBIOS'))).toEqual([]);
+  });
+
+  it.each([
+    ['network is unreachable', 'Correct the gateway'],
+    ['invalid argument', 'Fix what the error names'],
+  ])('give the remedy for a setting during the boot too: %s', (error, remedy) => {
+    const ryzen = homelabNode('ryzen', {
+      machineStatus: { stage: 'booting', ready: false, unmetConditions: [], bootMarker: iso(60) },
+    });
+    const wanted = failing('network.RouteSpecController', `error adding route: ${error}`);
+    const cluster = clusterOf([ryzen, ...homelabNodes.slice(1)]);
+    expect(causesOf({ ...wanted, cluster })[0]?.next).toContain(remedy);
   });
 
   it.each([
