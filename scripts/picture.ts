@@ -128,7 +128,7 @@ async function logs(terminal: Terminal): Promise<void> {
   await press(terminal, '', /● healthy$/m, /m1mac .* 11\/11 /);
   await press(terminal, 'Letcd all', /▸ \[ \] etcd +all control planes/);
   await press(terminal, '\t\x15kernel all', /▸ \[ \] kernel +all nodes/);
-  await press(terminal, '\t\r', /6 logs: .* · following/, / m1mac\/kernel /);
+  await press(terminal, '\t\r', /6 logs: .* · following/, / m1mac\/etcd /);
   await press(terminal, '/took too long\r', /paused.* · \/ took too long: [\d,]+ lines ─/);
   still(terminal, 'logs.svg', 'The etcd and kernel logs of three nodes, merged, with search matches');
 }

@@ -123,7 +123,7 @@ export function endMoveBack(state: RunState, problem: string | null): RunTransit
   const next = { ...state, isMovingBack: false, ...(problem === null && { comparison: undefined }) };
   const reason =
     problem === null
-      ? `${formatNameList(listBlamedSteps(state).map(({ node }) => node.name))}: drained; check that the pods start on the old nodes`
+      ? `the run stays stopped; the pods have left ${formatNameList(listBlamedSteps(state).map(({ node }) => node.name))}, so check that they start on the old nodes`
       : `moving the pods back did not finish: ${problem}`;
   const halted = haltForUser(next, [reason], []).state;
   const isWatched = turn && step && halted.phase === 'failed';

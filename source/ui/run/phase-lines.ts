@@ -4,6 +4,7 @@ import { joinFirst } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
+import { listFailureReasons } from '../../domain/run/comparison.ts';
 import { describeBlame } from '../../domain/run/move-back-text.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import {
@@ -182,7 +183,7 @@ function failedLines(input: RunBodyInput): readonly Line[] {
     ...wrapHanging(' ✖ ', heading, columns, 'blocked'),
     ...(explanation === '' ? [] : wrapHanging('   ', explanation, columns)),
     // The run's own reasons come first, because talosctl's errors may only be a consequence.
-    ...bulletLines(state.reasons, columns, '✖', 'blocked'),
+    ...bulletLines(listFailureReasons(state), columns, '✖', 'blocked'),
     ...bulletLines(turn.nodeState.reasons, columns, '·', 'plain'),
     ...bulletLines(listTalosctlErrors(ended), columns, '·', 'plain'),
     ...bulletLines(describeBlame(state), columns, '→', 'plain'),

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Comparison } from '../../../source/domain/compare/types.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import { listFailureReasons } from '../../../source/domain/run/comparison.ts';
 import { canAnyPodMove, planMoveBack } from '../../../source/domain/run/move-back.ts';
 import { describeBlame } from '../../../source/domain/run/move-back-text.ts';
 import { describeRunPhase } from '../../../source/domain/run/run-text.ts';
@@ -85,4 +86,10 @@ it.each([
   expect(canAnyPodMove({ nodes, pods: pods.map((pod) => ({ ...pod, node: 'blamed' })) }, ['blamed'], ['new'])).toBe(
     canMove,
   );
+});
+
+it('lists the differences of a refused start one by one, and keeps any other reason whole', () => {
+  const comparison = { workloads: null, differences: ['a', 'b'].flatMap((name) => failingOn(name).differences) };
+  const state = { ...afterFirstNode().state(), comparison, reasons: ['crashes; crashes', 'other; whole'] };
+  expect(listFailureReasons(state)).toEqual(['crashes', 'crashes', 'other; whole']);
 });
