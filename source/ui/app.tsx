@@ -11,7 +11,7 @@ import { splitInputIntoKeys } from './input/keys.ts';
 import { handleKey, handlePaste } from './keys/handle-key.ts';
 import { LogLinePage } from './logs/log-line.tsx';
 import { LogPickerPage } from './logs/log-sources.tsx';
-import { isLogUntouched } from './logs/warnings-view.ts';
+import { isLogInBackground } from './logs/warnings-view.ts';
 import { Overview } from './overview/overview.tsx';
 import { ErrorBoundary } from './overview/panes.tsx';
 import { Page } from './router/page-view.tsx';
@@ -59,12 +59,21 @@ function useLayout(columns: number, rows: number, noticeLines: number): ScreenLa
   const pane = useView((view) => view.pane);
   const tableShare = useView((view) => view.tableShare);
   const isLogFull = useView((view) => view.log.isFull);
-  const isUntouched = useView(isLogUntouched);
+  const isInBackground = useView(isLogInBackground);
   const filter = useView((view) => view.filter);
   const sort = useView((view) => view.sort);
   const isTyping = useView((view) => view.filterField !== null);
   const nodes = useCluster((state) => countDesiredTableRows(state.nodes, { filter, sort }, isTyping));
-  return layoutScreen({ columns, rows, noticeLines, nodes, tableShare, pane, isLogFull, isLogUntouched: isUntouched });
+  return layoutScreen({
+    columns,
+    rows,
+    noticeLines,
+    nodes,
+    tableShare,
+    pane,
+    isLogFull,
+    isLogInBackground: isInBackground,
+  });
 }
 
 export function App({ screen, colours, onSuspender }: AppProps): ReactElement {

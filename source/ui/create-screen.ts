@@ -38,7 +38,7 @@ import { createEarlierLinesSync } from './logs/look-back.ts';
 import { filterLogChoices, listLogChoices } from './logs/picker.ts';
 import { createLogReader } from './logs/reader.ts';
 import { createLogSync } from './logs/sync-followed-logs.ts';
-import { isLogUntouched } from './logs/warnings-view.ts';
+import { isLogInBackground } from './logs/warnings-view.ts';
 import { buildLogPaneLayout, getLogWindowSize } from './logs/window.ts';
 import { createProblemFollower } from './overview/follow-problems.ts';
 import { isExplainedByOutage, selectPlannedOutage } from './overview/planned-outage.ts';
@@ -162,7 +162,7 @@ function createLayoutReader({ cluster, size, view, notice }: LayoutReaderOptions
       tableShare,
       pane,
       isLogFull: log.isFull,
-      isLogUntouched: isLogUntouched(view.getState()),
+      isLogInBackground: isLogInBackground(view.getState()),
     };
     return { ...layoutScreen(needs), needs };
   };

@@ -17,7 +17,7 @@ export interface ScreenLayoutInput {
   /** If this is true, the log takes the whole page while it has the focus. */
   readonly isLogFull: boolean;
   /** This is true until the user focuses, chooses or searches a log. */
-  readonly isLogUntouched: boolean;
+  readonly isLogInBackground: boolean;
 }
 
 /** The heights of the screen's sections, including their titles. A hidden section has 0. */
@@ -57,7 +57,7 @@ export const minCardRowsForPods = 15;
 export const fullCardHeight = 16;
 const maxCardHeight = 24;
 /** This fits a title and a few wrapped warnings. */
-const untouchedLogHeight = 8;
+const backgroundLogHeight = 8;
 /** `lines` is the height below the table. At this size, the graphs of three nodes fit side by side. */
 const minSizeForGraphStrip = { lines: 36, columns: 150 };
 const graphStripHeightRatio = 0.42;
@@ -95,11 +95,11 @@ function getCardHeight(lines: number, { columns, pane }: ScreenLayoutInput): num
   return pane === 'services' ? Math.max(card, Math.min(expandedServicesHeight, lines - minPanesHeight)) : card;
 }
 
-/** An untouched log shows only a few warnings, so a card with pods takes its spare rows. */
+/** A log in the background shows only a few warnings, so a card with pods takes its spare rows. */
 function getGrownCardHeight(lines: number, hasStrip: boolean, needs: ScreenLayoutInput): number {
   const card = hasStrip && needs.pane !== 'services' ? cardHeightBelowStrip : getCardHeight(lines, needs);
-  const canGrow = needs.isLogUntouched && (hasStrip || card >= minCardRowsForPods);
-  return canGrow ? Math.min(maxCardHeight, lines - untouchedLogHeight) : card;
+  const canGrow = needs.isLogInBackground && (hasStrip || card >= minCardRowsForPods);
+  return canGrow ? Math.min(maxCardHeight, lines - backgroundLogHeight) : card;
 }
 
 function getMaxTableHeight(page: number, tableShare: number): number {

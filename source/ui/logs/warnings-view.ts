@@ -14,9 +14,11 @@ export const warningLevel: LogLevel = 3;
 export const isBrokenService = (service: TalosService): boolean =>
   hasServiceFailed(service) || service.health === 'Fail';
 
-/** Returns true if the table has the focus and the user has not chosen, paused, searched or filtered a log. */
-export const isLogUntouched = ({ pane, service, log }: ViewState): boolean =>
-  pane === 'table' && service === null && !log.picked && !log.pause && log.search === '' && !hasLogFilter(log);
+/** The table has the focus, and no log is chosen, searched or filtered. Scrolling with the wheel does not change that. */
+export const isLogInBackground = ({ pane, service, log }: ViewState): boolean =>
+  pane === 'table' && service === null && !log.picked && log.search === '' && !hasLogFilter(log);
+
+export const isLogUntouched = (view: ViewState): boolean => isLogInBackground(view) && !view.log.pause;
 
 /** The log of a broken service is shown unfiltered, because its last lines, such as a panic, may have no log level. */
 export const isServiceBrokenOnNode = (node: NodeRecord | undefined, id: string): boolean =>

@@ -18,7 +18,7 @@ const needs: ScreenLayoutInput = {
   tableShare: 55,
   pane: 'table',
   isLogFull: false,
-  isLogUntouched: true,
+  isLogInBackground: true,
 };
 
 describe('the layout', () => {
@@ -33,7 +33,7 @@ describe('the layout', () => {
           tableShare: fc.integer({ min: 10, max: 90 }),
           pane: fc.constantFrom(...panesInTabOrder),
           isLogFull: fc.boolean(),
-          isLogUntouched: fc.boolean(),
+          isLogInBackground: fc.boolean(),
         }),
         (some) => {
           const { notice, page, table, graphs, card, log } = layoutScreen(some);
@@ -71,7 +71,7 @@ describe('the layout', () => {
   });
 
   it('gives the spare rows back to the log once the user turns to it', () => {
-    expect(layoutScreen({ ...needs, isLogUntouched: false })).toMatchObject({ card: 16, log: 17 });
+    expect(layoutScreen({ ...needs, isLogInBackground: false })).toMatchObject({ card: 16, log: 17 });
   });
 
   it('expands a small card into the log area when the services have focus', () => {
