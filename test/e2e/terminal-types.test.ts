@@ -99,6 +99,9 @@ describe('inside a terminal multiplexer', () => {
     terminal.write('y');
     await terminal.waitFor('to tmux');
     await terminal.waitFor(() => terminal.raw().includes('\x1b]52;'));
+    // Under tmux the program outlives a killed terminal, and would write its state while the sandbox is removed.
+    terminal.write('q');
+    expect(await terminal.waitForExit()).toMatchObject({ exitCode: 0 });
   });
 
   it.runIf(gnuScreen)('renders correctly in GNU screen', async () => {

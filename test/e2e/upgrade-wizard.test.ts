@@ -6,7 +6,7 @@ import { getPracticePaths } from '../../source/simulator/practice-folder.ts';
 import { canary } from '../helpers/canary.ts';
 import { closeLabs, type Lab, type LabOptions, type LabView, openLab } from '../helpers/lab.ts';
 import { quit } from '../helpers/live-view.ts';
-import { isRunning } from '../helpers/program.ts';
+import { isAsleep, isRunning } from '../helpers/program.ts';
 import type { Terminal } from '../helpers/pty.ts';
 import { expectRestored } from '../helpers/terminal-state.ts';
 
@@ -281,14 +281,17 @@ describe('the upgrade wizard under different conditions', () => {
 });
 
 describe('leaving the wizard', () => {
-  it.concurrent('during a read kills a hung talosctl that ignores SIGTERM', async () => {
+  it.concurrent('during a read kills a hung talosctl that ignores SIGTERM', async ({ expect }) => {
     const { lab, terminal } = await openView();
-    lab.fault('hang');
+    // If all calls hung from the start, those of the live view could fill the queue first.
+    const goOn = lab.talosctl.hold('get machineconfig');
     terminal.write('u\r3');
     await terminal.waitFor(/… reading {2}Images/);
-    await vi.waitFor(() => expect(lab.talosctl.calls().join('\n')).toContain('get machineconfig'), {
-      timeout: 60_000,
-    });
+    const findRead = () => lab.talosctl.calls().findIndex((call) => call.startsWith('get machineconfig -o yaml'));
+    await expect.poll(findRead).not.toBe(-1);
+    lab.fault('hang');
+    goOn();
+    await expect.poll(() => isAsleep(lab.talosctl.pids()[findRead()] ?? 0)).toBe(true);
     terminal.kill('SIGTERM');
     expect(await terminal.waitForExit()).toEqual({ exitCode: 143, signal: 0 });
     await expectNothingLeft(lab, terminal);
