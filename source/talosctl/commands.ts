@@ -53,6 +53,10 @@ export function isReadOnlyCommand(command: readonly string[]): boolean {
   return readOnlyCommands.some((words) => hasPrefix(command, words));
 }
 
+/** Other commands, such as `version`, also print without a connection. */
+export const printsOnlyNodeOutput = ([name = '']: readonly string[]): boolean =>
+  ['logs', 'dmesg', 'events'].includes(name);
+
 /** A command must name exactly one node if it changes something, or if talosctl requires that. */
 export function isSingleNodeCommand(command: readonly string[]): boolean {
   return !isReadOnlyCommand(command) || isSingleNodeRead(command);

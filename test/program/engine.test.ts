@@ -50,7 +50,7 @@ async function readOnce(scenario: Scenario, showsHealth = false) {
   } as unknown as Settings;
   const engine = startEngine({
     settings,
-    transport: { open: () => runner, dial: null, link: null } as unknown as Transport,
+    transport: { open: () => runner, dial: null, link: null, identity: {} } as unknown as Transport,
     stateFolder: mkdtempSync(path.join(tmpdir(), 'talos-tui-test-')),
     settleAgain: async () => settings,
     beforeKubernetes: async () => {},

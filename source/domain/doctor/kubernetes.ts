@@ -306,7 +306,7 @@ export function checkPodStartFailures(
   });
   return createCheck(
     'pods that cannot start',
-    'kubectl get events',
+    'kubectl get events -A',
     [findings, more],
     describeReading(warnings, () => 'none'),
   );

@@ -1,6 +1,7 @@
 import type { Failure, FailureKind } from '../../domain/failure.ts';
 import type { FactName, FactValues } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
+import { printsOnlyNodeOutput } from '../../talosctl/commands.ts';
 import type { Reading, RequestOptions } from '../../talosctl/reading.ts';
 import type { QueueOptions, StreamCall, StreamResult } from '../../talosctl/runner.ts';
 import { defaultCallTimeoutMs } from '../call-limits.ts';
@@ -15,9 +16,6 @@ const localFailureKinds: readonly FailureKind[] = [
   'configuration',
   'other',
 ];
-
-/** Other commands, such as `version`, also print without a connection. */
-const nodeOutputCommands: readonly string[] = ['logs', 'dmesg', 'events'];
 
 /** Reads from nodes through whichever endpoint works. */
 export interface FailoverChannel {
@@ -139,7 +137,7 @@ export function createFailoverChannel(
         nodes,
         endpoint: endpoints.for(nodes[0] ?? ''),
         onBytes(chunk) {
-          if (nodeOutputCommands.includes(stream.command[0] ?? '')) events.onOutput?.();
+          if (printsOnlyNodeOutput(stream.command)) events.onOutput?.();
           stream.onBytes(chunk);
         },
       }),

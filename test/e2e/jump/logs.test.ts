@@ -44,7 +44,7 @@ describe.skipIf(whyNoJumpServer !== null)(`logs through a jump host ${whyNoJumpS
     const lab = openLab({ scenario: { hasVaryingLoad: true } });
     jump.install(lab.sandbox);
     const args = ['--jump', jump.destination, '--talosctl', lab.talosctl.path];
-    const terminal = lab.view({ args, columns: 120, rows: 40 });
+    const terminal = lab.view({ args, columns: 200, rows: 40 });
     const patience = { timeoutMs: 120_000 };
     await terminal.waitFor(/kubelet log · following/, patience);
     await terminal.waitFor(/through jump.*● healthy/, patience);
