@@ -6,8 +6,9 @@ afterAll(closeLabs);
 it('--plain prints a summary, then each change once, with no escape sequences', async () => {
   const lab = openLab();
   const terminal = lab.view({ args: ['--plain'], columns: 200 });
+  // The lab has no Kubernetes, and the summary waits only two seconds to learn that.
   await terminal.waitFor(
-    /^homelab, 3 nodes, .*, healthy nodes, Kubernetes not reached\nnotice: Talos v1\.13\.1 was withdrawn[\s\S]*^Changes follow/m,
+    /^homelab, 3 nodes, .*, healthy(?: nodes, Kubernetes not reached)?\nnotice: Talos v1\.13\.1 was withdrawn[\s\S]*^Changes follow/m,
   );
   lab.fault('node-down:m1mac');
   await terminal.waitFor(/^m1mac: unhealthy since \d\d:\d\d: .*no route to host$/m);

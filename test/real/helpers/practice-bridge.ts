@@ -46,9 +46,11 @@ async function startRelay({ access }: RealKubernetes, beforeNodes: () => Promise
   const server = createServer(async (incoming, outgoing) => {
     if (incoming.url?.startsWith('/api/v1/nodes')) await beforeNodes();
     const { host: _, authorization: __, ...headers } = incoming.headers;
-    const sent = request(access.url, { ...tls, path: incoming.url, method: incoming.method, headers }, (response) =>
-      pipeline(response, outgoing.writeHead(response.statusCode ?? 502, response.headers), () => {}),
-    );
+    const sent = request(access.url, { ...tls, path: incoming.url, method: incoming.method, headers }, (response) => {
+      // The program may have cancelled its request, and `pipeline` would throw.
+      if (outgoing.destroyed) response.resume();
+      else pipeline(response, outgoing.writeHead(response.statusCode ?? 502, response.headers), () => {});
+    });
     incoming.pipe(sent).on('error', () => outgoing.destroy());
   });
   server.keepAliveTimeout = 0;
