@@ -3,7 +3,7 @@
  * silent. Called as `log-writer.ts RATE SECONDS FILE logs NAME -f …`; FILE gets the number of lines written.
  * Without `-f` it prints the last line, as the probe of a silent log expects it.
  */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import process from 'node:process';
 
 const [rate = 1, seconds = 1] = process.argv.slice(2, 4).map(Number);
@@ -31,7 +31,8 @@ function follow(): void {
     let text = '';
     for (; count < due; count++) text += lineOf(count);
     if (text !== '') process.stdout.write(text);
-    writeFileSync(file, String(count));
+    writeFileSync(`${file}.new`, String(count));
+    renameSync(`${file}.new`, file);
     if (elapsed >= seconds * 1000) clearInterval(timer);
   }, everyMs);
   // Silent, but there: as a log that nobody writes to.

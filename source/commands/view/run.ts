@@ -1,4 +1,3 @@
-import { setFlagsFromString } from 'node:v8';
 import {
   type ClusterSetup,
   findMissingPrerequisite,
@@ -9,6 +8,7 @@ import {
 } from '../../program/cluster-setup.ts';
 import type { TerminalHandover } from '../../program/jump/jump-setup.ts';
 import type { DemoChoice, DeployArguments, FirstPage, ProgramOptions } from '../../program/program-options.ts';
+import { saveMemory } from '../../program/save-memory.ts';
 import { stopEarlyChild } from '../../talosctl/early-child.ts';
 import type { InkTerminal } from '../../terminal/ink-terminal.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
@@ -16,13 +16,6 @@ import { exitCodes } from '../../text/errors.ts';
 import type { WelcomeChoice } from '../../ui/welcome.tsx';
 import { sendInitialRequests, showClusters } from './show-clusters.ts';
 import { takeOverTerminal, type ViewTerminal } from './terminal.ts';
-
-/**
- * A view that mostly waits stays open all day, so V8 should save memory: it keeps its space for new objects small,
- * collects garbage sooner, and makes machine code only for what is really hot. Every supported Node has these flags.
- */
-const saveMemory = (): void =>
-  setFlagsFromString('--semi-space-growth-factor=1 --optimize-for-size --no-sparkplug --no-maglev');
 
 interface TerminalLendingContext {
   readonly shutdown: Shutdown;

@@ -13,6 +13,7 @@ import { createPatternTable } from '../../../source/domain/logs/pattern-table.ts
 import { loadRegexEngine } from '../../../source/domain/logs/regex.ts';
 import { createFilteredSequence } from '../../../source/domain/logs/selection.ts';
 import { createContainerLogSource, createServiceLogSource } from '../../../source/domain/logs/source.ts';
+import { saveMemory } from '../../../source/program/save-memory.ts';
 import { type Figure, figure, percentile } from '../report.ts';
 
 const lineCount = 1_000_000;
@@ -47,6 +48,8 @@ const searches: readonly Search[] = [
 
 /** Search and filter over a million kept lines, in slices as the screen does it, beside grep on the same bytes. */
 export async function logSearch(): Promise<readonly Figure[]> {
+  // The view searches under these flags, which cost time.
+  saveMemory();
   await loadRegexEngine();
   const folder = mkdtempSync(join(tmpdir(), 'talos-tui-bench-'));
   try {

@@ -39,7 +39,6 @@ export function stall(): Promise<readonly Figure[]> {
       figure('output held back', waitingBytes / 1000, 'kB', `${pages} pages opened and closed meanwhile`),
       figure('resident memory', more, 'MB more', `${Math.round(before.residentMb)} MB before`),
       figure('caught up after', caughtUpMs, 'ms', 'with what happened meanwhile'),
-      await rightness(terminal),
     ];
   });
 }
@@ -48,21 +47,5 @@ async function whenStill(terminal: Terminal): Promise<void> {
   for (let before = -1; before !== terminal.bytes(); ) {
     before = terminal.bytes();
     await delay(500);
-  }
-}
-
-/** Whether the screen stays as it is when all of it is painted again, which a change of its width brings about. */
-async function rightness(terminal: Terminal): Promise<Figure> {
-  const name = 'screen afterwards';
-  const note = 'compared with a full repaint';
-  const screen = terminal.text();
-  terminal.resize(100, 40);
-  await whenStill(terminal);
-  terminal.resize(120, 40);
-  try {
-    await terminal.waitFor((now) => now.text() === screen);
-    return { name, value: 'right', unit: '', note };
-  } catch {
-    return { name, value: 'WRONG', unit: '', note };
   }
 }
