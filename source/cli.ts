@@ -1,6 +1,4 @@
-import { enableCompileCache } from 'node:module';
-import { homedir } from 'node:os';
-import path from 'node:path';
+import '../bin/compile-cache.cjs';
 import packageJson from '../package.json' with { type: 'json' };
 import { readArguments } from './commands/arguments.ts';
 import { canShowUtf8 } from './terminal/charset.ts';
@@ -12,17 +10,6 @@ function formatFatalError(error: unknown, debug: boolean): string {
   if (error instanceof AppError) return formatAppError(error);
   if (!(error instanceof Error)) return `talos-tui: ${String(error)}`;
   return debug ? (error.stack ?? error.message) : `talos-tui: ${error.message} (--debug shows where)`;
-}
-
-/** Turns on the compile cache of Node.js, if possible, so that the next start is faster. */
-function setUpCompileCache(): void {
-  try {
-    const { XDG_CACHE_HOME: cacheHome = '' } = process.env;
-    const folder = path.isAbsolute(cacheHome) ? cacheHome : path.join(homedir(), '.cache');
-    enableCompileCache(path.join(folder, 'talos-tui', 'compiled'));
-  } catch {
-    // The user has no home directory, so nothing is cached.
-  }
 }
 
 /** Pipes, files, JSON and raw logs are data, and stay as they are. */
@@ -42,7 +29,6 @@ async function runCli(argv: readonly string[]): Promise<void> {
   else await (await import('./commands/main.ts')).main(args);
 }
 
-setUpCompileCache();
 runCli(process.argv.slice(2)).catch((error: unknown) => {
   process.stderr.write(`${sanitizeText(formatFatalError(error, process.argv.includes('--debug')))}\n`);
   process.exitCode = error instanceof AppError ? exitCodes.usage : 70;
