@@ -119,28 +119,6 @@ describe('a short change', () => {
     expect(api.holder !== null).toBe(isHeld);
   });
 
-  it.each([true, false])('without a question of its own, warns if Kubernetes is down: %s', async (isDown) => {
-    const warn = vi.fn();
-    await passGate(openGate({ holder: null, isDown }), { ...change, warn }, never);
-    expect(warn).toHaveBeenCalledTimes(Number(isDown));
-  });
-
-  it.each([
-    [1, 'a lost member', { result: 'sent' }],
-    [3600, 'a lost member', { problem: 'a lost member' }],
-    [3600, 'a rival', { problem: expect.stringContaining(heldByOther) }],
-    [3600, 'nothing', { result: 'sent' }],
-  ])('after checks that took %i s and missed %s', async (seconds, missed, end) => {
-    const api: LeaseApi = { holder: null };
-    let count = 0;
-    async function recheck() {
-      vi.setSystemTime(Date.now() + seconds * 1000);
-      if (missed === 'a rival') api.holder = otherRun();
-      return count++ > 0 && missed === 'a lost member' ? missed : null;
-    }
-    expect(await passGate(openGate(api), { ...change, recheck }, never)).toEqual(end);
-  });
-
   it('frees the lease if its takeover cannot be logged', async () => {
     const api = { holder: otherRun() };
     const gate = openGate(api, { note: () => expect.fail('disk full') });

@@ -70,3 +70,36 @@ it.each([false, true])('the lease outlives talos-tui if it is for a step of a ru
   await gate.stop();
   expect(api.holder !== null).toBe(isRunStep);
 });
+
+it.each([true, false])('a change without a question of its own warns if Kubernetes is down: %s', async (isDown) => {
+  const warn = vi.fn();
+  await passGate(openGate({ holder: null, isDown }), { ...change, warn }, never);
+  expect(warn).toHaveBeenCalledTimes(Number(isDown));
+});
+
+it.each([
+  [60, 'a lost member', { result: 'sent' }],
+  [61, 'a lost member', { problem: 'a lost member' }],
+  [3600, 'a rival', { problem: expect.stringContaining(heldByOther) }],
+  [3600, 'nothing', { result: 'sent' }],
+])('the gate decides after checks that took %i s and missed %s', async (seconds, missed, end) => {
+  stopClock();
+  await passSeconds(100);
+  const api: LeaseApi = { holder: null };
+  let count = 0;
+  async function recheck() {
+    vi.setSystemTime(Date.now() + seconds * 1000);
+    if (missed === 'a rival') api.holder = otherRun();
+    return count++ > 0 && missed === 'a lost member' ? missed : null;
+  }
+  expect(await passGate(openGate(api), { ...change, recheck }, never)).toEqual(end);
+});
+
+it('a long check that finds a blocker is not repeated', async () => {
+  stopClock();
+  const blockers = inTurn<string | null>('no quorum', null);
+  const recheck = () => abortableDelay(61_000).then(blockers);
+  const passing = passGate(openGate(), { ...change, recheck }, never);
+  await passSeconds(60);
+  expect(await timeResult(passing)).toEqual([{ problem: 'no quorum' }, 61]);
+});

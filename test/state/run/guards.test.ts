@@ -64,7 +64,12 @@ function openGuard(scene: Scene = {}) {
       },
     },
   );
-  const guard = createOutageGuard(lab.context, { findRival: inTurn(scene.rival ?? null) } as unknown as LeaseKeeper);
+  const lease = {
+    findRival: inTurn(scene.rival ?? null),
+    clear: (recheck: () => Promise<string | null>) =>
+      recheck().then((problem) => (problem ? { problem } : { permit: {} })),
+  };
+  const guard = createOutageGuard(lab.context, lease as unknown as LeaseKeeper);
   const args = [
     { node: runNode('m1mac', '10.0.0.3'), step: run.step ?? step, startedAt: null },
     scene.isDrained ?? false,
@@ -98,6 +103,17 @@ describe('the last check before the start', () => {
   ])('with %s says %j after %i s', async (_, reason, seconds, scene) => {
     const { guard, args } = openGuard(scene);
     expect(await timeResult(guard.mayStart(...args))).toEqual([saying(reason), seconds]);
+  });
+
+  it.each([
+    [kept, false, { permit: {} }],
+    [lost, false, { problem: 'no quorum' }],
+    [kept, true, { problem: saying('you stopped it') }],
+  ])('gives a permit only if it passes and the user has not stopped it: %j, %s', async (quorum, isStopped, end) => {
+    const { guard, args } = openGuard({ quorum: [quorum] });
+    const clearance = guard.clear(...args);
+    if (isStopped) guard.cancel();
+    expect(await timeResult(clearance)).toEqual([end, 0]);
   });
 
   it('says what it waits for, and ends at once if the user stops it', async () => {
