@@ -1,12 +1,19 @@
 import { globSync } from 'node:fs';
 
-const group = (name: string, rules: readonly string[], tests: readonly string[]) => ({
+const group = (name: string, rules: readonly string[], tests: readonly string[], minPercent = 90) => ({
   name,
+  minPercent,
   rules: globSync(rules.map((pattern) => `source/${pattern}.ts`)).filter((file) => !file.endsWith('/text.ts')),
   tests: globSync(tests.map((pattern) => `test/${pattern}.test.ts`)),
 });
 
-/** The safety rules, and the quick tests that must kill their mutants. */
+/** Code with effects has more checks that only the types need. */
+const glue = (name: string, files: readonly string[], tests: readonly string[]) => group(name, files, tests, 85);
+
+const handlers = (files: string, tests: string) =>
+  glue('handlers', [`state/run/handlers/${files}`], [`state/run/handlers/${tests}`]);
+
+/** The safety rules and the code around them, with the quick tests that must kill their mutants. Entries with one name have one score. */
 export const mutationGroups = [
   group(
     'quorum',
@@ -40,4 +47,13 @@ export const mutationGroups = [
   ),
   group('forecast', ['domain/forecast/*'], ['domain/forecast/*']),
   group('comparison', ['domain/compare/*', 'domain/run/comparison'], ['domain/compare/*', 'domain/run/comparison']),
+  // A simulated cluster is slow, so only the tests of the handler itself use one.
+  ...['await-flaps', 'old-snapshots', 'prepare', 'watch-cluster'].map((name) => handlers(name, name)),
+  handlers('{cordon,create-handlers,gate}', '{small-handlers,stubbed/*}'),
+  handlers('drain', '{drain,stubbed/*}'),
+  handlers('*', 'stubbed/*'),
+  glue('recheck', ['domain/run/recheck*'], ['domain/run/{recheck*,final-check}']),
+  glue("Lease's client", ['kubernetes/lease'], ['kubernetes/lease']),
+  glue('etcd', ['domain/etcd'], ['domain/{etcd*,health}', 'state/etcd-doubt']),
+  glue('kept responses', ['talosctl/kept-responses'], ['talosctl/kept-responses']),
 ];

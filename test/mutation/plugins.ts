@@ -4,14 +4,15 @@ import { mutationGroups } from './groups.ts';
 import { inProcessRunner } from './runner.ts';
 
 const groupReporter: Reporter = {
-  onMutationTestReportReady({ files, thresholds }) {
-    for (const { name, rules } of mutationGroups) {
+  onMutationTestReportReady({ files }) {
+    for (const [name, groups] of Map.groupBy(mutationGroups, (group) => group.name)) {
+      const rules = [...new Set(groups.flatMap((group) => group.rules))];
       const all = rules.flatMap((file) => files[file]?.mutants ?? []).filter(({ status }) => status !== 'Ignored');
       if (all.length === 0) continue;
       const dead = all.filter(({ status }) => status === 'Killed' || status === 'Timeout').length;
       const percent = (100 * dead) / all.length;
       process.stdout.write(`${name}: ${dead} of ${all.length} mutants die (${percent.toFixed(1)} %)\n`);
-      if (percent < thresholds.low) process.exitCode = 1;
+      if (groups.some(({ minPercent }) => percent < minPercent)) process.exitCode = 1;
     }
   },
 };

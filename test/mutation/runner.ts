@@ -11,7 +11,7 @@ import {
 } from '@stryker-mutator/api/test-runner';
 import fc from 'fast-check';
 import { mutationGroups } from './groups.ts';
-import { cleanUps, declaredTests } from './vitest-stand-in.ts';
+import { cleanUps, declaredTests, hooks } from './vitest-stand-in.ts';
 
 type LoadedTest = (typeof declaredTests)[number] & { readonly id: string; readonly fileName: string; costMs: number };
 
@@ -23,6 +23,7 @@ async function loadTests(files: readonly string[]): Promise<LoadedTest[]> {
   for (const file of files) {
     if (testsByFile.has(file)) continue;
     await import(pathToFileURL(file).href);
+    hooks.splice(0);
     const about = { fileName: resolve(file), costMs: 0 };
     testsByFile.set(
       file,
@@ -55,12 +56,17 @@ export const inProcessRunner: TestRunner = {
     Object.assign(globalThis, { __stryker__: stryker });
     const standIn = import.meta.resolve('./vitest-stand-in.ts');
     registerHooks({ resolve: (name, context, next) => next(name === 'vitest' ? standIn : name, context) });
+    // A mutant may throw in work that no test awaits.
+    process.removeAllListeners('unhandledRejection').on('unhandledRejection', () => {});
     fc.configureGlobal({ seed: 1, numRuns: 5, endOnFailure: true });
   },
 
-  async dryRun() {
+  async dryRun({ files }) {
+    const groups = mutationGroups.filter(
+      ({ rules }) => files?.some((file) => rules.some((rule) => file.endsWith(rule))) ?? true,
+    );
     const tests: TestResult[] = [];
-    for (const test of await loadTests(mutationGroups.flatMap((group) => group.tests))) {
+    for (const test of await loadTests(groups.flatMap((group) => group.tests))) {
       stryker.currentTestId = test.id;
       const failureMessage = await runTest(test);
       tests.push({

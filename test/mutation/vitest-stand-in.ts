@@ -19,6 +19,21 @@ const withEach = (declare: (name: string, body: Body) => unknown) =>
     },
   });
 
-export const describe = withEach((_, body) => body());
-export const it = withEach((name, run) => declaredTests.push({ name, run }));
+/** The hooks of the file and of the `describe` that is being declared. */
+export const hooks: Body[] = [];
+export const beforeEach = (hook: Body) => hooks.push(hook);
+export const afterEach = (hook: Body) => hooks.push(() => cleanUps.push(hook));
+
+export const describe = withEach((_, body) => {
+  const { length } = hooks;
+  body();
+  hooks.splice(length);
+});
+export const it = withEach((name, body) => {
+  const steps = [...hooks, body];
+  async function run(): Promise<void> {
+    for (const step of steps) await step();
+  }
+  declaredTests.push({ name, run });
+});
 export const onTestFinished = (cleanUp: Body) => cleanUps.push(cleanUp);
