@@ -31,25 +31,30 @@ const shared = {
   setupFiles: ['test/helpers/property-seed.ts'],
 };
 
-/** What draws: Ink is loaded for it, which takes longer than most other tests. */
-const drawn = [
-  'test/ui/**/*.test.{ts,tsx}',
-  'test/views/**/*.test.{ts,tsx}',
-  'test/helpers/**/*.test.{ts,tsx}',
-  'test/commands/tabs/output.test.ts',
-];
+/** Node's TLS breaks if a part of it is loaded first (source/config/talosconfig.ts); e2e/kubernetes-tls covers that. */
+const preloads = ['--import=./test/helpers/load-tsx.ts', '--import=node:tls'];
+
+/** For all tests that replace no module. */
+const native = {
+  ...shared,
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  execArgv: [
+    ...preloads,
+    '--min-semi-space-size=64',
+    '--max-semi-space-size=64',
+    // Every core is busy, so helper threads only cost.
+    '--single-threaded-gc',
+  ],
+  // What is loaded is loaded once: most of it is pure, and loading took longer than the tests.
+  isolate: false,
+  setupFiles: [...shared.setupFiles, 'test/helpers/plain-commands.ts'],
+};
 
 const screens = {
-  ...shared,
+  ...native,
   // Otherwise Ink starts three programs for every frame to find out how large the terminal is.
   env: { ...shared.env, COLUMNS: '80', LINES: '24' },
-  isolate: false,
-  setupFiles: [
-    ...shared.setupFiles,
-    'test/helpers/ink-for-commonjs.ts',
-    'test/helpers/no-owner-stacks.ts',
-    'test/helpers/plain-commands.ts',
-  ],
+  setupFiles: [...native.setupFiles, 'test/helpers/ink-for-commonjs.ts', 'test/helpers/no-owner-stacks.ts'],
 };
 
 /** These draw hundreds of frames, so they are left to `test:e2e`. */
@@ -58,7 +63,6 @@ const slowScreens = [
   'test/ui/{log-screen,panes}.test.tsx',
   'test/ui/{drift/drift-page,etcd/etcd-page,palette/palette,tabs/resources}.test.tsx',
   'test/ui/{actions/actions,power/power,run/run,upgrade/wizard}.test.tsx',
-  'test/ui/upgrade/overloaded.test.ts',
 ];
 
 /**
@@ -79,12 +83,14 @@ const slow = [
   'test/talosctl/process-runner.test.ts',
   'test/state/logs/simulated-logs.test.ts',
   'test/state/run/storage-properties.test.ts',
-  'test/state/run/survive.test.ts',
+  'test/simulated/**/*.test.ts',
 ];
 
-const withJumpHost = ['test/e2e/jump/**/*.test.ts'];
+const slowWithOwnModules = ['test/state/run/survive.test.ts', 'test/ui/upgrade/overloaded.test.ts'];
 
 const wholeProgram = {
+  // A smaller heap makes the start of each child process cheaper.
+  execArgv: [...preloads, '--single-threaded-gc'],
   // They wait most of their time, for clusters and terminals: each core has work for several files.
   maxWorkers: 3 * availableParallelism(),
   maxConcurrency: 2,
@@ -94,23 +100,24 @@ const wholeProgram = {
   hookTimeout: 300_000,
 };
 
-/** They put something else in the place of a module, or need Node's TLS as it is before anybody has loaded a part of it. */
+/** They put something else in the place of a module. */
 const withOwnModules = [
   'test/commands/main.test.ts',
   'test/program/machine-names.test.ts',
   'test/state/run/journal.test.ts',
-  'test/kubernetes/**/*.test.ts',
-  'test/talosctl/fingerprint.test.ts',
-  'test/state/kubeconfig/kubeconfig.test.ts',
 ];
 
 /** These files are small but take longest. If they started last, the cores would be idle while they end. */
-const longRunningPattern = /kill|journey|power|upgrade|kubernetes|recovery|restore|notify|deploy|guard|logs|drain/;
+const longRunningPattern =
+  /kill|journey|power|upgrade|kubernetes|recovery|restore|notify|deploy|guard|logs|drain|manual|install|jump\//;
 
 class LongRunningFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const isLong = ({ moduleId }: TestSpecification) =>
-      Number(longRunningPattern.test(moduleId.split(/\/test\/(?:e2e|real)\//)[1] ?? ''));
+      Number(
+        slowWithOwnModules.some((file) => moduleId.endsWith(file)) ||
+          longRunningPattern.test(moduleId.split(/\/test\/(?:e2e|real|simulated)\//)[1] ?? ''),
+      );
     return (await super.sort(files)).sort((a, b) => isLong(b) - isLong(a));
   }
 }
@@ -123,13 +130,10 @@ export default defineConfig({
     projects: [
       {
         test: {
-          ...shared,
-          name: 'unit',
+          ...screens,
+          name: 'fast',
           include: ['test/**/*.test.{ts,tsx}'],
-          exclude: ['test/e2e/**', 'test/real/**', 'test/release/**', ...slow, ...withOwnModules, ...drawn],
-          // What is loaded is loaded once: most of it is pure, and loading took longer than the tests.
-          isolate: false,
-          setupFiles: [...shared.setupFiles, 'test/helpers/plain-commands.ts'],
+          exclude: ['test/{e2e,real,release}/**', ...slow, ...slowScreens, ...slowWithOwnModules, ...withOwnModules],
         },
       },
       {
@@ -139,39 +143,22 @@ export default defineConfig({
           include: withOwnModules,
         },
       },
-      { test: { ...screens, name: 'screens', include: drawn, exclude: slowScreens } },
+
       { test: { ...screens, ...wholeProgram, name: 'slow screens', include: slowScreens } },
       {
         test: {
           ...shared,
           ...wholeProgram,
-          name: 'processes',
-          include: slow,
+          name: 'slow, own modules',
+          include: slowWithOwnModules,
+          env: screens.env,
+          setupFiles: screens.setupFiles,
         },
       },
+      { test: { ...native, ...wholeProgram, name: 'e2e', include: ['test/e2e/**/*.test.{ts,tsx}', ...slow] } },
       {
         test: {
-          ...shared,
-          ...wholeProgram,
-          name: 'e2e',
-          include: ['test/e2e/**/*.test.{ts,tsx}'],
-          exclude: withJumpHost,
-          // Nearly every file needs the simulator, which takes a second to load.
-          isolate: false,
-          setupFiles: [...shared.setupFiles, 'test/helpers/plain-commands.ts'],
-        },
-      },
-      {
-        test: {
-          ...shared,
-          ...wholeProgram,
-          name: 'jump host',
-          include: withJumpHost,
-        },
-      },
-      {
-        test: {
-          ...shared,
+          ...native,
           ...wholeProgram,
           name: 'real',
           include: ['test/real/**/*.test.ts'],

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseJsonWithComments, withJsonKey } from '../../source/config/json.ts';
+import { cases } from '../helpers/property-seed.ts';
 
 function mistakeIn(text: string): string {
   const parsed = parseJsonWithComments(text);
@@ -89,7 +90,7 @@ describe('parseJsonWithComments', () => {
         expect('value' in parsed).toBe(isJson(strict));
         if ('value' in parsed) expect(parsed.value).toEqual(JSON.parse(strict));
       }),
-      { numRuns: 5000 },
+      { numRuns: cases(5000) },
     );
   });
 });

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { quoteForShell } from '../../source/domain/shell-quote.ts';
+import { cases } from '../helpers/property-seed.ts';
 
 it.each([
   [['talosctl', 'upgrade', '--drain=false'], 'talosctl upgrade --drain=false'],
@@ -21,7 +22,7 @@ it('quoted arguments survive a round trip through sh', () => {
     maxLength: 8,
   });
   const any = fc.string({ unit: 'grapheme', maxLength: 8 }).map((word) => word.replaceAll('\0', ''));
-  const words = fc.sample(fc.oneof(hostile, any), { numRuns: 1000 });
+  const words = fc.sample(fc.oneof(hostile, any), { numRuns: cases(1000) });
   const read = execFileSync('/bin/sh', ['-c', `printf '%s\\0' ${quoteForShell(['', ...words])}`]).toString();
   expect(read.split('\0').slice(0, -1)).toEqual(['', ...words]);
 });

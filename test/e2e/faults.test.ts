@@ -117,21 +117,25 @@ describe.concurrent('a node that goes down while it is watched', () => {
     await quit(terminal);
   });
 
-  it.concurrent.each([
+  const faults = [
     ['service-failed', /m1mac .*▲ kubelet failed.* 10\/11 /],
     ['not-ready', /m1mac .*▲ NotReady/],
     ['cordoned', /m1mac .*● healthy cordoned/],
     ['etcd-alarm', /m1mac .*NOSPACE[\s\S]*▲ etcd alarm NOSPACE on m1mac/],
     ['etcd-learner', /m1mac .*learner[\s\S]*▲ etcd member m1mac is a learner/],
-  ])('shows the fault %s until it is cleared', async (name, shown) => {
+  ] as const;
+
+  it.concurrent('shows each fault until it is cleared', async () => {
     const lab = openServedLab({ poll });
     const terminal = lab.view(size);
     await whenHealthy(terminal);
-    lab.fault(`${name}:m1mac`);
-    await terminal.waitFor(shown);
-    lab.practice.clearFaults();
-    await terminal.waitFor(() => !shown.test(terminal.text()));
-    await terminal.waitFor(healthyRow('192.168.1.103'));
+    for (const [name, shown] of faults) {
+      lab.fault(`${name}:m1mac`);
+      await terminal.waitFor(shown);
+      lab.practice.clearFaults();
+      await terminal.waitFor(() => !shown.test(terminal.text()));
+      await terminal.waitFor(healthyRow('192.168.1.103'));
+    }
     await quit(terminal);
   });
 });

@@ -4,7 +4,7 @@ import process from 'node:process';
 import { afterAll, describe, expect, it } from 'vitest';
 import { backgroundColourQuery } from '../../source/terminal/queries.ts';
 import { inSource } from '../helpers/in-source.ts';
-import { closeLabs, type Lab, openLab } from '../helpers/lab.ts';
+import { closeLabs, type Lab, openLab, openServedLab } from '../helpers/lab.ts';
 import { addresses, quit, whenHealthy } from '../helpers/live-view.ts';
 import { isRunning } from '../helpers/program.ts';
 import type { Terminal } from '../helpers/pty.ts';
@@ -37,7 +37,7 @@ async function openKubelet(lab: Lab, view: Parameters<Lab['view']>[0] = size): P
 
 describe.concurrent('the log page', () => {
   it.concurrent('toggles between the logs of the previous and the current boot with P', async () => {
-    const terminal = await openKubelet(openLab({ scenario: { hasVaryingLoad: true } }));
+    const terminal = await openKubelet(openServedLab({ scenario: { hasVaryingLoad: true } }));
     terminal.write('P');
     await terminal.waitFor(
       () => title(terminal) === 'ryzen · previous-boot log' && /stopAllPods/.test(lines(terminal).at(-1) ?? ''),
@@ -49,7 +49,7 @@ describe.concurrent('the log page', () => {
   });
 
   it.concurrent('pauses, searches and filters, and undoes each in turn', async () => {
-    const lab = openLab({ scenario: { hasVaryingLoad: true } });
+    const lab = openServedLab({ scenario: { hasVaryingLoad: true } });
     const terminal = await openKubelet(lab);
     terminal.write('/cleaned up');
     await terminal.waitFor(/paused.* · \/ cleaned up: [\d,]+ lines/);
@@ -84,7 +84,7 @@ describe.concurrent('the log page', () => {
   });
 
   it.concurrent('copies selected lines to the clipboard and a file, and saves the whole log', async () => {
-    const lab = openLab({ scenario: { hasVaryingLoad: true } });
+    const lab = openServedLab({ scenario: { hasVaryingLoad: true } });
     const terminal = await openKubelet(lab);
     terminal.write('kkkvkky');
     await terminal.waitFor('copied 3 lines to the clipboard; also in ');
@@ -109,7 +109,7 @@ describe.concurrent('the log page', () => {
   });
 
   it.concurrent('hands the terminal to the pager and takes it back', async () => {
-    const lab = openLab({ scenario: { hasVaryingLoad: true } });
+    const lab = openServedLab({ scenario: { hasVaryingLoad: true } });
     const script = [
       `#!${process.execPath}`,
       "const { readFileSync, statSync } = require('node:fs');",
@@ -178,7 +178,7 @@ describe.concurrent('the log page', () => {
   });
 
   it.concurrent('resumes interrupted streams without lost or duplicate lines', async () => {
-    const lab = openLab({ scenario: { hasVaryingLoad: true }, faults: ['log-cut:ryzen'] });
+    const lab = openServedLab({ scenario: { hasVaryingLoad: true }, faults: ['log-cut:ryzen'] });
     const terminal = await openKubelet(lab);
     await terminal.waitFor(/── interrupted; no lines missing \(/);
     const all = lines(terminal);
@@ -192,7 +192,7 @@ describe.concurrent('the log page', () => {
   });
 
   it.concurrent('shows hostile lines as harmless text, each in its own row', async () => {
-    const lab = openLab({ scenario: { hasVaryingLoad: true }, faults: ['garbage'] });
+    const lab = openServedLab({ scenario: { hasVaryingLoad: true }, faults: ['garbage'] });
     const terminal = lab.view(size);
     await terminal.waitFor(/^─ .* log · following/m);
     terminal.write('l');

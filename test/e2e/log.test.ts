@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import { inSource } from '../helpers/in-source.ts';
-import { closeLabs, openLab } from '../helpers/lab.ts';
+import { closeLabs, openLab, openServedLab } from '../helpers/lab.ts';
 import { logPane, newestLogLine, quit, selectedNode, whenHealthy, whenLogShown } from '../helpers/live-view.ts';
 import { isRunning } from '../helpers/program.ts';
 import type { Terminal } from '../helpers/pty.ts';
@@ -18,7 +18,7 @@ const whenEachLine = (terminal: Terminal, pattern: RegExp): Promise<void> =>
 
 describe.concurrent('the log pane', () => {
   it.concurrent('follows the selected service on the selected node', async () => {
-    const terminal = openLab({ scenario: { hasVaryingLoad: true } }).view(size);
+    const terminal = openServedLab({ scenario: { hasVaryingLoad: true } }).view(size);
     await whenHealthy(terminal);
     await whenLogShown(terminal, 'ryzen · kubelet log · following');
     terminal.write('j');
@@ -39,7 +39,7 @@ describe.concurrent('the log pane', () => {
   });
 
   it.concurrent('holds its position and counts new lines while scrolled up, until G resumes following', async () => {
-    const terminal = openLab({ scenario: { hasVaryingLoad: true } }).view(size);
+    const terminal = openServedLab({ scenario: { hasVaryingLoad: true } }).view(size);
     await whenHealthy(terminal);
     await whenLogShown(terminal, 'ryzen · kubelet log · following');
     // To the top: below the last line on the screen there may be room, where a new one is seen at once.
@@ -63,7 +63,7 @@ describe.concurrent('the log pane', () => {
   });
 
   it.concurrent('resumes without a gap after its node was down', async () => {
-    const lab = openLab({ scenario: { hasVaryingLoad: true } });
+    const lab = openServedLab({ scenario: { hasVaryingLoad: true } });
     const terminal = lab.view(size);
     await whenHealthy(terminal);
     terminal.write('G');

@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import type { Readable } from 'node:stream';
 import { afterAll, describe, expect, it } from 'vitest';
-import { closeLabs, type Lab, openLab, rebootOf } from '../helpers/lab.ts';
+import { closeLabs, type Lab, openLab, openServedLab, rebootOf } from '../helpers/lab.ts';
 import { cleanUp, isRunning, programPath, runProgram, spawnProgram } from '../helpers/program.ts';
 import { openTerminal } from '../helpers/pty.ts';
 import { openSandbox } from '../helpers/sandbox.ts';
@@ -82,7 +82,7 @@ describe.concurrent('talos-tui logs', () => {
   });
 
   it.concurrent('prints a single log without prefixes, and skips discovery for a node given by address', async () => {
-    const lab = openLab();
+    const lab = openServedLab();
     const { exitCode, stdout } = await lab.run('logs', '192.168.1.102', '-s', 'kubelet', '--tail', '3');
     expect(exitCode).toBe(0);
     expect(linesOf(stdout)).toEqual(Array(3).fill(expect.stringMatching(/^[IWE]\d{4} /)));
@@ -90,7 +90,7 @@ describe.concurrent('talos-tui logs', () => {
   });
 
   it.concurrent('filters lines by pattern, severity and start time', async () => {
-    const lab = openLab();
+    const lab = openServedLab();
     const small = await lab.run('logs', 'ryzen', '-s', 'kubelet', '--grep', 'syncloop \\(probe');
     expect(linesOf(small.stdout).length).toBeGreaterThan(10);
     expect(linesOf(small.stdout).every((line) => line.includes('SyncLoop (probe'))).toBe(true);
@@ -139,7 +139,7 @@ describe.concurrent('talos-tui logs', () => {
   });
 
   it.concurrent("prints the other nodes' logs if one is down, and reports it on stderr", async () => {
-    const lab = openLab({ faults: ['node-down:m1mac'] });
+    const lab = openServedLab({ faults: ['node-down:m1mac'] });
     const { exitCode, stdout, stderr } = await lab.run('logs', '-s', 'kubelet', '--tail', '5');
     expect(exitCode).toBe(1);
     expect(linesOf(stdout)).toHaveLength(10);
@@ -147,14 +147,14 @@ describe.concurrent('talos-tui logs', () => {
   });
 
   it.concurrent('uses the next endpoint if one is dead', async () => {
-    const lab = openLab({ faults: ['endpoint-dead:ryzen'] });
+    const lab = openServedLab({ faults: ['endpoint-dead:ryzen'] });
     const { exitCode, stdout, stderr } = await lab.run('logs', '-s', 'kubelet', '--tail', '5');
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
     expect(linesOf(stdout)).toHaveLength(15);
   });
 
   it.concurrent('prints only an error and exits with 2 if the certificate has expired', async () => {
-    const lab = openLab({ faults: ['certificate-expired'] });
+    const lab = openServedLab({ faults: ['certificate-expired'] });
     const { exitCode, stdout, stderr } = await lab.run('logs', '-s', 'kubelet');
     expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
     expect(stderr).toContain('expired certificate');
@@ -172,7 +172,7 @@ describe.concurrent('talos-tui logs', () => {
   });
 
   it.concurrent('supports --until and a comma-separated node list', async () => {
-    const lab = openLab();
+    const lab = openServedLab();
     const args = ['--since', '-2h', '--until', '30min', '-s', 'etcd', '--json'];
     const { exitCode, stdout, stderr } = await lab.run('logs', 'ryzen,intel', ...args);
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
@@ -182,7 +182,7 @@ describe.concurrent('talos-tui logs', () => {
   });
 
   it.concurrent('never prints control characters from a log', async () => {
-    const lab = openLab({ faults: ['garbage'], scenario: { hasVaryingLoad: true } });
+    const lab = openServedLab({ faults: ['garbage'], scenario: { hasVaryingLoad: true } });
     const running = start(lab, 'logs', '--json', '-f', '-s', 'apid,etcd', '--dmesg', '--tail', '100');
     await running.waitFor(() =>
       ['osc title', 'rtl override', 'alt screen', 'invalid'].every((one) => running.stdout().includes(one)),
@@ -198,14 +198,14 @@ describe.concurrent('talos-tui logs', () => {
 });
 
 it.concurrent('logs --previous prints the last lines before the reboot', async () => {
-  const { stdout, exitCode } = await openLab().run('logs', 'intel', '--previous', '--tail', '4');
+  const { stdout, exitCode } = await openServedLab().run('logs', 'intel', '--previous', '--tail', '4');
   expect(exitCode).toBe(0);
   expect(linesOf(stdout)).toHaveLength(4);
   expect(linesOf(stdout)[0]).toContain('reboot via API received');
 });
 
 describe.concurrent('talos-tui logs fails with an explanation', () => {
-  const lab = () => openLab();
+  const lab = () => openServedLab();
 
   it.concurrent.each([
     [['logs'], 'choose what to print: --service NAME, --dmesg, --events or --container ID; the services are apid, '],
@@ -282,7 +282,7 @@ describe.concurrent('talos-tui logs -f', () => {
   });
 
   it.concurrent('continues across a reboot, and reports it on stderr', async () => {
-    const lab = openLab({ scenario: { hasVaryingLoad: true } });
+    const lab = openServedLab({ scenario: { hasVaryingLoad: true } });
     const running = start(lab, 'logs', 'm1mac', 'intel', '-s', 'machined', '--dmesg', '-f', '--tail', '5');
     await running.waitFor(() => linesOf(running.stdout()).length >= 20);
     const reboot = rebootOf(lab, '192.168.1.103');
@@ -331,13 +331,13 @@ describe.concurrent('the output of logs', () => {
   });
 
   it.concurrent('fails with exit code 74 if the disk is full', async () => {
-    const terminal = shell(openLab(), '"$@" logs -s kubelet >/dev/full; echo "exit $?"');
+    const terminal = shell(openServedLab(), '"$@" logs -s kubelet >/dev/full; echo "exit $?"');
     await terminal.waitForExit();
     expect(terminal.text()).toMatch(/talos-tui: the output could not be written: the disk is full\nexit 74$/);
   });
 
   it.concurrent('is coloured in a terminal, and only there', async () => {
-    const lab = openLab();
+    const lab = openServedLab();
     const script = '"$@" logs -s kubelet --tail 1';
     const [terminal, plain, dumb, raw, piped] = [
       shell(lab, script),

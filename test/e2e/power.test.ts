@@ -1,7 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
-import { createAgedScenario, createHomelabScenario, type Scenario } from '../../source/simulator/practice.ts';
 import type { AuditEntry } from '../../source/state/audit.ts';
 import { openProgram } from '../helpers/program.ts';
 import type { Exit, Expectation } from '../helpers/pty.ts';
@@ -173,48 +172,6 @@ it.concurrent('stops and retries a hanging shutdown, and shows the node healthy 
   expect(await run.quit()).toEqual(left);
 });
 
-it.concurrent('resets two marked nodes once each, removes them from etcd, and resumes after kill -9', async () => {
-  const run = await openTable();
-  const { lab, sees, key } = run;
-  await markTwo(run);
-  key('W');
-  await sees(/Reset · homelab · 2 nodes · ✔ ready/);
-  await sees('wipes the whole system disk; cannot be undone');
-  key('R');
-  await run.asked('intel');
-  await sees(/Its etcd member leaves the cluster\. 2 members stay; etcd\s+can\s+lose\s+0/);
-  const prepared = lab.journal()?.entries.find(({ event }) => event.type === 'prepared')?.event;
-  expect(existsSync((prepared?.type === 'prepared' && prepared.snapshot?.path) || '')).toBe(true);
-  const resetIntel = lab.talosctl.hold('reset');
-  await run.confirm('intel');
-  await sees('intel is being reset');
-  await vi.waitFor(() => expect(started(lab, 'reset')).toEqual([intel]), { timeout: 60_000 });
-  killAll([run.terminal.pid]);
-  await run.terminal.waitForExit();
-  resetIntel();
-  const second = drive(lab, lab.open(['upgrade']));
-  await second.sees(/✔ intel .*reset, now offline/);
-  const resetM1mac = lab.talosctl.hold('reset');
-  await second.confirm('m1mac');
-  await second.sees('m1mac is being reset');
-  await vi.waitFor(() => expect(started(lab, 'reset')).toEqual([intel, m1mac]), { timeout: 60_000 });
-  killAll([...lab.supervisors(), second.terminal.pid]);
-  await second.terminal.waitForExit();
-  resetM1mac();
-  const third = drive(lab, lab.open(['upgrade']));
-  await third.sees('complete: 2 of 2 nodes reset');
-  await third.sees('The Node object intel stays in Kubernetes');
-  expect(started(lab, 'reset')).toEqual([intel, m1mac]);
-  expect(audited(lab, 'reset')).toEqual([
-    `${intel} begun`,
-    `${intel} exit code 0`,
-    `${m1mac} begun`,
-    `${m1mac} its result is unknown`,
-  ]);
-  expect(await third.quit()).toEqual(left);
-  await expectNothingRuns(lab);
-});
-
 it.concurrent('reports the dead member left by a non-graceful reset, and removes it on the etcd page', async () => {
   const run = await openTable();
   const { lab, sees, key } = run;
@@ -237,61 +194,6 @@ it.concurrent('reports the dead member left by a non-graceful reset, and removes
   key('\r');
   await sees(/✔ etcd member intel +done/);
   expect(audited(lab, 'remove-member')).toHaveLength(2);
-  expect(await run.quit()).toEqual(left);
-});
-
-it.concurrent('a node rejoins etcd after a reset that wipes only EPHEMERAL', async () => {
-  const run = await openTable();
-  const { lab, sees } = run;
-  await openPage(run, 'intel', 'W', 'Reset', readyVerdict);
-  await choose(run, 'system disk', 'EPHEMERAL');
-  await choose(run, 'snapshot', 'no');
-  await begin(run, 'intel');
-  await sees(/✔ intel .*verified: version, boot id, .*services, etcd in sync, Ready/);
-  await sees('complete: 1 node reset');
-  await sees('etcd 3/3, can lose 1');
-  expect(lab.talosctl.calls().filter((call) => call.includes('--system-labels-to-wipe EPHEMERAL'))).toHaveLength(1);
-  expect(await run.quit()).toEqual(left);
-});
-
-it.concurrent('a failed reset succeeds on retry', async () => {
-  const run = await openTable({ faults: ['reset-fails:intel'] });
-  const { lab, sees, key } = run;
-  await openPage(run, 'intel', 'W', 'Reset', readyVerdict);
-  await choose(run, 'snapshot', 'no');
-  await begin(run, 'intel');
-  await sees(/▲ talosctl: .*failed to wipe/);
-  await sees('W stop waiting');
-  key('W');
-  await sees('What you can do:');
-  lab.practice.clearFaults();
-  await sees('r retry: Checks intel again');
-  key('r');
-  await run.confirm('intel');
-  await sees(/✔ intel .*reset, now offline/);
-  expect(audited(lab, 'reset')).toEqual([
-    `${intel} begun`,
-    `${intel} exit code 1`,
-    `${intel} begun`,
-    `${intel} exit code 0`,
-  ]);
-  expect(await run.quit()).toEqual(left);
-});
-
-it.concurrent('reports an etcd member that remains after a graceful reset, during and after the wait', async () => {
-  const run = await openTable({ faults: ['etcd-stays:intel'] });
-  const { sees, key } = run;
-  await openPage(run, 'intel', 'W', 'Reset', readyVerdict);
-  await choose(run, 'snapshot', 'no');
-  await begin(run, 'intel');
-  await sees('not yet: its etcd member is still listed and must be removed');
-  // Only once talosctl has ended.
-  await sees('W stop waiting');
-  key('W');
-  await sees('Degraded');
-  await sees('its etcd member is still listed and must be removed');
-  await run.choose('s', 'skip');
-  await sees('ended: no node reset, 1 skipped');
   expect(await run.quit()).toEqual(left);
 });
 
@@ -381,47 +283,4 @@ it.concurrent('explains a missing role or read-only context for each key and in 
     await readOnly.sees(`${key}: this context is read-only`);
   }
   expect(await readOnly.quit()).toEqual(left);
-});
-
-it.concurrent('reports the node as untouched when Talos rejects a reset as unauthorized', async () => {
-  const run = await openTable({ faults: ['role-operator'] });
-  const { lab, sees } = run;
-  await openPage(run, 'intel', 'W', 'Reset', readyVerdict);
-  await choose(run, 'snapshot', 'no');
-  await begin(run, 'intel');
-  await sees('Untouched: runs v1.13.1 as before.');
-  await sees(/not authorized/);
-  expect(audited(lab, 'reset')).toEqual([`${intel} begun`, `${intel} exit code 1`]);
-  await run.choose('x', 'abort');
-  await sees('ended early: no node reset');
-  expect(await run.quit()).toEqual(left);
-});
-
-const older: readonly (readonly [string, Partial<Scenario>, readonly [string, string]])[] = [
-  ['1.6.4', createAgedScenario(Date.now()), ['elm', 'ash']],
-  [
-    '1.9.5',
-    {
-      talosctlVersion: '1.9.5',
-      nodes: createHomelabScenario(Date.now()).nodes.map((node) => ({ ...node, talosVersion: 'v1.9.5' })),
-    },
-    ['intel', 'm1mac'],
-  ],
-];
-
-it.concurrent.each(older)('with talosctl %s a node is rebooted, and another one reset', async (_, scenario, names) => {
-  const run = await openTable({ scenario });
-  const { lab, sees } = run;
-  const [first, second] = names;
-  await openPage(run, first, 'R', 'Reboot', readyVerdict);
-  await begin(run, first);
-  await sees(new RegExp(`✔ ${first} .*verified: version, .*services, etcd in sync, Ready`));
-  await sees('complete: 1 node rebooted');
-  await backToTable(run);
-  await openPage(run, second, 'W', 'Reset', readyVerdict);
-  await begin(run, second);
-  await sees(new RegExp(`✔ ${second} .*reset, now offline`));
-  await sees('etcd 2/2, can lose 0');
-  expect([started(lab, 'reboot'), started(lab, 'reset')].map(({ length }) => length)).toEqual([1, 1]);
-  expect(await run.quit()).toEqual(left);
 });

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { createHomelabScenario } from '../../source/simulator/practice.ts';
 import { inSource } from '../helpers/in-source.ts';
-import { closeLabs, openLab } from '../helpers/lab.ts';
+import { closeLabs, openServedLab } from '../helpers/lab.ts';
 import { nodeAt, readSnapshot, replaySnapshot, unknownFacts } from '../helpers/snapshot.ts';
 
 afterEach(closeLabs);
@@ -13,7 +13,7 @@ if (!first) throw new Error('no nodes');
 describe('--json, where the role may not read everything', () => {
   it('reports etcd as unknown and lists the permission errors, without calling the cluster unhealthy', async () => {
     const older = { talosVersion: 'v1.6.1', kubernetesVersion: 'v1.29.1' };
-    const lab = openLab({
+    const lab = openServedLab({
       scenario: {
         talosctlVersion: '1.6.4',
         role: 'os:reader',
@@ -47,7 +47,7 @@ describe('--json, with workers', () => {
       etcdMemberId: null,
       nodeId: 'identityOfTheWorker',
     };
-    const lab = openLab({ scenario: { nodes: [...nodes, worker] } });
+    const lab = openServedLab({ scenario: { nodes: [...nodes, worker] } });
     const { exitCode, stdout } = await lab.run('--json');
     const snapshot = readSnapshot(stdout);
     expect(exitCode).toBe(0);
@@ -106,7 +106,7 @@ describe('--json, while the machines boot', () => {
 
 describe('--json, when talosctl output is corrupt', () => {
   it('keeps hostile bytes out, and says which values could not be read', async () => {
-    const lab = openLab({ faults: ['garbage'] });
+    const lab = openServedLab({ faults: ['garbage'] });
     const { stdout, stderr } = await lab.run('--json');
     const snapshot = readSnapshot(stdout);
     expect(stdout + stderr).not.toMatch(/[^\x0a\x20-\x7e\xa0-\uffff]/);
@@ -119,7 +119,7 @@ describe('--json, when talosctl output is corrupt', () => {
   });
 
   it('does not treat truncated output as complete', async () => {
-    const lab = openLab({ faults: ['half'] });
+    const lab = openServedLab({ faults: ['half'] });
     const { exitCode, stdout } = await lab.run('--json');
     const { cluster, nodes: seen, errors } = readSnapshot(stdout);
     expect(exitCode).toBe(1);

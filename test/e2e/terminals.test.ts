@@ -2,7 +2,7 @@ import process from 'node:process';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { backgroundColourQuery } from '../../source/terminal/queries.ts';
 import { displayWidth } from '../../source/text/width.ts';
-import { closeLabs, openLab } from '../helpers/lab.ts';
+import { closeLabs, openServedLab } from '../helpers/lab.ts';
 import { logPane, quit } from '../helpers/live-view.ts';
 import { programPath } from '../helpers/program.ts';
 import { openTerminal, type Terminal } from '../helpers/pty.ts';
@@ -17,14 +17,14 @@ const allHealthy = /ryzen .*● healthy[\s\S]*intel .*● healthy[\s\S]*m1mac .*
 
 describe.concurrent('the environment', () => {
   it.concurrent('colours are on by default', async () => {
-    const terminal = openLab().view();
+    const terminal = openServedLab().view();
     await waitForScreen(terminal, allHealthy);
     expect(terminal.raw()).toMatch(colour);
     await quit(terminal);
   });
 
   it.concurrent('NO_COLOR=1 disables colour and keeps the selection visible', async () => {
-    const terminal = openLab({ faults: ['node-down'] }).view({ environment: { NO_COLOR: '1' } });
+    const terminal = openServedLab({ faults: ['node-down'] }).view({ environment: { NO_COLOR: '1' } });
     await waitForScreen(terminal, /▸ m1mac .*✖ not responding/);
     terminal.write('k');
     await terminal.waitFor(/^ ▸ intel/m);
@@ -40,20 +40,20 @@ describe.concurrent('the environment', () => {
   });
 
   it.concurrent('CI=true still shows the full-screen UI', async () => {
-    const terminal = openLab().view({ environment: { CI: 'true' } });
+    const terminal = openServedLab().view({ environment: { CI: 'true' } });
     await waitForScreen(terminal, allHealthy);
     expect(terminal.isAlternateScreen()).toBe(true);
     await quit(terminal);
   });
 
   it.concurrent('an empty TERM does not cause a crash', async () => {
-    const terminal = openLab().view({ environment: { TERM: '' } });
+    const terminal = openServedLab().view({ environment: { TERM: '' } });
     await waitForScreen(terminal, allHealthy);
     await quit(terminal);
   });
 
   it.concurrent('starting with the cursor mid-line does not corrupt the screen', async () => {
-    const { sandbox } = openLab();
+    const { sandbox } = openServedLab();
     const terminal = openTerminal({
       // As where keys were typed ahead, and echoed.
       command: '/bin/sh',
@@ -69,7 +69,7 @@ describe.concurrent('the environment', () => {
   });
 
   it.concurrent('TERM=dumb gets the same plain output as a pipe', async () => {
-    const terminal = openLab().view({ environment: { TERM: 'dumb' }, columns: 200 });
+    const terminal = openServedLab().view({ environment: { TERM: 'dumb' }, columns: 200 });
     expect(await terminal.waitForExit()).toEqual({ exitCode: 0, signal: 0 });
     expect(terminal.text()).toMatch(/^homelab · 3 nodes .*● healthy nodes · Kubernetes not reached\n\nNODE /);
     expect(terminal.raw()).not.toContain('\x1b');
@@ -93,7 +93,7 @@ function lasting(terminal: Terminal): readonly string[] {
 
 describe.concurrent('resizing', () => {
   it.concurrent('rapidly during a log flood ends with the same screen as a fresh start', async () => {
-    const lab = openLab({ faults: ['log-flood:ryzen'] });
+    const lab = openServedLab({ faults: ['log-flood:ryzen'] });
     const terminal = lab.view({ columns: 120, rows: 30 });
     await waitForScreen(terminal, allHealthy);
     await terminal.waitFor('Error syncing pod');
@@ -116,7 +116,7 @@ describe.concurrent('resizing', () => {
     [1, 1],
     [20, 3],
   ])('to %i×%i does not crash', async (columns, rows) => {
-    const terminal = openLab().view({ columns: 100, rows: 30 });
+    const terminal = openServedLab().view({ columns: 100, rows: 30 });
     await waitForScreen(terminal, allHealthy);
     terminal.resize(columns, rows);
     terminal.write('j?j?');
@@ -129,7 +129,7 @@ describe.concurrent('resizing', () => {
 
 describe.concurrent('hostile host names', () => {
   it.concurrent('cannot inject escape sequences or overflow their column', async () => {
-    const terminal = openLab({ faults: ['garbage'] }).view({ columns: 100, rows: 30 });
+    const terminal = openServedLab({ faults: ['garbage'] }).view({ columns: 100, rows: 30 });
     const names = ['ryzen ryzen', 'intel intel', 'm1mac m1mac'];
     const healthy = new RegExp(names.map((name) => `${name} .*● healthy.*\n`).join('.{3}'));
     await waitForScreen(terminal, healthy);

@@ -28,21 +28,6 @@ async function upgrade(
   await terminal.waitFor(new RegExp(`complete: ${steps} of ${steps} steps done`), { timeoutMs: 200_000 });
 }
 
-it.concurrent('Kubernetes is upgraded from the first API server to the last kubelet', async () => {
-  const lab = await openRunPractice({ pace: 0.05 });
-  await upgrade(lab.open(['upgrade-k8s', '--to', '1.35']), 12, [
-    [1, 'intel'],
-    [4, 'intel'],
-    [7, 'intel'],
-    [10, 'intel'],
-    [11, 'm1mac'],
-    [12, 'ryzen'],
-  ]);
-  expect((await lab.run('upgrade-k8s', '--to', '1.35', '--dry-run')).stdout).toMatch(
-    /configuration already up to date/,
-  );
-});
-
 it.concurrent('upgrades the only control plane first, then drains the worker for its kubelet upgrade', async () => {
   const fleet = createFleetScenario(4, Date.now());
   const nodes = fleet.nodes.filter(({ hostname }) => ['control-1', 'worker-001'].includes(hostname));
@@ -57,6 +42,9 @@ it.concurrent('upgrades the only control plane first, then drains the worker for
   ]);
   const after = JSON.parse((await lab.run('--json')).stdout) as JsonSnapshot;
   expect(after.nodes.map(({ kubernetes }) => kubernetes?.cordoned)).toEqual([false, false]);
+  expect((await lab.run('upgrade-k8s', '--to', '1.35', '--dry-run')).stdout).toMatch(
+    /configuration already up to date/,
+  );
   const changes = readFileSync(join(lab.stateFolder, 'audit.jsonl'), 'utf8');
   expect(changes).toMatch(/"POST","\/api\/v1\/namespaces\/[^"]*\/eviction"/);
   const ofWorker = lab.talosctl

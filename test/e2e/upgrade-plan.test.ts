@@ -283,21 +283,20 @@ describe.concurrent('a dry run on the practice clusters', () => {
 
   it.each([
     ['own-build:intel', 'Images'],
-    ['cordoned:intel', null],
-    ['etcd-alarm:ryzen', 'etcd'],
     ['disk-full:m1mac', 'Space'],
-  ])('exits with the expected code for the fault %s', async (fault, blockedBy) => {
+  ])('exits with 1 for the fault %s', async (fault, blockedBy) => {
     const lab = openLab({ faults: [fault] });
     const ended = await lab.run('upgrade', '--to', '1.13', '--dry-run');
     expectOnlyReads(lab.talosctl);
-    expect(ended.exitCode).toBe(blockedBy === null ? 0 : 1);
-    if (blockedBy !== null) expect(lastLine(ended)).toMatch(`✖ blocked by: ${blockedBy}`);
+    expect(ended.exitCode).toBe(1);
+    expect(lastLine(ended)).toMatch(`✖ blocked by: ${blockedBy}`);
     expect(ended.stdout).not.toContain('reading');
   });
 
   it('does not drain a node that is already cordoned', async () => {
     const lab = openLab({ faults: ['cordoned:intel'] });
-    const { stdout } = await lab.run('upgrade', '--to', '1.13', '--nodes', 'intel', '--dry-run');
+    const { stdout, exitCode } = await lab.run('upgrade', '--to', '1.13', '--nodes', 'intel', '--dry-run');
+    expect(exitCode).toBe(0);
     expect(short(stdout)).toMatch(/^\S+talosctl upgrade .*--drain=false -e 192\.168\.1\.101 -n 192\.168\.1\.102 /m);
     expect(stdout.match(/^\S+talosctl upgrade /gm)).toHaveLength(1);
   });

@@ -160,39 +160,6 @@ describe('the upgrade wizard', () => {
     await terminal.waitForExit();
     await expectNothingLeft(lab, terminal);
   });
-
-  it.concurrent('overrides a blocked check when the node name is typed', async () => {
-    const { lab, terminal } = await openView(
-      {},
-      { ...size, args: ['upgrade', '--image', 'ghcr.io/acme/installer:v1.13.9'] },
-    );
-    await terminal.waitFor('▸2 nodes');
-    terminal.write('3');
-    await terminal.waitFor(/▸ ✖ blocked {2}Images/);
-    terminal.write('!');
-    await terminal.waitFor('Type intel or m1mac or ryzen to override it:');
-    terminal.write('intell\r');
-    await terminal.waitFor('"intell" does not match');
-    terminal.write('\x15');
-    terminal.paste('intel');
-    await terminal.waitFor('pasting does not work; type it');
-    for (const [name, others] of [
-      ['intel', 'm1mac or ryzen'],
-      ['m1mac', 'ryzen'],
-    ]) {
-      terminal.write(`${name}\r`);
-      await terminal.waitFor(`overridden: ${name}`);
-      terminal.write('!');
-      await terminal.waitFor(`Type ${others} to override it:`);
-    }
-    terminal.write('ryzen\r');
-    await when(terminal, verdict, '✔ ready');
-    terminal.write('x');
-    await when(terminal, verdict, '✖ 1 blocked');
-    terminal.write('\x03');
-    await terminal.waitForExit();
-    await expectNothingLeft(lab, terminal);
-  });
 });
 
 describe('the upgrade wizard under different conditions', () => {
@@ -218,19 +185,6 @@ describe('the upgrade wizard under different conditions', () => {
     terminal.write('\x03');
     await terminal.waitForExit();
     await expectNothingLeft(lab, terminal);
-  });
-
-  it.concurrent('changes nothing where the context is read-only', async () => {
-    const { lab, terminal } = await openView({}, { ...size, args: ['--read-only'] });
-    terminal.write('u\r3');
-    await terminal.waitFor(/(✖ blocked|▲ warning) {2}Access .*read-only/);
-    terminal.write('P');
-    await terminal.waitFor('P: this context is read-only');
-    terminal.write('y4');
-    await terminal.waitFor('▸4 commands');
-    expect(pulls(lab)).toEqual([]);
-    terminal.write('\x03');
-    await terminal.waitForExit();
   });
 
   it.concurrent('opens directly on the practice cluster with `upgrade --demo`', async () => {

@@ -23,9 +23,8 @@ async function openView(options: Omit<TerminalOptions, 'args' | 'command' | 'cwd
 
 const waitForSelected = (terminal: Terminal, name: string) => terminal.waitFor(() => selectedNode(terminal) === name);
 
+/** ui/frames.test.tsx draws the sizes in between. */
 const sizes = [
-  [80, 24],
-  [120, 40],
   [60, 15],
   [200, 50],
 ] as const;

@@ -20,7 +20,7 @@ export interface LeaseApi {
   isDown?: boolean;
 }
 
-/** The real gate, with a lease in memory. test/real/lease.test.ts has the real one. */
+/** The real gate, with a lease in memory. test/real/shared/lease.ts has the real one. */
 export const openGate = (api: LeaseApi = { holder: null }, options: Partial<ChangeGateOptions> = {}) =>
   createChangeGate({
     getIdentity: async () => 'admin@desktop_1',

@@ -119,7 +119,7 @@ export function openHandlers(
     cluster: store,
     client,
     channel: feed,
-    readProgramVersion: async () => ({ value: 'v1.13.3' }),
+    readProgramVersion: async () => ({ value: `v${runner.world().scenario.talosctlVersion}` }),
     readKubernetes,
   });
   const planes = createControlPlaneReader({ cluster: store, client, feed, survey, requestReadyz, now: Date.now });

@@ -3,7 +3,11 @@ import { seededRandom } from '../../source/simulator/seeded-random.ts';
 
 // vitest.config.ts has replaced SEED=random with a number, so that one number repeats the whole run.
 const seed = Number(process.env.SEED ?? 1);
-fc.configureGlobal({ seed });
+
+/** CI and a search with SEED try all of a property's cases. Otherwise the first fifth will do. */
+export const cases = (all: number): number => (process.env.CI || process.env.SEED ? all : Math.ceil(all / 5));
+
+fc.configureGlobal({ seed, numRuns: cases(100) });
 
 /** A number from 0 to 2³²−1 that depends only on SEED and the parts. */
 export const randomFor = (...parts: readonly (string | number)[]): number => seededRandom(seed, ...parts);

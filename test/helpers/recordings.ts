@@ -38,13 +38,18 @@ export function recordedScenarios(version: string): readonly string[] {
 export const realScenarios = (): readonly string[] =>
   scenariosIn('v1.13.3').filter((scenario) => scenario.startsWith('real-'));
 
+const recordingsByFolder = new Map<string, readonly Recording[]>();
+
 /** All recordings of one scenario; none when there is no such scenario for this version. */
 export function readRecordings(version: string, scenario: string): readonly Recording[] {
-  if (!scenariosIn(version).includes(scenario)) return [];
   const folder = join(fixtures, version, scenario);
-  return readdirSync(folder)
-    .toSorted()
-    .map((name) => fromStored(JSON.parse(readFileSync(join(folder, name), 'utf8')) as Stored));
+  const recordings =
+    recordingsByFolder.get(folder) ??
+    (scenariosIn(version).includes(scenario) ? readdirSync(folder) : [])
+      .toSorted()
+      .map((name) => fromStored(JSON.parse(readFileSync(join(folder, name), 'utf8')) as Stored));
+  recordingsByFolder.set(folder, recordings);
+  return recordings;
 }
 
 function fromStored({ argv, exitCode, stdout, stderr, chunks = [] }: Stored): Recording {

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { onTestFinished, vi } from 'vitest';
+import { expect, onTestFinished, vi } from 'vitest';
 import { configDescriptorPath } from '../../source/domain/apply/change.ts';
 import { buildPowerPlan } from '../../source/domain/power/make-power-plan.ts';
 import type { PowerRequest, PowerTask } from '../../source/domain/power/types.ts';
@@ -20,11 +20,12 @@ import { buildPlanInput } from '../../source/state/preflight/plan-input.ts';
 import { createRunDriver, type RunDriver } from '../../source/state/run/run-driver.ts';
 import type { RunTimings } from '../../source/state/run/run-tools.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
-import { createWorld, exited, type World } from '../state/run/step-world.ts';
+import { createWorld, exited, type World, type WorldStep } from '../state/run/step-world.ts';
 import { type FeedLab, standardPoll, startLab } from './feed-lab.ts';
 import { finishFileWork } from './finish-file-work.ts';
 import { type OpenHandlers, openHandlers, passUntil } from './handler-lab.ts';
 
+export const simulatedStart = Date.UTC(2026, 11, 21, 12);
 /** How far the clock goes before the user looks again, in ms. */
 const stepMs = 500;
 const options = { soak: 0, gateCommand: null, gateRetries: 0 };
@@ -39,8 +40,8 @@ export interface Program extends OpenHandlers {
 /** The practice cluster, talosctl and talos-tui in simulated time: a run of an hour takes some seconds. */
 export interface WholeLab extends FeedLab {
   readonly steps: World;
-  /** Control planes whose API server did not answer, by second: the most at once, and how long any was away. */
-  readonly down: { max: number; seconds: number };
+  /** Kills a process of the latest step. Without its supervisor, nobody learns how talosctl ends. */
+  readonly kill: (victim: 'talosctl' | 'supervisor') => void;
   /** The names of nodes whose pods were evicted. */
   readonly drained: string[];
   /** Pods that no drain can evict. */
@@ -58,13 +59,23 @@ export async function openWholeLab(
   scenario: Partial<Scenario> = {},
   evictable: Record<string, number> = {},
 ): Promise<WholeLab> {
-  vi.useFakeTimers({ now: Date.UTC(2026, 11, 21, 12) });
+  vi.useFakeTimers({ now: simulatedStart });
   const folder = mkdtempSync(path.join(tmpdir(), 'talos-tui-whole-'));
   const nodes = scenario.nodes?.map(({ address }) => address);
-  const feedLab = startLab({ scenario, poll: standardPoll, writesFiles: true, ...(nodes && { nodes }) });
+  const feedLab = startLab({
+    scenario,
+    poll: standardPoll,
+    writesFiles: true,
+    ...(nodes && { nodes }),
+    ...(scenario.endpoints && { endpoints: scenario.endpoints }),
+  });
   const { runner: talosctl } = feedLab;
   const steps = createWorld([]);
   const kills = new Map<string, AbortController>();
+  const orphans = new Set<WorldStep>();
+  function endStep(step: WorldStep, code: number): void {
+    step.state = orphans.has(step) ? { kind: 'ended', end: { kind: 'unknown' } } : exited(code);
+  }
   let isOver = false;
   steps.play = (step) => {
     const said = (text: string): void => {
@@ -73,22 +84,13 @@ export async function openWholeLab(
     const kill = new AbortController();
     kills.set(step.folder, kill);
     void talosctl.supervise(step.command.arguments, step.input, said, kill.signal).then(
-      (code) => {
-        step.state = exited(code);
-      },
+      (code) => endStep(step, code),
       (error) => {
         if (!kill.signal.aborted && !isOver) throw error;
       },
     );
   };
-  const down: WholeLab['down'] = { max: 0, seconds: 0 };
-  /** As somebody else sees it who asks each API server once a second. */
-  const asking = setInterval(() => {
-    const world = talosctl.world();
-    const away = world.nodes.filter((state) => state.node.role === 'controlplane' && !isApiServerServing(state, world));
-    down.max = Math.max(down.max, away.length);
-    down.seconds += away.length;
-  }, 1000);
+
   const readKubernetes = async (): Promise<KubernetesReport> => {
     const all = talosctl.world().nodes;
     return {
@@ -103,7 +105,12 @@ export async function openWholeLab(
   const lab: WholeLab = {
     ...feedLab,
     steps,
-    down,
+    kill(victim) {
+      const step = steps.started.at(-1) ?? expect.unreachable();
+      if (victim === 'supervisor') return void orphans.add(step);
+      kills.get(step.folder)?.abort();
+      endStep(step, 137);
+    },
     drained,
     stuck,
     close,
@@ -164,7 +171,6 @@ export async function openWholeLab(
   async function close(): Promise<void> {
     if (isOver) return;
     isOver = true;
-    clearInterval(asking);
     const closed = Promise.all(programs.map((program) => program.close()));
     feedLab.feed.stop();
     await talosctl.stop();
@@ -251,4 +257,15 @@ export async function runToEnd(lab: WholeLab, program: Program): Promise<RunStat
   };
   await lab.until(isOver, 'over');
   return stateIn(program);
+}
+
+/** The most API servers that are down at once from now on, as somebody sees it who asks each once a second. */
+export function countDownServers({ runner }: WholeLab): { readonly max: number } {
+  const down = { max: 0 };
+  setInterval(() => {
+    const world = runner.world();
+    const away = world.nodes.filter((state) => state.node.role === 'controlplane' && !isApiServerServing(state, world));
+    down.max = Math.max(down.max, away.length);
+  }, 1000);
+  return down;
 }

@@ -15,8 +15,11 @@ if mkdir tried 2>/dev/null; then ${meanwhile}; echo 'Connection timed out' >&2; 
 for line; do :; done
 exec sh -c "$line"`;
 
+/** It also shortens the pause before the second attempt. */
 const clockScript = `const { now } = Date;
-Date.now = () => now() + (require('node:fs').existsSync('late') ? 3_600_000 : 0);`;
+Date.now = () => now() + (require('node:fs').existsSync('late') ? 3_600_000 : 0);
+const wait = setTimeout;
+globalThis.setTimeout = (run, ms, ...rest) => wait(run, ms === 3000 ? 300 : ms, ...rest);`;
 
 it.concurrent.for([
   ['starts if that is back soon', ':', true],

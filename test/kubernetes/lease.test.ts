@@ -19,7 +19,7 @@ const leaseOf = (holderIdentity: string, node = 'intel', renewedAgoMs = 30_000) 
 });
 const other = { identity: 'other', node: 'intel', since: Date.parse(acquireTime), until: serverTime + 570_000 };
 
-/** The server has this object at every path, and refuses the first writes. test/real/lease.test.ts has the real one. */
+/** The server has this object at every path, and refuses the first writes. test/real/shared/lease.ts has the real one. */
 async function open(object: object | null, conflicts = 0) {
   const writes: { method: string | undefined; spec: Record<string, unknown> }[] = [];
   const { port } = await openApiServer(

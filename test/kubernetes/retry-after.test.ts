@@ -42,7 +42,7 @@ it('the wait can be canceled', async () => {
   expect((await failure).kind).toBe('cancelled');
 });
 
-// As kube-apiserver 1.34.3 answers; test/real/eviction.test.ts has the same with the real one.
+// As kube-apiserver 1.34.3 answers; test/real/shared/eviction.ts has the same with the real one.
 it.each([
   [429, 'DisruptionBudget', 'The disruption budget web is still being processed by the server.'],
   [403, 'NamespaceTerminating', 'namespace default is being terminated'],

@@ -10,7 +10,7 @@ import {
   getImpliedHealth,
 } from '../../source/domain/finding-kinds.ts';
 import { getHealthSeverity } from '../../source/domain/health.ts';
-import { getLastValue, withError } from '../../source/domain/loaded.ts';
+import { getLastList, getLastValue, withError } from '../../source/domain/loaded.ts';
 import type { InsecureProbeResult } from '../../source/domain/machine.ts';
 import { toDiskMeter } from '../../source/domain/meters/gauges.ts';
 import { emptyMeters } from '../../source/domain/meters/meters.ts';
@@ -28,6 +28,7 @@ import { publishDoctorProblems } from '../../source/state/doctor/publish.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict, selectLiveProblems, selectProblems } from '../../source/state/findings.ts';
 import { listOtherProblemChecks, selectTalosChecks } from '../../source/state/health/select-checks.ts';
+import { getMemberCondition } from '../../source/state/run/handlers/etcd-members.ts';
 import { selectEtcd, selectNodes } from '../../source/state/selectors.ts';
 import { headerTexts } from '../../source/ui/format/header.ts';
 import { doctorReport } from '../../source/views/doctor.ts';
@@ -38,6 +39,7 @@ import { ago, every, iso } from '../helpers/doctor-findings.ts';
 import { compareSources, inventorySources } from '../helpers/inventory.ts';
 import { etcdStatusOf, type FactOverrides, failingContact, homelabNode, ok, readAt } from '../helpers/nodes.ts';
 import { makeInput } from '../helpers/plans.ts';
+import { cases } from '../helpers/property-seed.ts';
 import { podOn } from '../helpers/workloads.ts';
 
 const names = ['ryzen', 'intel', 'm1mac'] as const;
@@ -209,13 +211,13 @@ function plans({ cluster }: Examined, name: Name) {
 function verdictOn({ cluster, viewState, faultOf }: Examined, name: Name): readonly string[] {
   const [record, index] = [recordOf(cluster, name), names.indexOf(name)];
   const { machineStatus, services, kubernetes } = record.facts;
-  const member = selectEtcd(cluster).members?.find(({ address }) => address === record.address);
+  const member = getMemberCondition(selectNodes(cluster.nodes), record.address, getLastList(cluster.etcdMembers));
   const reported = {
     machineStatus: getLastValue(machineStatus) ?? undefined,
     services: getLastValue(services) ?? undefined,
     kubernetes: getLastValue(kubernetes),
   };
-  const seen = buildObservation({ ...reported, member: member?.healthy && !member.learner ? 'healthy' : 'behind' });
+  const seen = buildObservation({ ...reported, member });
   const id = faultOf[name]?.daemonSet;
   const sourcesOf = (one: DiagnosedNode, problem: string | null) =>
     inventorySources(one, {
@@ -443,7 +445,7 @@ it('every check reports random faults unless their rule says "ignore", and heade
         if (kind !== 'clock' || problem) expectNamed(now, name, problem ?? expect.unreachable(`no ${kind} on ${name}`));
       }
     }),
-    { numRuns: 200 },
+    { numRuns: cases(200) },
   );
 });
 

@@ -26,7 +26,7 @@ export interface ConversionAttempt {
   readonly refusals: readonly string[];
 }
 
-const isSubpath = (path: string, other: string): boolean => path.startsWith(`${other}.`);
+const isSubpath = (path: string, other: string): boolean => path[other.length] === '.' && path.startsWith(other);
 
 /** Lists other subsystems' paths that are nested in this one's, e.g. node settings under the kubelet. */
 const listNestedSubsystemPaths = ({ name, fieldPaths }: Subsystem): readonly string[] =>

@@ -19,6 +19,7 @@ import {
   readAt,
   silentMember,
 } from '../../helpers/nodes.ts';
+import { cases } from '../../helpers/property-seed.ts';
 
 const minute = 60_000;
 const day = 24 * 60 * minute;
@@ -138,7 +139,7 @@ it('the doctor never reports better health than the live view, whatever fails', 
     );
     expect(ill).toEqual(expect.arrayContaining(named.map(({ node }) => node.address)));
   };
-  fc.assert(fc.property(machine, machine, machine, holds), { numRuns: 300 });
+  fc.assert(fc.property(machine, machine, machine, holds), { numRuns: cases(300) });
 });
 
 const withRyzen = (facts: FactOverrides, rest: Partial<NodeRecord> = {}) =>

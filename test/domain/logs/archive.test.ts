@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { createKernelLogSource, createServiceLogSource } from '../../../source/domain/logs/source.ts';
+import { cases } from '../../helpers/property-seed.ts';
 import { appendText, arrivedAt, createLab, memoryBytes, someMark, steps } from './archive-lab.ts';
 
 const etcd = createServiceLogSource('10.0.0.1', 'etcd');
@@ -30,7 +31,7 @@ describe('archive', () => {
           expect(ring.count).toBe(kept.filter(isLine).length);
         }
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { createLogArchive } from '../../../source/domain/logs/archive.ts';
 import { createFullSequence, type LinePosition } from '../../../source/domain/logs/order.ts';
 import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
+import { cases } from '../../helpers/property-seed.ts';
 import { appendText, createLab, memoryBytes, steps } from './archive-lab.ts';
 
 const plain = ({ ring, line }: LinePosition): LinePosition => ({ ring, line });
@@ -28,7 +29,7 @@ describe('the merged sequence of all lines', () => {
         const first = sorted.findIndex((other) => other.time >= time);
         expect(order.from(time, count)).toEqual(places.slice(first, first + count));
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 
@@ -47,7 +48,7 @@ describe('the merged sequence of all lines', () => {
         expect(order.after(dropped, 1e6)).toEqual(places.slice(first));
         expect(order.before(dropped, 1e6)).toEqual(places.slice(0, first).toReversed());
       }),
-      { numRuns: 100 },
+      { numRuns: cases(100) },
     );
   });
 

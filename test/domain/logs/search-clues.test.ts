@@ -8,6 +8,7 @@ import { joinShownText, parseLogLine } from '../../../source/domain/logs/line.ts
 import { createFilteredSequence } from '../../../source/domain/logs/selection.ts';
 import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
 import { appendLines } from '../../helpers/log-lines.ts';
+import { cases } from '../../helpers/property-seed.ts';
 import { noFilter, patternOf } from './naive.ts';
 
 function isFound(pattern: SearchPattern | null, line: string): boolean {
@@ -60,7 +61,7 @@ describe('searching the shown text', () => {
         expect(isFound(compileTextSearch(part), raw), part).toBe(true);
         expect(isFound(patternOf(`/${part.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&')}/`), raw), part).toBe(true);
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 });

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compileTextSearch, findMatchRanges, matchesSearch, parseSearch } from '../../../source/domain/logs/filter.ts';
+import { cases } from '../../helpers/property-seed.ts';
 import { lineText } from './archive-lab.ts';
 import { naivelyHas, patternOf, typedPatterns } from './naive.ts';
 
@@ -37,7 +38,7 @@ describe('searches', () => {
         }
         expect(end).toBeLessThanOrEqual(line.length);
       }),
-      { numRuns: 2000 },
+      { numRuns: cases(2000) },
     );
   });
 
@@ -170,7 +171,7 @@ describe('searches', () => {
         expect(matchesSearch(pattern, line)).toBe(expected);
         expect(Array.isArray(findMatchRanges(pattern, line))).toBe(true);
       }),
-      { numRuns: 5000 },
+      { numRuns: cases(5000) },
     );
   });
 
@@ -183,7 +184,7 @@ describe('searches', () => {
         fc.pre(isValidRegex(source));
         expect(matchesSearch(patternOf(`/${source}/`), text)).toBe(new RegExp(source, 'i').test(text));
       }),
-      { numRuns: 2000 },
+      { numRuns: cases(2000) },
     );
   });
 

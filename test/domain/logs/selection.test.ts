@@ -5,6 +5,7 @@ import { compileLogFilter } from '../../../source/domain/logs/filter.ts';
 import type { LinePosition } from '../../../source/domain/logs/order.ts';
 import { createFilteredSequence } from '../../../source/domain/logs/selection.ts';
 import { createServiceLogSource } from '../../../source/domain/logs/source.ts';
+import { cases } from '../../helpers/property-seed.ts';
 import { appendText, createLab, type ModelLine, memoryBytes, someMark, steps } from './archive-lab.ts';
 import { filters, naivelyPasses, noFilter, patternOf } from './naive.ts';
 
@@ -41,7 +42,7 @@ describe('the filtered sequence', () => {
         expect(selection.count).toBe(wanted.filter(({ mark }) => mark === null).length);
         expect(selection.progress).toBe(1);
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 
@@ -62,7 +63,7 @@ describe('the filtered sequence', () => {
         expect(selection.after(null, 1e6).map(({ line }) => line)).toEqual(wanted);
         expect(selection.count).toBe(wanted.length);
       }),
-      { numRuns: 30 },
+      { numRuns: cases(30) },
     );
   });
 
@@ -113,7 +114,7 @@ describe('the filtered sequence', () => {
           passing(lines.filter(({ time }) => time >= place.time)).slice(0, 3),
         );
       }),
-      { numRuns: 200 },
+      { numRuns: cases(200) },
     );
   });
 

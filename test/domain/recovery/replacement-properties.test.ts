@@ -23,6 +23,7 @@ import {
   readAt,
 } from '../../helpers/nodes.ts';
 import { makeInput } from '../../helpers/plans.ts';
+import { cases } from '../../helpers/property-seed.ts';
 import { releases } from '../../helpers/releases.ts';
 
 /* m1mac is replaced in a world that changes between any two steps. The onlooker knows only that world and the steps. */
@@ -149,7 +150,7 @@ it('checks everything before a step that cannot be undone, and finishes once the
       for (const kind of kinds.slice(0, all.length)) met.add(kind);
       expect(kinds.at(-1)).toBe('join');
     }),
-    { numRuns: 500 },
+    { numRuns: cases(500) },
   );
   expect([...met].toSorted()).toEqual(['ask', 'blocked', 'join', 'remove', 'snapshot', 'wait']);
 });

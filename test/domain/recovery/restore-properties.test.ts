@@ -9,6 +9,7 @@ import {
   withAnswer,
 } from '../../../source/domain/recovery/restore-state.ts';
 import { readAt } from '../../helpers/nodes.ts';
+import { cases } from '../../helpers/property-seed.ts';
 import { addressOf, type Plane, sightOf } from './restore-world.ts';
 
 /* A world that knows the truth, and an onlooker that judges each step by it, with none of the rules under test. */
@@ -211,7 +212,7 @@ it('everything that can be checked is checked before a step that cannot be undon
     fc.property(worlds, (world) => {
       for (const kind of new Set(play(world))) counts.set(kind, (counts.get(kind) ?? 0) + 1);
     }),
-    { numRuns: 1500, endOnFailure: true },
+    { numRuns: cases(1500), endOnFailure: true },
   );
   // A restore that never does anything would pass, too.
   for (const kind of ['wipe', 'recover', 'finished', 'blocked', 'quorum returned']) {

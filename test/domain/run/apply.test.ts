@@ -11,6 +11,7 @@ import type {
   RunState,
   StateBeforeStep,
 } from '../../../source/domain/run/types.ts';
+import { cases } from '../../helpers/property-seed.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { applyPlan, beforeApply, bootedWith, has, replacement } from './apply-lab.ts';
 import { type Draw, draws, eventOf } from './random-events.ts';
@@ -281,7 +282,7 @@ it('no event sequence leaves a node in an undefined state or starts an unconfirm
     }
     expect(replayRun(plan, past)).toEqual(state);
   });
-  fc.assert(property, { numRuns: 1000 });
+  fc.assert(property, { numRuns: cases(1000) });
   for (const what of [
     ...['start apply', 'start keep', 'start reboot', 'on trial', 'on trial, without an end'],
     ...['reverted', 'staged', 'configured', 'not as planned', 'untouched', 'not well'],

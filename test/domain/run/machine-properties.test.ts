@@ -10,7 +10,7 @@ import type {
   RunTransition,
   StateBeforeStep,
 } from '../../../source/domain/run/types.ts';
-import { randomFor } from '../../helpers/property-seed.ts';
+import { cases, randomFor } from '../../helpers/property-seed.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { type Draw, draws, eventOf } from './random-events.ts';
 import { newVersion, nodesOfLab, runPlan } from './run-lab.ts';
@@ -281,7 +281,7 @@ describe('any sequence of events', () => {
     const reached = new Map<string, number>();
     const tally: Tally = (what) => reached.set(what, count(reached, what) + 1);
     const runs = fc.property(plans, draws, (plan, sequence) => follow(plan, sequence, tally));
-    fc.assert(runs, { numRuns: 6000 });
+    fc.assert(runs, { numRuns: cases(6000) });
     // A rollback is rare, so some seeds need more runs to reach enough of them.
     for (let round = 0; round < 20 && count(reached, 'start rollback') <= 10; round++) {
       fc.assert(runs, { numRuns: 2000, seed: randomFor(round) });

@@ -10,6 +10,7 @@ import { describeRunNode, describeRunPhase, getRunConfirmationText } from '../..
 import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
 import { getTaskAt } from '../../../source/domain/run/transitions.ts';
 import type { RunEvent, RunState } from '../../../source/domain/run/types.ts';
+import { cases } from '../../helpers/property-seed.ts';
 import { replayRun } from '../../helpers/replay-run.ts';
 import { alternating, powerPlan, reboot, reset, resetVar, rollback, shutdown } from './power-lab.ts';
 import { draws, eventOf } from './random-events.ts';
@@ -64,7 +65,7 @@ it('no event sequence starts two commands at once, or an unconfirmed one', () =>
       if (now.state.phase === 'failed') hold(listAvailableChoices(now.state).length > 0, 'a way on');
       hold(describeRunPhase(now.state) !== '', 'words for where it stands');
     }),
-    { numRuns: 2500 },
+    { numRuns: cases(2500) },
   );
 });
 

@@ -4,6 +4,7 @@ import { getMinorDistance, getMinorVersion, getNextMinor } from '../../../source
 import { findRelease } from '../../../source/domain/releases.ts';
 import { computeUpgradePath } from '../../../source/domain/upgrade/path.ts';
 import { compareVersions } from '../../../source/domain/versions.ts';
+import { cases } from '../../helpers/property-seed.ts';
 import { releases } from '../../helpers/releases.ts';
 
 /** The minors whose Kubernetes range is known, and that have a stable release. */
@@ -17,7 +18,7 @@ interface Case {
 
 const minorOfKnown = (version: string) => getMinorVersion(version) ?? '';
 
-const cases: fc.Arbitrary<Case> = fc
+const journeys: fc.Arbitrary<Case> = fc
   .record({
     source: fc.nat(minors.length - 1),
     goal: fc.nat(minors.length - 1),
@@ -66,6 +67,6 @@ function walk({ talosVersions, kubernetesVersions, target }: Case): void {
 
 describe('every path', () => {
   it('reaches the target one minor at a time, with Kubernetes always supported by Talos', () => {
-    fc.assert(fc.property(cases, walk), { numRuns: 500 });
+    fc.assert(fc.property(journeys, walk), { numRuns: cases(500) });
   });
 });

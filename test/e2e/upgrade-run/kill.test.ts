@@ -7,7 +7,7 @@ afterAll(closeRunPractices);
 
 /**
  * Many blows to a run for the sake of time. A talos-tui that is killed needs the time of the step to be back, so that it is hit
- * once in a step. Together with kill-other-steps.test.ts every step is hit with every victim.
+ * once in a step. simulated/kills.test.ts hits every step with every victim.
  */
 const runs: Readonly<Record<string, readonly Blow[]>> = {
   'talos-tui, from the snapshot to the report': [
@@ -16,6 +16,8 @@ const runs: Readonly<Record<string, readonly Blow[]>> = {
     waiting('checking', 'intel'),
     waiting('confirming', 'intel'),
     working('pull', 'intel', 'talos-tui'),
+    waiting('between', 'm1mac'),
+    working('confirmed', 'm1mac', 'talos-tui'),
     { at: 'ended', kills: ['talos-tui'], wording: null },
   ],
   'the window closed, then each of the others': [

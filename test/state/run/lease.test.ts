@@ -4,7 +4,7 @@ import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
 import type { LeaseHolder } from '../../../source/domain/run/types.ts';
 import { openGate, otherRun } from '../../helpers/gate.ts';
 import { passUntil } from '../../helpers/handler-lab.ts';
-import { isReported, openWholeLab, runToEnd, stateIn, talosRun } from '../../helpers/whole-lab.ts';
+import { countDownServers, isReported, openWholeLab, runToEnd, stateIn, talosRun } from '../../helpers/whole-lab.ts';
 
 /** Starts an upgrade of m1mac, and stops at its question. */
 async function askForUpgrade({ isDown = false, cordoned = [] as string[] } = {}) {
@@ -80,11 +80,12 @@ it.each([
   ['its lease is taken over', () => ({ holder: otherRun() })],
 ])('stops talosctl within seconds when %s', async (_, change) => {
   const { lab, api, state, confirm } = await askForUpgrade();
+  const down = countDownServers(lab);
   await confirm();
   Object.assign(api, change());
   await lab.until(() => state().step?.end !== null, 'stopped', 8000);
   await vi.advanceTimersByTimeAsync(300_000);
-  expect(lab.down.max).toBe(0);
+  expect(down.max).toBe(0);
 });
 
 it('ignores a control plane that was cordoned before the confirmation prompt', async () => {

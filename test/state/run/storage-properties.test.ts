@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { isRunComplete } from '../../../source/domain/run/transitions.ts';
 import type { RunDriver } from '../../../source/state/run/run-driver.ts';
+import { cases } from '../../helpers/property-seed.ts';
 import { attend, clusterId, type Lab, openLab, plan, stateOf } from './runner-lab.ts';
 import { acceptedWith, createStorageWorld, type StorageSetup } from './storage-world.ts';
 
@@ -91,6 +92,6 @@ it('no node goes down while a volume would lose its last good replica, and the r
         await lab.remove();
       }
     }),
-    { numRuns: 60, endOnFailure: true },
+    { numRuns: cases(60), endOnFailure: true },
   );
 }, 120_000);

@@ -8,6 +8,8 @@ import { isSafeImageName } from '../../../source/talosctl/survey-client.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';
 import { makeInput } from '../../helpers/plans.ts';
 
+/** Most plans share most of their commands, and each try starts a shell. */
+const triedLines = new Set<string>();
 const identity = { talosconfig: '/home/me/.talos/config', context: 'homelab' };
 const schematic = 'b8e8fbbe1b520989e6c52c8dc8303070cb42095997e76e812fa8892393e1d176';
 
@@ -75,7 +77,10 @@ describe("an image from a node's machine configuration", () => {
     expect(isSafeImageName(image ?? 'none')).toBe(true);
     // The same words as without it: only the image may be another.
     if (before) expect(words).toHaveLength(getPlannedCommandWords(before, identity).length);
-    const read = execFileSync('sh', ['-c', `printf '%s\\0' ${formatPlannedCommand(command, identity)}`]);
+    const line = formatPlannedCommand(command, identity);
+    if (triedLines.has(line)) return;
+    triedLines.add(line);
+    const read = execFileSync('sh', ['-c', `printf '%s\\0' ${line}`]);
     expect(read.toString().split('\0').slice(0, -1)).toEqual(words);
   }
 

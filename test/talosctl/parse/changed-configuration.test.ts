@@ -5,6 +5,7 @@ import { compareConfigurations } from '../../../source/domain/drift/compare.ts';
 import { type ConfigDifference, formatConfigLocation } from '../../../source/domain/drift/difference.ts';
 import { applyConfigurationChanges } from '../../../source/talosctl/parse/changed-configuration.ts';
 import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';
+import { cases } from '../../helpers/property-seed.ts';
 
 const set = (path: string, value: unknown, kind = 'v1alpha1', name: string | null = null): ValueChange => ({
   kind,
@@ -147,5 +148,5 @@ it.each(['v1.13.3', 'v1.14.0-rc.1'])('applied differences are gone, and nothing 
     const done = new Set(applied.map(fieldOf));
     expect(compare(wanted, changed)).toEqual(all.filter((difference) => !done.has(fieldOf(difference))));
   });
-  fc.assert(property, { numRuns: 30 });
+  fc.assert(property, { numRuns: cases(30) });
 });

@@ -8,6 +8,7 @@ import type { NodeRole } from '../../../source/domain/node.ts';
 import { parseConfigDocuments } from '../../../source/talosctl/parse/configuration-documents.ts';
 import { findRewriteBlocker, moveFieldsToDocuments } from '../../../source/talosctl/parse/converted-text.ts';
 import { documentsOf, publicKeyOf, recorded } from '../../helpers/configurations.ts';
+import { cases } from '../../helpers/property-seed.ts';
 
 function converted(text: string, role: NodeRole = 'worker', only: readonly string[] | null = null): string {
   const read = parseConfigDocuments(text);
@@ -189,7 +190,7 @@ describe('any part of a configuration', () => {
           expect(at, line).toBeGreaterThan(0);
         }
       }),
-      { numRuns: 40 },
+      { numRuns: cases(40) },
     );
   });
 });

@@ -8,6 +8,7 @@ import {
 import type { PlaceholderSecrets } from '../../../source/talosctl/parse/secret-placeholders.ts';
 import { restoreSecrets } from '../../../source/talosctl/parse/with-secrets.ts';
 import { recorded } from '../../helpers/configurations.ts';
+import { cases } from '../../helpers/property-seed.ts';
 
 function edit(text: string): EditableConfiguration {
   const result = toEditableConfiguration(text);
@@ -228,7 +229,7 @@ describe('an unedited configuration', () => {
         const { text, secrets } = edit(whole);
         expect(parseConfigDocuments(restore(text, secrets))).toEqual(before);
       }),
-      { numRuns: 100 },
+      { numRuns: cases(100) },
     );
   });
 });

@@ -1,6 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createHealthProgressParser } from '../../../source/talosctl/parse/health.ts';
+import { cases } from '../../helpers/property-seed.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 
 const stepsOf = (...pieces: readonly string[]) => {
@@ -40,7 +41,7 @@ describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('health as recorded with %s', (ve
         const pieces = places.slice(1).map((end, index) => text.slice(places[index], end));
         expect(stepsOf(...pieces)).toEqual(whole);
       }),
-      { numRuns: 50 },
+      { numRuns: cases(50) },
     );
   });
 });

@@ -8,6 +8,7 @@ import {
   type ReportedProgress,
 } from '../../../source/domain/run/progress.ts';
 import { createUpgradeProgressParser } from '../../../source/talosctl/parse/upgrade-progress.ts';
+import { cases } from '../../helpers/property-seed.ts';
 import { type Recording, readRecordings, recordedScenarios, recordedVersions } from '../../helpers/recordings.ts';
 
 const node = '192.168.1.103';
@@ -493,7 +494,7 @@ describe.each(all.map((one) => ({ ...one, name: nameOf(one) })))('$name', ({ ver
       fc.property(fc.array(fc.nat(text.length), { maxLength: 40 }), (cuts) => {
         expect(atOnce(command, cutAt(text, cuts))).toEqual(whole);
       }),
-      { numRuns: 15 },
+      { numRuns: cases(15) },
     );
   });
 
@@ -502,7 +503,7 @@ describe.each(all.map((one) => ({ ...one, name: nameOf(one) })))('$name', ({ ver
       fc.property(fc.nat(text.length), (end) => {
         expectForward(command, [text.slice(0, end), text.slice(end)]);
       }),
-      { numRuns: 30 },
+      { numRuns: cases(30) },
     );
   });
 });
@@ -549,7 +550,7 @@ describe('lines in any order, with garbage among them', () => {
       fc.property(commands, fc.array(line, { maxLength: 60 }), (command, some) => {
         expectForward(command, lines(...some));
       }),
-      { numRuns: 1000 },
+      { numRuns: cases(1000) },
     );
   });
 });

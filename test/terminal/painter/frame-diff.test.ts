@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { diffFrames, type Frame } from '../../../source/terminal/painter/frame-diff.ts';
 import { parsePaintedLine } from '../../../source/terminal/painter/line.ts';
+import { cases } from '../../helpers/property-seed.ts';
 import { type Cell, Screen } from '../../helpers/screen.ts';
 
 const columns = 24;
@@ -90,7 +91,7 @@ describe('diffFrames', () => {
         plain.dispose();
       }
     };
-    await fc.assert(fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 8 }), run), { numRuns: 60 });
+    await fc.assert(fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 8 }), run), { numRuns: cases(60) });
   });
 
   it('keeps columns aligned when the terminal draws a wide character as narrow', async () => {

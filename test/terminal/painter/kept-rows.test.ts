@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import Output from '../../../node_modules/ink/build/output.js';
 import { type InkOutput, type InkOutputClass, keepRows } from '../../../source/terminal/painter/kept-rows.ts';
 import { parsePaintedLine } from '../../../source/terminal/painter/line.ts';
+import { cases } from '../../helpers/property-seed.ts';
 
 const Plain = Output as unknown as InkOutputClass;
 class Kept extends (Output as unknown as InkOutputClass) {}
@@ -84,7 +85,7 @@ describe('a frame with cached rows', () => {
         };
         expect(drawn(Kept, draw)).toEqual(drawn(Plain, draw));
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 

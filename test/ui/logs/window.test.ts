@@ -11,6 +11,7 @@ import {
   scrollToCursor,
 } from '../../../source/ui/logs/window.ts';
 import { appendLines } from '../../helpers/log-lines.ts';
+import { cases } from '../../helpers/property-seed.ts';
 import { kubelet, numbered, numberOf, windowSize } from './lab.ts';
 
 function logOf(count: number, memoryBytes = 1_000_000) {
@@ -177,7 +178,7 @@ describe('the window of a followed log', () => {
           }
         },
       ),
-      { numRuns: 40 },
+      { numRuns: cases(40) },
     );
   });
 });

@@ -4,6 +4,7 @@ import type { PowerTask } from '../../../source/domain/power/types.ts';
 import { listPowerOptions } from '../../../source/ui/power/options.ts';
 import type { PowerCapabilities } from '../../../source/ui/power/plan.ts';
 import { defaultApplyTask, defaultTasksByKind, explainPowerTask } from '../../../source/ui/power/tasks.ts';
+import { cases } from '../../helpers/property-seed.ts';
 
 const able: PowerCapabilities = { drainBlocker: null, forceBlocker: null, hasControlPlane: true };
 
@@ -54,7 +55,7 @@ it.each(Object.entries(defaultTasksByKind))(
         expectSound(task, abilities);
       }
     });
-    fc.assert(property, { numRuns: 300 });
+    fc.assert(property, { numRuns: cases(300) });
   },
 );
 

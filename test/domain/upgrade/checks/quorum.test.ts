@@ -6,6 +6,7 @@ import type { Check } from '../../../../source/domain/preflight/plan.ts';
 import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { denied, failingContact, homelabNode, makeNode, member, ok } from '../../../helpers/nodes.ts';
 import { checkOf, controlPlanes, type InputOptions, makeInput, workers } from '../../../helpers/plans.ts';
+import { cases } from '../../../helpers/property-seed.ts';
 
 const quorumCheck = (options: InputOptions): Check => checkOf(buildUpgradePlan(makeInput(options)), 'quorum');
 
@@ -130,7 +131,7 @@ describe('quorum', () => {
         expect(faults.every((one) => one === 'none')).toBe(true);
         expect(faults.length).toBeGreaterThan(2);
       }),
-      { numRuns: 60 },
+      { numRuns: cases(60) },
     );
   });
 

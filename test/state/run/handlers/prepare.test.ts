@@ -187,15 +187,16 @@ it('an abort cancels the pulls, and nothing starts after it', async () => {
   writesSnapshots(lab);
   const writing = lab.intercept;
   const signals: AbortSignal[] = [];
+  const allPulling = Promise.withResolvers<void>();
   lab.intercept = (call) => {
     if (!isPull(call)) return writing(call);
-    if (call.signal) signals.push(call.signal);
+    if (call.signal && signals.push(call.signal) === 3) allPulling.resolve();
     return new Promise<CallResult>(() => {});
   };
   const state = lab.begin();
   const abort = new AbortController();
   const work = lab.handlers.prepare(state, lab.notify, abort.signal);
-  await passUntil(vi.waitUntil(() => signals.length === 3, { timeout: 60_000 }));
+  await passUntil(allPulling.promise);
   abort.abort();
   const { snapshot } = await work;
   expect(snapshot).not.toBeNull();

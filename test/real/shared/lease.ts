@@ -1,21 +1,21 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import type { LeaseRequest } from '../../source/domain/run/lease.ts';
-import { leaseDurationMs } from '../../source/domain/run/lease.ts';
-import { readCordons, requestLease } from '../../source/kubernetes/lease.ts';
-import { addNode } from './helpers/kubelet.ts';
-import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
-import { unhurried } from './helpers/objects.ts';
-import { lacksKubernetes } from './helpers/programs.ts';
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import type { LeaseRequest } from '../../../source/domain/run/lease.ts';
+import { leaseDurationMs } from '../../../source/domain/run/lease.ts';
+import { readCordons, requestLease } from '../../../source/kubernetes/lease.ts';
+import { addNode } from '../helpers/kubelet.ts';
+import type { RealKubernetes } from '../helpers/kubernetes.ts';
+import { unhurried } from '../helpers/objects.ts';
+import { lacksKubernetes } from '../helpers/programs.ts';
+import { takeSharedKubernetes } from './server.ts';
 
 const path = '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/talos-tui';
 
 describe.skipIf(lacksKubernetes)('the lease, on a real API server', () => {
   let cluster: RealKubernetes;
   beforeAll(async () => {
-    cluster = await startKubernetes();
+    cluster = await takeSharedKubernetes();
   });
   beforeEach(async () => void (await cluster.request('DELETE', path)));
-  afterAll(() => cluster?.stop());
 
   const send = async (identity: string, action: LeaseRequest['action'], takeFrom?: LeaseRequest['takeFrom'] | null) =>
     (

@@ -5,6 +5,7 @@ import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { isApiServerServing } from '../../source/simulator/static-pods.ts';
 import {
   applyRun,
+  countDownServers,
   kubernetesRun,
   openWholeLab,
   type Program,
@@ -32,6 +33,7 @@ it.each([
   'reverts the first node if its API server is "ready" but never serves, when the API %s',
   async (_, faults) => {
     const lab = await openWholeLab();
+    const down = countDownServers(lab);
     lab.runner.fault(neverServes);
     for (const name of faults) lab.runner.fault({ name, node: null });
     const program = lab.open();
@@ -43,7 +45,7 @@ it.each([
     expect(applied(lab)).toEqual([`${first} try`]);
     const world = () => lab.runner.world();
     await lab.until(() => world().nodes.every((node) => isApiServerServing(node, world())), 'serving', 60_000);
-    expect(lab.down.max).toBe(1);
+    expect(down.max).toBe(1);
   },
 );
 

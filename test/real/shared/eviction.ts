@@ -1,15 +1,15 @@
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { cordonNode, evictPods } from '../../source/kubernetes/change-nodes.ts';
-import { readKubernetesReport } from '../../source/kubernetes/read-report.ts';
-import { evictUntilEmpty } from '../../source/state/actions/node-objects.ts';
-import { defaultActionTimings } from '../../source/state/actions/options.ts';
-import { createClusterStore } from '../../source/state/store.ts';
-import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
-import { permit } from '../helpers/gate.ts';
-import { realKubeconfig } from './helpers/client.ts';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { cordonNode, evictPods } from '../../../source/kubernetes/change-nodes.ts';
+import { readKubernetesReport } from '../../../source/kubernetes/read-report.ts';
+import { evictUntilEmpty } from '../../../source/state/actions/node-objects.ts';
+import { defaultActionTimings } from '../../../source/state/actions/options.ts';
+import { createClusterStore } from '../../../source/state/store.ts';
+import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { permit } from '../../helpers/gate.ts';
+import { realKubeconfig } from '../helpers/client.ts';
 import {
   addNode,
   addPod,
@@ -19,10 +19,11 @@ import {
   podsPath,
   reportPod,
   stopTerminatingPods,
-} from './helpers/kubelet.ts';
-import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
-import { addBudget, addNamespace, unhurried } from './helpers/objects.ts';
-import { lacksKubernetes } from './helpers/programs.ts';
+} from '../helpers/kubelet.ts';
+import type { RealKubernetes } from '../helpers/kubernetes.ts';
+import { addBudget, addNamespace, unhurried } from '../helpers/objects.ts';
+import { lacksKubernetes } from '../helpers/programs.ts';
+import { takeSharedKubernetes } from './server.ts';
 
 let cluster: RealKubernetes;
 let count = 0;
@@ -158,10 +159,9 @@ const cases: readonly (readonly [string, 'held' | 'evicted', Case])[] = [
 describe.skipIf(lacksKubernetes)('with a real API server and real disruption budgets', () => {
   beforeAll(async () => {
     // Without the namespace controller, a namespace that is being deleted keeps its pods until the test removes them.
-    cluster = await startKubernetes({ controllers: ['disruption', 'replicaset'] });
+    cluster = await takeSharedKubernetes();
     await addNode(cluster, 'spare');
   });
-  afterAll(() => cluster?.stop());
 
   it.each(cases)('the plan predicts the eviction: %s → %s', async (_, expected, given) => {
     const { pod, others = 0, budgets, healthy } = given;

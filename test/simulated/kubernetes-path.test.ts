@@ -1,18 +1,17 @@
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { getKubernetesVersion, getTalosVersion } from '../../source/domain/node-facts.ts';
 import { builtInReleases } from '../../source/domain/releases.ts';
 import { listAvailableChoices } from '../../source/domain/run/choices.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
 import { planUpgradeStages, type UpgradeStage } from '../../source/domain/upgrade-k8s/path.ts';
 import { createFleetScenario } from '../../source/simulator/clusters.ts';
-import { startApiServers } from '../../source/simulator/kubernetes-api.ts';
 import { getNodeConfigurationText } from '../../source/simulator/machine-configuration.ts';
 import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { selectNodes } from '../../source/state/selectors.ts';
 import { privateFileChildPath } from '../../source/talosctl/private-file.ts';
-import { askServers } from '../helpers/ask-servers.ts';
 import { passUntil } from '../helpers/handler-lab.ts';
 import {
+  countDownServers,
   isReported,
   kubernetesRun,
   openWholeLab,
@@ -33,14 +32,20 @@ async function nextStage({ state, feed }: WholeLab): Promise<UpgradeStage | unde
   return planUpgradeStages(goal, running, builtInReleases)[0];
 }
 
-it('upgrades Kubernetes by three minors, with Talos in between and at most one API server down', async (context) => {
+it('upgrades three control planes with at most one API server down', async () => {
+  const lab = await openWholeLab();
+  const down = countDownServers(lab);
+  const program = lab.open();
+  expect(program.runner.begin(await kubernetesRun(lab, program, 'v1.35.8'))).toBeNull();
+  const { outcome, plan } = await runToEnd(lab, program);
+  expect([outcome, plan.nodes.length, down.max]).toEqual(['complete', 12, 1]);
+});
+
+it('upgrades Kubernetes by three minors, with Talos in between', async () => {
   const versions = { talosVersion: 'v1.12.12', kubernetesVersion: 'v1.34.1' };
   const worker = createFleetScenario(4, 0).nodes.slice(-1);
-  const nodes = [...createHomelabScenario(0).nodes, ...worker].map((node) => ({ ...node, ...versions }));
-  const lab = await openWholeLab({ nodes });
-  const servers = await startApiServers(() => ({ world: lab.runner.world(), token: '', record: () => {} }));
-  onTestFinished(servers.stop);
-  const asked = askServers(Object.values(servers.urls), 1000, context);
+  const nodes = [...createHomelabScenario(0).nodes.slice(0, 1), ...worker].map((node) => ({ ...node, ...versions }));
+  const lab = await openWholeLab({ nodes, endpoints: ['192.168.1.101'] });
   const done: string[] = [];
   for (let stage = await nextStage(lab); stage; stage = await nextStage(lab)) {
     const { kind, to } = stage;
@@ -60,11 +65,8 @@ it('upgrades Kubernetes by three minors, with Talos in between and at most one A
     'kubernetes v1.37.1',
   ]);
   // As wanted for the last step.
-  expect(lab.drained.toSorted()).toEqual(['intel', 'm1mac', 'ryzen', 'worker-001']);
+  expect(lab.drained.toSorted()).toEqual(['ryzen', 'worker-001']);
   expect(lab.runner.world().nodes.filter(({ cordoned }) => cordoned)).toEqual([]);
-  expect(asked.max).toBe(1);
-  // Else nobody has looked.
-  expect(asked.down).toBeGreaterThan(100);
 });
 
 /** A new control plane, and workers whose kubelets are all that is left. */

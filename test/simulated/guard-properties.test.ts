@@ -7,6 +7,7 @@ import { getCurrentStep, hasRunSucceeded } from '../../source/domain/run/transit
 import { createHomelabScenario } from '../../source/simulator/scenario.ts';
 import { reboot, reset, resetVar, rollback, shutdown } from '../domain/run/power-lab.ts';
 import { passUntil } from '../helpers/handler-lab.ts';
+import { cases } from '../helpers/property-seed.ts';
 import { applyRun, openWholeLab, type Program, stateIn, talosRun, type WholeLab } from '../helpers/whole-lab.ts';
 import { podOn, workloadReading } from '../helpers/workloads.ts';
 import { degraded, lastCopy, vault } from '../state/run/storage-world.ts';
@@ -239,7 +240,7 @@ describe.each(Object.entries(runKinds))('%s', (_, kind) => {
   it('never takes down the last healthy instance or verifies a broken node, whenever a fault occurs', async () => {
     await fc.assert(
       fc.asyncProperty(anyTrouble, async (trouble) => expectSafe(kind, trouble, (await play(kind, trouble)).moments)),
-      { numRuns: Number(process.env.TALOS_TUI_PROPERTY_RUNS ?? 8), endOnFailure: true },
+      { numRuns: Number(process.env.TALOS_TUI_PROPERTY_RUNS ?? cases(8)), endOnFailure: true },
     );
   });
 });

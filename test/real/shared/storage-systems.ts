@@ -1,10 +1,11 @@
-import { describe, expect, it, onTestFinished } from 'vitest';
-import { readStorageSystems } from '../../source/kubernetes/read-kubernetes.ts';
-import { cephCluster, postgresCluster } from '../helpers/storage-objects.ts';
-import { addNode, addPod } from './helpers/kubelet.ts';
-import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
-import { unhurried } from './helpers/objects.ts';
-import { lacksKubernetes } from './helpers/programs.ts';
+import { describe, expect, it } from 'vitest';
+import { readStorageSystems } from '../../../source/kubernetes/read-kubernetes.ts';
+import { cephCluster, postgresCluster } from '../../helpers/storage-objects.ts';
+import { addNode, addPod } from '../helpers/kubelet.ts';
+import type { RealKubernetes } from '../helpers/kubernetes.ts';
+import { unhurried } from '../helpers/objects.ts';
+import { lacksKubernetes } from '../helpers/programs.ts';
+import { takeSharedKubernetes } from './server.ts';
 
 async function define({ must, request }: RealKubernetes, group: string, kind: string): Promise<void> {
   const plural = `${kind.toLowerCase()}s`;
@@ -22,8 +23,7 @@ async function define({ must, request }: RealKubernetes, group: string, kind: st
 
 describe.skipIf(lacksKubernetes)('storage systems on a real API server', () => {
   it('are found once they have objects, and their pods are selected', async () => {
-    const real = await startKubernetes();
-    onTestFinished(real.stop);
+    const real = await takeSharedKubernetes();
     const read = () => readStorageSystems(real.kubeconfig, unhurried);
     expect(await read()).toEqual([]);
     await define(real, 'ceph.rook.io', 'CephCluster');

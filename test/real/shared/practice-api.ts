@@ -1,16 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { cordonNode, deleteNode, evictPods, listNodes } from '../../source/kubernetes/change-nodes.ts';
-import { parseApiConnection } from '../../source/kubernetes/kubeconfig.ts';
-import { readKubernetesReport } from '../../source/kubernetes/read-report.ts';
-import { createRequester } from '../../source/kubernetes/requests.ts';
-import { startKubernetesApi } from '../../source/simulator/kubernetes-api.ts';
-import { createPracticeCluster, parseFault } from '../../source/simulator/practice.ts';
-import { addNode, addPod } from './helpers/kubelet.ts';
-import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
-import { addBudget, unhurried } from './helpers/objects.ts';
-import { lacksKubernetes } from './helpers/programs.ts';
+import { cordonNode, deleteNode, evictPods, listNodes } from '../../../source/kubernetes/change-nodes.ts';
+import { parseApiConnection } from '../../../source/kubernetes/kubeconfig.ts';
+import { readKubernetesReport } from '../../../source/kubernetes/read-report.ts';
+import { createRequester } from '../../../source/kubernetes/requests.ts';
+import { startKubernetesApi } from '../../../source/simulator/kubernetes-api.ts';
+import { createPracticeCluster, parseFault } from '../../../source/simulator/practice.ts';
+import { addNode, addPod } from '../helpers/kubelet.ts';
+import type { RealKubernetes } from '../helpers/kubernetes.ts';
+import { addBudget, unhurried } from '../helpers/objects.ts';
+import { lacksKubernetes } from '../helpers/programs.ts';
+import { takeSharedKubernetes } from './server.ts';
 
 async function ask(kubeconfig: string, method: string, path: string, value?: object) {
   const { request, close } = createRequester(parseApiConnection(kubeconfig), unhurried);
@@ -86,8 +87,7 @@ describe.skipIf(lacksKubernetes)('the Kubernetes API of the practice cluster', (
     onTestFinished(cluster.remove);
     onTestFinished((await startKubernetesApi(cluster.directory)).stop);
     const practice = readFileSync(join(cluster.directory, 'kubeconfig'), 'utf8');
-    const real = await startKubernetes({ controllers: ['disruption'] });
-    onTestFinished(real.stop);
+    const real = await takeSharedKubernetes();
     await copy(practice, real);
     for (const look of [pages, refusals, session])
       expect.soft(await look(practice), look.name).toEqual(await look(real.kubeconfig));

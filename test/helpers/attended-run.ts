@@ -1,0 +1,83 @@
+import { expect, vi } from 'vitest';
+import type { PowerTask } from '../../source/domain/power/types.ts';
+import { getConfirmationWord, listAvailableChoices } from '../../source/domain/run/choices.ts';
+import { getCurrentStep } from '../../source/domain/run/transitions.ts';
+import type { RunState, RunUserChoice } from '../../source/domain/run/types.ts';
+import { parseFault } from '../../source/simulator/practice.ts';
+import type { Scenario } from '../../source/simulator/scenario.ts';
+import { getRunProgress } from '../../source/ui/pages/run-view.ts';
+import { passUntil } from './handler-lab.ts';
+import { applyRun, openWholeLab, stateIn, talosRun } from './whole-lab.ts';
+
+export interface AttendOptions {
+  readonly faults?: readonly string[];
+  readonly scenario?: Partial<Scenario>;
+}
+
+/** Begins a run of these nodes in simulated time, with a user who confirms every question. */
+export async function attendRun(
+  task: PowerTask | 'upgrade',
+  names: readonly string[],
+  { faults = [], scenario }: AttendOptions = {},
+) {
+  const lab = await openWholeLab(scenario);
+  const getNode = (name: string) => lab.runner.world().byName.get(name) ?? expect.unreachable(name);
+  function fault(text: string): void {
+    const { name, node } = parseFault(text);
+    lab.runner.fault({ name, node: node && getNode(node).node.address });
+  }
+  for (const one of faults) fault(one);
+  let program = lab.open();
+  const chosen = names.map((name) => getNode(name).node.address);
+  const others = lab.state().nodes.ids.filter((address) => !chosen.includes(address));
+  const plan = await (task === 'upgrade'
+    ? talosRun(lab, program, 'v1.13.3', others)
+    : applyRun(lab, program, task, chosen));
+  expect(program.runner.begin(plan)).toBeNull();
+  const state = () => stateIn(program);
+  const output = () => lab.steps.started.at(-1)?.output ?? '';
+  let confirmations = 0;
+
+  function until(isSo: (run: RunState) => boolean): Promise<void> {
+    return lab.until(() => {
+      if (lab.steps.started.length > confirmations) throw new Error('a step has started without a confirmation');
+      const [run, turn] = [state(), getCurrentStep(state())];
+      if (isSo(run)) return true;
+      if (
+        run.phase === 'confirming' &&
+        turn &&
+        program.runner.confirm(run.ticket, getConfirmationWord(turn.node, plan))
+      )
+        confirmations++;
+      return false;
+    }, String(isSo));
+  }
+
+  return {
+    ...{ lab, state, until, fault, output, getNode },
+    progress: () => getRunProgress(program.runner.getState()),
+    resume: () => program.runner.resume(),
+    /** The commands so far, e.g. "upgrade". */
+    started: () => lab.steps.started.map(({ command }) => command.arguments[0]),
+    /** Waits until the run stops or ends, and returns its phase and the condition of each node. */
+    async stop(): Promise<readonly string[]> {
+      await until(({ phase }) => ['ended', 'failed', 'paused'].includes(phase));
+      return [state().phase, ...state().nodes.map(({ condition }) => condition)];
+    },
+    /** Waits until the current node is held up for this reason. */
+    awaitReason: (text: string) => until(({ nodes, at }) => nodes[at]?.reasons.join().includes(text) === true),
+    /** Waits until it is offered. */
+    async choose(choice: RunUserChoice): Promise<void> {
+      await until((run) => listAvailableChoices(run).includes(choice));
+      program.runner.choose(choice);
+    },
+    /** Kills talos-tui, and starts it again ten seconds later. */
+    async restart(): Promise<void> {
+      await passUntil(program.close());
+      await vi.advanceTimersByTimeAsync(10_000);
+      program = lab.open();
+      program.runner.open(plan.clusterId);
+      await lab.until(() => program.runner.getState().kind === 'ours', 'resumed');
+    },
+  };
+}
