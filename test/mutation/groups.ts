@@ -48,11 +48,16 @@ export const mutationGroups = [
   group('forecast', ['domain/forecast/*'], ['domain/forecast/*']),
   group('comparison', ['domain/compare/*', 'domain/run/comparison'], ['domain/compare/*', 'domain/run/comparison']),
   // A simulated cluster is slow, so only the tests of the handler itself use one.
-  ...['await-flaps', 'old-snapshots', 'prepare', 'watch-cluster'].map((name) => handlers(name, name)),
+  ...['await-flaps', 'old-snapshots', 'prepare'].map((name) => handlers(name, name)),
   handlers('{cordon,create-handlers,gate}', '{small-handlers,stubbed/*}'),
+  handlers('watch-cluster', '{,stubbed/}watch-cluster'),
   handlers('drain', '{drain,stubbed/*}'),
   handlers('*', 'stubbed/*'),
-  glue('recheck', ['domain/run/recheck*'], ['domain/run/{recheck*,final-check}']),
+  glue(
+    'recheck',
+    ['domain/run/recheck*'],
+    ['domain/run/{recheck*,final-check,plan-run,storage-wait}', 'domain/preflight/storage'],
+  ),
   glue("Lease's client", ['kubernetes/lease'], ['kubernetes/lease']),
   glue('etcd', ['domain/etcd'], ['domain/{etcd*,health}', 'state/etcd-doubt']),
   glue('kept responses', ['talosctl/kept-responses'], ['talosctl/kept-responses']),

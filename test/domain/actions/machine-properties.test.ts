@@ -12,7 +12,6 @@ import type {
   ActionState,
   ActionTransition,
 } from '../../../source/domain/actions/types.ts';
-import { cases } from '../../helpers/property-seed.ts';
 import { inputOf, intel, m1mac, ryzen, serviceRequest } from './lab.ts';
 
 const plan = planAction(serviceRequest('kubelet', 'restart', intel, ryzen, m1mac), inputOf());
@@ -171,7 +170,7 @@ it('the action state machine keeps its invariants for any sequence of events', (
       }
       hold(state.isOver && !isActionInProgress(state), 'it ends');
     }),
-    { numRuns: cases(3000) },
+    { numRuns: 3000 },
   );
   // The draws have led somewhere.
   expect(reached.started).toBeGreaterThan(2000);
