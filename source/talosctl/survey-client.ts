@@ -27,6 +27,7 @@ import { privateFileChildPath } from './private-file.ts';
 import {
   type ClientOptions,
   mergeReadings,
+  type NodeFailure,
   proxiedReader,
   type Reader,
   type Reading,
@@ -107,6 +108,13 @@ export const defaultEntryReader = proxiedReader(
   ['read', defaultBootEfiVarPath],
   createTextParser(parseDefaultBootEntry),
 );
+
+/**
+ * A node that was installed from a disk image has no default, another system's is not understood, and only
+ * admins may read it. Any other error proves nothing.
+ */
+const meansNoDefault = (error: NodeFailure | undefined): boolean =>
+  !error || ['permission', 'parse'].includes(error.kind) || error.message.includes('no such file or directory');
 
 /** These values apply if Talos is too old to have the resource. Facts not listed here remain unknown. */
 const fallbacksForOldTalos: Partial<SurveyValues> = { bootVolumes: [], factory: null, defaultVersion: null };
@@ -201,9 +209,7 @@ export function createSurveyClient({ runner, read, readIndividually, refusal }: 
     const withEntry = [...booted.values].flatMap(([node, entry]) => (entry === null ? [] : [node]));
     if (withEntry.length === 0) return booted;
     const defaults = await readIndividually(withEntry, (node) => read(defaultEntryReader, [node], via));
-    // Other errors just give null, because a node installed from a disk image has no default and only admins may read
-    // it.
-    const isLost = (node: string): boolean => defaults.errors.get(node)?.connection === true;
+    const isLost = (node: string): boolean => !meansNoDefault(defaults.errors.get(node));
     const values = [...booted.values]
       .filter(([node]) => !isLost(node))
       .map(([node, bootedEntry]) => {

@@ -11,10 +11,9 @@ import { makeFinding } from './finding.ts';
 import type { PlanInput } from './plan.ts';
 import { type Finding, getNodeSurvey, type PlanSurvey } from './survey.ts';
 
-/** Returns null if the version is unknown. A stale value is ignored because it may be from an earlier boot. */
+/** Returns null if the version is unknown. The last known one counts, so that a failed read lifts no block. */
 export function getDefaultBootVersion(survey: PlanSurvey, address: string): string | null {
-  const { defaultVersion } = getNodeSurvey(survey, address);
-  return defaultVersion.status === 'ok' ? defaultVersion.value : null;
+  return getLastValue(getNodeSurvey(survey, address).defaultVersion);
 }
 
 function getRecordedInstallations({ survey: { past }, nodes }: PlanInput, record: NodeRecord): DiskInstallations {

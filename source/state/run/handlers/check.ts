@@ -16,7 +16,14 @@ import { selectNodes } from '../../selectors.ts';
 import type { HandlerOptions, StatusReporter, StepCheckResult } from '../effect-handlers.ts';
 import { judgeWhenSettled } from './await-flaps.ts';
 import { pullNodeImages } from './prepare.ts';
-import { hasClusterFacts, readWithRetries, refreshClusterFacts, rereadSurvey, waitForKubernetesFacts } from './read.ts';
+import {
+  abortedMessage,
+  hasClusterFacts,
+  readWithRetries,
+  refreshClusterFacts,
+  rereadSurvey,
+  waitForKubernetesFacts,
+} from './read.ts';
 
 export const toBlockedResult = (reason: string): StepCheckResult => ({ blocked: [reason], found: null, checks: [] });
 
@@ -40,19 +47,24 @@ async function readBootId(
   return { problem: result?.errors.get(address)?.message ?? 'no response' };
 }
 
-/** The default boot entry is reread, as an upgrade can change it without a reboot, which the survey would miss. */
+/**
+ * The default boot entry is reread, as an upgrade can change it without a reboot, which the survey would miss.
+ * Returns an error message, or null on success.
+ */
 async function readDefaultVersion(
   { feed, client, surveyStore, now }: HandlerOptions,
-  { address }: RunPlanNode,
+  { address, name }: RunPlanNode,
   signal: AbortSignal,
-): Promise<void> {
-  const result = await raceWithAbort(
+): Promise<string | null> {
+  const reading = await raceWithAbort(
     feed.request(address, (node, via) => client.readSurvey('defaultVersion', [node], via)),
     signal,
   );
-  if (signal.aborted) return;
-  const results = new Map([[address, { value: result?.values.get(address) ?? null }]]);
-  updateSurvey(surveyStore, (survey) => withNodeFact(survey, 'defaultVersion', results, now()));
+  if (!reading) return abortedMessage;
+  const problem = reading.errors.get(address);
+  const result = problem ? { problem } : { value: reading.values.get(address) ?? null };
+  updateSurvey(surveyStore, (survey) => withNodeFact(survey, 'defaultVersion', new Map([[address, result]]), now()));
+  return problem ? `the default boot entry of ${name} cannot be read: ${problem.message}` : null;
 }
 
 /** The installer of an earlier talosctl may still run. Only when it has exited does the default boot entry show it. */
@@ -115,10 +127,14 @@ export async function runStepCheck(
   const [state, node] = [withCurrentAddresses(initialState, known), withCurrentAddress(planned, known)];
   if (await isInstallerRunning(options, node, signal))
     return toBlockedResult(`an installer is running on ${node.name}; continue once it has finished`);
-  const [boot] = await Promise.all([
+  const readDefault = () => readDefaultVersion(options, node, signal);
+  const [boot, unread] = await Promise.all([
     readBootId(options, node, signal),
-    infoByAction[action].takesDown ? readDefaultVersion(options, node, signal) : null,
+    infoByAction[action].takesDown ? readDefault() : null,
   ]);
+  // An installer may delete the running image. Any other step may be a repair, and relies on the last known entry.
+  const blocker =
+    unread !== null && action === 'upgrade' ? await readWithRetries(readDefault, options, report, signal) : null;
   function judge(input: SettlingInput): StepCheckResult {
     const memberListError = input.etcdMembers.status === 'stale' ? findStaleEtcdListBlocker(options) : null;
     const rechecked = recheckStep(state, action, input, 'id' in boot ? boot.id : null);
@@ -132,7 +148,8 @@ export async function runStepCheck(
     const result = found && { ...found, warnings: [...found.warnings, ...warnings] };
     return { ...rechecked, blocked, found: result };
   }
-  return judgeWhenSettled(options, state, judge, report, signal);
+  const result = await judgeWhenSettled(options, state, judge, report, signal);
+  return blocker === null ? result : { ...result, blocked: [...result.blocked, blocker] };
 }
 
 /** Returns the result with a command that can reach only this machine. */

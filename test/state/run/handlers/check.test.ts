@@ -3,10 +3,12 @@ import type { Failure } from '../../../../source/domain/failure.ts';
 import { withError } from '../../../../source/domain/loaded.ts';
 import type { PowerOverride } from '../../../../source/domain/power/types.ts';
 import { getNodeSurvey } from '../../../../source/domain/preflight/survey.ts';
-import type { RunAction, RunState, RunTask } from '../../../../source/domain/run/types.ts';
+import type { RunAction, RunPlanNode, RunState, RunTask } from '../../../../source/domain/run/types.ts';
 import { updateSurvey } from '../../../../source/state/preflight/survey-store.ts';
 import { updateStore } from '../../../../source/state/store.ts';
+import { defaultBootEfiVarPath } from '../../../../source/talosctl/parse/boot-entries.ts';
 import type { CallResult } from '../../../../source/talosctl/runner.ts';
+import { type RunnerCall, toTerminationFailure } from '../../../../source/talosctl/runner.ts';
 import { createAddresses } from '../../../helpers/addresses.ts';
 import { answer } from '../../../helpers/fake-runner.ts';
 import { type HandlerLab, nodeNamed, passUntil, startHandlerLab } from '../../../helpers/handler-lab.ts';
@@ -164,6 +166,48 @@ describe('the preflight of one node', () => {
     const { blocked } = await check(lab, state);
     expect(blocked).not.toEqual([]);
     expect(since(lab, at, 'image pull')).toEqual([]);
+  });
+});
+
+describe('the default boot entry', () => {
+  const timedOut = answer({ exitCode: null, failure: toTerminationFailure('timeout', 25_000) });
+  const isDefaultRead = ({ command }: RunnerCall) => command.includes(defaultBootEfiVarPath);
+
+  async function open() {
+    const lab = await startHandlerLab();
+    const run = lab.begin();
+    const node = run.plan.nodes[0] as RunPlanNode;
+    const blockers = async () =>
+      (await passUntil(lab.handlers.check(run, node, 'upgrade', lab.notify, new AbortController().signal))).blocked;
+    return { lab, blockers };
+  }
+
+  it.each([
+    timedOut,
+    answer({
+      exitCode: 1,
+      stderr: 'error reading file: rpc error: code = DeadlineExceeded desc = context deadline exceeded\n',
+    }),
+  ])('still blocks an upgrade after a failed read', async (failure) => {
+    const { lab, blockers } = await open();
+    const installed = answer({
+      stdout: `\u0007\0\0\0${Buffer.from('Talos-v1.13.3.efi\0', 'utf16le').toString('latin1')}`,
+    });
+    lab.intercept = (call) => (isDefaultRead(call) ? Promise.resolve(installed) : undefined);
+    const known = await blockers();
+    expect(known[0]).toContain('an upgrade deletes');
+    lab.intercept = (call) => (isDefaultRead(call) ? Promise.resolve(failure) : undefined);
+    expect(await blockers()).toEqual([...known, expect.stringContaining('cannot be read')]);
+  });
+
+  it.each([
+    [1, 0],
+    [9, 1],
+  ])('that was fine, and times out %i times, gives %i blockers', async (times, count) => {
+    const { lab, blockers } = await open();
+    let left = times;
+    lab.intercept = (call) => (isDefaultRead(call) && left-- > 0 ? Promise.resolve(timedOut) : undefined);
+    expect(await blockers()).toHaveLength(count);
   });
 });
 

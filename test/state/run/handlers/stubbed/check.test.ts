@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { loadingState, withError } from '../../../../../source/domain/loaded.ts';
+import { getDefaultBootVersion } from '../../../../../source/domain/preflight/next-boot.ts';
 import { getNodeSurvey } from '../../../../../source/domain/preflight/survey.ts';
 import type { ComparisonMoment } from '../../../../../source/domain/run/comparison.ts';
 import type { RunAction, RunTask } from '../../../../../source/domain/run/types.ts';
@@ -8,7 +9,7 @@ import type { StepCheckResult } from '../../../../../source/state/run/effect-han
 import { pinCommandToMachine, runStepCheck } from '../../../../../source/state/run/handlers/check.ts';
 import { createClusterChecker } from '../../../../../source/state/run/handlers/cluster-checker.ts';
 import { Comparer } from '../../../../../source/state/run/handlers/comparer.ts';
-import { before, foundAt, newVersion } from '../../../../domain/run/run-lab.ts';
+import { before, foundAt, newVersion, oldVersion } from '../../../../domain/run/run-lab.ts';
 import { homelabNodes } from '../../../../helpers/cluster.ts';
 import { denied, homelabMembers, ok, readAt, silentMember } from '../../../../helpers/nodes.ts';
 import { type InputOptions, quietKubernetes, talosctl } from '../../../../helpers/plans.ts';
@@ -96,6 +97,22 @@ describe('the check of a step', () => {
     await check(stubHandlers(input), 'reboot');
     expect(Date.now() - readAt).toBe(20_000);
   });
+
+  it.each([
+    ['upgrade', true],
+    ['reboot', false],
+  ] as const)(
+    'keeps the known default boot entry after a failed read, which holds up a %s: %s',
+    async (action, isBlocked) => {
+      const lab = stubHandlers({ survey: { defaultVersion: ok(oldVersion) } });
+      const { blocked } = await check(lab, action);
+      expect(lab.readsOf('defaultVersion')).toHaveLength(1);
+      lab.responses.defaultVersion = failing();
+      const unread = isBlocked ? ['the default boot entry of m1mac cannot be read: timed out'] : [];
+      expect((await check(lab, action)).blocked).toEqual([...blocked, ...unread]);
+      expect(getDefaultBootVersion(lab.surveyStore.getState(), m1mac.address)).toBe(oldVersion);
+    },
+  );
 
   it('stores the default boot entry that it has just read', async () => {
     const lab = stubHandlers();
