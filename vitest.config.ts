@@ -65,26 +65,27 @@ const slowScreens = [
   'test/ui/{actions/actions,power/power,run/run,upgrade/wizard}.test.tsx',
 ];
 
-/**
- * Left to `test:e2e`, so that the tests one runs all day take about two minutes: what waits for supervisors and calls of
- * talosctl that are real processes, and what lets a cluster live for long in simulated time.
- */
-const slow = [
+/** These let a cluster live for long in simulated time. */
+const simulated = [
   'test/commands/recovery/guided-restore.test.ts',
   'test/domain/command-line.test.ts',
   'test/domain/recovery/*-properties.test.ts',
-  'test/run-step/**/*.test.ts',
-  'test/simulator/deploy-process.test.ts',
-  'test/simulator/upgrade-process.test.ts',
   'test/state/feed/{idle,feed,outage,partial-answers}.test.ts',
-  'test/state/run/lock.test.ts',
-  'test/state/run/real-steps.test.ts',
-  'test/simulator/practice.test.ts',
-  'test/talosctl/process-runner.test.ts',
   'test/state/logs/simulated-logs.test.ts',
   'test/state/run/storage-properties.test.ts',
   'test/simulated/**/*.test.ts',
 ];
+
+/** These wait for supervisors and calls of talosctl that are real processes. */
+const withProcesses = [
+  'test/run-step/**/*.test.ts',
+  'test/simulator/{deploy-process,upgrade-process,practice}.test.ts',
+  'test/state/run/{lock,real-steps}.test.ts',
+  'test/talosctl/process-runner.test.ts',
+];
+
+/** What only computes gets a core for each file, before the terminals start. Beside dozens of programs it would starve. */
+const computing = { testTimeout: 300_000, hookTimeout: 300_000 };
 
 const slowWithOwnModules = ['test/state/run/survive.test.ts', 'test/ui/upgrade/overloaded.test.ts'];
 
@@ -133,7 +134,14 @@ export default defineConfig({
           ...screens,
           name: 'fast',
           include: ['test/**/*.test.{ts,tsx}'],
-          exclude: ['test/{e2e,real,release}/**', ...slow, ...slowScreens, ...slowWithOwnModules, ...withOwnModules],
+          exclude: [
+            'test/{e2e,real,release}/**',
+            ...simulated,
+            ...withProcesses,
+            ...slowScreens,
+            ...slowWithOwnModules,
+            ...withOwnModules,
+          ],
         },
       },
       {
@@ -143,19 +151,18 @@ export default defineConfig({
           include: withOwnModules,
         },
       },
-
-      { test: { ...screens, ...wholeProgram, name: 'slow screens', include: slowScreens } },
+      { test: { ...screens, ...computing, name: 'slow', include: [...simulated, ...slowScreens] } },
       {
         test: {
           ...shared,
-          ...wholeProgram,
+          ...computing,
           name: 'slow, own modules',
           include: slowWithOwnModules,
           env: screens.env,
           setupFiles: screens.setupFiles,
         },
       },
-      { test: { ...native, ...wholeProgram, name: 'e2e', include: ['test/e2e/**/*.test.{ts,tsx}', ...slow] } },
+      { test: { ...native, ...wholeProgram, name: 'e2e', include: ['test/e2e/**/*.test.{ts,tsx}', ...withProcesses] } },
       {
         test: {
           ...native,
