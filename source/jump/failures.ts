@@ -22,6 +22,10 @@ export const promptMarker = 'TALOS_TUI_LOGIN_NEEDED';
 /** Whether the server refused one more session on the shared connection (OpenSSH, mux.c). */
 export const isSessionRefused = (sshOutput: string): boolean => /Session open refused by peer/.test(sshOutput);
 
+/** Whether the server hung up before its greeting, as it does while too many others log in (OpenSSH, kex.c). */
+export const isLoginThrottled = (sshOutput: string): boolean =>
+  /kex_exchange_identification|MaxStartups/.test(sshOutput);
+
 export const sessionLimitFailure: Failure = {
   kind: 'jump-host',
   message: 'the jump host allows no more sessions (MaxSessions) and no second login',

@@ -1,6 +1,6 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import pLimit from 'p-limit';
-import { classifySshFailure } from './failures.ts';
+import { classifySshFailure, isLoginThrottled } from './failures.ts';
 import type { SshTarget } from './jump-host.ts';
 
 /** A refusal is recorded beside the socket, because steps run in other processes and must not repeat it either. */
@@ -33,18 +33,24 @@ export interface LoginGate {
 }
 
 const maxFailuresInARow = 3;
+/** A step's own logins can fill `MaxStartups` for seconds. These attempts span 20 s, and none reaches the account. */
+const maxThrottledFailures = 10;
 const retryDelayMs = 500;
 const pauseMs = 60_000;
+
+const getMaxFailures = (hasWorked: boolean, sshOutput: string): number =>
+  hasWorked && isLoginThrottled(sshOutput) ? maxThrottledFailures : maxFailuresInARow;
 
 export function createLoginGate(sshTarget: SshTarget): LoginGate {
   const oneAtATime = pLimit(1);
   let outcome: 'untried' | 'works' | 'refused' = 'untried';
   let failures = 0;
+  let maxFailures = maxFailuresInARow;
   let failedAt = 0;
 
   const status: LoginGate['status'] = () => {
     if (outcome === 'refused' || isLoginRefused(sshTarget)) return 'refused';
-    return failures >= maxFailuresInARow && performance.now() - failedAt < pauseMs ? 'paused' : outcome;
+    return failures >= maxFailures && performance.now() - failedAt < pauseMs ? 'paused' : outcome;
   };
 
   function allow(): void {
@@ -62,10 +68,10 @@ export function createLoginGate(sshTarget: SshTarget): LoginGate {
         const sshOutput = await logIn();
         if (sshOutput === null) return allow();
         failures += 1;
+        maxFailures = getMaxFailures(outcome === 'works', sshOutput);
         failedAt = performance.now();
         if (recordLoginFailure(sshTarget, sshOutput)) outcome = 'refused';
-        else if (failures < maxFailuresInARow)
-          await new Promise((resolve) => setTimeout(resolve, failures * retryDelayMs));
+        else if (failures < maxFailures) await new Promise((resolve) => setTimeout(resolve, failures * retryDelayMs));
       }),
   };
 }
