@@ -164,6 +164,9 @@ const deferredFacts: readonly FactName[] = [
 /** The reads of the deferred facts wait at most this long for the etcd status. */
 const etcdStatusWaitMs = 1000;
 
+/** A node that first responds within this time was only slow, so it has changed no list. */
+const startWindowMs = 20_000;
+
 /** Above this many nodes, each `get` takes a second or more, because it reads them one after another. */
 const largeClusterThreshold = 100;
 
@@ -221,25 +224,35 @@ export function createArrivalReader(options: ArrivalReaderOptions) {
       return node !== undefined && of(node) === null;
     });
 
-  /** Reads the list once for all batches that arrive at the same time. */
-  async function readList(name: ClusterListName): Promise<void> {
-    const { [name]: list, isStruggling } = store.getState();
-    if (list.status === 'loading') await lists.read(name);
-    else if (groups === 1 && !(isStruggling && name === 'clusterName')) await lists.readInTurn(name);
+  const seen = new Set<string>();
+  const startedAt = performance.now();
+  const firstReads = new Map<ClusterListName, Promise<boolean>>();
+
+  /** Reads the list once for all batches that arrive at the same time, or during the start. */
+  async function readList(name: ClusterListName, isStart: boolean): Promise<void> {
+    if (firstReads.has(name)) await firstReads.get(name);
+    const { status } = store.getState()[name];
+    const isKnown = status === 'ok' && (isStart || name === 'clusterName');
+    if (status === 'loading') {
+      firstReads.set(name, lists.read(name));
+      await firstReads.get(name);
+    } else if (groups === 1 && !isKnown) await lists.readInTurn(name);
   }
 
   async function readFirst(addresses: readonly string[]): Promise<void> {
+    const isStart = performance.now() - startedAt < startWindowMs && !addresses.some((one) => seen.has(one));
+    for (const address of addresses) seen.add(address);
     const opened = await opening.take();
     const roles = read('machineType', filterMissing(addresses, getNodeRole));
     const priorityReads = priorityFacts.map((fact) =>
       read(fact, fact === 'services' ? addresses.filter((one) => !opened.services.has(one)) : addresses),
     );
     const names = read('hostname', filterMissing(addresses, getHostname));
-    const members = opened.members ? null : readList('members');
-    void Promise.all([members, readList('clusterName')]).then(afterLists);
+    const members = opened.members ? null : readList('members', isStart);
+    void Promise.all([members, readList('clusterName', isStart)]).then(afterLists);
     await roles;
     // This is not awaited, because without quorum each member takes seconds to reject the request.
-    void readList('etcdMembers').then(afterLists);
+    void readList('etcdMembers', isStart).then(afterLists);
     // The etcd status is read early, as the cluster's health needs it. The wait is limited in case a member hangs.
     const etcd = Promise.race([facts.read('etcdStatus', addresses), abortableDelay(etcdStatusWaitMs)]);
     await Promise.all([...priorityReads, names, etcd]);
