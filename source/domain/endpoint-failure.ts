@@ -1,6 +1,7 @@
 import { toCanonicalHost } from './address.ts';
 import { talosctlLine } from './command-line.ts';
 import type { Failure, FailureKind } from './failure.ts';
+import { isComputerBusy } from './failure.ts';
 import type { NodeRecord } from './node.ts';
 
 /** After these failures, another endpoint may work. An expired certificate, in contrast, affects them all. */
@@ -36,7 +37,7 @@ export function explainEndpointFailure(
   nodes: readonly Pick<NodeRecord, 'sources'>[],
 ): Failure {
   const { kind, message, hint } = failure;
-  if (tried.length === 0 || !perEndpointFailureKinds.includes(kind)) return failure;
+  if (tried.length === 0 || isComputerBusy(failure) || !perEndpointFailureKinds.includes(kind)) return failure;
   const kubernetes = tried.find((endpoint) => kubernetesPortPattern.test(endpoint));
   if (kubernetes !== undefined) {
     const text = `endpoint ${kubernetes} is the Kubernetes API, not the Talos API: ${message}`;

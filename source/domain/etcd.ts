@@ -117,10 +117,10 @@ export function getEtcdMemberName(member: EtcdMember, members: readonly EtcdMemb
   return isShared ? (member.hosts[0] ?? member.id) : member.hostname;
 }
 
-/** Returns the etcd status if the node responds and the last read succeeded. */
+/** Returns the etcd status if the node responds, the last read succeeded, and we have not taken it down since. */
 export function getFreshEtcdStatus(node: NodeRecord): EtcdStatus | null {
   const loaded = node.facts.etcdStatus;
-  return loaded.status === 'ok' && node.contact.failures < failureThreshold ? loaded.value : null;
+  return loaded.status === 'ok' && node.contact.failures < failureThreshold && !node.isTakenDown ? loaded.value : null;
 }
 
 /** Returns true for a responding node that is, or may be, a control plane. */
@@ -149,6 +149,7 @@ const hasStatusTimedOut = ({ facts }: NodeRecord): boolean => getLoadError(facts
 
 const isMemberSlow = (node: NodeRecord): boolean =>
   hasStatusTimedOut(node) &&
+  !node.isTakenDown &&
   !isUnresponsive(node) &&
   !isEtcdNotRunning(node) &&
   getLastValue(node.facts.services)?.find(({ id }) => id === 'etcd')?.health !== 'Fail';

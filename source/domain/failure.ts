@@ -56,3 +56,12 @@ export function withoutDialPrefix(message: string, address: string): string {
   const dial = `dial tcp ${address.includes(':') ? `[${address}]` : address}:50000: `;
   return message.replace(`${dial}connect: `, '').replace(dial, '');
 }
+
+/** A timeout that says nothing about the cluster. */
+export const busyComputerFailure: Failure = {
+  kind: 'timeout',
+  message: 'this computer is too busy: talosctl got too little processor time to finish',
+  hint: 'close other programs, or raise poll.probeTimeout in config.json',
+};
+
+export const isComputerBusy = (failure: Failure | null): boolean => failure?.hint === busyComputerFailure.hint;

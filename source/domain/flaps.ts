@@ -14,8 +14,12 @@ export const isServiceFlapping = ({ state, health, message }: TalosService): boo
 
 const timeoutPattern = /deadline exceeded|i\/o timeout/;
 
+/** @param message - a service's event */
+export const isHealthTimeout = (message: string): boolean =>
+  message.startsWith('Health check failed') && timeoutPattern.test(message);
+
 export const hasHealthCheckTimedOut = (service: TalosService): boolean =>
-  isServiceFlapping(service) && timeoutPattern.test(service.message);
+  isServiceFlapping(service) && isHealthTimeout(service.message);
 
 /** An API server that a liveness probe has stopped exits with 0. Extensions do not affect the rest of the node. */
 export const hasAnythingCrashed = ({ facts, apiServer }: NodeRecord): boolean =>

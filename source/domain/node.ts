@@ -1,4 +1,5 @@
 import type { Failure } from './failure.ts';
+import type { ReadingValues } from './freshness.ts';
 import { getLastValue, type Loaded, loadingState } from './loaded.ts';
 
 export type NodeRole = 'controlplane' | 'worker';
@@ -114,31 +115,13 @@ export interface MemoryUsage {
   readonly totalBytes: number;
 }
 
-/** The values read from a node, with one entry per read. A value is null if the node has none. */
-export interface FactValues {
-  readonly machineStatus: MachineStatus;
-  readonly version: VersionInfo;
-  readonly machineType: NodeRole;
-  readonly hostname: string;
-  /** The node ID from Talos discovery. It is the only safe key for merging two names of one machine. */
-  readonly identity: string;
-  readonly services: readonly TalosService[];
-  /** This is null if the kubelet image has no version, e.g. with a digest or a mirror's own tag. */
-  readonly kubernetesVersion: string | null;
-  /** This is null if the node is not registered in Kubernetes (not yet, or due to skipNodeRegistration). */
-  readonly kubernetes: KubernetesNode | null;
-  readonly extensions: NodeExtensions;
-  /** This is null if no etcd member runs on the node. */
-  readonly etcdMemberId: string | null;
-  readonly etcdStatus: EtcdStatus;
-  readonly cpu: CpuSample;
-  readonly memory: MemoryUsage;
-}
+export type FactValues = Pick<ReadingValues, FactName>;
 
-export type FactName = keyof FactValues;
+export type FactName = (typeof factNames)[number];
+
 export type NodeFacts = { readonly [K in FactName]: Loaded<FactValues[K]> };
 
-export const factNames: readonly FactName[] = [
+export const factNames = [
   'machineStatus',
   'version',
   'machineType',
@@ -152,7 +135,7 @@ export const factNames: readonly FactName[] = [
   'etcdStatus',
   'cpu',
   'memory',
-];
+] as const;
 
 /** `waiting` means that a request has been pending for a long time, but has not failed yet. */
 export interface ContactStatus {
@@ -208,6 +191,8 @@ export interface NodeRecord {
   readonly remembered?: CachedNodeInfo;
   /** This is undefined on workers and until it has been read, and null if nothing is wrong. */
   readonly apiServer?: ApiServerProblem | null;
+  /** Our own talosctl has told it to go down, which may be newer than anything read from it. */
+  readonly isTakenDown?: boolean;
 }
 
 /** Returns null once the node's current name is known. */

@@ -55,7 +55,7 @@ async function listTakenHostnames(
     ({ role, hostname }) => role === 'controlplane' && !members.some((one) => one.hostname === hostname),
   );
   const addresses = removed.flatMap((one) => one.addresses.slice(0, 1));
-  const responses = addresses.length === 0 ? null : await client.readFact('version', addresses, via);
+  const responses = addresses.length === 0 ? null : await client.read('version', addresses, via);
   const isGone = (one: DiscoveryMember): boolean =>
     removed.includes(one) && !one.addresses.some((address) => responses?.values.has(address));
   return listed.filter((one) => !isGone(one)).map(({ hostname }) => hostname);
@@ -69,9 +69,9 @@ async function readClusterInfo(
   folder: string,
   via: RequestOptions,
 ): Promise<DiscoveredCluster | null> {
-  const talos = (await client.readFact('version', [node], via)).values.get(node)?.talosVersion;
-  const nodes = (await client.readMembers(node, via)).values.get(node) ?? [];
-  const members = (await client.readEtcdMembers(node, via)).values.get(node);
+  const talos = (await client.read('version', [node], via)).values.get(node)?.talosVersion;
+  const nodes = (await client.read('members', [node], via)).values.get(node) ?? [];
+  const members = (await client.read('etcdMembers', [node], via)).values.get(node);
   const given = getGenConfigInputs({ documents, talos: talos ?? null, kubernetes: null });
   if (!talos || !members || 'missing' in given) return null;
   // Patches must have the same form as the configuration that they are merged into.

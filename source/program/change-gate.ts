@@ -2,10 +2,11 @@ import { readFile, stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import path from 'node:path';
 import { makePrivateFolder } from '../config/private-file.ts';
+import type { ReadResult } from '../domain/freshness.ts';
 import { hashText } from '../domain/hash.ts';
 import { getLoadError } from '../domain/loaded.ts';
 import { type ChangeGate, type ChangeGateOptions, createChangeGate } from '../state/change-gate.ts';
-import type { ReadResult, SurveyStore } from '../state/preflight/survey-store.ts';
+import type { SurveyStore } from '../state/preflight/survey-store.ts';
 import { saveForNextStart } from './remembered-file.ts';
 import { type Transport, withDialer } from './transport.ts';
 

@@ -1,5 +1,6 @@
 import { type Stats, unwatchFile, watchFile } from 'node:fs';
 import type { Settings } from '../config/settings.ts';
+import type { ReadResult } from '../domain/freshness.ts';
 import { createLogArchive, type LogArchive } from '../domain/logs/archive.ts';
 import { getBootMarker } from '../domain/node.ts';
 import type { LinkState, SshLink } from '../jump/link.ts';
@@ -19,7 +20,7 @@ import {
   type NodePollerOptions,
 } from '../state/preflight/kubernetes-nodes.ts';
 import { fetchAdminKubeconfig, type SurveyReader } from '../state/preflight/survey.ts';
-import type { ReadResult, SurveyStore } from '../state/preflight/survey-store.ts';
+import type { SurveyStore } from '../state/preflight/survey-store.ts';
 import { type StorageWatch, watchStorage } from '../state/storage/storage-watch.ts';
 import { type ClusterStore, createClusterStore, updateStore } from '../state/store.ts';
 import { applyReloadedTalosconfig, onStreamRestartNeeded } from '../state/talosconfig-reload.ts';
@@ -138,7 +139,8 @@ function openLogs(
     onRenewal: (address, callback) => onStreamRestartNeeded(store, address, callback),
     bootMarker: (address) => getBootMarker(nodeOf(address)),
     isAnswering: (address) => nodeOf(address)?.contact.state === 'answering',
-    listContainers: async (address) => (await feed.request(address, client.readContainers)).values.get(address) ?? null,
+    listContainers: async (address) =>
+      (await feed.request(address, client.readOne('containers'))).values.get(address) ?? null,
     tailLines: logs.tailLines,
   });
   return { log, archive, logTail };
@@ -294,7 +296,7 @@ export function startEngine(options: EngineOptions): Engine {
     audit,
     changeGate,
     async readContainers(address) {
-      const { values, errors } = await feed.request(address, client.readContainers);
+      const { values, errors } = await feed.request(address, client.readOne('containers'));
       return values.get(address) ?? errors.get(address) ?? [];
     },
     beforeStop: (run) => stopHooks.push(run),

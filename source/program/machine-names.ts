@@ -137,13 +137,13 @@ export async function resolveMachineNames(
   const runner = transport.open(settings.talosctlPath);
   const client = createTalosClient(runner, { minTimeoutMs: settings.poll.probeTimeout });
   try {
-    const members = await readFromAnyNode(context, client.readMembers);
+    const members = await readFromAnyNode(context, client.readOne('members'));
     machines = members === null ? [] : buildNodeRecords({ members, etcdMembers: null }, settings);
     await resolveMissing(findListedAddress);
     if (transport.link === null && !transport.isPractice) await resolveMissing(resolveByDns);
     if (missing().length > 0 && members !== null) {
       const [etcdMembers, kubernetes] = await Promise.all([
-        readFromAnyNode(context, client.readEtcdMembers),
+        readFromAnyNode(context, client.readOne('etcdMembers')),
         readKubernetesMachines(client, context),
       ]);
       machines = buildNodeRecords({ members, etcdMembers, kubernetes }, settings);

@@ -161,8 +161,13 @@ interface ApiResponse {
 }
 
 /** A practice cluster has one user, so its lease is granted and not stored. */
-function handleLease(method: string | undefined, { faults }: World, record: RequestContext['record']): ApiResponse {
-  if (method === 'PUT') record({ at: Date.now(), clear: 'lease-held', node: null });
+function handleLease(
+  method: string | undefined,
+  url: URL,
+  { faults }: World,
+  record: RequestContext['record'],
+): ApiResponse {
+  if (method === 'PUT' && url.search === '') record({ at: Date.now(), clear: 'lease-held', node: null });
   if (method !== 'GET') return { code: 201, value: {} };
   if (!faults.some(({ name }) => name === 'lease-held')) return createErrorResponse(404, 'not found');
   const spec = { holderIdentity: 'admin@laptop_2', leaseDurationSeconds: 2100, renewTime: new Date().toISOString() };
@@ -176,7 +181,7 @@ function routeRequest(
   record: RequestContext['record'],
 ): ApiResponse {
   const url = new URL(path ?? '/', 'http://127.0.0.1');
-  if (url.pathname.includes('/kube-system/leases')) return handleLease(method, world, record);
+  if (url.pathname.includes('/kube-system/leases')) return handleLease(method, url, world, record);
   if (method === 'PATCH') return handleNodePatch(url.pathname, body, world, record);
   if (method === 'DELETE') return handleNodeDelete(url.pathname, world, record);
   if (method === 'POST') return handleEviction(url.pathname, world, record);

@@ -1,6 +1,10 @@
+import type { ReadResult } from '../domain/freshness.ts';
 import { getLastValue } from '../domain/loaded.ts';
 import { getMinorVersion } from '../domain/minor-versions.ts';
 import type { NodeRecord } from '../domain/node.ts';
+import { isSingleNodeCommand } from '../talosctl/commands.ts';
+import type { NodeFailure, Reading } from '../talosctl/reading.ts';
+import { getPartCommand, getReadingTerms, type PartRequest } from '../talosctl/readings/table.ts';
 
 /** When the endpoint forwards a call to the nodes, their number is limited only by the command line's length. */
 export const maxNodesPerCall = 1000;
@@ -34,12 +38,87 @@ export function planBatches(
   return [...splitIntoChunks(together, nodesPerBatch), ...splitIntoChunks(slow, nodesPerSlowBatch)];
 }
 
-/** A hanging batch is split again and again until the hanging node is alone. */
-export const splitHungBatch = (nodes: readonly string[], parts = 4): readonly (readonly string[])[] =>
-  splitIntoChunks(nodes, Math.max(1, Math.ceil(nodes.length / parts)));
-
 /** A `get` reads nothing if its first node lacks the resource type, so newer types need a call for each Talos minor. */
-export function groupByTalosMinor(nodes: readonly NodeRecord[]): readonly (readonly string[])[] {
+function groupByTalosMinor(nodes: readonly NodeRecord[]): readonly (readonly string[])[] {
   const groups = Map.groupBy(nodes, (node) => getMinorVersion(getLastValue(node.facts.version)?.talosVersion ?? ''));
   return [...groups.values()].map((group) => group.map(({ address }) => address));
 }
+
+/**
+ * A `get` reads nodes one after another, but starting talosctl costs more than reading a node. With many nodes, each
+ * part is therefore split into this many calls, within the limits below.
+ */
+const callsPerPart = 3;
+const nodesPerGetLimits = { min: 25, max: 250 };
+
+/** YAML output is read as a single text, so each call can cover only one node. */
+const hasYamlOutput = (command: readonly string[]): boolean => command.join(' ').endsWith('-o yaml');
+
+function getBatchSize(part: PartRequest, nodes: number): number {
+  const [command, { nodesPerCall }] = [getPartCommand(part), getReadingTerms(part.part)];
+  if (nodesPerCall) return nodesPerCall;
+  if (isSingleNodeCommand(command) || hasYamlOutput(command)) return 1;
+  if (command[0] !== 'get') return maxNodesPerCall;
+  return Math.min(nodesPerGetLimits.max, Math.max(nodesPerGetLimits.min, Math.ceil(nodes / callsPerPart)));
+}
+
+export function planReadBatches(part: PartRequest, nodes: readonly NodeRecord[]): readonly (readonly string[])[] {
+  const [command, type] = getPartCommand(part);
+  // Every Talos has a machine configuration, which the check before each node reads.
+  const groups =
+    command === 'get' && type !== 'machineconfig' ? groupByTalosMinor(nodes) : [nodes.map(({ address }) => address)];
+  return groups.flatMap((group) => splitIntoChunks(group, getBatchSize(part, nodes.length)));
+}
+
+export type BatchReading<T> = Pick<Reading<T>, 'values' | 'errors'>;
+
+interface BatchJob<T> {
+  /** Divides nodes into calls, and leaves out those that are no longer worth asking. */
+  readonly plan: (addresses: readonly string[]) => readonly (readonly string[])[];
+  /** Calls `drop` to end a call that waits for a lost node. The others are then read again. */
+  readonly read: (batch: readonly string[], signal: AbortSignal, drop: () => void) => Promise<Reading<T>>;
+  /** Gets what is final, with the time of its request on the monotonic clock. */
+  readonly save: (reading: BatchReading<T>, requestedAt: number) => void;
+  /** Without it, the job gives up once several calls all time out, as that is not the fault of one hanging node. */
+  readonly isPersistent?: boolean;
+  readonly signal?: AbortSignal;
+}
+
+/** A hanging batch is split into this many, again and again, until the hanging node is alone. */
+const partsPerHungBatch = 8;
+
+/** Reads one thing from many nodes, so that a node that hangs costs the others no value. */
+export async function readInBatches<T>(addresses: readonly string[], job: BatchJob<T>): Promise<void> {
+  async function readBatch(batch: readonly string[]) {
+    const [dropped, requestedAt] = [new AbortController(), performance.now()];
+    const signal = job.signal ? AbortSignal.any([job.signal, dropped.signal]) : dropped.signal;
+    const { values, errors } = await job.read(batch, signal, () => dropped.abort());
+    const isOpen = (error: NodeFailure): boolean =>
+      error.kind === 'cancelled' || (batch.length > 1 && error.kind === 'timeout' && !error.isFromNode);
+    job.save({ values, errors: new Map([...errors].filter(([, error]) => !isOpen(error))) }, requestedAt);
+    const open = new Map(
+      [...errors].filter(([, error]) => isOpen(error) && (error.kind === 'timeout' || dropped.signal.aborted)),
+    );
+    // If some nodes have responded, a slow link ran out of time midway, and the rest can stay together.
+    return { open, requestedAt, isHung: values.size === 0 && !dropped.signal.aborted };
+  }
+
+  for (let batches = job.plan(addresses); batches.length > 0; ) {
+    const results = await Promise.all(batches.map(readBatch));
+    const isOver =
+      job.signal?.aborted || (!job.isPersistent && results.length > 1 && results.every(({ isHung }) => isHung));
+    batches = results.flatMap(({ open, isHung, requestedAt }) => {
+      const size = Math.ceil(open.size / (isHung ? partsPerHungBatch : 1));
+      const next = isOver ? [] : splitIntoChunks([...open.keys()], size).flatMap(job.plan);
+      for (const address of next.flat()) open.delete(address);
+      if (open.size > 0) job.save({ values: new Map(), errors: open }, requestedAt);
+      return next;
+    });
+  }
+}
+
+export const toReadResults = <T>({ values, errors }: BatchReading<T>): ReadonlyMap<string, ReadResult<T>> =>
+  new Map<string, ReadResult<T>>([
+    ...[...values].map(([address, value]) => [address, { value }] as const),
+    ...[...errors].map(([address, problem]) => [address, { problem }] as const),
+  ]);

@@ -6,7 +6,6 @@ import {
   type LeaseReading,
   type LeaseRequest,
   type LeaseResponse,
-  leaseDurationMs,
   shortLeaseDurationMs,
 } from '../domain/run/lease.ts';
 import type { LeaseHolder } from '../domain/run/types.ts';
@@ -18,8 +17,8 @@ import { abortableDelay, runWithTimeout } from './pause.ts';
 export interface GatedChange {
   /** What the lease is held for, e.g. "intel" or "kubelet on intel". */
   readonly subject: string;
-  /** A run's step outlives talos-tui, and so does its lease. */
-  readonly isRunStep?: boolean;
+  /** A run's step outlives talos-tui, and so does its lease: for this long. */
+  readonly stepLeaseMs?: number;
   /** The change repairs a lost etcd, so Kubernetes gets only a moment to respond. */
   readonly isApiDown?: boolean;
   readonly takeFrom?: LeaseHolder | undefined;
@@ -69,11 +68,11 @@ const timeoutsMs = { usual: 15_000, apiDown: 3000, release: 5000 };
 type LeaseSender = (action: LeaseRequest['action'], signal: AbortSignal) => Promise<LeaseReading>;
 
 function createSender(options: ChangeGateOptions, change: GatedChange): LeaseSender {
-  const { subject, isRunStep, isApiDown, takeFrom } = change;
+  const { subject, stepLeaseMs, isApiDown, takeFrom } = change;
   return async (action, signal) => {
     const own = await options.getIdentity(action === 'hold');
-    const terms = isRunStep
-      ? { identity: own, durationMs: leaseDurationMs }
+    const terms = stepLeaseMs
+      ? { identity: own, durationMs: stepLeaseMs }
       : { identity: `${own}-action`, durationMs: shortLeaseDurationMs };
     const timeoutMs = isApiDown || options.hasApiFailed() ? timeoutsMs.apiDown : timeoutsMs.usual;
     try {
@@ -152,7 +151,7 @@ export function createChangeGate(options: ChangeGateOptions): ChangeGate {
         throw error;
       }
       const turn = startTurn(send, 'problem' in reading ? describeMissingLease(reading) : null, renewIntervalMs);
-      if (!change.isRunStep) shortTurns.add(turn);
+      if (!change.stepLeaseMs) shortTurns.add(turn);
       return { ...turn, leave: () => turn.leave().then(() => void shortTurns.delete(turn)) };
     },
     reenter: (change) => startTurn(createSender(options, change), null, 0),

@@ -1,3 +1,4 @@
+import { fullAllowance, type ReadAllowance } from '../domain/allowance.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import type { EtcdMember } from '../domain/etcd.ts';
 import type { Failure } from '../domain/failure.ts';
@@ -68,8 +69,7 @@ export interface ClusterState {
   readonly isKubernetesSlow?: boolean;
   /** How long the slowest node may take for a read (talosctl/read-pace.ts). The default is `usualPatienceMs`. */
   readonly patienceMs?: number;
-  /** The machines are slow and busy, so whatever can wait is not read (feed/budget.ts). */
-  readonly isStruggling?: boolean;
+  readonly allowance: ReadAllowance;
   /** The time of each node's last response, in ms since the epoch, by address. */
   readonly answeredAt: Readonly<Record<string, number>>;
   /** When each node last reported its etcd status, changed or not, in ms since the epoch, by address. */
@@ -148,5 +148,6 @@ export function createInitialClusterState(start: InitialClusterOptions): Cluster
     certificateNotAfter,
     clock: now,
     refreshed: 0,
+    allowance: fullAllowance,
   };
 }

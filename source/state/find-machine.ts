@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { toCanonicalHost } from '../domain/address.ts';
+import type { ReadingName, ReadingValues } from '../domain/freshness.ts';
 import { getLastValue } from '../domain/loaded.ts';
 import { explainMachineMismatch, getNodeIdentity, type TargetMachine } from '../domain/machine.ts';
 import type { NodeRecord } from '../domain/node.ts';
@@ -7,14 +8,13 @@ import { createAddressLookup, findStableAddresses } from '../domain/other-addres
 import { findFallbackEndpoints } from '../domain/own-endpoint.ts';
 import type { PlannedCommand } from '../domain/preflight/plan.ts';
 import type { TalosClient } from '../talosctl/client.ts';
-import type { PartName, PartValue } from '../talosctl/tabs/parts.ts';
 import { selectMemberLists, selectNodes } from './selectors.ts';
 import type { ClusterStore } from './store.ts';
 
 export interface VerifyMachineOptions {
   readonly cluster: ClusterStore;
   readonly feed: { note(fact: 'identity', values: ReadonlyMap<string, string>): void };
-  readonly client: Pick<TalosClient, 'readFact' | 'readPart'>;
+  readonly client: Pick<TalosClient, 'read'>;
 }
 
 type TargetProblem = { readonly problem: string };
@@ -34,7 +34,7 @@ export async function verifyMachineIdentity(
   intended: TargetMachine,
   signal: AbortSignal,
 ): Promise<{ readonly identity: string } | TargetProblem> {
-  const { values, errors } = await client.readFact('identity', [node], {
+  const { values, errors } = await client.read('identity', [node], {
     endpoint,
     timeoutMs: callTimeoutMs,
     priority: 'guard',
@@ -60,7 +60,7 @@ async function findReachableEndpoint(
 ): Promise<string | null> {
   const tries = endpoints.map(async (endpoint) => {
     const via = { endpoint, timeoutMs: endpointProbeTimeoutMs, signal };
-    return (await client.readFact('identity', [node], via)).values.has(node) ? endpoint : null;
+    return (await client.read('identity', [node], via)).values.has(node) ? endpoint : null;
   });
   return (await Promise.all(tries)).find((endpoint) => endpoint !== null) ?? null;
 }
@@ -79,18 +79,18 @@ async function readStableAddresses(
   signal: AbortSignal,
 ): Promise<readonly string[] | TargetProblem> {
   const via = { endpoint, timeoutMs: callTimeoutMs, signal };
-  const read = (part: PartName, args: readonly string[]) => client.readPart({ part, args }, [node], via);
+  const read = <K extends ReadingName>(part: K, args: readonly string[]) => client.read({ part, args }, [node], via);
   const { values, errors } = await read('addresses', []);
   if (!values.has(node)) {
     return { problem: `cannot read the addresses of ${node}: ${errors.get(node)?.message ?? 'no response'}` };
   }
   // The list is ignored if the address is shared, because a virtual IP with a subnet looks like the machine's own.
-  const listed = isShared ? [] : ((values.get(node) as PartValue<'addresses'> | null) ?? []);
+  const listed = isShared ? [] : (values.get(node) ?? []);
   const version = cluster.getState().nodes.byId[node]?.facts.version;
   const platform = (version && getLastValue(version)?.platform) ?? null;
   const stable = findStableAddresses(toCanonicalHost(node), listed, [], platform);
   if (stable.length > 0) return stable;
-  const nodeIps = (await read('derived', ['nodeips'])).values.get(node) as PartValue<'derived'> | null | undefined;
+  const nodeIps = (await read('derived', ['nodeips'])).values.get(node) as ReadingValues['derived'] | null | undefined;
   const kubeletIps = (nodeIps ?? []).flatMap(({ spec }) => nodeIpSpecSchema.safeParse(spec).data?.addresses ?? []);
   return findStableAddresses(toCanonicalHost(node), listed, kubeletIps, platform);
 }

@@ -2,11 +2,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { toCanonicalHost } from '../domain/address.ts';
 import type { CauseWithEffects } from '../domain/doctor/causes.ts';
 import { type DiagnosedCluster, findProblems } from '../domain/doctor/diagnose.ts';
-import type { DiagnosedNode, NodeDetailName } from '../domain/doctor/diagnosed-node.ts';
+import type { DiagnosedNode } from '../domain/doctor/diagnosed-node.ts';
 import { listEtcdMemberProblems } from '../domain/doctor/etcd.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import { isAwaitingResponse } from '../domain/doctor/unexplained.ts';
 import { type FindingName, getImpliedHealth } from '../domain/finding-kinds.ts';
+import type { ReadingName } from '../domain/freshness.ts';
 import { describeUnknownStorage, listUnavailableData } from '../domain/health/storage-checks.ts';
 import { getWorstHealth, type HealthVerdict } from '../domain/health.ts';
 import { getLastList, getLoadError, type Loaded, loadingState } from '../domain/loaded.ts';
@@ -41,7 +42,7 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
     const object = objects.get(toCanonicalHost(node.address));
     const member = members.get(node.address);
     const disk = selectFullDisk(cluster, node.address);
-    const getDetail = (part: NodeDetailName) =>
+    const getDetail = (part: ReadingName) =>
       (disk && part === 'mounts' ? { status: 'ok', value: [disk], at: cluster.clock } : loadingState) as Loaded<never>;
     return { node, now: cluster.clock, getDetail, member, etcd, ...(object && { object }) };
   });

@@ -35,11 +35,8 @@ export function isClusterFullyRead(state: ClusterState): boolean {
 export const stretchDeadline = (store: Pick<ClusterStore, 'getState'> | undefined, ms: number) => (): number =>
   Math.round((ms * (store?.getState().patienceMs ?? usualPatienceMs)) / usualPatienceMs);
 
-const strugglingSlowdown = 4;
-
-/** A poll that somebody waits for cannot pause on a struggling cluster, but it can slow down. */
 export const stretchInterval = (store: Pick<ClusterStore, 'getState'>, ms: number): number =>
-  store.getState().isStruggling ? strugglingSlowdown * ms : ms;
+  store.getState().allowance.intervalFactor * ms;
 
 /**
  * Waits for a complete snapshot, or until `isEnough` holds. Returns false if `deadlineMs` (counted from now) passes

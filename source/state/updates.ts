@@ -2,8 +2,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { withClockSkew } from '../domain/clocks.ts';
 import { getCpuPercent } from '../domain/cpu.ts';
 import type { Failure } from '../domain/failure.ts';
+import { forgetAtBoot, type ReadResult, withResult } from '../domain/freshness.ts';
 import { mergeInventory } from '../domain/inventory.ts';
-import { getLastValue, type Loaded, loadingState, withError, withValue } from '../domain/loaded.ts';
+import { getLastValue, type Loaded, withError, withValue } from '../domain/loaded.ts';
 import {
   type ContactStatus,
   type FactName,
@@ -14,6 +15,7 @@ import {
 } from '../domain/node.ts';
 import { withSharedNames } from '../domain/shared-hostnames.ts';
 import { stabilizeMemory, stabilizePercent } from '../domain/smoothing.ts';
+import { getReadingTerms } from '../talosctl/readings/table.ts';
 import type { ClusterState } from './cluster.ts';
 
 /** Every function in this file is pure, and returns the same state object if nothing changed. */
@@ -45,11 +47,11 @@ function withResourceUsage(node: NodeRecord, fact: FactName, value: unknown): No
   return fact === 'memory' ? withMemoryUsage(node, value as FactValues['memory']) : node;
 }
 
-/** The CPU time counters restart at every boot, so earlier samples are useless. */
-function resetCpuAfterBoot(before: NodeRecord, now: NodeRecord): NodeRecord {
+function forgetEarlierBoot(before: NodeRecord, now: NodeRecord): NodeRecord {
   if (!hasNewBootMarker(before, now)) return now;
+  const { apiServer: _, isTakenDown: __, ...node } = now;
   const shown = { ...now.shown, cpuPercent: null };
-  return { ...now, cpuPercent: null, shown, facts: { ...now.facts, cpu: loadingState } };
+  return { ...node, cpuPercent: null, shown, facts: forgetAtBoot(now.facts, getReadingTerms) };
 }
 
 /** Times this close count as equal, because Talos reports ages in whole seconds and responses take time. */
@@ -96,13 +98,13 @@ export function applyReading<K extends FactName>(
       fact,
       withValue(previous, value, at, getFactComparator(fact)),
     );
-    changed.push(resetCpuAfterBoot(node, next));
+    changed.push(forgetEarlierBoot(node, next));
   }
-  for (const [address, { kind, message, hint }] of errors) {
+  for (const [address, problem] of errors) {
     const node = state.nodes.byId[address];
     if (!node) continue;
     const previous = node.facts[fact] as Loaded<FactValues[K]>;
-    changed.push(withFact(node, fact, withError(previous, { kind, message, hint }, at)));
+    changed.push(withFact(node, fact, withResult(previous, { problem }, at, isDeepStrictEqual)));
   }
   const times = Object.fromEntries([...values.keys()].map((address) => [address, at]));
   const next = { ...withUpdatedNodes(state, changed), answeredAt: { ...state.answeredAt, ...times } };
@@ -115,8 +117,24 @@ export function applyReading<K extends FactName>(
 export function applyContactStatuses(state: ClusterState, contacts: ReadonlyMap<string, ContactStatus>): ClusterState {
   const changed = [...contacts].flatMap(([address, contact]) => {
     const node = state.nodes.byId[address];
-    return node && !isDeepStrictEqual(node.contact, contact) ? [{ ...node, contact }] : [];
+    if (!node || isDeepStrictEqual(node.contact, contact)) return [];
+    // What could not be read while the node was away says nothing once it is back.
+    const isBack = node.contact.state === 'failing' && contact.state === 'answering';
+    return [{ ...node, contact, ...(isBack && node.apiServer?.kind === 'unread' && { apiServer: null }) }];
   });
+  return withUpdatedNodes(state, changed);
+}
+
+/** Marks the node that a run is taking down, or none. Its etcd status is over, and counts again once it is read anew. */
+export function applyTakenDown(state: ClusterState, address: string | null, at: number): ClusterState {
+  const problem: Failure = { kind: 'unavailable', message: 'taken down by the run', hint: null };
+  const changed = Object.values(state.nodes.byId)
+    .filter((node) => (node.isTakenDown ?? false) !== (node.address === address))
+    .map((node) => {
+      const { etcdStatus } = node.facts;
+      const ended = etcdStatus.status === 'ok' ? withError(etcdStatus, problem, at) : etcdStatus;
+      return { ...withFact(node, 'etcdStatus', ended), isTakenDown: node.address === address };
+    });
   return withUpdatedNodes(state, changed);
 }
 
@@ -128,15 +146,12 @@ export type ClusterListValue<K extends ClusterListName | 'kubernetesNodes'> =
 export function applyClusterList<K extends ClusterListName | 'kubernetesNodes'>(
   state: ClusterState,
   name: K,
-  result: { readonly value: ClusterListValue<K> } | { readonly problem: Failure },
+  result: ReadResult<ClusterListValue<K>>,
   at: number,
   fixedNodes: boolean,
 ): ClusterState {
   const previous = state[name] as Loaded<ClusterListValue<K>>;
-  const next =
-    'value' in result
-      ? withValue(previous, result.value, at, isDeepStrictEqual)
-      : withError(previous, result.problem, at);
+  const next = withResult(previous, result, at, isDeepStrictEqual);
   if (next === previous) return state;
   return applyInventory({ ...state, [name]: next }, fixedNodes);
 }

@@ -140,7 +140,7 @@ export function startWatchdog(
   function endAfter(ms: number, granted: number): void {
     later(ms, () => {
       const earned = Math.min(starved(), maxTimeoutExtensionFactor * timeoutMs);
-      if (earned - granted < minTimeoutExtensionMs) end('timeout');
+      if (earned - granted < minTimeoutExtensionMs) end(earned >= timeoutMs ? 'starved' : 'timeout');
       else endAfter(earned - granted, earned);
     });
   }

@@ -1,25 +1,22 @@
+import { isEndedBy, isReadWithin, type Validity, wholeBootMs } from '../domain/freshness.ts';
 import { splitResponseByNode } from './attribute-response.ts';
 import { mergeReadings, type Reader, type Reading, type RequestOptions } from './reading.ts';
+import { readingsByName } from './readings/table.ts';
 import type { CallResult } from './runner.ts';
 
-/** As `maxAgeMs`, this accepts any response from the node's current boot. */
-export const wholeBootMs = Number.POSITIVE_INFINITY;
+/** The responses of readings with a `maxAgeMs` are kept, so none of those may have a secret. Of two, the shorter one counts. */
+const validityByCommand = new Map<string, Validity>(
+  Object.values(readingsByName)
+    .filter((one) => one.kind === 'read')
+    .filter(({ maxAgeMs }) => maxAgeMs !== undefined)
+    .sort((a, b) => Number(b.maxAgeMs) - Number(a.maxAgeMs))
+    .map((one) => [one.reader([]).command.join(' '), one]),
+);
 
-/** The responses that are kept, and how old they may be if the caller does not say. None has a secret. */
-const defaultAgeMsByCommand: Readonly<Record<string, number>> = {
-  'get bootedentry -o json': wholeBootMs,
-  'get cmdline -o json': wholeBootMs,
-  'get extensions -o json': wholeBootMs,
-  'get imagefactoryschematics -o json': wholeBootMs,
-  'get securitystate -o json': wholeBootMs,
-  'get discoveredvolumes -o json': 0,
-  'get info -o json': 0,
-  'get staticpodstatus -o json': 0,
-  'containers -k': 0,
-  mounts: 0,
-};
+/** The node and the version of its active configuration, in the output of `get machineconfig -o yaml`. */
+const configVersionPattern = /^node: (\S+)\nmetadata:\n(?: .*\n){2} +id: v1alpha1\n +version: (\d+)/gm;
 
-export const isResponseKept = (command: readonly string[]): boolean => command.join(' ') in defaultAgeMsByCommand;
+export const isResponseKept = (command: readonly string[]): boolean => validityByCommand.has(command.join(' '));
 
 /** A longer response is not worth its memory. */
 const maxKeptChars = 128 * 1024;
@@ -42,7 +39,21 @@ export interface KeptResponses {
 }
 
 export function createKeptResponses(): KeptResponses {
-  const nodes = new Map<string, { readonly boot: string; readonly byCommand: Map<string, KeptResponse> }>();
+  const nodes = new Map<
+    string,
+    { readonly boot: string; version?: string; readonly byCommand: Map<string, KeptResponse> }
+  >();
+
+  function noteConfigVersions(output: string): void {
+    for (const [, node = '', version = ''] of output.matchAll(configVersionPattern)) {
+      const own = nodes.get(node);
+      if (!own || own.version === version) continue;
+      own.version = version;
+      for (const [key, validity] of validityByCommand)
+        if (isEndedBy(validity, 'configuration')) own.byCommand.delete(key);
+    }
+  }
+
   return {
     setBoot(node, boot) {
       if (boot === null) nodes.delete(node);
@@ -50,14 +61,22 @@ export function createKeptResponses(): KeptResponses {
     },
     find<T>(reader: Reader<T>, targets: readonly string[], { maxAgeMs, priority }: RequestOptions) {
       const key = reader.command.join(' ');
-      const limitMs = maxAgeMs ?? (priority === 'guard' ? 0 : defaultAgeMsByCommand[key]) ?? 0;
+      const lastsForBoot = validityByCommand.get(key)?.maxAgeMs === wholeBootMs;
+      const limitMs = maxAgeMs ?? (lastsForBoot && priority !== 'guard' ? wholeBootMs : 0);
       const groups = Map.groupBy(targets, (node) => nodes.get(node)?.byCommand.get(key));
       const readings = [...groups].flatMap(([kept, group]): Reading<T> | [] => {
-        if (!kept || Math.abs(Date.now() - kept.requestedAt) >= limitMs) return [];
+        if (!kept || !isReadWithin(limitMs, kept.requestedAt, Date.now())) return [];
         const { reading } = splitResponseByNode(kept.response, kept.targets, kept.endpoint, reader, kept.requestedAt);
         const values = new Map([...reading.values].filter(([node]) => group.includes(node)));
         // An old response says nothing about the endpoint.
-        return { values, errors: new Map(), endpointFailure: null, endpointAnswered: false, durationMs: 0 };
+        return {
+          values,
+          errors: new Map(),
+          endpointFailure: null,
+          endpointAnswered: false,
+          durationMs: 0,
+          keptAt: kept.requestedAt,
+        };
       });
       return readings.length === 0 ? null : readings.reduce(mergeReadings);
     },
@@ -65,6 +84,7 @@ export function createKeptResponses(): KeptResponses {
       const [key, requestedAt] = [command.join(' '), Date.now()];
       const boots = isResponseKept(command) ? targets.map((node) => nodes.get(node)) : [];
       return (response) => {
+        if (command[1] === 'machineconfig') noteConfigVersions(response.stdout);
         const isUsable = response.exitCode === 0 && response.stdout.length <= maxKeptChars;
         const kept = { response, targets, endpoint, requestedAt };
         for (const boot of boots) {

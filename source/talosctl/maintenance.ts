@@ -21,8 +21,8 @@ import type { ResourceReader } from './parse/resources.ts';
 import * as resources from './parse/resources.ts';
 import { createReadPace } from './read-pace.ts';
 import { type Reader, resourceReader } from './reading.ts';
+import { diskParts, networkParts, overviewParts } from './readings/tabs.ts';
 import type { CallResult } from './runner.ts';
-import { diskParts, networkParts, overviewParts } from './tabs/parts.ts';
 
 /** Slow machines get longer (read-pace.ts). */
 const readTimeoutMs = 10_000;

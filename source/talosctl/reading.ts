@@ -24,6 +24,8 @@ export interface Reading<T> {
   /** This is true if any response came through the endpoint, even just an error about a node behind it. */
   readonly endpointAnswered: boolean;
   readonly durationMs: number;
+  /** When it was requested, if it is a kept response. */
+  readonly keptAt?: number;
 }
 
 export interface RequestOptions extends QueueOptions {
@@ -94,3 +96,8 @@ export function isUnreachableError(error: NodeFailure): boolean {
 export function isNoResponseError(error: NodeFailure): boolean {
   return !error.isFromNode && error.kind !== 'parse';
 }
+
+export const readEachSeparately = async <T>(
+  nodes: readonly string[],
+  read: (node: string) => Promise<Reading<T>>,
+): Promise<Reading<T>> => (await Promise.all(nodes.map((node) => read(node)))).reduce(mergeReadings);

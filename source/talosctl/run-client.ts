@@ -2,8 +2,8 @@ import { buildConfigNewArgs } from '../domain/talosconfig.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import { splitResponseByNode } from './attribute-response.ts';
 import { quoteOutput } from './parse/quote-output.ts';
-import { createTextParser, type OutputParser } from './parsers.ts';
-import type { ClientOptions, Reader, Reading, RequestOptions } from './reading.ts';
+import type { OutputParser } from './parsers.ts';
+import type { ClientOptions, Reading, RequestOptions } from './reading.ts';
 import type { CallResult, RunnerCall } from './runner.ts';
 
 /** The details that `talosctl etcd snapshot` prints about its file. A field is null if it was not printed. */
@@ -99,8 +99,6 @@ interface SupportReport {
 
 /** The client methods that an upgrade run needs besides its steps. */
 export interface RunClient {
-  /** Reads the kernel's boot ID, which changes on every boot. It needs os:admin and one call per node. */
-  readBootId(node: string, via: RequestOptions): Promise<Reading<string>>;
   /** Writes an etcd snapshot to a local file, replacing any existing one. */
   takeSnapshot(node: string, path: string, via: RequestOptions): Promise<Reading<SavedSnapshot>>;
   /** Has a control plane generate a talosconfig with these roles. The local `path` must not exist yet. */
@@ -118,28 +116,6 @@ export interface RunClient {
     onOutput?: (chunk: string) => void,
   ): Promise<Reading<SupportReport>>;
 }
-
-function requireValidBootId(text: string): string {
-  const id = text.trim();
-  if (!/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(id)) throw new Error('no boot id');
-  return id;
-}
-
-/** If the output is not a boot ID, the node gets an error instead of a value. */
-const parseBootId: OutputParser<string> = (stdout, requested, answered, now) => {
-  try {
-    return createTextParser(requireValidBootId)(stdout, requested, answered, now);
-  } catch {
-    const unreadable = new Map(requested.map((node) => [node, 'the boot id']));
-    return { values: new Map(), unreadable, unnamed: false, garbage: true };
-  }
-};
-
-const bootIdReader: Reader<string> = {
-  command: ['read', '/proc/sys/kernel/random/boot_id'],
-  fanOut: 'proxied',
-  parse: parseBootId,
-};
 
 /** Creates a parser for a command whose success is determined by its exit code alone. */
 function createExitCodeParser<T>({ exitCode }: CallResult, read: (stdout: string) => T): OutputParser<T> {
@@ -159,7 +135,7 @@ export function buildSupportCommand(path: string, isUnencrypted: boolean): reado
   return ['support', '-O', path, '-w', '4', ...(isUnencrypted ? ['--no-encryption'] : [])];
 }
 
-export function createRunClient({ runner, read, refusal }: ClientOptions): RunClient {
+export function createRunClient({ runner, refusal }: ClientOptions): RunClient {
   async function runOnNode<T>(
     node: string,
     command: RunnerCall['command'],
@@ -173,7 +149,6 @@ export function createRunClient({ runner, read, refusal }: ClientOptions): RunCl
   }
 
   return {
-    readBootId: (node, via) => read(bootIdReader, [node], via),
     createTalosconfig: (node, roles, path, via) =>
       runOnNode(node, buildConfigNewArgs(roles, path), via, path, () => true as const),
     takeSnapshot: (node, path, via) => runOnNode(node, ['etcd', 'snapshot', path], via, path, parseSavedSnapshot),

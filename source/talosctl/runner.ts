@@ -1,6 +1,7 @@
 import type { Readable } from 'node:stream';
 import type { ChangePermit } from '../domain/change-permit.ts';
 import type { Failure } from '../domain/failure.ts';
+import { busyComputerFailure } from '../domain/failure.ts';
 
 export interface CallTarget {
   /** This is null only for commands that contact no node. */
@@ -84,7 +85,7 @@ export interface TalosctlRunner {
   stop(): Promise<void>;
 }
 
-export type TerminationReason = 'timeout' | 'cancelled' | 'output-limit';
+export type TerminationReason = 'timeout' | 'starved' | 'cancelled' | 'output-limit';
 
 /** The services of 500 nodes take about 0.5 MB, so output beyond these limits is not a valid response. */
 export const maxOutputChars = { stdout: 8 * 1024 * 1024, stderr: 1024 * 1024 };
@@ -102,6 +103,7 @@ export const outputLimitFailure: Failure = {
 
 export function toTerminationFailure(reason: TerminationReason, timeoutMs: number): Failure {
   if (reason === 'cancelled') return cancelledFailure;
+  if (reason === 'starved') return busyComputerFailure;
   if (reason === 'output-limit') return outputLimitFailure;
   return { kind: 'timeout', message: `no response within ${timeoutMs / 1000} s`, hint: null };
 }

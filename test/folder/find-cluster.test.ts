@@ -19,15 +19,15 @@ function clusterWith(etcd: readonly string[], up: readonly string[], folder = tm
     readConfigurations: answers({
       disk: { documents: documentsOf(expectedOf('plain-patches', 'ryzen')) },
     }),
-    readMembers: answers(
+    members: answers(
       names.map((hostname) => ({
         hostname,
         role: hostname === 'w' ? 'worker' : 'controlplane',
         addresses: [addressOf(hostname)],
       })),
     ),
-    readEtcdMembers: answers(etcd.map((hostname) => ({ hostname }))),
-    readFact: async (_fact: string, addresses: readonly string[]) => ({
+    etcdMembers: answers(etcd.map((hostname) => ({ hostname }))),
+    version: async (addresses: readonly string[]) => ({
       values: new Map(
         addresses
           .filter((address) => address === endpoint || up.map(addressOf).includes(address))
@@ -36,7 +36,7 @@ function clusterWith(etcd: readonly string[], up: readonly string[], folder = tm
     }),
   };
   return findCluster(
-    client as unknown as TalosClient,
+    { ...client, read: (name: 'version', nodes: string[]) => client[name](nodes) } as unknown as TalosClient,
     { endpoints: ['balancer.lan:50001'], nodes: ['10.0.0.4', endpoint] },
     folder,
   );

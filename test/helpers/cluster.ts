@@ -1,3 +1,4 @@
+import { fullAllowance } from '../../source/domain/allowance.ts';
 import { loadingState } from '../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../source/domain/node.ts';
 import { withSharedNames } from '../../source/domain/shared-hostnames.ts';
@@ -30,6 +31,7 @@ export function clusterOf(nodes: readonly NodeRecord[], changes: Partial<Cluster
     certificateNotAfter: readAt + 365 * 86_400_000,
     clock: readAt,
     refreshed: 0,
+    allowance: fullAllowance,
     ...changes,
   };
 }

@@ -1,4 +1,4 @@
-import type { NodeDetails } from '../../source/domain/doctor/diagnosed-node.ts';
+import type { ReadingValues } from '../../source/domain/freshness.ts';
 import type { InsecureProbeResult } from '../../source/domain/machine.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { initialDoctorState } from '../../source/state/doctor/doctor.ts';
@@ -10,7 +10,7 @@ import { readAt } from './nodes.ts';
 export const addresses = { ryzen: '192.168.1.101', intel: '192.168.1.102', m1mac: '192.168.1.103' } as const;
 type Name = keyof typeof addresses;
 
-const healthy: Partial<NodeDetails> = {
+const healthy: Partial<ReadingValues> = {
   diagnostics: [],
   volumes: [],
   mounts: [],
@@ -29,7 +29,7 @@ const healthy: Partial<NodeDetails> = {
 };
 
 /** A part with an argument is written "containerLog ID". */
-function readOf(address: string, exam: Partial<NodeDetails>): TabsState {
+function readOf(address: string, exam: Partial<ReadingValues>): TabsState {
   const entries = Object.entries({ ...healthy, ...exam }).map(([name, value]) => [
     getPartKey({ part: name.split(' ')[0] as 'links', args: name.split(' ').slice(1) }),
     { loaded: { status: 'ok', value, at: readAt }, at: readAt, previous: null },
@@ -39,7 +39,7 @@ function readOf(address: string, exam: Partial<NodeDetails>): TabsState {
 
 export interface Case {
   readonly cluster?: ClusterState;
-  readonly read?: Partial<Record<Name, Partial<NodeDetails>>>;
+  readonly read?: Partial<Record<Name, Partial<ReadingValues>>>;
   readonly muted?: readonly string[];
   readonly insecureResponses?: Readonly<Record<string, InsecureProbeResult>>;
   readonly warnings?: DoctorState['warnings'];

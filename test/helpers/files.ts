@@ -1,4 +1,4 @@
-import { getPartCommand, type PartRequest } from '../../source/talosctl/tabs/parts.ts';
+import { getPartCommand, type PartRequest } from '../../source/talosctl/readings/table.ts';
 import { getPartRequestKey } from '../../source/views/tabs/part-requests.ts';
 import { initialTabChoices, type TabChoices } from '../../source/views/tabs/tab.ts';
 import { simulate, start } from './simulate.ts';

@@ -1,5 +1,5 @@
 import { summarizeEtcd } from '../../source/domain/etcd.ts';
-import { getLastValue } from '../../source/domain/loaded.ts';
+import { getLastValue, type Loaded } from '../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../source/domain/node.ts';
 import type {
   Check,
@@ -15,7 +15,8 @@ import type {
   NodeSurvey,
   TalosctlProgram,
 } from '../../source/domain/preflight/survey.ts';
-import { type FactOverrides, homelabNode, makeNode, ok, readAt, schematic } from './nodes.ts';
+import { type NodeSurveyKey, surveyReadings } from '../../source/domain/preflight/survey.ts';
+import { denied, type FactOverrides, homelabNode, makeNode, ok, readAt, schematic } from './nodes.ts';
 import { releases } from './releases.ts';
 
 const gibibyte = 1024 ** 3;
@@ -23,6 +24,8 @@ const gibibyte = 1024 ** 3;
 /** Of a metal node that boots a UKI, with nothing against it, but for what is given. */
 export function readSurvey(facts: Partial<NodeSurvey> = {}): NodeSurvey {
   return {
+    // A reading that is not given here is unknown, and no plan waits for it.
+    ...(Object.fromEntries(surveyReadings.map((name) => [name, denied])) as Record<NodeSurveyKey, Loaded<never>>),
     security: ok({ secureBoot: false, bootedWithUki: true }),
     configuration: ok({
       installImage: null,

@@ -3,7 +3,7 @@ import type { Failure } from '../../source/domain/failure.ts';
 import { getLastValue } from '../../source/domain/loaded.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
 import { getPartReading, type PartReading, type TabsState } from '../../source/state/tabs/tab-store.ts';
-import { getPart, type PartRequest } from '../../source/talosctl/tabs/parts.ts';
+import { getPart, type PartRequest } from '../../source/talosctl/readings/table.ts';
 import type { TabsSource } from '../../source/ui/core/data-sources.ts';
 import type { Sheet, TabName } from '../../source/views/sheet.ts';
 import { getPartRequestKey } from '../../source/views/tabs/part-requests.ts';

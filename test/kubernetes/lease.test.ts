@@ -111,3 +111,30 @@ it.each([
 ])('reads the cordon of the Node %j as %s', async (node, isCordoned) => {
   expect(await readCordons((await open(node)).kubeconfig, ['intel'], limits)).toEqual([isCordoned]);
 });
+
+it.each([
+  [201, false],
+  [500, true],
+])('tries a write without storing it when it reads a free Lease: %i', async (code, isRefused) => {
+  const writes: unknown[] = [];
+  const { port } = await openApiServer(
+    ({ method, url }, response) => {
+      if (method !== 'GET') writes.push(url);
+      response.writeHead(method === 'GET' ? 404 : code).end('{"kind":"Status","message":"failed calling webhook"}');
+    },
+    { certificate: null },
+  );
+  const kubeconfig = kubeconfigOf({
+    server: `http://127.0.0.1:${port}`,
+    authority: null,
+    client: null,
+    token: 'token',
+  });
+  const reading = await requestLease(
+    kubeconfig,
+    { action: 'read', identity: 'me', node: 'intel', durationMs: 1000 },
+    limits,
+  );
+  expect(writes).toEqual([expect.stringMatching(/\?dryRun=All$/)]);
+  expect(reading.writeProblem).toEqual(isRefused ? expect.stringContaining('failed calling webhook') : undefined);
+});

@@ -87,7 +87,7 @@ it('reads the default boot version, and leaves it unknown when permission is den
       [`read ${defaultBootEfiVarPath} -n 10.77.0.12 -e 127.0.0.1`, given],
     ]);
     const via = { endpoint: '127.0.0.1', timeoutMs: 1000 };
-    const { values, errors } = await createTalosClient(runner).readSurvey('defaultVersion', ['10.77.0.12'], via);
+    const { values, errors } = await createTalosClient(runner).read('defaultVersion', ['10.77.0.12'], via);
     expect([[...values.values()], errors.size]).toEqual([[version], 0]);
   }
 });

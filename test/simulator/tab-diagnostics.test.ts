@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createAgedScenario } from '../../source/simulator/clusters.ts';
 import { createHomelabScenario } from '../../source/simulator/scenario.ts';
-import { getPart } from '../../source/talosctl/tabs/parts.ts';
+import { getPart } from '../../source/talosctl/readings/table.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 async function diagnosticsOf(node: string, broken: string): Promise<unknown> {

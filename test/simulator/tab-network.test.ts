@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { LinkAddress } from '../../source/domain/address.ts';
+import type { ReadingName } from '../../source/domain/freshness.ts';
 import { type Connection, isListening } from '../../source/domain/tabs/connections.ts';
 import type { DeviceCounters, NetworkLink, NetworkRoute } from '../../source/domain/tabs/network.ts';
 import { createAgedScenario, createFleetWithFaults } from '../../source/simulator/clusters.ts';
 import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
-import { getPart, type PartName } from '../../source/talosctl/tabs/parts.ts';
+import { getPart } from '../../source/talosctl/readings/table.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 const scenarios: Readonly<Record<string, Scenario>> = {
@@ -14,7 +15,13 @@ const scenarios: Readonly<Record<string, Scenario>> = {
 };
 
 /** What talos-tui reads out of what the practice cluster says of one node. */
-async function read<T>(name: PartName, node: string, scenario: Scenario, after = 0, words: string[] = []): Promise<T> {
+async function read<T>(
+  name: ReadingName,
+  node: string,
+  scenario: Scenario,
+  after = 0,
+  words: string[] = [],
+): Promise<T> {
   const part = getPart(name);
   if (part.kind !== 'read') throw new Error(`${name} is not read`);
   const { command, parse } = part.reader(words);

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import type { ReadingName } from '../../source/domain/freshness.ts';
 import type { ClockOffset } from '../../source/domain/tabs/overview.ts';
 import { createAgedScenario, createFleetWithFaults } from '../../source/simulator/clusters.ts';
 import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
-import { getPart, type PartName } from '../../source/talosctl/tabs/parts.ts';
+import { getPart } from '../../source/talosctl/readings/table.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 const scenarios: Readonly<Record<string, Scenario>> = {
@@ -12,7 +13,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
 };
 
 /** What talos-tui reads out of what the practice cluster says of one node. */
-async function read(name: PartName, node: string, scenario: Scenario, now: number): Promise<unknown> {
+async function read(name: ReadingName, node: string, scenario: Scenario, now: number): Promise<unknown> {
   const part = getPart(name);
   if (part.kind !== 'read') throw new Error(`${name} is not read`);
   const { command, parse } = part.reader([]);

@@ -1,14 +1,15 @@
 import { describe, expect, it } from 'vitest';
+import type { ReadingName } from '../../source/domain/freshness.ts';
 import { createAgedScenario } from '../../source/simulator/clusters.ts';
 import { createHomelabScenario, type Scenario } from '../../source/simulator/scenario.ts';
-import { getPart, type PartName } from '../../source/talosctl/tabs/parts.ts';
+import { getPart } from '../../source/talosctl/readings/table.ts';
 import { simulate, start } from '../helpers/simulate.ts';
 
 const lived: Scenario = { ...createHomelabScenario(start), hasVaryingLoad: true };
 const aged: Scenario = { ...createAgedScenario(start), hasVaryingLoad: true };
 
 /** What talos-tui reads out of what the practice cluster says of one node. */
-async function read(name: PartName, node: string, scenario: Scenario): Promise<unknown> {
+async function read(name: ReadingName, node: string, scenario: Scenario): Promise<unknown> {
   const part = getPart(name);
   if (part.kind !== 'read') throw new Error(`${name} is not read`);
   const { command, parse } = part.reader([]);

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ActionRequest } from '../../source/domain/actions/types.ts';
 import type { PowerTask } from '../../source/domain/power/types.ts';
 import { getConfirmationWord } from '../../source/domain/run/choices.ts';
-import { isAwaitingLease } from '../../source/domain/run/lease.ts';
+import { isAwaitingLease, leaseDurationMs } from '../../source/domain/run/lease.ts';
 import { hasRunSucceeded } from '../../source/domain/run/transitions.ts';
 import { passGate } from '../../source/state/change-gate.ts';
 import { intel, m1mac, ryzen } from '../domain/actions/lab.ts';
@@ -114,7 +114,7 @@ describe('a short change', () => {
   ])('if it is a step of a run: %s, its lease outlives talos-tui: %s', async (isRunStep, isHeld) => {
     const api: LeaseApi = { holder: null };
     const gate = openGate(api);
-    await gate.enter({ subject: 'intel', isRunStep }, never);
+    await gate.enter({ subject: 'intel', ...(isRunStep && { stepLeaseMs: leaseDurationMs }) }, never);
     await gate.stop();
     expect(api.holder !== null).toBe(isHeld);
   });

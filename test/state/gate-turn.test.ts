@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import { leaseDurationMs } from '../../source/domain/run/lease.ts';
 import { type ChangeGateOptions, passGate } from '../../source/state/change-gate.ts';
 import { abortableDelay } from '../../source/state/pause.ts';
 import { heldByOther, type LeaseApi, openGate, otherRun } from '../helpers/gate.ts';
@@ -66,7 +67,7 @@ it.each([false, true])('the lease outlives talos-tui if it is for a step of a ru
   stopClock();
   const api: LeaseApi = { holder: null };
   const gate = openGate(api);
-  await gate.enter({ ...change, isRunStep }, never);
+  await gate.enter({ ...change, ...(isRunStep && { stepLeaseMs: leaseDurationMs }) }, never);
   await gate.stop();
   expect(api.holder !== null).toBe(isRunStep);
 });

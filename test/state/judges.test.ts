@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createStore } from 'zustand/vanilla';
-import type { DiagnosedNode, NodeDetails } from '../../source/domain/doctor/diagnosed-node.ts';
+import type { DiagnosedNode } from '../../source/domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
 import {
   type FindingName,
@@ -9,6 +9,7 @@ import {
   findingRulesByName,
   getImpliedHealth,
 } from '../../source/domain/finding-kinds.ts';
+import type { ReadingValues } from '../../source/domain/freshness.ts';
 import { getHealthSeverity } from '../../source/domain/health.ts';
 import { getLastList, getLastValue, withError } from '../../source/domain/loaded.ts';
 import type { InsecureProbeResult } from '../../source/domain/machine.ts';
@@ -51,7 +52,7 @@ interface Fault {
   readonly facts?: (name: Name) => FactOverrides;
   readonly record?: Partial<NodeRecord>;
   /** Only the doctor reads this. */
-  readonly getDetail?: Partial<NodeDetails>;
+  readonly getDetail?: Partial<ReadingValues>;
   /** This is how the machine responds without credentials. */
   readonly insecureResponse?: InsecureProbeResult;
   /** This DaemonSet's pod has exited on the node. */

@@ -18,7 +18,7 @@ function clientWith(answers: readonly Partial<CallResult>[], notAfter: number | 
 }
 
 const failure = async (client: ReturnType<typeof clientWith>) => {
-  const { errors } = await client.readFact('version', [node], via);
+  const { errors } = await client.read('version', [node], via);
   return errors.get(node);
 };
 

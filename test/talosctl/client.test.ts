@@ -18,7 +18,7 @@ afterEach(() => vi.useRealTimers());
 
 describe.each(versions)('reading the recordings of %s', (version) => {
   it.each(factNames)('returns %s for every node', async (fact) => {
-    const reading = await createTalosClient(replayRunner(`${version}/healthy`)).readFact(fact, all, via);
+    const reading = await createTalosClient(replayRunner(`${version}/healthy`)).read(fact, all, via);
     expect([...reading.errors]).toEqual([]);
     expect([...reading.values.keys()].sort()).toEqual(all);
     expect(reading.values.get(intel)).toMatchSnapshot();
@@ -26,17 +26,17 @@ describe.each(versions)('reading the recordings of %s', (version) => {
 
   it('returns the members, the etcd members and the cluster name', async () => {
     const client = createTalosClient(replayRunner(`${version}/healthy`));
-    expect((await client.readMembers(ryzen, via)).values.get(ryzen)).toMatchSnapshot();
-    expect((await client.readEtcdMembers(ryzen, via)).values.get(ryzen)).toMatchSnapshot();
-    expect((await client.readClusterName(ryzen, via)).values.get(ryzen)).toBe('homelab');
+    expect((await client.read('members', [ryzen], via)).values.get(ryzen)).toMatchSnapshot();
+    expect((await client.read('etcdMembers', [ryzen], via)).values.get(ryzen)).toMatchSnapshot();
+    expect((await client.read('clusterName', [ryzen], via)).values.get(ryzen)).toBe('homelab');
   });
 
   it('returns the faults of the degraded scenario', async () => {
     const client = createTalosClient(replayRunner(`${version}/degraded`));
-    const status = (await client.readFact('machineStatus', all, via)).values.get(ryzen);
+    const status = (await client.read('machineStatus', all, via)).values.get(ryzen);
     expect(status).toMatchObject({ stage: 'running', ready: false });
     expect(status?.unmetConditions.map(({ name }) => name)).toEqual(['services', 'staticPods']);
-    const services = (await client.readFact('services', all, via)).values.get(ryzen);
+    const services = (await client.read('services', all, via)).values.get(ryzen);
     expect(services?.find(({ id }) => id === 'kubelet')).toEqual({
       id: 'kubelet',
       state: 'Failed',
@@ -44,16 +44,16 @@ describe.each(versions)('reading the recordings of %s', (version) => {
       message: 'Failed: Service runner[kubelet] exited with error: task "kubelet" failed: exit code 1',
       changedAt: readAt,
     });
-    const etcd = await client.readFact('etcdStatus', all, via);
+    const etcd = await client.read('etcdStatus', all, via);
     expect(etcd.values.get(m1mac)?.learner).toBe(true);
     expect(etcd.values.get(intel)?.alarms).toEqual([{ memberId: etcd.values.get(intel)?.memberId, alarm: 'NOSPACE' }]);
-    expect((await client.readFact('kubernetes', all, via)).values.get(intel)?.cordoned).toBe(true);
+    expect((await client.read('kubernetes', all, via)).values.get(intel)?.cordoned).toBe(true);
   });
 
   it('keeps the good nodes when a later one is down, whatever the exit code is', async () => {
     const client = createTalosClient(replayRunner(`${version}/node-down`));
     for (const fact of ['version', 'services', 'memory', 'etcdStatus', 'machineStatus', 'kubernetes'] as const) {
-      const reading = await client.readFact(fact, all, via);
+      const reading = await client.read(fact, all, via);
       expect([...reading.values.keys()].sort(), fact).toEqual([ryzen, intel]);
       expect([...reading.errors.keys()], fact).toEqual([m1mac]);
       expect(reading.errors.get(m1mac), fact).toMatchObject({ kind: 'no-route', connection: true });
@@ -63,7 +63,7 @@ describe.each(versions)('reading the recordings of %s', (version) => {
 
   it('retries a get without its first node if that node is down', async () => {
     const runner = replayRunner(`${version}/first-node-down`);
-    const reading = await createTalosClient(runner).readFact('machineStatus', [m1mac, ryzen, intel], via);
+    const reading = await createTalosClient(runner).read('machineStatus', [m1mac, ryzen, intel], via);
     expect(runner.calls).toEqual([
       `get machinestatus -o json -n ${m1mac},${ryzen},${intel} -e 127.0.0.1`,
       `get machinestatus -o json -n ${ryzen},${intel} -e 127.0.0.1`,
@@ -74,17 +74,13 @@ describe.each(versions)('reading the recordings of %s', (version) => {
 
   it('distinguishes a dead endpoint from a dead node', async () => {
     const dead = { ...via, endpoint: '127.0.0.9' };
-    const reading = await createTalosClient(replayRunner(`${version}/endpoint-dead`)).readFact(
-      'version',
-      [ryzen],
-      dead,
-    );
+    const reading = await createTalosClient(replayRunner(`${version}/endpoint-dead`)).read('version', [ryzen], dead);
     expect(reading.endpointFailure).toMatchObject({ kind: 'refused', connection: true });
     expect(reading.endpointAnswered).toBe(false);
   });
 
   it('says that the certificate has expired', async () => {
-    const reading = await createTalosClient(replayRunner(`${version}/cert-expired`)).readFact('version', all, via);
+    const reading = await createTalosClient(replayRunner(`${version}/cert-expired`)).read('version', all, via);
     expect(reading.endpointFailure).toMatchObject({ kind: 'certificate-expired' });
     expect(reading.errors.get(intel)?.hint).toContain('talos-tui talosconfig');
   });
@@ -96,7 +92,7 @@ describe('an "unknown authority" certificate error', () => {
   const read = (nodes: readonly string[], endpoint: string) => {
     const stderr = `error getting version: ${words}\n`;
     const runner = { ...replayRunner('v1.13.3/healthy'), run: async () => answer({ stderr, exitCode: 1 }) };
-    return createTalosClient(runner).readFact('version', nodes, { ...via, endpoint });
+    return createTalosClient(runner).read('version', nodes, { ...via, endpoint });
   };
 
   it("is not certain to be the endpoint's if another node, possibly wiped, was the target", async () => {
@@ -134,7 +130,7 @@ describe('on unexpected responses, the client', () => {
       const runner = expectCalls([
         [`get machinestatus -o json -n ${ryzen} -e 127.0.0.1`, answer({ stdout: json(node, 'running') })],
       ]);
-      const reading = await createTalosClient(runner).readFact('machineStatus', [ryzen], via);
+      const reading = await createTalosClient(runner).read('machineStatus', [ryzen], via);
       expect(reading.values.get(ryzen)?.stage).toBe('running');
       runner.verify();
     }
@@ -155,7 +151,7 @@ describe('on unexpected responses, the client', () => {
       [`version --json -n ${ryzen},${intel} -e 127.0.0.1`, answer({ stdout: line('amd64').repeat(2) })],
       [`version --json -n ${nodes.slice(2).join()} -e 127.0.0.1`, answer({ stdout: line('arm64').repeat(2) })],
     ]);
-    const reading = await createTalosClient(runner).readFact('version', nodes, via);
+    const reading = await createTalosClient(runner).read('version', nodes, via);
     expect(nodes.map((node) => reading.values.get(node)?.architecture)).toEqual(['amd64', 'amd64', 'arm64', 'arm64']);
     runner.verify();
   });
@@ -170,7 +166,7 @@ describe('on unexpected responses, the client', () => {
       [`get machinestatus -o json -n ${nodes.join()} -e ${first}`, answer({ exitCode: 1, stderr })],
       [`get machinestatus -o json -n ${healthy.join()} -e ${first}`, answer({ stdout })],
     ]);
-    const reading = await createTalosClient(runner).readFact('machineStatus', nodes, { ...via, endpoint: first });
+    const reading = await createTalosClient(runner).read('machineStatus', nodes, { ...via, endpoint: first });
     expect([...reading.values.keys()]).toEqual(healthy);
     expect([...reading.errors]).toMatchObject([
       [dead, { kind: 'no-route', message: `dial tcp ${dead}:50000: connect: no route to host` }],
@@ -190,7 +186,7 @@ describe('on unexpected responses, the client', () => {
       [`get kubeletspec -o json -n ${ryzen} -e 127.0.0.1`, answer({ exitCode: 1, stderr: denied })],
       [`get kubeletstatus -o json -n ${ryzen} -e 127.0.0.1`, answer({ stdout: status })],
     ]);
-    const reading = await createTalosClient(runner).readFact('kubernetesVersion', [ryzen], via);
+    const reading = await createTalosClient(runner).read('kubernetesVersion', [ryzen], via);
     expect(reading.values.get(ryzen)).toBe('v1.37.0');
     expect(reading.errors.size).toBe(0);
     runner.verify();
@@ -218,7 +214,7 @@ describe('on unexpected responses, the client', () => {
       [`containers -n ${nodes} -e 127.0.0.1`, answer({ stdout: aligned(running) })],
       [`image list --namespace system -n ${intel} -e 127.0.0.1`, answer({ stdout: aligned(images) })],
     ]);
-    const reading = await createTalosClient(runner).readFact('kubernetesVersion', [ryzen, intel], via);
+    const reading = await createTalosClient(runner).read('kubernetesVersion', [ryzen, intel], via);
     expect([...reading.values]).toEqual([
       [ryzen, 'v1.34.1'],
       [intel, 'v1.34.2'],
@@ -232,7 +228,7 @@ describe('on unexpected responses, the client', () => {
     const runner = expectCalls([
       [`get machinestatus -o json -n ${ryzen},${intel} -e 127.0.0.1`, answer({ stdout: cut, exitCode: 1 })],
     ]);
-    const reading = await createTalosClient(runner).readFact('machineStatus', [ryzen, intel], via);
+    const reading = await createTalosClient(runner).read('machineStatus', [ryzen, intel], via);
     expect([...reading.values.keys()]).toEqual([ryzen]);
     expect(reading.errors.get(intel)).toMatchObject({ kind: 'parse', connection: false });
   });
@@ -244,7 +240,7 @@ describe('on unexpected responses, the client', () => {
     const stdout = header + whole + row(intel, 'etcd').slice(0, 30);
     const command = `service -n ${ryzen},${intel} -e 127.0.0.1`;
     const runner = expectCalls([[command, answer({ stdout, exitCode: 1 })]]);
-    const reading = await createTalosClient(runner).readFact('services', [ryzen, intel], via);
+    const reading = await createTalosClient(runner).read('services', [ryzen, intel], via);
     expect(reading.values.get(ryzen)?.map(({ id }) => id)).toEqual(['apid', 'etcd']);
     expect(reading.values.has(intel)).toBe(false);
     expect(reading.errors.get(intel)).toMatchObject({ kind: 'parse', connection: false });
@@ -260,7 +256,7 @@ describe('on unexpected responses, the client', () => {
     const stdout = `${extension('i915')}\n${extension('intel-ucode').slice(0, 50)}`;
     const command = `get extensions -o json -n ${ryzen} -e 127.0.0.1`;
     const runner = expectCalls([[command, answer({ stdout, exitCode: 1 })]]);
-    const reading = await createTalosClient(runner).readFact('extensions', [ryzen], via);
+    const reading = await createTalosClient(runner).read('extensions', [ryzen], via);
     expect(reading.values.size).toBe(0);
     expect(reading.errors.get(ryzen)).toMatchObject({ kind: 'parse' });
   });
@@ -268,7 +264,7 @@ describe('on unexpected responses, the client', () => {
   it('returns an error, not an empty value, for a failed call', async () => {
     const failed = answer({ exitCode: 1, stderr: 'rpc error: code = Internal desc = boom\n' });
     const runner = expectCalls([[`get nodestatus -o json -n ${ryzen} -e 127.0.0.1`, failed]]);
-    const reading = await createTalosClient(runner).readFact('kubernetes', [ryzen], via);
+    const reading = await createTalosClient(runner).read('kubernetes', [ryzen], via);
     expect(reading.values.size).toBe(0);
     expect(reading.errors.get(ryzen)).toMatchObject({ kind: 'other', message: 'boom' });
   });
@@ -280,7 +276,7 @@ describe('on unexpected responses, the client', () => {
       spec: { hostname: 'ryzen\u001b]0;owned\u0007\u001b[31m\u202e' },
     });
     const runner = expectCalls([[`get hostname -o json -n ${ryzen} -e 127.0.0.1`, answer({ stdout: hostile })]]);
-    const reading = await createTalosClient(runner).readFact('hostname', [ryzen], via);
+    const reading = await createTalosClient(runner).read('hostname', [ryzen], via);
     expect(reading.values.get(ryzen)).toBe('ryzen');
   });
 
@@ -293,7 +289,7 @@ describe('on unexpected responses, the client', () => {
     };
     const stdout = JSON.stringify({ node: ryzen, metadata: { id: 'evil', version: 1 }, spec });
     const runner = expectCalls([[`get members -o json -n ${ryzen} -e 127.0.0.1`, answer({ stdout })]]);
-    const members = (await createTalosClient(runner).readMembers(ryzen, via)).values.get(ryzen);
+    const members = (await createTalosClient(runner).read('members', [ryzen], via)).values.get(ryzen);
     expect(members?.[0]?.addresses).toEqual(['fd00::1']);
   });
 
@@ -302,7 +298,7 @@ describe('on unexpected responses, the client', () => {
       ...expectCalls([]),
       run: () => Promise.reject(new AppError('configuration', 'refused: x')),
     };
-    const reading = await createTalosClient(refusing).readFact('version', ['x y'], via);
+    const reading = await createTalosClient(refusing).read('version', ['x y'], via);
     expect(reading.errors.get('x y')).toMatchObject({ kind: 'configuration', message: 'refused: x' });
   });
 
@@ -311,7 +307,7 @@ describe('on unexpected responses, the client', () => {
     const runner = expectCalls([
       [`version --json -n ${ryzen},${intel} -e 127.0.0.1`, answer({ exitCode: null, failure })],
     ]);
-    const reading = await createTalosClient(runner).readFact('version', [ryzen, intel], via);
+    const reading = await createTalosClient(runner).read('version', [ryzen, intel], via);
     expect(reading.errors.get(ryzen)).toMatchObject({ kind: 'timeout', connection: true });
     expect(reading.endpointFailure).toBeNull();
     expect(reading.endpointAnswered).toBe(false);
@@ -332,7 +328,7 @@ describe('attributing a failure to the endpoint or the node', () => {
     const runner = expectCalls([
       [`get machinestatus -o json -n ${node} -e ${endpoint}`, answer({ exitCode: 1, stderr: dial(dialled) })],
     ]);
-    const reading = await createTalosClient(runner).readFact('machineStatus', [node], { ...via, endpoint });
+    const reading = await createTalosClient(runner).read('machineStatus', [node], { ...via, endpoint });
     if (expected) expect(reading.endpointFailure).toMatchObject(expected);
     else expect(reading.endpointFailure).toBeNull();
     expect(reading.errors.get(node)?.kind).toBe('refused');
@@ -343,7 +339,7 @@ describe('attributing a failure to the endpoint or the node', () => {
     const runner = expectCalls([
       ['get machinestatus -o json -n cp3.lan -e 192.168.1.101', answer({ exitCode: 1, stderr })],
     ]);
-    const reading = await createTalosClient(runner).readFact('machineStatus', ['cp3.lan'], {
+    const reading = await createTalosClient(runner).read('machineStatus', ['cp3.lan'], {
       ...via,
       endpoint: '192.168.1.101',
     });
@@ -361,7 +357,7 @@ describe('workers', () => {
       spec: { memberID: '1f' },
     });
     const runner = expectCalls([[`get etcdmember -o json -n ${ryzen},${worker} -e 127.0.0.1`, answer({ stdout })]]);
-    const reading = await createTalosClient(runner).readFact('etcdMemberId', [ryzen, worker], via);
+    const reading = await createTalosClient(runner).read('etcdMemberId', [ryzen, worker], via);
     expect(reading.values.get(worker)).toBeNull();
     expect(reading.values.get(ryzen)).toBe('000000000000001f');
   });

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { doctorParts, parseConfigDates, parseLogLines } from '../../source/talosctl/tabs/doctor-parts.ts';
+import { doctorReadings, parseConfigDates, parseLogLines } from '../../source/talosctl/readings/doctor.ts';
 import { readRecordings } from '../helpers/recordings.ts';
 
 const node = '192.168.1.101';
 
 /** What talosctl 1.13.3 printed of simulated machines that were given these resources. */
-function readFrom(part: keyof typeof doctorParts): unknown {
-  const { command, parse } = doctorParts[part].reader([]);
+function readFrom(part: keyof typeof doctorReadings): unknown {
+  const { command, parse } = doctorReadings[part].reader([]);
   const file = join(import.meta.dirname, '../fixtures/doctor', `get-${command[1]}-n-${node}-o-json.json`);
   const { stdout } = JSON.parse(readFileSync(file, 'utf8')) as { readonly stdout: string };
   return parse(stdout, [node], () => true, 0).values.get(node);
@@ -38,7 +38,7 @@ describe('the doctor reads', () => {
   });
 
   it('only the update times of the machine configurations', () => {
-    const { command } = doctorParts.configurationAt.reader([]);
+    const { command } = doctorReadings.configurationAt.reader([]);
     expect(command.at(-1)).toBe('jsonpath={.node}{.metadata.updated}');
     const stdout = '192.168.1.101\n"2026-12-21T12:16:03Z"\n192.168.1.102\n"2026-12-21T12:16:04Z"\n';
     const { values, garbage } = parseConfigDates(stdout, [node, '192.168.1.102'], () => true, 0);

@@ -16,7 +16,7 @@ function open() {
   for (const node of [first, second]) client.setBoot(node, 'one');
   const via = { endpoint: first, timeoutMs: 1000 };
   const read = (nodes = [first], more: Partial<RequestOptions> = {}) =>
-    client.readSurvey('kernelArguments', nodes, { ...via, ...more });
+    client.read('kernelArguments', nodes, { ...via, ...more });
   return { run, client, via, read, asked: () => run.mock.calls.map(([{ nodes }]) => nodes) };
 }
 

@@ -7,7 +7,7 @@ import { createHealthProgressParser } from '../../source/talosctl/parse/health.t
 import { quoteOutput } from '../../source/talosctl/parse/quote-output.ts';
 import { parseServiceEventLines, parseServiceRow } from '../../source/talosctl/parse/services.ts';
 import { parseUpgradeLine } from '../../source/talosctl/parse/upgrade-lines.ts';
-import { parseLogLines } from '../../source/talosctl/tabs/doctor-parts.ts';
+import { parseLogLines } from '../../source/talosctl/readings/doctor.ts';
 
 /** An escape sequence splits the name, so the secret is only found after the cleaning. */
 const message = 'pull "https://bob:hunter@r/v2?sig=hunter": 403; pass\x1b[0mword=hunter';

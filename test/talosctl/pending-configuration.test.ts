@@ -14,7 +14,7 @@ const newer = (text: string): string =>
 async function pendingIn(...resources: readonly string[]) {
   const run = async () => answer({ stdout: resources.join('---\n') });
   const client = createTalosClient({ run } as never);
-  const { values } = await client.readSurvey('configuration', [node], { endpoint: node, timeoutMs: 1000 });
+  const { values } = await client.read('configuration', [node], { endpoint: node, timeoutMs: 1000 });
   expect(values.has(node)).toBe(true);
   return values.get(node)?.pending;
 }

@@ -13,8 +13,8 @@ import {
   parseServices,
 } from '../../source/talosctl/parsers.ts';
 import type { RequestOptions } from '../../source/talosctl/reading.ts';
+import { type PartRequest, readingsByName } from '../../source/talosctl/readings/table.ts';
 import type { CallResult } from '../../source/talosctl/runner.ts';
-import { type PartRequest, partsByName } from '../../source/talosctl/tabs/parts.ts';
 import { answer } from '../helpers/fake-runner.ts';
 import { makeNode } from '../helpers/nodes.ts';
 import { questionOf, readRecordings, realScenarios } from '../helpers/recordings.ts';
@@ -55,7 +55,7 @@ describe('real machines', () => {
   it.each<FactName>(['machineStatus', 'services', 'kubernetes', 'kubernetesVersion', 'etcdMemberId'])(
     'report %s',
     async (fact) => {
-      const reading = await clientOf('real-healthy').readFact(fact, all, via);
+      const reading = await clientOf('real-healthy').read(fact, all, via);
       expect([...reading.errors]).toEqual([]);
       expect(reading.values.get(worker)).toMatchSnapshot();
       expect(reading.values.get(second)).toMatchSnapshot();
@@ -63,7 +63,7 @@ describe('real machines', () => {
   );
 
   it('report an etcd status on control planes only', async () => {
-    const reading = await clientOf('real-healthy').readFact('etcdStatus', all, via);
+    const reading = await clientOf('real-healthy').read('etcdStatus', all, via);
     expect([...reading.values.keys()].sort()).toEqual([first, second, third]);
     expect(reading.errors.get(worker)).toMatchObject({ kind: 'unimplemented', connection: false });
   });
@@ -81,7 +81,7 @@ describe('real machines', () => {
     { part: 'serviceEvents', args: ['etcd'] },
     { part: 'images', args: ['system'] },
   ])('fill the tabs: $part $args', async (part) => {
-    const reading = await clientOf('real-healthy').readPart(part, [first], via);
+    const reading = await clientOf('real-healthy').read(part, [first], via);
     expect([...reading.errors]).toEqual([]);
     expect(reading.values.get(first)).toMatchSnapshot();
   });
@@ -100,14 +100,14 @@ describe('real machines', () => {
         },
         'image list': { stdout },
       });
-      return (await client.readFact('kubernetesVersion', [first], via)).values.get(first);
+      return (await client.read('kubernetesVersion', [first], via)).values.get(first);
     };
     expect(await versionBy(images?.stdout)).toBeNull();
     expect(await versionBy(images?.stdout.replace(/^.*kubelet:v1\.36\.0.*\n/m, ''))).toBe('v1.36.1');
   });
 
   it('list their Kubernetes containers and images', async () => {
-    const { values } = await clientOf('real-healthy').readPart({ part: 'pods', args: [] }, all, via);
+    const { values } = await clientOf('real-healthy').read({ part: 'pods', args: [] }, all, via);
     const pods = [...values].map(([node, rows]) => [node, (rows as readonly unknown[]).length]);
     expect(pods.toSorted()).toMatchSnapshot();
     const images = readRecordings('v1.13.3', 'real-healthy').find(
@@ -134,21 +134,21 @@ describe('real machines', () => {
 
   it('list cluster members and etcd members', async () => {
     const client = clientOf('real-healthy');
-    expect((await client.readMembers(first, via)).values.get(first)).toMatchSnapshot();
-    expect((await client.readEtcdMembers(first, via)).values.get(first)).toMatchSnapshot();
+    expect((await client.read('members', [first], via)).values.get(first)).toMatchSnapshot();
+    expect((await client.read('etcdMembers', [first], via)).values.get(first)).toMatchSnapshot();
   });
 });
 
 describe('real machines that are starting', () => {
   it('are running but not ready while they wait for their static pods', async () => {
     const client = clientOf('real-starting');
-    const { values } = await client.readFact('machineStatus', all, via);
+    const { values } = await client.read('machineStatus', all, via);
     expect(values.get(first)).toMatchObject({
       stage: 'running',
       ready: false,
       unmetConditions: [{ name: 'staticPods' }],
     });
-    const pods = await client.readPart({ part: 'staticPods', args: [] }, [first], via);
+    const pods = await client.read({ part: 'staticPods', args: [] }, [first], via);
     expect(pods.values.get(first)).toMatchSnapshot();
   });
 });
@@ -156,11 +156,11 @@ describe('real machines that are starting', () => {
 describe('a real control plane without quorum', () => {
   it('has an etcd without a leader, which fails its check', async () => {
     const client = clientOf('real-no-quorum');
-    const status = await client.readFact('etcdStatus', [first], via);
+    const status = await client.read('etcdStatus', [first], via);
     expect(status.values.get(first)).toMatchObject({ leaderId: null, learner: false, alarms: [] });
-    const services = (await client.readFact('services', [first], via)).values.get(first);
+    const services = (await client.read('services', [first], via)).values.get(first);
     expect(services?.find(({ id }) => id === 'etcd')).toMatchObject({ state: 'Running', health: 'Fail' });
-    const members = await client.readEtcdMembers(first, via);
+    const members = await client.read('etcdMembers', [first], via);
     expect(members.errors.get(first)).toMatchObject({
       message: 'etcdserver: no leader',
       connection: false,
@@ -172,12 +172,12 @@ describe('a real control plane without quorum', () => {
 
 describe('a real worker without power', () => {
   it('is still a member', async () => {
-    const members = (await clientOf('real-worker-without-power').readMembers(first, via)).values.get(first);
+    const members = (await clientOf('real-worker-without-power').read('members', [first], via)).values.get(first);
     expect(members?.map(({ hostname }) => hostname)).toContain('lab-4');
   });
 
   it.each<FactName>(['services', 'memory'])('does not prevent reading %s from the other nodes', async (fact) => {
-    const reading = await clientOf('real-worker-without-power').readFact(fact, all, via);
+    const reading = await clientOf('real-worker-without-power').read(fact, all, via);
     expect([...reading.values.keys()].sort()).toEqual([first, second, third]);
     expect(reading.errors.get(worker)).toMatchObject({ kind: 'timeout', connection: true });
     expect(reading.endpointFailure).toBeNull();
@@ -187,7 +187,7 @@ describe('a real worker without power', () => {
 describe('real machines with faults', () => {
   it('name the etcd member that has reached its quota', async () => {
     const controlPlanes = [first, third, '10.77.0.15'];
-    const { values } = await clientOf('real-troubles').readFact('etcdStatus', controlPlanes, via);
+    const { values } = await clientOf('real-troubles').read('etcdStatus', controlPlanes, via);
     const alarms = [{ alarm: 'NOSPACE', memberId: '8c68f5714c7ef1db' }];
     expect(values.get(third)).toMatchObject({ memberId: '8c68f5714c7ef1db', alarms });
     // Every member tells of all alarms.
@@ -198,7 +198,7 @@ describe('real machines with faults', () => {
     { part: 'diagnostics', args: [] },
     { part: 'nameServers', args: [] },
   ])('report $part', async (part) => {
-    const reading = await clientOf('real-troubles').readPart(part, [worker], via);
+    const reading = await clientOf('real-troubles').read(part, [worker], via);
     expect([...reading.errors]).toEqual([]);
     expect(reading.values.get(worker)).toMatchSnapshot();
   });
@@ -210,7 +210,7 @@ describe('every real recording of a parsed command', () => {
       .key.replace(/ --tail=\d+/, '')
       .replace(/^logs \w+/, 'logs');
   const parsers: readonly (readonly [string, OutputParser<unknown>])[] = [
-    ...Object.values(partsByName).flatMap((part) => {
+    ...Object.values(readingsByName).flatMap((part) => {
       const readers = part.kind === 'read' ? ['etcd', 'kubelet'].map((word) => part.reader([word])) : [];
       return readers.map(({ command, parse }) => [keyOf(command), parse] as const);
     }),
@@ -246,7 +246,7 @@ describe('every real recording of a parsed command', () => {
 
 describe('real etcd members with faults', () => {
   it('report the alarm of a learner that is out of space', async () => {
-    const { values } = await clientOf('real-etcd-nospace').readFact('etcdStatus', [first, second, worker], via);
+    const { values } = await clientOf('real-etcd-nospace').read('etcdStatus', [first, second, worker], via);
     const alarms = [{ alarm: 'NOSPACE', memberId: 'dffeeb7b5cd4e042' }];
     expect(values.get(worker)).toMatchObject({
       memberId: 'dffeeb7b5cd4e042',
@@ -258,9 +258,9 @@ describe('real etcd members with faults', () => {
 
   it('report that there is no leader', async () => {
     const client = clientOf('real-quorum-lost');
-    const { values } = await client.readFact('etcdStatus', [first], via);
+    const { values } = await client.read('etcdStatus', [first], via);
     expect(values.get(first)).toMatchObject({ leaderId: null, errors: ['etcdserver: no leader'] });
-    expect((await client.readEtcdMembers(first, via)).errors.get(first)).toMatchObject({ isFromNode: true });
+    expect((await client.read('etcdMembers', [first], via)).errors.get(first)).toMatchObject({ isFromNode: true });
   });
 });
 

@@ -21,7 +21,7 @@ const recorded = (version: string, scenario: string, word: string): CallResult =
 
 describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('the recordings of %s', (version) => {
   it('give the boot id', async () => {
-    const reading = await createTalosClient(replayRunner(`${version}/healthy`)).readBootId(ryzen, via);
+    const reading = await createTalosClient(replayRunner(`${version}/healthy`)).read('bootId', [ryzen], via);
     expect(reading.values.get(ryzen)).toMatch(/^[0-9a-f]{8}-[0-9a-f-]{27}$/);
   });
 
@@ -46,7 +46,7 @@ it.each(['', 'no-uuid\n', '353ac273-da46-42a9-8e28-de20670d142b and more\n'])(
   'reports a parse error for the invalid boot id %j',
   async (stdout) => {
     const client = clientThat('read /proc/sys/kernel/random/boot_id', answer({ stdout }));
-    const { values, errors } = await client.readBootId(ryzen, via);
+    const { values, errors } = await client.read('bootId', [ryzen], via);
     expect(values.size).toBe(0);
     expect(errors.get(ryzen)?.kind).toBe('parse');
   },

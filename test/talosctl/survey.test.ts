@@ -30,21 +30,21 @@ describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('the recordings of %s', (version)
   const client = createTalosClient(replayRunner(`${version}/healthy`));
 
   it.each(facts)('give %s of every node', async (fact) => {
-    const reading = await client.readSurvey(fact, all, via);
+    const reading = await client.read(fact, all, via);
     expect([...reading.errors]).toEqual([]);
     expect([...reading.values.keys()].sort()).toEqual(all);
     expect(reading.values.get(intel)).toMatchSnapshot();
   });
 
   it('give the id of the cluster', async () => {
-    const reading = await client.readClusterId(ryzen, via);
+    const reading = await client.read('clusterId', [ryzen], via);
     expect(reading.values.get(ryzen)).toMatch(/^[0-9a-f]{32}$/);
   });
 
   it('keep the good nodes when one is down', async () => {
     const away = createTalosClient(replayRunner(`${version}/node-down`));
     for (const fact of ['security', 'ephemeral', 'systemImages'] as const) {
-      const reading = await away.readSurvey(fact, all, via);
+      const reading = await away.read(fact, all, via);
       expect([...reading.values.keys()], fact).toEqual([ryzen, intel]);
       expect(reading.errors.get(m1mac), fact).toMatchObject({ kind: 'no-route', connection: true });
     }
@@ -59,7 +59,7 @@ describe.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])('the recordings of %s', (version)
 
 describe('the kernel command line', () => {
   it('is read from a resource on newer Talos', async () => {
-    const reading = await createTalosClient(replayRunner('v1.13.3/healthy')).readSurvey('kernelArguments', all, via);
+    const reading = await createTalosClient(replayRunner('v1.13.3/healthy')).read('kernelArguments', all, via);
     expect(reading.values.get(m1mac)?.slice(0, 2)).toEqual(['talos.platform=metal', 'console=tty0']);
   });
 
@@ -69,7 +69,7 @@ describe('the kernel command line', () => {
       [`read /proc/cmdline -n ${ryzen} -e 127.0.0.1`, answer({ stdout: 'talos.platform=metal  talos.board=x\n' })],
       [`read /proc/cmdline -n ${intel} -e 127.0.0.1`, denied],
     ]);
-    const reading = await createTalosClient(runner).readSurvey('kernelArguments', [ryzen, intel], via);
+    const reading = await createTalosClient(runner).read('kernelArguments', [ryzen, intel], via);
     runner.verify();
     expect(reading.values.get(ryzen)).toEqual(['talos.platform=metal', 'talos.board=x']);
     expect(reading.errors.get(intel)?.kind).toBe('permission');
@@ -84,9 +84,9 @@ describe('an unsupported resource', () => {
       [`get securitystate -o json -n ${ryzen} -e 127.0.0.1`, notRegistered],
     ]);
     const client = createTalosClient(runner);
-    expect((await client.readSurvey('factory', [ryzen], via)).values.get(ryzen)).toBeNull();
-    expect((await client.readSurvey('bootVolumes', [ryzen], via)).values.get(ryzen)).toEqual([]);
-    const security = await client.readSurvey('security', [ryzen], via);
+    expect((await client.read('factory', [ryzen], via)).values.get(ryzen)).toBeNull();
+    expect((await client.read('bootVolumes', [ryzen], via)).values.get(ryzen)).toEqual([]);
+    const security = await client.read('security', [ryzen], via);
     expect(security.errors.get(ryzen)?.kind).toBe('unimplemented');
     expect(security.values.size).toBe(0);
   });
@@ -94,7 +94,7 @@ describe('an unsupported resource', () => {
   it('gives an error if talosctl itself is too old', async () => {
     const tooOld = answer({ exitCode: 1, stderr: 'unknown command "get" for "talosctl"\n' });
     const runner = expectCalls([[`get imagefactoryschematics -o json -n ${ryzen} -e 127.0.0.1`, tooOld]]);
-    const reading = await createTalosClient(runner).readSurvey('factory', [ryzen], via);
+    const reading = await createTalosClient(runner).read('factory', [ryzen], via);
     expect(reading.errors.get(ryzen)?.kind).toBe('unimplemented');
   });
 });
@@ -102,7 +102,7 @@ describe('an unsupported resource', () => {
 describe('parsing tables', () => {
   const read = async (fact: 'systemImages' | 'ephemeral', stdout: string) => {
     const runner = { ...expectCalls([]), run: async () => answer({ stdout }) };
-    return createTalosClient(runner).readSurvey(fact, [ryzen], via);
+    return createTalosClient(runner).read(fact, [ryzen], via);
   };
   const mounts = 'NODE            FILESYSTEM       SIZE(GB)   USED(GB)   AVAILABLE(GB)   PERCENT USED   MOUNTED ON\n';
 
@@ -161,7 +161,7 @@ describe('truncated output', () => {
     `node: ${node}\nspec: |\n    machine: {install: {image: ghcr.io/acme/installer:v1.13.1}}\n    cluster:\n        controlPlane: {endpoint: "https://192.168.1.100:6443"}\n`;
   const printed = `${whole(ryzen)}---\n${whole(intel)}`;
   const read = (parts: Parameters<typeof answer>[0]) =>
-    createTalosClient({ ...expectCalls([]), run: async () => answer(parts) }).readSurvey(
+    createTalosClient({ ...expectCalls([]), run: async () => answer(parts) }).read(
       'configuration',
       [ryzen, intel],
       via,
@@ -186,7 +186,7 @@ describe('truncated output', () => {
       ...expectCalls([]),
       run: async (call) => (call.command[0] === 'get' ? notRegistered : run()),
     });
-    expect((await client.readSurvey('kernelArguments', [ryzen], via)).values.size).toBe(0);
+    expect((await client.read('kernelArguments', [ryzen], via)).values.size).toBe(0);
     expect((await client.readKubeconfig(ryzen, 'file', via)).values.size).toBe(0);
     expect((await client.readKubeconfig(ryzen, 'standard output', via)).values.size).toBe(0);
   });

@@ -12,7 +12,7 @@ import { unescapeCell } from '../../source/talosctl/parse/table.ts';
 import { type OutputParser, parseServices } from '../../source/talosctl/parsers.ts';
 import { createProcessRunner } from '../../source/talosctl/process-runner.ts';
 import { withNamespaceFlagSupport } from '../../source/talosctl/program-version.ts';
-import { serviceParts } from '../../source/talosctl/tabs/parts.ts';
+import { serviceParts } from '../../source/talosctl/readings/tabs.ts';
 import { answer, expectCalls } from '../helpers/fake-runner.ts';
 
 /* What 1.15 does differently is not recorded: siderolabs/talos, cmd/talosctl/pkg/talos/safeout. */
@@ -118,7 +118,7 @@ describe('Kubernetes containers', () => {
 
   it('are selected with --namespace cri in client reads with talosctl 1.15', async () => {
     const runner = expectCalls([version('v1.15.0'), [asked('containers --namespace cri'), answer({})]]);
-    await createTalosClient(runner).readPart({ part: 'pods', args: [] }, [node], call);
+    await createTalosClient(runner).read({ part: 'pods', args: [] }, [node], call);
     runner.verify();
   });
 

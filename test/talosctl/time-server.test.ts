@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Reader, Reading } from '../../source/talosctl/reading.ts';
-import { createPartsClient } from '../../source/talosctl/tabs/parts.ts';
+import { readFromTable } from '../../source/talosctl/readings/table.ts';
 
 it('makes each node ask only the time server that it uses', async () => {
   const servers: Readonly<Record<string, readonly string[]>> = {
@@ -14,6 +14,6 @@ it('makes each node ask only the time server that it uses', async () => {
     return { values, errors: new Map(), endpointFailure: null, endpointAnswered: true, durationMs: 0 };
   }
   const via = { endpoint: 'a', timeoutMs: 1000, signal: new AbortController().signal };
-  await createPartsClient({ read }).readPart({ part: 'timeCheck', args: [] }, ['a', 'b'], via);
+  await readFromTable(read, { part: 'timeCheck', args: [] }, ['a', 'b'], via);
   expect(calls).toEqual(['get timeservers -o json -n a,b', 'time --check=10.0.0.1 -n a', 'time -n b']);
 });

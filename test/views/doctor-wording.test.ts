@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { buildReportText } from '../../source/commands/views/run.ts';
 import { groupByRootCause } from '../../source/domain/doctor/causes.ts';
 import { listChangesBeforeProblem } from '../../source/domain/doctor/changes-before.ts';
-import type { NodeDetails } from '../../source/domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding } from '../../source/domain/doctor/finding.ts';
 import { groupMatchingFindings, mergeFindings } from '../../source/domain/doctor/same-problem.ts';
+import type { ReadingValues } from '../../source/domain/freshness.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
 import { doctorReport } from '../../source/views/doctor.ts';
 import { clusterOf, homelabNodes } from '../helpers/cluster.ts';
@@ -13,7 +13,7 @@ import { homelabNode, readAt } from '../helpers/nodes.ts';
 
 const ago = (minutes: number): number => readAt - minutes * 60_000;
 const names = ['ryzen', 'intel', 'm1mac'] as const;
-const each = (read: (name: string) => Partial<NodeDetails>) =>
+const each = (read: (name: string) => Partial<ReadingValues>) =>
   Object.fromEntries(names.map((name) => [name, read(name)]));
 
 function groupsOf(wanted: Case) {
@@ -33,7 +33,7 @@ const finding = (name: DoctorFinding['name'], rest: Partial<DoctorFinding> = {})
   ...rest,
 });
 
-const failing = (error: string): Partial<NodeDetails> => ({
+const failing = (error: string): Partial<ReadingValues> => ({
   kernelLog: [8, 6, 4, 2, 0].map(
     (minutes) =>
       `user: warning: [${new Date(ago(minutes)).toISOString()}]: [talos] controller failed ${JSON.stringify({ controller: 'a.B', error })}`,

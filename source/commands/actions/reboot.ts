@@ -1,7 +1,7 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { PowerRequest } from '../../domain/power/types.ts';
-import { assessLease, describeLeaseHolder, isAwaitingLease } from '../../domain/run/lease.ts';
+import { assessLease, describeLeaseHolder, isAwaitingLease, leaseDurationMs } from '../../domain/run/lease.ts';
 import { isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import type { Engine } from '../../program/engine.ts';
@@ -59,7 +59,10 @@ async function checkUnfinishedRun(
 }
 
 async function previewHeldLease({ engine, target }: NodeChangeContext): Promise<ChangePreview | null> {
-  const reading = await engine.changeGate.read({ subject: target.name, isRunStep: true }, new AbortController().signal);
+  const reading = await engine.changeGate.read(
+    { subject: target.name, stepLeaseMs: leaseDurationMs },
+    new AbortController().signal,
+  );
   const [reason] = assessLease(reading).blocked;
   return reason === undefined ? null : blockedPreview(reason);
 }

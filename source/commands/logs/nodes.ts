@@ -57,7 +57,7 @@ async function readMembers(
 ): Promise<readonly DiscoveryMember[] | NodeFailure> {
   const readings: Reading<readonly DiscoveryMember[]>[] = [];
   const responses = nodesToQuery.slice(0, maxMemberListRequests).map(async (node) => {
-    const reading = await channel.request(node, client.readMembers);
+    const reading = await channel.request(node, client.readOne('members'));
     readings.push(reading);
     const members = reading.values.get(node);
     if (members === undefined) throw new Error(node);

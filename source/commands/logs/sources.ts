@@ -84,7 +84,7 @@ async function readContainerLists(
 ): Promise<readonly NodeContainerList[]> {
   return Promise.all(
     nodes.map(async ({ address, name }) => {
-      const { values, errors } = await channel.request(address, client.readContainers);
+      const { values, errors } = await channel.request(address, client.readOne('containers'));
       const error = errors.get(address);
       if (error) warn(`${name}: its containers could not be read: ${error.message}`);
       return { address, containers: values.get(address) ?? null };

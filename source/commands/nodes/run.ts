@@ -7,6 +7,7 @@ import { clusterStateFromSettings } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { formatProblemWithNode, selectOtherProblems, selectUnavailableData } from '../../state/findings.ts';
+import { outwaitHealthTimeouts } from '../../state/health/outwait-timeouts.ts';
 import { buildJsonSnapshot, hasNoNodeData } from '../../state/json-snapshot.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
 import {
@@ -102,10 +103,11 @@ function markTalosctlMissing(state: ClusterState, { kind, message, hint }: Failu
 export async function printNodesOnce(program: ProgramOptions, shutdown: Shutdown): Promise<void> {
   const { setup, missing } = await loadCommandSetup(program, shutdown);
   const read = async (): Promise<ClusterState> => {
-    const { apiServers, storage, store } = await readClusterOnce({ ...setup, showsHealth: true }, shutdown);
-    await apiServers.read();
-    await storage.whenRead();
-    return store.getState();
+    const engine = await readClusterOnce({ ...setup, showsHealth: true }, shutdown);
+    await engine.apiServers.read();
+    await engine.storage.whenRead();
+    await outwaitHealthTimeouts(engine);
+    return engine.store.getState();
   };
   const state = missing ? markTalosctlMissing(clusterStateFromSettings(setup.settings), missing) : await read();
   const { text, exitCode } = (program.json ? buildNodesJsonOutput : buildNodesTableOutput)(state, Date.now());

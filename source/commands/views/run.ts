@@ -9,6 +9,7 @@ import { canTakeBackup } from '../../program/recovery/back-up.ts';
 import { isReadyForRestore } from '../../program/recovery/recovery-context.ts';
 import type { DoctorState } from '../../state/doctor/select-diagnosis.ts';
 import { stretchDeadline } from '../../state/fully-read.ts';
+import { outwaitHealthTimeouts } from '../../state/health/outwait-timeouts.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { formatPlainTable, wrapWords } from '../../text/width.ts';
@@ -108,7 +109,8 @@ async function readDoctorState(engine: Engine, setup: ClusterSetup): Promise<Doc
     doctor.read(AbortSignal.timeout(stretchDeadline(engine.store, timeoutMs)())),
     ...(isListed ? [] : [engine.kubernetesNodes.read(true)]),
   ]);
-  return doctor.store.getState();
+  await outwaitHealthTimeouts(engine);
+  return { ...doctor.store.getState(), ownLoadSince: performance.timeOrigin };
 }
 
 /** A report and a reader for its extra data. If `isWhole`, all nodes are read even if only some are named. */

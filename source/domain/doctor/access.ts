@@ -1,6 +1,7 @@
 import { describeCertificateExpiry } from '../age.ts';
 import { dayMs } from '../duration.ts';
 import type { Failure } from '../failure.ts';
+import { busyComputerFailure, isComputerBusy } from '../failure.ts';
 import { isClientSideFailure } from '../health.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
 import { formatConfigNewCommand, formatTalosconfigCommand } from '../talosconfig.ts';
@@ -63,6 +64,7 @@ function explainTotalOutage(diagnosedNodes: readonly DiagnosedNode[]): Failure |
       withoutCredentials === 'configured' ||
       (withoutCredentials === 'refused' && node.contact.error?.kind === 'timeout'));
   if (diagnosedNodes.length < 2 || !diagnosedNodes.every(isUnreachable)) return null;
+  if (diagnosedNodes.some(({ node }) => isComputerBusy(node.contact.error))) return busyComputerFailure;
   const hint = 'Check the endpoint and the network from here, e.g. a VPN, and whether this computer is too busy.';
   return { kind: 'unavailable', message: 'no machine responds', hint };
 }

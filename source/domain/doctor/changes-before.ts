@@ -144,7 +144,10 @@ const maxSuspectAgeMs = 15 * minuteMs;
 
 /** Lists the changes to these nodes in the hour before a problem started, newest first. */
 export function listChangesBeforeProblem(
-  { cause, addresses }: { readonly cause: Pick<DoctorFinding, 'since'>; readonly addresses: readonly string[] },
+  {
+    cause,
+    addresses,
+  }: { readonly cause: Pick<DoctorFinding, 'since' | 'isFromLoad'>; readonly addresses: readonly string[] },
   changes: readonly PastChange[],
   diagnosedNodes: readonly DiagnosedNode[],
   now: number,
@@ -162,7 +165,7 @@ export function listChangesBeforeProblem(
     .toSorted((a, b) => b.at - a.at);
   // Boots and reboots do not count as the newest change, because they may only bring an older change into effect.
   const newest = recent.find(({ kind }) => kind !== 'boot' && kind !== 'reboot')?.at ?? 0;
-  const isSuspect = ({ at }: RecentChange): boolean => until - at < maxSuspectAgeMs;
+  const isSuspect = ({ at }: RecentChange): boolean => !cause.isFromLoad && until - at < maxSuspectAgeMs;
   return mergeAcrossNodes(recent.filter(({ at }) => newest - at < maxSuspectAgeMs))
     .slice(0, maxChangesShown)
     .map(({ undo, ...one }) => (undo !== undefined && isSuspect(one) ? { ...one, undo } : one));

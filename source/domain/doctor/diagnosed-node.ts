@@ -1,18 +1,11 @@
-import type { LinkAddress } from '../address.ts';
-import type { Disk, DiskHealth, VolumeStatus } from '../disks.ts';
-import type { ConfigDocuments } from '../drift/difference.ts';
 import { type EtcdSummary, getFreshEtcdStatus } from '../etcd.ts';
 import type { EtcdMemberView } from '../etcd-members.ts';
-import type { Mount } from '../file-systems.ts';
+import type { ReadingName, ReadingValues } from '../freshness.ts';
 import type { PastChange } from '../history.ts';
 import type { KubernetesMachine } from '../kubernetes-nodes.ts';
 import { getLastValue, type Loaded, loadingState } from '../loaded.ts';
 import type { InsecureProbeResult } from '../machine.ts';
 import type { NodeRecord } from '../node.ts';
-import type { Container, StaticPod } from '../tabs/containers.ts';
-import type { Diagnostic } from '../tabs/diagnostics.ts';
-import type { NetworkLink } from '../tabs/network.ts';
-import type { ClockOffset, TimeStatus } from '../tabs/overview.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 
 /** A peer from `get kubespanpeerstatuses`. */
@@ -65,57 +58,16 @@ export interface ServiceHistory {
   }[];
 }
 
-/** The data that the doctor reads from a machine in addition to the live view. */
-export interface NodeDetails {
-  readonly diagnostics: readonly Diagnostic[];
-  readonly mounts: readonly Mount[];
-  readonly volumes: readonly VolumeStatus[];
-  readonly disks: readonly Disk[];
-  /** This is the ID of the disk that Talos is installed on. */
-  readonly systemDisk: string | null;
-  readonly diskHealth: readonly DiskHealth[];
-  readonly links: readonly NetworkLink[];
-  readonly addresses: readonly LinkAddress[];
-  readonly timeStatus: TimeStatus;
-  readonly timeCheck: ClockOffset;
-  readonly staticPods: readonly StaticPod[];
-  readonly kubeSpanPeers: readonly KubeSpanPeer[];
-  readonly memoryActions: readonly OomAction[];
-  readonly nameServers: readonly NameServer[];
-  readonly wantedLinks: readonly LinkSpec[];
-  readonly sharedAddresses: readonly VirtualIpSpec[];
-  /** The host and port of the Kubernetes API in the machine's configuration, or null if it has none. */
-  readonly clusterEndpoint: string | null;
-  /** The systemd-boot entry that was booted, or null with another boot loader. */
-  readonly bootedEntry: string | null;
-  /** The systemd-boot entry that the next boot starts. */
-  readonly defaultEntry: string;
-  /** The time of the last configuration change, by the machine's clock. */
-  readonly configurationAt: number | null;
-  /** The active configuration, without its secrets. */
-  readonly settings: ConfigDocuments;
-  /** Each log holds only its last lines, oldest first. */
-  readonly etcdLog: readonly string[];
-  readonly kubeletLog: readonly string[];
-  readonly kernelLog: readonly string[];
-  /** The next three fields are read for the service or container named by the `argument` of `getDetail`. */
-  readonly serviceLog: readonly string[];
-  readonly serviceHistory: ServiceHistory;
-  readonly containerLog: readonly string[];
-  /** These are the Kubernetes containers. */
-  readonly pods: readonly Container[];
-}
-
-export type NodeDetailName = keyof NodeDetails;
-
 export interface DiagnosedNode {
   readonly node: NodeRecord;
   readonly now: number;
   /** Returns `loadingState` for a detail that has not been requested. */
-  readonly getDetail: <K extends NodeDetailName>(part: K, argument?: string) => Loaded<NodeDetails[K]>;
+  readonly getDetail: <K extends ReadingName>(part: K, argument?: string) => Loaded<ReadingValues[K]>;
   /** The node's etcd member, or undefined for a worker. */
   readonly member: EtcdMemberView | undefined;
   readonly etcd: EtcdSummary;
+  /** From then on, our own reads may have made health checks time out. */
+  readonly ownLoadSince?: number | undefined;
   /** The Kubernetes Node object, if it exists and has been read. */
   readonly object?: KubernetesMachine;
   /** The changes that talos-tui made to the node, oldest first, if they have been read. */
@@ -125,7 +77,7 @@ export interface DiagnosedNode {
 }
 
 /** The rules that only look at one machine need this much. */
-export type NodeContext = Pick<DiagnosedNode, 'node' | 'now' | 'getDetail' | 'object' | 'changes'>;
+export type NodeContext = Pick<DiagnosedNode, 'ownLoadSince' | 'node' | 'now' | 'getDetail' | 'object' | 'changes'>;
 
 export const seesLeader = (node: NodeRecord): boolean => (getFreshEtcdStatus(node)?.leaderId ?? null) !== null;
 

@@ -1,3 +1,4 @@
+import { formatWholeUnit, minuteMs } from '../duration.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import type { NodeContext } from './diagnosed-node.ts';
 import { type DoctorCheck, type DoctorFinding, type EvidenceLog, mapFindings } from './finding.ts';
@@ -58,7 +59,7 @@ export function withLogEvidence(
   return checks.map((check) =>
     mapFindings(check, (finding) => {
       const diagnosed = byAddress.get(finding.node);
-      return diagnosed ? withLogQuotes(finding, diagnosed) : finding;
+      return diagnosed ? withAge(withLogQuotes(finding, diagnosed), diagnosed.now) : finding;
     }),
   );
 }
@@ -103,4 +104,14 @@ export function planLogReads(
       return group.slice(0, 1).map(({ kind, name }) => ({ part: logPartByKind[kind], name, addresses }));
     })
     .slice(0, maxLogsPerRound);
+}
+
+function withAge(finding: DoctorFinding, now: number): DoctorFinding {
+  const { staleSince, evidence = [] } = finding;
+  if (staleSince === undefined) return finding;
+  const age = formatWholeUnit(Math.max(minuteMs, now - staleSince));
+  return {
+    ...finding,
+    evidence: [...evidence, { label: 'may be over', text: `it could not be read again for ${age}` }],
+  };
 }

@@ -73,6 +73,10 @@ export interface DoctorFinding {
   readonly opens: FindingLink;
   /** The start time in ms since the epoch, if known. */
   readonly since?: number | null;
+  /** Since then, its evidence could not be read again. */
+  readonly staleSince?: number;
+  /** It comes from load, and Talos' record of it starts with each boot, so no change is to blame. */
+  readonly isFromLoad?: boolean;
   /** It may have begun before `since`. */
   readonly mayBeOlder?: boolean;
   readonly evidence?: readonly { readonly label: string; readonly text: string }[];
@@ -198,7 +202,10 @@ export function buildNodeCheck<T>(node: NodeRecord, spec: NodeCheckSpec<T>): Doc
     return createCheck(name, command, null, { state, error });
   }
   const state = error === null ? 'read' : 'not read';
-  return createCheck(name, command, assignToNode(node, findings(loaded.value)), {
+  const found = assignToNode(node, findings(loaded.value)).map((one) =>
+    loaded.status === 'stale' ? { ...one, staleSince: loaded.at } : one,
+  );
+  return createCheck(name, command, found, {
     state,
     summary: summary(loaded.value),
     error,

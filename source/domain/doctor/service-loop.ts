@@ -1,4 +1,5 @@
 import { minuteMs } from '../duration.ts';
+import { isHealthTimeout } from '../flaps.ts';
 import { isServiceDown } from '../health.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import { parseLogLine } from '../logs/line.ts';
@@ -95,12 +96,14 @@ export interface RepeatedEvent extends Recurrence {
 
 function findRepeatedEvent(
   { id }: TalosService,
-  { node, now, getDetail }: NodeContext,
+  { node, now, getDetail, ownLoadSince = Number.POSITIVE_INFINITY }: NodeContext,
   minCount: number,
   isMatch: (event: ServiceEvents[number], before: ServiceEvents[number] | undefined) => boolean,
 ): RepeatedEvent | null {
   const findSeries = (events: ServiceEvents, aheadMs: number): readonly RepeatedEvent[] => {
-    const matching = events.filter((event, index) => isMatch(event, events[index + 1]));
+    const matching = events
+      .filter((event, index) => isMatch(event, events[index + 1]))
+      .filter(({ at, message }) => !isHealthTimeout(message) || (at ?? 0) - aheadMs < ownLoadSince);
     const times = matching.flatMap(({ at }) => (at === null ? [] : at - aheadMs));
     const series = findRecurrence(times, now, maxExitGapMs);
     return series && matching[0] ? [{ ...series, message: matching[0].message }] : [];

@@ -1,5 +1,6 @@
 import { minuteMs } from '../duration.ts';
 import type { FindingName } from '../finding-kinds.ts';
+import { isHealthTimeout } from '../flaps.ts';
 import { countServices, describeServiceProblem, formatLastEvent, hasServiceFailed, isServiceDown } from '../health.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import type { TalosService } from '../node.ts';
@@ -229,6 +230,7 @@ function findFlappingService(service: TalosService, machine: NodeContext): Findi
     next: `Check the load on the node's CPU, memory and disk${id === 'etcd' ? ', and the network between the members' : ''}.`,
     opens: { log: id },
     since: flaps.since,
+    isFromLoad: isHealthTimeout(flaps.message),
     evidence: [{ label: 'last failure', text: `${flaps.message} (${flaps.times.length} times)` }],
   };
 }

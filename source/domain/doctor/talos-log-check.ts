@@ -132,8 +132,10 @@ function findServicePullFailures(messages: TalosMessages, diagnosed: DiagnosedNo
 function findInstallerPullFailure(messages: TalosMessages, diagnosed: DiagnosedNode): Findings {
   const started = messages.findLastIndex(({ text }) => installerStartPattern.test(text));
   const failures = messages.slice(started + 1).filter((one) => /installer/.test(parsePulledImage(one) ?? ''));
-  // A mirror that lacks the image does not count as a failure.
-  const last = failures.findLast(({ text }) => !text.startsWith('level='));
+  // A mirror that lacks the image does not count as a failure, nor does a pull whose caller has left.
+  const last = failures.findLast(
+    ({ text, error }) => !text.startsWith('level=') && !`${text} ${error}`.includes('context canceled'),
+  );
   const stage = getLastValue(diagnosed.node.facts.machineStatus)?.stage;
   // A slow download may follow an early failure if the network comes up late.
   const isBlocked = stage === 'installing' && diagnosed.now - (failures[0]?.at ?? 0) > 3 * minuteMs;

@@ -1,14 +1,15 @@
 import type { ConfigChangeStatus } from '../apply/change.ts';
-import type { DoctorFinding } from '../doctor/finding.ts';
 import type { PendingConfigKind } from '../drift/node-drift.ts';
 import type { Placement } from '../forecast/placement.ts';
 import type { NodeTaint } from '../forecast/types.ts';
+import type { ReadingValues } from '../freshness.ts';
 import type { HealthReport } from '../health/types.ts';
 import type { PastChange } from '../history.ts';
 import type { BootRecord } from '../installations.ts';
 import { type Loaded, loadingState } from '../loaded.ts';
 import type { UncheckedStorage } from '../storage/drivers.ts';
 import type { StorageReading } from '../storage/types.ts';
+import type { DatedFinding } from './dated-findings.ts';
 
 /** These values come from `get securitystate`. */
 export interface BootSecurity {
@@ -86,35 +87,24 @@ export interface FactorySchematic {
   readonly apiUrl: string | null;
 }
 
-interface SurveyedLink {
-  readonly name: string;
-  readonly driver: string | null;
-  readonly operationalState: string;
-  readonly hasCarrier: boolean | null;
-}
+/** What plans read of each node. A check can use any reading once its name is here. */
+export const surveyReadings = [
+  'security',
+  'configuration',
+  'kernelArguments',
+  'systemImages',
+  'bootVolumes',
+  'ephemeral',
+  'factory',
+  'defaultVersion',
+  'links',
+  'cards',
+] as const;
 
-/** A plan needs this data from each node in addition to the live view. */
-export interface NodeSurvey {
-  readonly security: Loaded<BootSecurity>;
-  readonly configuration: Loaded<MachineConfigSummary>;
-  /** This is the kernel command line, split into arguments. */
-  readonly kernelArguments: Loaded<readonly string[]>;
-  /** These images come from `image list --namespace system`. */
-  readonly systemImages: Loaded<readonly string[]>;
-  /** These volumes are on the system disk. The list is empty before Talos 1.8, which does not report them. */
-  readonly bootVolumes: Loaded<readonly BootVolume[]>;
-  /** This is the space on EPHEMERAL (/var), or null if it is not mounted. */
-  readonly ephemeral: Loaded<EphemeralSpace | null>;
-  /** The value is null if the image was not built by a factory or Talos is older than 1.14. */
-  readonly factory: Loaded<FactorySchematic | null>;
-  /** The result of `identifyDefaultEntry`. It is null with GRUB, before Talos 1.11, or without read access. */
-  readonly defaultVersion: Loaded<string | null>;
-  /** Links and PCI cards are read only if an extension of the node has a driver or firmware for them. */
-  readonly links: Loaded<readonly SurveyedLink[]>;
-  readonly cards: Loaded<readonly { readonly kind: string; readonly vendor: string; readonly product: string }[]>;
-}
+/** `boot` is the marker of the boot in which it was read. */
+export type NodeSurvey = { readonly [K in NodeSurveyKey]: Loaded<ReadingValues[K]> } & { readonly boot?: string };
 
-export type NodeSurveyKey = keyof NodeSurvey;
+export type NodeSurveyKey = (typeof surveyReadings)[number];
 
 /** This is either the default talosctl or one that is configured for a Talos minor. */
 export interface TalosctlProgram {
@@ -255,7 +245,7 @@ export interface PlanSurvey {
   readonly nodes: Readonly<Record<string, NodeSurvey>>;
   readonly cluster: ClusterSurvey;
   /** What only the doctor's own reads reveal. Null until they have ended, and absent if nobody makes them. */
-  readonly diagnosed?: readonly DoctorFinding[] | null;
+  readonly diagnosed?: readonly DatedFinding[] | null;
   /** An interrupted talos-tui run left the nodes with these addresses cordoned. */
   readonly ownCordons: readonly string[];
   /** The keys are node addresses. An entry is valid only for its `image`; another image must be pulled again. */
@@ -272,18 +262,9 @@ export interface PlanSurvey {
 
 export type KubernetesUpgradeSurvey = Required<Pick<PlanSurvey, 'upgradeFindings' | 'repairs'>>;
 
-export const emptyNodeSurvey: NodeSurvey = {
-  security: loadingState,
-  configuration: loadingState,
-  kernelArguments: loadingState,
-  systemImages: loadingState,
-  bootVolumes: loadingState,
-  ephemeral: loadingState,
-  factory: loadingState,
-  defaultVersion: loadingState,
-  links: loadingState,
-  cards: loadingState,
-};
+export const emptyNodeSurvey: NodeSurvey = Object.fromEntries(
+  surveyReadings.map((name) => [name, loadingState]),
+) as Record<NodeSurveyKey, Loaded<never>>;
 
 /** `programs` lists the available talosctl programs, starting with the default one. */
 export function createEmptySurvey(programs: readonly Omit<TalosctlProgram, 'version'>[]): PlanSurvey {

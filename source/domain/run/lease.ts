@@ -2,15 +2,24 @@ import { kubectlLine } from '../command-line.ts';
 import { formatCoarseDuration, minuteMs } from '../duration.ts';
 import { isTransitionalStage } from '../transitions.ts';
 import type { ClusterObservation } from './disturbances.ts';
+import { infoByAction } from './kinds.ts';
 import { getCurrentStep } from './transitions.ts';
 import type { LeaseHolder, RunState } from './types.ts';
 
 /** Outlasts talosctl's timeout of 30 minutes, because nobody renews the lease of a step that outlives talos-tui. */
 export const leaseDurationMs = 35 * minuteMs;
+/** Talos retries a pull for 20 minutes, and the installer gets five. */
+const maxInstallMs = 25 * minuteMs;
+/** talosctl's timeout starts only with the reboot, after the pull, the installation and the drain. */
+export const getStepLeaseMs = ({ action, plan }: RunState): number =>
+  leaseDurationMs +
+  (action === 'upgrade' ? maxInstallMs : 0) +
+  (infoByAction[action].takesDown ? Math.ceil(plan.choices.drainTimeout) * 1000 : 0);
+
 /** Any other change ends with talos-tui, so a killed one must not hold up the others for long. */
 export const shortLeaseDurationMs = 2 * minuteMs;
 
-/** `hold` takes the lease or renews it. */
+/** `hold` takes the lease or renews it. `read` also tries whether a free one could be written. */
 export interface LeaseRequest extends Pick<LeaseHolder, 'identity' | 'node'> {
   readonly action: 'read' | 'hold' | 'release';
   readonly durationMs: number;
@@ -25,6 +34,8 @@ export interface LeaseResponse {
   readonly renewedAt?: number | undefined;
   /** Set if this request took the lease from `takeFrom`. */
   readonly isTakenOver?: true;
+  /** Why a free lease cannot be taken. Admission webhooks, for one, apply only to writes. */
+  readonly writeProblem?: string;
   readonly now: number;
 }
 
@@ -59,7 +70,10 @@ export const describeMissingLease = ({ problem }: { readonly problem: string }):
 export const assessLease = (reading: LeaseReading): Record<'blocked' | 'warnings', readonly string[]> =>
   'problem' in reading
     ? { blocked: [], warnings: [describeMissingLease(reading)] }
-    : { blocked: reading.holder ? [describeLeaseRefusal(reading.holder, reading)] : [], warnings: [] };
+    : {
+        blocked: reading.holder ? [describeLeaseRefusal(reading.holder, reading)] : [],
+        warnings: reading.writeProblem ? [describeMissingLease({ problem: reading.writeProblem })] : [],
+      };
 
 /** Null if the run may go on. A holder's own step may take the API down, so it counts until its lease must have expired. */
 export function getLeaseWait(
@@ -71,7 +85,7 @@ export function getLeaseWait(
     return (
       response.holder && { holder: response.holder, text: `waiting: ${describeHeldLease(response.holder, response)}` }
     );
-  return last && unreadMs < leaseDurationMs
+  return last && unreadMs < Math.max(leaseDurationMs, last.since && last.until - last.since)
     ? { holder: last, text: `waiting: ${describeLeaseHolder(last)}, and Kubernetes does not respond` }
     : null;
 }

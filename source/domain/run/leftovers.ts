@@ -67,7 +67,9 @@ function describePendingChanges(
   if (broken !== null) {
     const rollback = talosctlLine('-n', address, 'rollback');
     const again = condition === 'installed, not rebooted' ? '' : ' again';
-    return [`${name} starts ${broken}${again} at its next boot; to prevent that, run: ${rollback}`];
+    return [
+      `${name} starts ${broken}${again} at its next boot; to prevent that, roll back, which reboots it at once: ${rollback}`,
+    ];
   }
   switch (condition) {
     case 'installed, not rebooted':

@@ -186,3 +186,7 @@ function inferClientInstallStatus(
 }
 
 const hasStepStarted = ({ state, startedAt }: ProgressStep): boolean => state !== 'waiting' && startedAt !== null;
+
+/** Whether talosctl reports that the node is stopping its services, or is away. */
+export const reportsGoingDown = ({ steps }: ReportedProgress): boolean =>
+  steps.some(({ name, state }) => state === 'running' && ['stop', 'reboot', 'down'].includes(name));

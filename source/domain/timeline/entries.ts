@@ -1,4 +1,5 @@
 import { minuteMs } from '../duration.ts';
+import { isHealthTimeout } from '../flaps.ts';
 import type { PastChange } from '../history.ts';
 import type { NodeRecord } from '../node.ts';
 import { draftAbsenceEntry, mergeBootLoopEntries } from './absence-entries.ts';
@@ -54,6 +55,10 @@ const entryTemplateByKind = {
 
 type ProblemPeriodKind = keyof typeof entryTemplateByKind;
 
+/** A busy machine misses health checks although nothing has stopped. Its status then names them as a condition. */
+const isBriefTimeout = ({ subject, reason, at, until }: NoteOfKind<'spell'>): boolean =>
+  (isHealthTimeout(reason) || subject === 'condition:services') && until - at < minuteMs;
+
 function draftPeriodEntry(
   what: ProblemPeriodKind,
   period: MergedPeriod,
@@ -62,7 +67,8 @@ function draftPeriodEntry(
 ): EntryDraft {
   const { details, ...times } = getPeriodTimes(period, spans, now);
   const template = entryTemplateByKind[what];
-  const name = 'text' in template ? template.text : what === 'problem' ? period.reason : `${period.subject} failed`;
+  const failure = isHealthTimeout(period.reason) ? 'health check timed out' : 'failed';
+  const name = 'text' in template ? template.text : what === 'problem' ? period.reason : `${period.subject} ${failure}`;
   const lasting = what === 'quorum' && times.isOngoing ? 'etcd has no quorum' : name;
   const text =
     period.times > 1 && (what === 'service' || !times.isOngoing)
@@ -96,7 +102,11 @@ function draftPeriodEntries(
   context: TimelineContext,
 ) {
   const periods = filterByKind(notes, 'spell').filter(
-    (period) => period.what === what && !isServiceStarting(period) && (machine !== null || period.machine === null),
+    (period) =>
+      period.what === what &&
+      !isServiceStarting(period) &&
+      !isBriefTimeout(period) &&
+      (machine !== null || period.machine === null),
   );
   const boots = filterByKind(notes, 'boot').map(({ at }) => at);
   return [...Map.groupBy(periods, ({ subject }) => subject).values()]

@@ -11,8 +11,9 @@ export interface KnownBoot extends Omit<PastBoot, 'startedAt' | 'memoryKills'> {
 
 /** The times in two readings of the same log differ by at most this much. */
 const logTimeToleranceMs = 3000;
-/** Talos sets the boot marker at most this long after the kernel has started. */
+/** Talos usually sets the boot marker within this time after the kernel has started. Emulated machines took 138 s. */
 const maxBootMarkerDelayMs = 120_000;
+const maxSlowBootMs = 900_000;
 
 function listLoggedBoots(notes: readonly TimelineNote[]): KnownBoot[] {
   const all = filterByKind(notes, 'log')
@@ -44,7 +45,14 @@ export function listKnownBoots(notes: readonly TimelineNote[]): readonly KnownBo
       .sort((a, b) => Math.abs(a.at - at) - Math.abs(b.at - at));
     // If a wrong clock skewed the marker's time, the boot is matched as the last one in a log that was read during it.
     const started = logs.find((log) => log.marker === marker)?.boots.at(-1)?.startedAt ?? Number.NaN;
-    const logged = near ?? free.find((boot) => Math.abs(boot.at - started) <= logTimeToleranceMs);
+    // A log that was read after the marker has every boot until then, however slowly the last of them came up.
+    const slow = logs.some((log) => log.at >= at)
+      ? boots.findLast((boot) => boot.isLogged && boot.at <= at && at - boot.at < maxSlowBootMs)
+      : undefined;
+    const logged =
+      near ??
+      free.find((boot) => Math.abs(boot.at - started) <= logTimeToleranceMs) ??
+      free.find((boot) => boot === slow);
     const hardware = resets.find((reset) => reset.at === at)?.hardware ?? null;
     if (logged) boots[boots.indexOf(logged)] = { ...logged, version };
     else

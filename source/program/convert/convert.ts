@@ -41,9 +41,8 @@ type ConversionMachines = Pick<SourceFolderOptions, 'nodes' | 'readConfig' | 're
 async function readSecurityStates({ feed, client }: Engine, nodes: readonly NodeRecord[], signal: AbortSignal) {
   const addresses = nodes.filter(({ contact }) => contact.state === 'answering').map(({ address }) => address);
   if (addresses.length === 0) return null;
-  return (
-    await feed.readFromNodes(addresses, (targets, via) => client.readSurvey('security', targets, via), { signal })
-  ).values;
+  return (await feed.readFromNodes(addresses, (targets, via) => client.read('security', targets, via), { signal }))
+    .values;
 }
 
 async function readConversionMachines(engine: Engine, signal: AbortSignal): Promise<ConversionMachines> {

@@ -100,7 +100,7 @@ export async function readDerivedState(
     if (remaining.length === 0) break;
     const request = { part: 'derived', args: [type] } as const;
     applyReading(
-      await feed.readFromNodes(remaining, (addresses, via) => client.readPart(request, addresses, via), { signal }),
+      await feed.readFromNodes(remaining, (addresses, via) => client.read(request, addresses, via), { signal }),
       (address, value) => {
         const [before, digest] = [results.get(address), digests.get(address)];
         if (!before || !('derived' in before) || !digest) return null;

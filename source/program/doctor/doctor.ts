@@ -67,7 +67,7 @@ export function openDoctor(
   /** Behind a jump host, this computer cannot reach the nodes itself, but a node can be used as its own endpoint. */
   async function probeDirectly(address: string, signal: AbortSignal): Promise<InsecureProbeResult> {
     if (settings.talosconfig?.isOmni) return 'silent';
-    const { values } = await client.readFact('version', [address], {
+    const { values } = await client.read('version', [address], {
       endpoint: address,
       timeoutMs: directProbeTimeoutMs,
       signal,

@@ -2,11 +2,12 @@ import type { Settings } from '../../config/settings.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
 import { getImpliedHealth } from '../../domain/finding-kinds.ts';
 import { listPodWarnings } from '../../kubernetes/list-warnings.ts';
-import { createDoctor } from '../../state/doctor/doctor.ts';
+import { createDoctor, type DoctorController } from '../../state/doctor/doctor.ts';
 import { selectDoctorOnlyProblems } from '../../state/doctor/publish.ts';
 import { stretchDeadline, waitUntilFullyRead } from '../../state/fully-read.ts';
 import { runWithTimeout } from '../../state/pause.ts';
 import { fetchAdminKubeconfig, type SurveyReader, type SurveyReaderOptions } from '../../state/preflight/survey.ts';
+import type { ClusterStore } from '../../state/store.ts';
 import { AppError, asAppErrorOrRethrow } from '../../text/errors.ts';
 import { readChangeHistory } from '../history.ts';
 import { type Transport, withDialer } from '../transport.ts';
@@ -22,8 +23,13 @@ interface DiagnosisOptions extends Pick<SurveyReaderOptions, 'cluster' | 'client
 const diagnosisTimeoutMs = 60_000;
 const kubernetesTimeoutMs = 10_000;
 
-/** Reads what the doctor reads, for a plan. Silent machines and unexpected boots have their own checks there. */
-export async function readDiagnosis(options: DiagnosisOptions, signal: AbortSignal): Promise<readonly DoctorFinding[]> {
+/**
+ * Reads what the doctor reads, for a plan. Silent machines and unexpected boots have their own checks there.
+ * The function keeps its readings, so that a failed read ends no finding.
+ */
+export function createDiagnosisReader(
+  options: DiagnosisOptions,
+): (signal: AbortSignal) => Promise<readonly DoctorFinding[]> {
   const { cluster, client, channel, survey, transport } = options;
   const doctor = createDoctor({
     cluster,
@@ -42,9 +48,14 @@ export async function readDiagnosis(options: DiagnosisOptions, signal: AbortSign
     readChanges: () => readChangeHistory(options, cluster.getState()),
     readRollback: async () => null,
     toFailure: (error) => asAppErrorOrRethrow(error).toFailure(),
-    muted: cluster.getState().muted ?? [],
+    muted: [],
     now: Date.now,
   });
+  return (signal) => diagnose(doctor, cluster, signal);
+}
+
+async function diagnose(doctor: DoctorController, cluster: ClusterStore, signal: AbortSignal) {
+  doctor.store.setState({ muted: cluster.getState().muted ?? [] });
   await runWithTimeout(stretchDeadline(cluster, diagnosisTimeoutMs), signal, async (until) => {
     // The roles and versions decide what is read from each node.
     await waitUntilFullyRead(cluster, diagnosisTimeoutMs, ({ nodes }) => {
@@ -56,7 +67,12 @@ export async function readDiagnosis(options: DiagnosisOptions, signal: AbortSign
     await doctor.read(until);
     return doctor;
   });
-  return selectDoctorOnlyProblems(cluster.getState(), doctor.store.getState()).filter(
+  const problems = selectDoctorOnlyProblems(cluster.getState(), doctor.store.getState()).filter(
     (one) => getImpliedHealth(one) !== 'healthy',
   );
+  // Logs are large, so only nodes with a problem keep theirs.
+  doctor.store.setState(({ nodes }) => ({
+    nodes: new Map([...nodes].filter(([address]) => problems.some(({ node }) => node === address))),
+  }));
+  return problems;
 }

@@ -37,6 +37,7 @@ export function openSurvey(options: OpenSurveyOptions): {
     await beforeKubernetes();
     return client.readKubeconfig(node, transport, via);
   };
+  let diagnose: SurveyReaderOptions['readDiagnosis'];
   const survey: SurveyReader = createSurveyReader({
     survey: surveyStore,
     cluster,
@@ -50,8 +51,10 @@ export function openSurvey(options: OpenSurveyOptions): {
     readPast: createNodeHistoryReader(options.stateFolder, cluster, () =>
       readChangeHistory(options, cluster.getState()),
     ),
-    readDiagnosis: async (signal) =>
-      (await import('./read-diagnosis.ts')).readDiagnosis({ ...options, client, survey }, signal),
+    async readDiagnosis(signal) {
+      diagnose ??= (await import('./read-diagnosis.ts')).createDiagnosisReader({ ...options, client, survey });
+      return diagnose(signal);
+    },
     readApiServers: (signal) => planes.readServers(signal),
   });
   const requestReadyz = createKubernetesCalls(transport).requestReadyz;

@@ -3,6 +3,7 @@ import path from 'node:path';
 import * as z from 'zod';
 import { getEtcdService } from '../../domain/bootstrap.ts';
 import { getCorruptionScope, groupControlPlanes, isEtcdAlive, isEtcdEmpty } from '../../domain/etcd-members.ts';
+import type { ReadingName, ReadingValues } from '../../domain/freshness.ts';
 import { loadingState } from '../../domain/loaded.ts';
 import { getBootMarker, type NodeRecord } from '../../domain/node.ts';
 import type { PendingConfiguration } from '../../domain/preflight/pending.ts';
@@ -19,7 +20,6 @@ import { listFoldersLostInWipe } from '../../domain/recovery/wipe-loss.ts';
 import type { DatedSnapshot } from '../../domain/snapshot-order.ts';
 import { openRestoreAnswerStore, type RestoreAnswerStore } from '../../state/recovery/restore-answers.ts';
 import { selectEtcd, selectIncompleteListReason, selectNodes } from '../../state/selectors.ts';
-import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
 import { toFileNamePart } from '../../text/file-text.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
@@ -51,7 +51,7 @@ async function readPendingConfiguration(
 ): Promise<PendingConfiguration> {
   const { values, errors } = await feed.readFromNodes(
     [address],
-    (nodes, via) => client.readSurvey('configuration', nodes, via),
+    (nodes, via) => client.read('configuration', nodes, via),
     { signal, timeoutMs: readTimeoutsMs.part },
   );
   const [value, at] = [values.get(address), Date.now()];
@@ -83,16 +83,12 @@ export function openRestoreReader(
   /** These details do not change until the machine restarts. */
   const detailsByBoot = new Map<string, Pick<ControlPlaneDetails, 'isInit' | 'volumes' | 'etcdImage'>>();
 
-  async function read<K extends PartName>({ address }: NodeRecord, part: K, ...args: readonly string[]) {
-    const { values } = await feed.readFromNodes(
-      [address],
-      (nodes, via) => client.readPart({ part, args }, nodes, via),
-      {
-        signal,
-        timeoutMs: part === 'usage' ? readTimeoutsMs.usage : readTimeoutsMs.part,
-      },
-    );
-    return (values.get(address) as PartValue<K> | undefined) ?? null;
+  async function read<K extends ReadingName>({ address }: NodeRecord, part: K, ...args: readonly string[]) {
+    const { values } = await feed.readFromNodes([address], (nodes, via) => client.read({ part, args }, nodes, via), {
+      signal,
+      timeoutMs: part === 'usage' ? readTimeoutsMs.usage : readTimeoutsMs.part,
+    });
+    return (values.get(address) as ReadingValues[K] | undefined) ?? null;
   }
 
   async function readBootDetails(node: NodeRecord) {

@@ -7,14 +7,18 @@ import type { PowerRequest } from '../../domain/power/types.ts';
 import { defaultUpgradeChoices, type PlanInput, type UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import { buildPowerRunPlan, buildUpgradeRunPlan } from '../../domain/run/plan-run.ts';
+import { reportsGoingDown } from '../../domain/run/progress.ts';
 import { buildUpgradePlan } from '../../domain/upgrade/make-plan.ts';
 import { waitSpeed } from '../../state/pause.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
 import { createEffectHandlers } from '../../state/run/handlers/create-handlers.ts';
 import { createRunDriver, type RunDriver } from '../../state/run/run-driver.ts';
+import { updateStore } from '../../state/store.ts';
+import { applyTakenDown } from '../../state/updates.ts';
 import type { TalosctlExecutable } from '../../talosctl/commands.ts';
 import type { PowerSource } from '../../ui/core/data-sources.ts';
 import type { RunSource } from '../../ui/core/screen.ts';
+import { getRunProgress } from '../../ui/pages/run-view.ts';
 import { openPendingConfigurations } from '../apply/configurations.ts';
 import type { FolderOpener } from '../drift/drift.ts';
 import type { Engine } from '../engine.ts';
@@ -46,7 +50,7 @@ export interface RunServices {
 
 /** Makes the runner check its current node at once when the live view sees that node change. */
 function nudgeRunOnNodeChange({ store }: Engine, runner: RunDriver): () => void {
-  return store.subscribe(({ nodes, isStruggling }, before) => {
+  return store.subscribe(({ nodes, allowance }, before) => {
     if (nodes === before.nodes) return;
     const view = runner.getState();
     if (view.kind !== 'ours' || view.run.state.phase !== 'working') return;
@@ -55,9 +59,22 @@ function nudgeRunOnNodeChange({ store }: Engine, runner: RunDriver): () => void 
     const [previous, now] = [before.nodes.byId[address], nodes.byId[address]];
     // A health check that flaps must not cause more reads.
     const getStatus = (node?: NodeRecord) =>
-      node && isStruggling ? getLastValue(node.facts.machineStatus)?.stage : node?.facts.machineStatus;
+      node && !allowance.early ? getLastValue(node.facts.machineStatus)?.stage : node?.facts.machineStatus;
     const hasChanged = getStatus(previous) !== getStatus(now) || previous?.contact.state !== now?.contact.state;
     if (hasChanged) runner.nudge(address);
+  });
+}
+
+/** A node stops without an event, and a read of it then takes half a minute to fail. */
+function markNodeTakenDown({ store }: Engine, runner: RunDriver): () => void {
+  let marked: string | null = null;
+  return runner.subscribe(() => {
+    const { state, step } = getRunProgress(runner.getState()) ?? {};
+    const address =
+      state?.phase === 'working' && step?.endedAt === null && reportsGoingDown(step.reported) ? step.address : null;
+    if (address === marked) return;
+    marked = address;
+    updateStore(store, (cluster) => applyTakenDown(cluster, address, Date.now()));
   });
 }
 
@@ -131,6 +148,7 @@ export function openRun(options: OpenRunOptions): RunServices {
   const stops = [
     runner.subscribe(() => feed.setRunActive(isRunInProgress(runner))),
     nudgeRunOnNodeChange(engine, runner),
+    markNodeTakenDown(engine, runner),
     configurations.follow(runner),
     watchCordons(engine, runner, stateFolder),
   ];

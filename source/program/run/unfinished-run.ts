@@ -13,7 +13,7 @@ export async function loadClusterIdIntoSurvey({
 }: Pick<Engine, 'store' | 'surveyStore' | 'feed' | 'client'>): Promise<void> {
   const responding = selectNodes(store.getState().nodes).filter(({ contact }) => contact.state === 'answering');
   for (const { address } of responding) {
-    const value = (await feed.request(address, client.readClusterId)).values.get(address);
+    const value = (await feed.request(address, client.readOne('clusterId'))).values.get(address);
     if (getLastValue(surveyStore.getState().cluster.clusterId) !== null) return;
     if (value === undefined) continue;
     updateSurvey(surveyStore, (survey) => ({
@@ -97,6 +97,6 @@ export async function findClusterId({
 }: Pick<Engine, 'store' | 'feed' | 'client'>): Promise<string | null> {
   const node = selectNodes(store.getState().nodes).find(({ contact }) => contact.state === 'answering');
   if (!node) return null;
-  const { values } = await feed.request(node.address, client.readClusterId);
+  const { values } = await feed.request(node.address, client.readOne('clusterId'));
   return values.get(node.address) ?? null;
 }

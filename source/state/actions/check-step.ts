@@ -112,7 +112,7 @@ async function findMemberAliveBlockers(
   const until = { signal, timeoutMs: limits.call };
   const responses = await Promise.all(
     hosts.map(async (host) => {
-      const read = (nodes: readonly string[], via: RequestOptions) => client.readFact('etcdStatus', nodes, via);
+      const read = (nodes: readonly string[], via: RequestOptions) => client.read('etcdStatus', nodes, via);
       const { values } = await feed.readFromNodes([host], read, until);
       return values.get(host)?.memberId === memberId ? [host] : [];
     }),

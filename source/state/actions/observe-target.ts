@@ -21,7 +21,7 @@ async function observeService(
   signal: AbortSignal,
 ): Promise<StepObservation> {
   const { feed, client, limits, now } = options;
-  const { values } = await feed.readFromNodes([address], (nodes, via) => client.readFact('services', nodes, via), {
+  const { values } = await feed.readFromNodes([address], (nodes, via) => client.read('services', nodes, via), {
     signal,
     timeoutMs: limits.call,
   });
@@ -58,10 +58,8 @@ async function observeEtcd(
   const groups = [[address], others].filter((group) => group.length > 0);
   const until = { signal, timeoutMs: limits.call };
   const [listed, ...statuses] = await Promise.all([
-    feed.readFromNodes([address], (_, via) => client.readEtcdMembers(address, via), until),
-    ...groups.map((group) =>
-      feed.readFromNodes(group, (nodes, via) => client.readFact('etcdStatus', nodes, via), until),
-    ),
+    feed.readFromNodes([address], (_, via) => client.read('etcdMembers', [address], via), until),
+    ...groups.map((group) => feed.readFromNodes(group, (nodes, via) => client.read('etcdStatus', nodes, via), until)),
   ]);
   const { values, nodes } = applyEtcdStatuses(cluster.getState(), statuses);
   feed.note('etcdStatus', values);

@@ -24,7 +24,7 @@ const explainEmptyReading = ({ errors, endpointFailure }: Reading<unknown>): str
 
 /** Checks a cluster with two calls: the versions of its first nodes, and whether those that respond are ready. */
 export async function checkContext(
-  client: Pick<TalosClient, 'readFact'>,
+  client: Pick<TalosClient, 'read'>,
   { endpoints, nodes }: ClusterAddresses,
   signal: AbortSignal,
 ): Promise<ContextCheck> {
@@ -32,12 +32,12 @@ export async function checkContext(
   let reason = 'no endpoints';
   for (const endpoint of endpoints.slice(0, maxEndpointsToTry)) {
     const via: RequestOptions = { endpoint, timeoutMs: contextCallTimeoutMs, signal };
-    const versions = await client.readFact('version', requestedNodes, via);
+    const versions = await client.read('version', requestedNodes, via);
     if (versions.values.size === 0) {
       reason = explainEmptyReading(versions);
       continue;
     }
-    const status = await client.readFact('machineStatus', [...versions.values.keys()], via);
+    const status = await client.read('machineStatus', [...versions.values.keys()], via);
     return assessContext({
       requestedNodes,
       versions: new Map([...versions.values].map(([node, { talosVersion }]) => [node, talosVersion])),

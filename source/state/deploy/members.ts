@@ -54,7 +54,7 @@ function getEtcdServiceState(services: readonly TalosService[] | undefined): Etc
   return etcd.state === 'Running' ? 'running' : etcd.state === 'Preparing' ? 'waiting' : null;
 }
 
-export function createMemberClient(client: Pick<TalosClient, 'readFact' | 'bootstrap'>): MemberClient {
+export function createMemberClient(client: Pick<TalosClient, 'read' | 'bootstrap'>): MemberClient {
   /** These machines have voting etcd members. A voter stays a voter, so its status is not read again. */
   const voters = new Set<string>();
   const via = (endpoint: string, timeoutMs: number, signal: AbortSignal): RequestOptions => ({
@@ -71,7 +71,7 @@ export function createMemberClient(client: Pick<TalosClient, 'readFact' | 'boots
     const etcd = getEtcdServiceState(services);
     if (etcd !== 'running') voters.delete(address);
     if (etcd !== 'running' || voters.has(address)) return etcd;
-    const status = (await client.readFact('etcdStatus', [address], callOptions)).values.get(address);
+    const status = (await client.read('etcdStatus', [address], callOptions)).values.get(address);
     // A member counts as a learner until it reports otherwise.
     if (status?.learner !== false) return 'learner';
     voters.add(address);
@@ -81,14 +81,14 @@ export function createMemberClient(client: Pick<TalosClient, 'readFact' | 'boots
   return {
     async observe(address, signal) {
       const callOptions = via(address, readTimeoutMs, signal);
-      const { values, errors, endpointFailure } = await client.readFact('machineStatus', [address], callOptions);
+      const { values, errors, endpointFailure } = await client.read('machineStatus', [address], callOptions);
       const status = values.get(address);
       if (!status) {
         const kind = errors.get(address)?.kind ?? endpointFailure?.kind;
         const response = (kind && responseByFailureKind[kind]) ?? 'silent';
         return { response, stage: null, isReady: false, waitsFor: null, etcd: null };
       }
-      const services = await client.readFact('services', [address], callOptions);
+      const services = await client.read('services', [address], callOptions);
       const crashed = findKubeletCrash(services.values.get(address));
       return {
         response: 'answers',
@@ -99,7 +99,7 @@ export function createMemberClient(client: Pick<TalosClient, 'readFact' | 'boots
       };
     },
     async bootstrap(address, signal, others) {
-      const { values } = await client.readFact('hostname', [address], via(address, readTimeoutMs, signal));
+      const { values } = await client.read('hostname', [address], via(address, readTimeoutMs, signal));
       const name = values.get(address);
       // Only another machine's name is rejected. An unknown name is fine, because the configuration may have set it.
       if (name && others.some((one) => isSameHostName(name, one))) {

@@ -2,20 +2,20 @@ import { createStore } from 'zustand/vanilla';
 import { collectFindings } from '../../domain/doctor/finding.ts';
 import { isComponentFinding, type KubernetesRollback, type PodWarning } from '../../domain/doctor/kubernetes.ts';
 import { maxStopAgeMs } from '../../domain/doctor/unexpected-stops.ts';
-import { minuteMs } from '../../domain/duration.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { PastChange } from '../../domain/history.ts';
 import { loadingState, withError } from '../../domain/loaded.ts';
 import type { InsecureProbeResult } from '../../domain/machine.ts';
 import { isUnresponsive } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
+import { getReadingTerms } from '../../talosctl/readings/table.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { isClusterFullyRead, stretchInterval, waitUntilFullyRead } from '../fully-read.ts';
 import { abortableDelay, waitForState } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import { readTabs } from '../tabs/read-tabs.ts';
-import { emptyTabsState } from '../tabs/tab-store.ts';
+import { emptyTabsState, getPartKey } from '../tabs/tab-store.ts';
 import {
   type DoctorPartRequest,
   maxSmallClusterSize,
@@ -46,7 +46,7 @@ export interface DoctorController {
 
 export interface DoctorOptions {
   readonly cluster: ClusterStore;
-  readonly client: Pick<TalosClient, 'readPart'>;
+  readonly client: Pick<TalosClient, 'read'>;
   readonly readFromNodes: FailoverChannel['readFromNodes'];
   /** Probes a machine without the talosconfig. */
   readonly probe: (address: string, signal: AbortSignal) => Promise<InsecureProbeResult>;
@@ -74,9 +74,6 @@ const firstResponseTimeoutMs = 10_000;
 /** Probing an unresponsive machine takes seconds, and when many are down they usually share one cause. */
 const maxInsecureProbes = 8;
 
-/** The live view and a plan read these too. */
-const sharedParts: readonly string[] = ['mounts', 'pods', 'staticPods'];
-
 export const initialDoctorState: DoctorState = {
   nodes: new Map(),
   warnings: loadingState,
@@ -89,10 +86,15 @@ export const initialDoctorState: DoctorState = {
   readAt: null,
 };
 
-function mergeReadings(before: DoctorState['nodes'], results: DoctorState['nodes']): DoctorState['nodes'] {
-  const merged = [...results].map(([address, { readings }]) => {
-    const known = before.get(address) ?? { ...emptyTabsState, address };
-    return [address, { ...known, readings: { ...known.readings, ...readings } }] as const;
+/** Other parts are read at the same time, so only this one is taken from the results. */
+function mergeReadings(before: DoctorState['nodes'], results: DoctorState['nodes'], key: string): DoctorState['nodes'] {
+  const merged = [...results].map(([address, result]) => {
+    const [known, reading] = [before.get(address), result.readings[key]];
+    const others = known?.boot === result.boot ? known?.readings : result.readings;
+    return [
+      address,
+      { ...result, readings: { ...others, ...(reading && { [key]: { ...reading, previous: null } }) } },
+    ] as const;
   });
   return new Map([...before, ...merged]);
 }
@@ -132,9 +134,10 @@ export function createDoctor(options: DoctorOptions): DoctorController {
     if (signal.aborted || nodes.length === 0) return;
     store.setState({ reading: part });
     const args = word === undefined ? [] : [word];
-    const queue = sharedParts.includes(part) && cluster.getState().isStruggling ? { maxAgeMs: minuteMs } : {};
-    const results = await readTabs(nodes, [{ part, args }], { client, readFromNodes, signal, now, queue });
-    if (!signal.aborted) store.setState({ nodes: mergeReadings(store.getState().nodes, results) });
+    const queue = getReadingTerms(part).maxAgeMs === 0 ? { maxAgeMs: cluster.getState().allowance.sharedAgeMs } : {};
+    const results = await readTabs(nodes, [{ part, args }], { client, readFromNodes, signal, now, queue }, known);
+    if (!signal.aborted)
+      store.setState({ nodes: mergeReadings(store.getState().nodes, results, getPartKey({ part, args })) });
   }
 
   async function readParts(parts: readonly DoctorPartRequest[], signal: AbortSignal): Promise<void> {
@@ -190,7 +193,7 @@ export function createDoctor(options: DoctorOptions): DoctorController {
       known.then(() => Promise.all([readSecondPass(signal), readLogs(signal)])),
       booted.then(() => loadUnexpectedStops(options, store, signal)),
     ]);
-    if (options.comparesPeers && !cluster.getState().isStruggling)
+    if (options.comparesPeers && cluster.getState().allowance.background)
       await readParts(planPeerComparison(selectDiagnosis(cluster.getState(), store.getState()).toCompare), signal);
     if (signal.aborted) return;
     // The read is incomplete while any machine has neither responded nor failed, as it could have any problem.
@@ -231,7 +234,7 @@ function scheduleReadings(
       await read(signal);
       if (!signal.aborted) stopIfUnneeded();
       await abortableDelay(stretchInterval(cluster, refreshIntervalsMs[isOpen ? 'open' : 'closed']), signal);
-      if (!isOpen) await waitForState(cluster, ({ isStruggling }) => !isStruggling, signal);
+      if (!isOpen) await waitForState(cluster, ({ allowance }) => allowance.background, signal);
     }
   }
 

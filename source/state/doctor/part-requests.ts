@@ -1,12 +1,12 @@
 import { findEndpointOutliers } from '../../domain/doctor/compare-nodes.ts';
-import type { DiagnosedNode, NodeDetailName } from '../../domain/doctor/diagnosed-node.ts';
+import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import type { LogToRead } from '../../domain/doctor/evidence-logs.ts';
 import { hasKernelDiskErrors } from '../../domain/doctor/kernel-disks.ts';
 import { listServicesToInspect } from '../../domain/doctor/service-loop.ts';
+import type { ReadingName } from '../../domain/freshness.ts';
 import { listSymptoms } from '../../domain/health.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { getNodeRole, isContainerNode, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
-import type { PartName } from '../../talosctl/tabs/parts.ts';
 import { memoize } from '../selectors.ts';
 import { getPartReading, type TabsState } from '../tabs/tab-store.ts';
 
@@ -51,11 +51,7 @@ const hasDiskErrors: NodeFilter = (_, { read }) =>
 const shouldCompareNode: NodeFilter = (node, context) => isKeyNode(node, context) || isNotReadyInKubernetes(node);
 
 /** A part to read, a filter for the nodes to read it from (all by default), and the part's argument. */
-export type DoctorPartRequest = readonly [
-  part: NodeDetailName & PartName,
-  filter?: NodeFilter,
-  argument?: string | undefined,
-];
+export type DoctorPartRequest = readonly [part: ReadingName, filter?: NodeFilter, argument?: string | undefined];
 
 const only =
   (addresses: readonly string[]): NodeFilter =>

@@ -13,7 +13,7 @@ import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
 import type { ClusterState } from '../cluster.ts';
 import { toDoctorInput } from '../findings.ts';
 import { memoize, selectNodes } from '../selectors.ts';
-import { emptyTabsState, getPartReading, type TabsState } from '../tabs/tab-store.ts';
+import { emptyTabsState, forCurrentBoot, getPartReading, type TabsState } from '../tabs/tab-store.ts';
 
 /** Looks up what was read from one machine. The cast is safe, because a part's name determines its value type. */
 export const createDetailsLookup =
@@ -36,6 +36,8 @@ export interface DoctorState {
   readonly stops: ReadonlyMap<string, readonly KnownBoot[]>;
   /** The findings that the user has accepted. See `isFindingMuted`. */
   readonly muted: readonly string[];
+  /** When a command began its burst of reads. */
+  readonly ownLoadSince?: number;
   /** The part that is being read now, or null if none is. */
   readonly reading: string | null;
   /** The time of the last complete read, in ms since the epoch, or null before the first one. */
@@ -47,13 +49,14 @@ export type DoctorStore = StoreApi<DoctorState>;
 /** Returns every machine, with the data that the live view and the doctor have about it. */
 export function selectDiagnosedNodes(
   cluster: ClusterState,
-  { nodes, insecureResponses }: DoctorState,
+  { nodes, insecureResponses, ownLoadSince }: DoctorState,
 ): readonly DiagnosedNode[] {
   return toDoctorInput(cluster).diagnosedNodes.map((diagnosed) => {
     const insecureResponse = insecureResponses[diagnosed.node.address];
     return {
       ...diagnosed,
-      getDetail: createDetailsLookup(nodes.get(diagnosed.node.address)),
+      getDetail: createDetailsLookup(forCurrentBoot(diagnosed.node, nodes.get(diagnosed.node.address))),
+      ownLoadSince,
       ...(insecureResponse && { withoutCredentials: insecureResponse }),
     };
   });

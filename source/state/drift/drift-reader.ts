@@ -132,7 +132,7 @@ export function createDriftReader(options: DriftReaderOptions): DriftReader {
     if (signal.aborted) return;
     timer = setTimeout(() => {
       // Only the user's own request, which has no delay, may burden a struggling cluster.
-      if (ms > 0 && cluster.getState().isStruggling) scheduleRead(upgradeDebounceMs);
+      if (ms > 0 && !cluster.getState().allowance.background) scheduleRead(upgradeDebounceMs);
       // A read in progress may have missed the change, so a new one follows it.
       else void (currentRead ?? Promise.resolve()).then(read).then(() => scheduleRead(refreshIntervalMs));
     }, ms);

@@ -62,7 +62,7 @@ export function createStartupReader({ client, channel, note, noteMembers }: Star
   }
 
   async function readMembers(address: string): Promise<void> {
-    const members = (await channel.request(address, client.readMembers)).values.get(address);
+    const members = (await channel.request(address, client.readOne('members'))).values.get(address);
     if (members === undefined) return;
     noteMembers(members);
     result = { ...result, members: true };

@@ -1,3 +1,4 @@
+import { fullAllowance, tightAllowances } from '../../domain/allowance.ts';
 import { minuteMs } from '../../domain/duration.ts';
 import type { ReadPace } from '../../talosctl/read-pace.ts';
 import type { ReadPriority } from '../../talosctl/runner.ts';
@@ -29,7 +30,7 @@ const reviewIntervalMs = 1000 / waitSpeed;
 export interface CallBudget {
   /** Resolves when a read may start, or when the signal aborts. */
   awaitTurn(priority: RoutinePriority, signal?: AbortSignal): Promise<void>;
-  /** Publishes whether the cluster struggles. Call it after each response. */
+  /** Publishes what readers may spend. Call it after each response. */
   update(): void;
   noteHealthTimeout(): void;
   setRunActive(isActive: boolean): void;
@@ -88,10 +89,8 @@ export function createCallBudget(
   }
 
   function update(): void {
-    const isStruggling = getLoad() === 'struggling';
-    updateStore(store, (state) =>
-      isStruggling === (state.isStruggling ?? false) ? state : { ...state, isStruggling },
-    );
+    const allowance = getLoad() === 'struggling' ? tightAllowances[isRunActive ? 'run' : 'timeouts'] : fullAllowance;
+    updateStore(store, (state) => (allowance === state.allowance ? state : { ...state, allowance }));
   }
 
   return {

@@ -31,7 +31,7 @@ export interface FailoverChannel {
   readFromNodes<T>(
     nodes: readonly string[],
     read: (nodes: readonly string[], via: RequestOptions) => Promise<Reading<T>>,
-    options: QueueOptions & { readonly signal: AbortSignal; readonly timeoutMs?: number },
+    options: QueueOptions & { readonly signal: AbortSignal; readonly timeoutMs?: number | undefined },
   ): Promise<Reading<T>>;
   follow(nodes: readonly string[], stream: StreamRequest): Promise<StreamResult>;
 }
@@ -122,8 +122,8 @@ export function createFailoverChannel(
 
   return {
     async readFact(fact, nodes, { timeoutMs = defaultCallTimeoutMs, isShared, endpoint, ...options } = {}) {
-      const read = (one: string): ReturnType<typeof client.readFact<typeof fact>> =>
-        client.readFact(fact, nodes, { endpoint: one, timeoutMs, ...options });
+      const read = (one: string): ReturnType<typeof client.read<typeof fact>> =>
+        client.read(fact, nodes, { endpoint: one, timeoutMs, ...options });
       if (isShared) return readShared(nodes, read);
       if (endpoint === undefined) return readWithFailover(listCandidateEndpoints(nodes), read);
       // A caller-chosen endpoint gets no failover, and its failure says nothing about the endpoint in use.

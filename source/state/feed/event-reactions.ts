@@ -1,9 +1,12 @@
 import type { EventNews } from '../../domain/event-news.ts';
 import { inferFactFromNews } from '../../domain/event-news.ts';
+import type { Invalidation } from '../../domain/freshness.ts';
 import { getLastList, getLastValue } from '../../domain/loaded.ts';
 import type { FactName, NodeRecord } from '../../domain/node.ts';
+import { factNames } from '../../domain/node.ts';
 import type { NodeEvent } from '../../talosctl/parse/events.ts';
 import { parseEventNews } from '../../talosctl/parse/events.ts';
+import { getReadingTerms } from '../../talosctl/readings/table.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { ClusterStore } from '../store.ts';
 import { updateStore } from '../store.ts';
@@ -13,12 +16,13 @@ import type { CallBudget } from './budget.ts';
 
 /** The fact that the event is about comes first. */
 export function listFactsAffectedBy({ kind, subject }: NodeEvent): readonly FactName[] {
-  if (kind === 'ServiceStateEvent') {
-    if (subject === 'etcd') return ['services', 'machineStatus', 'etcdStatus'];
-    return subject === 'kubelet' ? ['services', 'machineStatus', 'kubernetes'] : ['services', 'machineStatus'];
-  }
-  if (kind === 'MachineStatusEvent' || kind === 'SequenceEvent') return ['machineStatus', 'services'];
-  return [];
+  const isService = kind === 'ServiceStateEvent';
+  if (!isService && kind !== 'MachineStatusEvent' && kind !== 'SequenceEvent') return [];
+  const getRank = (fact: FactName, cause: string): number =>
+    getReadingTerms(fact).endsWith?.indexOf(cause as Invalidation) ?? -1;
+  return (isService ? ['service event', `${subject} event`] : ['stage event']).flatMap((cause) =>
+    factNames.filter((fact) => getRank(fact, cause) >= 0).sort((a, b) => getRank(a, cause) - getRank(b, cause)),
+  );
 }
 
 /** Events come in bursts (six when a service starts). The first one triggers a read after this short delay. */
@@ -166,7 +170,7 @@ export function createEventReactions(store: ClusterStore, facts: FactReader, bud
 
   function scheduleReads(node: NodeRecord, event: NodeEvent): void {
     const urgent = findUrgentFact(node, event);
-    if (!store.getState().isStruggling) atOnce.add(node.address, listFactsAffectedBy(event));
+    if (store.getState().allowance.early) atOnce.add(node.address, listFactsAffectedBy(event));
     else if (urgent) atOnce.add(node.address, [urgent]);
     else inTurn.add(node.address, listFactsAffectedBy(event).slice(0, 1));
   }
@@ -180,7 +184,7 @@ export function createEventReactions(store: ClusterStore, facts: FactReader, bud
     if (!news) newsByNode.delete(address);
     if (!news || !storeNews(address, event.subject, news)) scheduleReads(node, event);
     // etcd also fails its check without quorum. On a struggling cluster, the next poll shows that.
-    else if (event.subject === 'etcd' && !store.getState().isStruggling) atOnce.add(address, ['etcdStatus']);
+    else if (event.subject === 'etcd' && store.getState().allowance.early) atOnce.add(address, ['etcdStatus']);
   }
 
   return {

@@ -8,10 +8,10 @@ import {
   isUpAndRunning,
   type NodeRecord,
 } from '../../domain/node.ts';
-import { getFactFanOutMode } from '../../talosctl/client.ts';
 import { isConnectionTimeout, isNoResponseError, isUnreachableError, type Reading } from '../../talosctl/reading.ts';
+import { getPartCommand } from '../../talosctl/readings/table.ts';
 import type { ReadPriority } from '../../talosctl/runner.ts';
-import { maxNodesPerCall, planBatches, splitHungBatch } from '../batches.ts';
+import { type BatchCandidate, type BatchReading, maxNodesPerCall, planBatches, readInBatches } from '../batches.ts';
 import { defaultCallTimeoutMs } from '../call-limits.ts';
 import type { ClusterState } from '../cluster.ts';
 import { createStartTimer } from '../pause.ts';
@@ -22,15 +22,6 @@ import type { LatencyTracker } from './batch-pace.ts';
 import type { FailoverChannel } from './channel.ts';
 import type { ContactTracker } from './contacts.ts';
 import type { RollCall } from './roll-call.ts';
-
-interface BatchResult {
-  /** Whether at least one node returned a value. */
-  readonly good: boolean;
-  /** The nodes that have no value because the batch was aborted. */
-  readonly dropped: readonly string[];
-  /** The nodes that timed out. One of them may have blocked the others. */
-  readonly hung: readonly string[];
-}
 
 export interface FactReaderOptions {
   readonly store: ClusterStore;
@@ -46,6 +37,8 @@ export interface FactReaderOptions {
   /** This is called if a node has rebooted since the last read, because any of its facts may have changed. */
   readonly onBoot: (address: string) => void;
 }
+
+const isReadInTurn = (part: FactName): boolean => getPartCommand({ part, args: [] })[0] === 'get';
 
 /** etcd runs only on control planes, so nodes with an unknown role are skipped. */
 function shouldReadFact(node: NodeRecord, fact: FactName): boolean {
@@ -72,21 +65,17 @@ const getBatchTimeoutMs = (nodes: readonly NodeRecord[], fact: FactName, slowMs:
 function storeReading<K extends FactName>(
   { store, contacts, fixedNodes, onBoot, replayEvents }: FactReaderOptions,
   fact: K,
-  { values, errors }: Pick<Reading<FactValues[K]>, 'values' | 'errors'>,
-  hung: readonly string[],
+  { values, errors }: BatchReading<FactValues[K]>,
   requestedAt: number,
 ): void {
-  const relevantErrors = new Map(
-    [...errors].filter(([address, error]) => error.kind !== 'cancelled' && !hung.includes(address)),
-  );
   const before = store.getState().nodes.byId;
   updateStore(store, (state) => {
-    const next = applyReading(state, fact, values, relevantErrors, Date.now());
+    const next = applyReading(state, fact, values, errors, Date.now());
     if (fact === 'services' || fact === 'machineStatus') return replayEvents(next, requestedAt);
     return fact === 'identity' ? applyInventory(next, fixedNodes) : next;
   });
   const isLost = fact === 'machineStatus' ? isNoResponseError : isUnreachableError;
-  for (const [address, error] of relevantErrors) {
+  for (const [address, error] of errors) {
     // A node that hangs on one read may be fine otherwise.
     const isSuspect = fact !== 'machineStatus' && isConnectionTimeout(error);
     if (isLost(error) && !isSuspect) contacts.lost(address, error);
@@ -111,10 +100,10 @@ export function createFactReader(options: FactReaderOptions): FactReader {
   const { store, channel, contacts, rollCall, pace } = options;
 
   function listReadableNodes(fact: FactName, addresses: readonly string[]): readonly NodeRecord[] {
-    const { nodes, isStruggling } = store.getState();
+    const { nodes, allowance } = store.getState();
     return addresses.flatMap((address) => {
       const node = nodes.byId[address];
-      return node && shouldReadFact(node, fact) && !(isStruggling && isBoundToFail(node, fact)) ? [node] : [];
+      return node && shouldReadFact(node, fact) && (allowance.early || !isBoundToFail(node, fact)) ? [node] : [];
     });
   }
 
@@ -131,31 +120,27 @@ export function createFactReader(options: FactReaderOptions): FactReader {
   async function readBatch<K extends FactName>(
     fact: K,
     batch: readonly string[],
-    priority: ReadPriority,
-  ): Promise<BatchResult> {
-    const abort = new AbortController();
-    const kind = `${getFactFanOutMode(fact) === 'sequential' ? 'get ' : ''}${fact}`;
+    { priority, signal, drop }: { priority: ReadPriority; signal: AbortSignal; drop: () => void },
+  ): Promise<Reading<FactValues[K]>> {
+    const kind = `${isReadInTurn(fact) ? 'get ' : ''}${fact}`;
     const slowMs = pace.slowBatchMs(kind, batch.length);
     const { onStart, stop } = createStartTimer(Math.max(slowMs, options.overdueMs(batch)), async (startedAt) => {
-      if (await rollCall.doubt(batch, startedAt)) abort.abort();
+      if (await rollCall.doubt(batch, startedAt)) drop();
     });
     const timeoutMs = getBatchTimeoutMs(listReadableNodes(fact, batch), fact, slowMs);
-    const requestedAt = performance.now();
     markRead(fact, batch);
-    const via = { signal: abort.signal, timeoutMs, priority, onStart, isShared: true };
+    const via = { signal, timeoutMs, priority, onStart, isShared: true };
     const reading = await channel.readFact(fact, batch, via);
     stop();
     if (reading.values.size === batch.length) recordDuration(options, kind, batch, reading);
     const timedOut = [...reading.errors].filter(([, error]) => isConnectionTimeout(error)).map(([address]) => address);
-    const hung = batch.length > 1 ? timedOut : [];
-    storeReading(options, fact, reading, hung, requestedAt);
+
     trackStuckNodes(fact, batch, timedOut);
     // A partial result means that the link has become slow. Recording the nodes that made it shrinks later batches.
-    if (hung.length > 0 && reading.values.size > 0) {
+    if (timedOut.length > 0 && reading.values.size > 0) {
       pace.recordBatch(kind, reading.durationMs, reading.values.size);
     }
-    const dropped = abort.signal.aborted ? batch.filter((address) => !reading.values.has(address)) : [];
-    return { good: reading.values.size > 0, dropped, hung };
+    return reading;
   }
 
   /** Remembers nodes that hang even when read alone, until they respond. Also probes the nodes that timed out. */
@@ -174,23 +159,27 @@ export function createFactReader(options: FactReaderOptions): FactReader {
     addresses?: readonly string[],
     priority: ReadPriority = 'health',
   ): Promise<boolean> {
-    const nodes = listReadableNodes(fact, addresses ?? store.getState().nodes.ids);
     // Nobody waits for a poll, so it uses larger and cheaper batches.
-    const nodesPerGet = addresses === undefined || priority === 'background' ? pace.nodesPerPoll() : pace.nodesPerGet();
-    const batches = planBatches(
-      nodes.map((node) => ({
-        address: node.address,
-        slow: contacts.isSlow(node.address) || isStuck(fact, node.address) || isEtcdStatusLikelyToHang(node, fact),
-      })),
-      getFactFanOutMode(fact) === 'sequential' ? nodesPerGet : maxNodesPerCall,
-    );
-    const outcomes = await Promise.all(batches.map((batch) => readBatch(fact, batch, priority)));
-    const dropped = outcomes.flatMap((outcome) => outcome.dropped);
-    // The nodes of an aborted batch are read again. Unresponsive ones are excluded from batches by now.
-    const again = dropped.length > 0 ? [dropped] : [];
-    const parts = outcomes.flatMap(({ hung }) => splitHungBatch(hung));
-    const more = await Promise.all([...again, ...parts].map((part) => read(fact, part, priority)));
-    return outcomes.length === 0 || outcomes.some(({ good }) => good) || more.includes(true);
+    const nodesPerGet = addresses === undefined || priority === 'background' ? pace.nodesPerPoll : pace.nodesPerGet;
+    const toCandidate = (node: NodeRecord): BatchCandidate => ({
+      address: node.address,
+      slow: contacts.isSlow(node.address) || isStuck(fact, node.address) || isEtcdStatusLikelyToHang(node, fact),
+    });
+    let hasValue: boolean | undefined;
+    await readInBatches(addresses ?? store.getState().nodes.ids, {
+      isPersistent: true,
+      plan: (some) =>
+        planBatches(
+          listReadableNodes(fact, some).map(toCandidate),
+          isReadInTurn(fact) ? nodesPerGet() : maxNodesPerCall,
+        ),
+      read: (batch, signal, drop) => readBatch(fact, batch, { priority, signal, drop }),
+      save(reading, requestedAt) {
+        hasValue ||= reading.values.size > 0;
+        storeReading(options, fact, reading, requestedAt);
+      },
+    });
+    return hasValue ?? true;
   }
 
   const listUnread: FactReader['listUnread'] = (fact, since, addresses = store.getState().nodes.ids) =>
@@ -205,7 +194,7 @@ export function createFactReader(options: FactReaderOptions): FactReader {
     listUnread,
     note(fact, values) {
       markRead(fact, values.keys());
-      storeReading(options, fact, { values, errors: new Map() }, [], performance.now());
+      storeReading(options, fact, { values, errors: new Map() }, performance.now());
     },
   };
 }

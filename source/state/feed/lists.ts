@@ -2,6 +2,7 @@ import { isEtcdNotRunning } from '../../domain/bootstrap.ts';
 import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { NodeFailure, Reading, RequestOptions } from '../../talosctl/reading.ts';
+import { getPollPriority } from '../../talosctl/readings/table.ts';
 import { abortableDelay } from '../pause.ts';
 import { selectEtcd } from '../selectors.ts';
 import { type ClusterStore, updateStore } from '../store.ts';
@@ -91,9 +92,7 @@ export function createClusterListReader({
   }
 
   function readList(name: ClusterListName): Promise<boolean> {
-    if (name === 'members') return readWith('members', client.readMembers);
-    if (name === 'etcdMembers') return readWith('etcdMembers', client.readEtcdMembers);
-    return readWith('clusterName', client.readClusterName);
+    return readWith(name, client.readOne(name));
   }
 
   /** These hold each list's current read, and the follow-up read for callers that arrive during it. */
@@ -111,7 +110,7 @@ export function createClusterListReader({
   return {
     async readInTurn(name, refresh) {
       const before = latest.get(name);
-      await budget.awaitTurn(name === 'clusterName' ? 'background' : 'health', refresh);
+      await budget.awaitTurn(getPollPriority(name), refresh);
       const last = latest.get(name);
       return last && last !== before ? last : this.read(name);
     },
@@ -149,8 +148,8 @@ export function createMembersWatch(store: ClusterStore, read: () => Promise<unkn
         signal,
       );
       if (signal.aborted) return;
-      const { isStruggling, members } = store.getState();
-      if (flags.isWatched && !flags.isRunActive && !isStruggling && members.status === 'ok') await read();
+      const { allowance, members } = store.getState();
+      if (flags.isWatched && !flags.isRunActive && allowance.early && members.status === 'ok') await read();
     }
   }
 

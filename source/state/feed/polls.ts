@@ -1,6 +1,7 @@
 import { minuteMs } from '../../domain/duration.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { FactName, NodeRecord } from '../../domain/node.ts';
+import { getPollPriority, getReadingTerms } from '../../talosctl/readings/table.ts';
 import { stretchInterval } from '../fully-read.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
@@ -153,8 +154,6 @@ const etcdListIntervalFactor = 10;
 /** An unhealthy etcd member may soon be removed, so for this long each status poll also reads the member list. */
 const lostMemberWatchMs = 300_000;
 
-const healthFacts: readonly FactName[] = ['machineStatus', 'services', 'kubernetes', 'etcdStatus'];
-
 function hasServicesChanged(before: NodeRecord, now: NodeRecord | undefined): boolean {
   const states = (node: NodeRecord | undefined): string | null => {
     const list = node && getLastValue(node.facts.services);
@@ -193,9 +192,8 @@ export function createPollTasks(options: PollTaskOptions): readonly PollTask[] {
 
   /** A poll of health is left out if a run or an event has just had the same read. */
   async function readInTurn(name: FactName, intervalMs: number, refresh: AbortSignal): Promise<boolean> {
-    const priority = healthFacts.includes(name) ? 'health' : 'background';
-    // Quorum guards every step, so etcd's status never waits.
-    const isGuard = name === 'etcdStatus';
+    const priority = getPollPriority(name);
+    const isGuard = getReadingTerms(name).priority === 'guard';
     const freshMs = isGuard ? intervalMs / 2 : stretchInterval(store, intervalMs / 2);
     const isDue = (): boolean =>
       refresh.aborted || priority === 'background' || facts.listUnread(name, performance.now() - freshMs).length > 0;
@@ -242,7 +240,7 @@ export function createPollTasks(options: PollTaskOptions): readonly PollTask[] {
       const isOk = await readInTurn('etcdStatus', poll.etcd, refresh);
       lostAt = hasUnhealthyEtcdMember(store) ? (lostAt ?? performance.now()) : null;
       const isRecent = lostAt !== null && performance.now() - lostAt < lostMemberWatchMs;
-      if (isRecent && !store.getState().isStruggling) void lists.read('etcdMembers').then(probeNewNodes);
+      if (isRecent && store.getState().allowance.early) void lists.read('etcdMembers').then(probeNewNodes);
       return isOk;
     },
   };

@@ -213,7 +213,7 @@ export function createRetryScheduler({ probe, isCutOff, random, store }: RetrySc
         probe(address);
       };
       // A struggling machine takes minutes to boot, and a run watches its node itself.
-      const isFarOff = isRestarting && failures >= failureThreshold && store.getState().isStruggling;
+      const isFarOff = isRestarting && failures >= failureThreshold && !store.getState().allowance.early;
       timers.set(
         address,
         setTimeout(retry, isFarOff ? minuteMs : getRetryDelayMs(failures, silent, random, isRestarting)),

@@ -67,9 +67,9 @@ export function createPreflightRefresher(options: ReadNowOptions): (signal: Abor
   }
 
   async function readLists(statuses: Promise<unknown>): Promise<void> {
-    const { members, isStruggling } = store.getState();
+    const { members, allowance } = store.getState();
     // Discovery guards nothing: etcd and Kubernetes list every node that counts.
-    await Promise.all([(isStruggling && members.status === 'ok') || lists.read('members'), readEtcdList(statuses)]);
+    await Promise.all([(!allowance.early && members.status === 'ok') || lists.read('members'), readEtcdList(statuses)]);
     probeNewNodes();
   }
 
@@ -107,7 +107,7 @@ export function createPreflightRefresher(options: ReadNowOptions): (signal: Abor
       nodeAt(address)?.facts.version.status !== 'ok' || hasNewBootMarker(nodes[index], nodeAt(address));
     const unconfirmed = addresses.filter((address) => !isMemberIdConfirmed(nodeAt(address)));
     await Promise.all([
-      facts.read('version', store.getState().isStruggling ? addresses.filter(isVersionInDoubt) : addresses, 'guard'),
+      facts.read('version', store.getState().allowance.early ? addresses : addresses.filter(isVersionInDoubt), 'guard'),
       facts.read('extensions', addresses),
       facts.read('etcdMemberId', unconfirmed, 'guard'),
     ]);

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Failure, FailureKind } from '../../domain/failure.ts';
 import { detectApiServerProblem } from '../../domain/health/assess-api-server.ts';
 import { getLastValue, getLoadError } from '../../domain/loaded.ts';
-import { type ApiServerProblem, getNodeRole, type NodeRecord } from '../../domain/node.ts';
+import { type ApiServerProblem, getNodeRole, hasNewBootMarker, type NodeRecord } from '../../domain/node.ts';
 import type { ReadyzResult } from '../../domain/upgrade-k8s/serving.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { QueueOptions } from '../../talosctl/runner.ts';
@@ -33,7 +33,7 @@ export interface ApiServerWatch {
 
 export interface ApiServerWatchOptions {
   readonly cluster: ClusterStore;
-  readonly client: Pick<TalosClient, 'readPart'>;
+  readonly client: Pick<TalosClient, 'read'>;
   readonly readFromNodes: FailoverChannel['readFromNodes'];
   readonly probeApiServers: ApiServerProber;
   /** This is true if the user named the nodes, in which case the Node objects are never listed. */
@@ -71,7 +71,7 @@ function shouldRecheckApiServers(now: ClusterState, before: ClusterState): boole
     const node = nodes.byId[address];
     const status = node?.contact.state === 'answering' ? getLastValue(node.facts.machineStatus) : null;
     // Listing containers is costly, and must not follow every health check that times out.
-    if (!now.isStruggling) return status;
+    if (now.allowance.early) return status;
     return status?.stage === 'running' && status.unmetConditions.some(({ name }) => name === 'staticPods');
   };
   return (
@@ -83,6 +83,16 @@ function shouldRecheckApiServers(now: ClusterState, before: ClusterState): boole
 /** As elsewhere, a permission error does not count as a problem. */
 const toUnreadProblem = (error: Failure | null): ApiServerProblem | null =>
   error === null || error.kind === 'permission' ? null : { kind: 'unread', message: error.message };
+
+/** A failed read keeps a known problem. */
+function judgeApiServer(node: NodeRecord, own = emptyTabsState, response?: ReadyzResult): ApiServerProblem | null {
+  const listed = getPartReading(own, 'pods').loaded;
+  const [containers, pods] = [getLastValue(listed), getLastValue(getPartReading(own, 'staticPods').loaded)];
+  const failing = response?.kind === 'failing' ? response.checks : null;
+  const unread = containers || pods?.length ? null : toUnreadProblem(getLoadError(listed));
+  const known = node.apiServer?.kind === 'unread' ? null : node.apiServer;
+  return detectApiServerProblem(node, { containers, pods, failing }, Date.now()) ?? (unread && (known ?? unread));
+}
 
 function withApiServerProblem(state: ClusterState, address: string, problem: ApiServerProblem | null): ClusterState {
   const node = state.nodes.byId[address];
@@ -119,25 +129,19 @@ export function watchApiServers({
   async function read(isShown: boolean, given?: PendingPodReadings): Promise<void> {
     const nodes = listLiveControlPlanes(cluster.getState());
     if (nodes.length === 0) return;
-    const { isStruggling, isCheckingApi } = cluster.getState();
+    const { allowance, isCheckingApi } = cluster.getState();
     const queue: QueueOptions =
-      isStruggling && !isCheckingApi ? { priority: 'health', maxAgeMs: unhealthyPollIntervalMs } : {};
+      !allowance.early && !isCheckingApi ? { priority: 'health', maxAgeMs: unhealthyPollIntervalMs } : {};
     const [readings, responses] = await Promise.all([
       given ?? readTabs(nodes, podPartRequests, { client, readFromNodes, signal, now: Date.now, queue }),
       probeServers(nodes, isShown),
     ]);
     if (signal.aborted) return;
-    const problems = nodes.map((node, at) => {
-      const own = readings.get(node.address) ?? emptyTabsState;
-      const [listed, reported] = [getPartReading(own, 'pods').loaded, getPartReading(own, 'staticPods').loaded];
-      const [containers, pods] = [getLastValue(listed), getLastValue(reported)];
-      const response = responses[at];
-      const failing = response?.kind === 'failing' ? response.checks : null;
-      const problem = detectApiServerProblem(node, { containers, pods, failing }, Date.now());
-      return [
-        node.address,
-        problem ?? (containers || pods?.length ? null : toUnreadProblem(getLoadError(listed))),
-      ] as const;
+    const problems = nodes.flatMap((node, at) => {
+      const current = cluster.getState().nodes.byId[node.address];
+      // The read may have waited for its turn while the node went down.
+      if (current?.contact.state !== 'answering' || hasNewBootMarker(node, current)) return [];
+      return [[node.address, judgeApiServer(current, readings.get(node.address), responses[at])] as const];
     });
     updateStore(cluster, (now) =>
       problems.reduce((next, [address, one]) => withApiServerProblem(next, address, one), now),

@@ -1,4 +1,5 @@
 import type { Failure } from '../../domain/failure.ts';
+import type { ReadResult } from '../../domain/freshness.ts';
 import type { HealthReport } from '../../domain/health/types.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
@@ -6,7 +7,6 @@ import { waitForState } from '../pause.ts';
 import { selectControlPlanesToTry } from '../preflight/cluster-sources.ts';
 import { runHealthWithFallback } from '../preflight/health-attempts.ts';
 import { buildHealthCommand } from '../preflight/health-run.ts';
-import type { ReadResult } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
 import { createHealthStore, type HealthStore } from './health-store.ts';
 

@@ -1,13 +1,13 @@
 import { toCanonicalHost } from '../../domain/address.ts';
+import type { ReadResult } from '../../domain/freshness.ts';
 import type { ReadyzResult } from '../../domain/upgrade-k8s/serving.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { defaultApiServerPort } from '../../talosctl/survey-client.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { readApiServerPorts } from '../preflight/api-ports.ts';
-import type { ReadResult } from '../preflight/survey-store.ts';
 
 export interface ApiServerProberOptions {
-  readonly client: Pick<TalosClient, 'readSurvey'>;
+  readonly client: Pick<TalosClient, 'read'>;
   readonly readFromNodes: FailoverChannel['readFromNodes'];
   readonly readKubeconfig: (signal: AbortSignal) => Promise<ReadResult<string>>;
   readonly requestReadyz: (

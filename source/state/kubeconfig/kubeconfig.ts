@@ -1,5 +1,6 @@
 import { createStore } from 'zustand/vanilla';
 import type { Failure } from '../../domain/failure.ts';
+import type { ReadResult } from '../../domain/freshness.ts';
 import { planKubeconfig } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import type {
   AdminKubeconfig,
@@ -15,7 +16,6 @@ import type { DataSource } from '../data-source.ts';
 import { waitForState } from '../pause.ts';
 import { explainNoControlPlane, selectControlPlanesToTry } from '../preflight/cluster-sources.ts';
 import type { SurveyReader } from '../preflight/survey.ts';
-import type { ReadResult } from '../preflight/survey-store.ts';
 import type { ClusterStore } from '../store.ts';
 import { type AtomicFileWriters, type KubeconfigTarget, readTargetFile, writeTargetFile } from './kubeconfig-target.ts';
 

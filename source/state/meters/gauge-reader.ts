@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { ReadingName } from '../../domain/freshness.ts';
 import { type TrafficSample, toDiskMeter, toTrafficMeter } from '../../domain/meters/gauges.ts';
 import { emptyGauges, getNodeMeters, type NodeGauges, type VisibleMeters } from '../../domain/meters/meters.ts';
 import { withGauges } from '../../domain/meters/record.ts';
@@ -7,8 +8,7 @@ import { findPermissionBlocker } from '../../domain/roles.ts';
 import { type ContainerUsage, getContainerCpuPercents } from '../../domain/tabs/containers.ts';
 import { compareByLoad, getPodUsages } from '../../domain/tabs/pods.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import type { Reading } from '../../talosctl/reading.ts';
-import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
+import { getPollPriority } from '../../talosctl/readings/table.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { selectFullDisk, selectNodes } from '../selectors.ts';
@@ -47,7 +47,7 @@ interface NodeGaugeState {
 
 interface GaugeReaderOptions {
   readonly store: ClusterStore;
-  readonly client: Pick<TalosClient, 'readPart'>;
+  readonly client: Pick<TalosClient, 'read'>;
   readonly channel: Pick<FailoverChannel, 'readFromNodes'>;
   /** Returns whether the user is watching the screen. The default is always true. */
   readonly isWatched?: () => boolean;
@@ -113,7 +113,7 @@ export class GaugeReader {
       .filter(isReadyForGauges)
       .map((node) => this.#getEntry(node));
     const { rows, card } = this.#requested;
-    const mayRead = !state.isStruggling && findPermissionBlocker(state, 'read file') === null;
+    const mayRead = state.allowance.background && findPermissionBlocker(state, 'read file') === null;
     const isShown = ({ address }: NodeGaugeState): boolean => address === card || rows.includes(address);
     const isCard = ({ address }: NodeGaugeState): boolean => mayRead && address === card;
     const isSmall = state.nodes.ids.length <= maxNodesReadIndividually;
@@ -123,7 +123,7 @@ export class GaugeReader {
     void this.#readDisks(this.#takeDue('disk', entries, (entry) => isSmall || isShown(entry) || isFull(entry)));
     for (const entry of this.#takeDue('traffic', entries, isCard)) void this.#readTraffic(entry);
     const hasPods = ({ address }: NodeGaugeState): boolean =>
-      !state.isStruggling && address === card && this.#requested.hasPods === true;
+      state.allowance.background && address === card && this.#requested.hasPods === true;
     for (const entry of this.#takeDue('pods', entries, hasPods)) void this.#readPods(entry);
     const hasTemperature = (entry: NodeGaugeState): boolean => isCard(entry) || (mayRead && isSmall && isShown(entry));
     for (const entry of this.#takeDue('temperature', entries, hasTemperature)) void this.#readTemperature(entry);
@@ -179,15 +179,14 @@ export class GaugeReader {
   }
 
   /** Resolves to null once the reader has stopped. */
-  async #read<K extends PartName>(part: K, args: readonly string[], addresses: readonly string[]) {
+  async #read<K extends ReadingName>(part: K, args: readonly string[], addresses: readonly string[]) {
     const { client, channel } = this.#options;
     const { signal } = this.#abort;
-    const reading = await channel.readFromNodes(
-      addresses,
-      (nodes, via) => client.readPart({ part, args }, nodes, via),
-      { signal, priority: part === 'mounts' ? 'health' : 'background' },
-    );
-    return signal.aborted ? null : (reading as Reading<PartValue<K>>);
+    const reading = await channel.readFromNodes(addresses, (nodes, via) => client.read({ part, args }, nodes, via), {
+      signal,
+      priority: getPollPriority(part),
+    });
+    return signal.aborted ? null : reading;
   }
 
   #createNodeReader({ address }: NodeGaugeState): NodePartReader {

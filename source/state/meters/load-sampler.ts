@@ -22,7 +22,7 @@ const maxCounterAgeMs = 15_000;
 
 interface LoadSamplerOptions {
   readonly store: ClusterStore;
-  readonly client: Pick<TalosClient, 'readPart'>;
+  readonly client: Pick<TalosClient, 'read'>;
   readonly channel: Pick<FailoverChannel, 'readFromNodes'>;
   readonly isWatched: () => boolean;
 }
@@ -77,13 +77,12 @@ export function startLoadSampler({ store, client, channel, isWatched }: LoadSamp
   /** Returns true if these are the node's first counters, which need a second sample to give a value. */
   async function sample(address: string): Promise<boolean> {
     reading.add(address);
-    const { values } = await channel.readFromNodes(
-      [address],
-      (nodes, via) => client.readPart({ part: 'kernelCpu', args: [] }, nodes, via),
-      { signal: abort.signal, priority: 'background' },
-    );
+    const { values } = await channel.readFromNodes([address], (nodes, via) => client.read('kernelCpu', nodes, via), {
+      signal: abort.signal,
+      priority: 'background',
+    });
     reading.delete(address);
-    const now = (values.get(address) as CpuSample | undefined) ?? null;
+    const now = values.get(address) ?? null;
     const wasCurrent = isCurrent(address);
     const percent = now && wasCurrent ? getCpuPercent(counters.get(address)?.sample ?? null, now) : null;
     counters.set(address, { sample: now, at: performance.now() });

@@ -1,3 +1,4 @@
+import type { ReadingName, ReadingValues } from '../../domain/freshness.ts';
 import {
   isCpuSensorChip,
   listLikelyCpuChips,
@@ -5,13 +6,12 @@ import {
   toTemperatureMeter,
 } from '../../domain/meters/gauges.ts';
 import type { TemperatureMeter } from '../../domain/meters/meters.ts';
-import type { PartName, PartValue } from '../../talosctl/tabs/parts.ts';
 
 /** 'refused' means that the node responded with an error, and 'failed' that a retry may help. */
-export type NodePartReader = <K extends PartName>(
+export type NodePartReader = <K extends ReadingName>(
   part: K,
   ...args: readonly string[]
-) => Promise<{ readonly value: PartValue<K> } | 'refused' | 'failed'>;
+) => Promise<{ readonly value: ReadingValues[K] } | 'refused' | 'failed'>;
 
 /** The sensor stays the same until the next boot. */
 export interface CpuTemperatureSensor {

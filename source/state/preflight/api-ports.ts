@@ -9,13 +9,9 @@ export async function readApiServerPorts(
   {
     client,
     readFromNodes,
-  }: { readonly client: Pick<TalosClient, 'readSurvey'>; readonly readFromNodes: FailoverChannel['readFromNodes'] },
+  }: { readonly client: Pick<TalosClient, 'read'>; readonly readFromNodes: FailoverChannel['readFromNodes'] },
   limits: ApiCallLimits,
 ): Promise<ReadonlyMap<string, number>> {
-  const { values } = await readFromNodes(
-    addresses,
-    (nodes, via) => client.readSurvey('configuration', nodes, via),
-    limits,
-  );
+  const { values } = await readFromNodes(addresses, (nodes, via) => client.read('configuration', nodes, via), limits);
   return new Map([...values].map(([address, { apiServerPort }]) => [address, apiServerPort ?? defaultApiServerPort]));
 }

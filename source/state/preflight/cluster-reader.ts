@@ -1,5 +1,6 @@
 import { awaitingBootstrapMessage, formatBootstrapHint, isAwaitingBootstrap } from '../../domain/bootstrap.ts';
 import type { Failure } from '../../domain/failure.ts';
+import type { ReadResult } from '../../domain/freshness.ts';
 import { getNodeRole } from '../../domain/node.ts';
 import type { ApiServerStatus, ClusterSurvey } from '../../domain/preflight/survey.ts';
 import type { ClusterState } from '../cluster.ts';
@@ -16,13 +17,7 @@ import {
 import { runHealthWithFallback } from './health-attempts.ts';
 import { buildHealthCommand } from './health-run.ts';
 import type { KeptKubeconfig } from './kept-kubeconfig.ts';
-import {
-  type ClusterFactName,
-  type ClusterFactValue,
-  type ReadResult,
-  updateSurvey,
-  withClusterFact,
-} from './survey-store.ts';
+import { type ClusterFactName, type ClusterFactValue, updateSurvey, withClusterFact } from './survey-store.ts';
 
 /** A task that never runs concurrently with itself. A request during a run causes one more run afterwards. */
 interface CoalescingJob {
@@ -121,6 +116,12 @@ function findHealthCheckBlocker(state: ClusterState): Failure | null {
   return { kind: 'unavailable', message: `not run, because it would wait for ${silent}`, hint: null };
 }
 
+/** A read that somebody else has cancelled has failed for the plan, which would otherwise wait for it forever. */
+const asFinal = <T>(result: ReadResult<T>): ReadResult<T> =>
+  'problem' in result && result.problem.kind === 'cancelled'
+    ? { problem: { ...result.problem, kind: 'other' } }
+    : result;
+
 export function createClusterSurveyReader(options: ClusterReaderOptions): ClusterSurveyReader {
   const { survey, cluster, channel, signal, onIdle } = options;
   const sources = createClusterFactSources(options);
@@ -129,7 +130,7 @@ export function createClusterSurveyReader(options: ClusterReaderOptions): Cluste
   let healthBlocker: Failure | null = null;
 
   function set<K extends ClusterFactName>(fact: K, result: ReadResult<ClusterFactValue<K>>): void {
-    if (!signal.aborted) updateSurvey(survey, (state) => withClusterFact(state, fact, result, Date.now()));
+    if (!signal.aborted) updateSurvey(survey, (state) => withClusterFact(state, fact, asFinal(result), Date.now()));
   }
 
   async function readHealth(controlPlanes: readonly string[]): Promise<void> {

@@ -1,5 +1,6 @@
 import { joinFirst } from '../../domain/count-text.ts';
 import type { Failure } from '../../domain/failure.ts';
+import { type ReadResult, wholeBootMs } from '../../domain/freshness.ts';
 import { isClientSideFailure } from '../../domain/health.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { compareMinors, getMinorVersion } from '../../domain/minor-versions.ts';
@@ -7,7 +8,6 @@ import { failureThreshold, getNodeRole, type NodeRecord, nodeName } from '../../
 import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import { firstMinorWith } from '../../domain/talos-features.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import { wholeBootMs } from '../../talosctl/kept-responses.ts';
 import type { Reading, RequestOptions } from '../../talosctl/reading.ts';
 import type { KubeconfigOutput } from '../../talosctl/survey-client.ts';
 import { AppError } from '../../text/errors.ts';
@@ -16,7 +16,7 @@ import type { ClusterState } from '../cluster.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { selectNodes } from '../selectors.ts';
 import type { KeptKubeconfig } from './kept-kubeconfig.ts';
-import { type ReadResult, type SurveyStore, updateSurvey, withTalosctlVersion } from './survey-store.ts';
+import { type SurveyStore, updateSurvey, withTalosctlVersion } from './survey-store.ts';
 
 /** Any control plane can provide this data, so they are tried in turn until one does. */
 const maxControlPlanesToTry = 3;
@@ -167,7 +167,7 @@ export function createClusterFactSources(options: ClusterFactSourcesOptions): Cl
   return {
     readPrograms,
     clusterId: (controlPlanes) =>
-      readFromFirst(controlPlanes, (node, via) => client.readClusterId(node, { ...via, maxAgeMs: wholeBootMs })),
+      readFromFirst(controlPlanes, (node, via) => client.read('clusterId', [node], { ...via, maxAgeMs: wholeBootMs })),
     kubeconfig: readKubeconfig,
     kubernetes,
   };

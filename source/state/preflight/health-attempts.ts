@@ -1,7 +1,7 @@
+import type { ReadResult } from '../../domain/freshness.ts';
 import type { HealthReport } from '../../domain/health/types.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { runTalosctlHealth } from './health-run.ts';
-import type { ReadResult } from './survey-store.ts';
 
 export interface HealthAttemptOptions {
   readonly follow: FailoverChannel['follow'];

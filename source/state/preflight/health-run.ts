@@ -1,6 +1,7 @@
 import { isIpAddress, toCanonicalHost } from '../../domain/address.ts';
 import { rankAddresses } from '../../domain/choose-address.ts';
 import type { Failure } from '../../domain/failure.ts';
+import type { ReadResult } from '../../domain/freshness.ts';
 import type { HealthReport, HealthStep } from '../../domain/health/types.ts';
 import { buildAddressHints } from '../../domain/inventory.ts';
 import { getLastList, getLastValue } from '../../domain/loaded.ts';
@@ -13,7 +14,6 @@ import type { StreamResult } from '../../talosctl/runner.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { selectNodes } from '../selectors.ts';
-import type { ReadResult } from './survey-store.ts';
 
 interface HealthTarget {
   readonly role: NodeRole | null;

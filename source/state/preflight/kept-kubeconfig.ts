@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { minuteMs } from '../../domain/duration.ts';
+import type { ReadResult } from '../../domain/freshness.ts';
 import { cancelledFailure } from '../../talosctl/runner.ts';
 import { raceWithAbort } from '../pause.ts';
-import type { ReadResult } from './survey-store.ts';
 
 /** A node signs a new certificate for each kubeconfig, so everything shares one. It is only ever kept in memory. */
 export interface KeptKubeconfig {

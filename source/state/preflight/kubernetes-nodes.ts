@@ -1,5 +1,6 @@
 import { hasApiEndpointFailed } from '../../domain/api-server.ts';
 import type { Failure } from '../../domain/failure.ts';
+import type { ReadResult } from '../../domain/freshness.ts';
 import type { KubernetesMachine } from '../../domain/kubernetes-nodes.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { failureThreshold } from '../../domain/node.ts';
@@ -13,7 +14,6 @@ import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 import { updateStore } from '../store.ts';
 import { explainNoControlPlane } from './cluster-sources.ts';
-import type { ReadResult } from './survey-store.ts';
 
 /** Adds the nodes that Kubernetes knows but Talos discovery does not list. */
 export interface KubernetesNodePoller {

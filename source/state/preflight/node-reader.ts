@@ -1,22 +1,22 @@
+import { wholeBootMs } from '../../domain/freshness.ts';
 import { getLastValue, getLoadError } from '../../domain/loaded.ts';
 import { getBootMarker, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { hasContactTimedOut } from '../../domain/node-facts.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import {
-  emptyNodeSurvey,
   getNodeSurvey,
   type NodeSurveyKey,
   type RecordedHistory,
+  surveyReadings,
 } from '../../domain/preflight/survey.ts';
 import { deviceFacts, listNeededDeviceFacts } from '../../domain/upgrade/extension-devices.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import { isConnectionTimeout, type Reading, type RequestOptions } from '../../talosctl/reading.ts';
-import type { SurveyValues } from '../../talosctl/survey-client.ts';
-import { groupByTalosMinor, splitHungBatch, splitIntoChunks } from '../batches.ts';
+import { getReadingTerms } from '../../talosctl/readings/table.ts';
+import { planReadBatches, readInBatches, toReadResults } from '../batches.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
-import { type ReadResult, retainSurveyNodes, type SurveyStore, updateSurvey, withNodeFact } from './survey-store.ts';
+import { retainSurveyNodes, type SurveyStore, updateSurvey, withCurrentBoots, withNodeFact } from './survey-store.ts';
 
 /** During a read, its nodes are checked this often to see whether any has stopped responding. */
 const lostNodeCheckIntervalMs = 500;
@@ -26,27 +26,10 @@ const retryDelayMs = 15_000;
 /** Reading the default boot entry takes one call per node, so larger clusters read it only once per boot. */
 const maxNodesToReread = 30;
 
-const commonSurveyFacts = (Object.keys(emptyNodeSurvey) as readonly NodeSurveyKey[]).filter(
-  (fact) => !deviceFacts.some((one) => one === fact),
-);
-const cheapSurveyFacts = commonSurveyFacts.filter((fact) => fact !== 'defaultVersion');
+const commonSurveyFacts = surveyReadings.filter((fact) => !deviceFacts.some((one) => one === fact));
+const cheapSurveyFacts = commonSurveyFacts.filter((fact) => !getReadingTerms(fact).blocksIfUnread);
 
-/** These can change within a boot, and every Talos minor has them. */
-const changingSurveyFacts: readonly NodeSurveyKey[] = ['configuration', 'systemImages', 'ephemeral'];
-
-/** Machine configurations get small batches, because they are long and parsing them delays key presses. */
-const batchSizeByFact: Readonly<Record<NodeSurveyKey, number>> = {
-  security: 25,
-  configuration: 10,
-  kernelArguments: 25,
-  systemImages: 50,
-  bootVolumes: 25,
-  ephemeral: 50,
-  factory: 25,
-  defaultVersion: 10,
-  links: 10,
-  cards: 10,
-};
+const changingSurveyFacts = cheapSurveyFacts.filter((fact) => getReadingTerms(fact).maxAgeMs !== wholeBootMs);
 
 /** Reads the survey facts of the responding nodes, once per boot. */
 export interface NodeSurveyReader {
@@ -76,33 +59,6 @@ function isReadyForSurvey({ contact, facts: { version, machineStatus } }: NodeRe
   return contact.state === 'answering' && version.status !== 'loading' && machineStatus.status !== 'loading';
 }
 
-function toResultsByAddress<T>(
-  { values, errors }: Reading<T>,
-  hung: readonly string[],
-): ReadonlyMap<string, ReadResult<T>> {
-  const failed = [...errors].filter(([address, error]) => error.kind !== 'cancelled' && !hung.includes(address));
-  return new Map<string, ReadResult<T>>([
-    ...[...values].map(([address, value]) => [address, { value }] as const),
-    ...failed.map(([address, error]) => [address, { problem: error }] as const),
-  ]);
-}
-
-/** One hanging machine delays the whole call, so the call is aborted as soon as any node counts as unresponsive. */
-async function readUnlessNodeLost<K extends NodeSurveyKey>(
-  { client, channel, signal }: NodeReaderOptions,
-  fact: K,
-  batch: readonly string[],
-  isGone: (address: string) => boolean,
-): Promise<Reading<SurveyValues[K]> | 'ended'> {
-  const nodeLost = new AbortController();
-  const checkTimer = setInterval(() => batch.some(isGone) && nodeLost.abort(), lostNodeCheckIntervalMs);
-  const ends = AbortSignal.any([signal, nodeLost.signal]);
-  const read = (nodes: readonly string[], via: RequestOptions) => client.readSurvey(fact, nodes, via);
-  const reading = await channel.readFromNodes(batch, read, { signal: ends }).finally(() => clearInterval(checkTimer));
-  const isCancelled = [...reading.errors.values()].some(({ kind }) => kind === 'cancelled');
-  return nodeLost.signal.aborted && isCancelled ? 'ended' : reading;
-}
-
 /** Returns true if the node is ready and has not been read since it booted, and marks it as being read. */
 function claimIfDue(node: NodeRecord, bootByAddress: Map<string, string>): boolean {
   if (node.contact.state === 'failing') bootByAddress.delete(node.address);
@@ -116,7 +72,7 @@ function claimIfDue(node: NodeRecord, bootByAddress: Map<string, string>): boole
 
 /** On a struggling cluster, a node that was read before is left alone until it has booted. */
 const isLeftToBoot = ({ cluster, survey }: NodeReaderOptions, { address, contact, facts }: NodeRecord): boolean =>
-  cluster.getState().isStruggling === true &&
+  !cluster.getState().allowance.early &&
   contact.state === 'answering' &&
   getLastValue(facts.machineStatus)?.stage === 'booting' &&
   address in survey.getState().nodes;
@@ -134,13 +90,6 @@ const groupByDeviceFact = (nodes: readonly NodeRecord[]) =>
     .map((fact) => ({ fact, needing: nodes.filter((node) => listNeededDeviceFacts(node).includes(fact)) }))
     .filter(({ needing }) => needing.length > 0);
 
-const planSurveyBatches = (nodes: readonly NodeRecord[], facts: readonly NodeSurveyKey[]) =>
-  facts.flatMap((fact) =>
-    (changingSurveyFacts.includes(fact) ? [nodes.map(({ address }) => address)] : groupByTalosMinor(nodes))
-      .flatMap((group) => splitIntoChunks(group, batchSizeByFact[fact]))
-      .map((batch) => ({ fact, batch })),
-  );
-
 /** Pairs each fact with the nodes on which it may have changed, or could not be read. */
 const listOutdatedFacts = (survey: PlanSurvey, nodes: readonly NodeRecord[]) =>
   [...cheapSurveyFacts, ...deviceFacts]
@@ -152,13 +101,53 @@ const listOutdatedFacts = (survey: PlanSurvey, nodes: readonly NodeRecord[]) =>
     }))
     .filter(({ needing }) => needing.length > 0);
 
-const isAnswering = (cluster: ClusterStore, address: string): boolean =>
-  cluster.getState().nodes.byId[address]?.contact.state === 'answering';
-
 function isNodeGone(cluster: ClusterStore, address: string): boolean {
   const { nodes, patienceMs } = cluster.getState();
   const node = nodes.byId[address];
   return !node || hasContactTimedOut(node, Date.now(), patienceMs);
+}
+
+interface ReadProgress {
+  readonly bootByAddress: Map<string, string>;
+  readonly pendingBatches: Set<readonly string[]>;
+  readonly scheduleRetry: (addresses: readonly string[]) => void;
+}
+
+function readFact(
+  { survey, cluster, client, channel, signal }: NodeReaderOptions,
+  { bootByAddress, pendingBatches, scheduleRetry }: ReadProgress,
+  fact: NodeSurveyKey,
+  nodes: readonly NodeRecord[],
+): Promise<void> {
+  const isGone = (address: string): boolean => isNodeGone(cluster, address);
+  return readInBatches(
+    nodes.map(({ address }) => address),
+    {
+      signal,
+      isPersistent: true,
+      plan(addresses) {
+        // The skipped nodes are read once they are back.
+        for (const address of addresses.filter(isGone)) bootByAddress.delete(address);
+        const present = addresses.flatMap((one) => (isGone(one) ? [] : (cluster.getState().nodes.byId[one] ?? [])));
+        return planReadBatches({ part: fact, args: [] }, present);
+      },
+      async read(batch, until, drop) {
+        const checkTimer = setInterval(() => batch.some(isGone) && drop(), lostNodeCheckIntervalMs);
+        pendingBatches.add(batch);
+        const reading = await channel.readFromNodes(batch, (some, via) => client.read(fact, some, via), {
+          signal: until,
+        });
+        pendingBatches.delete(batch);
+        clearInterval(checkTimer);
+        return reading;
+      },
+      save(reading) {
+        if (signal.aborted) return;
+        updateSurvey(survey, (state) => withNodeFact(state, fact, toReadResults(reading), Date.now()));
+        scheduleRetry([...reading.errors].flatMap(([address, { connection }]) => (connection ? address : [])));
+      },
+    },
+  );
 }
 
 export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyReader {
@@ -185,33 +174,13 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
     }, retryDelayMs);
   }
 
-  const isGone = (address: string): boolean => isNodeGone(cluster, address);
-
-  async function readBatch<K extends NodeSurveyKey>(fact: K, addressesToRead: readonly string[]): Promise<void> {
-    const batch = addressesToRead.filter((address) => !isGone(address));
-    // The skipped nodes are read once they are back.
-    for (const address of addressesToRead) if (!batch.includes(address)) bootByAddress.delete(address);
-    if (batch.length === 0) return;
-    pendingBatches.add(batch);
-    const reading = await readUnlessNodeLost(options, fact, batch, isGone);
-    pendingBatches.delete(batch);
-    if (signal.aborted) return;
-    if (reading === 'ended') return readBatch(fact, batch);
-    const late = [...reading.errors].filter(([, error]) => isConnectionTimeout(error)).map(([address]) => address);
-    const hung = batch.length > 1 ? late.filter((address) => isAnswering(cluster, address)) : [];
-    updateSurvey(survey, (state) => withNodeFact(state, fact, toResultsByAddress(reading, hung), Date.now()));
-    const failed = [...reading.errors].filter(([, error]) => error.connection);
-    scheduleRetry(failed.flatMap(([address]) => (hung.includes(address) ? [] : [address])));
-    const parts = splitHungBatch(hung);
-    await Promise.all(parts.map((part) => readBatch(fact, part)));
-  }
-
   async function read(nodes: readonly NodeRecord[], factsToRead: readonly NodeSurveyKey[]): Promise<void> {
     activeReads++;
     const past = options.readPast?.();
     if (past) updateSurvey(survey, (state) => ({ ...state, past }));
-    const batches = planSurveyBatches(nodes, factsToRead);
-    await Promise.all(batches.map(({ fact, batch }) => readBatch(fact, batch)));
+    await Promise.all(
+      factsToRead.map((fact) => readFact(options, { bootByAddress, pendingBatches, scheduleRetry }, fact, nodes)),
+    );
     activeReads--;
     if (activeReads > 0 || signal.aborted) return;
     if (isRereadRequested) again();
@@ -225,6 +194,7 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
     const { nodes } = cluster.getState();
     updateSurvey(survey, (state) => retainSurveyNodes(state, nodes.ids));
     const due = listNodesToScan(options).filter((node) => claimIfDue(node, bootByAddress));
+    updateSurvey(survey, (state) => withCurrentBoots(state, due));
     const isCheap = isAgain && due.length > maxNodesToReread;
     if (due.length > 0) void read(due, isCheap ? cheapSurveyFacts : commonSurveyFacts);
     if (!isCheap) for (const { address } of due) withDevices.delete(address);

@@ -1,6 +1,7 @@
 import { getLastList, getLastValue } from '../../domain/loaded.ts';
 import { failureThreshold } from '../../domain/node.ts';
 import { hasContactTimedOut } from '../../domain/node-facts.ts';
+import { listLastingFindings } from '../../domain/preflight/dated-findings.ts';
 import type { PlanInput, UpgradeChoices } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
@@ -53,7 +54,10 @@ export function buildPlanInput(
     accessFailure: cluster.accessFailure,
     problems: [
       ...new Map(
-        [...(survey.diagnosed ?? []), ...selectProblems(state)].map((one) => [`${one.key} ${one.node}`, one]),
+        [...listLastingFindings(survey.diagnosed ?? [], state.nodes.byId, now), ...selectProblems(state)].map((one) => [
+          `${one.key} ${one.node}`,
+          one,
+        ]),
       ).values(),
     ],
     survey,

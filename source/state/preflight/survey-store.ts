@@ -1,18 +1,20 @@
 import { isDeepStrictEqual } from 'node:util';
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import type { Failure } from '../../domain/failure.ts';
-import { type Loaded, withError, withValue } from '../../domain/loaded.ts';
+import { forgetAtBoot, type ReadingValues, type ReadResult, withResult } from '../../domain/freshness.ts';
+import type { Loaded } from '../../domain/loaded.ts';
+import { getBootMarker, type NodeRecord } from '../../domain/node.ts';
 import {
   type ClusterSurvey,
   createEmptySurvey,
   emptyNodeSurvey,
+  getNodeSurvey,
   type ImagePullState,
   type NodeSurvey,
   type NodeSurveyKey,
   type PlanSurvey,
   type TalosctlProgram,
 } from '../../domain/preflight/survey.ts';
-import type { SurveyValues } from '../../talosctl/survey-client.ts';
+import { getReadingTerms } from '../../talosctl/readings/table.ts';
 
 export type SurveyStore = StoreApi<PlanSurvey>;
 
@@ -30,29 +32,30 @@ export function updateSurvey(store: SurveyStore, change: (survey: PlanSurvey) =>
 
 /** The functions below are pure. Each returns the next survey, or the same object if nothing changed. */
 
-export type ReadResult<T> = { readonly value: T } | { readonly problem: Failure };
-
-function applyResult<T>(previous: Loaded<T>, result: ReadResult<T>, at: number): Loaded<T> {
-  if ('value' in result) return withValue(previous, result.value, at, isDeepStrictEqual);
-  // A failure may carry extra fields that are not needed here.
-  const { kind, message, hint } = result.problem;
-  return withError(previous, { kind, message, hint }, at);
-}
-
 export function withNodeFact<K extends NodeSurveyKey>(
   survey: PlanSurvey,
   fact: K,
-  results: ReadonlyMap<string, ReadResult<SurveyValues[K]>>,
+  results: ReadonlyMap<string, ReadResult<ReadingValues[K]>>,
   at: number,
 ): PlanSurvey {
   const changed: Record<string, NodeSurvey> = {};
   for (const [address, result] of results) {
     const node = survey.nodes[address] ?? emptyNodeSurvey;
-    const loaded = applyResult(node[fact] as Loaded<SurveyValues[K]>, result, at);
+    const loaded = withResult(node[fact] as Loaded<ReadingValues[K]>, result, at, isDeepStrictEqual);
     if (!Object.is(loaded, node[fact])) changed[address] = { ...node, [fact]: loaded };
   }
   if (Object.keys(changed).length === 0) return survey;
   return { ...survey, nodes: { ...survey.nodes, ...changed } };
+}
+
+/** Forgets what was read from these nodes in an earlier boot. */
+export function withCurrentBoots(survey: PlanSurvey, nodes: readonly NodeRecord[]): PlanSurvey {
+  const changed = nodes.flatMap((node) => {
+    const [{ boot: before, ...own }, boot] = [getNodeSurvey(survey, node.address), getBootMarker(node)];
+    if (!boot || boot === before) return [];
+    return [[node.address, { ...(before ? forgetAtBoot(own, getReadingTerms) : own), boot }] as const];
+  });
+  return changed.length === 0 ? survey : { ...survey, nodes: { ...survey.nodes, ...Object.fromEntries(changed) } };
 }
 
 /** Drops the nodes that are no longer in the cluster. */
@@ -73,7 +76,7 @@ export function withClusterFact<K extends ClusterFactName>(
   at: number,
 ): PlanSurvey {
   const previous = survey.cluster[fact] as Loaded<ClusterFactValue<K>>;
-  const loaded = applyResult(previous, result, at);
+  const loaded = withResult(previous, result, at, isDeepStrictEqual);
   return loaded === previous ? survey : { ...survey, cluster: { ...survey.cluster, [fact]: loaded } };
 }
 
@@ -85,7 +88,7 @@ export function withTalosctlVersion(
 ): PlanSurvey {
   const programs = survey.cluster.programs.map((program) => {
     if (program.path !== path) return program;
-    const version = applyResult(program.version, result, at);
+    const version = withResult(program.version, result, at, isDeepStrictEqual);
     return version === program.version ? program : { ...program, version };
   });
   const isSame = programs.every((program, index) => program === survey.cluster.programs[index]);

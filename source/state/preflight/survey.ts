@@ -1,7 +1,9 @@
 import pLimit from 'p-limit';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
 import { minuteMs } from '../../domain/duration.ts';
+import type { ReadResult } from '../../domain/freshness.ts';
 import { getLastValue } from '../../domain/loaded.ts';
+import { dateFinding } from '../../domain/preflight/dated-findings.ts';
 import type { RecordedHistory } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { isSafeImageName } from '../../talosctl/survey-client.ts';
@@ -17,13 +19,7 @@ import {
 } from './cluster-sources.ts';
 import { type KeptKubeconfig, keepKubeconfig } from './kept-kubeconfig.ts';
 import { createNodeSurveyReader } from './node-reader.ts';
-import {
-  type ClusterFactName,
-  type ReadResult,
-  type SurveyStore,
-  updateSurvey,
-  withImagePull,
-} from './survey-store.ts';
+import { type ClusterFactName, type SurveyStore, updateSurvey, withImagePull } from './survey-store.ts';
 
 /** The number is limited because the nodes share the connection to the registry. */
 const maxConcurrentPulls = 8;
@@ -169,8 +165,9 @@ function startSurveySession(
   async function diagnose(): Promise<void> {
     if (!options.readDiagnosis) return;
     updateSurvey(survey, (state) => ({ diagnosed: null, ...state }));
-    const diagnosed = await options.readDiagnosis(abort.signal);
+    const findings = await options.readDiagnosis(abort.signal);
     diagnosedAt = Date.now();
+    const diagnosed = findings.map((one) => dateFinding(one, cluster.getState().nodes.byId, diagnosedAt));
     if (!abort.signal.aborted) updateSurvey(survey, (state) => ({ ...state, diagnosed }));
   }
   const doctor = createCoalescingJob(diagnose, abort.signal, onChange);
@@ -189,7 +186,7 @@ function startSurveySession(
       nodes.again(!isForced);
       clusterReader.again();
       const isDue = survey.getState().diagnosed?.length || Date.now() - diagnosedAt > maxDiagnosisAgeMs;
-      if (isForced || (isDue && !cluster.getState().isStruggling)) void doctor.begin();
+      if (isForced || (isDue && cluster.getState().allowance.background)) void doctor.begin();
     },
     readAgain: clusterReader.readAgain,
     pull: createImagePuller({ ...parts, survey, isReadOnly: () => cluster.getState().readOnly }),

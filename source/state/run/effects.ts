@@ -192,6 +192,7 @@ function runStep(
     // If the program stops here, the resumed run will see that this step never started.
     if (signal.aborted) return;
     if ('problem' in clearance) return stepHandler.refuse(target, clearance.problem);
+    if (lease.warning !== null) context.showMessage(lease.warning);
     const cleared = { ...target, ...clearance };
     await (shouldDrainBeforeStep(state())
       ? drain.start(cleared, findMismatch, signal)

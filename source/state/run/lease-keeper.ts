@@ -1,6 +1,13 @@
 import type { Clearance } from '../../domain/change-permit.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
-import { assessLease, describeLeaseHolder, getLeaseWait, isLeaseNeeded, isSameHolder } from '../../domain/run/lease.ts';
+import {
+  assessLease,
+  describeLeaseHolder,
+  getLeaseWait,
+  getStepLeaseMs,
+  isLeaseNeeded,
+  isSameHolder,
+} from '../../domain/run/lease.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { LeaseHolder, RunState } from '../../domain/run/types.ts';
 import type { GatedChange, GateTurn } from '../change-gate.ts';
@@ -10,7 +17,7 @@ import type { StatusReporter } from './effect-handlers.ts';
 
 const toGatedChange = (run: RunState): GatedChange => ({
   subject: getCurrentStep(run)?.node.name ?? '',
-  isRunStep: true,
+  stepLeaseMs: getStepLeaseMs(run),
   takeFrom: run.leaseTakenFrom,
 });
 
@@ -47,7 +54,7 @@ export class LeaseKeeper {
     this.#findPeerGoingDown = infoByAction[state().action].takesDown ? tools.handlers.watchPeers(state()) : null;
   }
 
-  /** Waits while somebody else holds the lease. Returns a warning for the question if it cannot be read. */
+  /** Waits while somebody else holds the lease. Returns a warning for the question if it cannot be read or written. */
   async awaitFree(report: StatusReporter, signal: AbortSignal): Promise<readonly string[]> {
     const { tools, state } = this.#context;
     if (this.#isTurnContinued()) return [];

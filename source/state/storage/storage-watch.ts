@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Failure } from '../../domain/failure.ts';
+import { withResult } from '../../domain/freshness.ts';
 import { listUnavailableData } from '../../domain/health/storage-checks.ts';
-import { getLastList, loadingState, withError, withValue } from '../../domain/loaded.ts';
+import { getLastList, loadingState } from '../../domain/loaded.ts';
 import type { StorageReading } from '../../domain/storage/types.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
@@ -34,10 +35,7 @@ export function watchStorage(cluster: ClusterStore, readSystems: StorageSystemsR
     if (signal.aborted) return;
     updateStore(cluster, (state) => {
       const before = state.storage ?? loadingState;
-      const storage =
-        'value' in result
-          ? withValue(before, result.value, Date.now(), isDeepStrictEqual)
-          : withError(before, result.problem, Date.now());
+      const storage = withResult(before, result, Date.now(), isDeepStrictEqual);
       return storage === before ? state : { ...state, storage };
     });
   }

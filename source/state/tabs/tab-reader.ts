@@ -1,12 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Failure } from '../../domain/failure.ts';
+import type { ReadResult } from '../../domain/freshness.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { classifyFailure } from '../../talosctl/failures.ts';
 import type { NodeFailure } from '../../talosctl/reading.ts';
+import type { PerItemPart, StreamPart } from '../../talosctl/readings/definition.ts';
+import { getPart, getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
 import type { StreamResult } from '../../talosctl/runner.ts';
-import type { PerItemPart, StreamPart } from '../../talosctl/tabs/part.ts';
-import { getPart, getPartTimeout, type PartRequest } from '../../talosctl/tabs/parts.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { stretchInterval } from '../fully-read.ts';
 import { abortableDelay } from '../pause.ts';
@@ -16,8 +17,8 @@ import {
   emptyTabsState,
   filterDueParts,
   findUnsupportedError,
+  forCurrentBoot,
   getPartKey,
-  type PartResult,
   type TabStore,
   type TabsState,
   withoutParts,
@@ -27,13 +28,13 @@ import {
 /** Items are reported in batches to save redraws. */
 const itemBatchSize = 8;
 
-type ReadResult = { readonly value: unknown } | { readonly problem: NodeFailure };
+type ItemResult = { readonly value: unknown } | { readonly problem: NodeFailure };
 
 interface ItemReadOptions {
   readonly state: () => TabsState;
   /** Reads one item. Returns null if the read was cancelled. */
-  readonly read: (word: string) => Promise<ReadResult | null>;
-  readonly take: (result: { readonly value: unknown } | { readonly problem: Failure }) => void;
+  readonly read: (word: string) => Promise<ItemResult | null>;
+  readonly take: (result: ReadResult<unknown>) => void;
 }
 
 /** Returns true if the next item would fail in the same way. */
@@ -76,7 +77,7 @@ interface StreamOptions {
   readonly args: readonly string[];
   readonly follow: FailoverChannel['follow'];
   readonly signal: AbortSignal;
-  readonly take: (result: { readonly value: unknown } | { readonly problem: Failure }) => void;
+  readonly take: (result: ReadResult<unknown>) => void;
 }
 
 /** Returns null if the stream ended normally. */
@@ -134,7 +135,7 @@ interface TabReader {
 
 interface TabReaderOptions {
   readonly cluster: ClusterStore;
-  readonly client: Pick<TalosClient, 'readPart'>;
+  readonly client: Pick<TalosClient, 'read'>;
   readonly channel: Pick<FailoverChannel, 'readFromNodes' | 'follow'>;
   readonly now: () => number;
 }
@@ -142,17 +143,31 @@ interface TabReaderOptions {
 const getEarlyReadDelayMs = ({ hasRates }: TabReadRequest, isFirst: boolean): number | null =>
   hasRates && isFirst ? minRateSampleGapMs : null;
 
-const isCancelled = (result: PartResult): boolean => 'problem' in result && result.problem.kind === 'cancelled';
+/** Returns the node's response, or null if the read was cancelled. */
+async function request(
+  { client, channel }: TabReaderOptions,
+  address: string,
+  part: PartRequest,
+  signal: AbortSignal,
+  isRefresh = true,
+) {
+  const { timeoutMs, maxAgeMs } = getReadingTerms(part.part);
+  const options = { signal, timeoutMs, ...(maxAgeMs && !isRefresh && part.args.length === 0 && { maxAgeMs }) };
+  const reading = await channel.readFromNodes([address], (nodes, via) => client.read(part, nodes, via), options);
+  if (signal.aborted) return null;
+  const error = reading.errors.get(address);
+  return error ? { problem: error } : { value: reading.values.get(address), at: reading.keptAt };
+}
 
-export function createTabReader({ cluster, client, channel, now }: TabReaderOptions): TabReader {
+export function createTabReader(options: TabReaderOptions): TabReader {
+  const { cluster, channel, now } = options;
   const store = createTabStore();
   let current: TabReadRequest | null = null;
   let controller = new AbortController();
 
-  function take(address: string, part: PartRequest, result: PartResult): void {
-    if (isCancelled(result)) return;
+  function take(address: string, part: PartRequest, result: ReadResult<unknown>, at = now()): void {
     const before = store.getState();
-    const after = withPartResult(before, address, getPartKey(part), result, now());
+    const after = withPartResult(before, address, getPartKey(part), result, at);
     if (after !== before) store.setState(after, true);
   }
 
@@ -163,20 +178,16 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
     return error === null;
   }
 
-  /** Returns the node's response, or null if the read was cancelled. */
-  async function request(address: string, part: PartRequest, signal: AbortSignal) {
-    const options = { signal, ...getPartTimeout(part.part) };
-    const reading = await channel.readFromNodes([address], (nodes, via) => client.readPart(part, nodes, via), options);
-    if (signal.aborted) return null;
-    const error = reading.errors.get(address);
-    return error ? { problem: error } : { value: reading.values.get(address) };
-  }
-
   /** Returns true if the node responded. */
-  async function readOne(address: string, part: PartRequest, signal: AbortSignal): Promise<boolean> {
-    const result = await request(address, part, signal);
+  async function readOne(
+    address: string,
+    part: PartRequest,
+    isRefresh: boolean,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const result = await request(options, address, part, signal, isRefresh);
     if (result === null) return false;
-    take(address, part, result);
+    take(address, part, result, result.at);
     return !('problem' in result) || result.problem.isFromNode;
   }
 
@@ -186,16 +197,18 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
     if (part.kind !== 'each') return;
     await readMissingItems(requested.part, part, {
       state: store.getState,
-      read: (word) => request(address, { part: requested.part, args: [word] }, signal),
+      read: (word) => request(options, address, { part: requested.part, args: [word] }, signal),
       take: (result) => take(address, requested, result),
     });
   }
 
   /** Reads every part once. Returns true if the node responds. */
   async function readAll({ address, parts }: TabReadRequest, isRefresh: boolean, signal: AbortSignal) {
+    const node = cluster.getState().nodes.byId[address];
+    if (node) store.setState(forCurrentBoot(node, store.getState()), true);
     const read = parts.filter((one) => getPart(one.part).kind === 'read' && isSupported(address, one));
     const due = isRefresh ? read : filterDueParts(read, store.getState(), now());
-    const result = await Promise.all(due.map((part) => readOne(address, part, signal)));
+    const result = await Promise.all(due.map((part) => readOne(address, part, isRefresh, signal)));
     if (!signal.aborted) await Promise.all(parts.map((part) => readItems(address, part, signal)));
     return due.length === 0 || result.some(Boolean);
   }
@@ -216,7 +229,7 @@ export function createTabReader({ cluster, client, channel, now }: TabReaderOpti
     const part = getPart(requested.part);
     if (part.kind !== 'stream' || !isSupported(address, requested)) return;
     const { args } = requested;
-    const report = (result: PartResult): void => {
+    const report = (result: ReadResult<unknown>): void => {
       if (!signal.aborted) take(address, requested, result);
     };
     void followStreamPart(part, { address, args, follow: channel.follow, signal, take: report });

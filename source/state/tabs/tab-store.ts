@@ -1,11 +1,19 @@
 import { isDeepStrictEqual } from 'node:util';
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { Failure } from '../../domain/failure.ts';
-import { getLastValue, type Loaded, loadingState, withError, withValue } from '../../domain/loaded.ts';
+import {
+  isReadWithin,
+  type ReadingName,
+  type ReadingValues,
+  type ReadResult,
+  withResult,
+} from '../../domain/freshness.ts';
+import { getLastValue, type Loaded, loadingState } from '../../domain/loaded.ts';
 import { isAtLeastMinor } from '../../domain/minor-versions.ts';
 import type { NodeRecord } from '../../domain/node.ts';
-import type { TalosVersionRange } from '../../talosctl/tabs/part.ts';
-import { getPart, type PartName, type PartRequest, type PartValue } from '../../talosctl/tabs/parts.ts';
+import { getBootMarker } from '../../domain/node.ts';
+import type { TalosVersionRange } from '../../talosctl/readings/definition.ts';
+import { getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
 
 export interface PartReading<T> {
   readonly loaded: Loaded<T>;
@@ -18,6 +26,8 @@ export interface PartReading<T> {
 /** Holds the data of the node whose screen is open, or was open last. */
 export interface TabsState {
   readonly address: string | null;
+  /** The marker of the boot in which it was read. */
+  readonly boot?: string;
   /** The keys come from `getPartKey`. */
   readonly readings: Readonly<Record<string, PartReading<unknown>>>;
 }
@@ -34,27 +44,21 @@ export function getPartKey({ part, args }: PartRequest): string {
 
 const emptyReading: PartReading<never> = { loaded: loadingState, at: null, previous: null };
 
-export function getPartReading<K extends PartName>(
+export function getPartReading<K extends ReadingName>(
   { readings }: Pick<TabsState, 'readings'>,
   part: K,
   args: readonly string[] = [],
-): PartReading<PartValue<K>> {
+): PartReading<ReadingValues[K]> {
   // The cast is safe, because a value stored under a part's key came from that part.
-  return (readings[getPartKey({ part, args })] as PartReading<PartValue<K>> | undefined) ?? emptyReading;
+  return (readings[getPartKey({ part, args })] as PartReading<ReadingValues[K]> | undefined) ?? emptyReading;
 }
 
 /** At most this many parts are cached for a node, and the oldest is dropped first. */
 const maxReadings = 40;
 
-export type PartResult = { readonly value: unknown } | { readonly problem: Failure };
-
-function applyPartResult(before: PartReading<unknown>, result: PartResult, at: number): PartReading<unknown> {
-  if ('problem' in result) {
-    const { kind, message, hint } = result.problem;
-    const loaded = withError(before.loaded, { kind, message, hint }, at);
-    return loaded === before.loaded ? before : { ...before, loaded };
-  }
-  const loaded = withValue(before.loaded, result.value, at, isDeepStrictEqual);
+function applyPartResult(before: PartReading<unknown>, result: ReadResult<unknown>, at: number): PartReading<unknown> {
+  const loaded = withResult(before.loaded, result, at, isDeepStrictEqual);
+  if ('problem' in result) return loaded === before.loaded ? before : { ...before, loaded };
   // The previous value is recorded even if it is unchanged, because a rate needs two points in time.
   const previous = before.at === null ? null : { value: getLastValue(before.loaded), at: before.at };
   return { loaded, at, previous };
@@ -65,7 +69,7 @@ export function withPartResult(
   state: TabsState,
   address: string,
   key: string,
-  result: PartResult,
+  result: ReadResult<unknown>,
   at: number,
 ): TabsState {
   if (state.address !== address) return state;
@@ -74,6 +78,16 @@ export function withPartResult(
   if (after === before) return state;
   const retained = Object.entries(others).slice(-(maxReadings - 1));
   return { ...state, readings: { ...Object.fromEntries(retained), [key]: after } };
+}
+
+/** Keeps what was read only if the node has not booted since. */
+export function forCurrentBoot(
+  node: NodeRecord,
+  state: TabsState = { ...emptyTabsState, address: node.address },
+): TabsState {
+  const boot = getBootMarker(node);
+  if (!boot || boot === state.boot) return state;
+  return { ...state, boot, ...(state.boot !== undefined && { readings: {} }) };
 }
 
 export function withoutParts(state: TabsState, keys: readonly string[]): TabsState {
@@ -104,9 +118,7 @@ export function filterDueParts(
   now: number,
 ): readonly PartRequest[] {
   return parts.filter((one) => {
-    const part = getPart(one.part);
     const reading = readings[getPartKey(one)];
-    if (part.kind !== 'read' || part.maxAgeMs === undefined || reading?.loaded.status !== 'ok') return true;
-    return reading.at === null || Math.abs(now - reading.at) >= part.maxAgeMs;
+    return reading?.loaded.status !== 'ok' || !isReadWithin(getReadingTerms(one.part).maxAgeMs ?? 0, reading.at, now);
   });
 }

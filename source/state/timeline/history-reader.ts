@@ -1,5 +1,6 @@
 import pLimit from 'p-limit';
 import { formatNameList } from '../../domain/count-text.ts';
+import type { ReadingName } from '../../domain/freshness.ts';
 import { getLastValue, getLoadError } from '../../domain/loaded.ts';
 import { isContainerNode, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { findPermissionBlocker, type SessionPermissions } from '../../domain/roles.ts';
@@ -16,7 +17,6 @@ import {
 import { filterByKind, groupByMachine, type TimelineNote } from '../../domain/timeline/notes.ts';
 import { getCurrentBootNote } from '../../domain/timeline/observe.ts';
 import type { MemoryKill } from '../../domain/timeline/types.ts';
-import type { PartName } from '../../talosctl/tabs/parts.ts';
 import { noSavedLogProblem, savedKernelLogFile } from '../logs/saved-kernel-log.ts';
 import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
 import { emptyTabsState, getPartReading } from '../tabs/tab-store.ts';
@@ -63,7 +63,7 @@ interface ReadRoundContext extends ReadTabsOptions {
   readonly problems: Readonly<Record<'log' | 'dmesg' | 'config', Map<string, string>>>;
 }
 
-async function readFromMachines<K extends PartName>(
+async function readFromMachines<K extends ReadingName>(
   targets: readonly MachineHistoryContext[],
   part: K,
   args: readonly string[],

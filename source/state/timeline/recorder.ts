@@ -170,7 +170,7 @@ function recordLiveView({ cluster, now }: TimelineRecorderOptions, record: () =>
 
   function readIfDue(): void {
     // The history stays on the nodes. Only the user's request does not wait.
-    if (cluster.getState().isStruggling && !isAskedFor) return;
+    if (!cluster.getState().allowance.background && !isAskedFor) return;
     isAskedFor = false;
     if (pending === null || (pending.size > 0 && now() - requestedAt >= minuteMs)) {
       void readHistory(pending);

@@ -57,12 +57,13 @@ export function createControlPlaneReader(options: ControlPlaneReaderOptions): Co
   const responded = new Set<string>();
 
   async function readPods(addresses: readonly string[], signal: AbortSignal, maxAgeMs = 0) {
-    const { values } = await feed.readFromNodes(
-      addresses,
-      (targets, via) => client.readPart({ part: 'staticPods', args: [] }, targets, via),
-      { signal, timeoutMs: readTimeoutMs, priority: 'guard', maxAgeMs },
-    );
-    return values as ReadonlyMap<string, readonly StaticPod[]>;
+    const { values } = await feed.readFromNodes(addresses, (targets, via) => client.read('staticPods', targets, via), {
+      signal,
+      timeoutMs: readTimeoutMs,
+      priority: 'guard',
+      maxAgeMs,
+    });
+    return values;
   }
 
   async function readPort(address: string, signal: AbortSignal): Promise<number> {
@@ -95,7 +96,7 @@ export function createControlPlaneReader(options: ControlPlaneReaderOptions): Co
     const known = client.getApiServerPort(address);
     let port = known?.port ?? (await readPort(address, signal));
     let readyz = await probe(address, port, signal);
-    const isCostly = cluster.getState().isStruggling || !responded.has(`${address} ${port}`);
+    const isCostly = !cluster.getState().allowance.early || !responded.has(`${address} ${port}`);
     const isRecent = isCostly && now() - (known?.at ?? 0) < minPortAgeMs;
     if (readyz.kind === 'silent' && known !== undefined && !isRecent) {
       // A new configuration may have changed the port.
@@ -111,7 +112,11 @@ export function createControlPlaneReader(options: ControlPlaneReaderOptions): Co
     const canAskAll = addresses.every((address) =>
       responded.has(`${address} ${client.getApiServerPort(address)?.port}`),
     );
-    const all = await readPods(addresses, signal, isRepeated && canAskAll ? minuteMs : 0);
+    const all = await readPods(
+      addresses,
+      signal,
+      isRepeated && canAskAll ? cluster.getState().allowance.sharedAgeMs : 0,
+    );
     const noAddress = { kind: 'unasked', reason: 'its address is unknown' } as const;
     return Promise.all(
       members.map(async ({ name, address }) => {

@@ -48,7 +48,6 @@ const partKindsByPriority = [
   'nodes',
   'role',
   'talos',
-  'paused',
   'unreached',
   'kubernetes',
   'context',
@@ -222,7 +221,6 @@ function buildHeaderParts(state: ClusterState, isConnecting: boolean, health: He
     ...optionalPart('role', 'right', limitedRolesText(state.roles)),
     ...optionalPart('certificate', 'right', expiry && `cert ${expiry}`),
     ...optionalPart('lateness', 'right', late && `data ${late} old`),
-    ...optionalPart('paused', 'right', state.isStruggling ? 'graphs paused' : null),
     ...(isConnecting
       ? optionalPart('health', 'right', 'connecting')
       : [...etcdParts(selectEtcd(state), selectEtcdDoubt(state)), ...healthParts(state, health)]),

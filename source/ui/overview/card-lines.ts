@@ -27,6 +27,7 @@ export interface CardInput {
   readonly rows: number;
   /** This is true if the graphs are drawn in a strip above the card. */
   readonly hasStrip?: boolean;
+  readonly pauseReason?: string | null;
 }
 
 const graphGap = 3;
@@ -100,14 +101,15 @@ function gaugesLine(input: CardInput): Line {
 const minShownPods = 3;
 
 /** The number of lines is constant, so that the graphs keep their height while the pods are read. */
-function busiestPodLines({ node, meters, columns }: CardInput, count: number): readonly Line[] {
+function busiestPodLines({ node, meters, columns, pauseReason }: CardInput, count: number): readonly Line[] {
   const { pods } = getNodeMeters(meters, node.address);
   const figures = (cpu: string, memory: string): string =>
     `${fitToWidth(cpu, 9, 'right')}${fitToWidth(memory, 9, 'right')}`;
   const width = columns - displayWidth(figures('', ''));
+  const unread = pauseReason ? 'paused' : 'not read yet';
   const rows = Array.from({ length: count }, (_, at): Line => {
     const pod = pods?.[at];
-    if (!pod) return at === 0 ? toLine(pods ? 'none running' : 'not read yet', 'dim') : blankLine;
+    if (!pod) return at === 0 ? toLine(pods ? 'none running' : unread, 'dim') : blankLine;
     const cpu = pod.cpuPercent === null ? unknownCellText : `${pod.cpuPercent.toFixed(1)} %`;
     return toLine(`${fitToWidth(truncateMiddle(pod.id, width), width)}${figures(cpu, formatMemory(pod.memoryBytes))}`);
   });
@@ -200,7 +202,9 @@ function linesWithGraphs(input: CardInput, rows: number): readonly Line[] {
 export function nodeCardLines(input: CardInput): readonly Line[] {
   const { rows } = input;
   const problems = problemLines(input, Math.max(1, rows - 1));
-  const bottom = [...problems, healthyServicesLine(input)];
+  const hasNote = input.pauseReason && rows > problems.length + 2;
+  const note = hasNote ? [toLine(`graphs paused: ${input.pauseReason}`, 'dim')] : [];
+  const bottom = [...note, ...problems, healthyServicesLine(input)];
   const topRows = Math.max(0, rows - bottom.length);
   const top = input.hasStrip
     ? [nodeFactsLine(input), ...linesBelowGraphs(input, isUnresponsive(input.node) ? 0 : topRows)]

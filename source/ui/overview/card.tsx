@@ -25,13 +25,14 @@ export const NodeCard = memo(function NodeCard({ columns, rows, planned, hasStri
   const meters = useCluster(selectMeters);
   const etcd = useCluster(selectEtcd);
   const late = useCluster(selectStaleNodeAges);
+  const pauseReason = useCluster((state) => state.allowance.reason);
   const clock = useCluster((state) => state.clock);
   const members = useCluster((state) => getLastValue(state.etcdMembers));
   const area = useMouseArea({ pane: 'services', targetAt: () => null, wheelSteps: () => 0 });
   const cells = node && getNodeCells(node, { etcd, members, clock, late, configs: null });
   const lines =
     node && cells
-      ? nodeCardLines({ node, cells, meters, planned, hasStrip, columns: columns - 2, rows: rows - 1 })
+      ? nodeCardLines({ node, cells, meters, planned, hasStrip, pauseReason, columns: columns - 2, rows: rows - 1 })
       : [];
   return (
     <Box ref={area} flexDirection="column" height={rows} overflow="hidden">

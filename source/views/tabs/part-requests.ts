@@ -1,19 +1,20 @@
+import type { ReadingName } from '../../domain/freshness.ts';
 import { getPartKey } from '../../state/tabs/tab-store.ts';
-import { getPartCommand, type PartName, type PartRequest } from '../../talosctl/tabs/parts.ts';
+import { getPartCommand, type PartRequest } from '../../talosctl/readings/table.ts';
 
-export { getPart, getPartCommand, type PartRequest } from '../../talosctl/tabs/parts.ts';
+export { getPart, getPartCommand, type PartRequest } from '../../talosctl/readings/table.ts';
 
-export function partRequest(part: PartName, ...args: readonly string[]): PartRequest {
+export function partRequest(part: ReadingName, ...args: readonly string[]): PartRequest {
   return { part, args };
 }
 
 /** Returns the key by which `SheetSection.from` refers to a part. */
-export const getPartRequestKey = (part: PartName, ...args: readonly string[]): string =>
+export const getPartRequestKey = (part: ReadingName, ...args: readonly string[]): string =>
   getPartKey(partRequest(part, ...args));
 
 /** Returns the talosctl command of the part with this key, e.g. "get links" or "read /proc/loadavg". */
 export function partCommandText(key: string): string {
-  const [part, ...args]: readonly [PartName, ...string[]] = JSON.parse(key);
+  const [part, ...args]: readonly [ReadingName, ...string[]] = JSON.parse(key);
   return getPartCommand({ part, args })
     .join(' ')
     .replace(/ -o (json|yaml)\b/, '');

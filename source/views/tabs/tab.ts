@@ -1,11 +1,12 @@
 import type { NodeComparison } from '../../domain/drift/drift-state.ts';
+import type { ReadingName, ReadingValues } from '../../domain/freshness.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { ImageSortKey } from '../../domain/tabs/containers.ts';
 import type { FileSortKey } from '../../domain/tabs/files.ts';
 import type { PodSortKey } from '../../domain/tabs/pods.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { PartReading } from '../../state/tabs/tab-store.ts';
-import type { PartName, PartRequest, PartValue } from '../../talosctl/tabs/parts.ts';
+import type { PartRequest } from '../../talosctl/readings/table.ts';
 import type { Sheet } from '../sheet.ts';
 
 export interface TabChoices {
@@ -71,7 +72,7 @@ export interface TabInput {
   /** This is the state of the live view. Tabs reuse its data instead of reading it again. */
   readonly cluster: ClusterState;
   readonly choices: TabChoices;
-  read<K extends PartName>(part: K, words?: readonly string[]): PartReading<PartValue<K>>;
+  read<K extends ReadingName>(part: K, words?: readonly string[]): PartReading<ReadingValues[K]>;
   /** This compares the node with the configuration folder. It is missing if the folder has not been read. */
   readonly comparison?: NodeComparison | undefined;
   /** The time is in ms since the epoch. It comes from the coarse clock, so that the screen does not change every second. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { NodeDetails } from '../../../source/domain/doctor/diagnosed-node.ts';
 import { getMuteId } from '../../../source/domain/doctor/mute.ts';
+import type { ReadingValues } from '../../../source/domain/freshness.ts';
 import { parseBoots } from '../../../source/domain/timeline/boots.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { doctorReport } from '../../../source/views/doctor.ts';
@@ -19,7 +19,7 @@ function report(wanted: Case) {
   };
 }
 
-const onRyzen = (ryzen: Partial<NodeDetails>): Case => ({ read: { ryzen } });
+const onRyzen = (ryzen: Partial<ReadingValues>): Case => ({ read: { ryzen } });
 const withRyzen = (...facts: Parameters<typeof homelabNode> extends [unknown, ...infer Rest] ? Rest : never) =>
   clusterOf([homelabNode('ryzen', ...facts), ...homelabNodes.slice(1)]);
 const kernel = (level: string, minutes: number, text: string) => `kern: ${level}: [${iso(minutes)}]: ${text}`;

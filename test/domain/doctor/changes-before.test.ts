@@ -56,3 +56,11 @@ it('summarizes a new machine config', () => {
   expect(summarizeConfigChange(task, ['a', 'b', 'c', 'd'])).toBe('changed a, b, c and 1 more');
   expect(summarizeConfigChange({ kind: 'rollback', overrides: [] }, ['a'])).toBeUndefined();
 });
+
+it('offers no rollback for health checks that time out', () => {
+  const { cluster, viewState } = doctorInput({});
+  const upgrade = pastChange(ago(5), addresses.ryzen, 'upgrade --image a/installer:v1.13.4', succeeded);
+  const problem = { cause: { isFromLoad: true }, addresses: [] };
+  const changes = listChangesBeforeProblem(problem, [upgrade], selectDiagnosedNodes(cluster, viewState), readAt);
+  expect(JSON.stringify(changes)).not.toContain('rollback');
+});

@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { NodeDetails } from '../../../source/domain/doctor/diagnosed-node.ts';
+import type { ReadingValues } from '../../../source/domain/freshness.ts';
 import type { EtcdStatus, TalosService } from '../../../source/domain/node.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
-import { parseLogLines } from '../../../source/talosctl/tabs/doctor-parts.ts';
+import { parseLogLines } from '../../../source/talosctl/readings/doctor.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
 import {
@@ -27,7 +27,7 @@ function causesOf(wanted: Case) {
   return selectDiagnosis(cluster, viewState).groups.map(({ cause }) => cause);
 }
 const keysOf = (wanted: Case) => causesOf(wanted).map(({ key }) => key);
-const each = (read: (name: Name) => Partial<NodeDetails>) =>
+const each = (read: (name: Name) => Partial<ReadingValues>) =>
   Object.fromEntries(names.map((name) => [name, read(name)]));
 
 const line = (secondsAgo: number, msg: string, fields: object = {}): string =>

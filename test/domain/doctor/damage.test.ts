@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { NodeDetails } from '../../../source/domain/doctor/diagnosed-node.ts';
+import type { ReadingValues } from '../../../source/domain/freshness.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import type { Case } from '../../helpers/doctor.ts';
 import { ago, causesOf, iso } from '../../helpers/doctor-findings.ts';
@@ -32,7 +32,7 @@ const volume = (name: string, path: string, error: string | null = null) => ({
 const disk = { kernelLog: [], volumes: [volume('EPHEMERAL', '/dev/sda4')] };
 const ioError = 'I/O error, dev sda, sector 4096 op 0x0:(READ)';
 
-const crashing = (line = badFormat, image = official): Partial<NodeDetails> => ({
+const crashing = (line = badFormat, image = official): Partial<ReadingValues> => ({
   ...disk,
   staticPods: [{ id: pod, phase: 'Running', isReady: false, unmet: [], restarts: 9, images: [image] }],
   pods: [{ ...container(image, 'SANDBOX_READY'), id: pod, isInPod: false }, container(image, 'CONTAINER_EXITED')],

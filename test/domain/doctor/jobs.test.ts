@@ -146,6 +146,11 @@ describe('image pulls', () => {
     expect(causesOf({ read: { ryzen: { kernelLog } } }).map(({ next }) => next)).toEqual(only(remedy));
   });
 
+  it('are no problem if the caller has cancelled the pull', () => {
+    const kernelLog = [talos(5, 'retrying error: failed to pull image "a.io/installer:1": context canceled')];
+    expect(causesOf({ read: { ryzen: { kernelLog } } })).toEqual([]);
+  });
+
   it('stay muted once their cause is known', () => {
     const muted = causesOf(failing('not found', 'a')).map(getMuteId);
     expect(textsOf({ ...failing('429 Too Many Requests', 'a'), muted })).toEqual([]);

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Disk } from '../../../source/domain/disks.ts';
-import type { NodeDetails } from '../../../source/domain/doctor/diagnosed-node.ts';
+import type { ReadingValues } from '../../../source/domain/freshness.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
-import { parseLogLines } from '../../../source/talosctl/tabs/doctor-parts.ts';
+import { parseLogLines } from '../../../source/talosctl/readings/doctor.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, doctorInput } from '../../helpers/doctor.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
@@ -41,7 +41,7 @@ const kubeletDown = homelabNode('ryzen', {
   services: [{ id: 'kubelet', state: 'Failed', health: '?', message: 'Failed', changedAt: readAt - 3_600_000 }],
 });
 
-function findingsIn(kernelLog: readonly string[], more: Partial<NodeDetails> = {}, ryzen = homelabNode('ryzen')) {
+function findingsIn(kernelLog: readonly string[], more: Partial<ReadingValues> = {}, ryzen = homelabNode('ryzen')) {
   const { cluster, viewState } = doctorInput({
     cluster: clusterOf([ryzen, ...homelabNodes.slice(1)]),
     read: { ryzen: { kernelLog, disks, systemDisk: 'nvme0n1', ...more } },

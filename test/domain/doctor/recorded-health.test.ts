@@ -1,12 +1,11 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import type { NodeDetailName } from '../../../source/domain/doctor/diagnosed-node.ts';
+import type { ReadingName } from '../../../source/domain/freshness.ts';
 import type { FactName } from '../../../source/domain/node.ts';
 import { initialDoctorState } from '../../../source/state/doctor/doctor.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { getPartKey } from '../../../source/state/tabs/tab-store.ts';
 import { createTalosClient } from '../../../source/talosctl/client.ts';
 import { parseEtcdMembers } from '../../../source/talosctl/parsers.ts';
-import type { PartName } from '../../../source/talosctl/tabs/parts.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 import { answer } from '../../helpers/fake-runner.ts';
 import { makeNode, ok } from '../../helpers/nodes.ts';
@@ -16,7 +15,7 @@ const first = '10.77.0.11';
 const all = [first, '10.77.0.12', '10.77.0.13', '10.77.0.14'];
 const via = { endpoint: first, timeoutMs: 1000 };
 const facts: readonly FactName[] = ['machineStatus', 'services', 'kubernetes', 'etcdMemberId', 'etcdStatus'];
-const parts: readonly (NodeDetailName & PartName)[] = [
+const parts: readonly (ReadingName & ReadingName)[] = [
   'addresses',
   'timeStatus',
   'volumes',
@@ -44,7 +43,7 @@ async function diagnosisAt(time: string, scenarios: readonly string[]) {
     follow: async () => expect.unreachable(),
     stop: async () => {},
   });
-  const reported = await Promise.all(facts.map(async (fact) => [fact, await client.readFact(fact, all, via)] as const));
+  const reported = await Promise.all(facts.map(async (fact) => [fact, await client.read(fact, all, via)] as const));
   const nodes = all.map((address, at) =>
     makeNode(address, {
       hostname: `lab-${at + 1}`,
@@ -61,7 +60,7 @@ async function diagnosisAt(time: string, scenarios: readonly string[]) {
   );
   const readings = await Promise.all(
     parts.map(async (part) => {
-      const { values } = await client.readPart({ part, args: [] }, [first], via);
+      const { values } = await client.read({ part, args: [] }, [first], via);
       expect(values.has(first)).toBe(true);
       return [getPartKey({ part, args: [] }), { loaded: ok(values.get(first)), at: clock, previous: null }];
     }),

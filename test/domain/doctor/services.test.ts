@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import type { DiagnosedNode, NodeDetails, ServiceHistory } from '../../../source/domain/doctor/diagnosed-node.ts';
+import type { DiagnosedNode, ServiceHistory } from '../../../source/domain/doctor/diagnosed-node.ts';
 import { checkMachineStage } from '../../../source/domain/doctor/machine.ts';
 import { listServicesToInspect } from '../../../source/domain/doctor/service-loop.ts';
 import { checkServices } from '../../../source/domain/doctor/services.ts';
+import type { ReadingValues } from '../../../source/domain/freshness.ts';
 import { getLastValue, loadingState } from '../../../source/domain/loaded.ts';
 import type { NodeRecord, TalosService } from '../../../source/domain/node.ts';
-import { doctorParts } from '../../../source/talosctl/tabs/doctor-parts.ts';
+import { doctorReadings } from '../../../source/talosctl/readings/doctor.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';
 import { readRecordings } from '../../helpers/recordings.ts';
 
@@ -13,8 +14,8 @@ const ago = (seconds: number): number => readAt - seconds * 1000;
 const talos = (seconds: number, text: string): string =>
   `user: warning: [${new Date(ago(seconds)).toISOString()}]: [talos] ${text}`;
 
-function machine(node: NodeRecord, read: Partial<NodeDetails> = {}, now = readAt) {
-  const exam = (part: keyof NodeDetails) =>
+function machine(node: NodeRecord, read: Partial<ReadingValues> = {}, now = readAt) {
+  const exam = (part: keyof ReadingValues) =>
     read[part] ? { status: 'ok', value: read[part], at: readAt } : loadingState;
   return { node, now, getDetail: exam as DiagnosedNode['getDetail'] };
 }
@@ -34,7 +35,7 @@ const exitsAt = (...seconds: number[]): ServiceHistory => ({
   healthError: '',
   events: seconds.map((one) => ({ state: 'Waiting', message: crashed, at: ago(one) })),
 });
-const findingForService = (one: TalosService, read: Partial<NodeDetails> = {}, now = readAt) =>
+const findingForService = (one: TalosService, read: Partial<ReadingValues> = {}, now = readAt) =>
   checkServices(machine(homelabNode('ryzen', { services: [one] }), read, now)).findings[0];
 
 describe('a restart loop', () => {
@@ -42,7 +43,7 @@ describe('a restart loop', () => {
     const recordings = readRecordings('v1.13.3', 'real-kubelet-restart-loop');
     const stdout = recordings.find(({ argv }) => argv.includes('kubelet'))?.stdout ?? '';
     const both = stdout + stdout.replace('10.77.0.12', '10.77.0.13');
-    const { parse } = doctorParts.serviceHistory.reader(['kubelet']);
+    const { parse } = doctorReadings.serviceHistory.reader(['kubelet']);
     const { values } = parse(both, ['10.77.0.12', '10.77.0.13'], () => true, readAt);
     const serviceHistory = values.get('10.77.0.13') as ServiceHistory;
     expect(values.get('10.77.0.12')).toEqual(serviceHistory);

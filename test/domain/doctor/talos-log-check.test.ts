@@ -6,7 +6,7 @@ import { checkTalosLog } from '../../../source/domain/doctor/talos-log-check.ts'
 import { loadingState } from '../../../source/domain/loaded.ts';
 import type { TalosService } from '../../../source/domain/node.ts';
 import { selectDiagnosedNodes, selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
-import { parseLogLines } from '../../../source/talosctl/tabs/doctor-parts.ts';
+import { parseLogLines } from '../../../source/talosctl/readings/doctor.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { doctorInput } from '../../helpers/doctor.ts';
 import { homelabNode, readAt } from '../../helpers/nodes.ts';

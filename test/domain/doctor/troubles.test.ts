@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { NodeDetails } from '../../../source/domain/doctor/diagnosed-node.ts';
 import { findingNames } from '../../../source/domain/finding-kinds.ts';
+import type { ReadingValues } from '../../../source/domain/freshness.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';
@@ -300,7 +300,7 @@ describe('the doctor finds nothing in a healthy cluster', () => {
       'with a cordoned node',
       clusterOf([homelabNode('ryzen', { kubernetes: { name: 'ryzen', ready: true, cordoned: true } }), ...others]),
     ],
-  ] as const)('%s', (_, cluster, exam: Partial<NodeDetails> = {}) => {
+  ] as const)('%s', (_, cluster, exam: Partial<ReadingValues> = {}) => {
     const { viewState } = doctorInput({ read: { ryzen: exam } });
     const [read] = viewState.nodes.values();
     const nodes = new Map(cluster.nodes.ids.flatMap((address) => (read ? [[address, read] as const] : [])));

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { PastChange } from '../../../source/domain/history.ts';
 import { buildTimelineEntries, findUnexpectedBoots } from '../../../source/domain/timeline/entries.ts';
+import { listKnownBoots } from '../../../source/domain/timeline/known-boots.ts';
 import { findPastServiceFailures, findPodNameByUid } from '../../../source/domain/timeline/machine-history.ts';
 import { type NoteOfKind, type TimelineNote, toMachineSnapshot } from '../../../source/domain/timeline/notes.ts';
 import type { PastBoot } from '../../../source/domain/timeline/types.ts';
@@ -378,4 +379,16 @@ describe('the doctor', () => {
   it('counts neither old stops nor planned reboots', () => {
     expect(findings(12_000, 3000, 300)).toEqual([]);
   });
+});
+
+it('leaves out a health check that timed out and passed again, and names one that goes on', () => {
+  const timeout = { subject: 'kubelet', reason: 'Health check failed: context deadline exceeded' };
+  expect(lines([watch(60), spell('intel', 'service', 30, 29.8, timeout)])).toEqual([]);
+  expect(lines([watch(60), spell('intel', 'service', 30, 25, timeout)]).join()).toContain(
+    'kubelet health check timed out',
+  );
+});
+
+it('counts a slow boot once', () => {
+  expect(listKnownBoots([log('intel', logged(30, 31, 'requested')), boot('intel', 27.7)])).toHaveLength(1);
 });

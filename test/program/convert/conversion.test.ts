@@ -41,8 +41,12 @@ function opened() {
       const own = { documents: documentsOf(configuration.kept), updatedAt: 0 };
       return reading({ active: own, disk: own });
     },
-    readSurvey: async () => reading({ secureBoot: false, bootedWithUki: true }),
-    readPart: async () => reading([{ id: 'kubelet', spec: { image: 'kubelet:v1' } }]),
+    read: async (name: unknown) =>
+      reading(
+        name === 'security'
+          ? { secureBoot: false, bootedWithUki: true }
+          : [{ id: 'kubelet', spec: { image: 'kubelet:v1' } }],
+      ),
   };
   const cluster = createStore(() => booted('2026-12-20T10:00:00Z'));
   const stops: (() => Promise<void>)[] = [];

@@ -29,7 +29,7 @@ function engineWith(image: string, trial = old, kept = old, updatedAt = 1) {
   const client = {
     readConfigurations: async () =>
       reading({ active: { documents: trial, updatedAt }, disk: { documents: kept, updatedAt: 0 } }),
-    readPart: async ({ args: [type] }: { readonly args: readonly string[] }) =>
+    read: async ({ args: [type] }: { readonly args: readonly string[] }) =>
       reading(type === 'kubeletspecs' ? [{ id: 'kubelet', spec: { image, token: 'abcdef' } }] : null),
   };
   const readFromNodes = (nodes: readonly string[], read: (nodes: readonly string[]) => unknown) => read(nodes);
@@ -76,12 +76,12 @@ it('verifies a conversion only after the node is known to have rebooted', async 
 
 it('skips resources that an older Talos lacks, but reports other read errors', async () => {
   const engine = engineWith('kubelet:v1');
-  const { readPart } = engine.client;
+  const { read: readPart } = engine.client;
   const failing = (kind: string) => {
     const failure = { values: new Map(), errors: new Map([[node.address, { kind, message: 'no' }]]) };
     const own = {
       ...engine.client,
-      readPart: async (part: { readonly args: readonly string[] }) =>
+      read: async (part: { readonly args: readonly string[] }) =>
         part.args[0] === 'staticpods' ? failure : readPart(part as never, [], {} as never),
     };
     return { ...engine, client: own } as unknown as typeof engine;

@@ -26,7 +26,7 @@ it('checks for an unfinished run even if the first control plane denies the clus
           cluster: { ...survey.cluster, clusterId: denied },
         })),
     },
-    client: {},
+    client: { readOne: () => expect.unreachable },
     feed: {
       setRunActive() {},
       request: async (address: string) => ({

@@ -11,7 +11,7 @@ it('requests the cluster ID from the next node if the first denies it', async ()
   const engine = {
     store: createClusterStore(clusterOf(homelabNodes)),
     surveyStore,
-    client: { readClusterId: () => expect.unreachable() },
+    client: { readOne: () => expect.unreachable },
     feed: {
       async request(address: string) {
         asked.push(address);
@@ -41,7 +41,7 @@ it('retries until a node returns the cluster ID, then opens the unfinished run',
           cluster: { ...survey.cluster, clusterId: { status: 'failed', error, at: 0 } },
         })),
     },
-    client: {},
+    client: { readOne: () => expect.unreachable },
     feed: {
       async request(address: string) {
         asked += 1;

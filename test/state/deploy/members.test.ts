@@ -15,8 +15,8 @@ it.each([
 ])('bootstraps a machine unless it is really cp-2 (hostname: %s, bootstraps: %s)', async (says, isRun) => {
   const bootstrap = vi.fn(async () => ({ kind: 'taken' }) as const);
   const values = new Map(says === undefined ? [] : [[address, says]]);
-  const readFact = async () => ({ values, errors: new Map() }) as never;
-  const end = await createMemberClient({ readFact, bootstrap }).bootstrap(address, AbortSignal.timeout(1000), ['cp-2']);
+  const read = async () => ({ values, errors: new Map() }) as never;
+  const end = await createMemberClient({ read, bootstrap }).bootstrap(address, AbortSignal.timeout(1000), ['cp-2']);
   expect(bootstrap).toHaveBeenCalledTimes(isRun ? 1 : 0);
   expect(end).toMatchObject(
     isRun ? { kind: 'taken' } : { failure: { message: '192.168.1.50 now points to cp-2.home.lan' } },

@@ -12,7 +12,7 @@ afterEach(() => vi.useRealTimers());
 
 /** No machine says anything beyond the live view. */
 const silentMachines: Omit<DoctorOptions, 'cluster'> = {
-  client: { readPart: () => Promise.reject(new Error('not used')) },
+  client: { read: () => Promise.reject(new Error('not used')) },
   readFromNodes: async (nodes) => ({
     values: new Map(),
     errors: new Map(nodes.map((node) => [node, { ...timeout, connection: false, isFromNode: true }])),

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { fullAllowance } from '../../../source/domain/allowance.ts';
 import { getLastList, getLastValue } from '../../../source/domain/loaded.ts';
 import { abortableDelay } from '../../../source/state/pause.ts';
 import { createEventLineParser, parseEventNews } from '../../../source/talosctl/parse/events.ts';
@@ -58,7 +59,7 @@ async function listCalls(ms: number, act = (): unknown => null): Promise<readonl
 }
 
 const readVersion = (node: string, priority: 'guard' | 'screen' | 'background' = 'screen') =>
-  lab.feed.readFromNodes([node], (nodes, via) => lab.client.readFact('version', nodes, via), { signal, priority });
+  lab.feed.readFromNodes([node], (nodes, via) => lab.client.read('version', nodes, via), { signal, priority });
 
 describe('a health check that times out', () => {
   it('shows and clears without a read', async () => {
@@ -72,7 +73,7 @@ describe('a health check that times out', () => {
     expect(await listCalls(1000, () => flap(false))).toEqual([]);
     expect(getService('cri')?.health).toBe('OK');
     expect(getLastValue(lab.node(intel).facts.machineStatus)?.ready).toBe(true);
-    expect(lab.state().isStruggling).toBeUndefined();
+    expect(lab.state().allowance).toBe(fullAllowance);
   });
 
   it('is not undone by an older response', async () => {
@@ -91,7 +92,7 @@ describe('a health check that times out', () => {
     expect(spared.join()).not.toMatch(/cpustat|memory/);
     expect(spared.filter((call) => call.startsWith('etcd status')).length).toBeGreaterThanOrEqual(5);
     expect((await listCalls(60_000)).join()).toContain('cpustat');
-    expect(lab.state().isStruggling).toBe(false);
+    expect(lab.state().allowance).toBe(fullAllowance);
   });
 });
 
@@ -163,11 +164,7 @@ describe('an endpoint', () => {
 
 describe('what lasts for a boot', () => {
   const read = async (nodes: readonly string[], priority: 'guard' | 'screen' = 'screen') =>
-    (
-      await listCalls(500, () =>
-        lab.client.readSurvey('security', nodes, { endpoint: ryzen, timeoutMs: 5000, priority }),
-      )
-    )
+    (await listCalls(500, () => lab.client.read('security', nodes, { endpoint: ryzen, timeoutMs: 5000, priority })))
       .filter((call) => call.includes('securitystate'))
       .map((call) => / -n (\S+)/.exec(call)?.[1]);
 

@@ -4,7 +4,7 @@ import { selectClusterVerdict, selectProblems } from '../../../source/state/find
 import { waitUntilFullyRead } from '../../../source/state/fully-read.ts';
 import { watchApiServers } from '../../../source/state/health/api-servers.ts';
 import { selectMachinesVerdict } from '../../../source/state/selectors.ts';
-import { createTalosClient } from '../../../source/talosctl/client.ts';
+import { createTalosClient, type TalosClient } from '../../../source/talosctl/client.ts';
 import { startLab } from '../../helpers/feed-lab.ts';
 
 const minute = 60_000;
@@ -35,12 +35,12 @@ async function watched(options: Watched = {}) {
   const lab = startLab();
   lab.store.setState({ roles });
   const client = createTalosClient(lab.runner);
-  const readPart = vi.fn(client.readPart);
+  const readPart = vi.fn(client.read);
   const server = { readyz };
   const probeApiServers = vi.fn(async (addresses: readonly string[]) => addresses.map(() => server.readyz));
   const watch = watchApiServers({
     cluster: lab.store,
-    client: { readPart },
+    client: { read: readPart as TalosClient['read'] },
     readFromNodes: lab.feed.readFromNodes,
     probeApiServers,
     fixedNodes,

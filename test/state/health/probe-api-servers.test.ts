@@ -10,7 +10,7 @@ function openServer(port: number) {
     values: new Map(server.isReadable ? [[address, { apiServerPort: server.port }]] : []),
   }));
   const asker = createApiServerProber({
-    client: { readSurvey: vi.fn() },
+    client: { read: vi.fn() },
     readFromNodes: readFromNodes as unknown as ApiServerProberOptions['readFromNodes'],
     readKubeconfig: async () => ({ value: 'kubeconfig' }),
     requestReadyz: async (_, at) =>

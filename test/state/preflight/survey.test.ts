@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { getLastValue } from '../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
-import { emptyNodeSurvey, getNodeSurvey } from '../../../source/domain/preflight/survey.ts';
+import { emptyNodeSurvey, getNodeSurvey, type NodeSurveyKey } from '../../../source/domain/preflight/survey.ts';
 import { waitForCompleteSurvey } from '../../../source/state/preflight/survey.ts';
 import { updateStore } from '../../../source/state/store.ts';
 import type { CallResult } from '../../../source/talosctl/runner.ts';
@@ -13,9 +13,7 @@ import { fleet } from '../../helpers/states.ts';
 import { noPods, type SurveyLab, type SurveyLabOptions, startSurveyLab } from '../../helpers/survey-lab.ts';
 
 const [ryzen, intel, m1mac] = ['192.168.1.101', '192.168.1.102', '192.168.1.103'] as const;
-const facts = Object.keys(emptyNodeSurvey).filter(
-  (fact) => !['links', 'cards'].includes(fact),
-) as (keyof typeof emptyNodeSurvey)[];
+const facts = Object.keys(emptyNodeSurvey).filter((fact) => !['links', 'cards'].includes(fact)) as NodeSurveyKey[];
 const forever = new Promise<CallResult>(() => {});
 
 beforeEach(() => vi.useFakeTimers());

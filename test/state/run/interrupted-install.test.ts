@@ -35,7 +35,7 @@ it.each([
   const view = runner.getState();
   const install = view.kind === 'ours' && buildNodeStepRows(view.run).find(({ name }) => name === 'install');
   expect(install).toMatchObject({ state: isUki ? 'done' : 'not seen' });
-  if (isUki) expect(describeRunLeftovers(failed).join()).toContain('starts v1.13.3 at its next boot');
+  if (isUki) expect(describeRunLeftovers(failed).join()).toMatch(/starts v1.13.3 at its next boot.*reboots it at once/);
   runner.choose('reboot');
   await lab.until(() => stateIn(program).phase === 'confirming', 'asked again', 60_000);
   expect(stateIn(program).pendingConfirmation?.command.command).toContain('--drain');

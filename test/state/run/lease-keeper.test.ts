@@ -65,7 +65,7 @@ describe('a step', () => {
     const { api, keeper, change } = openKeeper();
     await keeper.take(never);
     await passSeconds(5);
-    expect(api.holder).toMatchObject({ node: 'm1mac', until: 5000 + 35 * 60_000 });
+    expect(api.holder).toMatchObject({ node: 'm1mac', until: 5000 + 65 * 60_000 });
     expect(await keeper.clear(inTurn(null))).toHaveProperty('permit');
     change({ step: null });
     await keeper.settled();
@@ -90,7 +90,7 @@ describe('a step', () => {
       if (end === 'abort') change({ phase: 'ended', step: step && { ...step, isStarted: true } });
       else expect(await timeResult(context.tasks.stop())).toEqual([undefined, 0]);
       await passSeconds(10);
-      expect(api.holder).toMatchObject({ until: 35 * 60_000 });
+      expect(api.holder).toMatchObject({ until: 65 * 60_000 });
     },
   );
 

@@ -2,8 +2,9 @@ import { expect, it } from 'vitest';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { createTabReader } from '../../../source/state/tabs/tab-reader.ts';
 import type { Reading } from '../../../source/talosctl/reading.ts';
-import { getPartCommand } from '../../../source/talosctl/tabs/parts.ts';
+import { getPartCommand } from '../../../source/talosctl/readings/table.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { stubClient } from '../../helpers/stub-client.ts';
 
 const ryzen = '192.168.1.101';
 
@@ -23,12 +24,10 @@ it('a slow read has its own timeout, and is not repeated when its tab is reopene
   };
   const reader = createTabReader({
     cluster: createClusterStore(clusterOf(homelabNodes)),
-    client: {
-      readPart: async ({ part }, _, { timeoutMs }) => {
-        asked.push(`${part} ${timeoutMs}`);
-        return answer;
-      },
-    },
+    client: stubClient(async ({ part }, _, { timeoutMs }) => {
+      asked.push(`${part} ${timeoutMs}`);
+      return answer;
+    }),
     channel: {
       readFromNodes: (nodes, read, { signal, timeoutMs = 25_000 }) =>
         read(nodes, { endpoint: ryzen, timeoutMs, signal }),

@@ -1,9 +1,19 @@
 import { expect, it } from 'vitest';
 import type { NodeRecord } from '../../../source/domain/node.ts';
 import { readTabs } from '../../../source/state/tabs/read-tabs.ts';
-import type { PartRequest } from '../../../source/talosctl/tabs/parts.ts';
+import type { PartRequest } from '../../../source/talosctl/readings/table.ts';
+import { toTerminationFailure } from '../../../source/talosctl/runner.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { makeNode } from '../../helpers/nodes.ts';
+import { stubClient } from '../../helpers/stub-client.ts';
+
+function timeOutAfter(count: number, asked: readonly string[]) {
+  const error = { ...toTerminationFailure('timeout', 1000), connection: true, isFromNode: false };
+  return {
+    values: new Map(asked.slice(0, count).map((address) => [address, []])),
+    errors: new Map(asked.slice(count).map((address) => [address, error])),
+  };
+}
 
 /** Which nodes are named by each call. */
 async function callsFor(
@@ -13,18 +23,15 @@ async function callsFor(
 ): Promise<readonly (readonly string[])[]> {
   const calls: (readonly string[])[] = [];
   await readTabs(nodes, [part], {
-    client: {
-      readPart: async (_, asked) => {
-        calls.push(asked);
-        return {
-          values: new Map(asked.slice(0, inTime).map((address) => [address, null])),
-          errors: new Map(),
-          endpointFailure: null,
-          endpointAnswered: true,
-          durationMs: 1,
-        };
-      },
-    },
+    client: stubClient(async (_, asked) => {
+      calls.push(asked);
+      return {
+        ...timeOutAfter(inTime, asked),
+        endpointFailure: null,
+        endpointAnswered: true,
+        durationMs: 1,
+      };
+    }),
     readFromNodes: (nodes, read, { signal, timeoutMs = 25_000 }) =>
       read(nodes, { endpoint: '192.168.1.101', timeoutMs, signal }),
     signal: new AbortController().signal,
@@ -61,20 +68,13 @@ it('reads every node except the hanging one, whatever its position in the list',
   for (const part of ['volumes', 'mounts'] as const) {
     for (const hanging of ['10.0.0.0', '10.0.0.17', '10.0.0.59']) {
       const reported = await readTabs(fleet, [{ part, args: [] }], {
-        client: {
-          readPart: async (_, asked) => ({
-            // `get` asks one after another, all other commands wait for the slowest node.
-            values: new Map(
-              asked
-                .slice(0, asked.includes(hanging) ? (part === 'volumes' ? asked.indexOf(hanging) : 0) : 60)
-                .map((address) => [address, []]),
-            ),
-            errors: new Map(),
-            endpointFailure: null,
-            endpointAnswered: true,
-            durationMs: 1,
-          }),
-        },
+        client: stubClient(async (_, asked) => ({
+          // `get` asks one after another, all other commands wait for the slowest node.
+          ...timeOutAfter(asked.includes(hanging) ? (part === 'volumes' ? asked.indexOf(hanging) : 0) : 60, asked),
+          endpointFailure: null,
+          endpointAnswered: true,
+          durationMs: 1,
+        })),
         readFromNodes: (nodes, read, { signal }) => read(nodes, { endpoint: '10.0.0.1', timeoutMs: 1, signal }),
         signal: new AbortController().signal,
         now: () => 0,

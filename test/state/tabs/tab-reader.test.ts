@@ -5,9 +5,10 @@ import { createClusterStore } from '../../../source/state/store.ts';
 import { createTabReader, type TabReadRequest } from '../../../source/state/tabs/tab-reader.ts';
 import { getPartReading } from '../../../source/state/tabs/tab-store.ts';
 import type { NodeFailure, Reading } from '../../../source/talosctl/reading.ts';
+import type { PartRequest } from '../../../source/talosctl/readings/table.ts';
 import type { StreamResult } from '../../../source/talosctl/runner.ts';
-import type { PartRequest } from '../../../source/talosctl/tabs/parts.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { stubClient } from '../../helpers/stub-client.ts';
 
 const [ryzen, intel] = ['192.168.1.101', '192.168.1.102'] as const;
 
@@ -45,15 +46,13 @@ function lab(answer: (part: PartRequest, call: number) => Told | Promise<Told>) 
   const streams: { readonly notify: (text: string) => void; readonly end: (end: StreamResult) => void }[] = [];
   const reader = createTabReader({
     cluster: createClusterStore(clusterOf(homelabNodes)),
-    client: {
-      readPart: async (part, [node = ''], { signal }) => {
-        calls.push([node, part.part, ...part.args].join(' '));
-        const reported = await answer(part, calls.length);
-        const cancelled: Failure = { kind: 'cancelled', message: '', hint: null };
-        const isOver = signal?.aborted === true;
-        return readingFor(node, isOver ? { error: { ...silent, ...cancelled } } : reported);
-      },
-    },
+    client: stubClient(async (part, [node = ''], { signal }) => {
+      calls.push([node, part.part, ...part.args].join(' '));
+      const reported = await answer(part, calls.length);
+      const cancelled: Failure = { kind: 'cancelled', message: '', hint: null };
+      const isOver = signal?.aborted === true;
+      return readingFor(node, isOver ? { error: { ...silent, ...cancelled } } : reported);
+    }),
     channel: {
       readFromNodes: (nodes, read, { signal }) => read(nodes, { endpoint: ryzen, timeoutMs: 1000, signal }),
       follow: (nodes, { command, signal, onBytes }) => {

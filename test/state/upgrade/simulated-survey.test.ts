@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { getLastValue } from '../../../source/domain/loaded.ts';
-import { emptyNodeSurvey } from '../../../source/domain/preflight/survey.ts';
+import { emptyNodeSurvey, type NodeSurveyKey } from '../../../source/domain/preflight/survey.ts';
 import {
   createSurveyReader,
   type SurveyReader,
@@ -20,9 +20,7 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-const facts = Object.keys(emptyNodeSurvey).filter(
-  (fact) => !['links', 'cards'].includes(fact),
-) as (keyof typeof emptyNodeSurvey)[];
+const facts = Object.keys(emptyNodeSurvey).filter((fact) => !['links', 'cards'].includes(fact)) as NodeSurveyKey[];
 
 it('surveys the practice cluster, and rereads a node that goes down and comes back', async () => {
   lab = startLab();

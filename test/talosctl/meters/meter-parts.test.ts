@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { findCpuSensor, type NodePartReader } from '../../../source/state/meters/read-sensor.ts';
-import { parseProcStatCpu } from '../../../source/talosctl/meters/meter-parts.ts';
+import { parseProcStatCpu } from '../../../source/talosctl/readings/meters.ts';
 
 /** The beginning of what `talosctl read /proc/stat` printed for a kernel with two cores. */
 const stat = `cpu  2294243 116063 798958 1454068 11886 0 20437 20674 0 0

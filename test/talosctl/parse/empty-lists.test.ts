@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import * as parsers from '../../../source/talosctl/parsers.ts';
-import { resourceParts, serviceParts } from '../../../source/talosctl/tabs/parts.ts';
+import { resourceParts, serviceParts } from '../../../source/talosctl/readings/tabs.ts';
 
 const node = '192.168.1.101';
 

@@ -1,17 +1,18 @@
 import { describe, expect, it } from 'vitest';
-import { getPart, type PartName, partsByName } from '../../../source/talosctl/tabs/parts.ts';
+import type { ReadingName } from '../../../source/domain/freshness.ts';
+import { getPart, readingsByName } from '../../../source/talosctl/readings/table.ts';
 import { isOfNewerLab, readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 
 const ryzen = '192.168.1.101';
 const three = [ryzen, '192.168.1.102', '192.168.1.103'];
 
-function read(name: PartName, stdout: string, asked: readonly string[] = [ryzen]) {
+function read(name: ReadingName, stdout: string, asked: readonly string[] = [ryzen]) {
   const part = getPart(name);
   if (part.kind !== 'read') throw new Error(`${name} is not read`);
   return part.reader([]).parse(stdout, asked, () => true, 0);
 }
 
-const oneValue = (name: PartName, stdout: string): unknown => read(name, stdout).values.get(ryzen);
+const oneValue = (name: ReadingName, stdout: string): unknown => read(name, stdout).values.get(ryzen);
 
 function recorded(version: string, start: string): string {
   const found = readRecordings(version, 'healthy').find(({ argv }) => argv.join(' ').startsWith(start));
@@ -64,7 +65,7 @@ describe.each(recordedVersions())('with talosctl %s', (version) => {
     };
     expect(argv).toContain('cpus');
     expect(stderr).toContain('is ambiguous');
-    expect(partsByName.processors.reader([]).command).toContain('processors.hardware.talos.dev');
+    expect(readingsByName.processors.reader([]).command).toContain('processors.hardware.talos.dev');
   });
 });
 

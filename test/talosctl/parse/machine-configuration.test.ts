@@ -131,7 +131,7 @@ name: not-an-address
     const read = async (stdout: string) => {
       const runner = { ...expectCalls([]), run: async () => answer({ stdout }) };
       const way = { endpoint: 'e', timeoutMs: 1000 };
-      return (await createTalosClient(runner).readSurvey('configuration', [node], way)).values.get(node);
+      return (await createTalosClient(runner).read('configuration', [node], way)).values.get(node);
     };
     const active = quoted(`${main}---\nkind: VolumeConfig\n`);
     expect(await read(`${disk}---\n${active}`)).toMatchObject({
@@ -243,7 +243,7 @@ name: not-an-address
     async (text) => {
       const node = '192.168.1.101';
       const runner = { ...expectCalls([]), run: async () => answer({ stdout: quoted(text) }) };
-      const reading = await createTalosClient(runner).readSurvey('configuration', [node], {
+      const reading = await createTalosClient(runner).read('configuration', [node], {
         endpoint: 'e',
         timeoutMs: 1000,
       });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseServices } from '../../../source/talosctl/parsers.ts';
-import { serviceParts } from '../../../source/talosctl/tabs/parts.ts';
+import { serviceParts } from '../../../source/talosctl/readings/tabs.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 
 /** As users have reported it (siderolabs/talos, issue 4665): Go's tabwriter sets its columns again after the message. */

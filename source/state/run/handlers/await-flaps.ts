@@ -24,7 +24,7 @@ async function rereadFlaps(options: HandlerOptions, flaps: readonly Flap[], sign
       const addresses = (source === 'etcdStatus' ? controlPlanes : own).flatMap(({ address }) => address ?? []);
       const { values } = await feed.readFromNodes(
         [...new Set(addresses)],
-        (nodes, via) => client.readFact(source, nodes, via),
+        (nodes, via) => client.read(source, nodes, via),
         { signal, priority: 'guard' },
       );
       feed.note(source, values);

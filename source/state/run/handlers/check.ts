@@ -1,13 +1,15 @@
 import { canInstallWithoutReboot } from '../../../domain/installations.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
 import type { PlannedCommand } from '../../../domain/preflight/plan.ts';
-import { getNodeSurvey, type PlanSurvey } from '../../../domain/preflight/survey.ts';
+import { getNodeSurvey, type PlanSurvey, surveyReadings } from '../../../domain/preflight/survey.ts';
 import { isMemberListRequired } from '../../../domain/run/etcd.ts';
 import { infoByAction } from '../../../domain/run/kinds.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
 import { recheckStep } from '../../../domain/run/recheck.ts';
 import type { SettlingInput } from '../../../domain/run/settling.ts';
 import type { RunAction, RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import { getReadingTerms } from '../../../talosctl/readings/table.ts';
+import { toReadResults } from '../../batches.ts';
 import { resolveTarget, verifyMachineIdentity } from '../../find-machine.ts';
 import { raceWithAbort } from '../../pause.ts';
 import { findStaleEtcdListBlocker, refreshLiveData } from '../../preflight/read-live.ts';
@@ -41,30 +43,28 @@ async function readBootId(
   { address }: RunPlanNode,
   signal: AbortSignal,
 ): Promise<{ readonly id: string } | { readonly problem: string }> {
-  const result = await raceWithAbort(feed.request(address, client.readBootId), signal);
+  const result = await raceWithAbort(feed.request(address, client.readOne('bootId')), signal);
   const id = result?.values.get(address);
   if (id !== undefined) return { id };
   return { problem: result?.errors.get(address)?.message ?? 'no response' };
 }
 
-/**
- * The default boot entry is reread, as an upgrade can change it without a reboot, which the survey would miss.
- * Returns an error message, or null on success.
- */
-async function readDefaultVersion(
+/** Reads what can change unnoticed and must not be old. Returns an error message, or null on success. */
+async function readGuardedValues(
   { feed, client, surveyStore, now }: HandlerOptions,
   { address, name }: RunPlanNode,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const reading = await raceWithAbort(
-    feed.request(address, (node, via) => client.readSurvey('defaultVersion', [node], via)),
-    signal,
-  );
-  if (!reading) return abortedMessage;
-  const problem = reading.errors.get(address);
-  const result = problem ? { problem } : { value: reading.values.get(address) ?? null };
-  updateSurvey(surveyStore, (survey) => withNodeFact(survey, 'defaultVersion', new Map([[address, result]]), now()));
-  return problem ? `the default boot entry of ${name} cannot be read: ${problem.message}` : null;
+  for (const fact of surveyReadings) {
+    const title = getReadingTerms(fact).blocksIfUnread;
+    if (!title) continue;
+    const reading = await raceWithAbort(feed.request(address, client.readOne(fact)), signal);
+    if (!reading) return abortedMessage;
+    updateSurvey(surveyStore, (survey) => withNodeFact(survey, fact, toReadResults(reading), now()));
+    const error = reading.errors.get(address);
+    if (error) return `${title} of ${name} cannot be read: ${error.message}`;
+  }
+  return null;
 }
 
 /** The installer of an earlier talosctl may still run. Only when it has exited does the default boot entry show it. */
@@ -74,7 +74,7 @@ async function isInstallerRunning(
   signal: AbortSignal,
 ): Promise<boolean> {
   if (image === null || !canInstallWithoutReboot(fromVersion)) return false;
-  const result = await raceWithAbort(feed.request(address, client.readIsInstalling), signal);
+  const result = await raceWithAbort(feed.request(address, client.readOne('isInstalling')), signal);
   return result?.values.get(address) === true;
 }
 
@@ -127,14 +127,14 @@ export async function runStepCheck(
   const [state, node] = [withCurrentAddresses(initialState, known), withCurrentAddress(planned, known)];
   if (await isInstallerRunning(options, node, signal))
     return toBlockedResult(`an installer is running on ${node.name}; continue once it has finished`);
-  const readDefault = () => readDefaultVersion(options, node, signal);
+  const readGuarded = () => readGuardedValues(options, node, signal);
   const [boot, unread] = await Promise.all([
     readBootId(options, node, signal),
-    infoByAction[action].takesDown ? readDefault() : null,
+    infoByAction[action].takesDown ? readGuarded() : null,
   ]);
-  // An installer may delete the running image. Any other step may be a repair, and relies on the last known entry.
+  // Any step but an upgrade may be a repair, and relies on the last known values.
   const blocker =
-    unread !== null && action === 'upgrade' ? await readWithRetries(readDefault, options, report, signal) : null;
+    unread !== null && action === 'upgrade' ? await readWithRetries(readGuarded, options, report, signal) : null;
   function judge(input: SettlingInput): StepCheckResult {
     const memberListError = input.etcdMembers.status === 'stale' ? findStaleEtcdListBlocker(options) : null;
     const rechecked = recheckStep(state, action, input, 'id' in boot ? boot.id : null);

@@ -87,7 +87,7 @@ export function createClusterChecker(
         return findApiRestartBlocker(upgrade, await planes.readAll(signal), currentNode(node));
       }
       if (!isStepStoppingApiServer(run, node)) return null;
-      const servers = await planes.readServers(signal, run.step?.isStarted && cluster.getState().isStruggling);
+      const servers = await planes.readServers(signal, run.step?.isStarted);
       return findApiServerBlocker(currentRun(run), currentNode(node), selectEtcd(cluster.getState()), servers);
     },
     async compare(run, moment, isFresh, signal) {

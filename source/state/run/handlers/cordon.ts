@@ -107,7 +107,7 @@ export async function listCordons(
     splitIntoChunks(answering, nodesPerCall).map(async (group) => {
       const { values } = await feed.readFromNodes(
         group,
-        (addresses, via) => client.readFact('kubernetes', addresses, via),
+        (addresses, via) => client.read('kubernetes', addresses, via),
         {
           signal,
           timeoutMs: listTimeoutMs,

@@ -49,7 +49,7 @@ async function readInstallImages(
   const addresses = [...planned.keys()].filter((address) => byId[address]?.contact.state === 'answering');
   const images: Record<string, InstallImage | null> = {};
   for (const group of splitIntoChunks(addresses, nodesPerCall)) {
-    const { values } = await feed.readFromNodes(group, (batch, via) => client.readSurvey('configuration', batch, via), {
+    const { values } = await feed.readFromNodes(group, (batch, via) => client.read('configuration', batch, via), {
       signal,
     });
     for (const [address, { installImage: image, isUnattendedInstall, diskSelector }] of values) {

@@ -44,7 +44,7 @@ async function readStatusViaAnyEndpoint(
     const { endpoint } = chooseEndpointForNode(address, { ...input, endpoints });
     if (endpoint === null) return fallback;
     const via = { endpoint, timeoutMs: statusTimeoutMs, priority: 'guard', signal } as const;
-    const reading = await client.readFact('machineStatus', [address], via);
+    const reading = await client.read('machineStatus', [address], via);
     if (reading.endpointFailure === null) return { reading, via };
     // If the node rather than the endpoint may have failed, this result is used unless another endpoint works.
     if (!reading.endpointFailure.certain) fallback ??= { reading, via };
@@ -79,13 +79,13 @@ async function readBootState(
   const { before, installed } = nodes[at] ?? {};
   if (before?.version !== now.version || (kind !== 'upgrade' && kind !== 'rollback')) return {};
   async function readDefault() {
-    const defaultVersion = (await client.readSurvey('defaultVersion', [address], via)).values.get(address);
+    const defaultVersion = (await client.read('defaultVersion', [address], via)).values.get(address);
     return defaultVersion ? { defaultVersion } : {};
   }
   if (hasRebooted(before, now)) return readDefault();
   if (kind !== 'upgrade' || !step?.end || installed === 'yes' || !canInstallWithoutReboot(before.version)) return {};
   // The installer is read first, because the default is final only once that has exited.
-  const isInstalling = (await client.readIsInstalling(address, via)).values.get(address);
+  const isInstalling = (await client.read('isInstalling', [address], via)).values.get(address);
   return { ...(isInstalling !== undefined && { isInstalling }), ...(await readDefault()) };
 }
 
@@ -111,17 +111,17 @@ async function readFacts(
 ): Promise<ObservedFacts> {
   const { client, feed, cluster } = options;
   async function read<K extends FactName>(fact: K): Promise<FactValues[K] | undefined> {
-    const { values } = await client.readFact(fact, [address], via);
+    const { values } = await client.read(fact, [address], via);
     feed.note(fact, values);
     return values.get(address);
   }
   const unread: ObservedFacts = { member: isMember ? 'not known' : null };
-  if (cluster.getState().isStruggling && isEnough(unread)) return unread;
+  if (!cluster.getState().allowance.early && isEnough(unread)) return unread;
   const boot = Promise.all([
     known?.version ?? read('version'),
-    known?.bootId ?? client.readBootId(address, via).then(({ values }) => values.get(address)),
+    known?.bootId ?? client.read('bootId', [address], via).then(({ values }) => values.get(address)),
   ]).then(([version, bootId]): ObservedFacts => ({ ...unread, version, bootId }));
-  if (cluster.getState().isStruggling && isEnough(await boot)) return boot;
+  if (!cluster.getState().allowance.early && isEnough(await boot)) return boot;
   const [{ version, bootId }, extensions, services, kubernetes, member, configuration] = await Promise.all([
     boot,
     known?.extensions ?? read('extensions'),
@@ -153,7 +153,7 @@ async function completeReading(
   const known =
     step && last?.key === key && now - last.at < stretchInterval(options.cluster, maxInterimAgeMs) ? last : undefined;
   const isStillStarting =
-    options.cluster.getState().isStruggling &&
+    !options.cluster.getState().allowance.early &&
     machineStatus?.ready === false &&
     run.nodes[run.at]?.observation?.workloads?.state === 'starting';
   if (known && (isStillStarting || isVerdictFarOff(run, known.facts)))

@@ -1,12 +1,12 @@
 import type { InventorySources } from '../../../domain/compare/inventory.ts';
 import type { NodeBaseline, WorkloadPod, WorkloadReading } from '../../../domain/compare/types.ts';
 import { hasKernelDiskErrors } from '../../../domain/doctor/kernel-disks.ts';
+import type { ReadingName } from '../../../domain/freshness.ts';
 import { getLastList, getLastValue, getLoadError } from '../../../domain/loaded.ts';
 import type { NodeRecord } from '../../../domain/node.ts';
 import { getNodeSurvey } from '../../../domain/preflight/survey.ts';
 import type { RunPlanNode } from '../../../domain/run/types.ts';
 import type { ApiServerState } from '../../../domain/upgrade-k8s/serving.ts';
-import type { PartName } from '../../../talosctl/tabs/parts.ts';
 import { createDetailsLookup } from '../../doctor/select-diagnosis.ts';
 import { selectEtcd } from '../../selectors.ts';
 import { readTabs } from '../../tabs/read-tabs.ts';
@@ -29,9 +29,9 @@ export interface MachineReadings {
 
 export const noMachineReadings: MachineReadings = { parts: new Map(), servers: new Map() };
 
-const maxSharedAgeMs = { baseline: 60_000, interim: 15_000 };
+const maxInterimAgeMs = 15_000;
 
-const hardwareParts: readonly PartName[] = ['kernelLog', 'disks', 'volumes', 'links', 'wantedLinks', 'diskHealth'];
+const hardwareParts: readonly ReadingName[] = ['kernelLog', 'disks', 'volumes', 'links', 'wantedLinks', 'diskHealth'];
 
 const listConfiguredModules = (
   { surveyStore }: HandlerOptions,
@@ -52,11 +52,9 @@ export async function readMachines(
   let { parts } = before;
   // A baseline follows a check, which has read some of this. A reading that decides is always fresh.
   const isBaseline = targets.every(({ baseline }) => !baseline);
-  const sharedAgeMs =
-    cluster.getState().isStruggling && (isBaseline || !isFull)
-      ? maxSharedAgeMs[isBaseline ? 'baseline' : 'interim']
-      : 0;
-  async function read(names: readonly PartName[], from: readonly InventoryTarget[], maxAgeMs = 0): Promise<void> {
+  const allowedMs = cluster.getState().allowance.sharedAgeMs;
+  const sharedAgeMs = isBaseline ? allowedMs : Math.min(allowedMs, isFull ? 0 : maxInterimAgeMs);
+  async function read(names: readonly ReadingName[], from: readonly InventoryTarget[], maxAgeMs = 0): Promise<void> {
     // The live view may not have noticed yet that the node is back.
     const records = from
       .flatMap(({ node }) => cluster.getState().nodes.byId[node.address] ?? [])

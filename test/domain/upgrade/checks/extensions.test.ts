@@ -117,7 +117,7 @@ describe('removing a driver or firmware', () => {
   const remove = (name: string, node: Partial<NodeSurvey>, ...more: readonly SchematicEdit[]) =>
     check([removed(addExtension(name)), ...more], node, {}, [`${name} 1`]);
   const linked = (driver: string, isUp = true) => ({
-    links: ok([{ name: 'eno1', driver, operationalState: isUp ? 'up' : 'down', hasCarrier: isUp }]),
+    links: ok([{ name: 'eno1', driver, operationalState: isUp ? 'up' : 'down', hasCarrier: isUp } as never]),
   });
 
   it('is blocked if a connected link needs it, or if that is unknown', () => {

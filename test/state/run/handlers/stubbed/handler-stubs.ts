@@ -1,5 +1,6 @@
 import { onTestFinished, vi } from 'vitest';
 import { createStore } from 'zustand/vanilla';
+import { tightAllowances } from '../../../../../source/domain/allowance.ts';
 import { getLastValue, type Loaded } from '../../../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../../../source/domain/node.ts';
 import type { PlanSurvey } from '../../../../../source/domain/preflight/survey.ts';
@@ -14,7 +15,7 @@ import { createClusterStore } from '../../../../../source/state/store.ts';
 import { createControlPlaneReader } from '../../../../../source/state/upgrade-k8s/control-plane-reader.ts';
 import type { TalosClient } from '../../../../../source/talosctl/client.ts';
 import type { NodeFailure, RequestOptions } from '../../../../../source/talosctl/reading.ts';
-import type { PartRequest } from '../../../../../source/talosctl/tabs/parts.ts';
+import type { PartRequest } from '../../../../../source/talosctl/readings/table.ts';
 import { runNode, runPlan } from '../../../../domain/run/run-lab.ts';
 import { runWith } from '../../../../domain/run/state-lab.ts';
 import { clusterOf, homelabNodes } from '../../../../helpers/cluster.ts';
@@ -93,12 +94,9 @@ function createClient(getUsual: (name: string, address: string) => unknown) {
   const readOne = (name: string) => (node: string, via: RequestOptions) => read(name, [node], via);
   const client = {
     pace: { patienceMs: vi.fn(() => 0) },
-    readFact: read,
-    readSurvey: read,
-    readPart: ({ part, args }: PartRequest, nodes: string[], via: RequestOptions) => read(part, nodes, via, args),
-    readBootId: readOne('bootId'),
-    readIsInstalling: readOne('isInstalling'),
-    readEtcdMembers: readOne('etcdMembers'),
+    read: (request: string | PartRequest, nodes: string[], via: RequestOptions) =>
+      typeof request === 'string' ? read(request, nodes, via) : read(request.part, nodes, via, request.args),
+    readOne,
     pullImage: (node: string, image: string, via: RequestOptions, namespace: string) =>
       read('pull', [node], via, [image, namespace]),
     getApiServerPort: () => ({ port: 6443, at: Date.now() }),
@@ -115,7 +113,7 @@ function createCollaborators() {
   return {
     feed: {
       request: (node, read) => read(node, via),
-      readFromNodes: (nodes, read, options) => read(nodes, { ...via, ...options }),
+      readFromNodes: (nodes, read, options) => read(nodes, { ...via, ...options } as RequestOptions),
       ...{ readNow: vi.fn(async () => {}), note: vi.fn(), seek: vi.fn() },
     } satisfies HandlerOptions['feed'],
     survey: {
@@ -153,10 +151,10 @@ export function stubHandlers(input: InputOptions = {}, state: Partial<ClusterSta
   const cluster = createClusterStore(clusterOf(nodes, state));
   const surveyStore = createStore<PlanSurvey>()(() => survey);
   const { client, responses, reads } = createClient((name, address) => {
-    const known: Record<string, Loaded<unknown>> = {
+    const known = {
       ...survey.nodes[address],
       ...cluster.getState().nodes.byId[address]?.facts,
-    };
+    } as Record<string, Loaded<unknown>>;
     return known[name] ? getLastValue(known[name]) : [];
   });
   const stubs = { ...createCollaborators(), client, cluster, surveyStore };
@@ -181,7 +179,7 @@ export function stubHandlers(input: InputOptions = {}, state: Partial<ClusterSta
 
 export type HandlerStubs = ReturnType<typeof stubHandlers>;
 
-export const struggling: Partial<ClusterState> = { isStruggling: true };
+export const struggling: Partial<ClusterState> = { allowance: tightAllowances.run };
 
 /** Lets every timer fire. */
 export async function finish<T>(work: Promise<T>): Promise<T> {

@@ -11,13 +11,11 @@ import type {
 import { firstMinorWith } from '../../domain/talos-features.ts';
 import { sanitizeMessage } from '../../text/sanitize.ts';
 import { settingsReader } from '../configuration-client.ts';
-import { readBootedEntry } from '../parse/boot-entries.ts';
 import { messageSchema, type ResourceReader, textSchema } from '../parse/resources.ts';
 import { parseServiceEventLines } from '../parse/services.ts';
 import { groupByNode, type OutputParser } from '../parsers.ts';
-import { proxiedReader, resourceReader } from '../reading.ts';
-import { defaultEntryReader } from '../survey-client.ts';
-import { polledPart } from './part.ts';
+import { proxiedReader } from '../reading.ts';
+import { defineReading, defineResources } from './definition.ts';
 
 /*
  * Only the doctor reads these resources. Their fields come from Talos's pkg/machinery/resources:
@@ -141,38 +139,33 @@ const parseServiceHistories: OutputParser<ServiceHistory> = (stdout, requested, 
 /** Only the date is printed, because the configuration has secrets. */
 const configDateCommand = ['get', 'machineconfig', 'v1alpha1', '-o', 'jsonpath={.node}{.metadata.updated}'];
 
-const createResourcePart = <T>(type: string, read: ResourceReader<T>, options?: { readonly since: string }) =>
-  polledPart(resourceReader(type, read, 'null-when-none'), options);
-
 const readLog = (lines: number, ...source: string[]) =>
   proxiedReader(['logs', ...source, '--tail', String(lines)], parseLogLines);
 
 /** This many lines are enough to reach the error above a stack trace or a usage text. */
 const evidenceLineCount = 300;
 
-export const doctorParts = {
-  kubeSpanPeers: createResourcePart('kubespanpeerstatuses', readKubeSpanPeers),
-  memoryActions: createResourcePart('oomactions', readOomActions, { since: firstMinorWith.oomActions }),
-  nameServers: createResourcePart('dnsupstreams', readNameServers, { since: firstMinorWith.dnsUpstreams }),
-  wantedLinks: createResourcePart('linkspecs', readDesiredLinks),
-  sharedAddresses: createResourcePart('operatorspecs', readVirtualIps),
-  clusterEndpoint: createResourcePart('kubeprismendpoints', readClusterEndpoint),
-  bootedEntry: createResourcePart('bootedentry', readBootedEntry, { since: firstMinorWith.bootedEntry }),
-  defaultEntry: polledPart(defaultEntryReader),
-  settings: polledPart(settingsReader),
-  configurationAt: polledPart({
+export const doctorReadings = {
+  kubeSpanPeers: defineResources('kubespanpeerstatuses', readKubeSpanPeers),
+  memoryActions: defineResources('oomactions', readOomActions, { since: firstMinorWith.oomActions }),
+  nameServers: defineResources('dnsupstreams', readNameServers, { since: firstMinorWith.dnsUpstreams }),
+  wantedLinks: defineResources('linkspecs', readDesiredLinks),
+  sharedAddresses: defineResources('operatorspecs', readVirtualIps),
+  clusterEndpoint: defineResources('kubeprismendpoints', readClusterEndpoint),
+  settings: defineReading(settingsReader),
+  configurationAt: defineReading({
     command: configDateCommand,
     fanOut: 'sequential',
     parse: parseConfigDates,
   }),
-  etcdLog: polledPart(readLog(200, 'etcd')),
-  kubeletLog: polledPart(readLog(50, 'kubelet')),
+  etcdLog: defineReading(readLog(200, 'etcd')),
+  kubeletLog: defineReading(readLog(50, 'kubelet')),
   /** These two parts take a service ID. */
-  serviceLog: polledPart(([id = '']) => readLog(evidenceLineCount, id)),
-  serviceHistory: polledPart(([id = '']) => proxiedReader(['service', id], parseServiceHistories)),
+  serviceLog: defineReading(([id = '']) => readLog(evidenceLineCount, id)),
+  serviceHistory: defineReading(([id = '']) => proxiedReader(['service', id], parseServiceHistories)),
   /** These two parts take the ID of a Kubernetes container. */
-  containerLog: polledPart(([id = '']) => readLog(evidenceLineCount, '-k', id)),
-  containerLogEnd: polledPart(([id = '']) => readLog(1, '-k', id)),
+  containerLog: defineReading(([id = '']) => readLog(evidenceLineCount, '-k', id)),
+  containerLogEnd: defineReading(([id = '']) => readLog(1, '-k', id)),
   /** This reads the whole log since the last boot, because talosctl cannot print just its tail and exit. */
-  kernelLog: polledPart(proxiedReader(['dmesg'], parseLogLines)),
+  kernelLog: defineReading(proxiedReader(['dmesg'], parseLogLines)),
 } as const;

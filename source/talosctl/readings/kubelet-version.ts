@@ -1,18 +1,10 @@
-import type { Container, ImageListRow } from '../domain/tabs/containers.ts';
-import { parseImageVersion, readKubernetesVersion } from './parse/resources.ts';
-import { parseContainerRows, parseImages } from './parsers.ts';
-import {
-  mergeReadings,
-  proxiedReader,
-  type Reader,
-  type Reading,
-  type RequestOptions,
-  resourceReader,
-} from './reading.ts';
+import type { Container, ImageListRow } from '../../domain/tabs/containers.ts';
+import { parseImageVersion, readKubernetesVersion } from '../parse/resources.ts';
+import { parseContainerRows, parseImages } from '../parsers.ts';
+import { mergeReadings, proxiedReader, type Reading, type RequestOptions, resourceReader } from '../reading.ts';
+import type { ReadFunction } from './definition.ts';
 
-type ReadFunction = <T>(reader: Reader<T>, nodes: readonly string[], via: RequestOptions) => Promise<Reading<T>>;
-
-const kubeletSpecReader = resourceReader('kubeletspec', readKubernetesVersion);
+export const kubeletSpecReader = resourceReader('kubeletspec', readKubernetesVersion);
 
 /** This resource exists only in Talos 1.14 and newer, and every role may read it. */
 const kubeletStatusReader = resourceReader('kubeletstatus', readKubernetesVersion);

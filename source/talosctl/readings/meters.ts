@@ -2,7 +2,7 @@ import type { CpuSample } from '../../domain/node.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { createTextParser } from '../parsers.ts';
 import { proxiedReader } from '../reading.ts';
-import { polledPart } from '../tabs/part.ts';
+import { defineReading } from './definition.ts';
 
 /** This is the unit of /proc/stat (USER_HZ) on amd64 and arm64. */
 const ticksPerSecond = 100;
@@ -18,10 +18,10 @@ export function parseProcStatCpu(text: string): CpuSample {
 }
 
 /** Both entries read a file on the node, which needs the os:admin role. */
-export const meterParts = {
-  kernelCpu: polledPart(proxiedReader(['read', '/proc/stat'], createTextParser(parseProcStatCpu))),
+export const meterReadings = {
+  kernelCpu: defineReading(proxiedReader(['read', '/proc/stat'], createTextParser(parseProcStatCpu))),
   /** The argument is the path of a file with a single line. */
-  sensorFile: polledPart(([path = '']) =>
+  sensorFile: defineReading(([path = '']) =>
     proxiedReader(
       ['read', path],
       createTextParser((text) => sanitizeLine(text.trim())),

@@ -4,7 +4,6 @@ import type { Process, ProcessParents } from '../../domain/tabs/processes.ts';
 import { firstMinorWith } from '../../domain/talos-features.ts';
 import type { PastServiceEvent } from '../../domain/timeline/machine-history.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { meterParts } from '../meters/meter-parts.ts';
 import {
   initialWatchParserState,
   parseResourceTable,
@@ -44,35 +43,34 @@ import {
   parseProcesses,
   parseTimeCheck,
 } from '../parsers.ts';
+import { mergeReadings, proxiedReader, type RequestOptions, resourceReader } from '../reading.ts';
 import {
-  mergeReadings,
-  proxiedReader,
-  type Reader,
-  type Reading,
-  type RequestOptions,
-  resourceReader,
-} from '../reading.ts';
-import { doctorParts } from './doctor-parts.ts';
-import { type PerItemPart, polledPart, type StreamPart, type TabPart } from './part.ts';
+  defineReading,
+  defineResources,
+  type PerItemPart,
+  type ReadFunction,
+  type StreamPart,
+  sharedOnRequest,
+} from './definition.ts';
 
 const configurationParts = {
   /** The ID is needed because a second resource holds the config for the next boot. This needs os:admin. */
-  machineConfiguration: polledPart(
+  machineConfiguration: defineReading(
     proxiedReader(['get', 'machineconfig', 'v1alpha1', '-o', 'yaml'], createTextParser(parseConfigurationText)),
   ),
 } as const;
 
 const containerParts = {
-  talosContainers: polledPart(proxiedReader(['containers'], parseContainerRows)),
-  talosStats: polledPart(proxiedReader(['stats'], parseContainerStats)),
-  pods: polledPart(proxiedReader(['containers', '-k'], parseContainerRows)),
-  podStats: polledPart(proxiedReader(['stats', '-k'], parseContainerStats)),
-  staticPods: polledPart(resourceReader('staticpodstatus', readStaticPods, 'null-when-none')),
+  talosContainers: defineReading(proxiedReader(['containers'], parseContainerRows)),
+  talosStats: defineReading(proxiedReader(['stats'], parseContainerStats)),
+  pods: defineReading(proxiedReader(['containers', '-k'], parseContainerRows), sharedOnRequest),
+  podStats: defineReading(proxiedReader(['stats', '-k'], parseContainerStats)),
+  staticPods: defineResources('staticpodstatus', readStaticPods, sharedOnRequest),
 } as const;
 
 const diagnosticParts = {
   /** A healthy node has no diagnostics. */
-  diagnostics: polledPart(resourceReader('diagnostics', readDiagnostics, 'null-when-none'), {
+  diagnostics: defineResources('diagnostics', readDiagnostics, {
     since: firstMinorWith.diagnostics,
   }),
 } as const;
@@ -82,19 +80,19 @@ const maxDiskAgeMs = 5 * minuteMs;
 const diskPartOptions = { since: firstMinorWith.diskResources, maxAgeMs: maxDiskAgeMs } as const;
 
 export const diskParts = {
-  mounts: polledPart(proxiedReader(['mounts'], parseMounts)),
-  disks: polledPart(resourceReader('disks', readDisks, 'null-when-none'), diskPartOptions),
-  systemDisk: polledPart(resourceReader('systemdisk', readSystemDisk, 'null-when-none'), diskPartOptions),
-  partitions: polledPart(resourceReader('discoveredvolumes', readPartitions, 'null-when-none'), diskPartOptions),
-  volumes: polledPart(resourceReader('volumestatus', readVolumes, 'null-when-none'), {
+  mounts: defineReading(proxiedReader(['mounts'], parseMounts), { ...sharedOnRequest, priority: 'health' }),
+  disks: defineResources('disks', readDisks, diskPartOptions),
+  systemDisk: defineResources('systemdisk', readSystemDisk, diskPartOptions),
+  partitions: defineResources('discoveredvolumes', readPartitions, diskPartOptions),
+  volumes: defineResources('volumestatus', readVolumes, {
     since: firstMinorWith.diskResources,
   }),
-  diskHealth: polledPart(resourceReader('smartstatuses', readDiskHealth, 'null-when-none'), {
+  diskHealth: defineResources('smartstatuses', readDiskHealth, {
     since: firstMinorWith.diskHealth,
     maxAgeMs: maxDiskAgeMs,
   }),
   /** talosctl 1.9 and newer refuse this command with an error message of their own. */
-  diskTable: polledPart(proxiedReader(['disks'], parseDisks), {
+  diskTable: defineReading(proxiedReader(['disks'], parseDisks), {
     before: firstMinorWith.diskResources,
     maxAgeMs: maxDiskAgeMs,
   }),
@@ -122,8 +120,8 @@ const maxUsageAgeMs = hourMs;
 const getUsageDepth = (path: string): string => String(path === '/' ? diskUsageDepth - 1 : diskUsageDepth);
 
 const fileParts = {
-  list: polledPart(([path = '/']) => proxiedReader(['list', '-l', path], parseFolderListing)),
-  usage: polledPart(([path = '/']) => proxiedReader(['usage', '-d', getUsageDepth(path), path], parseDiskUsage), {
+  list: defineReading(([path = '/']) => proxiedReader(['list', '-l', path], parseFolderListing)),
+  usage: defineReading(([path = '/']) => proxiedReader(['usage', '-d', getUsageDepth(path), path], parseDiskUsage), {
     maxAgeMs: maxUsageAgeMs,
     timeoutMs: usageTimeoutMs,
   }),
@@ -131,26 +129,28 @@ const fileParts = {
 
 const imageParts = {
   /** The argument is a containerd namespace, `cri` or `system`. */
-  images: polledPart(([namespace = 'cri']) => proxiedReader(['image', 'list', '--namespace', namespace], parseImages)),
+  images: defineReading(([namespace = 'cri']) =>
+    proxiedReader(['image', 'list', '--namespace', namespace], parseImages),
+  ),
 } as const;
 
 /** These settings change only with the machine configuration or a DHCP lease, so they are read less often. */
-const networkConfigOptions = { maxAgeMs: 60_000 } as const;
+const networkConfigOptions = { maxAgeMs: 60_000, endsWith: ['configuration'] } as const;
 
 export const networkParts = {
-  addresses: polledPart(resourceReader('addresses', readAddresses, 'null-when-none')),
-  links: polledPart(resourceReader('links', readLinks, 'null-when-none')),
-  neighbors: polledPart(resourceReader('lldpneighborstatus', readNeighbors, 'null-when-none'), {
+  addresses: defineResources('addresses', readAddresses),
+  links: defineResources('links', readLinks),
+  neighbors: defineResources('lldpneighborstatus', readNeighbors, {
     since: firstMinorWith.lldpNeighbors,
     ...networkConfigOptions,
   }),
-  routes: polledPart(resourceReader('routes', readRoutes, 'null-when-none'), networkConfigOptions),
-  resolvers: polledPart(resourceReader('resolvers', readResolvers, 'null-when-none'), networkConfigOptions),
-  timeServers: polledPart(resourceReader('timeservers', readTimeServers, 'null-when-none'), networkConfigOptions),
+  routes: defineResources('routes', readRoutes, networkConfigOptions),
+  resolvers: defineResources('resolvers', readResolvers, networkConfigOptions),
+  timeServers: defineResources('timeservers', readTimeServers, networkConfigOptions),
   /** This lists all sockets, including listening ones. The argument `--programs` adds their processes. */
-  connections: polledPart((args) => proxiedReader(['netstat', '--all', ...args], parseConnections)),
+  connections: defineReading((args) => proxiedReader(['netstat', '--all', ...args], parseConnections)),
   /** Reading a file needs os:admin, but talosctl has no other source of traffic counters. */
-  deviceCounters: polledPart(proxiedReader(['read', '/proc/net/dev'], createTextParser(parseDeviceCounters))),
+  deviceCounters: defineReading(proxiedReader(['read', '/proc/net/dev'], createTextParser(parseDeviceCounters))),
 } as const;
 
 /** Hardware does not change while the user is viewing it. */
@@ -163,38 +163,44 @@ const moduleReader = (type: string) =>
     'null-when-none',
   );
 
+/** `talosctl time` queries this server unless the machine config sets another. It ignores servers from DHCP. */
+const defaultTimeServer = 'time.cloudflare.com';
+
+const createTimeCheckReader = ([server]: readonly string[]) =>
+  proxiedReader(['time', ...(server ? [`--check=${server}`] : [])], parseTimeCheck);
+
+/** Makes each node query the time server that it already uses. */
+async function checkTime(read: ReadFunction, nodes: readonly string[], via: RequestOptions) {
+  const servers = await read(networkParts.timeServers.reader([]), nodes, via);
+  const groups = Map.groupBy(servers.values.keys(), (node) => servers.values.get(node)?.[0] ?? defaultTimeServer);
+  const checks = [...groups].map(([server, group]) =>
+    read(createTimeCheckReader(server === defaultTimeServer ? [] : [server]), group, via),
+  );
+  return (await Promise.all(checks)).reduce(mergeReadings, { ...servers, values: new Map() });
+}
+
 export const overviewParts = {
-  systemInformation: polledPart(
-    resourceReader('systeminformation', hardware.readSystemInformation, 'null-when-none'),
-    hardwarePartOptions,
-  ),
+  systemInformation: defineResources('systeminformation', hardware.readSystemInformation, hardwarePartOptions),
   /** The full name is needed because `cpus` also matches cpustats and is refused as ambiguous. */
-  processors: polledPart(
-    resourceReader('processors.hardware.talos.dev', hardware.readProcessors, 'null-when-none'),
-    hardwarePartOptions,
-  ),
-  memoryModules: polledPart(
-    resourceReader('memorymodules', hardware.readMemoryModules, 'null-when-none'),
-    hardwarePartOptions,
-  ),
-  kernelModules: polledPart(moduleReader('loadedkernelmodules'), {
+  processors: defineResources('processors.hardware.talos.dev', hardware.readProcessors, hardwarePartOptions),
+  memoryModules: defineResources('memorymodules', hardware.readMemoryModules, hardwarePartOptions),
+  kernelModules: defineReading(moduleReader('loadedkernelmodules'), {
     since: firstMinorWith.loadedKernelModules,
     before: firstMinorWith.kernelModuleStatuses,
   }),
   /** Also lists the modules that are built into the kernel. */
-  kernelModuleStatuses: polledPart(moduleReader('kernelmodulestatuses'), {
+  kernelModuleStatuses: defineReading(moduleReader('kernelmodulestatuses'), {
     since: firstMinorWith.kernelModuleStatuses,
   }),
-  timeStatus: polledPart(resourceReader('timestatus', hardware.readTimeStatus), { maxAgeMs: 60_000 }),
+  timeStatus: defineReading(resourceReader('timestatus', hardware.readTimeStatus), { maxAgeMs: 60_000 }),
   /** Each check makes the node query a third-party time server, so checks should be rare. */
-  timeCheck: polledPart(
-    ([server]) => proxiedReader(['time', ...(server ? [`--check=${server}`] : [])], parseTimeCheck),
-    {
-      maxAgeMs: 5 * minuteMs,
-    },
-  ),
+  timeCheck: defineReading(createTimeCheckReader, {
+    maxAgeMs: 5 * minuteMs,
+    endsWith: ['configuration'],
+    readInSteps: checkTime,
+  }),
   /** Reading a file needs os:admin. */
-  loadAverage: polledPart(proxiedReader(['read', '/proc/loadavg'], createTextParser(hardware.parseLoadAverage))),
+  loadAverage: defineReading(proxiedReader(['read', '/proc/loadavg'], createTextParser(hardware.parseLoadAverage))),
 } as const;
 
 /** Each lookup starts talosctl once, so processes beyond this number get no parent. */
@@ -222,7 +228,7 @@ const processParentsPart: PerItemPart<ProcessParents> = {
 };
 
 const processParts = {
-  processes: polledPart(proxiedReader(['processes'], parseProcesses)),
+  processes: defineReading(proxiedReader(['processes'], parseProcesses)),
   processParents: processParentsPart,
 } as const;
 
@@ -234,11 +240,15 @@ const resourceWatchPart: StreamPart<WatchParserState> = {
 };
 
 export const resourceParts = {
-  resourceTypes: polledPart(resourceReader('rd', readResourceTypes)),
+  resourceTypes: defineReading(resourceReader('rd', readResourceTypes)),
   /** The argument is a resource type. */
-  resourceTable: polledPart((args) => ({ command: ['get', ...args], fanOut: 'sequential', parse: parseResourceTable })),
+  resourceTable: defineReading((args) => ({
+    command: ['get', ...args],
+    fanOut: 'sequential',
+    parse: parseResourceTable,
+  })),
   /** The arguments are a resource type and an ID. */
-  resource: polledPart((args) => ({
+  resource: defineReading((args) => ({
     command: ['get', ...args, '-o', 'yaml'],
     fanOut: 'sequential',
     parse: createTextParser(parseResourceText),
@@ -248,21 +258,21 @@ export const resourceParts = {
 } as const;
 
 const securityParts = {
-  securityState: polledPart(resourceReader('securitystate', security.readFullSecurityState)),
-  kernelProtection: polledPart(resourceReader('cmdline', security.readKernelProtection), {
+  securityState: defineReading(resourceReader('securitystate', security.readFullSecurityState)),
+  kernelProtection: defineReading(resourceReader('cmdline', security.readKernelProtection), {
     since: firstMinorWith.cmdlineResource,
   }),
   /** Reading a file needs os:admin. */
-  kernelProtectionFile: polledPart(
+  kernelProtectionFile: defineReading(
     proxiedReader(['read', '/proc/cmdline'], createTextParser(security.parseKernelProtection)),
     {
       before: firstMinorWith.cmdlineResource,
     },
   ),
-  encryption: polledPart(resourceReader('volumestatus', security.readVolumeEncryption, 'null-when-none'), {
+  encryption: defineResources('volumestatus', security.readVolumeEncryption, {
     since: firstMinorWith.diskResources,
   }),
-  mountEncryption: polledPart(resourceReader('mounts', security.readMountEncryption, 'null-when-none'), {
+  mountEncryption: defineResources('mounts', security.readMountEncryption, {
     before: firstMinorWith.diskResources,
   }),
 } as const;
@@ -281,12 +291,12 @@ const parseServiceEvents: OutputParser<readonly PastServiceEvent[]> = (stdout, r
 };
 
 export const serviceParts = {
-  serviceEvents: polledPart(([id = '']) => proxiedReader(['service', id], parseServiceEvents)),
+  serviceEvents: defineReading(([id = '']) => proxiedReader(['service', id], parseServiceEvents)),
 } as const;
 
 /** This reads the raw resources of any type. Their specs may contain secrets. */
 const derivedParts = {
-  derived: polledPart(([type = '']) =>
+  derived: defineReading(([type = '']) =>
     resourceReader(
       type,
       (resources) => resources.map(({ metadata, spec }) => ({ id: String(metadata.id), spec })),
@@ -295,7 +305,7 @@ const derivedParts = {
   ),
 } as const;
 
-export const partsByName = {
+export const tabReadings = {
   ...overviewParts,
   ...diskParts,
   ...processParts,
@@ -309,67 +319,5 @@ export const partsByName = {
   ...eventParts,
   ...securityParts,
   ...serviceParts,
-  ...doctorParts,
-  ...meterParts,
   ...derivedParts,
 } as const;
-
-export type PartName = keyof typeof partsByName;
-export type PartValue<K extends PartName> = (typeof partsByName)[K] extends TabPart<infer T> ? T : never;
-
-export interface PartRequest {
-  readonly part: PartName;
-  readonly args: readonly string[];
-}
-
-export function getPart(name: PartName): TabPart<unknown> {
-  return partsByName[name];
-}
-
-export function getPartTimeout(name: PartName): { readonly timeoutMs?: number } {
-  const part = getPart(name);
-  return part.kind === 'read' && part.timeoutMs !== undefined ? { timeoutMs: part.timeoutMs } : {};
-}
-
-/** Returns the part's talosctl command without the target and identity flags. */
-export function getPartCommand({ part, args }: PartRequest): readonly string[] {
-  const definition = getPart(part);
-  return definition.kind === 'stream'
-    ? definition.command(args)
-    : definition.reader(definition.kind === 'each' ? ['PID'] : args).command;
-}
-
-export interface PartsClient {
-  /**
-   * Reads a part, whose value has the type `PartValue`.
-   * @throws Error if the part is a stream
-   */
-  readPart(request: PartRequest, nodes: readonly string[], via: RequestOptions): Promise<Reading<unknown>>;
-}
-
-interface PartsClientOptions {
-  read<T>(reader: Reader<T>, requested: readonly string[], via: RequestOptions): Promise<Reading<T>>;
-}
-
-/** `talosctl time` queries this server unless the machine config sets another. It ignores servers from DHCP. */
-const defaultTimeServer = 'time.cloudflare.com';
-
-export function createPartsClient({ read }: PartsClientOptions): PartsClient {
-  /** Makes each node query the time server that it already uses. */
-  async function checkTime(nodes: readonly string[], via: RequestOptions): Promise<Reading<unknown>> {
-    const servers = await read(partsByName.timeServers.reader([]), nodes, via);
-    const groups = Map.groupBy(servers.values.keys(), (node) => servers.values.get(node)?.[0] ?? defaultTimeServer);
-    const checks = [...groups].map(([server, group]) =>
-      read(partsByName.timeCheck.reader(server === defaultTimeServer ? [] : [server]), group, via),
-    );
-    return (await Promise.all(checks)).reduce<Reading<unknown>>(mergeReadings, { ...servers, values: new Map() });
-  }
-
-  return {
-    async readPart({ part, args }, nodes, via) {
-      const definition = getPart(part);
-      if (definition.kind === 'stream') throw new Error(`${part} is a stream`);
-      return part === 'timeCheck' ? checkTime(nodes, via) : read(definition.reader(args), nodes, via);
-    },
-  };
-}

@@ -1,0 +1,49 @@
+import type { DoctorFinding } from '../doctor/finding.ts';
+import { formatWholeUnit, minuteMs } from '../duration.ts';
+import { isReadWithin } from '../freshness.ts';
+import { isServiceDown } from '../health.ts';
+import { getLastList } from '../loaded.ts';
+import { getBootMarker, type NodeRecord } from '../node.ts';
+
+/** A finding of the doctor, which a run may keep for an hour because a diagnosis is costly. */
+export interface DatedFinding {
+  readonly finding: DoctorFinding;
+  readonly readAt: number;
+  /** What the live view knew of its evidence then. */
+  readonly boot: string | null;
+  readonly wasFailing: boolean;
+}
+
+/** A service in a restart loop also runs now and then, which proves nothing. */
+function isServiceFailing({ key, hasFailed }: DoctorFinding, node: NodeRecord | undefined): boolean {
+  const service = node && getLastList(node.facts.services).find(({ id }) => key === `service:${id}`);
+  return hasFailed === true || !service || isServiceDown(service);
+}
+
+export function dateFinding(finding: DoctorFinding, nodes: NodesByAddress, now: number): DatedFinding {
+  const node = nodes[finding.node ?? ''];
+  return {
+    finding,
+    readAt: finding.staleSince ?? now,
+    boot: getBootMarker(node),
+    wasFailing: isServiceFailing(finding, node),
+  };
+}
+
+type NodesByAddress = Readonly<Record<string, NodeRecord>>;
+
+/** A finding ends with its node's boot, or when its service is well again. Any other is shown with its age. */
+export const listLastingFindings = (
+  all: readonly DatedFinding[],
+  nodes: NodesByAddress,
+  now: number,
+): readonly DoctorFinding[] =>
+  all.flatMap(({ finding, readAt, boot, wasFailing }) => {
+    const node = nodes[finding.node ?? ''];
+    if ((boot && boot !== getBootMarker(node)) || (wasFailing && !isServiceFailing(finding, node))) return [];
+    if (isReadWithin(2 * minuteMs, readAt, now)) return finding;
+    return { ...finding, text: `${finding.text} (as of ${formatWholeUnit(Math.abs(now - readAt))} ago)` };
+  });
+
+/** A warning that has only grown older is not a new one. */
+export const withoutAge = (warning: string): string => warning.replace(/ \(as of [^()]+ ago\)/, '');

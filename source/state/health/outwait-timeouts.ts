@@ -1,0 +1,60 @@
+import { hasHealthCheckTimedOut, isConditionFlapping, listConditionSubjects } from '../../domain/flaps.ts';
+import { isServiceDown } from '../../domain/health.ts';
+import { getLastList, getLastValue } from '../../domain/loaded.ts';
+import { isUpAndRunning, type NodeRecord } from '../../domain/node.ts';
+import type { TalosClient } from '../../talosctl/client.ts';
+import type { ClusterFeed } from '../feed/feed.ts';
+import { abortableDelay, waitSpeed } from '../pause.ts';
+import { selectNodes } from '../selectors.ts';
+import type { ClusterStore } from '../store.ts';
+
+/** Talos repeats a health check every 5 s. */
+const quietMs = 6000 / waitSpeed;
+const maxRounds = 3;
+
+/** Names what may only be a health check that has timed out, by the reading that shows it. */
+const listSuspects = {
+  services: ({ facts }: NodeRecord) =>
+    getLastList(facts.services)
+      .filter(hasHealthCheckTimedOut)
+      .map(({ id }) => id),
+  machineStatus: (node: NodeRecord) =>
+    (getLastValue(node.facts.machineStatus)?.unmetConditions ?? [])
+      .filter((one) => one.name === 'services' && isConditionFlapping(one, node))
+      .flatMap(listConditionSubjects)
+      .filter(
+        (id) =>
+          !getLastList(node.facts.services).some(
+            (one) => one.id === id && isServiceDown(one) && !hasHealthCheckTimedOut(one),
+          ),
+      ),
+};
+
+interface QuietWaitOptions {
+  readonly store: ClusterStore;
+  readonly client: Pick<TalosClient, 'read'>;
+  readonly feed: Pick<ClusterFeed, 'readFromNodes' | 'note'>;
+}
+
+/**
+ * A command's burst of reads can make a slow node's health checks time out. This leaves such nodes alone until Talos
+ * has checked again, and rereads them. Whatever still fails then is not our doing.
+ */
+export async function outwaitHealthTimeouts({ store, client, feed }: QuietWaitOptions): Promise<void> {
+  const { signal } = new AbortController();
+  const facts = ['services', 'machineStatus'] as const;
+  const listNodes = (fact: (typeof facts)[number]): readonly string[] =>
+    selectNodes(store.getState().nodes)
+      .filter((node) => isUpAndRunning(node) && listSuspects[fact](node).length > 0)
+      .map(({ address }) => address);
+  for (let round = 0; round < maxRounds && facts.some((fact) => listNodes(fact).length > 0); round++) {
+    await abortableDelay(quietMs);
+    for (const fact of facts) {
+      if (listNodes(fact).length === 0) continue;
+      const { values } = await feed.readFromNodes(listNodes(fact), (nodes, via) => client.read(fact, nodes, via), {
+        signal,
+      });
+      feed.note(fact, values);
+    }
+  }
+}
