@@ -17,7 +17,7 @@ import { talosconfigCliCommand } from './talosconfig/command.ts';
 import { timelineCommand } from './timeline/command.ts';
 import { trustCliCommand } from './trust/command.ts';
 import { upgradeCliCommand } from './upgrade/command.ts';
-import { doctorCommand, driftCommand, etcdCliCommand, servicesCommand } from './views/command.ts';
+import { appsCommand, doctorCommand, driftCommand, etcdCliCommand, servicesCommand } from './views/command.ts';
 
 /** The commands appear in the help in this order. */
 export const allCommands: readonly AnyCommand[] = [
@@ -26,6 +26,7 @@ export const allCommands: readonly AnyCommand[] = [
   healthCliCommand,
   timelineCommand,
   servicesCommand,
+  appsCommand,
   driftCommand,
   applyCliCommand,
   convertCommand,

@@ -34,6 +34,10 @@ export const examplesByHelpPage: Readonly<Record<string, readonly HelpExample[]>
     ['Check only Talos, e.g. while Kubernetes is down', 'talos-tui health --talos'],
   ],
   services: buildListingExamples('services', 'services'),
+  apps: [
+    ['See what is down', 'talos-tui apps'],
+    ['Find what uses the most memory', 'talos-tui apps --sort memory'],
+  ],
   drift: [
     ['Compare all nodes with your configuration files', 'talos-tui drift'],
     ['Compare one node with the files in ./talos', 'talos-tui drift intel --folder ./talos'],

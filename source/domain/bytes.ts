@@ -17,5 +17,8 @@ export function formatGibibytes(bytes: number): string {
   return `${size < 10 && !Number.isInteger(size) ? size.toFixed(1) : Math.round(size)} GiB`;
 }
 
-export const formatMemory = (bytes: number): string =>
-  bytes < 1000 * 1024 ** 2 ? `${Math.round(bytes / 1024 ** 2)} MiB` : formatGibibytes(bytes);
+/** Uses Kubernetes' binary units, e.g. "236 MiB". */
+export function formatMemory(bytes: number): string {
+  if (bytes > 0 && bytes < 1000 * 1024) return `${Math.ceil(bytes / 1024)} KiB`;
+  return bytes < 1000 * 1024 ** 2 ? `${Math.round(bytes / 1024 ** 2)} MiB` : formatGibibytes(bytes);
+}

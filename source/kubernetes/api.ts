@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { kubectlLine } from '../domain/command-line.ts';
 import { AppError } from '../text/errors.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
@@ -9,6 +10,7 @@ import {
   unreadableResponseError,
 } from './failures.ts';
 import { type ApiConnection, parseApiConnection } from './kubeconfig.ts';
+import { tlsServerName, toServerUrl } from './readyz.ts';
 import { type ApiRequester, type ApiRequestOptions, type ApiResponse, createRequester } from './requests.ts';
 import { getStatusCauseMessage, getStatusMessage, isAdmissionDenial, parseJsonOrUndefined } from './status.ts';
 
@@ -30,6 +32,8 @@ export interface KubernetesClient {
    * @throws AppError, including when the signal aborts
    */
   readonly text: (path: string, resource: string) => Promise<string | null>;
+  /** Sends a GET whose response goes on, such as a watch. @throws a Node.js error */
+  readonly stream: (path: string) => ReturnType<ApiRequester['open']>;
   /**
    * Sends a strategic merge PATCH, which leaves other fields unchanged.
    * @param resource - the name used in error messages, e.g. "the node intel"
@@ -86,7 +90,11 @@ function parseResponse(connection: ApiConnection, resource: string, { status, he
 }
 
 /** @param signal - aborts all requests; if its reason is an AppError, they fail with that error */
-function createApiClient(connection: ApiConnection, { request }: ApiRequester, signal: AbortSignal): KubernetesClient {
+function createApiClient(
+  connection: ApiConnection,
+  { request, open }: ApiRequester,
+  signal: AbortSignal,
+): KubernetesClient {
   let serverTime: number | null = null;
   const send: ApiRequester['request'] = async (...args) => {
     const response = await request(...args).catch((error: unknown) => {
@@ -101,6 +109,7 @@ function createApiClient(connection: ApiConnection, { request }: ApiRequester, s
     connection,
     now: () => serverTime ?? Date.now(),
     get: async (path, resource) => parseResponse(connection, resource, await send('GET', path)),
+    stream: (path) => open('GET', path),
     async text(path, resource) {
       const { status, text } = await send('GET', path);
       if (status === 404) return null;
@@ -130,6 +139,14 @@ function createApiClient(connection: ApiConnection, { request }: ApiRequester, s
   };
 }
 
+/** Only the practice cluster has no TLS, and its machines have no real addresses. */
+function aimAtServer(connection: ApiConnection, server: ApiRequestOptions['server']): ApiConnection {
+  const url = server && toServerUrl(server);
+  return url && connection.tls
+    ? { ...connection, url, tls: { ...connection.tls, serverName: tlsServerName } }
+    : connection;
+}
+
 function getAbortError({ reason }: AbortSignal): AppError {
   return reason instanceof AppError ? reason : new AppError('cancelled', 'canceled before it finished');
 }
@@ -144,9 +161,11 @@ export async function withKubernetesClient<T>(
   limits: ApiRequestOptions,
   work: (api: KubernetesClient) => Promise<T>,
 ): Promise<T> {
-  const connection = parseApiConnection(kubeconfig);
+  const connection = aimAtServer(parseApiConnection(kubeconfig), limits.server);
   const controller = new AbortController();
   const signal = AbortSignal.any([limits.signal, controller.signal]);
+  // A drain has a request open for each pod.
+  setMaxListeners(0, signal);
   const giveUp = (ms: number): void => {
     const hint = `check that this machine reaches it, e.g. with \`${kubectlLine('version')}\``;
     controller.abort(createApiError(connection, 'timeout', `did not respond within ${ms / 1000} s`, hint));

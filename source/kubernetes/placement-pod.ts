@@ -25,14 +25,20 @@ function getRequest(spec: Spec, resource: string): number {
   return own + (spec.overhead[resource] ?? 0);
 }
 
-function getRequests(spec: Spec): PlacementPod['requests'] {
+/** Devices that dynamic resource allocation serves are in no node's `allocatable`. */
+function getRequests({ spec, status }: ListedPlacementPod): PlacementPod['requests'] {
   const names = [spec, ...spec.containers, ...spec.initContainers].flatMap(({ resources }) =>
     Object.keys(resources?.requests ?? {}),
   );
   const amounts = [...new Set([...names, ...Object.keys(spec.overhead)])].map(
     (name) => [name, getRequest(spec, name)] as const,
   );
-  return { ...Object.fromEntries(amounts.filter(([, amount]) => amount > 0)), pods: 1 };
+  return {
+    ...Object.fromEntries(
+      amounts.filter(([name, amount]) => amount > 0 && !(status?.extendedResourceClaimStatus && name.includes('/'))),
+    ),
+    pods: 1,
+  };
 }
 
 const listHostPorts = (spec: Spec): PlacementPod['hostPorts'] =>
@@ -99,12 +105,18 @@ const listVolumeRules = ({ metadata, spec }: ListedVolume): readonly NodeTerms[]
 
 const replicatingKinds = ['ReplicaSet', 'StatefulSet', 'ReplicationController', 'DaemonSet'];
 
+/** Every node has these. Any other directory or device may be missing or empty elsewhere, which the scheduler ignores. */
+const commonHostPathPattern =
+  /^\/(?:$|dev\/?$|(?:etc|proc|sys|run|(?:usr\/)?lib\/modules|usr\/share|dev\/net|var\/(?:run|log|lib\/kubelet))(?:\/|$))/;
+
 function findDoubt(pod: ListedPlacementPod, kind: string, around: PodSurroundings): string | null {
   const { spec } = pod;
   const claims = listClaimNames(pod);
   const isForOneNode = (claim: string) =>
     !around.volumes.get(claim)?.spec.accessModes.some((mode) => mode.endsWith('Many'));
-  if (spec.resourceClaims.length > 0) return 'dynamic resources';
+  if (spec.resourceClaims.length > 0 || pod.status?.extendedResourceClaimStatus) return 'dynamic resources';
+  if (spec.volumes.some(({ hostPath }) => hostPath && !commonHostPathPattern.test(hostPath.path)))
+    return 'hostPath volume';
   if (claims.some((claim) => !around.volumes.get(claim))) return 'unknown volume';
   // The scheduler may part the pods, and then only one of them can attach it.
   if (claims.some((claim) => around.sharedClaims.has(claim) && isForOneNode(claim))) return 'shared volume';
@@ -155,7 +167,7 @@ export function toPlacementPod(pod: ListedPlacementPod, owner: string | null, ar
     doubt: findDoubt(pod, kind, around),
     priority: spec.priority ?? 0,
     canPreempt: spec.preemptionPolicy !== 'Never',
-    requests: getRequests(spec),
+    requests: getRequests(pod),
     tolerations: spec.tolerations,
     nodeRules: [
       ...Object.entries(spec.nodeSelector).map(([key, value]) => [toTerm(requireOneOf(key, [value]))]),

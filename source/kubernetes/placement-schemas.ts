@@ -48,7 +48,9 @@ export const placementNodeSchema = z
 
 const stringsSchema = listSchema(z.string());
 const requirementsSchema = listSchema(z.object({ key: oneLineSchema, operator: z.string(), values: stringsSchema }));
-const selectorSchema = z.object({ matchLabels: stringRecordSchema, matchExpressions: requirementsSchema }).nullish();
+export const selectorSchema = z
+  .object({ matchLabels: stringRecordSchema, matchExpressions: requirementsSchema })
+  .nullish();
 const nodeRulesSchema = z
   .object({
     nodeSelectorTerms: listSchema(z.object({ matchExpressions: requirementsSchema, matchFields: requirementsSchema })),
@@ -74,9 +76,20 @@ const podTermsSchema = z
 export type ListedPodTerm = z.output<typeof podTermsSchema>[number];
 
 const resourcesSchema = z.object({ requests: amountsSchema }).nullish();
+const flagSchema = z.boolean().nullish();
+const securitySchema = z
+  .object({
+    privileged: flagSchema,
+    allowPrivilegeEscalation: flagSchema,
+    runAsNonRoot: flagSchema,
+    capabilities: z.object({ add: stringsSchema, drop: stringsSchema }).nullish(),
+    seccompProfile: z.object({ type: z.string() }).nullish(),
+  })
+  .nullish();
 const containersSchema = listSchema(
   z.object({
     restartPolicy: z.string().nullish(),
+    securityContext: securitySchema,
     resources: resourcesSchema,
     ports: listSchema(
       z.object({ hostPort: z.number().nullish(), hostIP: z.string().nullish(), protocol: z.string().nullish() }),
@@ -86,6 +99,10 @@ const containersSchema = listSchema(
 
 const specSchema = z.object({
   nodeName: optionalLineSchema,
+  hostNetwork: flagSchema,
+  hostPID: flagSchema,
+  hostIPC: flagSchema,
+  securityContext: securitySchema,
   schedulerName: z.string().nullish(),
   resourceClaims: listSchema(z.unknown()),
   priority: z.number().nullish(),
@@ -118,6 +135,7 @@ const specSchema = z.object({
   volumes: listSchema(
     z.object({
       persistentVolumeClaim: z.object({ claimName: z.string() }).nullish(),
+      hostPath: z.object({ path: z.string() }).nullish(),
       ephemeral: z.object({}).nullish(),
     }),
   ),
@@ -141,7 +159,13 @@ export const placementPodSchema = z.object({
     ),
   }),
   spec: specSchema.nullish().transform((spec) => spec ?? specSchema.parse({})),
-  status: z.object({ phase: z.string().nullish(), conditions: isReadySchema }).nullish(),
+  status: z
+    .object({
+      phase: z.string().nullish(),
+      conditions: isReadySchema,
+      extendedResourceClaimStatus: z.object({}).nullish(),
+    })
+    .nullish(),
 });
 
 export type ListedPlacementPod = z.output<typeof placementPodSchema>;

@@ -11,6 +11,7 @@ import {
   placementVolumeSchema,
 } from './placement-schemas.ts';
 import { nodesListRequest, podsListRequest, readResourceList } from './read-kubernetes.ts';
+import { readSuccessorRules } from './successor-rules.ts';
 
 interface OwnedMetadata {
   readonly namespace: string;
@@ -68,12 +69,14 @@ async function readSurroundings(api: KubernetesClient, pods: readonly ListedPlac
 /**
  * Lists pods and nodes once, for both the caller's schemas and the forecast. Volumes and namespaces are read only if a
  * pod depends on them, and if that fails, its forecast is unknown.
+ * @param isForForecast - also reads what may keep a pod from being replaced
  * @throws AppError if the pods or nodes cannot be read
  */
 export async function readPodsAndNodes<P extends z.ZodType, N extends z.ZodType>(
   api: KubernetesClient,
   podSchema: P,
   nodeSchema: N,
+  isForForecast = false,
 ): Promise<{ pods: readonly z.output<P>[]; nodes: readonly z.output<N>[]; placement: Placement }> {
   const [nodes, pods] = await Promise.all([
     readResourceList(api, { ...nodesListRequest, item: parseWithBoth(nodeSchema, placementNodeSchema) }),
@@ -83,12 +86,14 @@ export async function readPodsAndNodes<P extends z.ZodType, N extends z.ZodType>
     .map(([, pod]) => pod)
     .filter(({ status }) => !['Succeeded', 'Failed'].includes(status?.phase ?? ''));
   const around = await readSurroundings(api, unfinished);
+  const placed = new Map(unfinished.map((pod) => [toPlacementPod(pod, getOwnerKey(pod.metadata), around), pod]));
+  const addRules = isForForecast ? await readSuccessorRules(api, [...placed.keys()]) : null;
   return {
     pods: pods.map(([pod]) => pod),
     nodes: nodes.map(([node]) => node),
     placement: {
       nodes: nodes.map(([, node]) => node),
-      pods: unfinished.map((pod) => toPlacementPod(pod, getOwnerKey(pod.metadata), around)),
+      pods: [...placed].map(([pod, listed]) => addRules?.(pod, listed) ?? pod),
     },
   };
 }

@@ -17,7 +17,7 @@ import { discoverApiGroups, readKnownStorageSystems, toDiscoveryFailure } from '
 export function readKubernetesReport(kubeconfig: string, limits: ApiRequestOptions): Promise<KubernetesReport> {
   return withKubernetesClient(kubeconfig, limits, async (api) => {
     const [{ nodes, pods, placement }, budgetItems, discovery] = await Promise.all([
-      readPodsAndNodes(api, podSchema, nodeSchema),
+      readPodsAndNodes(api, podSchema, nodeSchema, true),
       readResourceList(api, budgetsListRequest),
       // Discovery may fail without failing the report. The state of the storage is then unknown.
       discoverApiGroups(api).catch(toDiscoveryFailure),

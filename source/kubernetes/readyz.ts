@@ -10,7 +10,10 @@ import { getBareHostname, getUrlPort } from './proxy.ts';
 import { getTunnelFactory } from './requests.ts';
 
 /** Every Talos API server's certificate has this name, whatever its address (secrets/kubernetes_cert_sans.go). */
-const tlsServerName = 'kubernetes';
+export const tlsServerName = 'kubernetes';
+
+export const toServerUrl = ({ host, port }: NonNullable<ApiRequestOptions['server']>): URL | null =>
+  URL.parse(`https://${host.includes(':') ? `[${host}]` : host}:${port}`);
 
 /** This is ample, because a response that lists all checks is only about 2,000 characters long. */
 const maxResponseLength = 64 * 1024;
@@ -99,7 +102,7 @@ export async function checkReadyz(
   { host, port }: { readonly host: string; readonly port: number },
   limits: ReadyzOptions,
 ): Promise<ReadyzResult> {
-  const serverUrl = URL.parse(`https://${host.includes(':') ? `[${host}]` : host}:${port}`);
+  const serverUrl = toServerUrl({ host, port });
   if (serverUrl === null) return { kind: 'unasked', problem: 'its address is not valid' };
   try {
     return await requestReadyz(parseApiConnection(kubeconfig), serverUrl, limits);

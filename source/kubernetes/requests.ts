@@ -19,6 +19,10 @@ export interface ApiRequestOptions {
   readonly dial?: Dialer;
   /** Called after a TLS handshake, which tells a slow server from an unreachable one. */
   readonly onReached?: () => void;
+  /** Asks this control plane's own API server instead of the cluster endpoint. */
+  readonly server?: { readonly host: string; readonly port: number } | undefined;
+  /** Requests beyond this limit wait for a free connection. The default is 3. */
+  readonly maxConnections?: number;
   /** Replaces `timeoutMs` once the server has been reached. */
   readonly reachedTimeoutMs?: number;
 }
@@ -36,10 +40,7 @@ export function getTunnelFactory(connection: ApiConnection, dial: Dialer | undef
   return proxy && (() => openApiTunnel(connection, proxy));
 }
 
-/** Requests beyond this limit wait for a free connection. */
-const maxConnections = 3;
-
-function createAgent(connection: ApiConnection, { dial, signal }: ApiRequestOptions): http.Agent {
+function createAgent(connection: ApiConnection, { dial, signal, maxConnections = 3 }: ApiRequestOptions): http.Agent {
   const { tls } = connection;
   const tunnel = getTunnelFactory(connection, dial);
   const pool = { keepAlive: true, maxSockets: maxConnections };
@@ -93,7 +94,7 @@ function sendRequest(
 }
 
 /** A page of a list is a few MB at most. */
-const maxResponseBytes = 32 * 1024 * 1024;
+export const maxResponseBytes = 32 * 1024 * 1024;
 
 async function readResponseText(connection: ApiConnection, response: http.IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
@@ -137,6 +138,8 @@ export interface ApiRequester {
    * @throws AppError or a Node.js error
    */
   readonly request: (method: string, path: string, body?: RequestBody) => Promise<ApiResponse>;
+  /** Resolves as soon as the response begins. */
+  readonly open: (method: string, path: string) => Promise<http.IncomingMessage>;
   readonly close: () => void;
 }
 
@@ -148,7 +151,7 @@ export function createRequester(connection: ApiConnection, limits: ApiRequestOpt
   const agent = createAgent(connection, limits);
   const base = url.pathname.replace(/\/+$/, '');
 
-  async function requestOnce(method: string, path: string, body?: RequestBody): Promise<ApiResponse> {
+  function open(method: string, path: string, body?: RequestBody): Promise<http.IncomingMessage> {
     const headers = {
       accept: 'application/json',
       'user-agent': 'talos-tui',
@@ -156,17 +159,17 @@ export function createRequester(connection: ApiConnection, limits: ApiRequestOpt
       ...(body && { 'content-type': body.type }),
     };
     const to = new URL(base + path, url.origin);
-    const response = await sendRequest(
-      to,
-      { agent, signal, method, headers },
-      body && JSON.stringify(body.value),
-      limits.onReached,
-    );
+    return sendRequest(to, { agent, signal, method, headers }, body && JSON.stringify(body.value), limits.onReached);
+  }
+
+  async function requestOnce(method: string, path: string, body?: RequestBody): Promise<ApiResponse> {
+    const response = await open(method, path, body);
     const text = await readResponseText(connection, response);
     return { status: response.statusCode ?? 0, headers: response.headers, text };
   }
 
   return {
+    open,
     close: () => agent.destroy(),
     async request(method, path, body) {
       for (let retries = 0; ; retries += 1) {

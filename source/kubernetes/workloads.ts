@@ -12,106 +12,32 @@ import { sanitizeMessage } from '../text/sanitize.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
 import { readCronJobs } from './cron-jobs.ts';
 import { builtInOwnerApi, countSchema, createOwnerReader } from './owners.ts';
-import { getOwnerKey, readPodsAndNodes } from './placement.ts';
+import { readPodsAndNodes } from './placement.ts';
+import {
+  describeUnreadyPod,
+  getWorkloadKey,
+  isPodObjectReady,
+  listContainerStatuses,
+  type PodObject,
+  podObjectSchema,
+} from './pod-object.ts';
 import { budgetsListRequest, readResourceList } from './read-kubernetes.ts';
-import { listSchema, oneLineSchema, stringRecordSchema } from './schemas.ts';
+import { conditionsSchema, oneLineSchema, stringRecordSchema } from './schemas.ts';
 
 const messageSchema = z.string().transform((text) => sanitizeMessage(text).slice(0, 400));
 const nameSchema = z.object({ namespace: oneLineSchema, name: oneLineSchema });
-const stateSchema = z
-  .object({
-    reason: oneLineSchema.nullish(),
-    message: messageSchema.nullish(),
-    exitCode: z.number().nullish(),
-    finishedAt: z.string().nullish(),
-  })
-  .nullish();
-const statesSchema = z.object({ waiting: stateSchema, running: stateSchema, terminated: stateSchema }).nullish();
-const containersSchema = listSchema(
-  z.object({ restartCount: z.number().default(0), state: statesSchema, lastState: statesSchema }),
-);
-
-const timedConditionsSchema = listSchema(
-  z.object({
-    type: z.string(),
-    status: z.string(),
-    message: messageSchema.nullish(),
-    lastTransitionTime: z.string().nullish(),
-  }),
-);
-
-const getReadySince = (conditions: Readonly<z.output<typeof timedConditionsSchema>> = []): number | undefined =>
+const getReadySince = (conditions: Readonly<z.output<typeof conditionsSchema>> = []): number | undefined =>
   Date.parse(conditions.find(({ type, status }) => type === 'Ready' && status === 'True')?.lastTransitionTime ?? '') ||
   undefined;
-
-const podSchema = z.object({
-  metadata: nameSchema.extend({
-    uid: z.string().nullish(),
-    labels: z.object({ 'pod-template-hash': z.string().nullish() }).nullish(),
-    deletionTimestamp: z.string().nullish(),
-    ownerReferences: listSchema(
-      z.object({
-        apiVersion: z.string().default('apps/v1'),
-        kind: oneLineSchema,
-        name: oneLineSchema,
-        controller: z.boolean().nullish(),
-      }),
-    ),
-  }),
-  spec: z.object({ nodeName: oneLineSchema.nullish(), restartPolicy: z.string().nullish() }).nullish(),
-  status: z
-    .object({
-      phase: z.string().nullish(),
-      conditions: timedConditionsSchema,
-      initContainerStatuses: containersSchema,
-      containerStatuses: containersSchema,
-    })
-    .nullish(),
-});
-
-type Pod = z.output<typeof podSchema>;
-
-/** Null for a pod that nobody keeps running, and for a static pod, which Talos reports. */
-function getWorkloadKey({ metadata, spec, status }: Pod): string | null {
-  const { ownerReferences, deletionTimestamp } = metadata;
-  const owner = ownerReferences.find(({ controller }) => controller);
-  if (
-    !owner ||
-    deletionTimestamp ||
-    ['Job', 'Node'].includes(owner.kind) ||
-    ['Succeeded', 'Failed'].includes(status?.phase ?? '')
-  )
-    return null;
-  // A virtual machine's pod never restarts, but is meant to stay.
-  if ((spec?.restartPolicy ?? 'Always') !== 'Always' && owner.kind !== 'VirtualMachineInstance') return null;
-  return getOwnerKey(metadata);
-}
-
-/** Init containers come first, because while one is failing, the others only report that the pod is initialising. */
-const listContainers = ({ status }: Pod) => [
-  ...(status?.initContainerStatuses ?? []),
-  ...(status?.containerStatuses ?? []),
-];
-
-function describePodProblem(pod: Pod): string {
-  const failing = listContainers(pod).find(({ state }) => state?.waiting ?? state?.terminated?.exitCode);
-  const { reason, message, exitCode } = failing?.state?.waiting ?? failing?.state?.terminated ?? {};
-  // Any other container that has never started still has the exit code of the reboot.
-  const last = reason === 'CrashLoopBackOff' ? failing?.lastState?.terminated : null;
-  const code = exitCode ?? last?.exitCode;
-  const details = [reason, code && `exit code ${code}`, last ? last.message : message].filter(Boolean).join(', ');
-  const unscheduled = pod.status?.conditions.find(({ type }) => type === 'PodScheduled')?.message;
-  return details || unscheduled || (pod.spec?.nodeName ? 'starting' : 'not scheduled');
-}
 
 /** The kubelet forgets a crash loop after a container has run for this long. */
 const stableRunMs = 10 * minuteMs;
 const minCrashLoopRestarts = 5;
 
-const creatingReasons = [undefined, null, 'ContainerCreating', 'PodInitializing'];
+const creatingReasons = [undefined, '', 'ContainerCreating', 'PodInitializing'];
 
-function toWorkloadPod(pod: Pod, now: number, event?: PodEvent): WorkloadPod {
-  const containers = listContainers(pod);
+function toWorkloadPod(pod: PodObject, now: number, event?: PodEvent): WorkloadPod {
+  const containers = listContainerStatuses(pod);
   const started = containers.filter(
     ({ state }) => state?.running ?? state?.terminated ?? state?.waiting?.reason === 'CrashLoopBackOff',
   ).length;
@@ -122,7 +48,7 @@ function toWorkloadPod(pod: Pod, now: number, event?: PodEvent): WorkloadPod {
   const problem = isPulling
     ? 'pulling'
     : [
-        describePodProblem(pod),
+        describeUnreadyPod(pod),
         ...(event?.type === 'Warning' && !['BackOff', 'Failed'].includes(event.reason)
           ? [`${event.reason}: ${event.message}`]
           : []),
@@ -130,7 +56,7 @@ function toWorkloadPod(pod: Pod, now: number, event?: PodEvent): WorkloadPod {
   return {
     name: `${pod.metadata.namespace}/${pod.metadata.name}`,
     node,
-    problem: isPodReady(pod) ? null : problem,
+    problem: isPodObjectReady(pod) ? null : problem,
     stage: node === null ? 'pending' : `${started} started${isPulling ? ', pulling' : ''}`,
     hasStarted: started > 0,
     isPulling,
@@ -146,9 +72,6 @@ function toWorkloadPod(pod: Pod, now: number, event?: PodEvent): WorkloadPod {
     }),
   };
 }
-
-const isPodReady = ({ status }: Pod): boolean =>
-  status?.conditions.some((one) => one.type === 'Ready' && one.status === 'True') ?? false;
 
 const eventSchema = z.object({
   type: z.string().default(''),
@@ -166,7 +89,7 @@ const kubeletSteps = ['Pulling', 'Pulled', 'Created', 'Started'];
 /** An event only explains, so a failure to read it changes nothing. */
 async function readLastEvent(
   api: KubernetesClient,
-  { metadata: { namespace, name, uid } }: Pod,
+  { metadata: { namespace, name, uid } }: PodObject,
 ): Promise<PodEvent | undefined> {
   const list = {
     path: `/api/v1/namespaces/${encodeURIComponent(namespace)}/events`,
@@ -194,7 +117,7 @@ const nodeSchema = z
     status: z
       .object({
         allocatable: stringRecordSchema,
-        conditions: timedConditionsSchema,
+        conditions: conditionsSchema,
         nodeInfo: z.object({ kernelVersion: oneLineSchema.nullish() }).nullish(),
       })
       .nullish(),
@@ -244,18 +167,22 @@ export function readWorkloads(
   return withKubernetesClient(kubeconfig, limits, async (api) => {
     const readOwner = createOwnerReader(api);
     const [{ pods, nodes, placement }, cronJobs, budgets] = await Promise.all([
-      readPodsAndNodes(api, podSchema, nodeSchema),
+      readPodsAndNodes(api, podObjectSchema, nodeSchema),
       readCronJobs(api),
       readResourceList(api, { ...budgetsListRequest, item: budgetSchema }),
     ]);
-    const groups = Map.groupBy(pods, getWorkloadKey);
+    const groups = Map.groupBy(pods, (pod) =>
+      pod.metadata.deletionTimestamp || ['Succeeded', 'Failed'].includes(pod.status?.phase ?? '')
+        ? null
+        : getWorkloadKey(pod),
+    );
     const keys = [...new Set([...groups.keys(), ...Object.keys(baseline), ...daemonNodes.keys()])].filter(
       (key): key is string => key !== null && hasReplicas(key),
     );
     let explained = 0;
     const workloads = keys.map(async (key): Promise<readonly [string, Workload]> => {
       const own = groups.get(key) ?? [];
-      const readyOn = own.filter(isPodReady).map(({ spec }) => spec?.nodeName);
+      const readyOn = own.filter(isPodObjectReady).map(({ spec }) => spec?.nodeName);
       const isShort =
         readyOn.length < (baseline[key] ?? 0) || daemonNodes.get(key)?.some((node) => !readyOn.includes(node));
       const version = own[0]?.metadata.ownerReferences.find(({ controller }) => controller)?.apiVersion;
@@ -263,7 +190,7 @@ export function readWorkloads(
       const [owner, ...events] = await Promise.all([
         isShort ? readOwner(key, ownerApi) : {},
         ...own.map((pod) =>
-          isShort && pod.spec?.nodeName && !isPodReady(pod) && explained++ < maxExplainedPods
+          isShort && pod.spec?.nodeName && !isPodObjectReady(pod) && explained++ < maxExplainedPods
             ? readLastEvent(api, pod)
             : undefined,
         ),

@@ -4,6 +4,7 @@ import type { ReadResult } from '../domain/freshness.ts';
 import { createLogArchive, type LogArchive } from '../domain/logs/archive.ts';
 import { getBootMarker } from '../domain/node.ts';
 import type { LinkState, SshLink } from '../jump/link.ts';
+import type { AppWatch } from '../state/apps/app-watch.ts';
 import { type AuditLog, openAuditLog, withAuditIds } from '../state/audit.ts';
 import type { ChangeGate } from '../state/change-gate.ts';
 import { type ClusterState, createInitialClusterState } from '../state/cluster.ts';
@@ -71,6 +72,7 @@ export interface Engine {
   readonly kubernetesNodes: KubernetesNodePoller;
   readonly apiServers: ApiServerWatch;
   readonly storage: StorageWatch;
+  readonly apps: AppWatch;
   readonly client: TalosClient;
   /** Every command that changes something is recorded in this log. */
   readonly audit: AuditLog;
@@ -252,7 +254,7 @@ export function startEngine(options: EngineOptions): Engine {
   if (keepUpdated) feed.keepUpdated();
   const silence = keepUpdated ? null : feed.failSilentNodesEarly(getMaxCpuWaitMs);
   const logs = openLogs(settings, store, feed, client);
-  const { survey, surveyStore } = openSurvey({ ...options, opened, cluster: store, channel: feed });
+  const { survey, surveyStore, apps } = openSurvey({ ...options, opened, cluster: store, channel: feed });
   const readKubeconfig = (signal: AbortSignal) => fetchAdminKubeconfig(survey, store, signal);
   const { storage, readStorage, requestReadyz } = openStorageWatch(store, options);
   const kubernetesNodes = createKubernetesNodePoller({
@@ -278,6 +280,7 @@ export function startEngine(options: EngineOptions): Engine {
     fixedNodes: settings.nodesFrom === 'configuration',
   });
   if (keepUpdated) apiServers.keepUpdated(options.showsHealth ?? false);
+  if (keepUpdated && options.showsHealth) apps.start();
   const changeGate = openChangeGate({ transport, stateFolder, surveyStore, readKubeconfig, note });
   const stopHooks = [changeGate.stop];
   const unwatch = transport.link === null ? () => {} : syncJumpHostState(store, transport.link);
@@ -292,6 +295,7 @@ export function startEngine(options: EngineOptions): Engine {
     kubernetesNodes,
     apiServers,
     storage,
+    apps,
     client,
     audit,
     changeGate,
@@ -304,13 +308,8 @@ export function startEngine(options: EngineOptions): Engine {
       await Promise.all(stopHooks.map((run) => run()));
       watch.stop();
       unwatch();
-      logs.logTail.stop();
-      kubernetesNodes.stop();
-      apiServers.stop();
-      storage.stop();
-      survey.stop();
-      silence?.stop();
-      feed.stop();
+      for (const part of [logs.logTail, kubernetesNodes, apiServers, storage, apps, survey, silence, feed])
+        part?.stop();
       await stop();
     },
   };

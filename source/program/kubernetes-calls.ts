@@ -5,14 +5,7 @@ import { type Transport, withDialer } from './transport.ts';
 export type KubernetesCalls = Pick<ActionDependencies, 'listNodes' | 'deleteNode' | 'readKubernetes'> &
   Pick<
     HandlerOptions,
-    | 'setCordon'
-    | 'evictPods'
-    | 'listDetaching'
-    | 'readStorage'
-    | 'readWorkloads'
-    | 'requestReadyz'
-    | 'readCordons'
-    | 'readAvailability'
+    'setCordon' | 'evictPods' | 'listDetaching' | 'readStorage' | 'readWorkloads' | 'requestReadyz' | 'readCordons'
   >;
 
 // These modules are imported lazily, because TLS and HTTP are not needed before the first call.
@@ -21,7 +14,6 @@ const importReader = () => import('../kubernetes/read-kubernetes.ts');
 const importVolumes = () => import('../kubernetes/attached-volumes.ts');
 const importWorkloads = () => import('../kubernetes/workloads.ts');
 const importLease = () => import('../kubernetes/lease.ts');
-const importAvailability = () => import('../kubernetes/availability.ts');
 const importReadyz = () => import('../kubernetes/readyz.ts');
 
 /** Returns the calls to the Kubernetes API, which go through the jump host if there is one. */
@@ -44,8 +36,7 @@ export function createKubernetesCalls(transport: Transport): KubernetesCalls {
       (await importWorkloads()).readWorkloads(kubeconfig, baseline, daemonNodes, dialed(limits), owners),
     readCordons: async (kubeconfig, nodes, limits) =>
       (await importLease()).readCordons(kubeconfig, nodes, dialed(limits)),
-    readAvailability: async (kubeconfig, query, limits) =>
-      (await importAvailability()).readAvailability(kubeconfig, query, dialed(limits)),
+
     requestReadyz: async (kubeconfig, server, limits) =>
       (await importReadyz()).checkReadyz(kubeconfig, server, dialed(limits)),
   };

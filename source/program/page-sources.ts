@@ -12,6 +12,7 @@ import type { FilesSource, PageSources, TabsSource } from '../ui/core/data-sourc
 import type { RunSource } from '../ui/core/screen.ts';
 import { openActions } from './actions/actions.ts';
 import { createConfigurationEditor } from './apply/edit-configuration.ts';
+import { openAppsSource } from './apps/apps-source.ts';
 import { openCertificateSource } from './certificate/certificate.ts';
 import type { ClusterSetup } from './cluster-setup.ts';
 import { openContextsSource } from './contexts/contexts.ts';
@@ -60,7 +61,7 @@ export function watchAppliedConfigs(
 function openTabsSource(engine: Engine, setup: ClusterSetup): TabsSource {
   const { store: cluster, feed: channel, client, beforeStop } = engine;
   const { settings } = setup;
-  const pods = openPodReports(engine, setup);
+  const pods = openPodReports(engine);
   const now = (): number => Date.now();
   const { store, want, again, stop } = createTabReader({ cluster, client, channel, now });
   const files = createNodeFileReader(channel.follow);
@@ -181,6 +182,7 @@ export function openPageSources(
     },
     ...openFileSources(engine, setup, opened),
     tabs: openTabsSource(engine, setup),
+    apps: openAppsSource(engine, (id, isMuted) => updateMutedFindings(doctor, engine, setup, id, isMuted)),
     meters: openMeters(engine, setup),
     drift,
     conversion: openConversionSource(engine, setup, reader),

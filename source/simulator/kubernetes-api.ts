@@ -6,6 +6,7 @@ import { stringify } from 'yaml';
 import type { RecordedAction } from './actions.ts';
 import { findApplicationOwner } from './applications/objects.ts';
 import { buildNodeObject, listEvictablePods, objectListersByPath } from './kubernetes-objects.ts';
+import { serveWatch } from './kubernetes-watch.ts';
 import { appendAction, createActionReader, getPracticePaths, readScenario } from './practice-folder.ts';
 import { isApiServerServing } from './static-pods.ts';
 import { listCustomObjects, listStorageApis } from './storage/objects.ts';
@@ -26,8 +27,15 @@ export async function startKubernetesApi(directory: string): Promise<SimulatedKu
   const scenario = readScenario(directory);
   const readActions = createActionReader(directory);
   const token = randomBytes(16).toString('hex');
-  const getContext = () => ({
-    world: getWorldAt(scenario, readActions(), Date.now()),
+  const getContext = (at?: number) => ({
+    world:
+      at === undefined
+        ? getWorldAt(scenario, readActions(), Date.now())
+        : getWorldAt(
+            scenario,
+            readActions().filter((one) => one.at <= at),
+            at,
+          ),
     token,
     record: (action: RecordedAction) => appendAction(directory, action),
   });
@@ -70,7 +78,7 @@ export async function startApiServers(getContext: () => RequestContext): Promise
 }
 
 /** @param plane - the control plane's address, or null for the cluster-wide API, which is up if any server is */
-export async function startHttpServer(getContext: () => RequestContext, plane: string | null) {
+export async function startHttpServer(getContext: (at?: number) => RequestContext, plane: string | null) {
   const server = createServer((request, response) => {
     const context = getContext();
     const { world } = context;
@@ -78,7 +86,7 @@ export async function startHttpServer(getContext: () => RequestContext, plane: s
     const host = URL.parse(`http://${request.headers.host}`)?.hostname.replace(/^\[|\]$/g, '');
     const targetNode = world.nodes.find(({ node }) => node.address === (plane ?? host));
     if (targetNode && !isApiServerServing(targetNode, world)) request.socket.resetAndDestroy();
-    else void handleRequest(request, response, context);
+    else void handleRequest(request, response, context, (at) => getContext(at).world);
   });
   // Idle connections are never closed, as a request that arrived during the close would look like an outage.
   server.keepAliveTimeout = 0;
@@ -120,14 +128,19 @@ interface RequestContext {
   readonly record: (action: RecordedAction) => void;
 }
 
+/** Like a real API server, this one does not respond while etcd has no leader. */
+const isApiAvailable = ({ etcd, nodes, faults }: World): boolean =>
+  etcd.leader !== null &&
+  nodes.some(({ withoutCluster }) => withoutCluster === null) &&
+  !faults.some(({ name }) => name === 'api-down');
+
 async function handleRequest(
   request: IncomingMessage,
   response: ServerResponse,
   { world, token, record }: RequestContext,
+  getWorld: (at: number) => World,
 ): Promise<void> {
-  // Like a real API server, this does not respond while etcd has no leader.
-  const isAvailable = world.etcd.leader !== null && world.nodes.some(({ withoutCluster }) => withoutCluster === null);
-  if (!isAvailable || world.faults.some(({ name }) => name === 'api-down')) {
+  if (!isApiAvailable(world)) {
     request.socket.resetAndDestroy();
     return;
   }
@@ -135,6 +148,14 @@ async function handleRequest(
   if (isAuthorized && request.url === '/readyz') {
     response.writeHead(200, { 'content-type': 'text/plain' }).end('ok');
     return;
+  }
+  const url = new URL(request.url ?? '/', 'http://127.0.0.1');
+  const list = objectListersByPath[url.pathname];
+  if (isAuthorized && list && url.searchParams.has('watch')) {
+    return serveWatch(response, url, (at) => {
+      const then = getWorld(at);
+      return isApiAvailable(then) ? list(then) : null;
+    });
   }
   const body = isAuthorized && ['PATCH', 'POST'].includes(request.method ?? '') ? await readRequestBody(request) : '';
   const { code, value } = isAuthorized
@@ -198,7 +219,9 @@ function routeRequest(
   // The metrics show no requests for APIs that a newer Kubernetes removes.
   if (url.pathname === '/metrics') return { code: 200, value: 'apiserver_audit_event_total 0\n' };
   if (url.pathname === '/apis') return { code: 200, value: buildApiGroupList(world) };
-  return list ? { code: 200, value: paginateList(list(world), url.searchParams) } : readGroupResource(url, world);
+  return list
+    ? { code: 200, value: paginateList(list(world), url.searchParams, world.now) }
+    : readGroupResource(url, world);
 }
 
 function buildApiGroupList(world: World): object {
@@ -294,12 +317,12 @@ function applyFieldSelector(all: readonly object[], query: URLSearchParams): rea
 }
 
 /** Returns one page of the list, with a `continue` token if there are more. */
-function paginateList(objects: readonly object[], query: URLSearchParams): object {
+function paginateList(objects: readonly object[], query: URLSearchParams, version = 1): object {
   const all = applyFieldSelector(objects, query);
   const from = Number(query.get('continue') ?? 0) || 0;
   const to = from + (Number(query.get('limit') ?? 0) || all.length);
   return {
-    metadata: { resourceVersion: '1', ...(to < all.length ? { continue: String(to) } : {}) },
+    metadata: { resourceVersion: String(version), ...(to < all.length ? { continue: String(to) } : {}) },
     items: all.slice(from, to),
   };
 }

@@ -1,6 +1,7 @@
 import {
   buildCrashLoopStatus,
   getAllocatableDevices,
+  listApplicationOwners,
   listApplicationPodObjects,
   listDrainedApplicationPods,
   listLocalClaims,
@@ -32,6 +33,12 @@ export const objectListersByPath: Readonly<Record<string, (world: World) => read
     ...listApplicationPodObjects(world, isNodeReady),
     ...listStoragePods(world),
   ],
+  ...Object.fromEntries(
+    ['deployments', 'statefulsets', 'daemonsets'].map((resource) => [
+      `/apis/apps/v1/${resource}`,
+      (world: World) => listApplicationOwners(world, resource),
+    ]),
+  ),
   '/api/v1/persistentvolumeclaims': (world) => [...listLocalClaims(world), ...listVolumeClaims(world)],
   '/api/v1/persistentvolumes': (world) => [...listLocalVolumes(world), ...listPersistentVolumes(world)],
   '/apis/policy/v1/poddisruptionbudgets': (world) => [...listDisruptionBudgets(world), ...listStorageBudgets(world)],

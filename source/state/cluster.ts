@@ -1,4 +1,5 @@
 import { fullAllowance, type ReadAllowance } from '../domain/allowance.ts';
+import type { AppRecord } from '../domain/apps/types.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import type { EtcdMember } from '../domain/etcd.ts';
 import type { Failure } from '../domain/failure.ts';
@@ -55,6 +56,8 @@ export interface ClusterState {
   readonly storage?: Loaded<readonly StorageReading[]>;
   /** The pods of the node whose containers were shown last. This is undefined until any are shown. */
   readonly podReports?: Loaded<readonly PodReport[]>;
+  /** The record of applications. It is undefined until the first attempt to read it has ended. */
+  readonly apps?: Loaded<AppRecord>;
   /** The data for graphs and gauges, which only the live view has. */
   readonly meters?: ClusterMeters;
   /** The known releases. Commands that show no release notice leave this undefined. */

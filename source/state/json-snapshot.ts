@@ -1,3 +1,4 @@
+import { appToJson, compareByTrouble, getCurrentApps } from '../domain/apps/summary.ts';
 import { getCpuPercentSinceBoot } from '../domain/cpu.ts';
 import { findEtcdMemberId } from '../domain/etcd.ts';
 import type { Failure } from '../domain/failure.ts';
@@ -31,6 +32,8 @@ export interface JsonSnapshot {
   readonly schema: 1;
   readonly cluster: ClusterSnapshot;
   readonly nodes: readonly NodeSnapshot[];
+  /** The worst first. Null if Kubernetes was not read. */
+  readonly applications: readonly ReturnType<typeof appToJson>[] | null;
   readonly errors: readonly (Failure & { readonly node: string | null })[];
 }
 
@@ -245,6 +248,7 @@ function dedupeErrors(errors: readonly ReportedError[]): readonly ReportedError[
 /** `now` is in ms since the epoch, and is used for `ageMs`. */
 export function buildJsonSnapshot(state: ClusterState, now: number): JsonSnapshot {
   const nodes = selectNodes(state.nodes);
+  const apps = getCurrentApps(state);
   const clusterErrors = [
     state.accessFailure,
     getLoadError(state.clusterName),
@@ -257,6 +261,7 @@ export function buildJsonSnapshot(state: ClusterState, now: number): JsonSnapsho
     schema: 1,
     cluster: buildClusterSnapshot(state),
     nodes: nodes.map((node) => buildNodeSnapshot(node, state, now)),
+    applications: apps && [...apps.values()].sort(compareByTrouble).map(appToJson),
     errors: dedupeErrors([...clusterErrors, ...nodes.flatMap(listNodeErrors)]),
   };
 }

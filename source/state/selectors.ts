@@ -2,6 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ActionPlan } from '../domain/actions/types.ts';
 import { formatOutageAge, formatStaleAge } from '../domain/age.ts';
 import { isKubernetesApiDown } from '../domain/api-server.ts';
+import { listTroubledApps } from '../domain/apps/summary.ts';
+import type { Application } from '../domain/apps/types.ts';
 import { type EtcdSummary, summarizeEtcd } from '../domain/etcd.ts';
 import { type EtcdDoubt, findEtcdDoubt } from '../domain/etcd-doubt.ts';
 import { buildMemberViews, type EtcdMemberView } from '../domain/etcd-members.ts';
@@ -193,3 +195,5 @@ export const selectMemberLists = ({ members, etcdMembers, kubernetesNodes }: Clu
   etcdMembers: getLastValue(etcdMembers),
   kubernetes: getLastValue(kubernetesNodes),
 });
+
+export const selectTroubledApps: (state: ClusterState) => readonly Application[] = memoizeStable(listTroubledApps);

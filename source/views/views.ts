@@ -1,3 +1,4 @@
+import { appsView } from './apps.ts';
 import { contextsView } from './contexts.ts';
 import { doctorView } from './doctor.ts';
 import { driftView } from './drift/drift.ts';
@@ -9,6 +10,7 @@ import type { ViewDefinition } from './view.ts';
 /** The help lists the views in this order. */
 export const viewsByName = {
   doctor: doctorView,
+  apps: appsView,
   timeline: timelineView,
   etcd: etcdView,
   drift: driftView,

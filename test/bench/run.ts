@@ -2,6 +2,7 @@
 import { availableParallelism, cpus, loadavg } from 'node:os';
 import process from 'node:process';
 import { closeAllTerminals } from '../helpers/pty.ts';
+import { apps } from './benches/apps.ts';
 import { beside } from './benches/beside.ts';
 import { events } from './benches/events.ts';
 import { fleet } from './benches/fleet.ts';
@@ -21,6 +22,7 @@ const benches: Readonly<Record<string, Bench>> = {
   stall,
   logs,
   forecast,
+  apps,
 };
 
 /** No bench takes longer, in ms: what it waits for then fails, and it tidies up. */

@@ -151,7 +151,6 @@ export function openHandlers(
     readStorage: async () => (await readKubernetes()).storage ?? [],
     readWorkloads: async () => workloadReading(),
     changeGate: openGate(),
-    readAvailability: async () => new Map(),
     readCordons: async () => [],
     patienceMs: 300_000,
     steadyMs: 30_000,

@@ -103,9 +103,11 @@ export async function readPlacementOf(
   onList?: (resource: string) => void,
 ): Promise<Placement> {
   async function get(path: string) {
-    const resource = /^\/api\/v1\/(\w+)\?/.exec(path)?.[1] ?? path;
+    const resource = /\/(\w+)\?/.exec(path)?.[1] ?? path;
     onList?.(resource);
     return { items: objects.filter((one) => getResourceName(one) === resource) };
   }
-  return (await readPodsAndNodes({ get } as unknown as KubernetesClient, z.unknown(), z.unknown())).placement;
+  return (
+    await readPodsAndNodes({ get } as unknown as KubernetesClient, z.unknown(), z.unknown(), onList === undefined)
+  ).placement;
 }

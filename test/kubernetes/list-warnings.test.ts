@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { checkPodStartFailures } from '../../source/domain/doctor/kubernetes.ts';
-import { listPodWarnings } from '../../source/kubernetes/list-warnings.ts';
+import { parseAppPod } from '../../source/kubernetes/app-objects.ts';
+import { readWarningEvents } from '../../source/kubernetes/list-warnings.ts';
 import { kubeconfigOf, openApiServer } from '../helpers/api-server.ts';
 
 const now = Date.parse('2026-12-21T12:00:00Z');
@@ -39,7 +40,10 @@ it('reports pods still waiting for an image after their events have expired', as
   });
   const kubeconfig = kubeconfigOf({ server: `https://127.0.0.1:${port}` });
   const limits = { signal: new AbortController().signal, timeoutMs: 10_000 };
-  const value = await listPodWarnings(kubeconfig, limits);
+  const value = [
+    ...(await readWarningEvents(kubeconfig, limits)),
+    ...(items['/api/v1/pods'] ?? []).flatMap((one) => parseAppPod(one)?.warnings ?? []),
+  ];
   expect(checkPodStartFailures({ status: 'ok', value, at: now }, now).findings).toMatchObject([
     {
       text: 'Pod Security refuses pods in the namespace storage',

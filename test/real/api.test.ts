@@ -2,7 +2,7 @@ import { request } from 'node:https';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { withKubernetesClient } from '../../source/kubernetes/api.ts';
 import { cordonNode, deleteNode, listNodes } from '../../source/kubernetes/change-nodes.ts';
-import { listPodWarnings } from '../../source/kubernetes/list-warnings.ts';
+import { readWarningEvents } from '../../source/kubernetes/list-warnings.ts';
 import { listKubernetesMachines, podsListRequest, readResourceList } from '../../source/kubernetes/read-kubernetes.ts';
 import { readRemovedApiUsage } from '../../source/kubernetes/removed-apis.ts';
 import { openHttpProxy, openSocksProxy } from '../helpers/proxy-server.ts';
@@ -130,7 +130,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
     await cluster.must('PATCH', `${podsPath('default')}/waits/status`, {
       status: { containerStatuses: [{ name: 'main', state }] },
     });
-    const found = await listPodWarnings(cluster.kubeconfig, unhurried);
+    const found = await readWarningEvents(cluster.kubeconfig, unhurried);
     // A new API server warns about its own service if its repair loop sees that before the address is allocated.
     expect(found.filter(({ object }) => object !== 'Service/kubernetes')).toMatchObject([
       { object: 'ReplicaSet/web', reason: 'FailedCreate' },

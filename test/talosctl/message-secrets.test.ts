@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { podWarningsSchema } from '../../source/kubernetes/list-warnings.ts';
+import { parseAppPod } from '../../source/kubernetes/app-objects.ts';
 import { classifyFailure } from '../../source/talosctl/failures.ts';
 import { parseErrorsCell } from '../../source/talosctl/parse/etcd.ts';
 import { initialEventsParserState, parseEventsChunk } from '../../source/talosctl/parse/events.ts';
@@ -40,7 +40,7 @@ describe('parsers redact secrets in messages', () => {
     [
       'the state of a pod',
       () =>
-        podWarningsSchema.parse({
+        parseAppPod({
           metadata: { namespace: 'a', name: 'b' },
           status: {
             containerStatuses: [{ name: 'c', state: { waiting: { reason: 'ErrImagePull', message } } }],

@@ -11,7 +11,7 @@ const logsOptions = {
     help: 'service logs, e.g. kubelet or etcd; repeatable',
   },
   dmesg: { type: 'boolean', help: 'kernel messages' },
-  previous: { type: 'boolean', help: 'kernel messages from the previous boot' },
+  previous: { type: 'boolean', help: 'the previous boot’s kernel messages; with -k, the exited container' },
   events: { type: 'boolean', help: 'runtime events' },
   container: {
     type: 'string',

@@ -26,6 +26,8 @@ export interface LogsQuery {
   readonly kernel: boolean;
   /** This selects the kernel messages of the previous boot. */
   readonly previous: boolean;
+  /** Selects the containers that have exited instead of those that run. */
+  readonly isExited: boolean;
   readonly events: boolean;
   readonly test: CompiledLogFilter;
   /** If set, lines before this time (ms since the epoch) are skipped. */
@@ -96,11 +98,11 @@ function parseTimeRange({ since, until, follow }: LogsRequest, now: number): Pic
   throw usageError('--since must be earlier than --until');
 }
 
-function validatePreviousOption({ previous, follow, services, containers, events }: LogsRequest): void {
+function validatePreviousOption({ previous, follow, services, events }: LogsRequest): void {
   if (!previous) return;
   if (follow) throw usageError('--previous does not work with --follow');
-  if (services.length > 0 || containers.length > 0 || events) {
-    throw usageError('--previous prints only kernel messages; omit --service, --container and --events');
+  if (services.length > 0 || events) {
+    throw usageError('--previous prints only kernel messages or a container’s log; omit --service and --events');
   }
 }
 
@@ -143,7 +145,8 @@ export function parseLogsQuery(typed: LogsRequest, now: number): LogsQuery {
     containers: [...new Set([...typed.containers, ...(pods ?? [])])],
     // `--dmesg --previous` selects only the previous boot's kernel log, not the current one as well.
     kernel: typed.kernel && !typed.previous,
-    previous: typed.previous || typed.newSince === 'boot',
+    isExited: typed.previous,
+    previous: (typed.previous && (typed.kernel || typed.containers.length === 0)) || typed.newSince === 'boot',
     events: typed.events,
     test: compileLogFilter(
       { include: [], exclude: [], level: parseLevelOption(typed.level) },

@@ -37,8 +37,10 @@ function buildIdMatchers(requested: string): readonly IdMatcher[] {
 function findMatchingContainers(
   containers: readonly ContainerLogSource[],
   test: IdMatcher,
+  isExited: boolean,
 ): readonly ContainerLogSource[] {
   const all = containers.filter(({ id }) => test(id));
+  if (isExited) return all.filter(({ isRunning }) => !isRunning);
   const running = all.filter(({ isRunning }) => isRunning);
   return running.length > 0 ? running : all;
 }
@@ -99,14 +101,13 @@ function formatMatchNames(matches: readonly LogSource[]): string {
 
 /**
  * Finds the logs of the requested containers on any of the nodes.
- * @param requested - full or partial container IDs
  * @param warn - called if a name matches several containers, or if a node cannot be read
  * @throws AppError `configuration` for a container that no node has
  */
 async function resolveContainerLogs(
   cluster: LogsConnection,
   nodes: readonly LogTargetNode[],
-  requested: readonly string[],
+  { containers: requested, isExited }: Pick<LogsQuery, 'containers' | 'isExited'>,
   warn: (text: string) => void,
 ): Promise<readonly LogSource[]> {
   if (requested.length === 0) return [];
@@ -117,8 +118,17 @@ async function resolveContainerLogs(
     const test = buildIdMatchers(one).find((candidate) => ids.some(candidate));
     if (test === undefined && isRead) throw buildUnknownContainerError(one, ids);
     const matches = lists.flatMap(({ address, containers }) =>
-      test ? findMatchingContainers(containers ?? [], test).map(({ id }) => createContainerLogSource(address, id)) : [],
+      test
+        ? findMatchingContainers(containers ?? [], test, isExited).map(({ id }) =>
+            createContainerLogSource(address, id),
+          )
+        : [],
     );
+    if (isExited && isRead && matches.length === 0)
+      throw new AppError(
+        'configuration',
+        `no container of ${JSON.stringify(sanitizeLine(one))} has exited, or the kubelet has removed it`,
+      );
     if (matches.length > 1) warn(`-k ${one}: ${formatMatchNames(matches)}`);
     return matches;
   });
@@ -151,12 +161,12 @@ interface ResolvedLogSources {
  * @throws AppError `configuration` for a container that no node has
  */
 export async function resolveLogSources(
-  { services, kernel, previous, events, containers }: LogsQuery,
+  { services, kernel, previous, events, ...wanted }: LogsQuery,
   nodes: readonly LogTargetNode[],
   cluster: LogsConnection,
   warn: (text: string) => void,
 ): Promise<ResolvedLogSources> {
-  const inContainers = await resolveContainerLogs(cluster, nodes, containers, warn);
+  const inContainers = await resolveContainerLogs(cluster, nodes, wanted, warn);
   // If no node qualifies for a service, the known roles may be wrong, so all nodes are tried.
   const nodesByService = new Map(
     services.map((service) => {

@@ -1,4 +1,12 @@
+import {
+  appGlyphs,
+  describeAppTrouble,
+  getAppName,
+  getCurrentApps,
+  listTroubledApps,
+} from '../../domain/apps/summary.ts';
 import { talosTuiLine } from '../../domain/command-line.ts';
+import { limitLines } from '../../domain/count-text.ts';
 import { getCpuPercentSinceBoot } from '../../domain/cpu.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { describeUnknownStorage } from '../../domain/health/storage-checks.ts';
@@ -69,11 +77,17 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
   const data = [
     ...selectUnavailableData(state).map(({ message }) => `✖ ${message}`),
     ...selectOtherProblems(state).map((one) => `▲ ${formatProblemWithNode(state, one)}`),
+    ...limitLines(
+      listTroubledApps(state).map(
+        (app) => `${appGlyphs[app.state]} ${getAppName(app.key)}: ${describeAppTrouble(app, now)}`,
+      ),
+      10,
+    ),
     ...describeUnknownStorage(selectStorage(state)).map((reason) => `○ ${reason}`),
   ];
   const due = dueReleaseLines(selectReleaseNotices(state));
   const exitCode = getExitCode(state, now);
-  const unchecked = `not checked: logs, disks, pods, DNS, image pulls; run: ${talosTuiLine('doctor')}`;
+  const unchecked = `not checked: logs, disks, ${getCurrentApps(state) ? '' : 'pods, '}DNS, image pulls; run: ${talosTuiLine('doctor')}`;
   const lines = [
     headerTexts(state).join(' · '),
     '',
@@ -106,6 +120,8 @@ export async function printNodesOnce(program: ProgramOptions, shutdown: Shutdown
     const engine = await readClusterOnce({ ...setup, showsHealth: true }, shutdown);
     await engine.apiServers.read();
     await engine.storage.whenRead();
+    // The storage is read only if Kubernetes has responded.
+    if (engine.store.getState().storage?.status === 'ok') await engine.apps.read();
     await outwaitHealthTimeouts(engine);
     return engine.store.getState();
   };

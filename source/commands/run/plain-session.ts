@@ -76,6 +76,7 @@ export interface PlainSession {
  */
 export function openPlainSession(setup: ClusterSetup, typed: UpgradeArgs | null, shutdown: Shutdown): PlainSession {
   const engine = startEngine({ ...setup, keepUpdated: true });
+  engine.apps.start();
   shutdown.onCleanUp('processes', engine.stop);
   const opened = openUpgradeServices(engine, setup, typed, createFolderOpener(setup, true));
   for (const warning of opened.warnings) printWarning(warning);

@@ -1,5 +1,6 @@
 import { joinFirst, pluralize } from '../../domain/count-text.ts';
 import { formatDuration } from '../../domain/duration.ts';
+import { describeDamage } from '../../domain/run/breakage.ts';
 import { describeAccepted, describeComparison } from '../../domain/run/comparison.ts';
 import { formatRunTitle, getRunUnit } from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
@@ -198,6 +199,7 @@ function nextStepLines(state: RunState): readonly string[] {
 
 /** These lines are printed once the report has been written. */
 const closingLines = ({ state, journal, alsoLeft, ended }: RunProgress): readonly string[] => [
+  ...describeDamage(ended ?? {}, 5),
   ...describeDowntimes(ended?.downtime).map((text) => `downtime: ${text}`),
   ...alsoLeft.map((sentence) => `left: ${sentence}`),
   `report: ${getReportPath(journal)}`,

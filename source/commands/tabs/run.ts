@@ -58,7 +58,7 @@ export async function runTabCommand(program: ProgramOptions, command: TabRequest
     const hasPods = command.tab === 'containers' && !program.json;
     const [readings] = await Promise.all([
       readTabOnNodes(nodes, command, engine, abortController.signal),
-      hasPods && openPodReports(engine, setup).read(only, abortController.signal),
+      hasPods && openPodReports(engine).read(only),
       isWhole && engine.apiServers.read(),
     ]);
     const cluster = engine.store.getState();

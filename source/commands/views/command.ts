@@ -1,4 +1,6 @@
+import { appSortKeys } from '../../domain/apps/types.ts';
 import { hasSecretKey } from '../../domain/recovery/secret-key.ts';
+import type { AppListState } from '../../state/apps/app-list.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { AnyCommand, OptionValues } from '../command.ts';
 import type { EtcdSnapshotRequest } from '../recovery/snapshot.ts';
@@ -18,9 +20,10 @@ export interface ReportRequest {
   readonly isDryRun?: boolean;
   /** If true, the doctor also lists what it checked (`doctor --checks`). */
   readonly listsChecks?: boolean;
+  readonly apps?: Pick<AppListState, 'sort' | 'names'>;
 }
 
-export type ReportName = 'doctor' | 'etcd' | 'services' | 'drift';
+export type ReportName = 'doctor' | 'apps' | 'etcd' | 'services' | 'drift';
 
 /** Defines a command that prints a `CommandReport`. By default, it takes nodes as arguments. */
 function defineReportCommand(
@@ -49,6 +52,30 @@ export const doctorCommand = defineReportCommand({
   }),
   details:
     'Lists the root cause first, and the failures it causes under it. Changes nothing.\nExit codes: 0 no problems; 1 problems found; 2 no node responds.\nSee also: talos-tui docs troubleshooting',
+});
+
+const appsOptions = {
+  sort: {
+    type: 'string',
+    value: 'ORDER',
+    choices: appSortKeys,
+    help: 'trouble (default), cpu, memory, restarts or name',
+  },
+} as const;
+
+export const appsCommand = defineReportCommand({
+  name: 'apps',
+  text: '[NAME…]',
+  summary: 'list applications across nodes, the worst first',
+  options: appsOptions,
+  read(values, names): ReportRequest {
+    const typed = (values as OptionValues<typeof appsOptions>).sort ?? 'trouble';
+    const sort = appSortKeys.find((one) => one === typed.toLowerCase());
+    if (!sort) throw usageError(`--sort takes one of: ${appSortKeys.join(', ')}`);
+    return { apps: { sort, names } };
+  },
+  details:
+    'NAME is any part of NAMESPACE/NAME. Needs os:admin, and changes nothing.\nExit codes: 0 none is in trouble; 1 some are; 2 Kubernetes could not be read.',
 });
 
 export const servicesCommand = defineReportCommand({

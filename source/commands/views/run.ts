@@ -1,5 +1,6 @@
 import { pluralize } from '../../domain/count-text.ts';
 import type { DriftState } from '../../domain/drift/drift-state.ts';
+import { readAppUsages } from '../../program/apps/apps-source.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
 import { openDoctor } from '../../program/doctor/doctor.ts';
 import { createFolderOpener, openDrift } from '../../program/drift/drift.ts';
@@ -7,12 +8,14 @@ import type { Engine } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import { canTakeBackup } from '../../program/recovery/back-up.ts';
 import { isReadyForRestore } from '../../program/recovery/recovery-context.ts';
+import { initialAppList } from '../../state/apps/app-list.ts';
 import type { DoctorState } from '../../state/doctor/select-diagnosis.ts';
 import { stretchDeadline } from '../../state/fully-read.ts';
 import { outwaitHealthTimeouts } from '../../state/health/outwait-timeouts.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { formatPlainTable, wrapWords } from '../../text/width.ts';
+import { appsView } from '../../views/apps.ts';
 import { doctorReport } from '../../views/doctor.ts';
 import { driftView } from '../../views/drift/drift.ts';
 import { etcdView } from '../../views/etcd.ts';
@@ -122,6 +125,15 @@ interface ReportDefinition<Own> {
 
 const reportsByName = {
   doctor: { report: doctorReport, isWhole: true, read: readDoctorState },
+  apps: {
+    report: appsView,
+    isWhole: true,
+    read: async (engine: Engine, _: ClusterSetup, { apps }: ReportRequest) => ({
+      ...initialAppList,
+      ...apps,
+      usages: await readAppUsages(engine),
+    }),
+  },
   etcd: { report: etcdView, isWhole: true, read: async () => null },
   services: { report: servicesReport, isWhole: false, read: async () => null },
   drift: { report: driftView, isWhole: true, read: readDriftState },

@@ -1,4 +1,6 @@
-import { formatNameList } from '../count-text.ts';
+import { getAppName } from '../apps/summary.ts';
+import type { Application } from '../apps/types.ts';
+import { formatNameList, joinFirst, limitLines } from '../count-text.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import { assessEtcdInDetail } from '../health/cluster.ts';
 import type { Health, HealthAssessment } from '../health.ts';
@@ -19,6 +21,8 @@ export interface HealthObservation extends KeyedObservation {
   /** This is null for etcd, or if the version is unknown. */
   readonly version: string | null;
   readonly isCordoned: boolean | null;
+  /** The applications in trouble. Each new one is news. */
+  readonly apps?: readonly string[];
 }
 
 /** Returns false until the facts that determine health have been read or have definitely failed. */
@@ -59,6 +63,26 @@ export function observeEtcdHealth(etcd: EtcdSummary): HealthObservation | null {
   return buildObservation({ name: 'etcd', version: null, isCordoned: null }, assessEtcdInDetail(etcd));
 }
 
+/** @param troubled - the worst first */
+export function observeAppHealth(troubled: readonly Application[]): HealthObservation {
+  const health = ({ up: 'healthy', short: 'degraded', down: 'unhealthy' } as const)[troubled[0]?.state ?? 'up'];
+  const apps = troubled.map(({ key, state }) => `${getAppName(key)} ${state === 'down' ? state : 'short of replicas'}`);
+  const key = [health, ...apps].join('; ');
+  return {
+    ...{ name: 'applications', version: null, isCordoned: null },
+    health,
+    key,
+    healthKey: key,
+    severity: getHealthSeverity(health),
+    reasons: limitLines(
+      troubled.map(({ reason }, index) => `${apps[index]}: ${reason}`),
+      3,
+    ),
+    short: joinFirst(apps, 2) || null,
+    apps,
+  };
+}
+
 /** A change that has lasted long enough to be reported. */
 export interface NoticedChange {
   /** This is null if the subject is new. */
@@ -71,7 +95,9 @@ export interface NoticedChange {
 
 /** Returns false if only a reason or the version changed, or if the subject is new or gone. */
 export const isHealthChange = ({ before, now }: NoticedChange): boolean =>
-  before !== null && now !== null && before.health !== now.health;
+  before !== null &&
+  now !== null &&
+  (before.health !== now.health || (now.apps ?? []).some((one) => !before.apps?.includes(one)));
 
 const healthsWorstFirst: readonly Health[] = ['unhealthy', 'degraded', 'unknown', 'healthy'];
 

@@ -4,6 +4,7 @@ import { listLostAbilities } from '../forecast/abilities.ts';
 import { isWaitingForNode } from '../forecast/forecast.ts';
 import type { DrainForecast, NodeTraits } from '../forecast/types.ts';
 import type { ComparedNode } from './compare-node.ts';
+import { type AppHistory, describeMovesBefore } from './relapses.ts';
 import type { Difference, Workload, WorkloadBaseline, WorkloadPod, WorkloadReading } from './types.ts';
 
 export interface WorkloadComparisonInput {
@@ -19,6 +20,8 @@ export interface WorkloadComparisonInput {
   readonly isDrained: boolean;
   /** A failed attempt may have stopped everything on the current node, also what cannot move. */
   readonly isRetry?: boolean;
+  /** Absent while the applications are not seen. */
+  readonly history?: AppHistory | undefined;
 }
 
 interface Scope extends WorkloadComparisonInput {
@@ -56,12 +59,22 @@ function findShortfall(key: string, before: number, { pods, wanted, isRemoved }:
 
 type Shortfall = ReturnType<typeof findShortfall>;
 
-function describeFailure({ key, expected, ready, failing }: Shortfall, { reading, returned }: Scope): string {
+function describeFailure({ key, expected, ready, failing }: Shortfall, { reading, returned, history }: Scope): string {
   const pod = failing.find(({ node }) => returned.has(node)) ?? failing[0];
   const reason = pod
     ? `${pod.name.split('/')[1]}${pod.node === null ? '' : ` on ${pod.node}`}: ${pod.problem}`
     : (reading.workloads.get(key)?.problem ?? 'a pod is missing');
-  return `${key} has ${ready} of ${expected} ready: ${reason}`;
+  return `${key} has ${ready} of ${expected} ready: ${history?.apps.get(key)?.refusal ?? reason}`;
+}
+
+/** Null unless a failing pod was seen ready during the run. The text says what moved before it failed, if anything. */
+function explainRelapse({ key, failing }: Shortfall, { history, returned, isRetry }: Scope): string | null {
+  const app = history?.apps.get(key);
+  if (!history || !app || app.isRollingOut || isRetry) return null;
+  const setback = app.setbacks.find(
+    ({ pod, at }) => at > (history.backAt ?? at) && failing.some(({ name }) => name === pod),
+  );
+  return setback ? describeMovesBefore(setback, history, returned) : null;
 }
 
 /** @param down - a workload that is down as forecast, which others may need */
@@ -78,11 +91,13 @@ function judgeShortfall(shortfall: Shortfall, down: string | undefined, scope: S
   const isElsewhere = areAll(({ node }) => node !== null && !returned.has(node));
   if (down && (isElsewhere || isRetry) && areAll(({ hasStarted }) => hasStarted))
     return fine(`may need ${down}, which is down`);
+  const relapse = isElsewhere ? explainRelapse(shortfall, scope) : null;
   const failsOn = [...new Set(failing.flatMap(({ node }) => returned.get(node) ?? []))];
   return {
     ...about,
-    verdict: isElsewhere && isDrained ? 'fine' : 'settling',
-    text: describeFailure(shortfall, scope),
+    verdict: isElsewhere && isDrained && relapse === null ? 'fine' : 'settling',
+    text: describeFailure(shortfall, scope) + (relapse ?? ''),
+    ...(relapse !== null && { hasRelapsed: true }),
     progress: [ready, ...new Set(failing.map(({ stage }) => stage).sort())].join(),
     ...(isElsewhere && { isElsewhere }),
     ...(failsOn.length > 0 && { failsOn }),

@@ -1,6 +1,8 @@
+import { getAppMuteId } from '../apps/summary.ts';
 import { compareNode, getItemKey, getItemLabel, pairItems } from './compare-node.ts';
 import type { WorkloadComparisonInput } from './compare-workloads.ts';
 import { compareWorkloads, hasReplicas, isPodWell } from './compare-workloads.ts';
+import { findRelapses } from './relapses.ts';
 import type { WorkloadOwners } from './types.ts';
 import {
   type AcceptedDifference,
@@ -66,6 +68,28 @@ const isAccepted = (
 export const sortDifferences = (all: readonly Difference[]): readonly Difference[] =>
   all.toSorted((a, b) => differenceVerdicts.indexOf(b.verdict) - differenceVerdicts.indexOf(a.verdict));
 
+/** A failed attempt, or a new configuration, restarts pods for reasons of its own. */
+function compareOverTime({
+  history,
+  nodes,
+  baseline,
+  accepted,
+  muted,
+  isRetry,
+}: ComparisonInput): readonly Difference[] {
+  if (!history || isRetry || nodes.every(({ isReconfigured }) => isReconfigured)) return [];
+  const isKnown = (key: string): boolean =>
+    muted.includes(getAppMuteId(key)) ||
+    accepted.some((one) => [key, key.replace('DaemonSet ', 'DaemonSet pod ')].includes(one.key));
+  const wasWell = (key: string): boolean =>
+    Boolean(baseline?.[key]) ||
+    nodes.some((node) =>
+      node.baseline.items.some(({ id, problem }) => key === `DaemonSet ${id}` && problem === undefined),
+    );
+  const returned = new Map(nodes.map(({ name, now }) => [now.kubernetesName ?? name, name]));
+  return findRelapses(history, returned, (key) => wasWell(key) && !isKnown(key));
+}
+
 /** Compares the cluster with its baseline. Whatever time can heal is `settling` here; `trackPatience` ends that. */
 export function compareWithBaseline(input: ComparisonInput): Comparison {
   const { baseline, kubernetes, nodes, accepted, muted } = input;
@@ -85,6 +109,7 @@ export function compareWithBaseline(input: ComparisonInput): Comparison {
   const found = [
     ...nodes.flatMap((node) => compareNode(node, reading, muted)),
     ...(reading ? compareWorkloads(input, reading) : unread),
+    ...compareOverTime(input),
   ];
   const counted = new Set([
     ...Object.entries(baseline ?? {}).flatMap(([key, count]) => (count > 0 && hasReplicas(key) ? key : [])),

@@ -155,6 +155,10 @@ export interface Difference {
   readonly progress?: string | undefined;
   /** Only pods on nodes that the run has not touched are affected. */
   readonly isElsewhere?: boolean | undefined;
+  /** A pod that was ready has failed, so it is not just slow to start. */
+  readonly hasRelapsed?: boolean | undefined;
+  /** It ends by itself unless the workload fails again, so it needs no patience. */
+  readonly isOnProbation?: boolean | undefined;
   /** The names of the returned nodes on which a workload's pods fail. */
   readonly failsOn?: readonly string[] | undefined;
   /** How often its pod has restarted, if crashes are all that is wrong. */

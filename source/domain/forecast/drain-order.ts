@@ -38,18 +38,22 @@ interface StoragePods {
 }
 
 export function planDrainOrder(forecast: DrainForecast, { held, withClaims }: StoragePods): DrainOrder {
-  const pods = forecast.flatMap(({ outcome, pods: own }) =>
+  const pods = forecast.flatMap(({ key, outcome, pods: own }) =>
     own.map(({ name, fate }) => ({
       name,
       fate,
+      isStateless: key.startsWith('Deployment ') && !withClaims.includes(name),
       isSpare: outcome === 'keeps running',
       hasClaims: withClaims.includes(name),
       servesVolumes: held.includes(name) && !withClaims.includes(name),
     })),
   );
+  // If no pod is sure to move, those without data are tried, or nothing would be.
+  const isAnySure = pods.some(({ fate }) => fate === 'moves');
   // Trying costs a spare replica nothing, and an operator's pods would otherwise never test the new version.
   const last = pods.filter(
-    ({ fate, isSpare, servesVolumes }) => servesVolumes || !(fate === 'moves' || (fate === 'unknown' && isSpare)),
+    ({ fate, isSpare, isStateless, servesVolumes }) =>
+      servesVolumes || !(fate === 'moves' || (fate === 'unknown' && (isSpare || (isStateless && !isAnySure)))),
   );
   const staying = last.filter(
     ({ fate, hasClaims, servesVolumes }) => !servesVolumes && !(fate === 'unknown' && hasClaims),

@@ -2,8 +2,9 @@ import { isSureToFit, listPlacementLimits } from './fit.ts';
 import { getPlacementLookup } from './lookup.ts';
 import { listNodeFilters, type NodeFilter, passesFilters } from './node-rules.ts';
 import type { Placement, PlacementNode, PlacementPod } from './placement.ts';
-import { buildSceneWithVictims } from './preemption.ts';
-import { buildDrainScene, type DrainScene } from './scene.ts';
+import { buildSceneWithVictims, findContenders, listPreemptors } from './preemption.ts';
+import { buildDrainScene, type DrainScene, type SceneChanges } from './scene.ts';
+import { findSuccessorDoubt } from './successors.ts';
 import { type DrainForecast, type DrainOutcome, drainOutcomes, type PodFate } from './types.ts';
 
 interface Verdict {
@@ -63,6 +64,65 @@ function getOutcome({ lookup, unsettled, down }: DrainScene, key: string, fates:
   return fates.includes('unknown') ? 'unknown' : 'down';
 }
 
+function forecastWorkloads(scene: DrainScene, node: string, areVictimsKnown: boolean): DrainForecast {
+  const evicted = scene.lookup.listPodsOn(node).filter(({ isDaemon, isTerminating }) => !isDaemon && !isTerminating);
+  const byPod = new Map(evicted.map((pod) => [pod, judgePod(scene, pod, areVictimsKnown)]));
+  // The second pass finds the pods whose webhook the first has put in doubt.
+  for (const pod of [...evicted, ...evicted]) {
+    const doubt = byPod.get(pod)?.fate === 'moves' && findSuccessorDoubt(scene, pod, (one) => byPod.get(one)?.fate);
+    if (doubt) byPod.set(pod, unknown(doubt));
+  }
+  return [...Map.groupBy(byPod, ([{ workload }]) => workload)].map(([key, pods]) => {
+    const verdicts = pods.map(([{ name }, verdict]) => ({ name, ...verdict }));
+    const outcome = getOutcome(
+      scene,
+      key,
+      verdicts.map(({ fate }) => fate),
+    );
+    const telling = verdicts.find(({ fate }) => fate === 'unknown') ?? verdicts.find(({ fate }) => fate !== 'moves');
+    return {
+      key,
+      outcome,
+      reason: telling?.reason ?? (outcome === 'unknown' ? 'preemption' : null),
+      pods: verdicts.map(({ name, fate }) => ({ name, fate })),
+    };
+  });
+}
+
+const maxNamedVictims = 10;
+
+/** Adds the victims on other nodes, and gives the bystanders of a preemption their own fates back. */
+function refineForPreemption(
+  placement: Placement,
+  scene: DrainScene,
+  changes: Required<Pick<SceneChanges, 'drained' | 'away'>>,
+  all: DrainForecast,
+): DrainForecast {
+  const victims = [...scene.unsettled].filter((pod) => !scene.down.has(pod.node) && !pod.isTerminating);
+  const preemptors = victims.length === 0 ? [] : listPreemptors(scene.lookup, changes);
+  if (preemptors.length === 0) return all;
+  const contenders = findContenders(scene, preemptors);
+  const rest = contenders
+    ? forecastDrain(
+        { ...placement, pods: placement.pods.filter((pod) => !contenders.includes(pod)) },
+        changes.drained,
+        changes.away,
+      )
+    : [];
+  const isInvolved = (key: string): boolean => (contenders ?? victims).some(({ workload }) => workload === key);
+  const elsewhere = [...new Set(victims.map(({ workload }) => workload))].filter(
+    (key) => isInvolved(key) && !all.some((one) => one.key === key),
+  );
+  return [
+    ...all.map((one) =>
+      one.outcome === 'down' || isInvolved(one.key) ? one : (rest.find(({ key }) => key === one.key) ?? one),
+    ),
+    ...elsewhere
+      .slice(0, maxNamedVictims)
+      .map((key) => ({ key, outcome: 'unknown', reason: 'may be preempted', pods: [] }) as const),
+  ];
+}
+
 /**
  * Says what a drain does to each workload on a node. A definite fate holds in any order of eviction.
  * @param node - its name in Kubernetes; it may be cordoned already
@@ -72,22 +132,10 @@ export function forecastDrain(placement: Placement, node: string, away: readonly
   const lookup = getPlacementLookup(placement);
   const changes = { drained: node, away };
   const withVictims = buildSceneWithVictims(lookup, changes);
-  const scene = withVictims ?? buildDrainScene(lookup, changes);
-  const evicted = lookup.listPodsOn(node).filter(({ isDaemon, isTerminating }) => !isDaemon && !isTerminating);
-  return [...Map.groupBy(evicted, ({ workload }) => workload)]
-    .map(([key, pods]) => {
-      const verdicts = pods.map((pod) => ({ name: pod.name, ...judgePod(scene, pod, withVictims !== null) }));
-      const fates = verdicts.map(({ fate }) => fate);
-      const outcome = getOutcome(scene, key, fates);
-      const telling = verdicts.find(({ fate }) => fate === 'unknown') ?? verdicts.find(({ fate }) => fate !== 'moves');
-      return {
-        key,
-        outcome,
-        reason: telling?.reason ?? (outcome === 'unknown' ? 'preemption' : null),
-        pods: verdicts.map(({ name, fate }) => ({ name, fate })),
-      };
-    })
-    .sort((a, b) => drainOutcomes.indexOf(b.outcome) - drainOutcomes.indexOf(a.outcome) || (a.key < b.key ? -1 : 1));
+  const all = forecastWorkloads(withVictims ?? buildDrainScene(lookup, changes), node, withVictims !== null);
+  return (withVictims ? refineForPreemption(placement, withVictims, changes, all) : all).toSorted(
+    (a, b) => drainOutcomes.indexOf(b.outcome) - drainOutcomes.indexOf(a.outcome) || (a.key < b.key ? -1 : 1),
+  );
 }
 
 /** Whether this unscheduled pod could run on an `away` node if that were back, and is not sure to fit elsewhere. */

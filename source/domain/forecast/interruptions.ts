@@ -12,14 +12,17 @@ export type EvictedPods = 'all' | 'owned' | 'none';
 
 /** Corrects the forecast of a full drain for a step that evicts fewer pods. */
 export function listInterruptions(forecast: DrainForecast, evicted: EvictedPods): readonly Interruption[] {
-  return forecast.map((one) => {
-    const isLost = one.outcome === 'lost';
-    if (evicted === 'all' || (evicted === 'owned' && !isLost) || one.outcome === 'down') return one;
-    // Whether such a pod is replaced elsewhere depends on how the kubelet stops, and how long the node is away.
-    const pods = one.pods.map((pod) => (pod.fate === 'stays' ? pod : { ...pod, fate: 'unknown' as const }));
-    if (one.outcome === 'keeps running') return { ...one, pods };
-    return { ...one, outcome: 'stops', reason: isLost ? 'may be lost' : null, pods };
-  });
+  // Without an eviction, nothing is preempted.
+  return forecast
+    .filter(({ pods }) => evicted !== 'none' || pods.length > 0)
+    .map((one) => {
+      const isLost = one.outcome === 'lost';
+      if (evicted === 'all' || (evicted === 'owned' && !isLost) || one.outcome === 'down') return one;
+      // Whether such a pod is replaced elsewhere depends on how the kubelet stops, and how long the node is away.
+      const pods = one.pods.map((pod) => (pod.fate === 'stays' ? pod : { ...pod, fate: 'unknown' as const }));
+      if (one.outcome === 'keeps running') return { ...one, pods };
+      return { ...one, outcome: 'stops', reason: isLost ? 'may be lost' : null, pods };
+    });
 }
 
 /** Plans are rebuilt often, so they hold only what a forecast needs. The names are those in Kubernetes. */

@@ -48,6 +48,10 @@ export interface PlacementPod {
   readonly hasClaims: boolean;
   /** Why its successor may not run even if a node fits. */
   readonly doubt: string | null;
+  /** Its StatefulSet creates its successor only while all lower ordinals are ready. */
+  readonly isOrdered?: boolean;
+  /** For each webhook that must admit its successor, the workloads that serve it. Null if they are unknown. */
+  readonly webhooks?: readonly (readonly string[] | null)[];
   readonly priority: number;
   readonly canPreempt: boolean;
   /** In the units of `allocatable`, with one of "pods", and without zeros. */

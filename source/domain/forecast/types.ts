@@ -18,7 +18,7 @@ export interface WorkloadForecast {
   readonly pods: readonly { readonly name: string; readonly fate: PodFate }[];
 }
 
-/** Every workload with a pod that a drain evicts, worst first. */
+/** Every workload with a pod that a drain evicts, or that an evicted pod may preempt, worst first. */
 export type DrainForecast = readonly WorkloadForecast[];
 
 export interface NodeTaint {

@@ -6,7 +6,7 @@ import type { ReadingValues } from '../freshness.ts';
 import type { HealthReport } from '../health/types.ts';
 import type { PastChange } from '../history.ts';
 import type { BootRecord } from '../installations.ts';
-import { type Loaded, loadingState } from '../loaded.ts';
+import { getLastValue, type Loaded, loadingState } from '../loaded.ts';
 import type { UncheckedStorage } from '../storage/drivers.ts';
 import type { StorageReading } from '../storage/types.ts';
 import type { DatedFinding } from './dated-findings.ts';
@@ -211,8 +211,29 @@ export type ImagePullState =
   | { readonly state: 'pulled' }
   | { readonly state: 'failed'; readonly message: string };
 
+/** An upgrade from this computer, as its report has it. */
+export interface PastUpgrade {
+  readonly clusterId: string;
+  readonly to: string;
+  readonly day: string;
+  readonly broke: readonly string[];
+}
+
+/** Returns the last attempt at this version if that broke something. */
+export function findFailedUpgrade(
+  { past, cluster }: PlanSurvey,
+  version: string | null | undefined,
+): PastUpgrade | null {
+  const last = past?.upgrades?.find(
+    ({ clusterId, to }) => to === version && clusterId === getLastValue(cluster.clusterId),
+  );
+  return last?.broke.length ? last : null;
+}
+
 /** This is what talos-tui has recorded about the cluster. */
 export interface RecordedHistory {
+  /** Those that succeeded or broke something, newest first. */
+  readonly upgrades?: readonly PastUpgrade[];
   readonly changes: readonly PastChange[];
   /** The boots come from the timeline and are keyed by address. */
   readonly boots: Readonly<Record<string, readonly BootRecord[]>>;

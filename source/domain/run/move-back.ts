@@ -103,6 +103,14 @@ export function canAnyPodMove(placement: Placement, from: readonly string[], oth
   return pods.length === 0 || pods.some(({ fate }) => fate === 'moves' || fate === 'unknown');
 }
 
+/** What works on the new version and can run nowhere else would only go down. */
+export function listPodsToKeep(placement: Placement, node: string): readonly string[] {
+  const ready = new Set(placement.pods.flatMap(({ name, isReady }) => (isReady ? name : [])));
+  return forecastDrain(placement, node)
+    .flatMap(({ pods }) => pods)
+    .flatMap(({ name, fate }) => (fate === 'stays' && ready.has(name) ? name : []));
+}
+
 /** The cordons count as set from here on, because the program may be killed at any moment. */
 export function beginMoveBack(state: RunState): RunTransition {
   const ticket = state.ticket + 1;

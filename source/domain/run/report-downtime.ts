@@ -91,13 +91,5 @@ export function describeDowntimes(all: readonly Downtime[] = []): readonly strin
   return lines.length === 0 && all.length > 0 ? ['none seen'] : lines;
 }
 
-export interface AvailabilityQuery {
-  readonly workloads: readonly string[];
-  /** This node does not respond. Kubernetes calls its pods ready for a while longer, which proves nothing. */
-  readonly silentNode: string | null;
-  /** The cluster has about this many pods. */
-  readonly podCount: number;
-}
-
 /** A workload that is missing is unknown. */
 export type AvailabilitySample = ReadonlyMap<string, Availability>;

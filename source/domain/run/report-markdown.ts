@@ -2,6 +2,7 @@ import { formatCountOfTotal, formatNameList, pluralize } from '../count-text.ts'
 import { formatDuration } from '../duration.ts';
 import { quoteForShell } from '../shell-quote.ts';
 import { kubernetesPartLabels } from '../upgrade-k8s/images.ts';
+import { describeDamage } from './breakage.ts';
 import { describeComparison } from './comparison.ts';
 import { getConditionLabel } from './condition-text.ts';
 import { getRunUnit, infoByAction } from './kinds.ts';
@@ -78,6 +79,7 @@ function summaryLines(report: RunReport): readonly string[] {
     `# ${escapeText(title)}, ${ending}`,
     '',
     ...bulletLines([
+      ...describeDamage(report, Number.POSITIVE_INFINITY).map(escapeText),
       `Outcome: ${ending}, ${formatCountOfTotal(done, nodes.length, unit)} ${unit === 'step' ? 'done' : infoByAction[task].participle} and verified`,
       `Cluster: ${escapeText(cluster.name)}, id ${inlineCode(cluster.id)}`,
       `Started: ${formatUtcTime(report.startedAt)}`,

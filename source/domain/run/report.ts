@@ -1,6 +1,7 @@
 import { talosTuiLine } from '../command-line.ts';
 import { listStageCommands } from '../upgrade-k8s/path.ts';
 import type { KubernetesPart } from '../upgrade-k8s/pods.ts';
+import { listBreakages } from './breakage.ts';
 import { describeAccepted, type ReportComparison, toReportComparison } from './comparison.ts';
 import { formatRunTitle } from './kinds.ts';
 import { describeRunLeftovers } from './leftovers.ts';
@@ -194,7 +195,9 @@ export interface RunReport {
   readonly comparison?: ReportComparison;
   /** The differences that the user accepted. */
   readonly accepted: readonly string[];
-  /** The workloads that had a pod on a node that went down. Missing if none was watched. */
+  /** What stopped a run that ended early, even if it has healed since. */
+  readonly broke?: readonly string[];
+  /** The workloads that went down, or had a pod on a node that did. Missing if none was watched. */
   readonly downtime?: readonly Downtime[];
   /** These are the decisions and disturbances, oldest first. */
   readonly incidents: readonly { readonly at: string; readonly words: string }[];
@@ -311,6 +314,10 @@ export function buildRunReport(input: ReportInput): RunReport {
   const { plan, finalProblems: problems = [] } = state;
   const { commands, turns, incidents, overrides } = buildRunHistory(plan, entries);
   const downtime = measureDowntime(entries, endedAt);
+  const verified = state.nodes.map(
+    (one, index) => (one.state === 'done' && one.condition !== 'rolled back' && turns[index]?.endedAt) || 0,
+  );
+  const broke = listBreakages(state, entries, Math.max(0, ...verified));
   return {
     version: 1,
     outcome:
@@ -337,6 +344,7 @@ export function buildRunReport(input: ReportInput): RunReport {
     overrides: [...plan.overridden, ...overrides],
     ...toReportComparison(state.comparison),
     accepted: describeAccepted(state),
+    ...(broke.length > 0 && { broke }),
     ...(downtime.length > 0 && { downtime }),
     incidents: incidents.map(({ at, words }) => ({ at: toIso(at), words })),
     left: [...describeRunLeftovers(state), ...alsoLeft, ...listFollowUpSteps(state), ...describeDowngradeOption(state)],

@@ -48,6 +48,7 @@ const minProblemDurationMs = 15_000;
 const entryTemplateByKind = {
   service: { kind: 'service', gravity: 'warning', log: null },
   problem: { kind: 'problem', gravity: 'warning', log: 'kubelet' },
+  app: { kind: 'problem', gravity: 'bad', log: 'kubelet' },
   member: { kind: 'etcd', gravity: 'warning', log: 'etcd', text: 'etcd member unhealthy' },
   quorum: { kind: 'etcd', gravity: 'bad', log: null, text: 'etcd had no quorum' },
   unreachable: { kind: 'outage', gravity: 'warning', log: null, text: 'cluster unreachable from here' },
@@ -59,6 +60,12 @@ type ProblemPeriodKind = keyof typeof entryTemplateByKind;
 const isBriefTimeout = ({ subject, reason, at, until }: NoteOfKind<'spell'>): boolean =>
   (isHealthTimeout(reason) || subject === 'condition:services') && until - at < minuteMs;
 
+function namePeriod(what: ProblemPeriodKind, { subject, reason }: MergedPeriod): string {
+  if (what === 'problem') return reason;
+  if (what === 'app') return `${subject} down`;
+  return `${subject} ${isHealthTimeout(reason) ? 'health check timed out' : 'failed'}`;
+}
+
 function draftPeriodEntry(
   what: ProblemPeriodKind,
   period: MergedPeriod,
@@ -67,8 +74,7 @@ function draftPeriodEntry(
 ): EntryDraft {
   const { details, ...times } = getPeriodTimes(period, spans, now);
   const template = entryTemplateByKind[what];
-  const failure = isHealthTimeout(period.reason) ? 'health check timed out' : 'failed';
-  const name = 'text' in template ? template.text : what === 'problem' ? period.reason : `${period.subject} ${failure}`;
+  const name = 'text' in template ? template.text : namePeriod(what, period);
   const lasting = what === 'quorum' && times.isOngoing ? 'etcd has no quorum' : name;
   const text =
     period.times > 1 && (what === 'service' || !times.isOngoing)
@@ -247,7 +253,12 @@ export function buildTimelineEntries(input: TimelineInput): readonly TimelineEnt
   const away = absences.flatMap((one) => draftAbsenceEntry(one, context) ?? []).sort((a, b) => a.at - b.at);
   const [withOwn, unexplained] = foldIntoIncidents(
     away,
-    [...draftForMachines('service'), ...draftForMachines('member'), ...draftForMachines('problem')],
+    [
+      ...draftForMachines('service'),
+      ...draftForMachines('member'),
+      ...draftForMachines('problem'),
+      ...draftForMachines('app'),
+    ],
     // A problem that starts after the machine is back is a new incident, as problems caused by a boot are never noted.
     (part, incident) =>
       isOwnPart(part, incident) &&
@@ -277,6 +288,7 @@ export function buildTimelineEntries(input: TimelineInput): readonly TimelineEnt
     ...services,
     ...left.filter(({ kind }) => kind === 'problem'),
     ...draftForCluster('problem'),
+    ...draftForCluster('app'),
     ...lone,
     ...machines.flatMap((machine) => draftMachineEntries(machine, context)),
     ...draftMemberEntries(notes, context),

@@ -21,9 +21,19 @@ export const getMachineKey = (machine: MachineSnapshot | null): string => machin
 
 /**
  * These conditions can last for a period. `leaving` means that the machine reports going down, and `member` that its
- * etcd member is unhealthy. `quorum` and `unreachable` concern the whole cluster. `problem` covers anything else.
+ * etcd member is unhealthy. `quorum` and `unreachable` concern the whole cluster. `app` is an application's
+ * outage, on the machine where it began. `problem` covers anything else.
  */
-export const periodKinds = ['silent', 'leaving', 'service', 'member', 'quorum', 'unreachable', 'problem'] as const;
+export const periodKinds = [
+  'silent',
+  'leaving',
+  'service',
+  'member',
+  'quorum',
+  'unreachable',
+  'app',
+  'problem',
+] as const;
 
 /** A note stores only what was observed or read, never a conclusion. Times are by our clock, in ms since the epoch. */
 export type TimelineNote =

@@ -1,8 +1,11 @@
 import { parseBootTime } from '../age.ts';
+import { getAppName } from '../apps/summary.ts';
+import type { Application } from '../apps/types.ts';
 import type { EtcdMember, EtcdSummary } from '../etcd.ts';
 import type { Failure } from '../failure.ts';
 import type { FindingName } from '../finding-kinds.ts';
 import { assessNodeInDetail, formatLastEvent, hasServiceFailed, isClientSideFailure } from '../health.ts';
+import { getKubernetesName } from '../kubernetes-nodes.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import { getBootMarker, isUnresponsive, type NodeRecord } from '../node.ts';
 import { findLeaderAddress, getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
@@ -19,6 +22,8 @@ export interface TimelineObservation {
   readonly problem: Failure | null;
   /** These are the root causes among the problems in the live view. */
   readonly causes?: readonly RootCause[];
+  /** Those in trouble, or null while they are not seen. */
+  readonly apps?: readonly Application[] | null;
 }
 
 interface RootCause {
@@ -46,11 +51,12 @@ type ObservedCondition = Pick<PeriodNote, 'machine' | 'what' | 'subject' | 'reas
 };
 
 const getPeriodKey = ({ machine, what, subject }: ObservedCondition): string =>
-  `${machine?.address} ${what} ${subject}`;
+  `${what === 'app' ? '' : machine?.address} ${what} ${subject}`;
 
 /** Returns the topic whose state must be known to decide that a period has started or ended. */
 function getConditionTopic({ machine, what }: Pick<PeriodNote, 'machine' | 'what'>): string {
   if (what === 'member' || what === 'quorum') return 'etcd';
+  if (what === 'app') return 'apps';
   return machine === null ? 'cluster' : `${what === 'service' ? 'services' : 'contact'} ${machine?.address}`;
 }
 
@@ -58,10 +64,11 @@ const isResponding = ({ contact }: NodeRecord): boolean => contact.state === 'an
 const isNodeDown = (node: NodeRecord): boolean =>
   isUnresponsive(node) && !(node.contact.error !== null && isClientSideFailure(node.contact.error));
 
-function listKnownTopics({ nodes, etcd, problem }: TimelineObservation): readonly string[] {
+function listKnownTopics({ nodes, etcd, problem, apps }: TimelineObservation): readonly string[] {
   if (problem !== null) return ['cluster'];
   return [
     ...(nodes.some(isResponding) ? ['cluster'] : []),
+    ...(apps ? ['apps'] : []),
     ...(etcd.members && etcd.quorum ? ['etcd'] : []),
     ...nodes.flatMap((node) => [
       ...(isResponding(node) || isNodeDown(node) ? [`contact ${node.address}`] : []),
@@ -154,6 +161,24 @@ function findClusterConditions(
   ];
 }
 
+/** Keeps the timeline's file small when a whole cluster fails. */
+const maxAppOutages = 50;
+
+const findAppOutages = ({ apps, nodes }: TimelineObservation): readonly ObservedCondition[] =>
+  (apps ?? [])
+    .filter(({ state }) => state === 'down')
+    .slice(0, maxAppOutages)
+    .map(({ key, node, reason, since }) => {
+      const record = nodes.find((one) => getKubernetesName(one) === node);
+      return {
+        machine: record ? toMachineSnapshot(record) : null,
+        what: 'app',
+        subject: getAppName(key),
+        reason,
+        since,
+      };
+    });
+
 /** Tracks problems from one observation to the next. `ended` lists the periods that are no longer open. */
 export function trackProblemPeriods(
   last: ProblemTrackingState | null,
@@ -170,7 +195,10 @@ export function trackProblemPeriods(
   const healthy = observation.nodes
     .filter((node) => before?.known.has(getHealthyTopic(node)) || assessNodeInDetail(node).health === 'healthy')
     .map(getHealthyTopic);
-  const conditions = findClusterConditions(observation, withNotReadyCauses(observation, new Set(healthy)));
+  const conditions = [
+    ...findClusterConditions(observation, withNotReadyCauses(observation, new Set(healthy))),
+    ...findAppOutages(observation),
+  ];
   const open = new Map<string, PeriodNote>();
   for (const [key, period] of before?.open ?? []) {
     if (uncertain.includes(getConditionTopic(period))) open.set(key, { ...period, until: at });

@@ -11,6 +11,7 @@ import { updateStore } from '../../state/store.ts';
 import { runLocalProgram } from '../../talosctl/child-process.ts';
 import { createMaintenanceClient } from '../../talosctl/maintenance.ts';
 import { AppError } from '../../text/errors.ts';
+import { listPodWarnings } from '../apps/app-watch.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
 import { readChangeHistory } from '../history.ts';
@@ -36,7 +37,7 @@ export function openDoctor(
   const maintenance = createMaintenanceClient(program, runLocalProgram);
 
   /** This also reads the storage systems, using the same kubeconfig. */
-  async function readWarnings(signal: AbortSignal, isSmall: boolean): Promise<readonly PodWarning[]> {
+  async function readWarnings(signal: AbortSignal): Promise<readonly PodWarning[]> {
     // Just after startup, it is not yet known which node can provide the kubeconfig.
     await waitUntilFullyRead(cluster, kubernetesTimeoutMs, (state) => selectControlPlanesToTry(state) !== null);
     const kubeconfig = await engine.readKubeconfig(signal);
@@ -46,11 +47,10 @@ export function openDoctor(
       throw error;
     }
     const systems = storage.read(kubeconfig.value, kubernetesTimeoutMs);
-    const { listPodWarnings } = await import('../../kubernetes/list-warnings.ts');
     return listPodWarnings(
+      engine.apps,
       kubeconfig.value,
       withDialer(transport, { signal, timeoutMs: kubernetesTimeoutMs }),
-      isSmall,
     ).finally(() => systems);
   }
 
@@ -97,16 +97,18 @@ export function openDoctor(
   return doctor;
 }
 
-/** Mutes one more finding, or unmutes all if `id` is null. File system errors are thrown. */
+/** Mutes or unmutes a finding or an application, or unmutes all if `id` is null. File system errors are thrown. */
 export async function updateMutedFindings(
   doctor: DoctorController,
   { store }: Engine,
   setup: ClusterSetup,
   id: string | null,
+  isMuted = true,
 ): Promise<void> {
   const cluster = store.getState();
   // Another talos-tui may have muted something since this one started.
-  await writeMutedIds(setup, cluster, id === null ? [] : [...new Set([...readMutedIds(setup, cluster), id])]);
+  const others = readMutedIds(setup, cluster).filter((one) => id !== null && one !== id);
+  await writeMutedIds(setup, cluster, id !== null && isMuted ? [...others, id] : others);
   const muted = readAllMuted(setup, cluster);
   updateStore(store, (state) => ({ ...state, muted }));
   doctor.store.setState({ muted });

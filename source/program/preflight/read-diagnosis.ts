@@ -1,7 +1,7 @@
 import type { Settings } from '../../config/settings.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
 import { getImpliedHealth } from '../../domain/finding-kinds.ts';
-import { listPodWarnings } from '../../kubernetes/list-warnings.ts';
+import type { AppWatch } from '../../state/apps/app-watch.ts';
 import { createDoctor, type DoctorController } from '../../state/doctor/doctor.ts';
 import { selectDoctorOnlyProblems } from '../../state/doctor/publish.ts';
 import { stretchDeadline, waitUntilFullyRead } from '../../state/fully-read.ts';
@@ -9,11 +9,13 @@ import { runWithTimeout } from '../../state/pause.ts';
 import { fetchAdminKubeconfig, type SurveyReader, type SurveyReaderOptions } from '../../state/preflight/survey.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { AppError, asAppErrorOrRethrow } from '../../text/errors.ts';
+import { listPodWarnings } from '../apps/app-watch.ts';
 import { readChangeHistory } from '../history.ts';
 import { type Transport, withDialer } from '../transport.ts';
 
 interface DiagnosisOptions extends Pick<SurveyReaderOptions, 'cluster' | 'client' | 'channel'> {
   readonly survey: SurveyReader;
+  readonly apps: AppWatch;
   readonly settings: Settings;
   readonly stateFolder: string;
   readonly transport: Transport;
@@ -36,13 +38,13 @@ export function createDiagnosisReader(
     client,
     readFromNodes: channel.readFromNodes,
     probe: async () => 'silent',
-    async readWarnings(until, isSmall) {
+    async readWarnings(until) {
       const kubeconfig = await fetchAdminKubeconfig(survey, cluster, until);
       if ('problem' in kubeconfig) throw new AppError(kubeconfig.problem.kind, kubeconfig.problem.message);
       return listPodWarnings(
+        options.apps,
         kubeconfig.value,
         withDialer(transport, { signal: until, timeoutMs: kubernetesTimeoutMs }),
-        isSmall,
       );
     },
     readChanges: () => readChangeHistory(options, cluster.getState()),

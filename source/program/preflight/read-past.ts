@@ -1,10 +1,14 @@
+import { readFileSync } from 'node:fs';
+import * as z from 'zod';
 import type { PastChange } from '../../domain/history.ts';
-import type { RecordedHistory } from '../../domain/preflight/survey.ts';
+import type { PastUpgrade, RecordedHistory } from '../../domain/preflight/survey.ts';
 import { listKnownBoots } from '../../domain/timeline/known-boots.ts';
 import { groupByMachine } from '../../domain/timeline/notes.ts';
+import { listJournalFiles } from '../../state/run/journal.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { getTimelineFolder, type NoteFile, readNoteFiles } from '../../state/timeline/note-files.ts';
+import { sanitizeLine } from '../../text/sanitize.ts';
 
 /** Reads the audit log and the timeline, from which a plan learns what else is on a node's disk. */
 export function createNodeHistoryReader(
@@ -22,6 +26,33 @@ export function createNodeHistoryReader(
       nodes,
     );
     const boots = Object.fromEntries(nodes.map((node) => [node.address, listKnownBoots(of(node))]));
-    return { changes: readChanges(), boots };
+    return { changes: readChanges(), boots, upgrades: readPastUpgrades(stateFolder) };
   };
+}
+
+const maxReports = 20;
+const reportSchema = z.object({
+  cluster: z.object({ id: z.string() }),
+  outcome: z.string(),
+  to: z.string(),
+  endedAt: z.iso.datetime(),
+  broke: z.array(z.string().transform(sanitizeLine)).default([]),
+});
+
+function readPastUpgrades(stateFolder: string): readonly PastUpgrade[] {
+  return listJournalFiles(stateFolder)
+    .slice(0, maxReports)
+    .flatMap((journal) => {
+      try {
+        const { cluster, outcome, to, endedAt, broke } = reportSchema.parse(
+          JSON.parse(readFileSync(journal.replace(/jsonl$/, 'json'), 'utf8')),
+        );
+        return outcome === 'complete' || broke.length > 0
+          ? { clusterId: cluster.id, to, day: endedAt.slice(0, 10), broke }
+          : [];
+      } catch {
+        // The run has not ended, or was no upgrade.
+        return [];
+      }
+    });
 }

@@ -1,8 +1,10 @@
 import type { Settings } from '../../config/settings.ts';
+import type { AppWatch } from '../../state/apps/app-watch.ts';
 import { createSurveyReader, type SurveyReader, type SurveyReaderOptions } from '../../state/preflight/survey.ts';
 import { createSurveyStore, type SurveyStore } from '../../state/preflight/survey-store.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import { createControlPlaneReader } from '../../state/upgrade-k8s/control-plane-reader.ts';
+import { openAppWatch } from '../apps/app-watch.ts';
 import type { TalosClientHandle } from '../client.ts';
 import { readChangeHistory } from '../history.ts';
 import { createKubernetesCalls } from '../kubernetes-calls.ts';
@@ -29,6 +31,7 @@ export interface OpenSurveyOptions {
 export function openSurvey(options: OpenSurveyOptions): {
   readonly survey: SurveyReader;
   readonly surveyStore: SurveyStore;
+  readonly apps: AppWatch;
 } {
   const { settings, transport, opened, beforeKubernetes, cluster, channel } = options;
   const { client, readProgramVersion } = opened;
@@ -52,12 +55,13 @@ export function openSurvey(options: OpenSurveyOptions): {
       readChangeHistory(options, cluster.getState()),
     ),
     async readDiagnosis(signal) {
-      diagnose ??= (await import('./read-diagnosis.ts')).createDiagnosisReader({ ...options, client, survey });
+      diagnose ??= (await import('./read-diagnosis.ts')).createDiagnosisReader({ ...options, client, survey, apps });
       return diagnose(signal);
     },
     readApiServers: (signal) => planes.readServers(signal),
   });
   const requestReadyz = createKubernetesCalls(transport).requestReadyz;
   const planes = createControlPlaneReader({ cluster, client, feed: channel, survey, requestReadyz, now: Date.now });
-  return { survey, surveyStore };
+  const apps: AppWatch = openAppWatch({ cluster, client, survey, transport });
+  return { survey, surveyStore, apps };
 }

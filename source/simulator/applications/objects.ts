@@ -83,16 +83,23 @@ export function listApplicationPodObjects(world: World, isNodeReady: ReadinessCh
   });
 }
 
+/** @param resource - e.g. "deployments" */
+export const listApplicationOwners = ({ scenario }: World, resource: string) =>
+  (scenario.applications ?? [])
+    .filter(({ kind = 'Deployment' }) => `${kind.toLowerCase()}s` === resource)
+    .map(({ id, kind, homes }) => ({
+      metadata: parseNamespacedName(id),
+      ...(kind === 'DaemonSet'
+        ? { status: { desiredNumberScheduled: homes.length } }
+        : { spec: { replicas: homes.length } }),
+    }));
+
 /** Returns the Deployment, StatefulSet or DaemonSet at this path of the API. */
-export function findApplicationOwner({ scenario }: World, path: string): object | null {
-  for (const { id, kind = 'Deployment', homes } of scenario.applications ?? []) {
-    const metadata = parseNamespacedName(id);
-    if (path !== `/apis/apps/v1/namespaces/${metadata.namespace}/${kind.toLowerCase()}s/${metadata.name}`) continue;
-    return kind === 'DaemonSet'
-      ? { metadata, status: { desiredNumberScheduled: homes.length } }
-      : { metadata, spec: { replicas: homes.length } };
-  }
-  return null;
+export function findApplicationOwner(world: World, path: string): object | undefined {
+  const [, namespace, resource = '', name] = /^\/apis\/apps\/v1\/namespaces\/(.+)\/(.+)\/(.+)$/.exec(path) ?? [];
+  return listApplicationOwners(world, resource).find(
+    ({ metadata }) => metadata.namespace === namespace && metadata.name === name,
+  );
 }
 
 const listVolumeUsers = ({ scenario }: World): readonly SimulatedApplication[] =>

@@ -1,6 +1,8 @@
+import type { Application } from '../../domain/apps/types.ts';
 import {
   type HealthObservation,
   type NoticedChange,
+  observeAppHealth,
   observeEtcdHealth,
   observeNodeHealth,
 } from '../../domain/changes/health-observations.ts';
@@ -13,7 +15,7 @@ import {
 } from '../../domain/changes/track-changes.ts';
 import type { EtcdSummary } from '../../domain/etcd.ts';
 import type { ClusterState } from '../cluster.ts';
-import { memoize, selectEtcd, selectNodes } from '../selectors.ts';
+import { memoize, selectEtcd, selectNodes, selectTroubledApps } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
 
 /** The key is a node's address or "etcd". A value is null while that health is unknown. */
@@ -31,6 +33,19 @@ const getCachedHealthByKey = memoize((nodes: ClusterState['nodes']) =>
 /** Returns the same object as long as the nodes and etcd are unchanged. */
 export const selectHealthByKey = (state: ClusterState): HealthByKey =>
   getCachedHealthByKey(state.nodes)(selectEtcd(state));
+
+const addAppHealth = memoize((others: HealthByKey) =>
+  memoize(
+    (troubled: readonly Application[]): HealthByKey => new Map([...others, ['apps', observeAppHealth(troubled)]]),
+  ),
+);
+const addUnseenApps = memoize((others: HealthByKey): HealthByKey => new Map([...others, ['apps', null]]));
+
+/** They count as healthy until they are first seen, so that only trouble is news. */
+const selectWithApps = (state: ClusterState): HealthByKey =>
+  state.apps?.status === 'stale'
+    ? addUnseenApps(selectHealthByKey(state))
+    : addAppHealth(selectHealthByKey(state))(selectTroubledApps(state));
 
 /** `wait` means to decide again shortly. `drop` means not to report a change that the user already knows of. */
 export type ReportDecision = 'tell' | 'wait' | 'drop';
@@ -86,10 +101,10 @@ function updateTrackedHealth(
   return next;
 }
 
-/** Reports lasting changes to the nodes and etcd after the initial state. Returns a function that stops this. */
+/** Reports lasting changes to the nodes, etcd and applications after the initial state. Returns a function that stops this. */
 export function reportHealthChanges(options: ChangeReporterOptions): () => void {
   const { cluster, steadyMs, gatherMs, pauseMs, shouldReportNew, decideReport, notify } = options;
-  let lastObserved = selectHealthByKey(cluster.getState());
+  let lastObserved = selectWithApps(cluster.getState());
   let tracked = updateTrackedHealth(new Map(), lastObserved, Date.now(), steadyMs, false);
   /** This holds the time at which each postponed change is considered again. */
   const waiting = new Map<string, number>();
@@ -134,7 +149,7 @@ export function reportHealthChanges(options: ChangeReporterOptions): () => void 
 
   const unsubscribe = cluster.subscribe(() => {
     const state = cluster.getState();
-    const observations = selectHealthByKey(state);
+    const observations = selectWithApps(state);
     if (observations === lastObserved) return;
     lastObserved = observations;
     const known = rekeyMovedNodes(tracked, state.moved, observations);

@@ -60,7 +60,10 @@ export function trackUserChanges({ run, actions, now }: UserChangeTrackerOptions
   const isRecent = ({ endedAt }: AffectedNode): boolean => endedAt === null || now() - endedAt < recoveryGraceMs;
   return {
     decideReport(key: string): Exclude<ReportDecision, 'tell'> | null {
-      const own = key === 'etcd' ? [...affected.values()] : [affected.get(key)].filter((one) => one !== undefined);
+      const own =
+        key === 'etcd' || key === 'apps'
+          ? [...affected.values()]
+          : [affected.get(key)].filter((one) => one !== undefined);
       const recent = own.filter(isRecent);
       if (recent.length === 0) return null;
       return recent.some(({ staysDown }) => staysDown) ? 'drop' : 'wait';

@@ -18,7 +18,6 @@ import { readTabs } from '../tabs/read-tabs.ts';
 import { emptyTabsState, getPartKey } from '../tabs/tab-store.ts';
 import {
   type DoctorPartRequest,
-  maxSmallClusterSize,
   planFirstPass,
   planPeerComparison,
   planSecondPass,
@@ -51,7 +50,7 @@ export interface DoctorOptions {
   /** Probes a machine without the talosconfig. */
   readonly probe: (address: string, signal: AbortSignal) => Promise<InsecureProbeResult>;
   /** @throws AppError if Kubernetes cannot be reached. */
-  readonly readWarnings: (signal: AbortSignal, isSmall: boolean) => Promise<readonly PodWarning[]>;
+  readonly readWarnings: (signal: AbortSignal) => Promise<readonly PodWarning[]>;
   readonly readChanges: () => readonly PastChange[];
   /** Reads this program's journals to find out how to revert an upgrade. */
   readonly readRollback: (signal: AbortSignal) => Promise<KubernetesRollback | null>;
@@ -164,8 +163,7 @@ export function createDoctor(options: DoctorOptions): DoctorController {
   }
 
   async function loadPodWarnings(signal: AbortSignal): Promise<void> {
-    const isSmall = cluster.getState().nodes.ids.length <= maxSmallClusterSize;
-    const warnings = await readWarnings(signal, isSmall).then(
+    const warnings = await readWarnings(signal).then(
       (value) => ({ status: 'ok', value, at: now() }) as const,
       (error) => (signal.aborted ? loadingState : withError(store.getState().warnings, toFailure(error), now())),
     );

@@ -9,7 +9,7 @@ import type { CordonedNode } from '../../domain/run/leftovers.ts';
 import type { PodMove } from '../../domain/run/move-back.ts';
 import type { RecheckResult } from '../../domain/run/recheck-power.ts';
 import type { InstallImage } from '../../domain/run/report.ts';
-import type { AvailabilityQuery, AvailabilitySample } from '../../domain/run/report-downtime.ts';
+import type { AvailabilitySample } from '../../domain/run/report-downtime.ts';
 import type { PeerAssessment } from '../../domain/run/settling.ts';
 import type { StorageReadResult } from '../../domain/run/storage-wait.ts';
 import type {
@@ -159,8 +159,8 @@ export interface EffectHandlers {
    * and nodes that could not be read are left out.
    */
   installImages(plan: RunPlan, signal: AbortSignal): Promise<Readonly<Record<string, InstallImage | null>>>;
-  /** Asks Kubernetes which of these workloads have a ready pod. The result is empty if it does not respond. */
-  sampleAvailability(state: RunState, workloads: readonly string[], signal: AbortSignal): Promise<AvailabilitySample>;
+  /** Says which of these workloads have a ready pod, and which others are down. It is empty while they are not seen. */
+  sampleAvailability(state: RunState, workloads: readonly string[]): AvailabilitySample;
   /** Lists all nodes that are cordoned now, no matter who cordoned them. */
   listCordons(signal: AbortSignal): Promise<readonly CordonedNode[]>;
   /** Returns one sentence per remaining task if Talos has newer manifests than Kubernetes is running. */
@@ -182,11 +182,7 @@ export interface HandlerOptions {
     nodes: readonly string[],
     limits: ApiCallLimits,
   ) => Promise<readonly (boolean | null)[]>;
-  readonly readAvailability: (
-    kubeconfig: string,
-    query: AvailabilityQuery,
-    limits: ApiCallLimits,
-  ) => Promise<AvailabilitySample>;
+
   readonly cluster: ClusterStore;
   readonly feed: Pick<ClusterFeed, 'request' | 'readFromNodes' | 'readNow' | 'note' | 'seek'>;
   readonly client: TalosClient;

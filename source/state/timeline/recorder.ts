@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import pLimit from 'p-limit';
 import { createStore, type StoreApi } from 'zustand/vanilla';
+import { getCurrentApps, listTroubledApps } from '../../domain/apps/summary.ts';
 import { minuteMs } from '../../domain/duration.ts';
 import { mapChangesToNodes, type PastChange } from '../../domain/history.ts';
 import { getLastValue } from '../../domain/loaded.ts';
@@ -59,6 +60,7 @@ const toTimelineObservation = (state: ClusterState, at: number): TimelineObserva
   etcd: selectEtcd(state),
   members: state.etcdMembers.status === 'ok' ? state.etcdMembers.value : null,
   problem: state.accessFailure,
+  apps: getCurrentApps(state) && listTroubledApps(state),
   causes: selectLiveProblems(state).map(({ cause }) => cause),
 });
 

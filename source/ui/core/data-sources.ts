@@ -1,14 +1,17 @@
 import type { ActionPlan, ActionRequest, ActionState } from '../../domain/actions/types.ts';
+import type { AppPod } from '../../domain/apps/types.ts';
 import type { ConfigDifference } from '../../domain/drift/difference.ts';
 import type { DriftState, FolderLocation } from '../../domain/drift/drift-state.ts';
 import type { SchematicProposal } from '../../domain/extensions/proposal.ts';
 import type { KubeconfigWriteOptions } from '../../domain/kubeconfig/types.ts';
+import type { LogSource } from '../../domain/logs/source.ts';
 import type { VisibleMeters } from '../../domain/meters/meters.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { SchematicEdit } from '../../domain/schematic-change.ts';
 import type { Timeline } from '../../domain/timeline/types.ts';
+import type { AppListState } from '../../state/apps/app-list.ts';
 import type { RenewalState } from '../../state/certificate/renewal.ts';
 import type { ContextListState } from '../../state/contexts/context-list.ts';
 import type { DataSource } from '../../state/data-source.ts';
@@ -219,6 +222,7 @@ export interface PageSources {
   readonly recovery: RecoveryManager;
   readonly tabs: TabsSource;
   readonly meters: MetersSource;
+  readonly apps: AppsSource;
   readonly drift: DriftSource;
   readonly conversion: ConversionSource;
   readonly extensions: ExtensionsSource;
@@ -283,4 +287,13 @@ export interface DriftSource extends DataSource<DriftState> {
   };
   /** Allows this folder's rendering program to run, once the user has confirmed. Returns a message for the footer. */
   trust(): Promise<string>;
+}
+
+export interface AppsSource extends DataSource<AppListState> {
+  setState(change: Partial<AppListState>): void;
+  /** The usage is read only while the list is shown. */
+  setShown(isShown: boolean): void;
+  /** Returns the logs of the running containers, or of those that crashed. A text says why there are none. */
+  findLogs(pods: readonly AppPod[], isCrash: boolean): Promise<readonly LogSource[] | string>;
+  mute(id: string, isMuted: boolean): Promise<void>;
 }

@@ -1,4 +1,5 @@
 import { describeExpiry } from '../../domain/age.ts';
+import { listTroubledApps, summarizeApps } from '../../domain/apps/summary.ts';
 import { pluralize } from '../../domain/count-text.ts';
 import { describeTooFewRead, type EtcdSummary } from '../../domain/etcd.ts';
 import type { EtcdDoubt } from '../../domain/etcd-doubt.ts';
@@ -37,6 +38,7 @@ const partKindsByPriority = [
   'practice',
   'production',
   'link lost',
+  'app trouble',
   'upgrade',
   'action',
   'marked',
@@ -52,6 +54,7 @@ const partKindsByPriority = [
   'kubernetes',
   'context',
   'jump host',
+  'apps',
   'endpoint',
 ] as const;
 
@@ -61,7 +64,7 @@ interface HeaderPart {
   readonly text: string;
   /** This is used if the full text does not fit. */
   readonly short?: string;
-  /** These optional suffixes are listed longest first. They get space after all other parts except the endpoint. */
+  /** These optional suffixes are listed longest first. They get space after all other parts except the last two. */
   readonly marks?: readonly string[];
   /** A warning has a colour, and its shortest suffix gets space together with its text. */
   readonly isWarning?: boolean;
@@ -168,6 +171,8 @@ function healthParts(state: ClusterState, health: Health): HeaderPart[] {
       ...optionalPart('unreached', 'right', 'Kubernetes not reached'),
     ];
   }
+  if (health === 'healthy' && listTroubledApps(state).length > 0)
+    return optionalPart('health', 'right', `${healthGlyphs.healthy} nodes healthy`);
   const counts = new Map<Health, number>();
   for (const node of selectNodes(state.nodes)) {
     const nodeHealth = selectNodeVerdict(node).health;
@@ -191,6 +196,11 @@ function jumpHostParts({ destination, state }: JumpHostConnection): HeaderPart[]
   if (state.kind !== 'up') return optionalPart('link lost', 'right', '… jump host');
   const time = state.roundTripMs === null ? '' : `, ${state.roundTripMs} ms`;
   return optionalPart('jump host', 'left', `through ${destination}${time}`, `through ${destination}`);
+}
+
+function appParts(state: ClusterState): readonly HeaderPart[] {
+  const summary = summarizeApps(state);
+  return summary ? optionalPart(summary.isTrouble ? 'app trouble' : 'apps', 'right', summary.text, summary.short) : [];
 }
 
 function limitedRolesText(roles: readonly string[] | null): string | null {
@@ -223,7 +233,7 @@ function buildHeaderParts(state: ClusterState, isConnecting: boolean, health: He
     ...optionalPart('lateness', 'right', late && `data ${late} old`),
     ...(isConnecting
       ? optionalPart('health', 'right', 'connecting')
-      : [...etcdParts(selectEtcd(state), selectEtcdDoubt(state)), ...healthParts(state, health)]),
+      : [...appParts(state), ...etcdParts(selectEtcd(state), selectEtcdDoubt(state)), ...healthParts(state, health)]),
   ];
 }
 
@@ -290,7 +300,7 @@ export function fitHeaderParts(parts: readonly HeaderPart[], columns: number): r
     if (one.kind === 'name' || one.kind === 'health') tryAdd(one, truncate(text, freeWidth));
   };
   for (const kind of partKindsByPriority) {
-    if (kind === 'endpoint') freeWidth = addFittingSuffixes(parts, texts, freeWidth);
+    if (kind === 'apps') freeWidth = addFittingSuffixes(parts, texts, freeWidth);
     const one = parts.find((candidate) => candidate.kind === kind);
     if (one) addPart(one);
   }

@@ -6,6 +6,7 @@ import { useView } from '../core/stores.tsx';
 import type { ScreenLayout } from '../format/layout.ts';
 import { LogPane } from '../logs/log-pane.tsx';
 import { NodeCard } from './card.tsx';
+import { NowPane } from './now-pane.tsx';
 import type { PlannedOutage } from './planned-outage.ts';
 import { ServicesPane } from './services-pane.tsx';
 import { TimelinePane } from './timeline-pane.tsx';
@@ -50,17 +51,22 @@ export function DetailPanes({ layout, columns, planned, timeline }: DetailPanesP
   const { graphs, card, side, log } = layout;
   const pane = useView((view) => view.pane);
   const left = side === 0 ? columns : columns - side - 1;
+  const drawCard = (rows: number) => <NodeCard columns={left} rows={rows} planned={planned} hasStrip={graphs > 0} />;
+  const cardPane =
+    side > 0 ? (
+      drawCard(card)
+    ) : (
+      <NowPane columns={left} rows={card}>
+        {drawCard}
+      </NowPane>
+    );
   return (
     <>
       {card === 0 ? null : (
         <Box height={card} flexShrink={0} overflow="hidden">
           <Box width={left} flexShrink={0} flexDirection="column">
             <ErrorBoundary pane="the selected node">
-              {pane === 'services' ? (
-                <ServicesPane columns={left} rows={card} focused />
-              ) : (
-                <NodeCard columns={left} rows={card} planned={planned} hasStrip={graphs > 0} />
-              )}
+              {pane === 'services' ? <ServicesPane columns={left} rows={card} focused /> : cardPane}
             </ErrorBoundary>
           </Box>
           {side === 0 ? null : (
@@ -70,7 +76,9 @@ export function DetailPanes({ layout, columns, planned, timeline }: DetailPanesP
               </Box>
               <Box width={side} flexShrink={0} flexDirection="column">
                 <ErrorBoundary pane="the timeline">
-                  <TimelinePane timeline={timeline} columns={side} rows={card} />
+                  <NowPane columns={side} rows={card}>
+                    {(rows) => <TimelinePane timeline={timeline} columns={side} rows={rows} />}
+                  </NowPane>
                 </ErrorBoundary>
               </Box>
             </>

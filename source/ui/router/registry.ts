@@ -1,5 +1,6 @@
 import { actionPage } from '../actions/action-page.ts';
 import { actionListPage } from '../actions/actions-page.ts';
+import { appsPage } from '../apps/apps-page.ts';
 import { certificatePage } from '../certificate/certificate-page.ts';
 import { contextsPage } from '../contexts/contexts-page.ts';
 import type { PageName } from '../core/page-names.ts';
@@ -36,6 +37,7 @@ export const pageDefinitionsByName: Readonly<Record<PageName, PageDefinition>> =
   action: actionPage,
   power: powerPage,
   doctor: doctorPage,
+  apps: appsPage,
   timeline: timelinePage,
   etcd: createViewPage('etcd', {
     bindings: [snapshotBinding],

@@ -1,4 +1,4 @@
-import { formatDifference, summarizeComparison } from '../../domain/compare/patience.ts';
+import { formatDifference, listDecisiveDifferences, summarizeComparison } from '../../domain/compare/patience.ts';
 import type { Difference } from '../../domain/compare/types.ts';
 import { joinFirst } from '../../domain/count-text.ts';
 import { formatDuration } from '../../domain/duration.ts';
@@ -64,10 +64,20 @@ export function describeOtherNodes(cluster: ClusterState, state: RunState): stri
 export const changeHeadings = ['NODE', 'WORKLOADS', 'DIFFERENCES'];
 
 /** One row for each node of an ended run that was compared. */
-export function listChangeRows({ phase, plan, nodes }: RunState): readonly (readonly string[])[] {
-  return (phase === 'ended' ? plan.nodes : []).flatMap(({ name }, index) => {
+export function listChangeRows({
+  phase,
+  plan,
+  nodes,
+  emptied,
+  comparison: last,
+}: RunState): readonly (readonly string[])[] {
+  return (phase === 'ended' ? plan.nodes : []).flatMap(({ name, address }, index) => {
     const comparison = nodes[index]?.observation?.workloads?.comparison;
     if (!comparison) return [];
+    const hasFailed =
+      emptied?.includes(address) || listDecisiveDifferences(last).some(({ failsOn }) => failsOn?.includes(name));
+    if (hasFailed && nodes[index]?.state === 'done')
+      return [[name, 'failed later', 'pods failed on it after it was verified']];
     const { workloads, differences } = comparison;
     const texts = differences.map((one) => formatDifference(one, name));
     return [[name, workloads ? `${workloads.back} of ${workloads.total} back` : '–', texts.join('; ') || 'none']];

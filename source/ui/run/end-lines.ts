@@ -1,6 +1,7 @@
 import { joinFirst, limitLines, pluralize } from '../../domain/count-text.ts';
 import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
 import { formatDuration } from '../../domain/duration.ts';
+import { describeDamage } from '../../domain/run/breakage.ts';
 import { describeAccepted, describeComparison } from '../../domain/run/comparison.ts';
 import { describeDowngradeOption, describeNextUpgradeStep, type RunReport } from '../../domain/run/report.ts';
 import { describeDowntimes } from '../../domain/run/report-downtime.ts';
@@ -134,7 +135,7 @@ export function endedRunLines({ screen, run, columns }: RunLinesInput): readonly
   const summary = {
     isComplete: hasRunSucceeded(state),
     headline: describeRunPhase(state),
-    left: [...(state.finalProblems ?? []), ...(ended?.left ?? alsoLeft)]
+    left: [...describeDamage(ended ?? {}, 2), ...(state.finalProblems ?? []), ...(ended?.left ?? alsoLeft)]
       .filter((text) => !unlisted.includes(text))
       .map(sanitizeLine),
     facts: [

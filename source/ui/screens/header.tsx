@@ -38,7 +38,7 @@ function getPartTone(
   isPlanned: boolean,
 ): Tone {
   if (kind === 'health') return isPlanned ? 'accent' : isConnecting ? 'plain' : healthTones[health];
-  if (kind === 'production') return 'blocked';
+  if (['production', 'app trouble'].includes(kind)) return 'blocked';
   if (kind === 'name' || kind === 'practice') return 'bold';
   if (kind === 'upgrade' || kind === 'action' || kind === 'marked') return 'accent';
   if (isWarning || warningPartKinds.includes(kind)) return 'warning';

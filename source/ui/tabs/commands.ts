@@ -97,12 +97,12 @@ export function refreshTab(screen: Screen): void {
 }
 
 /** Shows the log full screen. Leaving it returns to the tab or page that is open now. */
-export function showTabLog(screen: Screen, source: LogSource, page = getTopPage(screen)): void {
+export function showTabLog(screen: Screen, source: LogSource | readonly LogSource[], page = getTopPage(screen)): void {
   const tab = getVisibleTab(screen) ?? (page && { page });
   closeAllPages(screen);
   screen.view.setState({ pane: 'log' });
   resumeFollowing(screen);
-  updateLogView(screen, { picked: [source], isFull: true });
+  updateLogView(screen, { picked: [source].flat(), isFull: true });
   updateNodeScreen(screen, { behindLog: tab });
 }
 
@@ -121,4 +121,5 @@ export function returnFromLog(screen: Screen): void {
   resumeFollowing(screen);
   if (typeof behindLog === 'string') showTab(screen, behindLog);
   else openPage(screen, behindLog.page, getPageViewState(screen, behindLog.page));
+  if (getTopPage(screen) === 'apps') screen.sources.apps.setShown(true);
 }

@@ -6,6 +6,7 @@ import { failureThreshold, type NodeRecord, nodeName } from '../../domain/node.t
 import { getKubernetesVersion, getTalosVersion } from '../../domain/node-facts.ts';
 import { isBeingRead } from '../../domain/preflight/answers.ts';
 import { isTargetSet, type UpgradePath } from '../../domain/preflight/plan.ts';
+import { findFailedUpgrade } from '../../domain/preflight/survey.ts';
 import { describeReleaseTableAge, findRelease, parseVersionInput } from '../../domain/releases.ts';
 import { getKubeUpgrade } from '../../domain/run/transitions.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
@@ -126,6 +127,7 @@ function pathSummaryText({ steps, problems }: UpgradePath, { schematics }: Upgra
 
 /** The first suggestion is the nearest one, and every path leads through it. */
 function suggestionNoteText({ version, note }: TargetSuggestion, screen: Screen): string {
+  if (findFailedUpgrade(screen.upgrade.survey.getState(), version)) return `${note}, failed here before`;
   const all = suggestTargets(listTalosVersions(screen), screen.upgrade.releases);
   return version === all[0]?.version ? `${note}, ${all.length > 1 ? 'start here' : 'recommended'}` : note;
 }

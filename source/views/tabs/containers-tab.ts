@@ -1,4 +1,4 @@
-import { formatBytes } from '../../domain/bytes.ts';
+import { formatMemory } from '../../domain/bytes.ts';
 import { pluralize } from '../../domain/count-text.ts';
 import { getKubernetesName } from '../../domain/kubernetes-nodes.ts';
 import { getLastList, getLastValue, getLoadError, loadingState } from '../../domain/loaded.ts';
@@ -88,7 +88,7 @@ function containerRow(
   const isPod = kind === 'pod' && !isInPod;
   const image = isPod ? '' : container.image;
   const share = use.cpuPercent == null ? unknownText : `${use.cpuPercent.toFixed(1)} %`;
-  const memory = use.memoryBytes === undefined ? unknownText : formatBytes(use.memoryBytes);
+  const memory = use.memoryBytes === undefined ? unknownText : formatMemory(use.memoryBytes);
   const isHealthy = isContainerRunning(container) && !problem;
   const statusLabel = (isContainerRunning(container) && problem) || formatContainerStatus(status);
   return {
@@ -117,7 +117,7 @@ function containerRow(
 
 function withLimitsAndRestarts(row: SheetRow, containers: readonly ContainerReport[], message = ''): SheetRow {
   const { restarts, lastExitReason, memoryLimitBytes, cpuLimitCores } = sumContainerReports(containers);
-  const limit = memoryLimitBytes === null ? unknownText : formatBytes(memoryLimitBytes);
+  const limit = memoryLimitBytes === null ? unknownText : formatMemory(memoryLimitBytes);
   const wasKilled = lastExitReason === 'OOMKilled';
   const isKnown = containers.length > 0;
   const limits = [

@@ -1,4 +1,4 @@
-import { formatBytes } from '../../domain/bytes.ts';
+import { formatMemory } from '../../domain/bytes.ts';
 import { pluralize } from '../../domain/count-text.ts';
 import { formatDuration } from '../../domain/duration.ts';
 import { getLastValue, getLoadError } from '../../domain/loaded.ts';
@@ -47,7 +47,7 @@ const sortLabels: Readonly<Record<ProcessSortKey, string>> = {
   command: 'by command',
 };
 
-const optionalBytesText = (bytes: number | null): string => (bytes === null ? unknownText : formatBytes(bytes));
+const optionalBytesText = (bytes: number | null): string => (bytes === null ? unknownText : formatMemory(bytes));
 
 interface ProcessRowContext {
   readonly shares: ReadonlyMap<number, number>;

@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { type Availability, describeDowntimes } from '../../../source/domain/run/report-downtime.ts';
-import { abortableDelay } from '../../../source/state/pause.ts';
 import type { RunDriver } from '../../../source/state/run/run-driver.ts';
 import { foundAt } from '../../domain/run/run-lab.ts';
 import { workloadWith } from '../../helpers/interruptions.ts';
@@ -33,7 +32,7 @@ beforeEach(async () => {
     baseline: { [db]: 1 },
   });
   lab.handlers.sampleAvailability = vi.fn(
-    async (_, keys: readonly string[]) => new Map(status === 'unknown' ? [] : keys.map((key) => [key, status])),
+    (_, keys: readonly string[]) => new Map(status === 'unknown' ? [] : keys.map((key) => [key, status])),
   );
   runner = lab.open();
   runner.open(clusterId);
@@ -47,14 +46,6 @@ it('follows a workload until it is back, and reports how long it was down', asyn
   await pass('down', 120);
   expect(await finish()).toEqual([`${db}: about 2 min`]);
   expect(runOf(runner).report).toContain(`- ${db}: about 2 min`);
-});
-
-it('reads nothing between steps if all are up', async () => {
-  await until(runner, 'confirming');
-  vi.mocked(lab.handlers.sampleAvailability).mockClear();
-  await pass('up', 60);
-  expect(lab.handlers.sampleAvailability).not.toHaveBeenCalled();
-  expect(await finish()).toEqual(['none seen']);
 });
 
 it('counts the time without Kubernetes apart', async () => {
@@ -78,8 +69,10 @@ it('says if a workload was not seen back', async () => {
   expect((await finish('down'))[0]).toMatch(/at least .*, not seen back$/);
 });
 
-it('does not hold up the run if a sample hangs', async () => {
-  lab.handlers.sampleAvailability = (_, __, signal) => abortableDelay(1e9, signal).then(() => new Map());
-  await finish();
-  expect(runOf(runner).ended?.outcome).toBe('complete');
+it('reports an outage on a node that the run has not touched', async () => {
+  const client = 'Deployment apps/client';
+  lab.handlers.sampleAvailability = (_, keys) =>
+    new Map(status === 'down' ? [[client, status]] : keys.map((key) => [key, status]));
+  await pass('down', 60);
+  expect((await finish())[0]).toMatch(/^Deployment apps\/client: about/);
 });

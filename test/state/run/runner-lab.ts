@@ -117,7 +117,7 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
       calls.push('listCordons');
       return [];
     },
-    sampleAvailability: async () => new Map(),
+    sampleAvailability: () => new Map(),
     manifestsLeft: async () => [],
     watchCluster(_current, onDisturbed) {
       watches.add(onDisturbed);

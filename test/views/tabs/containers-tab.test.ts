@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { getLastValue } from '../../../source/domain/loaded.ts';
 import type { Container, ContainerUsage } from '../../../source/domain/tabs/containers.ts';
-import { podReportSchema } from '../../../source/kubernetes/node-pods.ts';
+import { parseAppPod } from '../../../source/kubernetes/app-objects.ts';
 import { getPartRequestKey } from '../../../source/views/tabs/part-requests.ts';
 import { initialTabChoices } from '../../../source/views/tabs/tab.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -42,11 +42,11 @@ describe('the pods of a node', () => {
     ),
   };
   const report = (name: string, phase: string, status: object, nodeName = 'ryzen') =>
-    podReportSchema.parse({
+    parseAppPod({
       metadata: { namespace: 'a', name },
       spec: { nodeName, containers: [{ name, resources: { limits: { cpu: '500m', memory: '128Mi' } } }] },
       status: { phase, containerStatuses: [{ name, ...status }] },
-    });
+    }) ?? expect.unreachable();
   const waiting = { state: { waiting: { reason: 'ContainerCreating' } } };
   const podReports = ok([
     report('db', 'Running', { restartCount: 4, lastState: { terminated: { reason: 'OOMKilled' } } }),

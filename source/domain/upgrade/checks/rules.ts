@@ -1,7 +1,10 @@
+import { joinFirst } from '../../count-text.ts';
 import { compareMinors, getMinorDistance, getMinorVersion } from '../../minor-versions.ts';
 import { createFactsLookup, describePendingRead, groupReadResults } from '../../preflight/answers.ts';
 import { makeFinding } from '../../preflight/finding.ts';
+import type { PlanInput } from '../../preflight/plan.ts';
 import type { Finding } from '../../preflight/survey.ts';
+import { findFailedUpgrade } from '../../preflight/survey.ts';
 import { accessCheck, talosctlCheck } from './access.ts';
 import { lastApiServerCheck } from './api-servers.ts';
 import { bootLoaderCheck } from './boot-loader.ts';
@@ -42,6 +45,18 @@ function pathPassedText({ path }: PlanDraft): string {
   return `${what}: step 1 of ${path.steps.length}`;
 }
 
+function warnOfEarlierFailure({ survey }: PlanInput, { step }: PlanDraft): readonly Finding[] {
+  const failed = findFailedUpgrade(survey, step?.to);
+  if (!failed) return [];
+  return [
+    makeFinding(
+      'warning',
+      `${failed.to} failed here on ${failed.day}: ${joinFirst(failed.broke, 1)}`,
+      'fix the cause first, or choose another version',
+    ),
+  ];
+}
+
 const pathCheck: UpgradeRule = (input, draft) => {
   const getFacts = createFactsLookup(input);
   const included = draft.nodes.filter(({ part }) => part !== 'left out');
@@ -49,7 +64,8 @@ const pathCheck: UpgradeRule = (input, draft) => {
   const kubernetes = groupReadResults(draft.nodes, input, (address) => getFacts(address).kubernetesVersion);
   const problems = draft.path.problems.filter(({ status }) => status === 'blocked' || kubernetes.reading.length === 0);
   // While some versions are still being read, the path may still change.
-  const findings = reading.length > 0 ? [] : [...problems, ...warnLaggingExcludedNodes(draft)];
+  const findings =
+    reading.length > 0 ? [] : [...problems, ...warnOfEarlierFailure(input, draft), ...warnLaggingExcludedNodes(draft)];
   const passed = pathPassedText(draft);
   const pending =
     describePendingRead('the version', reading) ?? describePendingRead('the Kubernetes version', kubernetes.reading);

@@ -1,5 +1,5 @@
-import { selectEachPodOnce } from '../../../domain/forecast/drain-order.ts';
-import { canAnyPodMove } from '../../../domain/run/move-back.ts';
+import { type PodSelector, selectEachPodOnce } from '../../../domain/forecast/drain-order.ts';
+import { canAnyPodMove, listPodsToKeep } from '../../../domain/run/move-back.ts';
 import type { RunPlanNode } from '../../../domain/run/types.ts';
 import { evictUntilEmpty } from '../../actions/node-objects.ts';
 import { defaultActionTimings } from '../../actions/options.ts';
@@ -26,9 +26,18 @@ export function createMoveBackHandlers(
     },
     async evict({ choices }, node, { permit, notify }, signal) {
       const command = { ...defaultActionTimings.command, drain: choices.drainTimeout * 1000 };
+      const found = await readKubernetes(
+        (kubeconfig, limits) => options.readWorkloads(kubeconfig, {}, new Map(), limits),
+        signal,
+      );
+      if ('problem' in found) return `${node.name}: ${found.problem}`;
+      const kept = found.placement ? listPodsToKeep(found.placement, getName(node)) : [];
+      const selectOnce = selectEachPodOnce(true);
+      const select: PodSelector = (pods) =>
+        selectOnce(pods).filter((pod) => !kept.includes(`${pod.namespace}/${pod.name}`));
       const end = await evictUntilEmpty(
         { ...options, limits: { ...defaultActionTimings, command } },
-        { name: getName(node), address: node.address, select: selectEachPodOnce(true), permit },
+        { name: getName(node), address: node.address, select, permit },
         (text) => notify(`draining ${node.name}: ${text}`),
         signal,
       );

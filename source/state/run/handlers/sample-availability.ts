@@ -1,30 +1,25 @@
-import { getLastValue } from '../../../domain/loaded.ts';
+import { getCurrentApps } from '../../../domain/apps/summary.ts';
+import type { Availability } from '../../../domain/run/report-downtime.ts';
 import { getCurrentStep } from '../../../domain/run/transitions.ts';
-import { fetchAdminKubeconfig } from '../../preflight/survey.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import { findKubernetesNodeName } from './cordon.ts';
 
-const timeoutMs = 10_000;
-
-/** Uses the kubeconfig that the node's check has left, so that no failure leads to a call of talosctl. */
 export function createAvailabilitySampler(options: HandlerOptions): EffectHandlers['sampleAvailability'] {
-  let kept: { readonly at: number; readonly signal: AbortSignal; readonly value: string } | undefined;
-  return async (run, workloads, signal) => {
-    try {
-      if (kept?.at !== run.at || kept.signal !== signal) {
-        const kubeconfig = await fetchAdminKubeconfig(options.survey, options.cluster, signal);
-        if ('problem' in kubeconfig) return new Map();
-        kept = { at: run.at, signal, value: kubeconfig.value };
-      }
-      const step = getCurrentStep(run);
-      const silentNode =
-        step?.nodeState.observation?.answers === false ? findKubernetesNodeName(options, step.node) : null;
-      const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
-      const podCount = report?.placement?.pods.length ?? Number.POSITIVE_INFINITY;
-      return await options.readAvailability(kept.value, { workloads, silentNode, podCount }, { signal, timeoutMs });
-    } catch {
-      // Only the report needs this, and it shows the gap.
-      return new Map();
+  return (run, workloads) => {
+    const apps = getCurrentApps(options.cluster.getState());
+    if (!apps) return new Map();
+    const step = getCurrentStep(run);
+    // The run notices before the live view that its node is away.
+    const silent = step?.nodeState.observation?.answers === false && findKubernetesNodeName(options, step.node);
+    function getStatus(key: string): Availability {
+      const app = apps?.get(key);
+      // What was removed or scaled to 0 is no outage. An operator may also have deleted its only pod.
+      if (!app) return run.workloadOwners?.[key] ? 'unknown' : 'up';
+      return app.wanted === 0 || app.pods.some(({ problem, node }) => problem === null && node !== silent)
+        ? 'up'
+        : 'down';
     }
+    const others = [...apps.keys()].filter((key) => run.workloadBaseline?.[key] && getStatus(key) === 'down');
+    return new Map([...workloads, ...others].map((key) => [key, getStatus(key)]));
   };
 }

@@ -135,7 +135,6 @@ function createCollaborators() {
     readStorage: mock('readStorage', []),
     readCordons: mock('readCordons', []),
     readWorkloads: mock('readWorkloads', workloadReading()),
-    readAvailability: mock('readAvailability', new Map()),
     requestReadyz: mock('requestReadyz', { kind: 'serving' }),
   };
 }

@@ -7,7 +7,7 @@ import type { StorageReading } from '../../../../../source/domain/storage/types.
 import { findKubernetesNodeName } from '../../../../../source/state/run/handlers/cordon.ts';
 import { abortedMessage } from '../../../../../source/state/run/handlers/read.ts';
 import { AppError } from '../../../../../source/text/errors.ts';
-import { before, runPlan, silent, upgraded } from '../../../../domain/run/run-lab.ts';
+import { before, runPlan } from '../../../../domain/run/run-lab.ts';
 import { homelabNodes } from '../../../../helpers/cluster.ts';
 import { permit } from '../../../../helpers/gate.ts';
 import { denied, failingContact, homelabNode, ok, readAt } from '../../../../helpers/nodes.ts';
@@ -237,31 +237,4 @@ describe('the watch of the other control planes', () => {
     const { handlers, readCordons } = stubHandlers(input);
     expect([await handlers.watchPeers(run)(signal), readCordons.mock.lastCall?.[1]]).toEqual([null, names]);
   });
-});
-
-describe('a sample of the availability', () => {
-  it('fetches one kubeconfig for each node and watch', async () => {
-    const { handlers, survey, readAvailability } = stubHandlers();
-    const second = runOf([{}, {}]);
-    for (const run of [runOf(), runOf(), second]) await handlers.sampleAvailability(run, [], signal);
-    survey.readKubeconfig.mockResolvedValue(kubeconfigRefusal);
-    expect(await handlers.sampleAvailability(second, [], aborted)).toEqual(new Map());
-    expect([survey.readKubeconfig, readAvailability].map(({ mock }) => mock.calls.length)).toEqual([3, 3]);
-  });
-
-  it.each([
-    [silent, withReport({ placement: placementWithPending('web', []) }), 'm1mac', 1],
-    [upgraded, { cluster: { kubernetes: denied } }, null, Number.POSITIVE_INFINITY],
-  ])(
-    'names a silent node, whose pods Kubernetes still calls ready',
-    async (observation, input, silentNode, podCount) => {
-      const { handlers, readAvailability } = stubHandlers(input);
-      await handlers.sampleAvailability(runOf([{ observation }]), [], signal);
-      expect(readAvailability).toHaveBeenCalledWith(
-        'kubeconfig',
-        { workloads: [], silentNode, podCount },
-        { signal, timeoutMs: 10_000 },
-      );
-    },
-  );
 });

@@ -1,0 +1,90 @@
+import { pluralize } from '../count-text.ts';
+import { formatWholeUnit, minuteMs } from '../duration.ts';
+import type { Loaded } from '../loaded.ts';
+import { type Application, type AppRecord, appStates } from './types.ts';
+
+/** "NAMESPACE/NAME" */
+export const getAppName = (key: string): string => key.slice(key.indexOf(' ') + 1);
+
+export const getAppMuteId = (key: string): string => `app ${key}`;
+
+export const countAppRestarts = ({ pods }: Application): number =>
+  pods.reduce((sum, { restarts }) => sum + restarts, 0);
+
+export const compareByTrouble = (a: Application, b: Application): number =>
+  Number(b.isTroubled) - Number(a.isTroubled) ||
+  appStates.indexOf(b.state) - appStates.indexOf(a.state) ||
+  (getAppName(a.key) < getAppName(b.key) ? -1 : 1);
+
+interface AppSources {
+  readonly apps?: Loaded<AppRecord> | undefined;
+  readonly muted?: readonly string[] | undefined;
+}
+
+/** Null while the applications are not seen: what was true before is no news and no proof. */
+export const getCurrentApps = ({ apps }: AppSources): AppRecord | null => (apps?.status === 'ok' ? apps.value : null);
+
+const troubledByRecord = new WeakMap<AppRecord, readonly Application[]>();
+
+/** The worst come first, and muted ones are left out. */
+export function listTroubledApps(sources: AppSources): readonly Application[] {
+  const record = getCurrentApps(sources);
+  if (!record) return [];
+  const all =
+    troubledByRecord.get(record) ?? [...record.values()].filter((one) => one.isTroubled).sort(compareByTrouble);
+  troubledByRecord.set(record, all);
+  return all.filter(({ key }) => !sources.muted?.includes(getAppMuteId(key)));
+}
+
+export const appGlyphs = { up: '●', short: '▲', down: '✖' } as const;
+
+/** E.g. "down for 12 min", or "1 of 2 ready" in its first minute. */
+export function describeAppState({ state, ready, wanted, since }: Application, now: number): string {
+  const lasted = state === 'up' || now - since < minuteMs ? '' : ` for ${formatWholeUnit(now - since)}`;
+  return `${state === 'short' ? `${ready} of ${wanted} ready` : state}${lasted}`;
+}
+
+export function describeAppTrouble(app: Application, now: number): string {
+  const isPlaced = app.pods.some(({ node, problem }) => problem !== null && node !== '');
+  return `${describeAppState(app, now)}${isPlaced ? `, on ${app.node}` : ''}: ${app.reason}`;
+}
+
+/** E.g. "21 apps up" or "✖ 1 of 21 apps down". Null if they were never seen, or there are none. */
+export function summarizeApps(
+  sources: AppSources,
+): { readonly text: string; readonly short: string; readonly isTrouble: boolean } | null {
+  if (sources.apps?.status === 'stale') return { text: 'apps not seen', short: 'apps not seen', isTrouble: false };
+  const record = getCurrentApps(sources);
+  if (!record?.size) return null;
+  const troubled = listTroubledApps(sources);
+  const [worst] = troubled;
+  const total = pluralize(record.size, 'app');
+  if (!worst) {
+    const up = [...record.values()].filter(({ state }) => state !== 'down').length;
+    const text = `${up < record.size ? `${up} of ` : ''}${total} up`;
+    return { text, short: text, isTrouble: false };
+  }
+  const count = troubled.filter(({ state }) => state === worst.state).length;
+  const [glyph, word] = [appGlyphs[worst.state], worst.state === 'down' ? 'down' : 'degraded'];
+  return {
+    text: `${glyph} ${count} of ${total} ${word}`,
+    short: `${glyph} ${pluralize(count, 'app')} ${word}`,
+    isTrouble: true,
+  };
+}
+
+/** The fields are listed in docs/dev/json.md. */
+export const appToJson = (app: Application) => ({
+  kind: app.key.slice(0, app.key.indexOf(' ')),
+  name: getAppName(app.key),
+  state: app.state,
+  ready: app.ready,
+  wanted: app.wanted,
+  since: app.state === 'up' ? null : new Date(app.since).toISOString(),
+  reason: app.reason || null,
+  restarts: countAppRestarts(app),
+  nodes: listAppNodes(app),
+});
+
+export const listAppNodes = ({ pods }: Pick<Application, 'pods'>): readonly string[] =>
+  [...new Set(pods.map(({ node }) => node))].filter(Boolean).sort();

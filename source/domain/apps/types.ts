@@ -1,0 +1,89 @@
+import type { PodWarning } from '../doctor/kubernetes.ts';
+import type { PodReport } from '../tabs/pods.ts';
+
+/** Times in the record are by this computer's clock, in ms since the epoch. */
+export interface PodCrash {
+  readonly at: number;
+  /** E.g. "OOMKilled, exit code 137". */
+  readonly reason: string;
+  /** "CONTAINER:HASH", as the ID of its log ends. The hash may be missing. */
+  readonly container: string;
+}
+
+export interface AppPod extends PodReport {
+  readonly uid: string;
+  /** "KIND NAMESPACE/NAME", or null if nobody keeps it running. */
+  readonly workload: string | null;
+  readonly image: string;
+  readonly createdAt: number | null;
+  /** When its readiness last changed. */
+  readonly changedAt: number | null;
+  /** Null if Kubernetes calls it ready. */
+  readonly problem: string | null;
+  readonly isLeaving: boolean;
+  readonly isInCrashLoop: boolean;
+  readonly restarts: number;
+  /** Its latest. A reboot of its node is none. */
+  readonly crash: PodCrash | null;
+  readonly warnings: readonly PodWarning[];
+}
+
+/** A Deployment, StatefulSet or DaemonSet. */
+export interface AppOwner {
+  /** "KIND NAMESPACE/NAME" */
+  readonly id: string;
+  readonly wanted: number;
+  readonly isRollingOut: boolean;
+  /** Why it cannot create a pod. */
+  readonly problem: string | null;
+}
+
+/** A pod that was ready has crashed or failed its probe. */
+export interface Setback {
+  readonly at: number;
+  readonly pod: string;
+  readonly node: string;
+  /** Null if it has only become unready. */
+  readonly crash: string | null;
+  /** How long it had been ready. */
+  readonly readyMs: number;
+  /** For a crash that only a pod's status tells of: the mean time between that pod's restarts. */
+  readonly meanGapMs?: number;
+}
+
+/** From best to worst. */
+export const appStates = ['up', 'short', 'down'] as const;
+
+export interface AppPeriod {
+  readonly state: (typeof appStates)[number] | 'not seen';
+  readonly since: number;
+  /** Its pods did not fail: they were evicted or replaced, or their node went down. */
+  readonly isDisplaced?: boolean;
+}
+
+export interface Application {
+  /** "KIND NAMESPACE/NAME" */
+  readonly key: string;
+  readonly state: (typeof appStates)[number];
+  readonly since: number;
+  readonly ready: number;
+  readonly wanted: number;
+  /** Empty while it is up. */
+  readonly reason: string;
+  /** Where it fails, or else where it last ran. */
+  readonly node: string;
+  /** Its state is worth telling: not a rollout, a move or a single restart. */
+  readonly isTroubled: boolean;
+  readonly isRollingOut: boolean;
+  /** Why a kubelet has refused one of its pods since it was last up. */
+  readonly refusal: string | null;
+  /** A pod on a node that is down has that as its problem. */
+  readonly pods: readonly AppPod[];
+  /** These two keep the latest, oldest first. */
+  readonly periods: readonly AppPeriod[];
+  readonly setbacks: readonly Setback[];
+}
+
+export type AppRecord = ReadonlyMap<string, Application>;
+
+export const appSortKeys = ['trouble', 'cpu', 'memory', 'restarts', 'name'] as const;

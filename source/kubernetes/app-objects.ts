@@ -1,0 +1,177 @@
+import * as z from 'zod';
+import { parseTimestamp } from '../domain/age.ts';
+import type { AppOwner, AppPod, PodCrash } from '../domain/apps/types.ts';
+import type { PodWarning } from '../domain/doctor/kubernetes.ts';
+import { summarizeContainerStates } from '../domain/tabs/container-status.ts';
+import type { ContainerReport } from '../domain/tabs/pods.ts';
+import { countSchema } from './owners.ts';
+import {
+  describeUnreadyPod,
+  getWorkloadKey,
+  isPodObjectReady,
+  listContainerStatuses,
+  type PodObject,
+  podObjectSchema,
+} from './pod-object.ts';
+import { getReadyTransitionTime, listSchema, oneLineSchema, optionalLineSchema } from './schemas.ts';
+
+/** Reports containers that are waiting, not ready or restarted. Events are not enough, as they expire in an hour. */
+function listWarnings({ metadata, spec, status }: PodObject): readonly PodWarning[] {
+  const { namespace, name, ownerReferences } = metadata;
+  const deletionTimestamp = parseTimestamp(metadata.deletionTimestamp);
+  const isDaemon = ownerReferences.some(({ kind }) => kind === 'DaemonSet');
+  const { initContainerStatuses = [], containerStatuses = [] } = status ?? {};
+  const at = getReadyTransitionTime(status?.conditions ?? []);
+  const base = { namespace, object: `Pod/${name}`, reason: '', ...(isDaemon && { isDaemon }) };
+  const node = spec?.nodeName ?? '';
+  if (deletionTimestamp !== null) {
+    return [
+      {
+        ...base,
+        message: 'deleted, but still there',
+        at: deletionTimestamp,
+        held: { state: 'Terminating', node },
+      },
+    ];
+  }
+  const unscheduled = status?.conditions.find((one) => one.type === 'PodScheduled' && one.status === 'False');
+  if (unscheduled) {
+    const since = parseTimestamp(unscheduled.lastTransitionTime);
+    return [{ ...base, message: unscheduled.message ?? '', at: since, held: { state: 'Pending', node } }];
+  }
+  return [...initContainerStatuses, ...containerStatuses].flatMap((one) => {
+    const { state, ready: isReady, restartCount: restarts, name: container } = one;
+    const isDone = state?.terminated?.exitCode === 0 && initContainerStatuses.includes(one);
+    if (isDone || (isReady && restarts === 0)) return [];
+    const { reason = '', message = '' } = state?.waiting ?? {};
+    const pod = {
+      id: `${namespace}/${name}`,
+      container,
+      node,
+      isReady,
+      restarts,
+      ...summarizeContainerStates([one]),
+      ...(spec?.runtimeClassName && { runtimeClass: spec.runtimeClassName }),
+    };
+    return [{ ...base, reason, message: `${reason}: ${message}`, at, pod }];
+  });
+}
+
+function reportContainers({ spec, status }: PodObject): readonly ContainerReport[] {
+  // While an init container is failing, the other containers only report that the pod is initialising.
+  const init = status?.initContainerStatuses.find((one) => one.state?.waiting)?.state?.waiting;
+  return (spec?.containers ?? []).map(({ name, resources }) => {
+    const own = status?.containerStatuses.find((one) => one.name === name);
+    return {
+      name,
+      restarts: own?.restartCount ?? 0,
+      waiting: own?.state?.waiting ? (init ?? own.state.waiting).reason || 'waiting' : null,
+      lastExitReason: (own?.state?.terminated ?? own?.lastState?.terminated)?.reason || null,
+      memoryLimitBytes: resources?.limits?.memory ?? null,
+      cpuLimitCores: resources?.limits?.cpu ?? null,
+    };
+  });
+}
+
+/** Talos shows this much of a container's ID. */
+const hashLength = 12;
+
+function findLastCrash(pod: PodObject, aheadMs: number): PodCrash | null {
+  const crashes = listContainerStatuses(pod).flatMap(({ name, state, lastState }) => {
+    const exit = state?.terminated?.exitCode ? state.terminated : lastState?.terminated;
+    // "Unknown" is a reboot of its node.
+    if (!exit || exit.reason === 'Unknown') return [];
+    const hash = exit.containerID.replace(/^.*\//, '').slice(0, hashLength);
+    return {
+      at: (parseTimestamp(exit.finishedAt) ?? aheadMs) - aheadMs,
+      reason: `${['', 'Error'].includes(exit.reason) ? '' : `${exit.reason}, `}exit code ${exit.exitCode}`,
+      container: hash ? `${name}:${hash}` : name,
+    };
+  });
+  return crashes.sort((a, b) => b.at - a.at)[0] ?? null;
+}
+
+function describeProblem(pod: PodObject): string | null {
+  const { phase, reason, message, containerStatuses = [] } = pod.status ?? {};
+  if (phase === 'Failed') return [reason, message].filter(Boolean).join(', ');
+  if (isPodObjectReady(pod)) return null;
+  const isRunning = containerStatuses.length > 0 && containerStatuses.every(({ state }) => state?.running);
+  return isRunning ? 'running, but not ready' : describeUnreadyPod(pod);
+}
+
+/** Null if it is no pod. @param aheadMs - how far the cluster's clock is ahead of ours */
+export function parseAppPod(item: unknown, aheadMs = 0): AppPod | null {
+  const { data: pod } = podObjectSchema.safeParse(item);
+  if (!pod) return null;
+  const { metadata, spec, status } = pod;
+  const statuses = listContainerStatuses(pod);
+  const toOurTime = (at: number | null): number | null => at && at - aheadMs;
+  return {
+    id: `${metadata.namespace}/${metadata.name}`,
+    uid: metadata.uid ?? '',
+    workload: getWorkloadKey(pod),
+    node: spec?.nodeName ?? '',
+    phase: status?.phase ?? '',
+    image: spec?.containers[0]?.image ?? '',
+    message: statuses.find(({ state }) => state?.waiting)?.state?.waiting?.message ?? '',
+    containers: reportContainers(pod),
+    createdAt: toOurTime(parseTimestamp(metadata.creationTimestamp)),
+    changedAt: toOurTime(getReadyTransitionTime(status?.conditions ?? [])),
+    problem: describeProblem(pod),
+    isLeaving: Boolean(metadata.deletionTimestamp),
+    isInCrashLoop: statuses.some(
+      ({ state, restartCount }) => state?.waiting?.reason === 'CrashLoopBackOff' && restartCount > 1,
+    ),
+    restarts: statuses.reduce((sum, { restartCount }) => sum + restartCount, 0),
+    crash: findLastCrash(pod, aheadMs),
+    warnings: listWarnings(pod),
+  };
+}
+
+const ownerSchema = z.object({
+  metadata: z.object({ namespace: oneLineSchema, name: oneLineSchema, deletionTimestamp: z.string().nullish() }),
+  spec: z
+    .object({
+      replicas: countSchema,
+      updateStrategy: z
+        .object({ type: z.string().nullish(), rollingUpdate: z.object({ partition: countSchema }).nullish() })
+        .nullish(),
+    })
+    .nullish(),
+  status: z
+    .object({
+      desiredNumberScheduled: countSchema,
+      currentNumberScheduled: countSchema,
+      updatedNumberScheduled: countSchema,
+      currentRevision: z.string().nullish(),
+      updateRevision: z.string().nullish(),
+      conditions: listSchema(z.object({ type: z.string(), reason: optionalLineSchema, message: optionalLineSchema })),
+    })
+    .nullish(),
+});
+
+/** The Deployment controller sets these until a new template is available, but not when pods fail later. */
+const rolloutReasons = ['NewReplicaSetCreated', 'FoundNewReplicaSet', 'ReplicaSetUpdated'];
+
+function isRollingOut({ spec, status }: z.output<typeof ownerSchema>): boolean {
+  // These strategies leave old pods for as long as the user likes.
+  if (!status || spec?.updateStrategy?.type === 'OnDelete' || spec?.updateStrategy?.rollingUpdate?.partition)
+    return false;
+  return (
+    status.conditions.some(({ reason }) => rolloutReasons.includes(reason)) ||
+    status.currentRevision !== status.updateRevision ||
+    (status.updatedNumberScheduled ?? 0) < (status.currentNumberScheduled ?? 0)
+  );
+}
+
+export function parseAppOwner(kind: string, item: unknown): AppOwner | null {
+  const { data } = ownerSchema.safeParse(item);
+  if (!data) return null;
+  const { metadata, spec, status } = data;
+  return {
+    id: `${kind} ${metadata.namespace}/${metadata.name}`,
+    wanted: metadata.deletionTimestamp ? 0 : (spec?.replicas ?? status?.desiredNumberScheduled ?? 0),
+    isRollingOut: isRollingOut(data),
+    problem: status?.conditions.find(({ type }) => type === 'ReplicaFailure')?.message ?? null,
+  };
+}

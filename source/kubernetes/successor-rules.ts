@@ -1,0 +1,133 @@
+import { isDeepStrictEqual } from 'node:util';
+import * as z from 'zod';
+import type { PlacementPod } from '../domain/forecast/placement.ts';
+import { matchesLabelSelector } from '../domain/label-selector.ts';
+import type { KubernetesClient } from './api.ts';
+import { type ListedPlacementPod, placementNamespaceSchema, selectorSchema } from './placement-schemas.ts';
+import { readResourceList } from './read-kubernetes.ts';
+import { listSchema, quantitySchema, stringRecordSchema } from './schemas.ts';
+
+const nameSchema = z.object({ namespace: z.string(), name: z.string() });
+const stringsSchema = listSchema(z.string());
+const amountsSchema = z.record(z.string(), quantitySchema).default({});
+
+const quotaSchema = z.object({
+  metadata: nameSchema,
+  status: z.object({ hard: amountsSchema, used: amountsSchema }).nullish(),
+});
+const serviceSchema = z.object({ metadata: nameSchema, spec: z.object({ selector: stringRecordSchema }) });
+const statefulSetSchema = z.object({
+  metadata: nameSchema,
+  spec: z.object({ podManagementPolicy: z.string().nullish() }),
+});
+const webhookSchema = z.object({
+  failurePolicy: z.string().nullish(),
+  clientConfig: z.object({ service: nameSchema.nullish() }),
+  namespaceSelector: selectorSchema,
+  objectSelector: selectorSchema,
+  rules: listSchema(z.object({ apiGroups: stringsSchema, operations: stringsSchema, resources: stringsSchema })),
+});
+
+type Webhook = z.output<typeof webhookSchema>;
+
+function canRefusePods({ failurePolicy, rules }: Webhook): boolean {
+  const covers = (values: readonly string[], wanted: string): boolean =>
+    values.some((one) => [wanted, '*', '*/*'].includes(one));
+  return (
+    failurePolicy !== 'Ignore' &&
+    rules.some((one) => covers(one.apiGroups, '') && covers(one.operations, 'CREATE') && covers(one.resources, 'pods'))
+  );
+}
+
+const baselineCapabilityPattern =
+  /^(?:AUDIT_WRITE|CHOWN|DAC_OVERRIDE|FOWNER|FSETID|KILL|MKNOD|NET_BIND_SERVICE|SET(?:FCAP|GID|PCAP|UID)|SYS_CHROOT)$/;
+
+/** The common controls of the Pod Security Standards. A pod that breaks them is older than its namespace's label. */
+function breaksPodSecurity({ spec }: ListedPlacementPod, level: string | undefined): boolean {
+  if (level !== 'baseline' && level !== 'restricted') return false;
+  if (spec.hostNetwork || spec.hostPID || spec.hostIPC || spec.volumes.some(({ hostPath }) => hostPath)) return true;
+  return [...spec.containers, ...spec.initContainers].some(({ securityContext, ports }) => {
+    const { privileged, capabilities, seccompProfile, runAsNonRoot, allowPrivilegeEscalation } = {
+      ...spec.securityContext,
+      ...securityContext,
+    };
+    const isRestricted =
+      runAsNonRoot && seccompProfile && allowPrivilegeEscalation === false && capabilities?.drop.includes('ALL');
+    return (
+      privileged ||
+      seccompProfile?.type === 'Unconfined' ||
+      ports.some(({ hostPort }) => hostPort) ||
+      capabilities?.add.some((one) => !baselineCapabilityPattern.test(one)) ||
+      (level === 'restricted' && !isRestricted)
+    );
+  });
+}
+
+const podQuotaPattern = /^(?:(?:count\/)?pods|cpu|memory|(?:requests|limits)\.(?!storage$).+)$/;
+
+const isExceeded = ({ status }: z.output<typeof quotaSchema>): boolean =>
+  Object.entries(status?.hard ?? {}).some(
+    ([name, hard]) => podQuotaPattern.test(name) && Number(status?.used[name]) > Number(hard),
+  );
+
+/**
+ * Reads what decides whether an evicted pod gets a successor at all, and returns a function that adds it to a pod.
+ * A list that cannot be read adds no doubt.
+ */
+export async function readSuccessorRules(api: KubernetesClient, pods: readonly PlacementPod[]) {
+  const list = <T extends z.ZodType>(group: string, resource: string, item: T): Promise<readonly z.output<T>[]> =>
+    readResourceList(api, { path: `${group}/${resource}`, resource, fieldSelector: null, item }).catch(() => []);
+  const [namespaces, quotas, sets, ...configurations] = await Promise.all([
+    list('/api/v1', 'namespaces', placementNamespaceSchema),
+    list('/api/v1', 'resourcequotas', quotaSchema),
+    list('/apis/apps/v1', 'statefulsets', statefulSetSchema),
+    ...['validating', 'mutating'].map((kind) =>
+      list(
+        '/apis/admissionregistration.k8s.io/v1',
+        `${kind}webhookconfigurations`,
+        z.object({ webhooks: listSchema(webhookSchema) }),
+      ),
+    ),
+  ]);
+  const guards = configurations.flat().flatMap(({ webhooks }) => webhooks.filter(canRefusePods));
+  const services = guards.length === 0 ? [] : await list('/api/v1', 'services', serviceSchema);
+  function listServers({ clientConfig: { service } }: Webhook): readonly string[] | null {
+    const matchLabels = services.find(({ metadata }) => isDeepStrictEqual(metadata, service))?.spec.selector ?? {};
+    if (Object.keys(matchLabels).length === 0) return null;
+    const own = pods.filter(
+      (one) =>
+        one.isReady &&
+        one.namespace === service?.namespace &&
+        matchesLabelSelector({ matchLabels, matchExpressions: [] }, one.labels),
+    );
+    return [...new Set(own.map(({ workload }) => workload))];
+  }
+  const served = guards.map((webhook) => ({ ...webhook, servers: listServers(webhook) }));
+  const labelsByNamespace = new Map(namespaces.map(({ name, labels }) => [name, labels]));
+  const full = new Set(quotas.filter(isExceeded).map(({ metadata }) => metadata.namespace));
+  const ordered = new Set(
+    sets
+      .filter(({ spec }) => spec.podManagementPolicy !== 'Parallel')
+      .map(({ metadata }) => `StatefulSet ${metadata.namespace}/${metadata.name}`),
+  );
+
+  return (pod: PlacementPod, listed: ListedPlacementPod): PlacementPod => {
+    const labels = labelsByNamespace.get(pod.namespace) ?? {};
+    const isInsecure = breaksPodSecurity(listed, labels['pod-security.kubernetes.io/enforce']);
+    const refusal = isInsecure
+      ? 'Pod Security may refuse it'
+      : full.has(pod.namespace)
+        ? 'its quota is exceeded'
+        : null;
+    const webhooks = served
+      .filter(({ namespaceSelector }) => !namespaceSelector || matchesLabelSelector(namespaceSelector, labels))
+      .filter(({ objectSelector }) => !objectSelector || matchesLabelSelector(objectSelector, pod.labels))
+      .map(({ servers }) => servers);
+    return {
+      ...pod,
+      doubt: refusal ?? pod.doubt,
+      ...(ordered.has(pod.workload) && { isOrdered: true }),
+      ...(webhooks.length > 0 && { webhooks }),
+    };
+  };
+}

@@ -1,0 +1,83 @@
+import { createStore } from 'zustand/vanilla';
+import type { AppPod } from '../../domain/apps/types.ts';
+import { getKubernetesName } from '../../domain/kubernetes-nodes.ts';
+import { createContainerLogSource, type LogSource, parseContainerId } from '../../domain/logs/source.ts';
+import { type AppListState, createUsageReader, initialAppList } from '../../state/apps/app-list.ts';
+import { stretchInterval } from '../../state/fully-read.ts';
+import { abortableDelay } from '../../state/pause.ts';
+import { selectNodes } from '../../state/selectors.ts';
+import { minRateSampleGapMs } from '../../state/tabs/tab-reader.ts';
+import type { AppsSource } from '../../ui/core/data-sources.ts';
+import type { Engine } from '../engine.ts';
+
+const usageIntervalsMs = { min: 10_000, perNode: 200 };
+/** Each log is a talosctl. */
+const maxLoggedPods = 10;
+
+const openUsageReader = ({ store, client, feed }: Engine, signal: AbortSignal) =>
+  createUsageReader(store, { client, readFromNodes: feed.readFromNodes, signal, now: Date.now });
+
+/** Reads the record and the usage once, for the command. */
+export async function readAppUsages(engine: Engine): Promise<AppListState['usages']> {
+  const read = openUsageReader(engine, new AbortController().signal);
+  const [problem] = await Promise.all([engine.apps.read(), read().then(() => abortableDelay(minRateSampleGapMs))]);
+  return problem ? new Map() : read();
+}
+
+/** Returns the logs of a pod's containers, or why there are none. */
+async function findPodLogs(
+  { store, readContainers }: Engine,
+  pod: AppPod,
+  isCrash: boolean,
+): Promise<readonly LogSource[] | string> {
+  const node = selectNodes(store.getState().nodes).find((one) => getKubernetesName(one) === pod.node);
+  if (!node) return `${pod.id} runs on none of these nodes`;
+  const listed = await readContainers(node.address);
+  if ('kind' in listed) return listed.message;
+  const own = listed.filter(({ id }) => id.startsWith(`${pod.id}:`));
+  // It may have crashed again since Kubernetes named the container.
+  const crashed = own.filter(
+    ({ id, isRunning }) => !isRunning && parseContainerId(id).container === pod.crash?.container.split(':')[0],
+  );
+  const exact = crashed.filter(({ id }) => id === `${pod.id}:${pod.crash?.container}`);
+  const choices = isCrash ? [exact, crashed] : [own.filter(({ isRunning }) => isRunning), own];
+  return (
+    choices.find((some) => some.length > 0)?.map(({ id }) => createContainerLogSource(node.address, id)) ??
+    `${pod.node} has no such log of ${pod.id}`
+  );
+}
+
+export function openAppsSource(engine: Engine, mute: AppsSource['mute']): AppsSource {
+  const store = createStore(() => initialAppList);
+  let reading = new AbortController();
+  engine.beforeStop(async () => reading.abort());
+
+  async function poll(signal: AbortSignal): Promise<void> {
+    const read = openUsageReader(engine, signal);
+    for (let isFirst = true; !signal.aborted; isFirst = false) {
+      const usages = await read();
+      if (!signal.aborted) store.setState({ usages });
+      const intervalMs = Math.max(
+        usageIntervalsMs.min,
+        usageIntervalsMs.perNode * engine.store.getState().nodes.ids.length,
+      );
+      await abortableDelay(isFirst ? minRateSampleGapMs : stretchInterval(engine.store, intervalMs), signal);
+    }
+  }
+
+  return {
+    ...store,
+    mute,
+    setShown(isShown) {
+      reading.abort();
+      reading = new AbortController();
+      if (isShown) void poll(reading.signal);
+      else store.setState({ usages: new Map() });
+    },
+    async findLogs(pods, isCrash) {
+      const found = await Promise.all(pods.slice(0, maxLoggedPods).map((pod) => findPodLogs(engine, pod, isCrash)));
+      const logs = found.filter((one) => typeof one !== 'string').flat();
+      return logs.length > 0 ? logs : (found[0] ?? 'it has no pod');
+    },
+  };
+}

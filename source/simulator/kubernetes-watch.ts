@@ -1,0 +1,56 @@
+import type { ServerResponse } from 'node:http';
+import { isDeepStrictEqual } from 'node:util';
+
+interface NamedObject {
+  readonly metadata: { readonly namespace?: string; readonly name: string };
+}
+
+const minIntervalMs = 2000;
+/** A large cluster is compared less often, so that this takes a hundredth of the time. */
+const pauseFactor = 100;
+
+const indexByName = (objects: readonly object[]) =>
+  new Map((objects as readonly NamedObject[]).map((one) => [`${one.metadata.namespace}/${one.metadata.name}`, one]));
+
+/**
+ * Streams the changes of a list. A resource version is a time, because the world follows from the time.
+ * @param listAt - null if the API is down at that time
+ */
+export function serveWatch(
+  response: ServerResponse,
+  { pathname, searchParams }: URL,
+  listAt: (at: number) => readonly object[] | null,
+): void {
+  const endsAt = Date.now() + Number(searchParams.get('timeoutSeconds') ?? 60) * 1000;
+  let known = indexByName(listAt(Number(searchParams.get('resourceVersion'))) ?? []);
+  let timer: NodeJS.Timeout | undefined;
+
+  function sendChanges(objects: readonly object[], at: number): void {
+    const send = (type: string, object?: NamedObject) =>
+      response.write(
+        `${JSON.stringify({ type, object: { ...object, metadata: { ...object?.metadata, resourceVersion: String(at) } } })}\n`,
+      );
+    const current = indexByName(objects);
+    for (const [name, one] of current)
+      if (!isDeepStrictEqual(one, known.get(name))) send(known.has(name) ? 'MODIFIED' : 'ADDED', one);
+    for (const [name, one] of known) if (!current.has(name)) send('DELETED', one);
+    send('BOOKMARK');
+    known = current;
+  }
+
+  function compare(): void {
+    const at = Date.now();
+    const objects = listAt(at);
+    if (objects) sendChanges(objects, at);
+    // Only pods change.
+    const pauseMs = pathname.endsWith('/pods') ? Math.max(minIntervalMs, pauseFactor * (Date.now() - at)) : Infinity;
+    if (!objects || at >= endsAt) response.end();
+    else timer = setTimeout(compare, Math.min(pauseMs, endsAt - at)).unref();
+  }
+
+  response
+    .on('close', () => clearTimeout(timer))
+    .writeHead(200, { 'content-type': 'application/json' })
+    .flushHeaders();
+  compare();
+}

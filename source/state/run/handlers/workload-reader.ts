@@ -1,0 +1,63 @@
+import { getCurrentApps } from '../../../domain/apps/summary.ts';
+import type { AppHistory } from '../../../domain/compare/relapses.ts';
+import type { WorkloadReading } from '../../../domain/compare/types.ts';
+import { isReadWithin } from '../../../domain/freshness.ts';
+import type { ReturnedNode } from '../../../domain/run/comparison.ts';
+import type { RunState } from '../../../domain/run/types.ts';
+import { getBootTime } from '../../../domain/transitions.ts';
+import { waitSpeed } from '../../pause.ts';
+import type { HandlerOptions } from '../effect-handlers.ts';
+import { createKubernetesReader } from './kubernetes-reader.ts';
+
+function listDaemonNodes(nodes: readonly ReturnedNode[]): ReadonlyMap<string, readonly string[]> {
+  const pairs = nodes.flatMap(({ baseline: { items, kubernetesName } }) =>
+    items
+      .filter(({ kind, problem }) => kind === 'DaemonSet pod' && problem === undefined)
+      .map(({ id }) => [`DaemonSet ${id}`, kubernetesName ?? ''] as const),
+  );
+  return new Map([...Map.groupBy(pairs, ([key]) => key)].map(([key, own]) => [key, own.map(([, name]) => name)]));
+}
+
+/** Budgets and Node objects are not watched, and follow a pod's change a moment later. */
+const reuseLimitsMs = { minQuiet: 3000, maxAge: 20_000 / waitSpeed };
+
+/** Gives a comparison the workloads: as they are now, and from the record as they were meanwhile. */
+export class WorkloadReader {
+  readonly #options: HandlerOptions;
+  #last: { readonly key: string; readonly at: number; readonly reading: WorkloadReading } | null = null;
+  /** A resumed run has seen no node go down. */
+  #backAt: number | null = 0;
+
+  constructor(options: HandlerOptions) {
+    this.#options = options;
+  }
+
+  /** Unless `isFresh`, nothing is listed while the record shows that no pod has changed. */
+  async read(run: RunState, nodes: readonly ReturnedNode[], isFresh: boolean, signal: AbortSignal) {
+    const { cluster, now, readWorkloads } = this.#options;
+    const [{ apps }, last, at, key] = [cluster.getState(), this.#last, now(), `${run.ticket} ${nodes.length}`];
+    const isUnchanged = last?.key === key && apps?.status === 'ok' && last.at - apps.at > reuseLimitsMs.minQuiet;
+    if (!isFresh && isUnchanged && isReadWithin(reuseLimitsMs.maxAge, last.at, at)) return last.reading;
+    const reading = await createKubernetesReader(this.#options)(
+      (kubeconfig, limits) =>
+        readWorkloads(kubeconfig, run.workloadBaseline ?? {}, listDaemonNodes(nodes), limits, run.workloadOwners),
+      signal,
+    );
+    this.#last = 'problem' in reading ? null : { key, at, reading };
+    return reading;
+  }
+
+  /** Call it with each observation of the node in progress. */
+  noteNode(isBack: boolean): void {
+    this.#backAt = isBack ? (this.#backAt ?? this.#options.now()) : null;
+  }
+
+  getHistory(nodes: readonly ReturnedNode[]): AppHistory | undefined {
+    const state = this.#options.cluster.getState();
+    const [apps, now] = [getCurrentApps(state), this.#options.now()];
+    const boots = nodes
+      .flatMap(({ node }) => state.nodes.byId[node.address] ?? [])
+      .flatMap((one) => getBootTime(one) ?? []);
+    return apps ? { apps, now, begunAt: Math.min(now, ...boots), backAt: this.#backAt } : undefined;
+  }
+}

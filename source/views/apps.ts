@@ -1,0 +1,206 @@
+import {
+  appGlyphs,
+  appToJson,
+  compareByTrouble,
+  countAppRestarts,
+  describeAppState,
+  describeAppTrouble,
+  getAppMuteId,
+  getAppName,
+  getCurrentApps,
+  listAppNodes,
+  listTroubledApps,
+  summarizeApps,
+} from '../domain/apps/summary.ts';
+import type { Application, AppPod, AppRecord } from '../domain/apps/types.ts';
+import { formatMemory } from '../domain/bytes.ts';
+import { joinFirst } from '../domain/count-text.ts';
+import { formatWholeUnit, minuteMs } from '../domain/duration.ts';
+import { getLastValue, getLoadError, loadingState } from '../domain/loaded.ts';
+import type { AppListState } from '../state/apps/app-list.ts';
+import type { ClusterState } from '../state/cluster.ts';
+import { memoize } from '../state/selectors.ts';
+import { exitCodes } from '../text/errors.ts';
+import { unknownText } from './format.ts';
+import type { DetailLine, SheetColumn, SheetRow, SheetSection, SheetTone } from './sheet.ts';
+import { formatDayAndTime } from './timeline/format.ts';
+import type { CommandReport, ViewDefinition, ViewInput } from './view.ts';
+
+/** An application, or one of its pods. */
+export interface AppRow {
+  readonly app: Application;
+  readonly pod?: AppPod;
+}
+
+type Input = ViewInput<AppListState>;
+
+/** Null unless the usage of some pod is known. */
+function sumUsage(
+  pods: readonly AppPod[],
+  { usages }: AppListState,
+  field: 'cpuPercent' | 'memoryBytes',
+): number | null {
+  const known = pods.flatMap(({ id }) => usages.get(id)?.[field] ?? []);
+  return known.length === 0 ? null : known.reduce((sum, one) => sum + one, 0);
+}
+
+function getSortValue(app: Application, list: AppListState): number {
+  if (list.sort === 'restarts') return countAppRestarts(app);
+  return list.sort === 'trouble'
+    ? 0
+    : (sumUsage(app.pods, list, list.sort === 'cpu' ? 'cpuPercent' : 'memoryBytes') ?? -1);
+}
+
+const sortRows = memoize((record: AppRecord) =>
+  memoize((list: AppListState): readonly AppRow[] => {
+    const { sort, opened, names = [] } = list;
+    return [...record.values()]
+      .map((app) => ({ app, name: getAppName(app.key), value: getSortValue(app, list) }))
+      .filter(({ name }) => names.length === 0 || names.some((one) => name.includes(one.toLowerCase())))
+      .sort((a, b) =>
+        sort === 'name' ? (a.name < b.name ? -1 : 1) : b.value - a.value || compareByTrouble(a.app, b.app),
+      )
+      .flatMap(({ app }) => [{ app }, ...(app.key === opened ? app.pods.map((pod) => ({ app, pod })) : [])]);
+  }),
+);
+
+const noApps: AppRecord = new Map();
+const listRows = ({ cluster, viewState }: Input): readonly AppRow[] =>
+  sortRows(getLastValue(cluster.apps ?? loadingState) ?? noApps)(viewState);
+const getKey = ({ app, pod }: AppRow): string => pod?.id ?? app.key;
+
+export const listRowPods = ({ app, pod }: AppRow): readonly AppPod[] => (pod ? [pod] : app.pods);
+
+const columns: readonly SheetColumn[] = [
+  { title: 'APPLICATION', max: 32, isName: true },
+  { title: 'READY', align: 'right' },
+  { title: 'STATUS', grows: true, min: 16, hasTone: true },
+  { title: 'NODES', max: 20, dropOrder: 4 },
+  { title: 'CPU', align: 'right', dropOrder: 2 },
+  { title: 'MEMORY', align: 'right', dropOrder: 1 },
+  { title: 'RESTARTS', align: 'right', dropOrder: 3 },
+];
+
+function describeStatus({ app, pod }: AppRow, { cluster, now }: Input): readonly [string, SheetTone] {
+  if (!getCurrentApps(cluster)) return ['? not seen', 'dim'];
+  if (pod) return pod.problem === null ? ['● ready', 'good'] : [`✖ ${pod.problem}`, 'bad'];
+  if (cluster.muted?.includes(getAppMuteId(app.key))) return [`– muted, ${describeAppState(app, now)}`, 'dim'];
+  if (app.state === 'up') return ['● up', 'good'];
+  if (!app.isTroubled) return [`… ${app.isRollingOut ? 'rolling out' : app.reason}`, 'plain'];
+  const lasted = now - app.since < minuteMs ? '' : `${formatWholeUnit(now - app.since)}: `;
+  return [`${appGlyphs[app.state]} ${lasted}${app.reason}`, app.state === 'down' ? 'bad' : 'warning'];
+}
+
+const maxHistoryLines = 6;
+
+function listDetails(row: AppRow, now: number): readonly DetailLine[] {
+  const { app, pod } = row;
+  const events = [
+    ...(pod ? [] : app.periods.slice(1)).map(({ since, state }) => ({
+      at: since,
+      text: state === 'short' ? 'short of replicas' : state,
+    })),
+    ...app.setbacks
+      .filter((one) => !pod || one.pod === pod.id)
+      .map(({ at, crash, node }) => ({
+        at,
+        text: crash ? `crashed on ${node}: ${crash}` : `became unready on ${node}`,
+      })),
+  ].sort((a, b) => b.at - a.at);
+  const facts = [
+    ['problem', pod ? pod.problem : app.state !== 'up' && describeAppTrouble(app, now)],
+    ['nodes', joinFirst(listAppNodes({ pods: listRowPods(row) }), 8)],
+    ['image', [...new Set(listRowPods(row).map(({ image }) => image))].join(', ')],
+    ...events
+      .slice(0, maxHistoryLines)
+      .map(({ at, text }) => ['history', `${formatDayAndTime(at, now)} ${text}`] as const),
+  ] as const;
+  return facts.flatMap(([label, text]) => (text ? { label, text } : []));
+}
+
+function toSheetRow(row: AppRow, input: Input): SheetRow {
+  const { app, pod } = row;
+  const pods = listRowPods(row);
+  const [status, tone] = describeStatus(row, input);
+  const [cpu, memory] = [sumUsage(pods, input.viewState, 'cpuPercent'), sumUsage(pods, input.viewState, 'memoryBytes')];
+  const nodes = listAppNodes({ pods });
+  return {
+    key: getKey(row),
+    cells: [
+      pod ? pod.id.replace(/^.*\//, '') : getAppName(app.key),
+      pod ? '' : `${app.ready}/${app.wanted}`,
+      status,
+      nodes.length > 2 ? `${nodes.length} nodes` : nodes.join(', ') || unknownText,
+      cpu === null ? unknownText : `${cpu.toFixed(1)} %`,
+      memory === null ? unknownText : formatMemory(memory),
+      String(pod?.restarts ?? countAppRestarts(app)),
+    ],
+    tone,
+    depth: pod ? 1 : 0,
+    text: `${app.key} ${app.state} ${nodes.join(' ')}`,
+    details: () => listDetails(row, input.now),
+  };
+}
+
+const buildTable = memoize((cluster: ClusterState) =>
+  memoize((viewState: AppListState): SheetSection => {
+    const input = { cluster, viewState, nodes: [], now: cluster.clock };
+    return {
+      key: 'apps',
+      columns,
+      rows: listRows(input).map((row) => toSheetRow(row, input)),
+      none: 'no applications',
+    };
+  }),
+);
+
+function describeUnseen({ cluster }: Input): readonly string[] {
+  const error = getLoadError(cluster.apps ?? loadingState);
+  return error ? [`Applications are not seen: ${error.message}`] : [];
+}
+
+export const appsView: ViewDefinition<AppRow, AppListState> & CommandReport<AppListState> = {
+  title: 'Apps',
+  key: 'p',
+  keyName: 'apps',
+  yields: true,
+  description: 'list the applications of all nodes, the worst first',
+  searchNames: ['apps', 'applications', 'workloads', 'deployments'],
+  isWanted: (cluster) => listTroubledApps(cluster).length > 0,
+  refresh: 'refresh now',
+  filter: 'filter by name, status or node',
+  rows: listRows,
+  getKey,
+  getNodes: () => [],
+  getTitle: getKey,
+  table: ({ cluster, viewState }) => buildTable(cluster)(viewState),
+  verdict: ({ cluster, viewState }) => ({
+    severity: 'plain',
+    text: [summarizeApps(cluster)?.text, `by ${viewState.sort}`].filter(Boolean).join(' · '),
+  }),
+  remarks: (input) => describeUnseen(input).map((text) => ({ label: null, text, tone: 'dim' })),
+  none: 'no application is listed',
+  waiting: ({ cluster: { apps } }) =>
+    apps?.status === 'failed'
+      ? []
+      : [{ label: null, text: apps ? 'No applications.' : 'Reading the pods …', tone: 'dim' }],
+  actions: [],
+  head: ({ cluster }) => [summarizeApps(cluster)?.text ?? []].flat(),
+  sections: (input) => (getCurrentApps(input.cluster) ? [appsView.table(input)] : []),
+  warnings: describeUnseen,
+  json: (input) => ({
+    applications:
+      getCurrentApps(input.cluster) &&
+      listRows(input).map(({ app }) => ({
+        ...appToJson(app),
+        cpuPercent: sumUsage(app.pods, input.viewState, 'cpuPercent'),
+        memoryBytes: sumUsage(app.pods, input.viewState, 'memoryBytes'),
+        pods: app.pods.map(({ id, node, problem, restarts }) => ({ name: id, node: node || null, problem, restarts })),
+      })),
+  }),
+  exitCode(input) {
+    if (!getCurrentApps(input.cluster)) return exitCodes.nothingRead;
+    const troubled = new Set(listTroubledApps(input.cluster));
+    return listRows(input).some(({ app }) => troubled.has(app)) ? exitCodes.notHealthy : exitCodes.healthy;
+  },
+};

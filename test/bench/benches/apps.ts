@@ -1,0 +1,96 @@
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+import { createAppSource } from '../../../source/kubernetes/app-source.ts';
+import { buildKubeconfig } from '../../../source/simulator/kubernetes-api.ts';
+import { AppWatch } from '../../../source/state/apps/app-watch.ts';
+import { createClusterStore } from '../../../source/state/store.ts';
+import { headerTexts } from '../../../source/ui/format/header.ts';
+import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { podObject, readyConditions, requesting } from '../../helpers/scheduling.ts';
+import { type Figure, figure } from '../report.ts';
+
+const [podCount, changesPerSecond, seconds] = [15_000, 50, 20];
+
+/** About 6 kB, with three replicas for each application. */
+function buildPod(index: number, isReady: boolean): object {
+  const env = Array.from({ length: 100 }, (_, at) => ({ name: `SETTING_NUMBER_${at}`, value: `value of ${index}` }));
+  const pod = podObject(
+    `app${Math.floor(index / 3)}-${index}`,
+    `worker-${index % 500}`,
+    requesting({ memory: '128Mi' }, { env, image: `registry.test/team/app:${index}` }),
+    { uid: `00000000-0000-0000-0000-${index}` },
+  );
+  return {
+    ...pod,
+    status: {
+      phase: 'Running',
+      conditions: readyConditions(isReady),
+      containerStatuses: [{ name: 'main', ready: isReady, state: { running: {} } }],
+    },
+  };
+}
+
+function serve(): void {
+  let changes = 0;
+  const server = createServer((request, response) => {
+    const { pathname, searchParams } = new URL(request.url ?? '', 'http://127.0.0.1');
+    if (!pathname.endsWith('/pods')) return response.end('{"items":[]}');
+    const getEvent = () =>
+      `${JSON.stringify({ type: 'MODIFIED', object: buildPod(changes >> 1, changes++ % 2 === 1) })}\n`;
+    if (searchParams.has('watch')) return setInterval(() => response.write(getEvent()), 1000 / changesPerSecond);
+    const [from, length] = [Number(searchParams.get('continue')), Number(searchParams.get('limit'))];
+    const metadata = { resourceVersion: '1', continue: from + length < podCount ? String(from + length) : '' };
+    return response.end(
+      JSON.stringify({ metadata, items: Array.from({ length }, (_, at) => buildPod(from + at, true)) }),
+    );
+  }).listen(0, '127.0.0.1', () => process.send?.((server.address() as AddressInfo).port));
+}
+
+if (process.argv[1] === import.meta.filename) serve();
+
+function measureHeapMb(): number {
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc')();
+  return process.memoryUsage().heapUsed / 2 ** 20;
+}
+
+/** The record in this process, fed by a server in another. */
+export async function apps(): Promise<readonly Figure[]> {
+  const server = fork(import.meta.filename);
+  const [port] = await once(server, 'message');
+  const cluster = createClusterStore(clusterOf(homelabNodes));
+  const value = buildKubeconfig('bench', `http://127.0.0.1:${port}`, 'token');
+  const watch = new AppWatch({
+    cluster,
+    readKubeconfig: async () => ({ value }),
+    doubtKubeconfig() {},
+    getApiServerPort: () => port,
+    openSource: async (ledger) => createAppSource(ledger),
+  });
+  try {
+    const [emptyMb, startedAt, delay] = [measureHeapMb(), performance.now(), monitorEventLoopDelay({ resolution: 5 })];
+    cluster.subscribe(headerTexts);
+    watch.start();
+    await watch.read();
+    const [listSeconds, before] = [(performance.now() - startedAt) / 1000, process.cpuUsage()];
+    delay.enable();
+    await sleep(seconds * 1000);
+    delay.disable();
+    const { user, system } = process.cpuUsage(before);
+    return [
+      figure(`first list of ${watch.listPods().length} pods`, listSeconds, 's'),
+      figure(`CPU at ${changesPerSecond} changes a second`, (user + system) / seconds / 10_000, '%', 'goal: 10'),
+      figure('longest wait that it adds to a key', delay.max / 1e6, 'ms', 'goal: 50'),
+      figure('heap', measureHeapMb() - emptyMb, 'MiB', 'goal: 40'),
+    ];
+  } finally {
+    watch.stop();
+    server.kill();
+  }
+}

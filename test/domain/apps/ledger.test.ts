@@ -1,0 +1,140 @@
+import { describe, expect, it } from 'vitest';
+import { buildReportText } from '../../../source/commands/views/run.ts';
+import { getAppMuteId, listTroubledApps } from '../../../source/domain/apps/summary.ts';
+import { isHealthChange, observeAppHealth } from '../../../source/domain/changes/health-observations.ts';
+import { withError } from '../../../source/domain/loaded.ts';
+import { buildTimelineEntries } from '../../../source/domain/timeline/entries.ts';
+import { trackProblemPeriods } from '../../../source/domain/timeline/observe.ts';
+import { type AppListState, initialAppList } from '../../../source/state/apps/app-list.ts';
+import { selectEtcd } from '../../../source/state/selectors.ts';
+import { cancelledFailure } from '../../../source/talosctl/runner.ts';
+import { headerTexts } from '../../../source/ui/format/header.ts';
+import { appsView } from '../../../source/views/apps.ts';
+import { appKey, appPod, crashLoop, openLedger } from '../../helpers/apps.ts';
+import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { ok, readAt } from '../../helpers/nodes.ts';
+
+const web = appPod('web-1', 'intel');
+
+it('keeps when an application was up, short of replicas and down', () => {
+  const { change, app } = openLedger(web, appPod('web-2', 'ryzen'));
+  change(10, 'web-1', { problem: 'not ready' });
+  change(20, 'web-2', { problem: 'not ready' });
+  expect(app('web', 30)?.periods.map(({ state, since }) => `${since} ${state}`)).toEqual([
+    '0 up',
+    '10000 short',
+    '20000 down',
+  ]);
+});
+
+it('counts a failed probe, its crash and the restart as one setback', () => {
+  const { change, app } = openLedger(web);
+  change(100, 'web-1', { problem: 'not ready' });
+  change(110, 'web-1', { crash: crashLoop.crash });
+  change(112, 'web-1', { problem: null, restarts: 1 });
+  expect(app('web', 120)?.setbacks).toMatchObject([{ at: 100_000, crash: 'exit code 1', readyMs: 100_000 }]);
+});
+
+it.each([
+  ['a single restart', {}, {}, 59, false],
+  ['a minute without a ready pod', {}, {}, 61, true],
+  ['a crash loop', crashLoop, {}, 1, true],
+  ['a slow rollout', {}, { isRollingOut: true }, 500, false],
+  ['a stuck rollout', {}, { isRollingOut: true }, 700, true],
+])('tells trouble from routine: %s', (_, pod, owner, seconds, isTroubled) => {
+  const { own, change, app } = openLedger(web);
+  own('web', owner);
+  change(0, 'web-1', { problem: 'starting', ...pod });
+  expect(app('web', seconds)).toMatchObject({ state: 'down', isTroubled });
+});
+
+it('does not believe a pod on a node that is down, and wants no daemon there', () => {
+  const { ledger, at } = openLedger(web, appPod('agent', 'intel', { workload: 'DaemonSet apps/agent' }));
+  ledger.setDownNodes(new Set(['intel']));
+  expect([...at(5).values()]).toMatchObject([{ state: 'down', reason: 'its node is down' }, { state: 'up' }]);
+});
+
+it('records the time that it did not see', () => {
+  const { ledger, app } = openLedger(web);
+  ledger.markUnseen(5000);
+  expect(app('web', 60)?.periods).toMatchObject([
+    { state: 'up' },
+    { state: 'not seen', since: 5000 },
+    { state: 'up', since: 60_000 },
+  ]);
+});
+
+it('keeps an application without pods until its owner wants none', () => {
+  const { ledger, own, app } = openLedger(web);
+  own('web', { problem: 'exceeded quota' });
+  ledger.removePod(web.id);
+  expect(app('web', 1)).toMatchObject({ state: 'down', reason: 'exceeded quota' });
+  own('web', { wanted: 0 });
+  expect(app('web', 2)).toBeUndefined();
+});
+
+it("gives the kubelet's reason for a pod that it refused", () => {
+  const { own, change, app } = openLedger({ ...web, phase: 'Pending', problem: 'starting' });
+  own('web');
+  change(1, 'web-1', { phase: 'Failed', problem: 'AppArmor' });
+  expect(app('web', 2)?.reason).toBe('intel refuses its pods: AppArmor');
+});
+
+it('returns the same record while nothing changes', () => {
+  const { at } = openLedger(web);
+  expect(at(600)).toBe(at(1));
+});
+
+describe('an application that is down', () => {
+  const value = openLedger(web, appPod('db-1', 'intel', crashLoop)).at(0);
+  const cluster = { ...clusterOf(homelabNodes), apps: ok(value) };
+
+  it('is in the header, unless it is muted or not seen', () => {
+    const stale = withError(cluster.apps, cancelledFailure, 0);
+    expect(headerTexts(cluster).join()).toMatch(/✖ 1 of 2 apps down.*● nodes healthy/);
+    expect(headerTexts({ ...cluster, muted: [getAppMuteId(appKey('db'))] })).toContain('1 of 2 apps up');
+    expect(headerTexts({ ...cluster, apps: stale })).toContain('apps not seen');
+  });
+
+  it('comes first in the list, and decides its exit code', () => {
+    const usages = new Map([[web.id, { id: web.id, memoryBytes: 2 ** 29, cpuSeconds: 0, cpuPercent: 5 }]]);
+    const print = (list: Partial<AppListState>) =>
+      buildReportText(appsView, { cluster, viewState: { ...initialAppList, usages, ...list }, nodes: [], now: 0 });
+    expect(print({})).toEqual({
+      exitCode: 1,
+      text: expect.stringMatching(/db +0\/1 .*CrashLoopBackOff.*\n.*web .* 512 MiB/),
+    });
+    expect(print({ sort: 'memory' }).text).toMatch(/web.*\n.*db/);
+    expect(print({ names: ['WEB'] }).exitCode).toBe(0);
+  });
+
+  it('enters the timeline', () => {
+    const apps = listTroubledApps(cluster).map((one) => ({ ...one, since: readAt - 300_000 }));
+    const { watching } = trackProblemPeriods(null, {
+      at: readAt,
+      nodes: homelabNodes,
+      etcd: selectEtcd(cluster),
+      members: null,
+      problem: null,
+      apps,
+    });
+    const entries = buildTimelineEntries({
+      notes: [watching.watch, ...watching.open.values()],
+      nodes: homelabNodes,
+      changes: [],
+      now: readAt,
+    });
+    expect(entries).toMatchObject([{ text: expect.stringContaining('apps/db down'), nodes: [{ name: 'intel' }] }]);
+  });
+
+  it('is news, also beside another one', () => {
+    const two = [
+      ...openLedger(appPod('db-1', 'intel', crashLoop), { ...web, ...crashLoop })
+        .at(0)
+        .values(),
+    ];
+    const [before, now] = [observeAppHealth(two.slice(1)), observeAppHealth(two)];
+    expect(isHealthChange({ before, now, since: 0 })).toBe(true);
+    expect(isHealthChange({ before: now, now: before, since: 0 })).toBe(false);
+  });
+});

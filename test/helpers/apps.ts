@@ -1,0 +1,55 @@
+import { expect } from 'vitest';
+import { AppLedger } from '../../source/domain/apps/ledger.ts';
+import type { AppOwner, AppPod } from '../../source/domain/apps/types.ts';
+
+export const appKey = (name: string): string => `Deployment apps/${name}`;
+
+/** A ready pod. "web-1" belongs to the Deployment "web". */
+export const appPod = (name: string, node: string, more: Partial<AppPod> = {}): AppPod => ({
+  ...{
+    id: `apps/${name}`,
+    uid: name,
+    workload: appKey(name.replace(/-\d+$/, '')),
+    node,
+    phase: 'Running',
+    image: 'app:1',
+  },
+  ...{ message: '', containers: [], warnings: [], createdAt: null, changedAt: 0, problem: null },
+  ...{ isLeaving: false, isInCrashLoop: false, restarts: 0, crash: null },
+  ...more,
+});
+
+export const crashLoop = {
+  problem: 'CrashLoopBackOff, exit code 1',
+  isInCrashLoop: true,
+  restarts: 7,
+  crash: { at: 0, reason: 'exit code 1', container: 'main:7' },
+};
+
+/** A record with these pods. Its times are in seconds. */
+export function openLedger(...pods: readonly AppPod[]) {
+  const ledger = new AppLedger();
+  for (const pod of pods) ledger.putPod(pod, 0);
+  const at = (seconds: number) => ledger.settle(seconds * 1000);
+  const find = (name: string) => ledger.listPods().find(({ uid }) => uid === name) ?? expect.unreachable();
+  function change(seconds: number, name: string, more: Partial<AppPod>): void {
+    ledger.putPod({ ...find(name), changedAt: seconds * 1000, ...more }, seconds * 1000);
+    at(seconds);
+  }
+  at(0);
+  return {
+    ledger,
+    at,
+    change,
+    app: (name: string, seconds: number) => at(seconds).get(appKey(name)),
+    own: (name: string, more: Partial<AppOwner> = {}) =>
+      ledger.setOwner(appKey(name), { id: appKey(name), wanted: 1, isRollingOut: false, problem: null, ...more }),
+    /** It is ready again two seconds later. */
+    stumble(seconds: number, name: string, isCrash = true): void {
+      const restarts = find(name).restarts + Number(isCrash);
+      const crash = { at: seconds * 1000, reason: 'exit code 1', container: `main:${restarts}` };
+      change(seconds, name, { problem: 'not ready', ...(isCrash && { crash }) });
+      change(seconds + 2, name, { problem: null, restarts });
+    },
+  };
+}
