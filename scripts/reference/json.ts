@@ -7,6 +7,7 @@ export const jsonSamples: Readonly<Record<string, string>> = {
   'logs --patterns': '--demo -s etcd --tail 1 -n 192.168.1.101',
   etcd: '--demo --fault etcd-alarm:intel',
   'etcd snapshot': 'sample.db --demo',
+  apps: 'postgres --demo',
   drift: '--demo',
   'upgrade --dry-run': '--demo --to 1.13 --fault cordoned:intel',
   extensions: '--demo',

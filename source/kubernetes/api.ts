@@ -10,8 +10,14 @@ import {
   unreadableResponseError,
 } from './failures.ts';
 import { type ApiConnection, parseApiConnection } from './kubeconfig.ts';
-import { tlsServerName, toServerUrl } from './readyz.ts';
-import { type ApiRequester, type ApiRequestOptions, type ApiResponse, createRequester } from './requests.ts';
+import {
+  type ApiRequester,
+  type ApiRequestOptions,
+  type ApiResponse,
+  createRequester,
+  tlsServerName,
+  toServerUrl,
+} from './requests.ts';
 import { getStatusCauseMessage, getStatusMessage, isAdmissionDenial, parseJsonOrUndefined } from './status.ts';
 
 export type { ApiRequestOptions, Dialer } from './requests.ts';

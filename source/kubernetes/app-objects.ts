@@ -1,9 +1,8 @@
 import * as z from 'zod';
 import { parseTimestamp } from '../domain/age.ts';
 import type { AppOwner, AppPod, PodCrash } from '../domain/apps/types.ts';
-import type { PodWarning } from '../domain/doctor/kubernetes.ts';
 import { summarizeContainerStates } from '../domain/tabs/container-status.ts';
-import type { ContainerReport } from '../domain/tabs/pods.ts';
+import type { ContainerReport, PodWarning } from '../domain/tabs/pods.ts';
 import { countSchema } from './owners.ts';
 import {
   describeUnreadyPod,

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { parseTimestamp } from '../domain/age.ts';
-import type { PodWarning } from '../domain/doctor/kubernetes.ts';
+import type { PodWarning } from '../domain/tabs/pods.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
 import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
 import { readResourceList } from './read-kubernetes.ts';

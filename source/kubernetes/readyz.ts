@@ -7,13 +7,7 @@ import type { ApiRequestOptions } from './api.ts';
 import { createApiError, toConnectionError, toHttpStatusError } from './failures.ts';
 import { type ApiConnection, parseApiConnection } from './kubeconfig.ts';
 import { getBareHostname, getUrlPort } from './proxy.ts';
-import { getTunnelFactory } from './requests.ts';
-
-/** Every Talos API server's certificate has this name, whatever its address (secrets/kubernetes_cert_sans.go). */
-export const tlsServerName = 'kubernetes';
-
-export const toServerUrl = ({ host, port }: NonNullable<ApiRequestOptions['server']>): URL | null =>
-  URL.parse(`https://${host.includes(':') ? `[${host}]` : host}:${port}`);
+import { getTunnelFactory, tlsServerName, toServerUrl } from './requests.ts';
 
 /** This is ample, because a response that lists all checks is only about 2,000 characters long. */
 const maxResponseLength = 64 * 1024;

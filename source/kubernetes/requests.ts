@@ -181,3 +181,9 @@ export function createRequester(connection: ApiConnection, limits: ApiRequestOpt
     },
   };
 }
+
+/** Every Talos API server's certificate has this name, whatever its address (secrets/kubernetes_cert_sans.go). */
+export const tlsServerName = 'kubernetes';
+
+export const toServerUrl = ({ host, port }: NonNullable<ApiRequestOptions['server']>): URL | null =>
+  URL.parse(`https://${host.includes(':') ? `[${host}]` : host}:${port}`);

@@ -1,8 +1,7 @@
-import { createStore } from 'zustand/vanilla';
 import { talosTuiLine } from '../domain/command-line.ts';
 import { createLogArchive } from '../domain/logs/archive.ts';
 import { defaultUpgradeChoices } from '../domain/preflight/plan.ts';
-import { initialAppList } from '../state/apps/app-list.ts';
+import { createAppListStore } from '../state/apps/app-list.ts';
 import { createInitialClusterState } from '../state/cluster.ts';
 import { createLogStore } from '../state/logs/log-tail.ts';
 import type { Shutdown } from '../terminal/shutdown.ts';
@@ -49,7 +48,7 @@ function createClusterStubs({ releases }: DeploySource) {
     files: createStubSource(null, { kubeconfig: createStubSource(), support: createStubSource() }),
     recovery: createStubSource({ draft: null, session: null }),
     tabs: createStubSource(null, { want: noop }),
-    apps: { ...createStore(() => initialAppList), setShown: noop, findLogs: async () => [], mute: async () => {} },
+    apps: { ...createAppListStore(), setShown: noop, findLogs: async () => [], mute: async () => {} },
     meters: { want: noop, wake: noop, setFocus: noop },
     drift: createStubSource({ folder: { kind: 'none' }, nodes: {} }),
     conversion: createStubSource(),

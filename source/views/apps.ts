@@ -72,9 +72,9 @@ const getKey = ({ app, pod }: AppRow): string => pod?.id ?? app.key;
 export const listRowPods = ({ app, pod }: AppRow): readonly AppPod[] => (pod ? [pod] : app.pods);
 
 const columns: readonly SheetColumn[] = [
-  { title: 'APPLICATION', max: 32, isName: true },
+  { title: 'APPLICATION', max: 30, isName: true },
   { title: 'READY', align: 'right' },
-  { title: 'STATUS', grows: true, min: 16, hasTone: true },
+  { title: 'STATUS', grows: true, min: 14, hasTone: true },
   { title: 'NODES', max: 20, dropOrder: 4 },
   { title: 'CPU', align: 'right', dropOrder: 2 },
   { title: 'MEMORY', align: 'right', dropOrder: 1 },
@@ -127,7 +127,7 @@ function toSheetRow(row: AppRow, input: Input): SheetRow {
   return {
     key: getKey(row),
     cells: [
-      pod ? pod.id.replace(/^.*\//, '') : getAppName(app.key),
+      pod ? pod.id.replace(/^.*\//, '└ ') : getAppName(app.key),
       pod ? '' : `${app.ready}/${app.wanted}`,
       status,
       nodes.length > 2 ? `${nodes.length} nodes` : nodes.join(', ') || unknownText,
@@ -164,7 +164,7 @@ export const appsView: ViewDefinition<AppRow, AppListState> & CommandReport<AppL
   key: 'p',
   keyName: 'apps',
   yields: true,
-  description: 'list the applications of all nodes, the worst first',
+  description: 'list the applications',
   searchNames: ['apps', 'applications', 'workloads', 'deployments'],
   isWanted: (cluster) => listTroubledApps(cluster).length > 0,
   refresh: 'refresh now',

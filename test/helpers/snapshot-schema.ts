@@ -145,6 +145,7 @@ const addressesOnce = (nodes: readonly { readonly address: string }[]): boolean 
 
 export const snapshotSchema = z.strictObject({
   schema: z.literal(1),
+  applications: z.array(z.looseObject({ name: z.string(), state: z.enum(['up', 'short', 'down']) })).nullable(),
   cluster,
   nodes: z.array(node).min(1).refine(addressesOnce, 'an address stands twice'),
   errors: z.array(z.strictObject({ ...error.shape, node: address.nullable() })),

@@ -1,6 +1,5 @@
-import { createStore } from 'zustand/vanilla';
 import { openExtensionsSource } from '../../source/program/extensions/extensions.ts';
-import { initialAppList } from '../../source/state/apps/app-list.ts';
+import { createAppListStore } from '../../source/state/apps/app-list.ts';
 import { initialDoctorState } from '../../source/state/doctor/doctor.ts';
 import { createRecoveryManager } from '../../source/state/recovery/recoveries.ts';
 import { emptyTabsState } from '../../source/state/tabs/tab-store.ts';
@@ -119,7 +118,7 @@ export function fakeSources(given: Partial<PageSources> = {}): PageSources {
       stop: () => {},
       open: unexpected('open a context'),
     },
-    apps: { ...createStore(() => initialAppList), setShown() {}, findLogs: async () => [], mute: async () => {} },
+    apps: { ...createAppListStore(), setShown() {}, findLogs: async () => [], mute: async () => {} },
     meters: { want: () => {}, wake: () => {}, setFocus: () => {} },
     manifests: createManifestsUpdateSource(async () => 'current', Date.now),
     editConfiguration: { edit: unexpected('edit a configuration') },

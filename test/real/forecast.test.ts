@@ -114,7 +114,8 @@ describe.skipIf(lacksKubernetes)('the forecast of a drain, under the real schedu
       before = await settle(pods);
     }
     const placement = await readPlacement();
-    const forecast = forecastDrain(placement, node);
+    // A possible victim of a preemption has no pod on the node, and no definite fate.
+    const forecast = forecastDrain(placement, node).filter((one) => one.pods.length > 0);
 
     await cordon(node);
     const evicted = pods.filter((pod) => before.get(getName(pod))?.spec.nodeName === node);

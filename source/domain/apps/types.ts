@@ -1,5 +1,4 @@
-import type { PodWarning } from '../doctor/kubernetes.ts';
-import type { PodReport } from '../tabs/pods.ts';
+import type { PodReport, PodWarning } from '../tabs/pods.ts';
 
 /** Times in the record are by this computer's clock, in ms since the epoch. */
 export interface PodCrash {

@@ -16,7 +16,7 @@ export interface AppHistory {
 
 /** Pods stumble for this long after a node or another application has returned. */
 const afterNodeMs = 30_000;
-const afterOutageMs = minuteMs;
+const afterOutageMs = 15_000;
 /** A pod without a probe is ready for a moment between its crashes. `trackPatience` judges such loops. */
 const minReadyMs = 10_000;
 const memoryMs = 15 * minuteMs;
@@ -52,19 +52,19 @@ function getUsualGapMs(setbacks: readonly Setback[], begunAt: number): number {
 /** Returns the new setbacks of the pod that has most, unless the application had as many before. */
 function listRelapses(
   app: Application,
-  outages: readonly Outage[],
+  isExcused: (one: Setback) => boolean,
   { now, begunAt, backAt }: AppHistory,
 ): readonly Setback[] {
   const from = Math.max((backAt ?? now) + afterNodeMs, now - memoryMs);
-  const own = app.setbacks.filter(
-    ({ at }) => !outages.some((one) => one.app !== app && at >= one.from && at <= one.to + afterOutageMs),
-  );
-  const recent = own.filter(
+  const recent = app.setbacks.filter(
     ({ at, crash, readyMs, pod }) =>
       at >= from && (crash === null || readyMs >= minReadyMs) && app.pods.some(({ id }) => id === pod),
   );
   const [most = []] = [...Map.groupBy(recent, ({ pod }) => pod).values()].sort((a, b) => b.length - a.length);
-  const gapMs = getUsualGapMs(own, begunAt);
+  const gapMs = getUsualGapMs(
+    app.setbacks.filter((one) => !isExcused(one)),
+    begunAt,
+  );
   return gapMs < maxUsualGapMs && most.length <= Math.ceil((chanceFactor * (now - from)) / gapMs) ? [] : most;
 }
 
@@ -89,16 +89,22 @@ export function describeMovesBefore(
 }
 
 function judgeRelapses(
-  key: string,
-  all: readonly Setback[],
+  app: Application,
+  outages: readonly Outage[],
   history: AppHistory,
   returned: ReadonlyMap<string | null, string>,
 ): Difference | null {
-  const [first, last] = [all[0], all.at(-1)];
+  const isExcused = ({ at }: Setback): boolean =>
+    outages.some((one) => one.app !== app && at >= one.from && at <= one.to + afterOutageMs);
+  // On a returned node, an excused crash proves nothing either, but is a reason to wait for another.
+  const all = listRelapses(app, isExcused, history).filter(
+    (one) => !isExcused(one) || (one.crash && returned.has(one.node)),
+  );
+  const [{ key }, first, last] = [app, all[0], all.at(-1)];
   if (!first || !last) return null;
   const node = returned.get(last.node);
   // One setback may be chance, and so may two failed probes. The wait is long enough for the next one.
-  const isPattern = all.length >= 3 || all.filter(({ crash }) => crash !== null).length >= 2;
+  const isPattern = !isExcused(last) && (all.length >= 3 || all.filter(({ crash }) => crash !== null).length >= 2);
   const { min, max } = probationLimitsMs;
   const isOnProbation =
     history.now - last.at < Math.min(max, min + 1.5 * Math.min(last.readyMs, last.at - (history.backAt ?? 0)));
@@ -130,5 +136,5 @@ export function findRelapses(
   const outages = listDisplacements(history);
   return [...history.apps.values()]
     .filter(({ key, setbacks, isRollingOut }) => setbacks.length > 0 && !isRollingOut && isWatched(key))
-    .flatMap((app) => judgeRelapses(app.key, listRelapses(app, outages, history), history, returned) ?? []);
+    .flatMap((app) => judgeRelapses(app, outages, history, returned) ?? []);
 }

@@ -6,6 +6,7 @@ import { getLastList, type Loaded } from '../loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../node.ts';
 import { listUnreadStorage } from '../storage/blockers.ts';
 import type { StorageReading } from '../storage/types.ts';
+import type { PodWarning } from '../tabs/pods.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { type ClusterAccessState, checkClientCertificate, checkClusterAccess, findIssuerAddress } from './access.ts';
 import { checkBootDefault } from './boot-default.ts';
@@ -37,7 +38,6 @@ import {
   checkPodStartFailures,
   checkTalosDiagnostics,
   type KubernetesRollback,
-  type PodWarning,
   withRollbackRemedy,
 } from './kubernetes.ts';
 import { checkLinks } from './links.ts';

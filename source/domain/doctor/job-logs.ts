@@ -1,11 +1,11 @@
 import { getKubernetesName } from '../kubernetes-nodes.ts';
 import { getLastValue } from '../loaded.ts';
 import { isContainerNode } from '../node.ts';
+import type { PodWarning } from '../tabs/pods.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { cleanMessage, formatWholeLogLine, parseEvidenceLine } from './evidence-line.ts';
 import type { DoctorFinding } from './finding.ts';
 import { memoizeByLog } from './kernel-log.ts';
-import type { PodWarning } from './kubernetes.ts';
 import { joinMultilineValues } from './log-errors.ts';
 import { coreServices, isPastStartup, listRunningComponents } from './log-storm.ts';
 import { formatTalosMessage, listTalosMessages } from './talos-log.ts';

@@ -2,6 +2,7 @@ import { formatNameList } from '../count-text.ts';
 import { minuteMs } from '../duration.ts';
 import { isProblemFinding } from '../finding-kinds.ts';
 import { nodeName } from '../node.ts';
+import type { PodWarning } from '../tabs/pods.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { shortenQuote } from './evidence-line.ts';
 import type { LogToRead } from './evidence-logs.ts';
@@ -10,7 +11,6 @@ import { findJobCause } from './job-causes.ts';
 import { withEndpointCause } from './job-endpoint.ts';
 import { type JobLine, type JobLog, listEventLogs, listJobLogs } from './job-logs.ts';
 import { type FailingLog, type Job, jobs, pulledImagePattern } from './job-table.ts';
-import type { PodWarning } from './kubernetes.ts';
 import { getControlPlaneSettledAt, isPastStartup, listRunningComponents } from './log-storm.ts';
 import { findRecurrence, getMedianGapMs } from './recurring.ts';
 

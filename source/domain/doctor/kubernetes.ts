@@ -8,6 +8,7 @@ import { getLastList, getLastValue, getLoadError, type Loaded } from '../loaded.
 import { type KubernetesNode, type NodeRecord, nodeName } from '../node.ts';
 import { getKubernetesVersion } from '../node-facts.ts';
 import { type Diagnostic, getDiagnosticDocsUrl } from '../tabs/diagnostics.ts';
+import type { PodWarning } from '../tabs/pods.ts';
 import { getBootTime } from '../transitions.ts';
 import { type DiagnosedNode, getNotReadySince, type NodeContext } from './diagnosed-node.ts';
 import { cleanLogLine, cleanMessage } from './evidence-line.ts';
@@ -22,7 +23,6 @@ import {
   type NodeFinding,
   toLocalClock,
 } from './finding.ts';
-import type { PodFailure } from './pod-failure.ts';
 
 /** The kubelet logs these errors while no pod network is installed. */
 const missingCniPattern = /cni plugin not initialized|NetworkPluginNotReady/;
@@ -217,24 +217,6 @@ export function checkNodeObjects(
   const stale = [...findStaleNodeObjects(getLastList(machines), nodes).values()];
   const reading = describeReading(machines, ({ length }) => pluralize(length, 'node'));
   return createCheck('Node objects', 'kubectl get nodes', [stale, more], reading);
-}
-
-/** A pod that is waiting for its image, or a warning event about a controller that creates pods. */
-export interface PodWarning {
-  readonly namespace: string;
-  /** The kind and name of the object, e.g. "ReplicaSet/web-6d4cf56db6". */
-  readonly object: string;
-  readonly reason: string;
-  readonly message: string;
-  /** The start time in ms since the epoch, or null if not reported. */
-  readonly at: number | null;
-  /** The time when Kubernetes last reported the warning. It is missing for a current status. */
-  readonly lastAt?: number | null;
-  /** This is set if the whole pod is waiting to be scheduled or to terminate. */
-  readonly held?: { readonly state: 'Pending' | 'Terminating'; readonly node: string };
-  readonly isDaemon?: true;
-  /** This describes the affected container and its node. It is missing for an event. */
-  readonly pod?: PodFailure & { readonly node: string; readonly isReady: boolean };
 }
 
 /** These rules match API server and kubelet messages about pods that never start. */

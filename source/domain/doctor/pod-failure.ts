@@ -3,17 +3,11 @@ import { minuteMs } from '../duration.ts';
 import { getLastValue } from '../loaded.ts';
 import { parseLogLine } from '../logs/line.ts';
 import { isSafeLogName, parseContainerId } from '../logs/source.ts';
-import { type Container, isContainerRunning, type StaticPod } from '../tabs/containers.ts';
+import { type Container, isContainerRunning } from '../tabs/containers.ts';
+import type { PodFailure } from '../tabs/pods.ts';
 import type { NodeContext } from './diagnosed-node.ts';
 import { cleanMessage } from './evidence-line.ts';
 import type { DoctorFinding, EvidenceLog } from './finding.ts';
-
-/** A failing pod, as reported by the kubelet, the Kubernetes API or the container list. */
-export interface PodFailure extends Pick<StaticPod, 'id' | 'restarts' | 'running' | 'lastExit' | 'waiting'> {
-  readonly container?: string;
-  /** A runtime from a Talos extension, e.g. "kata" or "nvidia". It is missing for the default runtime. */
-  readonly runtimeClass?: string;
-}
 
 /** A container that has run this long is stable. The kubelet also forgets earlier crashes after this time. */
 export const minStableRunMs = 10 * minuteMs;

@@ -3,6 +3,7 @@ import { getLastList, getLastValue } from '../loaded.ts';
 import { parseContainerId, staticPodNames } from '../logs/source.ts';
 import { getNodeRole, nodeName } from '../node.ts';
 import { type Container, isContainerRunning, type StaticPod } from '../tabs/containers.ts';
+import type { PodFailure } from '../tabs/pods.ts';
 import { getBootTime } from '../transitions.ts';
 import { apiServerFindingKey, checkApiServer } from './api-server.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
@@ -23,7 +24,6 @@ import {
   isBetweenCrashes,
   isRestartingOften,
   minStableRunMs,
-  type PodFailure,
 } from './pod-failure.ts';
 
 /** Returns "kube-apiserver" for "kube-system/kube-apiserver-ryzen", or undefined for other kinds of pod. */

@@ -1,8 +1,8 @@
 import { kubectlLine } from '../command-line.ts';
+import type { PodWarning } from '../tabs/pods.ts';
 import { cleanMessage } from './evidence-line.ts';
 import { type DoctorFinding, type Findings, getEarliestTime } from './finding.ts';
 import { isHarmlessMessage } from './harmless-messages.ts';
-import type { PodWarning } from './kubernetes.ts';
 import { describeLastExit, isBetweenCrashes } from './pod-failure.ts';
 import { getControlPlaneComponent } from './static-pods.ts';
 import { getWorkloadName, isNodeLevelPod, isPodCrashLooping, isSystemPod, podStartTimeoutMs } from './system-pods.ts';

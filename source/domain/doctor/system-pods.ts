@@ -1,10 +1,10 @@
 import { minuteMs } from '../duration.ts';
 import { getKubernetesName } from '../kubernetes-nodes.ts';
 import { getLastList, getLastValue, type Loaded } from '../loaded.ts';
+import type { PodFailure, PodWarning } from '../tabs/pods.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { cleanMessage } from './evidence-line.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
-import type { PodWarning } from './kubernetes.ts';
 import {
   buildPodFindingFields,
   countCrashesInLog,
@@ -12,7 +12,6 @@ import {
   findExitedPods,
   isBetweenCrashes,
   minStableRunMs,
-  type PodFailure,
 } from './pod-failure.ts';
 import { getControlPlaneComponent } from './static-pods.ts';
 

@@ -5,12 +5,12 @@ import { hourMs, minuteMs } from '../duration.ts';
 import type { PastChange } from '../history.ts';
 import { getKubernetesName } from '../kubernetes-nodes.ts';
 import { getLastValue } from '../loaded.ts';
+import type { PodWarning } from '../tabs/pods.ts';
 import { captureKernelLogHint, failedBootHint } from '../timeline/absence-entries.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { buildCheckIfFound, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
 import { listKernelMessagesBefore } from './kernel-log.ts';
-import type { PodWarning } from './kubernetes.ts';
 
 const stopHistoryDays = 7;
 export const maxStopAgeMs = stopHistoryDays * 24 * hourMs;

@@ -14,7 +14,7 @@ export type EvictedPods = 'all' | 'owned' | 'none';
 export function listInterruptions(forecast: DrainForecast, evicted: EvictedPods): readonly Interruption[] {
   // Without an eviction, nothing is preempted.
   return forecast
-    .filter(({ pods }) => evicted !== 'none' || pods.length > 0)
+    .filter(({ pods, outcome }) => evicted !== 'none' || outcome !== 'unknown' || pods.length > 0)
     .map((one) => {
       const isLost = one.outcome === 'lost';
       if (evicted === 'all' || (evicted === 'owned' && !isLost) || one.outcome === 'down') return one;

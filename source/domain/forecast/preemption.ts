@@ -52,10 +52,8 @@ function hasRoomForSmall(
   const resources = [...new Set([...large, ...small].flatMap(({ requests }) => Object.keys(requests)))];
   const canFit = (pods: readonly PlacementPod[]): boolean =>
     resources.every((one) => sumRequests(pods, one) <= scene.getMaxRoom(one)(node));
-  const combinations = large.reduce<PlacementPod[][]>(
-    (all, pod) => [...all, ...all.map((some) => [...some, pod]).filter(fit)],
-    [[]],
-  );
+  const combinations: PlacementPod[][] = [[]];
+  for (const pod of large) combinations.push(...combinations.map((some) => [...some, pod]).filter(canFit));
   return combinations.every((some) => canFit([...some, ...small]));
 }
 

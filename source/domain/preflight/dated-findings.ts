@@ -1,5 +1,5 @@
 import type { DoctorFinding } from '../doctor/finding.ts';
-import { formatWholeUnit, minuteMs } from '../duration.ts';
+import { minuteMs } from '../duration.ts';
 import { isReadWithin } from '../freshness.ts';
 import { isServiceDown } from '../health.ts';
 import { getLastList } from '../loaded.ts';
@@ -32,7 +32,7 @@ export function dateFinding(finding: DoctorFinding, nodes: NodesByAddress, now: 
 
 type NodesByAddress = Readonly<Record<string, NodeRecord>>;
 
-/** A finding ends with its node's boot, or when its service is well again. Any other is shown with its age. */
+/** A finding ends with its node's boot, or when its service is well again. Any other is shown with its time. */
 export const listLastingFindings = (
   all: readonly DatedFinding[],
   nodes: NodesByAddress,
@@ -42,8 +42,9 @@ export const listLastingFindings = (
     const node = nodes[finding.node ?? ''];
     if ((boot && boot !== getBootMarker(node)) || (wasFailing && !isServiceFailing(finding, node))) return [];
     if (isReadWithin(2 * minuteMs, readAt, now)) return finding;
-    return { ...finding, text: `${finding.text} (as of ${formatWholeUnit(Math.abs(now - readAt))} ago)` };
+    return { ...finding, text: `${finding.text} (as of ${new Date(readAt).toTimeString().slice(0, 5)})` };
   });
 
-/** A warning that has only grown older is not a new one. */
-export const withoutAge = (warning: string): string => warning.replace(/ \(as of [^()]+ ago\)/, '');
+/** A warning that has only gained or lost its time is not a new one. */
+export const isSameWarning = (a: string, b: string): boolean =>
+  a === b || a.startsWith(`${b} (`) || b.startsWith(`${a} (`);

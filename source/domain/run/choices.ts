@@ -1,4 +1,4 @@
-import { withoutAge } from '../preflight/dated-findings.ts';
+import { isSameWarning } from '../preflight/dated-findings.ts';
 import { shouldDrainForStep } from '../upgrade-k8s/images.ts';
 import { canAcceptDifferences } from './comparison.ts';
 import { isLeftCordoned } from './health.ts';
@@ -222,7 +222,8 @@ export function getAutoConfirmation(state: RunState, isUserPresent: boolean): Ru
   const upgrade = turn && getKubeUpgrade(turn.task);
   if (phase !== 'confirming' || !turn || !upgrade?.part || !pendingConfirmation) return null;
   // Warnings about the whole upgrade recur before each step, so only new ones count.
-  if (pendingConfirmation.warnings.some((warning) => !state.accepted?.includes(withoutAge(warning)))) return null;
+  if (pendingConfirmation.warnings.some((warning) => !state.accepted?.some((one) => isSameWarning(one, warning))))
+    return null;
   const isNext = isUserPresent && action === 'apply' && turn.nodeState.starts === 0 && canReuseConfirmation(state);
   if (action !== 'keep' && !isNext) return null;
   return { type: 'confirmed', ticket, address: turn.node.address, typed: getConfirmationWord(turn.node, plan) };
@@ -257,7 +258,7 @@ export function handleConfirmed(state: RunState, { typed }: RunEventOfType<'conf
     observation: null,
   });
   const about = { address: node.address, ticket };
-  const accepted = [...new Set([...(state.accepted ?? []), ...state.pendingConfirmation.warnings.map(withoutAge)])];
+  const accepted = [...new Set([...(state.accepted ?? []), ...state.pendingConfirmation.warnings])];
   return {
     state: {
       ...next,

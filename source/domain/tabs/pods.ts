@@ -1,5 +1,5 @@
 import { parseContainerId } from '../logs/source.ts';
-import type { Container, ContainerUsage } from './containers.ts';
+import type { Container, ContainerUsage, StaticPod } from './containers.ts';
 
 /** Holds the container details that only Kubernetes reports, not Talos. */
 export interface ContainerReport {
@@ -113,4 +113,29 @@ export function buildNodePods(
     ...pending.map(({ id }) => toNodePod(id)),
     ...[...rowsByPod.keys()].sort().map(toNodePod).sort(podComparators[sort]),
   ];
+}
+
+/** A failing pod, as reported by the kubelet, the Kubernetes API or the container list. */
+export interface PodFailure extends Pick<StaticPod, 'id' | 'restarts' | 'running' | 'lastExit' | 'waiting'> {
+  readonly container?: string;
+  /** A runtime from a Talos extension, e.g. "kata" or "nvidia". It is missing for the default runtime. */
+  readonly runtimeClass?: string;
+}
+
+/** A pod that is waiting for its image, or a warning event about a controller that creates pods. */
+export interface PodWarning {
+  readonly namespace: string;
+  /** The kind and name of the object, e.g. "ReplicaSet/web-6d4cf56db6". */
+  readonly object: string;
+  readonly reason: string;
+  readonly message: string;
+  /** The start time in ms since the epoch, or null if not reported. */
+  readonly at: number | null;
+  /** The time when Kubernetes last reported the warning. It is missing for a current status. */
+  readonly lastAt?: number | null;
+  /** This is set if the whole pod is waiting to be scheduled or to terminate. */
+  readonly held?: { readonly state: 'Pending' | 'Terminating'; readonly node: string };
+  readonly isDaemon?: true;
+  /** This describes the affected container and its node. It is missing for an event. */
+  readonly pod?: PodFailure & { readonly node: string; readonly isReady: boolean };
 }

@@ -1,4 +1,4 @@
-import type { PodWarning } from '../../domain/doctor/kubernetes.ts';
+import type { PodWarning } from '../../domain/tabs/pods.ts';
 import { AppWatch } from '../../state/apps/app-watch.ts';
 import type { ApiCallLimits } from '../../state/call-limits.ts';
 import { fetchAdminKubeconfig, type SurveyReader } from '../../state/preflight/survey.ts';

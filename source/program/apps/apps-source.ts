@@ -1,8 +1,7 @@
-import { createStore } from 'zustand/vanilla';
 import type { AppPod } from '../../domain/apps/types.ts';
 import { getKubernetesName } from '../../domain/kubernetes-nodes.ts';
 import { createContainerLogSource, type LogSource, parseContainerId } from '../../domain/logs/source.ts';
-import { type AppListState, createUsageReader, initialAppList } from '../../state/apps/app-list.ts';
+import { type AppListState, createAppListStore, createUsageReader } from '../../state/apps/app-list.ts';
 import { stretchInterval } from '../../state/fully-read.ts';
 import { abortableDelay } from '../../state/pause.ts';
 import { selectNodes } from '../../state/selectors.ts';
@@ -48,7 +47,7 @@ async function findPodLogs(
 }
 
 export function openAppsSource(engine: Engine, mute: AppsSource['mute']): AppsSource {
-  const store = createStore(() => initialAppList);
+  const store = createAppListStore();
   let reading = new AbortController();
   engine.beforeStop(async () => reading.abort());
 

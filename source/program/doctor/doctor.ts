@@ -1,8 +1,9 @@
-import type { KubernetesRollback, PodWarning } from '../../domain/doctor/kubernetes.ts';
+import type { KubernetesRollback } from '../../domain/doctor/kubernetes.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { InsecureProbeResult } from '../../domain/machine.ts';
 import { describeDowngradeOption } from '../../domain/run/report.ts';
 import { getKubeUpgrade } from '../../domain/run/transitions.ts';
+import type { PodWarning } from '../../domain/tabs/pods.ts';
 import { createDoctor, type DoctorController } from '../../state/doctor/doctor.ts';
 import { waitUntilFullyRead } from '../../state/fully-read.ts';
 import { selectControlPlanesToTry } from '../../state/preflight/cluster-sources.ts';

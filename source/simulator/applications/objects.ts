@@ -46,7 +46,9 @@ function buildStatus(
   if (isPodCrashing(world, state, pod)) return buildCrashLoopStatus(name, countPodCrashes(world, pod));
   const readyAt = Math.max(pod.from, state.bootedAt) + podStartMs * world.scenario.pace;
   const status = isNodeReady(state) && readyAt <= world.now ? 'True' : 'False';
-  const lastTransitionTime = toKubernetesTimestamp(Math.min(readyAt, world.now));
+  const lastTransitionTime = toKubernetesTimestamp(
+    Math.min(Math.max(readyAt, ...state.reachabilityChanges), world.now),
+  );
   return { phase: 'Running', conditions: [{ type: 'Ready', status, lastTransitionTime }] };
 }
 

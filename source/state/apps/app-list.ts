@@ -1,3 +1,4 @@
+import { createStore } from 'zustand/vanilla';
 import type { appSortKeys } from '../../domain/apps/types.ts';
 import { getContainerCpuPercents } from '../../domain/tabs/containers.ts';
 import { getPodUsages, type PodUsage } from '../../domain/tabs/pods.ts';
@@ -42,3 +43,5 @@ export function createUsageReader(
     );
   };
 }
+
+export const createAppListStore = () => createStore(() => initialAppList);

@@ -1,12 +1,13 @@
 import { createStore } from 'zustand/vanilla';
 import { collectFindings } from '../../domain/doctor/finding.ts';
-import { isComponentFinding, type KubernetesRollback, type PodWarning } from '../../domain/doctor/kubernetes.ts';
+import { isComponentFinding, type KubernetesRollback } from '../../domain/doctor/kubernetes.ts';
 import { maxStopAgeMs } from '../../domain/doctor/unexpected-stops.ts';
 import type { Failure } from '../../domain/failure.ts';
 import type { PastChange } from '../../domain/history.ts';
 import { loadingState, withError } from '../../domain/loaded.ts';
 import type { InsecureProbeResult } from '../../domain/machine.ts';
 import { isUnresponsive } from '../../domain/node.ts';
+import type { PodWarning } from '../../domain/tabs/pods.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import { getReadingTerms } from '../../talosctl/readings/table.ts';
 import type { FailoverChannel } from '../feed/feed.ts';

@@ -64,7 +64,7 @@ interface HeaderPart {
   readonly text: string;
   /** This is used if the full text does not fit. */
   readonly short?: string;
-  /** These optional suffixes are listed longest first. They get space after all other parts except the last two. */
+  /** These optional suffixes are listed longest first. They get space after all other parts except the endpoint. */
   readonly marks?: readonly string[];
   /** A warning has a colour, and its shortest suffix gets space together with its text. */
   readonly isWarning?: boolean;
@@ -300,7 +300,7 @@ export function fitHeaderParts(parts: readonly HeaderPart[], columns: number): r
     if (one.kind === 'name' || one.kind === 'health') tryAdd(one, truncate(text, freeWidth));
   };
   for (const kind of partKindsByPriority) {
-    if (kind === 'apps') freeWidth = addFittingSuffixes(parts, texts, freeWidth);
+    if (kind === 'endpoint') freeWidth = addFittingSuffixes(parts, texts, freeWidth);
     const one = parts.find((candidate) => candidate.kind === kind);
     if (one) addPart(one);
   }

@@ -7,7 +7,7 @@ const getBindingId = ({ name, keys }: KeyBinding): string => name ?? keys[0] ?? 
 
 /** The most used keys come first. A key that is not listed goes to the end of "maintain". */
 const tableKeysBySection = {
-  inspect: ['enter', 'logs', 'health', 'timeline', 'etcd', 'compare', 'log-pane', 'contexts'],
+  inspect: ['enter', 'logs', 'health', 'apps', 'timeline', 'etcd', 'compare', 'log-pane', 'contexts'],
   maintain: [
     ...['actions', 'upgrade', 'reboot', 'backup', 'apply', 'edit', 'cordon', 'drain', 'kubeconfig'],
     ...['extensions', 'support', 'renew-certificate', 'shutdown', 'rollback', 'restore', 'replace', 'reset'],

@@ -11,7 +11,7 @@ import { buildKubeconfig } from '../../../source/simulator/kubernetes-api.ts';
 import { AppWatch } from '../../../source/state/apps/app-watch.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { headerTexts } from '../../../source/ui/format/header.ts';
-import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
+import { clusterOf } from '../../helpers/cluster.ts';
 import { podObject, readyConditions, requesting } from '../../helpers/scheduling.ts';
 import { type Figure, figure } from '../report.ts';
 
@@ -64,7 +64,7 @@ function measureHeapMb(): number {
 export async function apps(): Promise<readonly Figure[]> {
   const server = fork(import.meta.filename);
   const [port] = await once(server, 'message');
-  const cluster = createClusterStore(clusterOf(homelabNodes));
+  const cluster = createClusterStore(clusterOf([]));
   const value = buildKubeconfig('bench', `http://127.0.0.1:${port}`, 'token');
   const watch = new AppWatch({
     cluster,

@@ -53,7 +53,9 @@ describe('the tabs of the node screen as commands', () => {
   it('reject options of other commands', () => {
     expect(tabOf('processes', '--sort', 'memory').choices.processes.sort).toBe('memory');
     expect(() => tabOf('processes', '--sort', 'size')).toThrow('--sort takes cpu, memory, pid, command');
-    expect(() => tabOf('containers', '--sort', 'cpu')).toThrow('--sort works only with the command logs or processes');
+    expect(() => tabOf('containers', '--sort', 'cpu')).toThrow(
+      '--sort works only with the command apps, logs or processes',
+    );
     expect(tabOf('images', '--namespace', 'system').choices.images.namespace).toBe('system');
     expect(() => tabOf('images', '--once')).toThrow('--once does not work with images');
   });

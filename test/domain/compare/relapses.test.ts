@@ -73,3 +73,14 @@ it('does not let two failing applications excuse each other', () => {
   for (const at of [1100, 1200]) for (const name of ['agent-1', 'client-1']) stumble(at, name);
   expect(judge(1210).map(({ verdict }) => verdict)).toEqual(['worse', 'worse']);
 });
+
+it('keeps waiting for an upgraded node whose agent crashed while other pods moved', () => {
+  const { stumble, judge, own, change } = open(appPod('db-1', 'm1mac'));
+  own('db');
+  change(1090, 'db-1', { isLeaving: true });
+  stumble(1100, 'agent-1');
+  change(1110, 'db-1', { isLeaving: false });
+  expect(judge(1190)).toMatchObject([{ verdict: 'settling' }]);
+  stumble(1200, 'agent-1');
+  expect(judge(1210)).toMatchObject([{ verdict: 'worse' }]);
+});

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import type { PodWarning } from '../../../source/domain/doctor/kubernetes.ts';
 import type { Container, StaticPod } from '../../../source/domain/tabs/containers.ts';
+import type { PodWarning } from '../../../source/domain/tabs/pods.ts';
 import { selectDiagnosis, selectLogsToRead } from '../../../source/state/doctor/select-diagnosis.ts';
 import { emptyTabsState, getPartKey, withPartResult } from '../../../source/state/tabs/tab-store.ts';
 import { parseContainerRows } from '../../../source/talosctl/parsers.ts';

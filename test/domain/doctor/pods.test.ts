@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import type { PodWarning } from '../../../source/domain/doctor/kubernetes.ts';
 import type { KubernetesMachine } from '../../../source/domain/kubernetes-nodes.ts';
 import { summarizeContainerStates } from '../../../source/domain/tabs/container-status.ts';
+import type { PodWarning } from '../../../source/domain/tabs/pods.ts';
 import { machineSchema } from '../../../source/kubernetes/schemas.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses } from '../../helpers/doctor.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { PodWarning } from '../../../source/domain/doctor/kubernetes.ts';
+import type { PodWarning } from '../../../source/domain/tabs/pods.ts';
 import { selectLogsToRead } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { addresses, type Case, doctorInput } from '../../helpers/doctor.ts';

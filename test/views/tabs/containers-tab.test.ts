@@ -60,14 +60,14 @@ describe('the pods of a node', () => {
 
   it('sum the usage of their containers, and can be sorted', () => {
     const choices = { ...initialTabChoices, containers: { sort: 'memory' } };
-    expect(podsOf({ choices })).toEqual(['a/web | ready | – | 268 MB', 'a/db | ready | – | 105 MB']);
+    expect(podsOf({ choices })).toEqual(['a/web | ready | – | 256 MiB', 'a/db | ready | – | 100 MiB']);
   });
 
   it('show limits, restarts and OOM kills, and include pods that never started', () => {
     expect(podsOf({ state: { ...clusterOf([homelabNode('ryzen')]), podReports } })).toEqual([
-      'a/new | ▲ ContainerCreating | – | – | 134 MB | 0',
-      'a/db | ready | – | 105 MB | 134 MB | ▲ OOMKilled 4',
-      'a/web | ready | – | 268 MB | – | –',
+      'a/new | ▲ ContainerCreating | – | – | 128 MiB | 0',
+      'a/db | ready | – | 100 MiB | 128 MiB | ▲ OOMKilled 4',
+      'a/web | ready | – | 256 MiB | – | –',
     ]);
   });
 });

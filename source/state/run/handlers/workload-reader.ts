@@ -27,6 +27,7 @@ export class WorkloadReader {
   #last: { readonly key: string; readonly at: number; readonly reading: WorkloadReading } | null = null;
   /** A resumed run has seen no node go down. */
   #backAt: number | null = 0;
+  #bootKey = '';
 
   constructor(options: HandlerOptions) {
     this.#options = options;
@@ -47,8 +48,9 @@ export class WorkloadReader {
     return reading;
   }
 
-  /** Call it with each observation of the node in progress. */
-  noteNode(isBack: boolean): void {
+  /** Call it with each observation of a node that has rebooted. The key is that of its boot. */
+  noteNode(key: string, isBack: boolean): void {
+    if (key !== this.#bootKey) [this.#bootKey, this.#backAt] = [key, null];
     this.#backAt = isBack ? (this.#backAt ?? this.#options.now()) : null;
   }
 
