@@ -65,9 +65,11 @@ const getBatchTimeoutMs = (nodes: readonly NodeRecord[], fact: FactName, slowMs:
 function storeReading<K extends FactName>(
   { store, contacts, fixedNodes, onBoot, replayEvents }: FactReaderOptions,
   fact: K,
-  { values, errors }: BatchReading<FactValues[K]>,
+  { values, errors: all }: BatchReading<FactValues[K]>,
   requestedAt: number,
 ): void {
+  // A read that we dropped says nothing about its nodes.
+  const errors = new Map([...all].filter(([, { kind }]) => kind !== 'cancelled'));
   const before = store.getState().nodes.byId;
   updateStore(store, (state) => {
     const next = applyReading(state, fact, values, errors, Date.now());
