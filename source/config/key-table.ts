@@ -67,6 +67,9 @@ run-uncordon | U | run
 run-override | o | run
 run-move-back | m | run
 run-skip-watch | n | run
+run-skip-jobs | J | run | yields
+run-all-workers | Y | run | yields
+run-rollback-earlier | Z | run | yields
 run-accept | a | run
 run-accept-all | A | run
 run-take-over | O | run

@@ -126,10 +126,12 @@ export const defaultConfigValues: Config = {
   contexts: {},
   logs: { memoryMegabytes: 16, tailLines: 500 },
   upgrade: {
+    gateAtEnds: false,
     gateRetries: 20,
     soak: 0,
     steadyTime: 30,
     podWatchTime: 120,
+    jobWaitTime: 900,
     patience: 300,
     order: 'controlplanes-first',
     drainTimeout: 300,

@@ -217,6 +217,8 @@ function settingsFromConfig({ path, config }: LoadedConfig) {
       gateRetries: upgrade.gateRetries,
       soak: upgrade.soak,
       steadyTime: upgrade.steadyTime,
+      jobWaitTime: upgrade.jobWaitTime,
+      gateAtEnds: upgrade.gateAtEnds,
       podWatchTime: upgrade.podWatchTime,
       patience: upgrade.patience,
       order: upgrade.order,

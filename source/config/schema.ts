@@ -139,6 +139,10 @@ const upgradeSchema = z.strictObject({
     'A program and its arguments, run between nodes during upgrades, reboots and rollbacks: the next node waits until it exits 0. ' +
       'A list, e.g. ["make", "smoke-test"]. It runs without a shell.',
   ),
+  gateAtEnds: z
+    .boolean()
+    .default(false)
+    .describe('Also run the gate command before the first node and after the last.'),
   gateRetries: z
     .int()
     .min(0)
@@ -162,6 +166,12 @@ const upgradeSchema = z.strictObject({
     3600,
     120,
     'Seconds to watch the first pods that move to an upgraded node, before the next node reboots.',
+  ),
+  jobWaitTime: buildSecondsSchema(
+    0,
+    86_400,
+    900,
+    'Seconds to wait for Jobs with a volume, such as backups, before a node goes down.',
   ),
   patience: buildSecondsSchema(
     1,

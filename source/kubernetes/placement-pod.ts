@@ -1,3 +1,4 @@
+import { parseTimestamp } from '../domain/age.ts';
 import type { NodeTerms, PlacementPod, PodTerm, SpreadRule } from '../domain/forecast/placement.ts';
 import { type LabelRequirement, matchesLabelSelector } from '../domain/label-selector.ts';
 import type { ListedNamespace, ListedPlacementPod, ListedPodTerm, ListedVolume } from './placement-schemas.ts';
@@ -165,6 +166,7 @@ export function toPlacementPod(pod: ListedPlacementPod, owner: string | null, ar
     hasOtherScheduler: (spec.schedulerName ?? 'default-scheduler') !== 'default-scheduler',
     hasClaims: claims.length > 0 || spec.volumes.some(({ ephemeral }) => ephemeral),
     doubt: findDoubt(pod, kind, around),
+    ...(kind === 'Job' && { createdAt: parseTimestamp(metadata.creationTimestamp) }),
     priority: spec.priority ?? 0,
     canPreempt: spec.preemptionPolicy !== 'Never',
     requests: getRequests(pod),

@@ -147,6 +147,7 @@ export const placementPodSchema = z.object({
     name: oneLineSchema,
     labels: stringRecordSchema,
     annotations: z.object({ 'kubernetes.io/config.mirror': z.string().optional() }).nullish(),
+    creationTimestamp: z.string().nullish(),
     deletionTimestamp: z.string().nullish(),
     ownerReferences: listSchema(
       z.object({ kind: oneLineSchema, name: optionalLineSchema, controller: z.boolean().nullish() }),

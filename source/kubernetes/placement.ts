@@ -87,7 +87,7 @@ export async function readPodsAndNodes<P extends z.ZodType, N extends z.ZodType>
     .filter(({ status }) => !['Succeeded', 'Failed'].includes(status?.phase ?? ''));
   const around = await readSurroundings(api, unfinished);
   const placed = new Map(unfinished.map((pod) => [toPlacementPod(pod, getOwnerKey(pod.metadata), around), pod]));
-  const addRules = isForForecast ? await readSuccessorRules(api, [...placed.keys()]) : null;
+  const addRules = isForForecast ? await readSuccessorRules(api, placed) : null;
   return {
     pods: pods.map(([pod]) => pod),
     nodes: nodes.map(([node]) => node),

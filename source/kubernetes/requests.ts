@@ -2,6 +2,7 @@ import http from 'node:http';
 import https from 'node:https';
 import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { TLSSocket } from 'node:tls';
 import { responseTooLargeError } from './failures.ts';
 import type { ApiConnection } from './kubeconfig.ts';
 import { getProxyFromEnvironment, getUrlPort } from './proxy.ts';
@@ -81,7 +82,8 @@ function sendRequest(
   return new Promise((resolve, reject) => {
     const request = (url.protocol === 'http:' ? http : https).request(url, options, resolve);
     request.on('socket', (socket) => {
-      if (onReached && !request.reusedSocket) socket.once('secureConnect', onReached);
+      // A queued request gets a used socket, although `reusedSocket` is false.
+      if (onReached && !(socket as TLSSocket).authorized) socket.once('secureConnect', onReached);
       if (!socket.connecting) return;
       const timeoutError = Object.assign(new Error('connect ETIMEDOUT'), { code: 'ETIMEDOUT' });
       const timer = setTimeout(() => request.destroy(timeoutError), connectTimeoutMs);

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
 import type { PlacementPod } from '../domain/forecast/placement.ts';
+import { harmWeights } from '../domain/forecast/types.ts';
 import { matchesLabelSelector } from '../domain/label-selector.ts';
 import type { KubernetesClient } from './api.ts';
 import { type ListedPlacementPod, placementNamespaceSchema, selectorSchema } from './placement-schemas.ts';
@@ -15,7 +16,10 @@ const quotaSchema = z.object({
   metadata: nameSchema,
   status: z.object({ hard: amountsSchema, used: amountsSchema }).nullish(),
 });
-const serviceSchema = z.object({ metadata: nameSchema, spec: z.object({ selector: stringRecordSchema }) });
+const serviceSchema = z.object({
+  metadata: nameSchema,
+  spec: z.object({ selector: stringRecordSchema, type: z.string().nullish() }),
+});
 const statefulSetSchema = z.object({
   metadata: nameSchema,
   spec: z.object({ podManagementPolicy: z.string().nullish() }),
@@ -70,15 +74,47 @@ const isExceeded = ({ status }: z.output<typeof quotaSchema>): boolean =>
     ([name, hard]) => podQuotaPattern.test(name) && Number(status?.used[name]) > Number(hard),
   );
 
+function createHarmScale(
+  placed: ReadonlyMap<PlacementPod, ListedPlacementPod>,
+  services: readonly z.output<typeof serviceSchema>[],
+) {
+  // A CSI driver registers there. Its namespace is the storage system's, unless everything else is in it too.
+  const isDriver = ({ spec }: ListedPlacementPod): boolean =>
+    spec.volumes.some(({ hostPath }) => hostPath?.path.includes('/plugins_registry'));
+  const ofStorage = new Set(
+    [...placed.values()]
+      .filter(isDriver)
+      .map(({ metadata }) => metadata.namespace)
+      .filter((one) => !['kube-system', 'default'].includes(one)),
+  );
+  const byNamespace = Map.groupBy(
+    services.filter(({ spec }) => Object.keys(spec.selector).length > 0),
+    ({ metadata }) => metadata.namespace,
+  );
+  return ({ namespace, labels, hostPorts, hasClaims }: PlacementPod): number | undefined => {
+    const own = (byNamespace.get(namespace) ?? []).filter(({ spec }) =>
+      matchesLabelSelector({ matchLabels: spec.selector, matchExpressions: [] }, labels),
+    );
+    if (own.some(({ spec }) => spec.type === 'LoadBalancer' || spec.type === 'NodePort'))
+      return harmWeights.takesOutsideTraffic;
+    if (ofStorage.has(namespace)) return harmWeights.storageDaemon;
+    if (hostPorts.length > 0) return harmWeights.takesOutsideTraffic;
+    if (hasClaims) return harmWeights.holdsData;
+    return own.length > 0 ? harmWeights.hasService : undefined;
+  };
+}
+
 /**
- * Reads what decides whether an evicted pod gets a successor at all, and returns a function that adds it to a pod.
+ * Reads what decides whether an evicted pod gets a successor at all, and how much that matters. Returns a function that adds it to a pod.
  * A list that cannot be read adds no doubt.
  */
-export async function readSuccessorRules(api: KubernetesClient, pods: readonly PlacementPod[]) {
+export async function readSuccessorRules(api: KubernetesClient, placed: ReadonlyMap<PlacementPod, ListedPlacementPod>) {
+  const pods = [...placed.keys()];
   const list = <T extends z.ZodType>(group: string, resource: string, item: T): Promise<readonly z.output<T>[]> =>
     readResourceList(api, { path: `${group}/${resource}`, resource, fieldSelector: null, item }).catch(() => []);
-  const [namespaces, quotas, sets, ...configurations] = await Promise.all([
+  const [namespaces, services, quotas, sets, ...configurations] = await Promise.all([
     list('/api/v1', 'namespaces', placementNamespaceSchema),
+    list('/api/v1', 'services', serviceSchema),
     list('/api/v1', 'resourcequotas', quotaSchema),
     list('/apis/apps/v1', 'statefulsets', statefulSetSchema),
     ...['validating', 'mutating'].map((kind) =>
@@ -90,7 +126,7 @@ export async function readSuccessorRules(api: KubernetesClient, pods: readonly P
     ),
   ]);
   const guards = configurations.flat().flatMap(({ webhooks }) => webhooks.filter(canRefusePods));
-  const services = guards.length === 0 ? [] : await list('/api/v1', 'services', serviceSchema);
+  const getWeight = createHarmScale(placed, services);
   function listServers({ clientConfig: { service } }: Webhook): readonly string[] | null {
     const matchLabels = services.find(({ metadata }) => isDeepStrictEqual(metadata, service))?.spec.selector ?? {};
     if (Object.keys(matchLabels).length === 0) return null;
@@ -113,6 +149,7 @@ export async function readSuccessorRules(api: KubernetesClient, pods: readonly P
 
   return (pod: PlacementPod, listed: ListedPlacementPod): PlacementPod => {
     const labels = labelsByNamespace.get(pod.namespace) ?? {};
+    const weight = getWeight(pod);
     const isInsecure = breaksPodSecurity(listed, labels['pod-security.kubernetes.io/enforce']);
     const refusal = isInsecure
       ? 'Pod Security may refuse it'
@@ -126,6 +163,7 @@ export async function readSuccessorRules(api: KubernetesClient, pods: readonly P
     return {
       ...pod,
       doubt: refusal ?? pod.doubt,
+      ...(weight && { weight }),
       ...(ordered.has(pod.workload) && { isOrdered: true }),
       ...(webhooks.length > 0 && { webhooks }),
     };

@@ -1,4 +1,6 @@
+import { isDeepStrictEqual } from 'node:util';
 import { keyLabel } from '../domain/custom-keys.ts';
+import { findWantedVersions } from '../domain/drift/drift-state.ts';
 import { infoByAction } from '../domain/run/kinds.ts';
 import { getTaskAt } from '../domain/run/transitions.ts';
 import type { NodeCondition } from '../domain/run/types.ts';
@@ -161,7 +163,15 @@ export function openPageSources(
   const { reader, source: drift } = openDrift(engine, opened.folder);
   reader.keepUpdated();
   const stop = watchAppliedConfigs(opened.upgrade.run, reader.again);
-  engine.beforeStop(async () => stop());
+  const stopVersions = drift.subscribe(() => {
+    const wantedVersions = findWantedVersions(drift.getState());
+    if (!isDeepStrictEqual(wantedVersions, engine.store.getState().wantedVersions ?? {}))
+      engine.store.setState({ wantedVersions });
+  });
+  engine.beforeStop(async () => {
+    stop();
+    stopVersions();
+  });
   const timeline = openTimeline(engine, setup);
   timeline.keepUpdated();
   const doctor = openDoctor(engine, setup, timeline);

@@ -1,6 +1,7 @@
 import { fullAllowance, type ReadAllowance } from '../domain/allowance.ts';
 import type { AppRecord } from '../domain/apps/types.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
+import type { WantedVersions } from '../domain/drift/drift-state.ts';
 import type { EtcdMember } from '../domain/etcd.ts';
 import type { Failure } from '../domain/failure.ts';
 import type { NodeInventory } from '../domain/inventory.ts';
@@ -58,6 +59,8 @@ export interface ClusterState {
   readonly podReports?: Loaded<readonly PodReport[]>;
   /** The record of applications. It is undefined until the first attempt to read it has ended. */
   readonly apps?: Loaded<AppRecord>;
+  /** What the configuration folder asks for, if a node is behind it. */
+  readonly wantedVersions?: WantedVersions;
   /** The data for graphs and gauges, which only the live view has. */
   readonly meters?: ClusterMeters;
   /** The known releases. Commands that show no release notice leave this undefined. */

@@ -111,10 +111,12 @@ describe('resolveSettings', () => {
         "theme": "auto",
         "upgrade": {
           "drainTimeout": 300,
+          "gateAtEnds": false,
           "gateCommand": null,
           "gateRetries": 20,
           "imageFactory": "https://factory.talos.dev",
           "installerImage": null,
+          "jobWaitTime": 900,
           "order": "controlplanes-first",
           "patience": 300,
           "podWatchTime": 120,

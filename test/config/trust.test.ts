@@ -52,6 +52,8 @@ describe('a config.json in the working directory', () => {
       steadyTime: 30,
       podWatchTime: 120,
       patience: 300,
+      gateAtEnds: false,
+      jobWaitTime: 900,
       gateRetries: 20,
       soak: 0,
       imageFactory: 'https://factory.talos.dev',

@@ -7,18 +7,19 @@ import { parseFault } from '../../source/simulator/practice.ts';
 import type { Scenario } from '../../source/simulator/scenario.ts';
 import { getRunProgress } from '../../source/ui/pages/run-view.ts';
 import { passUntil } from './handler-lab.ts';
-import { applyRun, openWholeLab, stateIn, talosRun } from './whole-lab.ts';
+import { applyRun, openWholeLab, stateIn, talosRun, type WholeLab } from './whole-lab.ts';
 
 export interface AttendOptions {
   readonly faults?: readonly string[];
   readonly scenario?: Partial<Scenario>;
+  readonly handlers?: Parameters<WholeLab['open']>[0];
 }
 
 /** Begins a run of these nodes in simulated time, with a user who confirms every question. */
 export async function attendRun(
   task: PowerTask | 'upgrade',
   names: readonly string[],
-  { faults = [], scenario }: AttendOptions = {},
+  { faults = [], scenario, handlers }: AttendOptions = {},
 ) {
   const lab = await openWholeLab(scenario);
   const getNode = (name: string) => lab.runner.world().byName.get(name) ?? expect.unreachable(name);
@@ -27,7 +28,7 @@ export async function attendRun(
     lab.runner.fault({ name, node: node && getNode(node).node.address });
   }
   for (const one of faults) fault(one);
-  let program = lab.open();
+  let program = lab.open(handlers);
   const chosen = names.map((name) => getNode(name).node.address);
   const others = lab.state().nodes.ids.filter((address) => !chosen.includes(address));
   const plan = await (task === 'upgrade'

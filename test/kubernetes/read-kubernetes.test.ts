@@ -15,13 +15,14 @@ describe('reading the Kubernetes report', () => {
       healthy(request, response);
     });
     expect(await read(kubeconfigOf({ server: `https://127.0.0.1:${port}` }))).toEqual(report);
-    expect(subjects).toEqual(Array(11).fill('admin'));
+    expect(subjects).toEqual(Array(12).fill('admin'));
     expect(requests.toSorted()).toEqual([
       '/api/v1/namespaces?limit=250',
       '/api/v1/nodes?limit=250',
       '/api/v1/persistentvolumes?limit=250',
       '/api/v1/pods?limit=250&fieldSelector=status.phase%21%3DSucceeded%2Cstatus.phase%21%3DFailed',
       '/api/v1/resourcequotas?limit=250',
+      '/api/v1/services?limit=250',
       '/apis',
       '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?limit=250',
       '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations?limit=250',

@@ -1,4 +1,4 @@
-import { joinFirst, pluralize } from '../../domain/count-text.ts';
+import { joinFirst, limitLines, pluralize } from '../../domain/count-text.ts';
 import { formatDuration } from '../../domain/duration.ts';
 import { describeDamage } from '../../domain/run/breakage.ts';
 import { describeAccepted, describeComparison } from '../../domain/run/comparison.ts';
@@ -200,7 +200,7 @@ function nextStepLines(state: RunState): readonly string[] {
 /** These lines are printed once the report has been written. */
 const closingLines = ({ state, journal, alsoLeft, ended }: RunProgress): readonly string[] => [
   ...describeDamage(ended ?? {}, 5),
-  ...describeDowntimes(ended?.downtime).map((text) => `downtime: ${text}`),
+  ...limitLines(describeDowntimes(ended?.downtime), 6).map((text) => `downtime: ${text}`),
   ...alsoLeft.map((sentence) => `left: ${sentence}`),
   `report: ${getReportPath(journal)}`,
   ...nextStepLines(state),
@@ -247,6 +247,9 @@ const podWatchLines = (before: RunState | null, { podWatch, phase }: RunState): 
     ? ['to skip the watch of the moved pods, type "skip watch"']
     : [];
 
+const jobWaitLines = (before: RunState | null, { isAwaitingJobs }: RunState): readonly string[] =>
+  isAwaitingJobs && !before?.isAwaitingJobs ? ['to stop waiting for the Jobs, type "skip jobs"'] : [];
+
 function progressChangeLines(
   before: RunProgress | null,
   now: RunProgress,
@@ -259,7 +262,7 @@ function progressChangeLines(
     ...(before !== null && isChanged(before.meanwhile, now.meanwhile) ? now.meanwhile : []),
     ...newEtcdSnapshotLines(old, now.state),
     ...newActivityLines(before, now, at),
-    ...(isUnattended ? [] : podWatchLines(old, now.state)),
+    ...(isUnattended ? [] : [...podWatchLines(old, now.state), ...jobWaitLines(old, now.state)]),
     ...newRemedyLines(old, now.state),
     ...stepProgressLines(before, now),
     ...talosctlExitLines(old, now.state),

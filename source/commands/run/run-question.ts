@@ -2,23 +2,29 @@ import { listDecisiveDifferences } from '../../domain/compare/patience.ts';
 import { describeInterruptions } from '../../domain/forecast/text.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
-import { listDifferencesToAccept } from '../../domain/run/comparison.ts';
+import {
+  type ChoiceToConfirm,
+  describeChoiceEffects,
+  describeStepQuestion,
+  getChoicePrompt,
+  listOffers,
+  needsTypedConfirmation,
+  type Statement,
+} from '../../domain/run/dialogue.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
-import { listMoveBackEffects } from '../../domain/run/move-back-text.ts';
 import { listPendingInterruptions } from '../../domain/run/pending-forecast.ts';
 import { describeRunChoice, getRunConfirmationText } from '../../domain/run/run-text.ts';
 import { getAwaitedBlockers } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunState, RunUserChoice } from '../../domain/run/types.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
-import { getChoicePrompt, needsTypedConfirmation } from '../../ui/pages/run-view.ts';
 import { checkCountsText } from '../../views/check-text.ts';
 import { createOption, type Question, type QuestionOption } from '../shared/question.ts';
 
 export type AnswerIntent =
   | { readonly kind: 'confirm'; readonly ticket: number; readonly word: string }
   /** The user must first confirm this choice by typing its word. */
-  | { readonly kind: 'want'; readonly choice: RunUserChoice }
+  | { readonly kind: 'want'; readonly choice: ChoiceToConfirm }
   | { readonly kind: 'choose'; readonly choice: RunUserChoice }
   | { readonly kind: 'pause' | 'resume' | 'support' | 'back' | 'quit' };
 
@@ -30,7 +36,7 @@ export interface RunQuestion {
 
 /** A choice that awaits confirmation. It is valid only while the run's state key is unchanged. */
 export interface PendingRunChoice {
-  readonly choice: RunUserChoice;
+  readonly choice: ChoiceToConfirm;
   readonly stateKey: string;
 }
 
@@ -49,10 +55,8 @@ export const getRunStateKey = (state: RunState): string =>
 
 type OptionWithIntent = readonly [QuestionOption, AnswerIntent];
 
-const toIntent = (choice: RunUserChoice): AnswerIntent => ({
-  kind: needsTypedConfirmation(choice) ? 'want' : 'choose',
-  choice,
-});
+const toIntent = (choice: RunUserChoice): AnswerIntent =>
+  needsTypedConfirmation(choice) ? { kind: 'want', choice } : { kind: 'choose', choice };
 
 /** The option has only a label, such as "skip" or "abort", and no description. */
 const toChoiceOption = (choice: RunUserChoice): OptionWithIntent => [createOption(choice), toIntent(choice)];
@@ -68,6 +72,10 @@ function buildQuestion(key: string, text: readonly string[], offers: readonly Op
   };
 }
 
+const maxNamesInQuestion = 12;
+
+const formatStatement = ({ role, text }: Statement): string => (role === 'warning' ? `Warning: ${text}` : text);
+
 type CommandFormatter = (command: PlannedCommand) => string;
 
 function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: CommandFormatter): RunQuestion | null {
@@ -77,7 +85,7 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
   const { name } = turn.node;
   const offers: readonly OptionWithIntent[] = [
     ...listAvailableChoices(state)
-      .filter((choice) => choice === 'skip' || choice === 'revert')
+      .filter((choice) => ['all workers', 'skip', 'revert'].includes(choice))
       .map(toChoiceOption),
     pauseOption,
     toChoiceOption('abort'),
@@ -85,12 +93,10 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
   const change = infoByAction[state.action].takesDown ? 'goes down' : 'is changed';
   const text = [
     ...(checks.length === 0 ? [] : [`Before ${name} ${change}: checks: ${checkCountsText(checks, 'unknown')}.`]),
-    ...pendingConfirmation.warnings.map((warning) => `Warning: ${warning}`),
-    ...pendingConfirmation.does,
-    ...pendingConfirmation.meanwhile.map((sentence) => `While ${name} is down: ${sentence}`),
+    ...describeStepQuestion(state).map(formatStatement),
     `Will run: ${formatCommand(pendingConfirmation.command)}`,
     confirm.scope,
-    ...describeInterruptions(listPendingInterruptions(state), name),
+    ...describeInterruptions(listPendingInterruptions(state), name, maxNamesInQuestion),
   ];
   const { question, options } = buildQuestion(`confirm ${state.ticket}`, text, offers);
   return {
@@ -101,15 +107,15 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
 }
 
 const listDescribedOptions = ({ state, step }: RunProgress): readonly OptionWithIntent[] =>
-  listAvailableChoices(state).map((choice): OptionWithIntent => {
-    const { does } = describeRunChoice(choice, state, step?.reported ?? null);
-    return [createOption(choice, does), toIntent(choice)];
-  });
+  listOffers(state, step?.reported ?? null).map(({ choice, does, isRecommended }) => [
+    createOption(choice, isRecommended ? `${does} Recommended.` : does),
+    toIntent(choice),
+  ]);
 
 function pauseQuestion(run: RunProgress): RunQuestion {
   const choices = listAvailableChoices(run.state);
   const [key, text] = [`paused ${getRunStateKey(run.state)}`, 'It does not continue on its own.'];
-  return choices.includes('accept')
+  return choices.includes('accept') || choices.includes('rollback earlier')
     ? buildQuestion(key, [text, 'What you can do:'], [resumeOption, ...listDescribedOptions(run)])
     : buildQuestion(key, [text], [resumeOption, ...choices.map(toChoiceOption)]);
 }
@@ -139,15 +145,12 @@ function inProgressMenu({ state }: RunProgress): RunQuestion {
 }
 
 /** Asks the user to confirm a choice that ends, skips or changes something. */
-function buildChoiceConfirmation({ state, step }: RunProgress, choice: RunUserChoice): RunQuestion {
-  const name = getCurrentStep(state)?.node.name ?? 'it';
-  const { word, purpose } = needsTypedConfirmation(choice)
-    ? getChoicePrompt(choice, state)
-    : { word: choice, purpose: `${choice} ${name}` };
+function buildChoiceConfirmation({ state, step }: RunProgress, choice: ChoiceToConfirm): RunQuestion {
+  const { word, purpose } = getChoicePrompt(choice, state);
   const { does } = describeRunChoice(choice, state, step?.reported ?? null);
   const { question, options } = buildQuestion(
     `${word} ${getRunStateKey(state)}`,
-    [does, ...(choice === 'move back' ? listMoveBackEffects(state) : listDifferencesToAccept(choice, state))],
+    [does, ...describeChoiceEffects(choice, state).map(formatStatement)],
     [[createOption('back'), { kind: 'back' }]],
   );
   return {

@@ -67,6 +67,9 @@ function describeFailure({ key, expected, ready, failing }: Shortfall, { reading
   return `${key} has ${ready} of ${expected} ready: ${history?.apps.get(key)?.refusal ?? reason}`;
 }
 
+const getProblem = (key: string, failing: readonly WorkloadPod[], { history, returned }: Scope) =>
+  history?.apps.get(key)?.refusal ?? failing.find(({ node }) => returned.has(node))?.problem;
+
 /** Null unless a failing pod was seen ready during the run. The text says what moved before it failed, if anything. */
 function explainRelapse({ key, failing }: Shortfall, { history, returned, isRetry }: Scope): string | null {
   const app = history?.apps.get(key);
@@ -100,7 +103,7 @@ function judgeShortfall(shortfall: Shortfall, down: string | undefined, scope: S
     ...(relapse !== null && { hasRelapsed: true }),
     progress: [ready, ...new Set(failing.map(({ stage }) => stage).sort())].join(),
     ...(isElsewhere && { isElsewhere }),
-    ...(failsOn.length > 0 && { failsOn }),
+    ...(failsOn.length > 0 && { failsOn, cause: `on ${formatNameList(failsOn)}: ${getProblem(key, failing, scope)}` }),
     ...describeActivity(failing),
   };
 }

@@ -1,3 +1,5 @@
+import { getAppName } from '../apps/summary.ts';
+import { joinFirst } from '../count-text.ts';
 import { minuteMs } from '../duration.ts';
 import { type RestartCount, sortDifferences } from './compare.ts';
 import { hasReplicas } from './compare-workloads.ts';
@@ -162,3 +164,14 @@ export function summarizeComparison<T extends Pick<Difference, 'key' | 'text'>>(
   ];
   return { summary: parts.join(' · '), details };
 }
+
+/** Names a cause once, however many workloads share it. */
+export const formatDifferences = (all: readonly Difference[], about: string | null = null): readonly string[] =>
+  [...Map.groupBy(all, (one) => one.cause ?? one).values()].flatMap((same) =>
+    same.length < 2
+      ? same.map((one) => formatDifference(one, about))
+      : `${same.length} applications are not ready ${same[0]?.cause} (${joinFirst(
+          same.map(({ key }) => getAppName(key)),
+          3,
+        )})`,
+  );

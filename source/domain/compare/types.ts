@@ -155,6 +155,8 @@ export interface Difference {
   readonly progress?: string | undefined;
   /** Only pods on nodes that the run has not touched are affected. */
   readonly isElsewhere?: boolean | undefined;
+  /** Where and how its pod fails. Workloads that share this are named together. */
+  readonly cause?: string | undefined;
   /** A pod that was ready has failed, so it is not just slow to start. */
   readonly hasRelapsed?: boolean | undefined;
   /** It ends by itself unless the workload fails again, so it needs no patience. */

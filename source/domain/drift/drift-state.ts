@@ -1,6 +1,8 @@
 import { pluralize } from '../count-text.ts';
 import type { Failure } from '../failure.ts';
+import { isFullVersion } from '../minor-versions.ts';
 import { isPlainObject } from '../plain-object.ts';
+import { compareVersions } from '../versions.ts';
 import type { PatchAssignment, PatchAssignments } from './assignment.ts';
 import { type ConfigDeletion, type ConfigDifference, type ConfigDocument, formatConfigLocation } from './difference.ts';
 import type { ValuesLeftToNode } from './left-to-node.ts';
@@ -258,4 +260,23 @@ export function groupDifferences(
           },
         ],
   );
+}
+
+export type WantedVersions = Readonly<Partial<Record<'Talos' | 'Kubernetes', string>>>;
+
+/** The versions in the folder that are newer than a node's. Of several, the oldest comes first. */
+export function findWantedVersions({ nodes }: Pick<DriftState, 'nodes'>): WantedVersions {
+  const newer = Object.values(nodes)
+    .flatMap((one) => (one.kind === 'compared' && one.drift.isThisCluster ? one.drift.differences : []))
+    .filter(({ kind }) => kind === 'running')
+    .map(({ path, folder, node }) => ({
+      product: path[0],
+      wanted: String(folder).replace(/-(fat|slim)$/, ''),
+      running: String(node),
+    }))
+    .filter(
+      ({ wanted, running }) => isFullVersion(wanted) && isFullVersion(running) && compareVersions(wanted, running) > 0,
+    )
+    .sort((a, b) => compareVersions(b.wanted, a.wanted));
+  return Object.fromEntries(newer.map(({ product, wanted }) => [product, wanted.replace(/^v?/, 'v')]));
 }

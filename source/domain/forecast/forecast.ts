@@ -5,7 +5,7 @@ import type { Placement, PlacementNode, PlacementPod } from './placement.ts';
 import { buildSceneWithVictims, findContenders, listPreemptors } from './preemption.ts';
 import { buildDrainScene, type DrainScene, type SceneChanges } from './scene.ts';
 import { findSuccessorDoubt } from './successors.ts';
-import { type DrainForecast, type DrainOutcome, drainOutcomes, type PodFate } from './types.ts';
+import { compareByHarm, type DrainForecast, type DrainOutcome, type PodFate } from './types.ts';
 
 interface Verdict {
   readonly fate: PodFate;
@@ -79,10 +79,12 @@ function forecastWorkloads(scene: DrainScene, node: string, areVictimsKnown: boo
       key,
       verdicts.map(({ fate }) => fate),
     );
+    const weight = pods[0]?.[0].weight;
     const telling = verdicts.find(({ fate }) => fate === 'unknown') ?? verdicts.find(({ fate }) => fate !== 'moves');
     return {
       key,
       outcome,
+      ...(weight && { weight }),
       reason: telling?.reason ?? (outcome === 'unknown' ? 'preemption' : null),
       pods: verdicts.map(({ name, fate }) => ({ name, fate })),
     };
@@ -133,9 +135,7 @@ export function forecastDrain(placement: Placement, node: string, away: readonly
   const changes = { drained: node, away };
   const withVictims = buildSceneWithVictims(lookup, changes);
   const all = forecastWorkloads(withVictims ?? buildDrainScene(lookup, changes), node, withVictims !== null);
-  return (withVictims ? refineForPreemption(placement, withVictims, changes, all) : all).toSorted(
-    (a, b) => drainOutcomes.indexOf(b.outcome) - drainOutcomes.indexOf(a.outcome) || (a.key < b.key ? -1 : 1),
-  );
+  return (withVictims ? refineForPreemption(placement, withVictims, changes, all) : all).toSorted(compareByHarm);
 }
 
 /** Whether this unscheduled pod could run on an `away` node if that were back, and is not sure to fit elsewhere. */

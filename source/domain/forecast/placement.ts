@@ -52,6 +52,9 @@ export interface PlacementPod {
   readonly isOrdered?: boolean;
   /** For each webhook that must admit its successor, the workloads that serve it. Null if they are unknown. */
   readonly webhooks?: readonly (readonly string[] | null)[];
+  /** One of `harmWeights`. */
+  readonly weight?: number;
+  readonly createdAt?: number | null;
   readonly priority: number;
   readonly canPreempt: boolean;
   /** In the units of `allocatable`, with one of "pods", and without zeros. */

@@ -1,5 +1,6 @@
 import { joinFirst } from '../count-text.ts';
 import type { Interruption } from './interruptions.ts';
+import { harmWeights } from './types.ts';
 
 type Outcome = Interruption['outcome'];
 
@@ -9,6 +10,7 @@ const mildOutcomes: readonly Outcome[] = ['restarts elsewhere', 'keeps running']
 export interface InterruptionGroup {
   readonly label: string;
   readonly isHarmful: boolean;
+  readonly isNoticed: boolean;
   readonly workloads: readonly Interruption[];
 }
 
@@ -19,13 +21,21 @@ export function groupInterruptions(all: readonly Interruption[] | null, node: st
     stops: `not evicted, stops with ${node}`,
     unknown: 'unknown if it can move',
   };
-  return [...harmfulOutcomes, ...mildOutcomes]
-    .map((outcome) => ({
-      label: labels[outcome] ?? outcome,
-      isHarmful: harmfulOutcomes.includes(outcome),
-      workloads: (all ?? []).filter((one) => one.outcome === outcome),
-    }))
-    .filter(({ workloads }) => workloads.length > 0);
+  const isDaemon = ({ weight, outcome }: Interruption): boolean =>
+    weight === harmWeights.storageDaemon && outcome !== 'lost';
+  const groups = [...harmfulOutcomes, ...mildOutcomes].map((outcome) => ({
+    label: labels[outcome] ?? outcome,
+    isHarmful: harmfulOutcomes.includes(outcome),
+    isNoticed: outcome !== 'keeps running',
+    workloads: (all ?? []).filter((one) => one.outcome === outcome && !isDaemon(one)),
+  }));
+  const daemons = {
+    label: 'storage daemons',
+    isHarmful: false,
+    isNoticed: false,
+    workloads: (all ?? []).filter(isDaemon),
+  };
+  return [...groups, daemons].filter(({ workloads }) => workloads.length > 0);
 }
 
 const getBareName = (key: string): string => key.slice(key.indexOf('/') + 1);
@@ -47,8 +57,12 @@ export function formatInterruptionGroup(
 
 const maxMildNames = 3;
 
-/** Returns a line for each outcome, and names every workload that may be down or lost. */
-export const describeInterruptions = (all: readonly Interruption[] | null, node: string): readonly string[] =>
+/** Returns a line for each outcome, and by default names every workload that is interrupted. */
+export const describeInterruptions = (
+  all: readonly Interruption[] | null,
+  node: string,
+  maxNames = Infinity,
+): readonly string[] =>
   groupInterruptions(all, node).map((group) =>
-    formatInterruptionGroup(group, all ?? [], group.isHarmful ? group.workloads.length : maxMildNames),
+    formatInterruptionGroup(group, all ?? [], group.isNoticed ? maxNames : maxMildNames),
   );

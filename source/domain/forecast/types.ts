@@ -12,6 +12,8 @@ export interface WorkloadForecast {
   /** "KIND NAMESPACE/NAME", as in the baseline. A pod without an owner has the kind Pod. */
   readonly key: string;
   readonly outcome: DrainOutcome;
+  /** One of `harmWeights`, if any applies. */
+  readonly weight?: number | undefined;
   /** A few words, such as "local volume". Null if all its pods move and the outcome is known. */
   readonly reason: string | null;
   /** Its pods on the node, named "NAMESPACE/NAME". */
@@ -34,3 +36,11 @@ export interface NodeTraits {
   /** CPU is in millicores, the rest in bytes or pieces. */
   readonly allocatable: Readonly<Record<string, number>>;
 }
+
+/** How much users notice an interruption. A storage system expects its daemons to restart with their node. */
+export const harmWeights = { takesOutsideTraffic: 3, holdsData: 2, hasService: 1, storageDaemon: -1 } as const;
+
+export const compareByHarm = (a: WorkloadForecast, b: WorkloadForecast): number =>
+  drainOutcomes.indexOf(b.outcome) - drainOutcomes.indexOf(a.outcome) ||
+  (b.weight ?? 0) - (a.weight ?? 0) ||
+  (a.key < b.key ? -1 : 1);

@@ -242,6 +242,8 @@ export interface RecordedHistory {
 export interface Finding {
   readonly status: 'warning' | 'blocked';
   readonly reason: string;
+  /** What nodes with this finding have in common, if `reason` differs by more than their names. */
+  readonly common?: string;
   /** This is null if waiting is the best option. */
   readonly remedy: string | null;
   /** The remedy without its offer to override. It is shown during a run, where overrides are not possible. */

@@ -1,5 +1,5 @@
 import { getAppName } from '../apps/summary.ts';
-import { formatDifference } from '../compare/patience.ts';
+import { formatDifferences } from '../compare/patience.ts';
 import type { Comparison, Difference } from '../compare/types.ts';
 import { joinFirst, limitLines } from '../count-text.ts';
 import type { Downtime } from './report-downtime.ts';
@@ -30,7 +30,7 @@ export function listBreakages(
     .filter(({ at }) => at > lastSuccessAt)
     .map((entry) => getComparison(entry)?.differences.filter(isBreakage) ?? [])
     .findLast((all) => all.some(({ verdict }) => verdict === 'worse'));
-  if (last) return last.map((one) => formatDifference(one));
+  if (last) return formatDifferences(last);
   return state.nodes.flatMap(({ state: how, condition, reasons }, index) =>
     how === 'failed' && brokenConditions.includes(condition)
       ? `${state.plan.nodes[index]?.name}: ${reasons[0] ?? condition}`

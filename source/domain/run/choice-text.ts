@@ -1,5 +1,5 @@
 import { listDecisiveDifferences } from '../compare/patience.ts';
-import { formatCountOfTotal, pluralize } from '../count-text.ts';
+import { formatCountOfTotal, formatNameList, pluralize } from '../count-text.ts';
 import { formatCoarseDuration } from '../duration.ts';
 import { getEvictionRemedy } from '../preflight/disruptions.ts';
 import type { BlockedEviction } from '../preflight/survey.ts';
@@ -9,10 +9,12 @@ import type { CurrentStep } from './kinds/kind.ts';
 import { getRunUnit, infoByAction, stepDefinitionByKind } from './kinds.ts';
 import { describeLeaseHolder } from './lease.ts';
 import { describeRunLeftovers, describeStepLeftovers, isRunDrainingNode } from './leftovers.ts';
+import { findEarlierRollback } from './move-back.ts';
 import { describeMoveBack } from './move-back-text.ts';
 import type { PendingEviction, ProgressStepName, ReportedProgress } from './progress.ts';
 import { getCurrentStep, isInFinalCheck } from './transitions.ts';
 import type { RunState, RunUserChoice } from './types.ts';
+import { listRowWorkers } from './worker-row.ts';
 
 const hasStepStarted = (progress: ReportedProgress, name: ProgressStepName): boolean =>
   progress.steps.some((step) => step.name === name && step.state !== 'waiting');
@@ -131,6 +133,9 @@ const choiceLabels: Readonly<Record<Exclude<RunUserChoice, 'skip'>, string>> = {
   'take over': 'take over the lease',
   'move back': 'move the pods back',
   'skip watch': 'skip the watch',
+  'skip jobs': 'stop waiting for the Jobs',
+  'all workers': 'upgrade the remaining workers in a row',
+  'rollback earlier': 'roll back',
   accept: 'accept',
   'accept all': 'accept on all nodes',
   abort: 'abort the run',
@@ -201,11 +206,18 @@ const describerByChoice: Readonly<Record<RunUserChoice, ChoiceDescriber>> = {
     `${awaitedLease ? `${describeLeaseHolder(awaitedLease)}. ` : ''}Take over only if that run has ended and its talosctl has exited, or two nodes may go down together. ${node.name} is checked next, and asks for confirmation.`,
   'move back': (_turn, state) => describeMoveBack(state),
   'skip watch': ({ node }) => `Goes on with ${node.name} without watching the moved pods any longer.`,
+  'skip jobs': ({ node }) => `Goes on with ${node.name}, which ends its Jobs.`,
+  'all workers': (_turn, state) =>
+    `Upgrades ${formatNameList(listRowWorkers(state).map(({ name }) => name))}, one at a time and with every check. It stops at any difference, and asks before a warning or an outage that is not shown here.`,
+  'rollback earlier': (turn, state) =>
+    createRepairDescriber('rollback')(findEarlierRollback(state) ?? turn, state, null),
   skip: describeSkip,
   abort: (_turn, state) => describeAbort(state),
 };
 
-function getChoiceLabel(choice: RunUserChoice, { plan, phase }: RunState): string {
+function getChoiceLabel(choice: RunUserChoice, state: RunState): string {
+  const { plan, phase } = state;
+  if (choice === 'rollback earlier') return `roll ${findEarlierRollback(state)?.node.name} back`;
   if (choice === 'skip') return `skip this ${getRunUnit(plan.nodes)}`;
   return choice === 'override' && phase === 'failed' ? 'override the failed drain' : choiceLabels[choice];
 }

@@ -8,7 +8,7 @@ import type { CurrentStep } from './kinds/kind.ts';
 import { stepDefinitionByKind } from './kinds.ts';
 import { isAwaitingLease } from './lease.ts';
 import { getLeftoverCordons } from './leftovers.ts';
-import { isBlameElsewhere, isEmptied, planMoveBack } from './move-back.ts';
+import { findEarlierRollback, isBackAtVerifiedNode, isBlameElsewhere, isEmptied, planMoveBack } from './move-back.ts';
 import {
   getCurrentStep,
   getKubeUpgrade,
@@ -36,6 +36,7 @@ import type {
   StateBeforeStep,
   StepAttempt,
 } from './types.ts';
+import { canConfirmRow, isCoveredByRow } from './worker-row.ts';
 
 /** Returns the choices that make sense now, in display order. Any other choice is ignored. */
 export function listAvailableChoices(state: RunState): readonly RunUserChoice[] {
@@ -51,10 +52,11 @@ export function listAvailableChoices(state: RunState): readonly RunUserChoice[] 
   return listWaitingChoices(state, turn);
 }
 
-const listWorkingChoices = ({ step, podWatch }: RunState): readonly RunUserChoice[] => [
+const listWorkingChoices = ({ step, podWatch, isAwaitingJobs }: RunState): readonly RunUserChoice[] => [
   step?.end === null ? 'end talosctl' : 'stop waiting',
   'abort',
   ...(podWatch === 'running' ? (['skip watch'] as const) : []),
+  ...(isAwaitingJobs && !step?.isStarted ? (['skip jobs'] as const) : []),
 ];
 
 function listWaitingChoices(state: RunState, turn: CurrentStep): readonly RunUserChoice[] {
@@ -62,6 +64,8 @@ function listWaitingChoices(state: RunState, turn: CurrentStep): readonly RunUse
   const isAtRest = turn.nodeState.state === 'waiting' || turn.nodeState.condition === 'staged';
   return [
     ...(planMoveBack(state) ? (['move back'] as const) : []),
+    ...(findEarlierRollback(state) ? (['rollback earlier'] as const) : []),
+    ...(canConfirmRow(state) ? (['all workers'] as const) : []),
     ...listAcceptChoices(state),
     ...(isSkippable && isAtRest ? (['skip'] as const) : []),
     'abort',
@@ -114,9 +118,11 @@ function listFailureChoices(state: RunState, turn: CurrentStep): readonly RunUse
   const canStillChange =
     isAtTarget || !stableConditions.includes(condition) || (condition === 'untouched' && isCordonLeft);
   if (state.step?.end === null) return ['watch', 'end talosctl', 'abort'];
+  if (isBackAtVerifiedNode(state)) return ['rollback', 'skip', 'abort'];
   const isOnTrial = condition === 'on trial' || condition === 'on trial, without an end' || isTrialWaitingForPods(turn);
   const offers: readonly (readonly [RunUserChoice, boolean])[] = [
     ['move back', planMoveBack(state) !== null],
+    ['rollback earlier', findEarlierRollback(state) !== undefined],
     ['retry', retryableConditions.includes(condition) && !isAtTarget && canRetry?.(turn) !== false],
     ['watch', state.step !== null && canStillChange],
     ...listAcceptChoices(state).map((choice) => [choice, true] as const),
@@ -212,7 +218,7 @@ const canReuseConfirmation = ({ plan, nodes, at }: RunState): boolean =>
   isCoveredByPreviousStep(plan, at) && nodes[at - 1]?.state === 'done';
 
 /**
- * Confirms a Kubernetes upgrade step automatically unless it has new warnings. A healthy trial is kept without asking.
+ * Confirms a worker in a row, or a Kubernetes upgrade step, unless it has new warnings. A healthy trial is kept without asking.
  * For a control plane component (optionally also the workers' kubelet), the user confirms only the first node.
  * @param isUserPresent - whether the user has confirmed anything since this program started
  */
@@ -220,13 +226,19 @@ export function getAutoConfirmation(state: RunState, isUserPresent: boolean): Ru
   const { plan, phase, action, pendingConfirmation, ticket } = state;
   const turn = getCurrentStep(state);
   const upgrade = turn && getKubeUpgrade(turn.task);
-  if (phase !== 'confirming' || !turn || !upgrade?.part || !pendingConfirmation) return null;
+  if (phase !== 'confirming' || !turn || !pendingConfirmation) return null;
+  const confirmed = {
+    type: 'confirmed',
+    ticket,
+    address: turn.node.address,
+    typed: getConfirmationWord(turn.node, plan),
+  } as const;
+  if (!upgrade?.part) return isUserPresent && isCoveredByRow(state) ? confirmed : null;
   // Warnings about the whole upgrade recur before each step, so only new ones count.
   if (pendingConfirmation.warnings.some((warning) => !state.accepted?.some((one) => isSameWarning(one, warning))))
     return null;
   const isNext = isUserPresent && action === 'apply' && turn.nodeState.starts === 0 && canReuseConfirmation(state);
-  if (action !== 'keep' && !isNext) return null;
-  return { type: 'confirmed', ticket, address: turn.node.address, typed: getConfirmationWord(turn.node, plan) };
+  return action === 'keep' || isNext ? confirmed : null;
 }
 
 /** After the confirmation the step may be running, so a run resumed from the journal must not start it again. */

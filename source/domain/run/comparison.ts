@@ -1,6 +1,7 @@
 import { getItemKey } from '../compare/compare-node.ts';
 import {
   formatDifference,
+  formatDifferences,
   getOverallVerdict,
   listDecisiveDifferences,
   summarizeComparison,
@@ -9,7 +10,7 @@ import type { Comparison, Difference, NodeBaseline } from '../compare/types.ts';
 import { limitLines } from '../count-text.ts';
 import { infoByAction, isDownAfterTask } from './kinds.ts';
 import { getCurrentStep, getTaskAt, goToNextPhase, resumeWatchingNode } from './transitions.ts';
-import type { ExcusedItem, RunPlanNode, RunState, RunTransition, RunUserChoice, WorkloadReport } from './types.ts';
+import type { ExcusedItem, RunPlanNode, RunState, RunTransition, WorkloadReport } from './types.ts';
 
 /** When a run compares, apart from the verification of a node. At `drained`, all pods that can move have left. */
 export type ComparisonMoment = 'check' | 'start' | 'draining' | 'drained' | 'end';
@@ -100,11 +101,7 @@ const maxReasons = 5;
 export const describeDecisiveDifferences = (
   comparison: Comparison | undefined,
   about: string | null = null,
-): readonly string[] =>
-  limitLines(
-    listDecisiveDifferences(comparison).map((one) => formatDifference(one, about)),
-    maxReasons,
-  );
+): readonly string[] => limitLines(formatDifferences(listDecisiveDifferences(comparison), about), maxReasons);
 
 /** A refused start has one reason, which joins all the differences. They are easier to read apart. */
 export function listFailureReasons({ reasons, comparison }: RunState): readonly string[] {
@@ -192,9 +189,3 @@ export function describeComparison(comparison: ReportComparison | undefined, abo
     ...details.map((one) => `${one.verdict === 'fine' ? '' : `${one.verdict}: `}${formatDifference(one, about)}`),
   ];
 }
-
-/** What the confirmation of this choice has to show. */
-export const listDifferencesToAccept = (choice: RunUserChoice, { comparison }: RunState): readonly string[] =>
-  choice === 'accept' || choice === 'accept all'
-    ? listDecisiveDifferences(comparison).map((one) => formatDifference(one))
-    : [];

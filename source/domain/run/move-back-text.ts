@@ -2,7 +2,14 @@ import { kubectlLine, talosctlLine } from '../command-line.ts';
 import { formatNameList, joinFirst } from '../count-text.ts';
 import { keyLabel } from '../custom-keys.ts';
 import { stepDefinitionByKind } from './kinds.ts';
-import { hasFailingPods, isEmptied, listBlamedSteps, type PlacedStep, planMoveBack } from './move-back.ts';
+import {
+  findEarlierRollback,
+  hasFailingPods,
+  isEmptied,
+  listBlamedSteps,
+  type PlacedStep,
+  planMoveBack,
+} from './move-back.ts';
 import type { RunPlanNode, RunState } from './types.ts';
 
 const maxNames = 3;
@@ -17,7 +24,10 @@ export const describeUncordonFirst = ({ name }: RunPlanNode): string =>
 
 function describeBlamedStep(state: RunState, step: PlacedStep): readonly string[] {
   const { task, node, at } = step;
-  const canRollBack = at !== state.at && stepDefinitionByKind[task.kind].canRollBack?.({ ...state, at }, step);
+  const canRollBack =
+    at !== state.at &&
+    findEarlierRollback(state)?.at !== at &&
+    stepDefinitionByKind[task.kind].canRollBack?.({ ...state, at }, step);
   const rollback = canRollBack
     ? [
         `To roll ${node.name} back, abort; then choose it and press ${keyLabel('rollback', 'Z')}, or run without checks: ${talosctlLine('-n', node.address, 'rollback')}`,
@@ -57,7 +67,7 @@ export function listMoveBackEffects(state: RunState): readonly string[] {
     ...(uncordon.length > 0 ? [`Uncordons ${formatNodes(uncordon)}, if still cordoned.`] : []),
     `Cordons and drains ${formatNodes(from.map(({ node }) => node))}. The cordon stays, and nothing reboots.`,
     'Disruption budgets hold, and pods without an owner stay.',
-    `Pods that can run nowhere else are down until you uncordon${
+    `Pods that can run nowhere else stay if they work, or are down until you uncordon${
       pinned.length > 0
         ? `: ${joinFirst(
             pinned.map(({ key }) => key),

@@ -5,8 +5,9 @@ import { forecastDrain } from '../forecast/forecast.ts';
 import type { Placement } from '../forecast/placement.ts';
 import { listHealthProblems } from './health.ts';
 import type { CurrentStep } from './kinds/kind.ts';
+import { stepDefinitionByKind } from './kinds.ts';
 import { getLeftoverCordons } from './leftovers.ts';
-import { getCurrentStep, haltForUser } from './transitions.ts';
+import { getCurrentStep, goToNextPhase, haltForUser, withNodeState } from './transitions.ts';
 import type { RunPlanNode, RunState, RunTransition } from './types.ts';
 
 export interface PlacedStep extends CurrentStep {
@@ -152,3 +153,31 @@ export function listNodesToUncordonFirst(state: RunState): readonly RunPlanNode[
     isEmptied(state, node) && node.address !== turn?.node.address ? node : [],
   );
 }
+
+/** The finished node that has stopped the run, if it can be rolled back and the current one is untouched. */
+export function findEarlierRollback(state: RunState): PlacedStep | undefined {
+  if (!['failed', 'paused'].includes(state.phase) || getCurrentStep(state)?.nodeState.starts !== 0) return undefined;
+  return listBlamedSteps(state).findLast(
+    (step) =>
+      step.nodeState.state === 'done' &&
+      stepDefinitionByKind[step.task.kind].canRollBack?.({ ...state, at: step.at }, step),
+  );
+}
+
+/** Makes that node the current one again, so that its rollback has the usual check, question and guards. */
+export function returnForRollback(state: RunState): RunTransition {
+  const { at } = findEarlierRollback(state) ?? state;
+  const back = withNodeState({ ...withNodeState(state, { state: 'waiting' }), at }, { state: 'failed' });
+  return goToNextPhase({
+    ...back,
+    step: null,
+    action: 'rollback',
+    isGatePassed: true,
+    comparison: undefined,
+    failedDrain: undefined,
+  });
+}
+
+/** The run has returned to a node for its rollback, which has not been started. */
+export const isBackAtVerifiedNode = (state: RunState): boolean =>
+  state.step === null && getCurrentStep(state)?.nodeState.condition === 'upgraded';

@@ -18,7 +18,7 @@ import { buildStoragePlan } from './storage-wait.ts';
 import type { PowerStepTask, RunPlan, RunPlanNode, RunState, RunTask } from './types.ts';
 
 /** These settings of a `RunPlan` do not come from the preflight plan. */
-type RunPlanOptions = Pick<RunPlan, 'soak' | 'gateCommand' | 'gateRetries'>;
+type RunPlanOptions = Pick<RunPlan, 'soak' | 'gateCommand' | 'gateRetries' | 'gateAtEnds'>;
 
 /** Freezes the plan for a run. Returns null if it is not ready or lacks something that a run needs. */
 export function buildUpgradeRunPlan(plan: UpgradePlan, input: PlanInput, options: RunPlanOptions): RunPlan | null {
@@ -39,6 +39,7 @@ export function buildUpgradeRunPlan(plan: UpgradePlan, input: PlanInput, options
     soak,
     gateCommand,
     gateRetries,
+    ...(gateCommand && options.gateAtEnds && { gateAtEnds: true }),
     overridden: listOverriddenReasons(plan),
     etcdMinor: getEtcdMinorChange(step, input.releases),
     controlPlanesStaying: plan.nodes.filter((node) => isStayingOnOldEtcd(node, step)).length,
@@ -174,6 +175,7 @@ export function buildPowerRunPlan(plan: PowerPlan, input: PlanInput, options: Ru
     soak,
     gateCommand,
     gateRetries,
+    ...(gateCommand && options.gateAtEnds && { gateAtEnds: true }),
     overridden: findings.filter(({ isOverridden }) => isOverridden).map(({ reason }) => reason),
     etcdMinor: 'same',
     controlPlanesStaying: 0,

@@ -14,6 +14,7 @@ import { checkEndpoints } from '../preflight/check-endpoints.ts';
 import { checkStage } from '../preflight/check-nodes.ts';
 import { findDowngradeConfigBlocker } from '../preflight/documents.ts';
 import { type EtcdBlockers, findEtcdBlockers } from '../preflight/etcd.ts';
+import { foldWarnings } from '../preflight/fold-warnings.ts';
 import { getDefaultBootVersion } from '../preflight/next-boot.ts';
 import { checkSurveyPendingConfig } from '../preflight/pending.ts';
 import type { Check, PlanInput, UpgradePlan } from '../preflight/plan.ts';
@@ -114,7 +115,7 @@ export function recheckPowerStep(
             does: [...describeConfigAfterReboot(run, task, action), ...planned.does],
             meanwhile: planned.meanwhile,
             warnings: [
-              ...findings.filter(isWarning).map(({ reason }) => reason),
+              ...foldWarnings(findings.filter(isWarning), input.nodes).map(({ text }) => text),
               ...(reading.some(isUnknown) ? ['its pods are unknown, because Kubernetes has not responded yet'] : []),
               ...(isCordonKnown ? [] : [`unknown whether ${node.name} is cordoned`]),
             ],

@@ -1,5 +1,6 @@
 import type { MachineStatus, NodeRecord } from '../node.ts';
 import { buildPowerPlan } from '../power/make-power-plan.ts';
+import { foldWarnings } from '../preflight/fold-warnings.ts';
 import type { Check, CheckId, NodePlan, PlanInput, UpgradeOverride } from '../preflight/plan.ts';
 import type { Finding, PlanSurvey } from '../preflight/survey.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
@@ -23,10 +24,14 @@ import {
 } from './recheck-power.ts';
 import { withoutStorageBlockers } from './storage-wait.ts';
 import { getCurrentStep } from './transitions.ts';
-import type { RunAction, RunPlanNode, RunState } from './types.ts';
+import type { RunAction, RunOverride, RunPlanNode, RunState } from './types.ts';
 
 /** When a failed node is retried, these checks do not block the new attempt. */
 const checksWaivedOnRetry: readonly CheckId[] = ['stages', 'cordons', 'health', 'kubernetes', 'drain'];
+
+/** An operator may move a budgeted pod, so its override holds on any node. The question shows it there as a warning. */
+const isMovingOverride = ({ check, key }: RunOverride): boolean =>
+  check === 'drain' && key?.startsWith('budget/') === true;
 
 /** These overrides are implied by a retry. They do not come from the user. */
 function buildRetryOverrides({ address }: RunPlanNode): readonly UpgradeOverride[] {
@@ -65,7 +70,11 @@ function narrowInputToNode(run: RunState, turn: CurrentStep, input: PlanInput): 
       sequence: [node.address],
       leftOut: others.map(({ address }) => address),
       canary: null,
-      overrides: [...choices.overrides, ...repairs, ...drain],
+      overrides: [
+        ...choices.overrides.map((one) => (isMovingOverride(one) ? { ...one, address: node.address } : one)),
+        ...repairs,
+        ...drain,
+      ],
     },
   };
 }
@@ -142,9 +151,12 @@ export function getOverrideObsoleteFlags(run: RunState, input: PlanInput): reado
   const isRead = checks.every(({ status }) => status !== 'reading');
   // A quorum override for a node that stays down remains in force for the later nodes.
   const gone = listNodesTakenDown(run, input.etcd).map(({ address }) => address);
-  return overrides.map(({ check, address, key }) => {
+  return overrides.map((override) => {
+    const { check, address, key } = override;
     const findings = checks.find(({ id }) => id === check)?.findings ?? [];
-    const isStillBlocking = findings.some((one) => one.address === address && (key === undefined || key === one.key));
+    const isStillBlocking = findings.some(
+      (one) => (one.address === address || isMovingOverride(override)) && (key === undefined || key === one.key),
+    );
     return isRead && !isStillBlocking && check !== 'storage' && !gone.includes(address ?? '');
   });
 }
@@ -159,8 +171,9 @@ function recheckUpgrade(context: RecheckContext): RecheckResult {
   const isCordonKnown = nodeState.starts > 0 || (record && getCordonState(input, record) !== undefined);
   const reading = checks.filter(({ status }) => status === 'reading');
   const before = record ? captureStateBefore(input, record, bootId) : null;
+  const folded = foldWarnings(findings.filter(isWarning), input.nodes);
   const warnings = [
-    ...findings.filter(isWarning).map(({ reason }) => reason),
+    ...folded.map(({ text }) => text),
     ...(isCordonLeft ? [`${node.name} is still cordoned from the last try`] : []),
   ];
   const { command = null, meanwhile = [] } = planned ?? {};
@@ -174,7 +187,17 @@ function recheckUpgrade(context: RecheckContext): RecheckResult {
       ...reading.map(({ summary }) => `still ${summary}`),
     ],
     // Warnings are deduplicated, because two checks may report the same unresponsive node.
-    found: before && command ? { before, command, does: [], meanwhile, warnings: [...new Set(warnings)] } : null,
+    found:
+      before && command
+        ? {
+            before,
+            command,
+            does: [],
+            meanwhile,
+            warnings: [...new Set(warnings)],
+            ...(folded.length > 0 && { folded }),
+          }
+        : null,
     checks,
   };
 }

@@ -1,5 +1,6 @@
 import { formatNameList } from '../count-text.ts';
 import { formatDuration, secondMs } from '../duration.ts';
+import { harmWeights } from '../forecast/types.ts';
 import type { TimedEvent } from './report-history.ts';
 
 /** A workload is up while it has a ready pod. */
@@ -50,9 +51,11 @@ export function listAvailabilityChanges(entries: readonly TimedEvent[]): readonl
   return changes;
 }
 
-/** Lists every workload that was watched, longest outage first. */
+/** Lists every workload that was watched, longest outage first, and storage daemons last. */
 export function measureDowntime(entries: readonly TimedEvent[], endedAt: number): readonly Downtime[] {
   const all = listAvailabilityChanges(entries.filter(({ at }) => at <= endedAt));
+  const forecasts = entries.flatMap(({ event }) => (event.type === 'checked' && event.found?.before.forecast) || []);
+  const daemons = new Set(forecasts.flatMap(({ key, weight }) => (weight === harmWeights.storageDaemon ? key : [])));
   return [...Map.groupBy(all, ({ workload }) => workload)]
     .map(([workload, changes]): Downtime => {
       const totalMs = { up: 0, down: 0, unknown: 0 };
@@ -66,7 +69,7 @@ export function measureDowntime(entries: readonly TimedEvent[], endedAt: number)
         last: changes.at(-1)?.status ?? 'unknown',
       };
     })
-    .toSorted((a, b) => b.seconds - a.seconds);
+    .toSorted((a, b) => Number(daemons.has(a.workload)) - Number(daemons.has(b.workload)) || b.seconds - a.seconds);
 }
 
 function describeOutage({ workload, seconds, unknownSeconds, last }: Downtime): string {

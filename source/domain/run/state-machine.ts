@@ -5,7 +5,7 @@ import type { CurrentStep } from './kinds/kind.ts';
 import { stepDefinitionByKind } from './kinds.ts';
 import { isAwaitingLease } from './lease.ts';
 import { describeRunLeftovers } from './leftovers.ts';
-import { beginMoveBack, endMoveBack, withoutEmptied } from './move-back.ts';
+import { beginMoveBack, endMoveBack, isBackAtVerifiedNode, returnForRollback, withoutEmptied } from './move-back.ts';
 import { withHealedBlockers, withoutOverrides } from './overrides.ts';
 import { advanceStep, stopWaitingForNode } from './step.ts';
 import {
@@ -35,6 +35,7 @@ import type {
   RunUserChoice,
   StorageWaitState,
 } from './types.ts';
+import { withRowReviewed } from './worker-row.ts';
 
 const retryStep = (state: RunState, turn: CurrentStep): RunTransition =>
   goToNextPhase({ ...state, action: turn.task.kind, ...(state.failedDrain && { failedDrain: undefined }) });
@@ -77,8 +78,14 @@ function handleChoice(state: RunState, { address, choice }: RunEventOfType<'chos
       return beginMoveBack(state);
     case 'skip watch':
       return withoutEffects({ ...state, podWatch: 'done' });
+    case 'skip jobs':
+      return withoutEffects({ ...state, isAwaitingJobs: false });
+    case 'all workers':
+      return withoutEffects({ ...state, row: state.pendingConfirmation ?? undefined });
+    case 'rollback earlier':
+      return returnForRollback(state);
     case 'skip':
-      return moveToNextStep(state, { state: 'skipped' });
+      return moveToNextStep(state, { state: isBackAtVerifiedNode(state) ? 'done' : 'skipped' });
     case 'abort':
       return endRun(state, 'aborted', describeRunLeftovers(state));
     default:
@@ -132,7 +139,7 @@ export function initRunState(plan: RunPlan): RunTransition {
     snapshot: null,
     ticket: 0,
     isPrepared,
-    isGatePassed: true,
+    isGatePassed: !plan.gateAtEnds,
     ...(plan.storage && { storage: emptyStorageWait }),
     pauseWanted: null,
     disturbances: [],
@@ -147,7 +154,7 @@ export function initRunState(plan: RunPlan): RunTransition {
  */
 export function advanceRun(state: RunState, event: RunEvent): RunTransition {
   if (state.phase === 'ended') return event.type === 'resumed' ? withReportEffect(state) : withoutEffects(state);
-  return state.isMovingBack ? advanceMoveBack(state, event) : handleEvent(state, event);
+  return withRowReviewed(state.isMovingBack ? advanceMoveBack(state, event) : handleEvent(state, event), event);
 }
 
 /** A resumed run does not drain by itself, because the cluster may have changed since the confirmation. */
@@ -189,6 +196,8 @@ function handleEvent(state: RunState, event: RunEvent): RunTransition {
       return withoutEffects({ ...state, awaitedLease: event.holder ?? undefined });
     case 'compared':
       return withoutEffects({ ...state, comparison: event.comparison });
+    case 'jobs awaited':
+      return withoutEffects({ ...state, isAwaitingJobs: event.isWaiting });
     case 'pod watch':
       return withoutEffects({ ...state, podWatch: event.status });
     case 'moved back':

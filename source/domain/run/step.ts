@@ -67,7 +67,7 @@ export function advanceStep(state: RunState, event: StepEvent): RunTransition {
 /** Restores the state from before the step. The confirmation is used up, so the next start needs a new one. */
 function handleNotStarted(
   state: RunState,
-  { reason, isDrainFailed }: RunEventOfType<'not started'>,
+  { reason, isDrainFailed, isInterrupted }: RunEventOfType<'not started'>,
   { task, node, nodeState, step }: ActiveStep,
 ): RunTransition {
   if (step.isStarted || step.end !== null) return withoutEffects(state);
@@ -82,6 +82,10 @@ function handleNotStarted(
   );
   // The other run will change the cluster, so this node is checked and confirmed again after it.
   if (state.awaitedLease && state.phase === 'working') return goToNextPhase({ ...restored, pauseWanted: null });
+  // Nothing has failed if the user quit during a wait. The question comes again, and then the wait.
+  const wasWaiting = nodeState.before?.isDrainedFirst || state.isAwaitingJobs || state.podWatch === 'running';
+  if (isInterrupted && wasWaiting && prior.starts === 0)
+    return goToNextPhase({ ...restored, pauseWanted: null, isAwaitingJobs: false });
   // Whatever an earlier step left behind, e.g. a trial, may still change, so it is watched again.
   const effects: readonly RunEffect[] = last ? [{ type: 'watch', address: node.address, ticket: last.ticket }] : [];
   const failedDrain = isDrainFailed && { failedDrain: { reason, isOverridden: false } };

@@ -150,11 +150,16 @@ export function failCurrentNode(state: RunState, reasons: readonly string[] = ge
 /** Finishes the current step and moves on to the next. A paused run stays paused. */
 export function moveToNextStep(state: RunState, patch: Partial<RunNodeState>): RunTransition {
   const wasTouched = (getCurrentStep(state)?.nodeState.starts ?? 0) > 0;
+  // After the rollback of an earlier node, the next ones may have had their turn.
+  const open = state.nodes.findIndex(
+    (one, index) => index > state.at && one.state !== 'done' && one.state !== 'skipped',
+  );
+  const at = open < 0 ? state.nodes.length : open;
   const next: RunState = {
     ...withStorageWait(withNodeState(state, patch), { overridden: [] }),
-    at: state.at + 1,
+    at,
     step: null,
-    action: getTaskAt(state.plan, state.at + 1).kind,
+    action: getTaskAt(state.plan, at).kind,
     isGatePassed: state.isGatePassed && !wasTouched,
     pauseWanted: null,
     ...(state.failedDrain && { failedDrain: undefined }),

@@ -11,6 +11,7 @@ import type {
 import type { DrainForecast } from '../forecast/types.ts';
 import type { NodeRole } from '../node.ts';
 import type { FollowUpStep, PowerCheckId, PowerOverride, PowerTask } from '../power/types.ts';
+import type { FoldedWarning } from '../preflight/fold-warnings.ts';
 import type { BlockerOverride, CheckId, PlannedCommand, TalosUpgradeStep, UpgradeChoices } from '../preflight/plan.ts';
 import type { AcceptedStorageBlocker, StorageBlocker } from '../storage/blockers.ts';
 
@@ -63,6 +64,8 @@ export interface RunPlan {
   readonly gateCommand: readonly string[] | null;
   /** The gate command is retried this many times before it counts as failed. */
   readonly gateRetries: number;
+  /** The gate command also runs before the first node and after the last. */
+  readonly gateAtEnds?: boolean | undefined;
   /** These sentences describe the overridden blockers for the report. */
   readonly overridden: readonly string[];
   /** Says whether the etcd minor version changes. If so, the old etcd cannot start once all members run the new one. */
@@ -166,6 +169,10 @@ export interface ConfigReplacement {
 
 /** This is what the user is asked to confirm: what would happen to the node, and its current state. */
 export interface PendingConfirmation {
+  /** Which nodes its warnings are about. */
+  readonly folded?: readonly FoldedWarning[] | undefined;
+  /** What the workers after this one will interrupt. Absent unless they may be confirmed together. */
+  readonly ahead?: DrainForecast | undefined;
   readonly before: StateBeforeStep;
   /** Exactly this command runs, and nothing else. */
   readonly command: PlannedCommand;
@@ -316,6 +323,11 @@ export type RunUserChoice =
   | 'move back'
   /** Ends the watch of the pods that have moved to an upgraded node. */
   | 'skip watch'
+  | 'skip jobs'
+  /** Confirms this worker and the remaining ones. */
+  | 'all workers'
+  /** Returns to the finished node that has stopped the run. */
+  | 'rollback earlier'
   | 'skip'
   | 'abort';
 
@@ -357,6 +369,9 @@ export interface RunNodeState {
 }
 
 export interface RunState {
+  /** What the user saw when they confirmed the remaining workers together. */
+  readonly row?: PendingConfirmation | undefined;
+  readonly isAwaitingJobs?: boolean | undefined;
   readonly plan: RunPlan;
   readonly phase: RunPhase;
   readonly at: number;
@@ -446,6 +461,8 @@ export type RunEvent =
   /** The command certainly never ran, because the supervisor failed to start it or was itself never started. */
   | ({
       readonly type: 'not started';
+      /** talos-tui was closed before it could start talosctl. */
+      readonly isInterrupted?: boolean | undefined;
       readonly reason: string;
       /** If true, the run's drain failed, and the command would take the node down regardless. The user may accept that. */
       readonly isDrainFailed?: boolean | undefined;
@@ -488,6 +505,7 @@ export type RunEvent =
   | { readonly type: 'lease awaited'; readonly holder: LeaseHolder | null }
   | { readonly type: 'compared'; readonly comparison: Comparison }
   | { readonly type: 'pod watch'; readonly status: 'running' | 'done' | null }
+  | { readonly type: 'jobs awaited'; readonly isWaiting: boolean }
   /** These workloads have lost their last ready pod, have one, or could not be read. Only the report uses it. */
   | {
       readonly type: 'availability';

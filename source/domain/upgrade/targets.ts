@@ -95,6 +95,7 @@ function countTalosSteps(from: string, target: string, releases: ReleaseTable): 
 export function suggestTargets(
   talosVersions: readonly (string | null)[],
   releases: ReleaseTable,
+  inFolder: string | null = null,
 ): readonly TargetSuggestion[] {
   const known = talosVersions.filter((version) => version !== null && isFullVersion(version)) as string[];
   const [oldest] = known.sort(compareVersions);
@@ -103,6 +104,7 @@ export function suggestTargets(
   const stable = releases.releases.map(({ minor }) => findLatestStablePatch(releases, minor));
   const newest = stable.findLast((version) => version !== null) ?? null;
   const offers = [
+    { version: inFolder, note: 'in your folder' },
     { version: findLatestStablePatch(releases, current), note: `latest patch of ${current}` },
     { version: findLatestStablePatch(releases, getNextMinor(current) ?? current), note: 'next minor' },
     { version: newest, note: 'latest stable release' },

@@ -3,6 +3,7 @@ import { builtInReleases } from '../../domain/releases.ts';
 import { createActionRunner } from '../../state/actions/actions.ts';
 import { type ActionDependencies, defaultActionTimings } from '../../state/actions/options.ts';
 import { buildPlanInput } from '../../state/preflight/plan-input.ts';
+import { describeWorkingRun } from '../../state/run/find-run.ts';
 import type { ActionsSource } from '../../ui/core/data-sources.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import type { Engine } from '../engine.ts';
@@ -15,7 +16,7 @@ import { createKubernetesCalls } from '../kubernetes-calls.ts';
  */
 export function openActions(
   engine: Engine,
-  { settings, transport }: Pick<ClusterSetup, 'settings' | 'transport'>,
+  { settings, transport, stateFolder }: Pick<ClusterSetup, 'settings' | 'transport' | 'stateFolder'>,
   getBusyReason: (address: string) => string | null,
   logHint?: ActionDependencies['logHint'],
 ): ActionsSource {
@@ -38,6 +39,8 @@ export function openActions(
     ...createKubernetesCalls(transport),
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     getBusyReason,
+    describeWorkingRun: () =>
+      describeWorkingRun(stateFolder, store.getState().nodes.ids, (one) => getBusyReason(one) !== null),
     logHint,
     limits: {
       ...defaultActionTimings,

@@ -131,6 +131,7 @@ export function openRun(options: OpenRunOptions): RunServices {
     ...createKubernetesCalls(transport),
     changeGate: engine.changeGate,
     patienceMs,
+    jobWaitMs: upgrade.jobWaitTime * 1000,
     steadyMs: upgrade.steadyTime * 1000,
     note: (entry) => audit.note({ cluster: settings.context ?? '', ...entry }),
     now: Date.now,
@@ -141,7 +142,11 @@ export function openRun(options: OpenRunOptions): RunServices {
     stepCommandOf: ({ program, command, endpoint, node }) =>
       transport.step(program, command, { endpoint, nodes: [node] }),
     audit,
-    limits: { patience: patienceMs, podWatch: (upgrade.podWatchTime * 1000) / waitSpeed },
+    limits: {
+      patience: patienceMs,
+      jobWait: upgrade.jobWaitTime * 1000,
+      podWatch: (upgrade.podWatchTime * 1000) / waitSpeed,
+    },
     isReadOnly: readOnly,
     now: Date.now,
   });
@@ -160,16 +165,14 @@ export function openRun(options: OpenRunOptions): RunServices {
   function begin(choices: UpgradeChoices): string | null {
     const input = buildInput(choices);
     const plan = buildUpgradePlan(input);
-    const { soak, gateCommand, gateRetries } = upgrade;
-    const runPlan = buildUpgradeRunPlan(plan, input, { soak, gateCommand, gateRetries });
+    const runPlan = buildUpgradeRunPlan(plan, input, upgrade);
     return runPlan === null ? 'the plan is not ready' : runner.begin(runPlan);
   }
 
   function beginPower(request: PowerRequest): string | null {
     const input = buildInput(powerChoices);
     const plan = buildPowerPlan(input, request);
-    const { soak, gateCommand, gateRetries } = upgrade;
-    const runPlan = buildPowerRunPlan(plan, input, { soak, gateCommand, gateRetries });
+    const runPlan = buildPowerRunPlan(plan, input, upgrade);
     if (runPlan !== null) return runner.begin(runPlan);
     const isUnknown = getLastValue(input.survey.cluster.clusterId) === null;
     return isUnknown ? 'the cluster ID is still unknown' : 'the plan is not ready';

@@ -177,16 +177,28 @@ export const toGatedAction = ({ kind }: ActionRequest, { name }: ActionStep): Ga
 /** A cordon stops no pod, so it needs no lease. */
 export const isCordonChange = ({ kind }: ActionRequest): boolean => kind === 'cordon' || kind === 'uncordon';
 
+/** The lease does not keep us from our own run. An uncordon disturbs none. */
+export const findRunInTheWay = (options: ActionDependencies, { kind }: ActionRequest): string | null =>
+  kind === 'uncordon' ? null : (options.describeWorkingRun?.() ?? null);
+
 /** {@link checkActionStep} for the question, which also says who holds the lease. */
 export async function checkStepAndLease(options: ActionDependencies, check: StepCheckInput): Promise<CheckedStep> {
-  if (isCordonChange(check.request)) return checkActionStep(options, check);
   const change = toGatedAction(check.request, check.step);
   const [{ step, before }, lease] = await Promise.all([
     checkActionStep(options, check),
-    options.changeGate.read(change, check.signal).then(assessLease),
+    isCordonChange(check.request)
+      ? { blocked: [], warnings: [] }
+      : options.changeGate.read(change, check.signal).then(assessLease),
   ]);
   const warnings = change.isApiDown ? step.warnings : [...step.warnings, ...lease.warnings];
-  return { step: { ...step, blocked: [...lease.blocked, ...step.blocked], warnings }, before };
+  return {
+    step: {
+      ...step,
+      blocked: [...[findRunInTheWay(options, check.request) ?? []].flat(), ...lease.blocked, ...step.blocked],
+      warnings,
+    },
+    before,
+  };
 }
 
 /** Plans the step again, using only values that were read after this call started. */

@@ -11,7 +11,7 @@ import type { ChangePermit } from '../../domain/change-permit.ts';
 import type { GateTurn } from '../change-gate.ts';
 import { verifyMachineIdentity } from '../find-machine.ts';
 import type { StepCheckInput } from './check-step.ts';
-import { checkActionStep, checkStepAndLease, isCordonChange, toGatedAction } from './check-step.ts';
+import { checkActionStep, checkStepAndLease, findRunInTheWay, isCordonChange, toGatedAction } from './check-step.ts';
 import { cordonAndDrainNode, deleteNodeObject, setNodeObjectCordon } from './node-objects.ts';
 import { awaitStepOutcome } from './observe-target.ts';
 import type { ActionDependencies } from './options.ts';
@@ -102,6 +102,8 @@ export function createActionEffects(input: ActionEffectsOptions): ActionEffects 
 
   async function run({ ticket, step }: EffectOfType<'start'>, { request }: ActionPlan): Promise<ActionCommandOutcome> {
     if (options.cluster.getState().readOnly) return { kind: 'refused', text: 'this session is read-only' };
+    const working = findRunInTheWay(options, request);
+    if (working !== null) return { kind: 'refused', text: working };
     if (isCordonChange(request))
       return setNodeObjectCordon(options, { name: step.word, address: step.about }, request.kind === 'cordon', ended);
     const entered = await options.changeGate.enter(toGatedAction(request, step), ended);

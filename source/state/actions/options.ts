@@ -89,6 +89,8 @@ export interface ActionDependencies {
   /** Logs a change made without talosctl to the audit log. @throws AppError if the log cannot be written. */
   readonly note: (entry: Omit<AuditEntry, 'cluster'>) => void;
   readonly getBusyReason: (address: string) => string | null;
+  /** Names a run of this computer that is in the middle of a step. */
+  readonly describeWorkingRun?: () => string | null;
   /** Returns a hint on how to open a service's log on the named node. The default names the live view's key. */
   readonly logHint?: ((service: string, node: string) => string) | undefined;
   readonly limits: ActionTimings;

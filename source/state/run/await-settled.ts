@@ -15,6 +15,7 @@ import type { RunState } from '../../domain/run/types.ts';
 import { type StatusTimesAfterReturn, summarizeProblems } from '../../domain/storage/blockers.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay, waitSpeed } from '../pause.ts';
+import { awaitJobs } from './await-jobs.ts';
 import { readRunStorage } from './await-storage.ts';
 import type { EffectContext, EffectOfType } from './effect-context.ts';
 import type { ComparisonReading } from './effect-handlers.ts';
@@ -121,6 +122,7 @@ export async function awaitSettled(
   signal: AbortSignal,
 ): Promise<readonly string[]> {
   const { tools, state } = context;
+  if (moment === 'start') await awaitJobs(context, signal);
   if (!isComparisonDue(state(), moment)) return [];
   // The controllers need a moment to create and schedule the new pods.
   if (isDuringDrain(moment)) await abortableDelay(pollIntervalMs, signal);
@@ -131,11 +133,27 @@ export async function awaitSettled(
   return comparison ? describeDecisiveDifferences(comparison) : ['the comparison was stopped'];
 }
 
+async function runLastGate(
+  { tools, state, reporter }: EffectContext,
+  signal: AbortSignal,
+): Promise<readonly Difference[]> {
+  const { plan } = state();
+  if (!plan.gateAtEnds) return [];
+  const { notify, done } = reporter(signal);
+  const text = await tools.handlers.gate({ ...plan, soak: 0 }, null, notify, signal).catch(explainError);
+  done();
+  return text === null ? [] : [{ key: 'gate', node: null, verdict: 'worse', text, extent: 1 }];
+}
+
 /** No preflight and no wait for the storage follow the last node, so their subjects join the comparison. */
-export function runFinalCheck(context: EffectContext, { ticket }: EffectOfType<'final check'>): void {
+export function runFinalCheck(
+  context: EffectContext,
+  { ticket }: EffectOfType<'final check'>,
+  earlyMarks: StatusTimesAfterReturn,
+): void {
   const { tools, tasks, state, dispatch } = context;
   const isNeeded = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
-  let marks: StatusTimesAfterReturn = new Map();
+  let marks = earlyMarks;
 
   async function read(signal: AbortSignal): Promise<Comparison> {
     const [comparison, storage] = await Promise.all([
@@ -170,6 +188,8 @@ export function runFinalCheck(context: EffectContext, { ticket }: EffectOfType<'
       { read: () => read(signal), intervalMs, onWait: record },
       signal,
     );
-    if (comparison) record(comparison, true);
+    const gate = comparison ? await runLastGate(context, signal) : [];
+    if (comparison && !signal.aborted)
+      record({ ...comparison, differences: [...gate, ...comparison.differences] }, true);
   });
 }

@@ -1,11 +1,16 @@
-import { minuteMs } from '../../domain/duration.ts';
+import { minuteMs, secondMs } from '../../domain/duration.ts';
 import { evaluateStorageWait, listHealedBlockers, type StorageReadResult } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunEvent, RunState } from '../../domain/run/types.ts';
-import { type StatusTimesAfterReturn, type StorageBlocker, summarizeBlockers } from '../../domain/storage/blockers.ts';
+import {
+  findOutdatedStatuses,
+  type StatusTimesAfterReturn,
+  type StorageBlocker,
+  summarizeBlockers,
+} from '../../domain/storage/blockers.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay, waitSpeed } from '../pause.ts';
-import { type EffectContext, type EffectOfType, getCurrentRunNode } from './effect-context.ts';
+import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive } from './effect-context.ts';
 
 const storagePollIntervalMs = 5000;
 /** Longhorn starts to rebuild a lost replica after 10 minutes, and Ceph after at most 30, so the wait allows for that. */
@@ -30,9 +35,14 @@ const serializeBlockers = (blockers: readonly StorageBlocker[]): string =>
   JSON.stringify(blockers.map(({ key, extent }) => [key, extent]).toSorted());
 
 /** Returns the event that ends the wait. The event is meaningless once the signal is aborted. */
-async function waitForHealthyStorage(context: EffectContext, ticket: number, signal: AbortSignal): Promise<RunEvent> {
+async function waitForHealthyStorage(
+  context: EffectContext,
+  ticket: number,
+  earlyMarks: StatusTimesAfterReturn,
+  signal: AbortSignal,
+): Promise<RunEvent> {
   const { notify } = context.reporter(signal);
-  let marks: StatusTimesAfterReturn = new Map();
+  let marks = earlyMarks;
   let last: readonly StorageBlocker[] = [];
   // This adds up the pauses instead of using the clock, so that a suspended computer does not time out.
   let stalledMs = 0;
@@ -58,10 +68,54 @@ async function waitForHealthyStorage(context: EffectContext, ticket: number, sig
 }
 
 /** Polls the storage until nothing blocks the current node. Pauses the run if progress stalls. */
-export function startStorageWait(context: EffectContext, { ticket }: EffectOfType<'await storage'>): void {
+export function startStorageWait(
+  context: EffectContext,
+  { ticket }: EffectOfType<'await storage'>,
+  marks: StatusTimesAfterReturn,
+): void {
   const isNeeded = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
   context.tasks.begin('question', isNeeded, async (signal) => {
-    const event = await waitForHealthyStorage(context, ticket, signal);
+    const event = await waitForHealthyStorage(context, ticket, marks, signal);
     if (!signal.aborted) context.dispatch(event);
   });
+}
+
+/** Notes the times of the storage's statuses once the node is well, so that the wait for newer ones overlaps with its steadiness. */
+export class EarlyStorageMarks {
+  readonly #context: EffectContext;
+  #marks: StatusTimesAfterReturn | null = null;
+
+  constructor(context: EffectContext) {
+    this.#context = context;
+  }
+
+  watch(ticket: number): void {
+    const { tasks, state } = this.#context;
+    this.#marks = null;
+    if (state().storage)
+      tasks.begin(
+        'storage marks',
+        (now) => isStepActive(now, ticket),
+        (signal) => this.#follow(signal),
+      );
+  }
+
+  async #follow(signal: AbortSignal): Promise<void> {
+    for (; !signal.aborted; await abortableDelay(secondMs, signal)) {
+      const { observation } = getCurrentStep(this.#context.state())?.nodeState ?? {};
+      if (observation?.workloads?.state !== 'settling' || !observation.kubernetesReady) this.#marks = null;
+      else if (!this.#marks) {
+        const read = await readRunStorage(this.#context, signal);
+        if (!signal.aborted)
+          this.#marks = findOutdatedStatuses('problem' in read ? [] : read.readings, new Map()).marks;
+      }
+    }
+  }
+
+  /** They serve one wait only. */
+  take(): StatusTimesAfterReturn {
+    const marks = this.#marks ?? new Map();
+    this.#marks = null;
+    return marks;
+  }
 }

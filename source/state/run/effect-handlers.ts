@@ -147,7 +147,7 @@ export interface EffectHandlers {
   /** Asks Kubernetes whether each node is cordoned. Null is unknown. */
   readCordons(nodes: readonly RunPlanNode[], signal: AbortSignal): Promise<readonly (boolean | null)[]>;
   /** Waits for the soak time, then runs the gate command until it exits 0. Returns the failure, or null. */
-  gate(plan: RunPlan, next: RunPlanNode, report: StatusReporter, signal: AbortSignal): Promise<string | null>;
+  gate(plan: RunPlan, next: RunPlanNode | null, report: StatusReporter, signal: AbortSignal): Promise<string | null>;
   /** Returns true if Kubernetes had a storage system when it was last read for a check. */
   hasStorage(): boolean;
   /** Reads the storage systems now, before this node goes down. */
@@ -161,6 +161,8 @@ export interface EffectHandlers {
   installImages(plan: RunPlan, signal: AbortSignal): Promise<Readonly<Record<string, InstallImage | null>>>;
   /** Says which of these workloads have a ready pod, and which others are down. It is empty while they are not seen. */
   sampleAvailability(state: RunState, workloads: readonly string[]): AvailabilitySample;
+  /** Names the Jobs to wait for before the node goes down. Null if Kubernetes cannot be read. */
+  listJobs(node: RunPlanNode, signal: AbortSignal): Promise<readonly string[] | null>;
   /** Lists all nodes that are cordoned now, no matter who cordoned them. */
   listCordons(signal: AbortSignal): Promise<readonly CordonedNode[]>;
   /** Returns one sentence per remaining task if Talos has newer manifests than Kubernetes is running. */
@@ -183,6 +185,8 @@ export interface HandlerOptions {
     limits: ApiCallLimits,
   ) => Promise<readonly (boolean | null)[]>;
 
+  /** `upgrade.jobWaitTime` */
+  readonly jobWaitMs?: number;
   readonly cluster: ClusterStore;
   readonly feed: Pick<ClusterFeed, 'request' | 'readFromNodes' | 'readNow' | 'note' | 'seek'>;
   readonly client: TalosClient;

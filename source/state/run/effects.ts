@@ -4,7 +4,7 @@ import type { RunEffect, RunEvent, RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
 import { abortableDelay } from '../pause.ts';
 import { awaitSettled, runFinalCheck } from './await-settled.ts';
-import { startStorageWait } from './await-storage.ts';
+import { EarlyStorageMarks, startStorageWait } from './await-storage.ts';
 import { type EffectContext, type EffectOfType, getCurrentRunNode, isStepActive } from './effect-context.ts';
 import type { StatusReporter, StepCheckResult } from './effect-handlers.ts';
 import { createOutageGuard, findTargetMismatch, type OutageGuard } from './guards.ts';
@@ -55,6 +55,7 @@ export function createEffectRunner(context: EffectContext): EffectRunner {
   const lease = new LeaseKeeper(context);
   const guard = createOutageGuard(context, lease);
   const drain = createDrainController(context, guard);
+  const marks = new EarlyStorageMarks(context);
   const age = createQuestionExpiry(context);
   return {
     begin(effect, before) {
@@ -66,9 +67,9 @@ export function createEffectRunner(context: EffectContext): EffectRunner {
         case 'gate':
           return startCheckEffect(context, lease, effect, 'between');
         case 'await storage':
-          return startStorageWait(context, effect);
+          return startStorageWait(context, effect, marks.take());
         case 'final check':
-          return runFinalCheck(context, effect);
+          return runFinalCheck(context, effect, marks.take());
         case 'move back':
           return movePodsBack(context, effect, before);
         case 'ask':
@@ -80,6 +81,7 @@ export function createEffectRunner(context: EffectContext): EffectRunner {
           return runStep(context, { guard, drain, lease }, effect);
         case 'watch':
           if (state().step?.isStarted) lease.resume();
+          marks.watch(effect.ticket);
           return watching.begin(effect, before);
         case 'grace':
           return startGracePeriod(context, effect);
@@ -107,6 +109,20 @@ export function createEffectRunner(context: EffectContext): EffectRunner {
   };
 }
 
+async function runGate(
+  { tools, state }: EffectContext,
+  ticket: number,
+  report: StatusReporter,
+  signal: AbortSignal,
+): Promise<RunEvent> {
+  const run = state();
+  const next = getCurrentStep(run)?.node ?? getCurrentRunNode(run, '');
+  // Before the first node, there is nothing to soak.
+  const plan = run.nodes.some(({ starts }) => starts > 0) ? run.plan : { ...run.plan, soak: 0 };
+  const reason = await tools.handlers.gate(plan, next, report, signal).catch(explainError);
+  return reason === null ? { type: 'gate passed', ticket } : { type: 'gate failed', ticket, reason };
+}
+
 /** Runs a preparation, check or gate. An internal error becomes a failure, because it must stop the run. */
 async function runCheckEffect(
   context: EffectContext,
@@ -121,11 +137,7 @@ async function runCheckEffect(
     const problems = (error: unknown) => ({ problems: [explainError(error)], snapshot: null });
     return { type: 'prepared', ticket, ...(await handlers.prepare(run, report, signal).catch(problems)) };
   }
-  if (effect.type === 'gate') {
-    const next = getCurrentStep(run)?.node ?? getCurrentRunNode(run, '');
-    const reason = await handlers.gate(run.plan, next, report, signal).catch(explainError);
-    return reason === null ? { type: 'gate passed', ticket } : { type: 'gate failed', ticket, reason };
-  }
+  if (effect.type === 'gate') return runGate(context, ticket, report, signal);
   const { address, action } = effect;
   const toFailedCheck = (error: unknown): StepCheckResult => ({
     blocked: [explainError(error)],

@@ -140,3 +140,27 @@ export function describeUnfinishedRun(
   }
   return null;
 }
+
+/**
+ * Names the run whose step a change would stop. A run that has stopped, or that nobody attends, leaves room for repairs.
+ * @param isOurs - whether this process is working on that node
+ */
+export function describeWorkingRun(
+  stateFolder: string,
+  addresses: readonly string[],
+  isOurs: (address: string) => boolean,
+): string | null {
+  for (const file of listJournalFiles(stateFolder)
+    .slice(0, maxJournalsToRead)
+    .filter((one) => !hasRunReport(one))) {
+    const result = readRun(file);
+    const state = 'run' in result ? result.run?.state : undefined;
+    const node = state?.plan.nodes[state.at];
+    if (state?.phase !== 'working' || !node || !addresses.includes(node.address)) continue;
+    if (isOurs(node.address) || isKnownToBeLocked(stateFolder, state.plan.clusterId))
+      return sanitizeLine(
+        `${describeRunTask(state.plan)} is working on ${node.name}, and this could stop it; wait until it asks or stops`,
+      );
+  }
+  return null;
+}

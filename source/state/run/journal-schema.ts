@@ -7,9 +7,10 @@ import type { RunEvent, RunPlan } from '../../domain/run/types.ts';
 import { kubernetesParts } from '../../domain/upgrade-k8s/pods.ts';
 
 /** Increase this if an older talos-tui would resume a run wrongly. It will then refuse the unknown version. */
-export const journalVersion = 7;
-/** Each version only adds to the one before: 3 steps, 4 storage, 5 the final check, 6 the comparison and the lease, 7 the forecast. */
-export const supportedJournalVersions = [2, 3, 4, 5, 6, journalVersion];
+export const journalVersion = 8;
+/** Each version only adds to the one before: 3 steps, 4 storage, 5 the final check, 6 the comparison and the lease, 7 the forecast,
+ * 8 workers in a row, the wait for Jobs and the rollback of an earlier node. */
+export const supportedJournalVersions = [2, 3, 4, 5, 6, 7, journalVersion];
 
 const textsSchema = z.array(z.string());
 const textSchema = z.string();
@@ -122,6 +123,7 @@ const planSchema: z.ZodType<RunPlan> = z.object({
   soak: z.number(),
   gateCommand: textsSchema.nullable(),
   gateRetries: z.int(),
+  gateAtEnds: z.boolean().optional(),
   overridden: textsSchema,
   etcdMinor: z.enum(['same', 'changes', 'not known']),
   controlPlanesStaying: z.number(),
@@ -166,6 +168,7 @@ const forecastSchema = z.array(
   z.object({
     key: textSchema,
     outcome: z.enum(drainOutcomes),
+    weight: z.number().optional(),
     reason: nullableSchemas.text,
     pods: z.array(z.object({ name: textSchema, fate: z.enum(podFates) })),
   }),
@@ -180,6 +183,7 @@ const comparisonSchema = z.object({
       verdict: z.enum(differenceVerdicts),
       text: textSchema,
       extent: z.number(),
+      cause: textSchema.optional(),
       failsOn: textsSchema.optional(),
       since: z.number().optional(),
     }),
@@ -215,6 +219,8 @@ const confirmationSchema = z.object({
   isAimed: z.boolean().optional(),
   does: textsSchema.default([]),
   meanwhile: textsSchema,
+  folded: z.array(z.object({ text: textSchema, kind: textSchema, addresses: textsSchema })).optional(),
+  ahead: forecastSchema.optional(),
   warnings: textsSchema,
 });
 
@@ -272,6 +278,9 @@ const choiceSchema = z.enum([
   'take over',
   'move back',
   'skip watch',
+  'skip jobs',
+  'all workers',
+  'rollback earlier',
   'skip',
   'abort',
 ]);
@@ -308,6 +317,7 @@ const eventSchema: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
   z.object({ type: z.literal('started'), ...nodeEventFields }),
   z.object({
     type: z.literal('not started'),
+    isInterrupted: z.boolean().optional(),
     reason: textSchema,
     isDrainFailed: z.boolean().optional(),
     ...nodeEventFields,
@@ -342,6 +352,7 @@ const eventSchema: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
     holder: z.object({ identity: textSchema, node: textSchema, since: z.number(), until: z.number() }).nullable(),
   }),
   z.object({ type: z.literal('compared'), comparison: comparisonSchema }),
+  z.object({ type: z.literal('jobs awaited'), isWaiting: z.boolean() }),
   z.object({ type: z.literal('pod watch'), status: z.enum(['running', 'done']).nullable() }),
   z.object({ type: z.literal('availability'), down: textsSchema, up: textsSchema, unknown: textsSchema.optional() }),
   z.object({ type: z.literal('cluster checked'), problems: textsSchema, isFinal: z.boolean(), ...ticketFields }),

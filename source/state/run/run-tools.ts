@@ -29,6 +29,8 @@ export interface RunTimings {
   readonly patience: number;
   /** `upgrade.podWatchTime` */
   readonly podWatch: number;
+  /** `upgrade.jobWaitTime` */
+  readonly jobWait: number;
   /** A question is withdrawn, and the node checked again, once its check is older than this. */
   readonly question: number;
   /** This is the delay before a failed journal write is retried. */
@@ -50,6 +52,7 @@ export const defaultRunTimings: RunTimings = {
   grace: (30 * secondMs) / waitSpeed,
   patience: 5 * minuteMs,
   podWatch: 2 * minuteMs,
+  jobWait: 15 * minuteMs,
   question: 10 * minuteMs,
   retry: 5 * secondMs,
   publish: 100,

@@ -99,6 +99,9 @@ export function resumeRunSession(options: RunSessionOptions, entries: readonly T
   return session;
 }
 
+const isConsent = (event: RunEvent): boolean =>
+  event.type === 'confirmed' || (event.type === 'chosen' && event.choice === 'all workers');
+
 interface SessionInternals {
   readonly session: RunSession;
   readonly live: LiveRun;
@@ -186,8 +189,8 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
     state,
     progress: () => toRunProgress(live, stepHandler.followed(), dispatcher.getProblem()),
     submitChoice(event) {
-      if (event.type === 'confirmed' && effects.endOldQuestion()) return false;
-      isPresent ||= event.type === 'confirmed';
+      if (isConsent(event) && effects.endOldQuestion()) return false;
+      isPresent ||= isConsent(event);
       return dispatcher.submitChoice(event);
     },
     nudge: effects.nudge,

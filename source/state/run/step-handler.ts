@@ -167,6 +167,24 @@ async function launchStep(
   }
 }
 
+/** Returns why talosctl may still be running, or null. */
+async function stopTalosctl(
+  tools: StepHandlerOptions['tools'],
+  auditLog: ReturnType<typeof createStepAuditLog>,
+  target: StepTarget,
+  folder: string,
+): Promise<string | null> {
+  try {
+    auditLog.before(target, 'to be ended, as chosen');
+    const state = await tools.steps.endStep(folder);
+    if (state.kind === 'running' && tools.stepCommandOf(target.step.command).isElsewhere) return pendingStopText;
+    const isLeft = state.kind === 'running' || state.kind === 'waiting';
+    return isLeft ? 'talosctl could not be stopped: its process cannot be reached from here' : null;
+  } catch (error) {
+    return `talosctl was not stopped: ${explainError(error)}`;
+  }
+}
+
 export function createStepHandler(options: StepHandlerOptions): StepHandler {
   const { tools, journal, plan, dispatch } = options;
   const { steps, limits } = tools;
@@ -185,7 +203,9 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
     const reason = undoError === null ? cause : `${cause}; ${undoError}`;
     auditLog.after(target, auditOutcomes.notStarted(reason));
     const about = { address: target.node.address, ticket: target.step.ticket };
-    dispatch({ type: 'not started', ...about, reason, ...(isDrainFailed && { isDrainFailed }) });
+    const isInterrupted = target.startedAt !== null && undoError === null;
+    const marks = { ...(isInterrupted && { isInterrupted }), ...(isDrainFailed && { isDrainFailed }) };
+    dispatch({ type: 'not started', ...about, reason, ...marks });
   }
 
   function ended(target: StepTarget, end: TalosctlExit, reportedTicket: ReportedProgress): void {
@@ -262,17 +282,7 @@ export function createStepHandler(options: StepHandlerOptions): StepHandler {
     refuse: notStarted,
     attach: settle,
     show: (target) => output.follow(target, () => undefined),
-    async end(target) {
-      try {
-        auditLog.before(target, 'to be ended, as chosen');
-        const state = await steps.endStep(getFolder(target));
-        if (state.kind === 'running' && tools.stepCommandOf(target.step.command).isElsewhere) return pendingStopText;
-        const isLeft = state.kind === 'running' || state.kind === 'waiting';
-        return isLeft ? 'talosctl could not be stopped: its process cannot be reached from here' : null;
-      } catch (error) {
-        return `talosctl was not stopped: ${explainError(error)}`;
-      }
-    },
+    end: (target) => stopTalosctl(tools, auditLog, target, getFolder(target)),
     followed: output.followed,
     isRunning: (ticket) => running === ticket,
     close() {

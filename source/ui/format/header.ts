@@ -7,6 +7,7 @@ import type { Health } from '../../domain/health.ts';
 import { getLastValue, getLoadError } from '../../domain/loaded.ts';
 import type { Quorum } from '../../domain/quorum.ts';
 import { listReleaseBadgeVariants, type ReleaseNotice, shouldShowNotice } from '../../domain/releases/notices.ts';
+import { compareVersions } from '../../domain/versions.ts';
 import type { ClusterState, JumpHostConnection } from '../../state/cluster.ts';
 import { selectClusterVerdict, selectExcuse } from '../../state/findings.ts';
 import { selectLinkLoss } from '../../state/link-loss.ts';
@@ -106,14 +107,19 @@ function versionParts(
   kind: 'talos' | 'kubernetes',
   name: ReleaseNotice['product'],
   versions: readonly string[],
-  notices: readonly ReleaseNotice[],
+  state: ClusterState,
 ): HeaderPart[] {
   const [oldest, ...others] = versions;
   const newest = others.at(-1);
   if (oldest === undefined) return [];
-  const due = notices.find((one) => one.product === name && shouldShowNotice(one));
+  const due = selectReleaseNotices(state).find((one) => one.product === name && shouldShowNotice(one));
   const part = { kind, side: 'left' } as const;
   if (newest !== undefined) return [{ ...part, text: `${name} mixed: ${oldest}–${newest}`, short: `${name} mixed` }];
+  const wanted = state.wantedVersions?.[name];
+  if (wanted && compareVersions(wanted, oldest) > 0)
+    return [
+      { ...part, text: `${name} ${oldest}`, marks: [`↑ ${wanted} in the folder`, `↑ ${wanted}`], isWarning: true },
+    ];
   const marks = due ? listReleaseBadgeVariants(due) : [];
   return [{ ...part, text: `${name} ${oldest}`, marks, isWarning: due?.notices[0] === 'withdrawn' }];
 }
@@ -216,14 +222,14 @@ function buildHeaderParts(state: ClusterState, isConnecting: boolean, health: He
   const expiry = describeExpiry(state.certificateNotAfter, state.clock);
   const endpoint = state.endpoint && `via ${state.endpoint}${selectIsVirtualEndpoint(state) ? ' (virtual)' : ''}`;
   const { jump } = state;
-  const notices = selectReleaseNotices(state);
+
   return [
     ...optionalPart('production', 'left', state.production ? productionBadgeText : null),
     ...optionalPart('name', 'left', name),
     ...optionalPart('context', 'left', name === state.context ? null : `context ${state.context}`),
     ...optionalPart('nodes', 'left', `${count} node${count === 1 ? '' : 's'}`),
-    ...versionParts('talos', 'Talos', selectTalosVersions(state.nodes), notices),
-    ...versionParts('kubernetes', 'Kubernetes', selectKubernetesVersions(state.nodes), notices),
+    ...versionParts('talos', 'Talos', selectTalosVersions(state.nodes), state),
+    ...versionParts('kubernetes', 'Kubernetes', selectKubernetesVersions(state.nodes), state),
     ...optionalPart('endpoint', 'left', endpoint),
     ...optionalPart('link lost', 'right', loss && `✖ ${loss.title}`),
     ...(jump === null || loss ? [] : jumpHostParts(jump)),

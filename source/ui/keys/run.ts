@@ -1,13 +1,8 @@
+import { needsTypedConfirmation } from '../../domain/run/dialogue.ts';
 import type { RunUserChoice } from '../../domain/run/types.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import { getPageViewState, openPage, toggleFullDetails } from '../pages/commands.ts';
-import {
-  defaultKeysByChoice,
-  getActiveRunNode,
-  getChoiceBindingName,
-  getRunProgress,
-  needsTypedConfirmation,
-} from '../pages/run-view.ts';
+import { defaultKeysByChoice, getActiveRunNode, getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
 import {
   collectRunSupportBundle,
   copyReport,
@@ -73,6 +68,12 @@ const runPageBindings: readonly KeyBinding[] = [
   createChoiceBinding('override', 'override', 'stop waiting for the storage before this node'),
   createChoiceBinding('move back', 'move back', 'drain the upgraded node on which pods fail'),
   createChoiceBinding('skip watch', 'skip watch', 'stop watching the moved pods, and go on'),
+  { ...createChoiceBinding('skip jobs', 'skip Jobs', 'stop waiting for the Jobs'), yields: true },
+  { ...createChoiceBinding('all workers', 'all workers', 'confirm the remaining workers'), yields: true },
+  {
+    ...createChoiceBinding('rollback earlier', 'roll back', 'roll an earlier node back; checks and asks first'),
+    yields: true,
+  },
   createChoiceBinding('accept', 'accept', 'accept the differences that stopped the run'),
   createChoiceBinding('accept all', 'accept on all', 'accept the same differences on every node'),
   createChoiceBinding('take over', 'take over', "take the cluster's lease from another run"),

@@ -1,36 +1,7 @@
-import { getCurrentStep } from '../../domain/run/transitions.ts';
-import type { RunPlanNode, RunState, RunUserChoice } from '../../domain/run/types.ts';
+import type { RunPlanNode, RunUserChoice } from '../../domain/run/types.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import type { RunLogName, RunPageState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
-import type { ConfirmPrompt } from './confirm-field.ts';
-
-/** These choices need a typed confirmation. */
-export type ChoiceToConfirm = Extract<
-  RunUserChoice,
-  'skip' | 'abort' | 'uncordon' | 'end talosctl' | 'override' | 'accept' | 'accept all' | 'take over' | 'move back'
->;
-
-type ChoicePrompt = ConfirmPrompt & { readonly word: string };
-
-const promptsByChoice: Readonly<Record<ChoiceToConfirm, (name: string, state: RunState) => ChoicePrompt>> = {
-  skip: (name) => ({ word: 'skip', purpose: `skip ${name}` }),
-  abort: () => ({ word: 'abort', purpose: 'end the run' }),
-  uncordon: (name) => ({ word: 'uncordon', purpose: `uncordon ${name}` }),
-  'end talosctl': () => ({ word: 'end', purpose: 'stop talosctl' }),
-  'take over': () => ({ word: 'take over', purpose: 'take the lease from the other run' }),
-  'move back': () => ({ word: 'move', purpose: 'move the pods back' }),
-  accept: () => ({ word: 'accept', purpose: 'go on with these differences' }),
-  'accept all': () => ({ word: 'all', purpose: 'accept these differences on every node' }),
-  // To override, the user must type the node's name, just as when overriding a blocker in a plan.
-  override: (name, { phase }) => ({
-    word: name,
-    purpose: `override the ${phase === 'failed' ? 'failed drain' : 'wait'}`,
-  }),
-};
-
-export const getChoicePrompt = (choice: ChoiceToConfirm, state: RunState): ChoicePrompt =>
-  promptsByChoice[choice](getCurrentStep(state)?.node.name ?? choice, state);
 
 export const defaultKeysByChoice: Readonly<Record<RunUserChoice, string>> = {
   retry: 'r',
@@ -46,15 +17,14 @@ export const defaultKeysByChoice: Readonly<Record<RunUserChoice, string>> = {
   'take over': 'O',
   'move back': 'm',
   'skip watch': 'n',
+  'skip jobs': 'J',
+  'all workers': 'Y',
+  'rollback earlier': 'Z',
   accept: 'a',
   'accept all': 'A',
   skip: 's',
   abort: 'x',
 };
-
-/** A choice needs a typed confirmation if it ends, skips or changes something at once. */
-export const needsTypedConfirmation = (choice: string): choice is ChoiceToConfirm =>
-  Object.hasOwn(promptsByChoice, choice);
 
 /** Users refer to the choice by this name when they assign custom keys. */
 export const getChoiceBindingName = (choice: RunUserChoice): string => `run-${choice.replace(' ', '-')}`;

@@ -2,6 +2,7 @@ import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
+import type { ChoiceToConfirm } from '../../domain/run/dialogue.ts';
 import { getRunConfirmationText } from '../../domain/run/run-text.ts';
 import { isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunPhase, RunUserChoice } from '../../domain/run/types.ts';
@@ -11,7 +12,7 @@ import type { Screen } from '../core/screen.ts';
 import { buildTimestampedFileName } from '../format/file-name.ts';
 import { getPageViewState, openPageField, updatePageView } from '../pages/commands.ts';
 import type { ConfirmPrompt } from '../pages/confirm-field.ts';
-import { type ChoiceToConfirm, getActiveRunNode, getRunProgress, minWidthForBothLogs } from '../pages/run-view.ts';
+import { getActiveRunNode, getRunProgress, minWidthForBothLogs } from '../pages/run-view.ts';
 import { findReadOnlyBlocker, getUpgradeView, goToWizardPage, updateUpgradeView } from '../pages/upgrade-view.ts';
 
 export function updateRunPageView(screen: Screen, change: Partial<RunPageState>): void {
@@ -94,6 +95,9 @@ const blockersByChoice: Readonly<Record<RunUserChoice, string>> = {
   'take over': 'no other run holds the lease',
   'move back': 'no pods can move back to an old node',
   'skip watch': 'no moved pods are being watched',
+  'skip jobs': 'the run is not waiting for a Job',
+  'all workers': 'possible at a worker’s question, once another is verified',
+  'rollback earlier': 'no finished node has stopped the run',
   accept: 'no difference has stopped the run',
   'accept all': 'no difference has stopped the run',
   skip: 'only a waiting or failed node can be skipped',

@@ -1,12 +1,21 @@
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
+import { getChoicePrompt, needsTypedConfirmation } from '../../domain/run/dialogue.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { combineFieldsByKind } from '../pages/commands.ts';
 import { defineConfirmField } from '../pages/confirm-field.ts';
-import { getChoicePrompt, getRunProgress, needsTypedConfirmation } from '../pages/run-view.ts';
+import type { FieldDefinition } from '../pages/page.ts';
+import { getRunProgress } from '../pages/run-view.ts';
 import { defineSaveField } from '../pages/save-field.ts';
-import { getNodeConfirmPrompt, openNodeConfirmIfReady, submitRunChoice, updateRunPageView } from './commands.ts';
+import {
+  findRunChoiceBlocker,
+  getNodeConfirmPrompt,
+  openChoiceConfirmField,
+  openNodeConfirmIfReady,
+  submitRunChoice,
+  updateRunPageView,
+} from './commands.ts';
 
 /** The run checks the ticket and the text again, because only the run decides whether a node goes down. */
 const nodeConfirmField = defineConfirmField('run', {
@@ -30,7 +39,19 @@ const choiceConfirmField = defineConfirmField('run', {
   cancelled: openNodeConfirmIfReady,
 });
 
-export const runPageField = combineFieldsByKind({ confirm: nodeConfirmField }, choiceConfirmField);
+/** "all" only opens the question about the remaining workers. */
+const nodeOrRowField: FieldDefinition = {
+  ...nodeConfirmField,
+  submit(screen, field) {
+    const isRow =
+      field.state.text.split(' ')[0] === 'all' &&
+      field.state.text !== getNodeConfirmPrompt(screen)?.word &&
+      findRunChoiceBlocker(screen, 'all workers') === null;
+    return isRow ? openChoiceConfirmField(screen, 'all workers') : nodeConfirmField.submit(screen, field);
+  },
+};
+
+export const runPageField = combineFieldsByKind({ confirm: nodeOrRowField }, choiceConfirmField);
 
 /** Only the question about a node has its field on the page. */
 export function getNodeQuestionFooter(screen: Screen, { kind }: PageField): string | null {

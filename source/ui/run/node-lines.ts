@@ -7,10 +7,11 @@ import {
 } from '../../domain/duration.ts';
 import { isBackOnOldVersion } from '../../domain/run/condition-text.ts';
 import { infoByAction, isDownAfterTask } from '../../domain/run/kinds.ts';
+import { isRunDrainingNode } from '../../domain/run/leftovers.ts';
 import { buildNodeStepRows, getStepDurationKind, type StepRow } from '../../domain/run/node-steps.ts';
 import { describeRunNode } from '../../domain/run/run-text.ts';
-import { getKubeUpgrade, getTaskAt } from '../../domain/run/transitions.ts';
-import type { RunNodeState, RunPlanNode } from '../../domain/run/types.ts';
+import { getKubeUpgrade, getTaskAt, isAwaitingStorage } from '../../domain/run/transitions.ts';
+import type { RunNodeState, RunPlanNode, RunState } from '../../domain/run/types.ts';
 import type { NodeTurnTimes, RunProgress } from '../../state/run/run-view.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
 import { fitNodeNames } from '../format/cells.ts';
@@ -69,6 +70,25 @@ function toProgressPhase(row: StepRow, { state, turns }: RunProgress): ProgressP
   return { ...row, text: null, usualMs: isTimed ? typicalSecondsByStep[row.name] * 1000 : null };
 }
 
+function nameCurrentWait(state: RunState): string | null {
+  if (isAwaitingStorage(state)) return 'storage';
+  if (state.phase !== 'working' || state.step?.isStarted !== false) return null;
+  if (state.isAwaitingJobs) return 'jobs';
+  if (state.podWatch === 'running') return 'watch';
+  return isRunDrainingNode(state) ? 'move pods' : null;
+}
+
+/** The run's own waits come before talosctl's phases. */
+function listWaitPhases({ state, activity, turns }: RunProgress): readonly ProgressPhase[] {
+  const name = nameCurrentWait(state);
+  if (name === null) return [];
+  const startedAt = activity?.until
+    ? activity.since
+    : (turns[state.at]?.startedAt ?? turns[state.at - 1]?.endedAt ?? null);
+  const usualMs = activity?.until ? activity.until - activity.since : typicalSecondsByStep.drain * 1000;
+  return [{ name, state: 'running', text: null, startedAt, endedAt: null, usualMs }];
+}
+
 const getTurnDurationMs = ({ startedAt, endedAt }: NodeTurnTimes): number | null =>
   startedAt === null || endedAt === null ? null : endedAt - startedAt;
 
@@ -97,9 +117,9 @@ function describeWaitTime({ state, milestones, turns }: RunProgress, now: number
  */
 export function nodeProgressLines({ run, now, columns }: NodeLinesInput, space: number): readonly Line[] {
   const { state, step, milestones } = run;
-  if (state.phase !== 'working' && state.phase !== 'failed') return [];
+  if (state.phase !== 'working' && state.phase !== 'failed') return progressLines(listWaitPhases(run), now, columns, 1);
   const rows = buildNodeStepRows({ state, step, milestones });
-  const phases = rows.map((row) => toProgressPhase(row, run));
+  const phases = [...listWaitPhases(run), ...rows.map((row) => toProgressPhase(row, run))];
   // After a failure the bars no longer move, and the page needs their lines for the reason.
   if (state.phase === 'failed') return progressLines(phases, now, columns, 0);
   const { reasons = [], observation } = state.nodes[state.at] ?? {};

@@ -4,12 +4,10 @@ import { joinFirst } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
-import { listFailureReasons } from '../../domain/run/comparison.ts';
-import { describeBlame } from '../../domain/run/move-back-text.ts';
+import { describeStepQuestion, describeStop, listOffers } from '../../domain/run/dialogue.ts';
 import type { RunCheck } from '../../domain/run/recheck-power.ts';
 import {
   describeDrainDelay,
-  describeRunChoice,
   describeRunPhase,
   describeStepCondition,
   filterSlowEvictions,
@@ -18,13 +16,17 @@ import {
 import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunPhase, RunUserChoice } from '../../domain/run/types.ts';
+import { canConfirmRow } from '../../domain/run/worker-row.ts';
 import { summarizeBlockers } from '../../domain/storage/blockers.ts';
+import { splitIntoChunks } from '../../state/batches.ts';
 import type { FollowedStep } from '../../state/run/run-view.ts';
+import { fitToWidth } from '../../text/width.ts';
 import { formatClockTime } from '../../views/format.ts';
 import type { Screen } from '../core/screen.ts';
 import { defaultKeysByChoice, getChoiceBindingName } from '../pages/run-view.ts';
 import { checkSentenceLines, formatFoldedRow } from '../text/check-lines.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
+import { statementLines } from '../text/forecast-lines.ts';
 import {
   blankLine,
   bulletLines,
@@ -44,18 +46,35 @@ export interface RunBodyInput extends RunLinesInput {
   readonly now: number;
 }
 
+const maxDescribedOffers = 3;
+
 function availableChoiceLines({ screen, run, columns }: RunBodyInput, only?: RunUserChoice): readonly Line[] {
   if (findRunControlBlocker(screen) !== null) return [];
   const { state, step } = run;
   const reported = step?.ticket === state.step?.ticket ? (step?.reported ?? null) : null;
-  const choices = listAvailableChoices(state)
-    .filter((choice) => choice === (only ?? choice))
-    .map((choice) => {
-      const { label, does } = describeRunChoice(choice, state, reported);
-      return { key: keyLabel(getChoiceBindingName(choice), defaultKeysByChoice[choice]), does: `${label}: ${does}` };
-    });
-  return nextKeyLines(choices, columns);
+  const offers = listOffers(state, reported)
+    .filter(({ choice }) => choice === (only ?? choice))
+    .map((one) => ({ ...one, key: keyLabel(getChoiceBindingName(one.choice), defaultKeysByChoice[one.choice]) }));
+  // Each choice that changes something explains itself before it is confirmed.
+  const brief =
+    hasSpaceForGaps(screen) || offers.length <= maxDescribedOffers ? [] : offers.filter((one) => !one.isRecommended);
+  const described = offers
+    .filter((one) => !brief.includes(one))
+    .map(({ key, label, does, isRecommended }) => ({
+      key,
+      does: `${label}: ${does}${isRecommended ? ' Recommended.' : ''}`,
+    }));
+  const pairs = splitIntoChunks(brief, 2).map((pair) =>
+    pair.flatMap(({ key, label }) => [
+      span(` ${key} `, 'accent'),
+      span(fitToWidth(label, Math.min(36, (columns >> 1) - 4))),
+    ]),
+  );
+  return [...nextKeyLines(described, columns), ...pairs];
 }
+
+/** The details sheet has the rest. */
+const getMaxStatements = (screen: Screen): number => (hasSpaceForGaps(screen) ? 8 : 3);
 
 /** The path and checksum are left out because the summary and the report show them. */
 function snapshotSavedLines({ run, columns }: RunLinesInput): readonly Line[] {
@@ -118,25 +137,25 @@ function confirmingLines(input: RunBodyInput): readonly Line[] {
   const name = plan.nodes[at]?.name ?? '';
   const prompt = getRunConfirmationText(run.state);
   if (!pendingConfirmation || !prompt) return [];
-  const whileDown =
-    pendingConfirmation.meanwhile.length === 0 ? [] : [`While it is down: ${pendingConfirmation.meanwhile.join('; ')}`];
+
   // Warnings are already listed as findings, so do not repeat them as checks.
   const checks = run.checks.filter(({ status }) => status !== 'warning');
   const isFirst = run.state.nodes.every(({ starts }) => starts === 0);
-  const effects = [
-    ...bulletLines(pendingConfirmation.warnings, columns, statusGlyphs.warning, 'warning'),
-    ...bulletLines(pendingConfirmation.does, columns, '·', 'plain'),
-    ...whileDown.flatMap((text) => wrapHanging(' ', text, columns)),
-  ];
+
   const parts = [
-    liveComparisonLines(input),
-    effects,
+    comparisonLines(run.state, input.now, columns, hasSpaceForGaps(screen) ? 8 : 1),
+    statementLines(describeStepQuestion(run.state, getMaxStatements(screen)), columns),
     [
       toLine(` Will run on ${name}:`, 'dim'),
       ...fullCommandLines(screen.upgrade.shown(pendingConfirmation.command), columns),
     ],
     [...checkSummaryLines(checks, columns), ...(isFirst ? snapshotSavedLines(input) : [])],
-    wrapHanging(' ', prompt.scope, columns, 'dim'),
+    wrapHanging(
+      ' ',
+      `${prompt.scope}${canConfirmRow(run.state) ? ' Type all to see the rest in a row.' : ''}`,
+      columns,
+      'dim',
+    ),
   ];
   return hasSpaceForGaps(screen) ? joinParagraphs(parts) : parts.flat();
 }
@@ -159,7 +178,8 @@ function workingLines(input: RunBodyInput): readonly Line[] {
   const others = describeOtherNodes(screen.cluster(), state);
   return [
     ...(run.activity === null ? liveComparisonLines(input) : activityOrComparisonLines(input)),
-    ...(state.podWatch === 'running' ? availableChoiceLines(input, 'skip watch') : []),
+    ...availableChoiceLines(input, 'skip watch'),
+    ...availableChoiceLines(input, 'skip jobs'),
     ...bulletLines(listTalosctlErrors(isCurrent ? step : null), columns, statusGlyphs.warning, 'warning'),
     ...(pods.length === 0 ? [] : [toLine(' The drain waits for:', 'bold')]),
     ...bulletLines(pods, columns, '▲', 'warning'),
@@ -182,11 +202,7 @@ function failedLines(input: RunBodyInput): readonly Line[] {
   return [
     ...wrapHanging(' ✖ ', heading, columns, 'blocked'),
     ...(explanation === '' ? [] : wrapHanging('   ', explanation, columns)),
-    // The run's own reasons come first, because talosctl's errors may only be a consequence.
-    ...bulletLines(listFailureReasons(state), columns, '✖', 'blocked'),
-    ...bulletLines(turn.nodeState.reasons, columns, '·', 'plain'),
-    ...bulletLines(listTalosctlErrors(ended), columns, '·', 'plain'),
-    ...bulletLines(describeBlame(state), columns, '→', 'plain'),
+    ...statementLines(describeStop(state, listTalosctlErrors(ended), getMaxStatements(input.screen)), columns),
     ...(choices.length === 0 ? [] : [blankLine, toLine(' What you can do:', 'bold'), ...choices]),
   ];
 }
@@ -197,8 +213,7 @@ function pausedLines(input: RunBodyInput): readonly Line[] {
   const { run, columns } = input;
   const choices = availableChoiceLines(input);
   return [
-    ...bulletLines(run.state.reasons, columns, '▲', 'warning'),
-    ...bulletLines(describeBlame(run.state), columns, '→', 'plain'),
+    ...statementLines(describeStop(run.state, [], getMaxStatements(input.screen)), columns),
     ...(choices.length === 0 ? [] : nextKeyLines([{ key: keyLabel('pause', 'p'), does: continueHint }], columns)),
     ...choices,
     ...checkSummaryLines(

@@ -1,4 +1,5 @@
 import { listAvailableChoices } from '../../domain/run/choices.ts';
+import { needsTypedConfirmation } from '../../domain/run/dialogue.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import { createActionPromptAdapter } from '../actions/action-view.ts';
 import type { ActionsSource } from '../core/data-sources.ts';
@@ -7,7 +8,7 @@ import { initialPageViewState, type PageField, type RunPageState } from '../core
 import type { RunSource } from '../core/screen.ts';
 import { getFocus, type ViewState, type ViewStore } from '../core/view-state.ts';
 import { createTypeAheadGuard, type PromptPageAdapter } from '../pages/key-hold.ts';
-import { getRunPageName, hasRun, needsTypedConfirmation } from '../pages/run-view.ts';
+import { getRunPageName, hasRun } from '../pages/run-view.ts';
 
 export interface PromptGuardOptions {
   readonly view: ViewStore;

@@ -1,10 +1,10 @@
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { formatCoarseDuration, minuteMs } from '../../domain/duration.ts';
-import { listDifferencesToAccept } from '../../domain/run/comparison.ts';
+import { describeChoiceEffects, needsTypedConfirmation } from '../../domain/run/dialogue.ts';
 import { formatRunHeading, getRunUnit } from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
 import { isBlameElsewhere } from '../../domain/run/move-back.ts';
-import { formatBlamedNodes, listMoveBackEffects } from '../../domain/run/move-back-text.ts';
+import { formatBlamedNodes } from '../../domain/run/move-back-text.ts';
 import { listPendingInterruptions } from '../../domain/run/pending-forecast.ts';
 import { describeRunChoice, getRunConfirmationText } from '../../domain/run/run-text.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
@@ -17,8 +17,8 @@ import type { RunLogName } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { formatOpenFieldHint } from '../pages/confirm-field.ts';
-import { getRunPageName, getRunProgress, getVisibleRunLog, needsTypedConfirmation } from '../pages/run-view.ts';
-import { forecastSummaryLines } from '../text/forecast-lines.ts';
+import { getRunPageName, getRunProgress, getVisibleRunLog } from '../pages/run-view.ts';
+import { forecastSummaryLines, statementLines } from '../text/forecast-lines.ts';
 import { blankLine, bulletLines, type Line, toLine, wrapHanging } from '../text/lines.ts';
 import { wizardStepsLine } from '../upgrade/target-page.ts';
 import { type NodeLinesInput, nodeProgressLines, runNodeLines, sliceAroundCurrentNode } from './node-lines.ts';
@@ -122,8 +122,7 @@ function buildChoiceConfirmBody(screen: Screen, columns: number): RunPageBody | 
     title: label,
     lines: [
       ...wrapHanging(' ', does, columns, 'warning'),
-      ...bulletLines(listDifferencesToAccept(field.kind, state), columns, '✖', 'blocked'),
-      ...bulletLines(field.kind === 'move back' ? listMoveBackEffects(state) : [], columns, '·', 'plain'),
+      ...statementLines(describeChoiceEffects(field.kind, state), columns),
       ...left.flatMap((text) => wrapHanging(' · ', `now: ${text}`, columns)),
       toLine(' Escape cancels.', 'dim'),
     ],

@@ -1,6 +1,7 @@
 import type { Interruption } from '../../domain/forecast/interruptions.ts';
 import { formatInterruptionGroup, groupInterruptions } from '../../domain/forecast/text.ts';
-import { type Line, statusGlyphs, wrapHanging } from './lines.ts';
+import type { Statement } from '../../domain/run/dialogue.ts';
+import { bulletLines, type Line, statusGlyphs, wrapHanging } from './lines.ts';
 
 const maxSummaryLines = 3;
 const maxNames = 8;
@@ -19,7 +20,9 @@ export function forecastSummaryLines(
     const own = groups.filter((group) => group.isHarmful === isHarmful);
     if (own.length === 0 || maxLines <= 0) return [];
     for (let names = maxNames; ; names -= 1) {
-      const text = own.map((group) => formatInterruptionGroup(group, all ?? [], names)).join(' · ');
+      const text = own
+        .map((group) => formatInterruptionGroup(group, all ?? [], group.isNoticed || names === maxNames ? names : 0))
+        .join(' · ');
       const lines = wrapSummary(text, isHarmful, columns);
       // One name for each kind of harm matters more than the line about the rest.
       const allowed = isHarmful && names === 1 ? maxSummaryLines : maxLines;
@@ -27,7 +30,7 @@ export function forecastSummaryLines(
     }
   }
   const harmful = fitLines(true, maxSummaryLines - 1);
-  return [...harmful, ...fitLines(false, Math.min(1, maxSummaryLines - harmful.length))];
+  return [...harmful, ...fitLines(false, Math.min(2, maxSummaryLines - harmful.length))];
 }
 
 /** Lists every workload under its outcome. */
@@ -46,3 +49,13 @@ export const forecastListLines = (
 /** The list for the end of a pane that has the summary. It is empty if there is only one workload to name. */
 export const forecastRestLines: typeof forecastListLines = (all, node, columns) =>
   all?.length === 1 ? [] : forecastListLines(all, node, columns);
+
+const stylesByRole = {
+  problem: ['✖', 'blocked'],
+  warning: ['▲', 'warning'],
+  fact: ['·', 'plain'],
+  advice: ['→', 'plain'],
+} as const;
+
+export const statementLines = (all: readonly Statement[], columns: number): readonly Line[] =>
+  all.flatMap(({ role, text }) => bulletLines([text], columns, stylesByRole[role][0], stylesByRole[role][1]));

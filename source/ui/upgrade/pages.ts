@@ -1,3 +1,4 @@
+import { describeStepQuestion, describeStop } from '../../domain/run/dialogue.ts';
 import { listPendingInterruptions } from '../../domain/run/pending-forecast.ts';
 import type { Screen } from '../core/screen.ts';
 import { combineFieldsByKind } from '../pages/commands.ts';
@@ -5,7 +6,7 @@ import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { findingLines } from '../pages/plan-lines.ts';
 import { getRunProgress } from '../pages/run-view.ts';
 import { getUpgradeView } from '../pages/upgrade-view.ts';
-import { forecastListLines } from '../text/forecast-lines.ts';
+import { forecastListLines, statementLines } from '../text/forecast-lines.ts';
 import { blankLine, joinParagraphs, type Line, statusGlyphs, wrapHanging } from '../text/lines.ts';
 import { cleanUpWizard } from './commands.ts';
 import { commandsPageContent } from './commands-page.ts';
@@ -27,8 +28,20 @@ function runChecksContent(screen: Screen, columns: number): PageContent {
   ]);
   const name = run?.state.plan.nodes[run.state.at]?.name ?? '';
   const workloads = forecastListLines(run && listPendingInterruptions(run.state), name, columns);
+  const said = run
+    ? [
+        ...describeStop(run.state, [], Infinity),
+        ...describeStepQuestion(run.state).filter(({ role }) => role === 'warning'),
+      ]
+    : [];
   const title = `${workloads.length > 0 ? `the workloads on ${name}, and ` : ''}the checks of the last preflight`;
-  return { head: [], rows: [], keys: [], title, details: joinParagraphs([workloads, details]) };
+  return {
+    head: [],
+    rows: [],
+    keys: [],
+    title,
+    details: joinParagraphs([workloads, statementLines(said, columns), details]),
+  };
 }
 
 const contentByPage = {

@@ -52,10 +52,17 @@ export function isReadingVersions(screen: Screen): boolean {
   return !isKnown && nodes.some(mayStillRespond);
 }
 
+const listSuggestions = (screen: Screen): readonly TargetSuggestion[] =>
+  suggestTargets(listTalosVersions(screen), screen.upgrade.releases, screen.cluster().wantedVersions?.Talos);
+
 /** Lists Talos suggestions, the chosen target if not among them, Kubernetes versions, and the input rows. */
 export function listTargetRows(screen: Screen): readonly TargetRow[] {
   const { target } = screen.view.getState().upgrade.choices;
-  const suggested = suggestTargets(listTalosVersions(screen), screen.upgrade.releases).map((suggestion) => ({
+  const kubernetesVersions = new Set([
+    ...[screen.cluster().wantedVersions?.Kubernetes ?? []].flat(),
+    ...suggestKubernetesVersions(getNodeVersions(screen), screen.upgrade.releases, screen.now()),
+  ]);
+  const suggested = listSuggestions(screen).map((suggestion) => ({
     target: { version: suggestion.version, image: null },
     suggestion,
   }));
@@ -63,13 +70,11 @@ export function listTargetRows(screen: Screen): readonly TargetRow[] {
   return [
     ...suggested,
     ...(isGiven ? [{ target, suggestion: null }] : []),
-    ...[...suggestKubernetesVersions(getNodeVersions(screen), screen.upgrade.releases, screen.now()), null].map(
-      (kubernetes) => ({
-        target: null,
-        suggestion: null,
-        kubernetes,
-      }),
-    ),
+    ...[...kubernetesVersions, null].map((kubernetes) => ({
+      target: null,
+      suggestion: null,
+      kubernetes,
+    })),
     { target: null, suggestion: null },
   ];
 }
@@ -86,7 +91,10 @@ export const firstKubernetesRowKey = 'Kubernetes';
 export function getTargetCursorIndex(screen: Screen): number {
   const { target } = screen.view.getState().upgrade.choices;
   const rows = listTargetRows(screen);
-  const { cursor } = getPageViewState(screen, 'target');
+  const { Talos: talos, Kubernetes: kubernetes } = screen.cluster().wantedVersions ?? {};
+  const cursor =
+    getPageViewState(screen, 'target').cursor ??
+    (kubernetes && !talos && !isTargetSet(target) ? firstKubernetesRowKey : null);
   const moved = rows.findIndex((row) =>
     cursor === firstKubernetesRowKey ? row.kubernetes !== undefined : getRowKey(row) === cursor,
   );
@@ -125,10 +133,10 @@ function pathSummaryText({ steps, problems }: UpgradePath, { schematics }: Upgra
   return schematics ? 'same version' : 'up to date';
 }
 
-/** The first suggestion is the nearest one, and every path leads through it. */
+/** The first suggestion is the folder's, or else the nearest, through which every path leads. */
 function suggestionNoteText({ version, note }: TargetSuggestion, screen: Screen): string {
   if (findFailedUpgrade(screen.upgrade.survey.getState(), version)) return `${note}, failed here before`;
-  const all = suggestTargets(listTalosVersions(screen), screen.upgrade.releases);
+  const all = listSuggestions(screen);
   return version === all[0]?.version ? `${note}, ${all.length > 1 ? 'start here' : 'recommended'}` : note;
 }
 

@@ -4,7 +4,7 @@ import { describeInterruptions } from '../../../source/domain/forecast/text.ts';
 import { homelabForecast, workloadWith } from '../../helpers/interruptions.ts';
 
 const down = 'down until intel is back: postgres (local volume), frigate (needs its GPU)';
-const moved = 'restarts elsewhere: immich, jellyfin, grafana and 2 more';
+const moved = 'restarts elsewhere: immich, jellyfin, grafana, paperless, vaultwarden';
 const stopped = 'not evicted, stops with intel: debug (may be lost)';
 
 it.each<[EvictedPods, string[]]>([

@@ -8,12 +8,12 @@ import {
   getAbsences,
   isComparisonDue,
   isPodWatchDue,
-  listDifferencesToAccept,
   listReturnedNodes,
   toReportComparison,
   toWorkloadReport,
   withUnreadHardware,
 } from '../../../source/domain/run/comparison.ts';
+import { describeChoiceEffects } from '../../../source/domain/run/dialogue.ts';
 import type { RunNodeState, RunState } from '../../../source/domain/run/types.ts';
 import { apply } from './apply-lab.ts';
 import { alternating, powerPlan, shutdown } from './power-lab.ts';
@@ -175,11 +175,11 @@ describe('accepting differences', () => {
   });
 
   it('adds only the worst, which the question shows', () => {
-    expect((['accept', 'accept all', 'skip'] as const).map((one) => listDifferencesToAccept(one, halted))).toEqual([
-      ['intel: worse'],
-      ['intel: worse'],
-      [],
-    ]);
+    expect(
+      (['accept', 'accept all', 'skip'] as const).map((one) =>
+        describeChoiceEffects(one, halted).map(({ text }) => text),
+      ),
+    ).toEqual([['intel: worse'], ['intel: worse'], []]);
     const { state } = acceptDifferences({ ...acceptDifferences(halted, false).state, comparison }, true);
     expect([halted, state].map(describeAccepted)).toEqual([[], ['intel: worse', 'intel: worse (on all nodes)']]);
   });

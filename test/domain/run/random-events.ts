@@ -155,6 +155,8 @@ export function eventOf(draw: Draw, state: RunState, past: readonly RunEvent[]):
     case 'disturbed':
       return { type, reasons: ['etcd 2/3'] };
     case 'paused':
+    case 'jobs awaited':
+      return { type, isWaiting: draw.isBlocked };
     case 'continued':
     case 'resumed':
       return { type };

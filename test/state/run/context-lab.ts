@@ -36,7 +36,11 @@ export function openContext(first: RunState, handlers: Partial<EffectHandlers> =
   const showMessage = (text: string) => void messages.push(text);
   const context = {
     ...{ tasks, stepHandler, showMessage, state: () => run, dispatch: (event: RunEvent) => events.push(event) },
-    tools: { handlers, now: () => Date.now(), limits: { members: 5000, patience: 30_000, question: 120_000 } },
+    tools: {
+      handlers,
+      now: () => Date.now(),
+      limits: { jobWait: 0, members: 5000, patience: 30_000, question: 120_000 },
+    },
     reporter: () => ({ notify: showMessage, done() {} }),
   } as unknown as EffectContext;
   function change(patch: Partial<RunState>): void {

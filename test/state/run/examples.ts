@@ -55,6 +55,7 @@ const of = { ticket: 3, address: '10.0.0.1' };
 /** One of each type: a type that the journal's schema does not know fails here. */
 export const examples: { readonly [Type in RunEvent['type']]: Extract<RunEvent, { type: Type }> } = {
   'moved back': { type: 'moved back', ticket: 1, problem: 'refused', uncordoned: ['10.0.0.3'] },
+  'jobs awaited': { type: 'jobs awaited', isWaiting: true },
   'pod watch': { type: 'pod watch', status: 'running' },
   availability: { type: 'availability', down: ['StatefulSet db/postgres'], up: [] },
   'lease awaited': { type: 'lease awaited', holder: { identity: 'admin@laptop_1', node: 'intel', since: 1, until: 2 } },

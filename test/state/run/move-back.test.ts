@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { getRunQuestion, getRunStateKey } from '../../../source/commands/run/run-question.ts';
+import { listOffers } from '../../../source/domain/run/dialogue.ts';
 import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
 import { heldByOther, type LeaseApi, openGate, otherRun } from '../../helpers/gate.ts';
@@ -79,4 +80,20 @@ it('moves nothing while another computer has the lease', async () => {
   program.runner.choose('move back');
   expect((await runToEnd(lab, program)).reasons).toEqual([expect.stringContaining(heldByOther)]);
   expect([lab.drained.at(-1), isCordoned('intel')]).toEqual(['m1mac', false]);
+});
+
+it('rolls the blamed node back from the stop, after a question of its own', async () => {
+  const { lab, program } = await stopRun();
+  program.runner.choose('move back');
+  await runToEnd(lab, program);
+  expect(listOffers(stateIn(program), null).find((one) => one.isRecommended)?.label).toBe('roll intel back');
+  program.runner.choose('rollback earlier');
+  await lab.until(() => ['confirming', 'paused'].includes(stateIn(program).phase), 'asked');
+  expect([stateIn(program).reasons, lab.steps.started.length]).toEqual([[], 1]);
+  const end = await runToEnd(lab, program);
+  expect(lab.steps.started.map(({ command }) => [command.arguments[0], command.arguments.at(-1)])).toEqual([
+    ['upgrade', end.plan.nodes[0]?.address],
+    ['rollback', end.plan.nodes[0]?.address],
+  ]);
+  expect([end.phase, hasRunSucceeded(end)]).toEqual(['failed', false]);
 });

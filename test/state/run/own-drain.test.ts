@@ -120,7 +120,7 @@ it('uncordons the node when a killed run is resumed, even if that is killed too'
   expect(deeds).toEqual(['drain']);
   const third = lab.open();
   third.open(clusterId);
-  expect((await until(third, 'failed')).nodes[0]?.starts).toBe(0);
+  expect((await until(third, 'confirming')).nodes[0]?.starts).toBe(0);
   expect(deeds).toEqual(['drain', 'uncordon']);
 });
 

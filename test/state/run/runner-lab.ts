@@ -99,7 +99,7 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
       return null;
     },
     async gate(_plan, next, tell, signal) {
-      calls.push(`gate ${next.address}`);
+      calls.push(`gate ${next?.address ?? 'at the end'}`);
       tell('soaking', beginning);
       await take(400, signal);
       return null;
@@ -117,6 +117,7 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
       calls.push('listCordons');
       return [];
     },
+    listJobs: async () => [],
     sampleAvailability: () => new Map(),
     manifestsLeft: async () => [],
     watchCluster(_current, onDisturbed) {

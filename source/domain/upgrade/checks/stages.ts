@@ -78,7 +78,8 @@ function checkRecentReboot(record: NodeRecord, name: string, input: PlanInput): 
   if (at === null || now - at >= maxBootDurationMs || at - now > maxClockSkewMs) return [];
   if (isOwnReboot(input, address, at)) return [];
   const reason = `${name} rebooted ${formatTimeSince(at, now)} ago: somebody else may be upgrading`;
-  return [makeFinding('warning', reason, 'make sure nobody else is upgrading', { address })];
+  const common = 'rebooted recently: somebody else may be upgrading';
+  return [{ ...makeFinding('warning', reason, 'make sure nobody else is upgrading', { address }), common }];
 }
 
 /** A newer installer image that is not part of this plan suggests that somebody else is upgrading the node. */

@@ -5,6 +5,7 @@ import { getAbsences } from '../../../domain/run/comparison.ts';
 import { withDrainFirst } from '../../../domain/run/drain-first.ts';
 import { findApiServerBlocker, isStepStoppingApiServer } from '../../../domain/run/etcd.ts';
 import { listNewProblems } from '../../../domain/run/final-check.ts';
+import { describeJobWait, listAwaitedJobs, mayAwaitJobs } from '../../../domain/run/job-wait.ts';
 import { infoByAction } from '../../../domain/run/kinds.ts';
 import { getActiveOverrides } from '../../../domain/run/overrides.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
@@ -12,6 +13,7 @@ import { getOverrideObsoleteFlags } from '../../../domain/run/recheck.ts';
 import { getFreshStorageReadings, listSoleCopiesOnNode } from '../../../domain/run/storage-wait.ts';
 import { getKubeUpgrade, getTaskAt } from '../../../domain/run/transitions.ts';
 import type { PendingConfirmation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import { listRowWorkers, mergeForecasts } from '../../../domain/run/worker-row.ts';
 import { findApiRestartBlocker } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { refreshLiveData } from '../../preflight/read-live.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
@@ -57,12 +59,24 @@ export function createClusterChecker(
     const placement = kubernetes.status === 'ok' ? kubernetes.value.placement : undefined;
     const getName = (one: RunPlanNode): string => findKubernetesNodeName(options, one) ?? one.name;
     if (!placement) return found;
-    const forecast = forecastDrain(placement, getName(node), getAbsences(currentRun(run), 'end').away.map(getName));
+    const away = getAbsences(currentRun(run), 'end').away.map(getName);
+    const forecast = forecastDrain(placement, getName(node), away);
+    const rest = run.row ? [] : listRowWorkers(currentRun(run)).slice(1);
+    const ahead = mergeForecasts(rest.flatMap((one) => forecastDrain(placement, getName(one), away)));
+    const jobs =
+      mayAwaitJobs(run, 0) && options.jobWaitMs
+        ? describeJobWait(listAwaitedJobs(placement, getName(node), options.now()), options.jobWaitMs)
+        : [];
     // What a failed attempt has evicted still waits for the node.
     const evicted = (run.nodes[run.at]?.starts ? (run.nodes[run.at]?.before?.forecast ?? []) : []).filter(
       ({ key, outcome }) => ['down', 'unknown'].includes(outcome) && !forecast.some((one) => one.key === key),
     );
-    return { ...found, before: { ...found.before, forecast: [...evicted, ...forecast] } };
+    return {
+      ...found,
+      does: [...jobs, ...found.does],
+      ...(rest.length > 0 && { ahead }),
+      before: { ...found.before, forecast: [...evicted, ...forecast] },
+    };
   }
 
   function withEndedOverrides(run: RunState, result: StepCheckResult): StepCheckResult {

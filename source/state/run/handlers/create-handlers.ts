@@ -22,7 +22,7 @@ import { type ConfigurationCheck, createConfigurationChecks } from './check-conf
 import { createClusterChecker } from './cluster-checker.ts';
 import { Comparer } from './comparer.ts';
 import { findKubernetesNodeName, listCordons, setCordon } from './cordon.ts';
-import { drainRunNode } from './drain.ts';
+import { drainRunNode, readAwaitedJobs } from './drain.ts';
 import { checkQuorumWithoutNode } from './etcd-members.ts';
 import { waitForGate } from './gate.ts';
 import { createKubernetesReader } from './kubernetes-reader.ts';
@@ -159,6 +159,7 @@ export function createEffectHandlers(
     },
     collectSupport: (node, ...rest) => collectSupportBundle(options, currentNode(node), ...rest),
     installImages: (...rest) => readInstallImages(options, ...rest),
+    listJobs: (node, signal) => readAwaitedJobs(options, currentNode(node), signal),
     sampleAvailability: createAvailabilitySampler(options),
     listCordons: (signal) => listCordons(options, signal),
     async manifestsLeft(signal) {

@@ -5,6 +5,7 @@ import { planDrainOrder, selectEachPodOnce } from '../../../domain/forecast/drai
 import { getLastValue } from '../../../domain/loaded.ts';
 import { describeDrainWaits, listOperatorHeldPods, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
 import { isDrainedAfterInstall, isDrainedByTalos } from '../../../domain/run/drain-first.ts';
+import { listAwaitedJobs } from '../../../domain/run/job-wait.ts';
 import { getCurrentStep, shouldDrainForKubelet } from '../../../domain/run/transitions.ts';
 import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { explainError } from '../../../text/file-text.ts';
@@ -125,4 +126,20 @@ export async function drainRunNode(
   if (problem !== null) return problem;
   if (hasStorage) await waitForVolumeDetach(job);
   return signal.aborted ? abortedMessage : null;
+}
+
+/** A Job may have begun since the check, unless the cluster uses no volumes. */
+export async function readAwaitedJobs(
+  options: HandlerOptions,
+  node: RunPlanNode,
+  signal: AbortSignal,
+): Promise<readonly string[] | null> {
+  const { kubernetes } = options.surveyStore.getState().cluster;
+  if (kubernetes.status !== 'ok' || !kubernetes.value.placement?.pods.some(({ hasClaims }) => hasClaims)) return [];
+  const found = await createKubernetesReader(options)(
+    (kubeconfig, limits) => options.readWorkloads(kubeconfig, {}, new Map(), limits),
+    signal,
+  );
+  if ('problem' in found || !found.placement) return null;
+  return listAwaitedJobs(found.placement, findKubernetesNodeName(options, node) ?? node.name, options.now());
 }

@@ -53,14 +53,14 @@ async function waitForSoakTime(
 async function retryGateCommand(
   options: HandlerOptions,
   command: readonly string[],
-  { next, tries }: { readonly next: RunPlanNode; readonly tries: number },
+  { next, tries }: { readonly next: RunPlanNode | null; readonly tries: number },
   report: StatusReporter,
   signal: AbortSignal,
 ): Promise<string | null> {
   const environment = {
     TALOSCONFIG: options.talosconfig,
-    TALOS_TUI_NEXT_NODE: next.address,
-    TALOS_TUI_NEXT_NAME: next.name,
+    TALOS_TUI_NEXT_NODE: next?.address ?? '',
+    TALOS_TUI_NEXT_NAME: next?.name ?? '',
   };
   let last = '';
   for (let attempt = 1; attempt <= tries && !signal.aborted; attempt += 1) {
@@ -80,7 +80,7 @@ async function retryGateCommand(
 export async function waitForGate(
   options: HandlerOptions,
   plan: RunPlan,
-  next: RunPlanNode,
+  next: RunPlanNode | null,
   report: StatusReporter,
   signal: AbortSignal,
 ): Promise<string | null> {

@@ -33,7 +33,11 @@ export function kubernetesTargetCells(screen: Screen, goal: string): readonly [s
     : isPatch
       ? `patch of ${getMinorVersion(goal)}`
       : 'newer minor';
-  return [`Kubernetes ${goal}`, areKubeletsAtVersion(screen, goal) ? 'up to date' : steps, note];
+  return [
+    `Kubernetes ${goal}`,
+    areKubeletsAtVersion(screen, goal) ? 'up to date' : steps,
+    goal === screen.cluster().wantedVersions?.Kubernetes ? `in your folder, ${note}` : note,
+  ];
 }
 
 function stageText(screen: Screen, { kind, to }: UpgradeStage): string {

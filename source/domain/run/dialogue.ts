@@ -1,0 +1,137 @@
+import { formatDifference, listDecisiveDifferences } from '../compare/patience.ts';
+import { limitLines } from '../count-text.ts';
+import { describeInterruptions } from '../forecast/text.ts';
+import { describeRunChoice } from './choice-text.ts';
+import { listAvailableChoices } from './choices.ts';
+import { listFailureReasons } from './comparison.ts';
+import { describeBlame, listMoveBackEffects } from './move-back-text.ts';
+import type { ReportedProgress } from './progress.ts';
+import { getCurrentStep } from './transitions.ts';
+import type { NodeCondition, RunState, RunUserChoice } from './types.ts';
+import { getRowForecast, listRowWorkers } from './worker-row.ts';
+
+/** What a run says, made once for the screen and for `--plain`. */
+export interface Statement {
+  readonly role: 'problem' | 'warning' | 'fact' | 'advice';
+  readonly text: string;
+}
+
+const say = (role: Statement['role'], texts: readonly string[]): readonly Statement[] =>
+  texts.map((text) => ({ role, text }));
+
+/** These choices need a typed confirmation. */
+export type ChoiceToConfirm = Extract<
+  RunUserChoice,
+  | 'skip'
+  | 'abort'
+  | 'uncordon'
+  | 'end talosctl'
+  | 'override'
+  | 'accept'
+  | 'accept all'
+  | 'take over'
+  | 'move back'
+  | 'all workers'
+>;
+
+type ChoicePrompt = Readonly<Record<'word' | 'purpose', string>>;
+
+const promptsByChoice: Readonly<Record<ChoiceToConfirm, (name: string, state: RunState) => ChoicePrompt>> = {
+  skip: (name) => ({ word: 'skip', purpose: `skip ${name}` }),
+  abort: () => ({ word: 'abort', purpose: 'end the run' }),
+  uncordon: (name) => ({ word: 'uncordon', purpose: `uncordon ${name}` }),
+  'end talosctl': () => ({ word: 'end', purpose: 'stop talosctl' }),
+  'take over': () => ({ word: 'take over', purpose: 'take the lease from the other run' }),
+  'move back': () => ({ word: 'move', purpose: 'move the pods back' }),
+  'all workers': (_, state) => ({ word: `all ${listRowWorkers(state).length}`, purpose: 'upgrade these workers' }),
+  accept: () => ({ word: 'accept', purpose: 'go on with these differences' }),
+  'accept all': () => ({ word: 'all', purpose: 'accept these differences on every node' }),
+  // To override, the user must type the node's name, just as when overriding a blocker in a plan.
+  override: (name, { phase }) => ({
+    word: name,
+    purpose: `override the ${phase === 'failed' ? 'failed drain' : 'wait'}`,
+  }),
+};
+
+/** A choice needs a typed confirmation if it ends, skips or changes something at once. */
+export const needsTypedConfirmation = (choice: string): choice is ChoiceToConfirm =>
+  Object.hasOwn(promptsByChoice, choice);
+
+export const getChoicePrompt = (choice: ChoiceToConfirm, state: RunState): ChoicePrompt =>
+  promptsByChoice[choice](getCurrentStep(state)?.node.name ?? choice, state);
+
+/** The question before a node, without its command and its forecast. */
+export function describeStepQuestion(state: RunState, maxWarnings = Infinity): readonly Statement[] {
+  const { warnings = [], does = [], meanwhile = [] } = state.pendingConfirmation ?? {};
+  const whileDown =
+    meanwhile.length > 0 ? [`While ${getCurrentStep(state)?.node.name} is down: ${meanwhile.join('; ')}`] : [];
+  return [...say('warning', limitLines(warnings, maxWarnings)), ...say('fact', [...does, ...whileDown])];
+}
+
+/** What the user must see before typing the word for a choice. */
+export function describeChoiceEffects(choice: ChoiceToConfirm, state: RunState): readonly Statement[] {
+  const { pendingConfirmation: pending, comparison } = state;
+  if (choice === 'move back') return say('fact', listMoveBackEffects(state));
+  if (choice === 'accept' || choice === 'accept all')
+    return say(
+      'problem',
+      listDecisiveDifferences(comparison).map((one) => formatDifference(one)),
+    );
+  if (choice !== 'all workers' || !pending) return [];
+  const lines = describeInterruptions(getRowForecast(pending), 'its node');
+  return [
+    ...say('warning', pending.warnings),
+    ...say(
+      'fact',
+      lines.length > 0
+        ? lines
+        : [
+            pending.ahead
+              ? 'No application is interrupted.'
+              : 'What this interrupts is unknown, because the pods cannot be read.',
+          ],
+    ),
+  ];
+}
+
+/** @param errors - talosctl's, which come after the run's own reasons because they may only be a consequence */
+export function describeStop(state: RunState, errors: readonly string[], maxLines: number): readonly Statement[] {
+  const reasons = listFailureReasons(state);
+  const own = state.phase === 'failed' ? [...(getCurrentStep(state)?.nodeState.reasons ?? []), ...errors] : [];
+  return [
+    ...say(state.phase === 'failed' ? 'problem' : 'warning', limitLines(reasons, maxLines)),
+    ...say(
+      'fact',
+      limitLines(
+        own.filter((one) => !reasons.includes(one)),
+        maxLines,
+      ),
+    ),
+    ...say('advice', describeBlame(state)),
+  ];
+}
+
+/** Accepting, overriding and skipping are never recommended. */
+function recommendChoice(state: RunState, offered: readonly RunUserChoice[]): RunUserChoice | undefined {
+  const byCondition: Partial<Record<NodeCondition, RunUserChoice>> = {
+    'left cordoned': 'uncordon',
+    'not as planned': 'rollback',
+    'rolled back': 'rollback',
+    untouched: 'retry',
+  };
+  const own = byCondition[getCurrentStep(state)?.nodeState.condition ?? 'on its way'];
+  return (['move back', 'rollback earlier', own, 'reboot', 'watch', 'retry'] as const).find(
+    (one) => one && offered.includes(one),
+  );
+}
+
+/** The choices that are open now, with their texts. At a stop, one is recommended. */
+export function listOffers(state: RunState, reported: ReportedProgress | null) {
+  const offered = listAvailableChoices(state);
+  const recommended = recommendChoice(state, offered);
+  return offered.map((choice) => ({
+    choice,
+    ...describeRunChoice(choice, state, reported),
+    isRecommended: choice === recommended,
+  }));
+}
