@@ -166,7 +166,7 @@ export const examplesByHelpPage: Readonly<Record<string, readonly HelpExample[]>
     ['Allow configCommand to run in ./talos', 'talos-tui trust --folder ./talos'],
   ],
   completion: [
-    ['bash: add to ~/.bashrc', 'source <(talos-tui completion bash)'],
+    ['bash: add to ~/.bashrc', 'eval "$(talos-tui completion bash)"'],
     ['zsh: add to ~/.zshrc, after compinit', 'source <(talos-tui completion zsh)'],
     ['fish: add to ~/.config/fish/config.fish', 'talos-tui completion fish | source'],
   ],

@@ -129,6 +129,10 @@ function findOptionError({ name, rawName, value, inlineValue }: OptionToken, own
   const type = Object.hasOwn(allOptions, name) ? allOptions[name]?.type : undefined;
   if (type === undefined) return `unknown option ${sanitizeLine(rawName)}${similarOptionHint(name, own)}`;
   if (type === 'boolean') return value === undefined ? null : `--${name} does not take a value`;
+  if (value === undefined && name === 'yes')
+    return own.yes
+      ? '--yes needs a value: the name that you would type to confirm'
+      : 'this command has no option --yes';
   if (value === undefined) return `--${name} needs a value`;
   const isLikeOption = !inlineValue && value.length > 1 && value.startsWith('-');
   if (!isLikeOption) return null;

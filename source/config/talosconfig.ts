@@ -52,6 +52,8 @@ export interface Talosconfig {
   readonly certificateNotAfter: number | null;
   /** This is set if the context signs its calls for Omni instead of using a certificate. */
   readonly isOmni?: true;
+  /** A URL, which may contain a password, or "direct". talosctl reads it from 1.14 on. */
+  readonly proxyUrl?: string;
   /** Distinguishes clusters with the same name (see `computeClusterKey`). It is null without a CA, as with Omni. */
   readonly clusterKey: string | null;
 }
@@ -103,13 +105,14 @@ function computeClusterKey(ca: string): string {
 
 /** The context's private `key` is never read. */
 function parseContext(value: unknown, keyPath: string) {
-  const { endpoints, target, nodes, auth, crt, ca } = expectMapping(value ?? {}, keyPath);
+  const { endpoints, target, nodes, auth, crt, ca, 'proxy-url': proxyUrl } = expectMapping(value ?? {}, keyPath);
   // An old talosconfig has a single `target`, which talosctl adds to the endpoints.
   const old = expectString(target ?? '', `${keyPath}.target`);
   return {
     endpoints: [...expectStringList(endpoints ?? [], `${keyPath}.endpoints`), ...(old === '' ? [] : [old])],
     nodes: expectStringList(nodes ?? [], `${keyPath}.nodes`),
     crt: typeof crt === 'string' ? crt : null,
+    ...(typeof proxyUrl === 'string' && proxyUrl !== '' && { proxyUrl }),
     ...(typeof auth === 'object' && auth !== null && 'siderov1' in auth && { isOmni: true as const }),
     clusterKey: typeof ca === 'string' && ca !== '' ? computeClusterKey(ca) : null,
   };

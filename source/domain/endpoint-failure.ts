@@ -27,6 +27,28 @@ const formatEndpointHint = (): string =>
 const isExplicitNode = ({ sources }: Pick<NodeRecord, 'sources'>): boolean =>
   sources.some((source) => source !== 'endpoint');
 
+/** What lies between this computer and the endpoints, other than a jump host. */
+export type Route =
+  /** `address` has no password. */
+  | { readonly kind: 'proxy'; readonly address: string; readonly setIn: 'talosconfig' | 'HTTPS_PROXY' | 'https_proxy' }
+  | { readonly kind: 'macOS' };
+
+function withRouteNamed(failure: Failure, route: Route | undefined): Failure {
+  if (route?.kind === 'proxy') {
+    const hint =
+      route.setIn === 'talosconfig'
+        ? 'check the proxy, or proxy-url in the talosconfig; talosctl before 1.14 ignores that'
+        : `check the proxy in ${route.setIn}, or add the endpoints to NO_PROXY`;
+    return { ...failure, message: `through the proxy ${route.address}: ${failure.message}`, hint };
+  }
+  // macOS 15 and newer give this error to an app without the permission (siderolabs/talos#10880).
+  if (route?.kind !== 'macOS' || failure.kind !== 'no-route') return failure;
+  return {
+    ...failure,
+    hint: `allow your terminal in System Settings > Privacy & Security > Local Network, and restart it; or ${failure.hint}`,
+  };
+}
+
 /**
  * Builds the failure to show if no endpoint works, from the first endpoint's `failure`. `tried` lists the configured
  * endpoints, and is empty if the failure is not about an endpoint.
@@ -35,6 +57,7 @@ export function explainEndpointFailure(
   failure: Failure,
   tried: readonly string[],
   nodes: readonly Pick<NodeRecord, 'sources'>[],
+  route?: Route,
 ): Failure {
   const { kind, message, hint } = failure;
   if (tried.length === 0 || isComputerBusy(failure) || !perEndpointFailureKinds.includes(kind)) return failure;
@@ -46,9 +69,12 @@ export function explainEndpointFailure(
   const summary =
     tried.length === 1 ? `endpoint ${tried[0]} not reachable` : `no endpoint reachable (${tried.length} tried)`;
   if (!nodes.some(isExplicitNode)) {
-    return { kind, message: `${summary}, and no nodes are set: ${message}`, hint: formatMissingNodesHint() };
+    return withRouteNamed(
+      { kind, message: `${summary}, and no nodes are set: ${message}`, hint: formatMissingNodesHint() },
+      route,
+    );
   }
-  return { kind, message: `${summary}: ${message}`, hint: hint ?? formatEndpointHint() };
+  return withRouteNamed({ kind, message: `${summary}: ${message}`, hint: hint ?? formatEndpointHint() }, route);
 }
 
 /**

@@ -17,8 +17,8 @@ export interface KubernetesReleaseList {
 }
 
 /**
- * The source is data/releases/schedule.yaml and eol.yaml in kubernetes/website. v1.36.6 and v1.37.3 are newer than the
- * list's date, but public Talos clusters run them.
+ * The source is data/releases/schedule.yaml and eol.yaml in kubernetes/website. v1.36.6 and all later versions are
+ * newer than the list's date.
  */
 const releaseRows = [
   ['1.24', 'v1.24.17', '2023-07-28'],
@@ -34,7 +34,8 @@ const releaseRows = [
   ['1.34', 'v1.34.12', '2026-10-27'],
   ['1.35', 'v1.35.9', '2027-02-28'],
   ['1.36', 'v1.36.6', '2027-06-28'],
-  ['1.37', 'v1.37.3', '2027-10-28'],
+  ['1.37', 'v1.37.4', '2027-10-28'],
+  ['1.38', 'v1.38.0', null],
 ] as const;
 
 export const builtInKubernetesReleases: KubernetesReleaseList = {

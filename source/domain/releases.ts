@@ -48,7 +48,7 @@ interface ReleaseOverride
 type ReleaseRow = readonly [
   minor: string,
   latest: string,
-  tagged: string,
+  tagged: string | null,
   etcd: string | null,
   kubernetes: string | null,
   oldestKubernetes: string | null,
@@ -71,8 +71,8 @@ const builtInReleaseRows: readonly ReleaseRow[] = [
   ['1.11', 'v1.11.6', '2025-12-16', '3.6', 'v1.34.1', '1.29', '1.34', '1.9'],
   ['1.12', 'v1.12.12', '2026-09-04', '3.6', 'v1.35.8', '1.30', '1.35', '1.10'],
   ['1.13', 'v1.13.14', '2026-12-17', '3.6', 'v1.36.3', '1.31', '1.36', '1.11'],
-  ['1.14', 'v1.14.8', '2026-12-09', '3.7', 'v1.37.1', '1.32', '1.37', '1.12'],
-  ['1.15', 'v1.15.0-beta.1', '2026-11-26', '3.7', 'v1.38.0-beta.0', '1.33', '1.38', '1.13'],
+  ['1.14', 'v1.14.9', null, '3.7', 'v1.37.1', '1.32', '1.37', '1.12'],
+  ['1.15', 'v1.15.0', '2026-12-23', '3.7', 'v1.38.0', '1.33', '1.38', '1.13'],
 ];
 
 function rowToRelease([
@@ -90,7 +90,7 @@ function rowToRelease([
 }
 
 export const builtInReleases: ReleaseTable = {
-  date: '2026-12-21',
+  date: '2026-12-29',
   releases: builtInReleaseRows.map(rowToRelease),
   // v1.13.1 broke kernel modules from extensions (siderolabs/talos#13312).
   withdrawn: ['v1.13.1'],

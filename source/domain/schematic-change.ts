@@ -46,6 +46,20 @@ export function normalizeExtension(name: string): string {
   return extensionNameByAlias.get(short) ?? short;
 }
 
+/** From some Talos version on, the factory builds another extension from the same schematic. */
+export const extensionReplacements = [
+  {
+    name: 'nonfree-kmod-nvidia-lts',
+    by: 'nvidia-open-gpu-kernel-modules-lts',
+    feature: 'openNvidiaDriver',
+    caveat: 'it needs a Turing GPU (GTX 16, RTX 20) or newer',
+  },
+] as const;
+
+/** An extension and its replacement have the same key, so that a downgrade is as planned, too. */
+export const getExtensionKey = (name: string): string =>
+  extensionReplacements.find((one) => one.name === normalizeExtension(name))?.by ?? normalizeExtension(name);
+
 /** Returns the extensions that the edits add if `isAdded` is true, and otherwise those that they remove. */
 export const listEditedExtensions = (edits: readonly SchematicEdit[], isAdded: boolean): readonly string[] =>
   edits

@@ -58,6 +58,8 @@ export const firstMinorWith = {
   skippingUpgrade: '1.15',
   optionalIpvsModules: '1.15',
   containerdConfigV4: '1.15',
+  /** The factory builds NVIDIA's open LTS driver for the proprietary one (siderolabs/extensions, discussion 1407). */
+  openNvidiaDriver: '1.15',
   diskHealth: '1.15',
   lldpNeighbors: '1.15',
 } as const;

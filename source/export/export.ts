@@ -11,6 +11,7 @@ import {
   type ProgramKind,
   writeLines,
 } from './open-lines.ts';
+import { copyWithProgram } from './system-clipboard.ts';
 
 const formatLineCount = (count: number): string => `${count} line${count === 1 ? '' : 's'}`;
 
@@ -64,8 +65,11 @@ async function copyText(
   label?: string,
 ): Promise<string> {
   if (text === '') return 'nothing to copy';
-  const { sequence, note } = buildClipboardSequence(text, places.environment);
-  if (sequence !== null) write(sequence);
+  const byTerminal = buildClipboardSequence(text, places.environment);
+  // Both are tried, because a local tmux may have been attached over SSH since.
+  if (byTerminal.sequence !== null) write(byTerminal.sequence);
+  const isCopied = await copyWithProgram(text, places.environment);
+  const [note, isLost] = isCopied ? ['to the clipboard', false] : [byTerminal.note, byTerminal.sequence === null];
   const path = join(getStateFolder(places), 'copied.txt');
   const displayPath = formatDisplayPath(path, places.homeDirectory);
   const content = text.endsWith('\n') ? text : `${text}\n`;
@@ -75,10 +79,10 @@ async function copyText(
     await replaceFileAtomically(path, (file) => file.writeFile(content));
   } catch (error) {
     const { reason } = describeFileError(error);
-    if (sequence === null) return `${count} not copied: ${note}; not written to ${displayPath} either: ${reason}`;
+    if (isLost) return `${count} not copied: ${note}; not written to ${displayPath} either: ${reason}`;
     return `copied ${count} ${note}, but not written to ${displayPath}: ${reason}`;
   }
-  if (sequence === null) return `copied ${count} to ${displayPath} only: ${note}`;
+  if (isLost) return `copied ${count} to ${displayPath} only: ${note}`;
   return `copied ${count} ${note}; also in ${displayPath}`;
 }
 

@@ -1,5 +1,7 @@
 // This file starts the user's pager and editor, which share our terminal. All other programs are started in talosctl/.
+
 import { type ChildProcess, spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
 
 export type ProgramExit =
@@ -77,11 +79,14 @@ set -m
 /bin/sh -c 'echo $$ >&3; exec "$@" 3>&-' sh "$@"
 settle $?`;
 
+/** macOS has dash, too. Its `sh` is bash 3.2, which sees a stopped job only if it is interactive (waitchld in jobs.c). */
+const findJobShell = (): string => (existsSync('/bin/dash') ? '/bin/dash' : '/bin/sh');
+
 /** Gives the program a process group of its own, because Ctrl+C in it would also end an ssh that has prompted. */
 export const startForegroundJob: StartProgram = (command, env) => {
   const pid = Promise.withResolvers<number | null>();
   function start(): ChildProcess {
-    const shell = spawn('/bin/sh', ['-c', jobScript, 'sh', ...command], { stdio: [0, 1, 2, 'pipe'], env });
+    const shell = spawn(findJobShell(), ['-c', jobScript, 'sh', ...command], { stdio: [0, 1, 2, 'pipe'], env });
     shell.stdio[3]?.on('data', (text) => pid.resolve(Number(String(text)))).on('close', () => pid.resolve(null));
     return shell;
   }

@@ -1,10 +1,17 @@
 import path from 'node:path';
 import { talosTuiLine } from '../domain/command-line.ts';
 import { keyLabel } from '../domain/custom-keys.ts';
+import { assignFileRemedy } from '../domain/drift/assignment.ts';
 import { compareConfigurations } from '../domain/drift/compare.ts';
 import { type ConfigFacts, getConfigFacts, getDocumentValue } from '../domain/drift/configuration-facts.ts';
 import type { ConfigDifference, ConfigDocument } from '../domain/drift/difference.ts';
-import type { FolderConfig, FolderFileError, FolderLocation, PartialReadReason } from '../domain/drift/drift-state.ts';
+import type {
+  FolderConfig,
+  FolderFileError,
+  FolderLocation,
+  FolderNote,
+  PartialReadReason,
+} from '../domain/drift/drift-state.ts';
 import { withPatchLayers } from '../domain/drift/merge-patches.ts';
 import type { ParsedFile } from './list-files.ts';
 import { guessPatchTarget, mayHavePatches, type PatchTarget, parsePatchTarget } from './patches.ts';
@@ -77,6 +84,7 @@ function findLineInConfig(file: LocatableDocuments, difference: ConfigDifference
 }
 
 export interface FolderEntries {
+  readonly notes?: readonly FolderNote[];
   readonly entries: readonly FolderConfig[];
   readonly fileErrors: readonly FolderFileError[];
   readonly given: readonly string[];
@@ -222,6 +230,7 @@ export function withAdjacentPatches(
   files: readonly FileReadResult[],
   unlisted: readonly FolderFileError[],
   isFor: (file: string, entry: FolderConfig) => boolean | undefined,
+  isIgnored: (file: string) => boolean,
 ): FolderEntries {
   const patches = files.filter(
     (one) =>
@@ -230,16 +239,19 @@ export function withAdjacentPatches(
   );
   const lost = unlisted.find(mayHavePatches);
 
+  const isAssigned = (entry: FolderConfig, { file }: FileReadResult): boolean =>
+    isFor(file, entry) ?? (/patch/i.test(file) && canPatchApply(guessPatchTarget(file), entry));
   function isUnapplied(entry: FolderConfig, patch: FileReadResult): boolean {
-    const isLikely = /patch/i.test(patch.file) && canPatchApply(guessPatchTarget(patch.file), entry);
-    if (!(isFor(patch.file, entry) ?? isLikely)) return false;
     if (!isParsedFile(patch)) return true;
     const merged = withPatchLayers(entry.documents, [withoutSopsMetadata(patch.documents)]);
     return compareConfigurations(merged, entry.documents, () => null).length > 0;
   }
 
   const entries = whole.entries.map((entry): FolderConfig => {
-    const unapplied = entry.problem === undefined ? patches.filter((patch) => isUnapplied(entry, patch)) : [];
+    const unapplied =
+      entry.problem === undefined
+        ? patches.filter((patch) => isAssigned(entry, patch) && isUnapplied(entry, patch))
+        : [];
     const parsed = unapplied.filter(isParsedFile);
     const fileError = lost ?? unapplied.find((one): one is UnreadableFile => !isParsedFile(one))?.fileError;
     const [first] = parsed;
@@ -256,5 +268,28 @@ export function withAdjacentPatches(
       locate: (difference) => locateInPatches(parsed, difference) ?? entry.locate?.(difference) ?? null,
     };
   });
-  return { ...whole, entries };
+  const unassigned = patches
+    .filter(isParsedFile)
+    .filter(
+      (patch) =>
+        !isIgnored(patch.file) &&
+        whole.entries.every((entry) => !isAssigned(entry, patch) && isUnapplied(entry, patch)),
+    );
+  return withUnassignedFiles({ ...whole, entries }, unassigned);
+}
+
+/** Names the files, and keeps `apply --remove` from deleting what they say. */
+function withUnassignedFiles(whole: FolderEntries, files: readonly ParsedFile[]): FolderEntries {
+  if (files.length === 0) return whole;
+  const findUnassigned = (difference: ConfigDifference) => locateInPatches(files, difference);
+  return {
+    ...whole,
+    entries: whole.entries.map((entry) => ({ ...entry, findUnassigned })),
+    notes: files.map(({ file }) => ({
+      file,
+      line: null,
+      reason: 'is assigned to no node, so it was not compared',
+      next: assignFileRemedy,
+    })),
+  };
 }

@@ -194,12 +194,16 @@ export function openConfigFolder(options: FolderOptions): ConfigFolder {
     plain = await readPatchFolder(path, contents, list.fileErrors, known, signal);
     const rendered = plain && (await renderPatchFolder(plain, cluster, formOptions, signal));
     values = rendered?.values ?? null;
-    const { entries, fileErrors, given } =
-      rendered ?? (await applyAdjacentPatches(path, whole, contents, list.fileErrors, known, signal));
+    const {
+      entries,
+      fileErrors,
+      given,
+      notes: own = [],
+    } = rendered ?? (await applyAdjacentPatches(path, whole, contents, list.fileErrors, known, signal));
     if (entries.length === 0 && !plain?.assignments)
       return createFailedFolderReading(path, ...explainNoConfigs(contents.files, fileErrors));
     written = createFileLocator(path, plain, entries, cluster.nodes);
-    const notes = [...(rendered ? [...rendered.notes, ...listStaleOutputNotes(whole)] : []), ...contents.notes];
+    const notes = [...own, ...(rendered ? listStaleOutputNotes(whole) : []), ...contents.notes];
     return {
       kind: 'read',
       path,

@@ -26,7 +26,7 @@ const isLoopback = (host: string): boolean =>
 
 const joinHostPort = (host: string, port: number | string): string => `${isIPv6(host) ? `[${host}]` : host}:${port}`;
 
-function toDialAddress(endpoint: string): string {
+export function toDialAddress(endpoint: string): string {
   const port = isIPv6(endpoint) ? undefined : /:(\d+)\/?$/.exec(endpoint)?.[1];
   return joinHostPort(toCanonicalHost(endpoint), port ?? (endpoint.startsWith('https:') ? 443 : 50_000));
 }

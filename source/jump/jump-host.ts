@@ -79,10 +79,15 @@ export function inspectSshConfig(host: SshTarget['host']): { overrides: readonly
 const withoutSessionType = (overrides: readonly string[]): readonly string[] =>
   overrides.filter((option) => !option.startsWith('SessionType='));
 
-/** Below the level INFO, ssh does not print why the server refused a channel. */
-const getMasterOptions = (isInteractive: boolean): readonly string[] => [
+/**
+ * ssh also applies its keepalive limit to each wait during the login, and its connect timeout to the prompts of a hop.
+ * So a user gets an hour, and the link's own pings notice a dead connection. Of two values, ssh takes the first.
+ */
+const getMasterOptions = (isInteractive: boolean, mayHaveHops = false): readonly string[] => [
+  ...(isInteractive ? ['ServerAliveCountMax=720'] : ['BatchMode=yes']),
+  ...commonSshOptions.filter((option) => !(isInteractive && mayHaveHops && option.startsWith('ConnectTimeout'))),
+  // Below this level, ssh does not print why the server refused a channel.
   'LogLevel=INFO',
-  ...(isInteractive ? [] : ['BatchMode=yes']),
 ];
 
 export const getMasterLogPath = ({ controlPath }: Pick<SshTarget, 'controlPath'>): string => `${controlPath}.log`;
@@ -92,13 +97,12 @@ export const getMasterLogPath = ({ controlPath }: Pick<SshTarget, 'controlPath'>
  * @param isInteractive - ssh may prompt on the terminal for a password, a passphrase or trust in a new host
  */
 export function buildMasterArgs(
-  { host, controlPath, overrides = [] }: SshTarget,
+  { host, controlPath, overrides = [], mayHaveHops }: SshTarget,
   isInteractive: boolean,
 ): readonly string[] {
-  const own = getMasterOptions(isInteractive);
+  const own = getMasterOptions(isInteractive, mayHaveHops);
   return [
     ...toOptionArguments([
-      ...commonSshOptions,
       ...overrides,
       ...own,
       'ControlMaster=yes',
@@ -114,13 +118,13 @@ const idleTimeoutSeconds = 60;
 
 /** Returns the master's arguments for a connection that runs no commands. It goes into the background once connected. */
 export function buildForwardOnlyArgs(
-  { host, controlPath, overrides = [] }: SshTarget,
+  { host, controlPath, overrides = [], mayHaveHops }: SshTarget,
   isInteractive: boolean,
 ): readonly string[] {
-  const own = getMasterOptions(isInteractive);
+  const own = getMasterOptions(isInteractive, mayHaveHops);
   const shared = ['ControlMaster=yes', `ControlPersist=${idleTimeoutSeconds}`, `ControlPath=${controlPath}`];
   return [
-    ...toOptionArguments([...commonSshOptions, ...withoutSessionType(overrides), ...own, ...shared]),
+    ...toOptionArguments([...withoutSessionType(overrides), ...own, ...shared]),
     '-N',
     '-E',
     getMasterLogPath({ controlPath }),

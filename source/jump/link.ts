@@ -41,7 +41,7 @@ export interface SshLink extends Pick<StoreApi<LinkState>, 'getState' | 'subscri
 }
 
 const retryDelaysSeconds = [1, 2, 4, 8, 15, 30] as const;
-const pingIntervalMs = 15_000;
+const pingIntervalMs = 10_000;
 const pingTimeoutMs = 10_000;
 
 function createLinkWaits(store: StoreApi<LinkState>, closed: AbortSignal): Pick<SshLink, 'whenUp' | 'waitForLogins'> {

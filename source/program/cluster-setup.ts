@@ -23,7 +23,7 @@ import { type JumpSetup, resolveJumpSetup, type TerminalHandover } from './jump/
 import type { ResolvedSettings } from './machine-names.ts';
 import type { DemoChoice, ProgramOptions } from './program-options.ts';
 import { readRememberedCluster } from './remembered-file.ts';
-import { createLocalTransport, type Transport, withOmniSignIn } from './transport.ts';
+import { openLocalTransport, type Transport, withOmniSignIn } from './transport.ts';
 
 function isExecutable(file: string): boolean {
   try {
@@ -148,7 +148,7 @@ async function resolveRealCluster(
   // In remote mode, `talosctlPath` may be a path on the jump host.
   const own = typed.jumpHost?.mode === 'remote' ? 'talosctl' : typed.talosctlPath;
   const { stop, ...program } = withTestServer({ file: own, leadingArguments: [], environment: {} });
-  const transport = withOmniSignIn(typed, byJump ?? createLocalTransport(typed, program));
+  const transport = withOmniSignIn(typed, byJump ?? (await openLocalTransport(typed, program)));
   configureCommandLines({
     settings: typed,
     // This is a getter because only a talosconfig has an identity, and the first deployment starts without one.
@@ -184,7 +184,7 @@ async function resolveRealCluster(
         const otherSettings = await resolveSettings({ ...places, flags: getContextFlags(first, settings, context) });
         return {
           settings: otherSettings,
-          transport: withOmniSignIn(otherSettings, createLocalTransport(otherSettings, program)),
+          transport: withOmniSignIn(otherSettings, await openLocalTransport(otherSettings, program)),
         };
       },
       open: (context) =>

@@ -238,7 +238,12 @@ export function startEngine(options: EngineOptions): Engine {
   const note = (call: AuditedCall) => audit.note({ cluster: context ?? '', ...call });
   const initial = clusterStateFromSettings(settings, options.remembered);
   const isForwarded = transport.identity.jump?.mode === 'forward';
-  const store = createClusterStore({ ...initial, isForwarded, muted: readAllMuted(options, initial) });
+  const store = createClusterStore({
+    ...initial,
+    isForwarded,
+    route: transport.route,
+    muted: readAllMuted(options, initial),
+  });
   const notAfter = () => store.getState().certificateNotAfter;
   const opened = openTalosClient(transport, settings, notAfter, note);
   const { client, stop } = opened;

@@ -106,7 +106,7 @@ function isImagePublished(image: string): boolean {
   const tag = /:(v\d[^/@]*)$/.exec(image)?.[1];
   if (tag === undefined) return true;
   const [, minor = '99', patch = '99'] = /^v1\.(\d+)\.(\d+)(?:-[\w.]+)?$/.exec(tag) ?? [];
-  const newest = /\bkube/.test(image) ? 37 : 14;
+  const newest = /\bkube/.test(image) ? 38 : 15;
   return Number(minor) <= newest && Number(patch) <= 30;
 }
 

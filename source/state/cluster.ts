@@ -2,6 +2,7 @@ import { fullAllowance, type ReadAllowance } from '../domain/allowance.ts';
 import type { AppRecord } from '../domain/apps/types.ts';
 import type { DoctorFinding } from '../domain/doctor/finding.ts';
 import type { WantedVersions } from '../domain/drift/drift-state.ts';
+import type { Route } from '../domain/endpoint-failure.ts';
 import type { EtcdMember } from '../domain/etcd.ts';
 import type { Failure } from '../domain/failure.ts';
 import type { NodeInventory } from '../domain/inventory.ts';
@@ -59,6 +60,7 @@ export interface ClusterState {
   readonly podReports?: Loaded<readonly PodReport[]>;
   /** The record of applications. It is undefined until the first attempt to read it has ended. */
   readonly apps?: Loaded<AppRecord>;
+  readonly route?: Route | undefined;
   /** What the configuration folder asks for, if a node is behind it. */
   readonly wantedVersions?: WantedVersions;
   /** The data for graphs and gauges, which only the live view has. */

@@ -227,6 +227,7 @@ export function stripErrorPrefixes(text: string): string {
     .replace(/^connection error: desc = "(.*)"$/, '$1')
     .replace(/^transport: Error while dialing: /, '')
     .replace(/^transport: /, '')
+    .replace(/^failed to do connect handshake, response: \W*HTTP\S+ ([^\\]*).*/, 'the proxy returned $1')
     .replace(/^error reading server preface: /, '')
     .replace(/^authentication handshake failed: /, '')
     .replace(/^tls: failed to verify certificate: /, '')

@@ -35,6 +35,8 @@ export function buildClipboardSequence(
   if (isBasicConsole(terminal)) {
     return { sequence: null, note: `this terminal has no clipboard (TERM=${sanitizeLine(terminal)})` };
   }
+  if (environment.TERM_PROGRAM === 'Apple_Terminal')
+    return { sequence: null, note: 'Terminal.app lets no program copy' };
   const payload = Buffer.from(text).toString('base64');
   if (payload.length > maxPayloadBytes) {
     const limit = Math.floor(((maxPayloadBytes / 4) * 3) / 1000);
@@ -46,9 +48,9 @@ export function buildClipboardSequence(
     return { sequence, note: 'to tmux, which needs `set -g set-clipboard on`' };
   }
   if (multiplexer === 'screen') {
-    return { sequence: wrapForGnuScreen(sequence), note: 'to the clipboard, through GNU screen' };
+    return { sequence: wrapForGnuScreen(sequence), note: 'through GNU screen, if the terminal allows it' };
   }
-  return { sequence, note: 'to the clipboard' };
+  return { sequence, note: 'if the terminal allows it' };
 }
 
 /** GNU screen passes everything between DCS and ST through unchanged. */

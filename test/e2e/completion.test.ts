@@ -8,7 +8,7 @@ import { putTalosconfig } from '../helpers/talosctl-programs.ts';
 afterAll(cleanUp);
 
 const shells = [
-  { shell: 'bash', options: ['--norc', '--noprofile'], start: 'source <(talos-tui completion bash)' },
+  { shell: 'bash', options: ['--norc', '--noprofile'], start: 'eval "$(talos-tui completion bash)"' },
   {
     shell: 'zsh',
     options: ['-f'],

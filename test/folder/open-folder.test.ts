@@ -5,9 +5,11 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { NodesByPatch } from '../../source/domain/drift/assignment.ts';
 import { type FolderOptions, openConfigFolder } from '../../source/folder/open-folder.ts';
 import type { NodeConfigReport, RunningCluster, RunningNode } from '../../source/folder/running-cluster.ts';
+import { buildConfigFromFolder, matchFolderToNodes } from '../../source/state/apply/from-folder.ts';
 import type { ProgramRunner } from '../../source/talosctl/child-process.ts';
 import { documentsOf } from '../helpers/configurations.ts';
 import { answer } from '../helpers/fake-runner.ts';
+import { makeNode } from '../helpers/nodes.ts';
 
 const { signal } = new AbortController();
 const folders = 'test/fixtures/folders';
@@ -419,4 +421,30 @@ describe('a file that is not recognised as a patch', () => {
       error: { message: 'patches/a.yaml, line 2: a tab is used where YAML needs spaces' },
     });
   });
+});
+
+it.each([
+  ['names a document that is assigned to no node, and keeps it from being removed', {}, ['buffers.yaml']],
+  ['passes over a document that config.json assigns to none', { 'buffers.yaml': [] }, []],
+])('%s', async (_, answers, named) => {
+  const extra = 'apiVersion: v1alpha1\nkind: EthernetConfig\nname: eth0\nrings:\n  rx: 2048\n';
+  put('controlplane.yaml', rendered('ryzen'));
+  put('buffers.yaml', extra);
+  const reading = await open({ answers: { read: async () => answers, keep: async () => '' } }).read(
+    clusterOf(nodes),
+    signal,
+  );
+  expect(reading.kind === 'read' && (reading.notes ?? []).map(({ file }) => file)).toEqual(named);
+  const [node, kept] = [makeNode('127.0.0.21', { hostname: 'ryzen' }), `${rendered('ryzen')}\n---\n${extra}`];
+  const own = { text: kept, updatedAt: 0, documents: documentsOf(kept) };
+  const isBlocked = (removes: boolean) =>
+    'kind' in
+    buildConfigFromFolder({
+      folder: matchFolderToNodes(reading, [node]),
+      node,
+      current: { active: own, disk: own, kept },
+      task: { kubernetes: false, removes },
+      publicKeyOf: () => null,
+    });
+  expect([isBlocked(false), isBlocked(true)]).toEqual([false, named.length > 0]);
 });

@@ -75,7 +75,7 @@ const answers = (port: number): Promise<boolean> =>
 
 const open: JumpServer[] = [];
 
-/** @param ownSettings - lines for sshd_config */
+/** @param ownSettings - lines for sshd_config, in which FOLDER is the server's own */
 export async function openJumpServer(ownSettings: readonly string[] = []): Promise<JumpServer> {
   const folder = mkdtempSync(join(tmpdir(), 'talos-tui-sshd-'));
   const at = (name: string): string => join(folder, name);
@@ -98,7 +98,7 @@ export async function openJumpServer(ownSettings: readonly string[] = []): Promi
     KbdInteractiveAuthentication: 'no',
   };
   const lines = Object.entries(settings).map(([key, value]) => `${key} ${value}`);
-  writeFileSync(at('sshd_config'), `${[...ownSettings, ...lines].join('\n')}\n`);
+  writeFileSync(at('sshd_config'), `${[...ownSettings, ...lines].join('\n').replaceAll('FOLDER', folder)}\n`);
   const [type, key] = readFileSync(at('host.pub'), 'utf8').split(' ');
   writeFileSync(at('known'), `[127.0.0.1]:${port} ${type} ${key}\n`);
   const client = {

@@ -7,7 +7,7 @@ import {
   getServerWarning,
   listSideEffects,
 } from '../../domain/kubeconfig/messages.ts';
-import { isKubeconfigUpToDate } from '../../domain/kubeconfig/plan-kubeconfig.ts';
+import { isKubeconfigUpToDate, validateContextName } from '../../domain/kubeconfig/plan-kubeconfig.ts';
 import type { AdminKubeconfigInfo, KubeconfigPlan } from '../../domain/kubeconfig/types.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
 import type { ClusterSetup } from '../../program/cluster-setup.ts';
@@ -46,6 +46,10 @@ function toKubeconfigRequest(flags: KubeconfigFlags, { faults }: ClusterSetup): 
 function reportBlocker(plan: KubeconfigPlan, reason: string): CommandOutput {
   printWarning(reason);
   if (isKubeconfigUpToDate(plan)) return emptyOutput(exitCodes.healthy);
+  if (validateContextName(plan.entries.context.name) !== null) {
+    printWarning('→ --context-name NAME uses another name');
+    return emptyOutput(exitCodes.notHealthy);
+  }
   if (plan.takenIn !== null) {
     printWarning(`→ ${talosTuiLine('kubeconfig', plan.takenIn, '--merge', '--force')} replaces it`);
     printWarning('→ --context-name NAME uses another name');

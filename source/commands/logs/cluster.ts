@@ -1,5 +1,5 @@
 import type { Settings } from '../../config/settings.ts';
-import { explainEndpointFailure } from '../../domain/endpoint-failure.ts';
+import { explainEndpointFailure, type Route } from '../../domain/endpoint-failure.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { openTalosClient } from '../../program/client.ts';
 import type { Transport } from '../../program/transport.ts';
@@ -17,11 +17,12 @@ export function withEndpointErrorHints(
   channel: FailoverChannel,
   endpoints: readonly string[],
   nodes: readonly Pick<NodeRecord, 'sources'>[],
+  route?: Route,
 ): FailoverChannel {
   function explain<T>(reading: Reading<T>): Reading<T> {
     // The channel returns a `certain` endpoint failure only after it has tried every endpoint.
     if (!reading.endpointFailure?.certain) return reading;
-    const { message, hint } = explainEndpointFailure(reading.endpointFailure, endpoints, nodes);
+    const { message, hint } = explainEndpointFailure(reading.endpointFailure, endpoints, nodes, route);
     const errors = [...reading.errors].map(([node, error]) => [node, { ...error, message, hint }] as const);
     return { ...reading, errors: new Map(errors) };
   }
@@ -55,9 +56,12 @@ export function openLogsConnection(settings: Settings, transport: Transport, nam
   let stopped: Promise<void> | null = null;
   return {
     client,
-    channel: withEndpointErrorHints(channel, settings.endpoints, [
-      { sources: [isNamed ? 'configuration' : 'endpoint'] },
-    ]),
+    channel: withEndpointErrorHints(
+      channel,
+      settings.endpoints,
+      [{ sources: [isNamed ? 'configuration' : 'endpoint'] }],
+      transport.route,
+    ),
     stop() {
       stopped ??= stop();
       return stopped;

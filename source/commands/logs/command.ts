@@ -21,6 +21,7 @@ const logsOptions = {
     help: 'container logs, by any part of NAMESPACE/POD',
   },
   grep: { type: 'string', value: 'REGEX', help: 'only matching lines (smart case)' },
+  around: { type: 'string', short: 'C', value: 'N', help: 'also print N lines before and after each match' },
   level: {
     type: 'string',
     value: 'LEVEL',
@@ -79,6 +80,7 @@ function parseLogsRequest(values: LogsOptionValues, typed: readonly string[]) {
     previous: values.previous === true,
     events: values.events === true,
     grep: values.grep ?? null,
+    ...(values.around !== undefined && { around: values.around }),
     level: values.level ?? null,
     since: values.since ?? null,
     until: values.until ?? null,

@@ -96,8 +96,29 @@ interface RingCursor {
   atOrAfter(line: number): number | null;
 }
 
+/** Returns a function that adds the neighbours to each batch of matches. A batch ends before line `end`. */
+function createNeighbourAdder(ring: LogRing, first: number, count: number) {
+  let [next, until] = [first, first];
+  return (matches: readonly number[], end: number): readonly number[] => {
+    const lines: number[] = [];
+    function flush(): void {
+      for (next = Math.max(next, ring.first); next < Math.min(until, end); next++) lines.push(next);
+    }
+    flush();
+    for (const match of matches) {
+      const reach = ring.mark(match) ? 0 : count;
+      [next, until] = [Math.max(next, match - reach), Math.max(until, match + reach + 1)];
+      flush();
+    }
+    return lines;
+  };
+}
+
 function createRingCursor(ring: LogRing, options: LogMergerOptions): RingCursor {
   const start = findStartLine(ring, options);
+  const { around = 0 } = options.test;
+  const first = Math.max(Math.min(start, ring.first), start - around);
+  const addNeighbours = createNeighbourAdder(ring, first, around);
   let scanned = start;
   let matches: readonly number[] = [];
   let at = 0;
@@ -110,18 +131,19 @@ function createRingCursor(ring: LogRing, options: LogMergerOptions): RingCursor 
     matches = listMatchingLines(options, chunk, from, to);
     at = 0;
     scanned = chunk.first + to;
+    if (around > 0) matches = addNeighbours(matches, scanned);
   }
 
   return {
     ring,
     end: start,
-    cut: start,
+    cut: first,
     atOrAfter(line) {
       scanned = Math.max(scanned, line);
       while (at < matches.length && (matches[at] ?? 0) < line) at++;
       while (at >= matches.length && scanned < this.end) scanNextBatch(this.end);
       const next = matches[at] ?? null;
-      if (next === null) this.cut = Math.max(this.cut, scanned);
+      if (next === null) this.cut = Math.max(this.cut, scanned - around);
       return next;
     },
   };

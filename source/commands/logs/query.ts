@@ -2,6 +2,7 @@ import {
   type CompiledLogFilter,
   compileLogFilter,
   compileRegexSearch,
+  parseAroundCount,
   type SearchPattern,
 } from '../../domain/logs/filter.ts';
 import { type LogLevel, levelLetters, levelNames, noLevel, parseLogLevel } from '../../domain/logs/level.ts';
@@ -113,6 +114,14 @@ function parseTailOption(text: string | null, follow: boolean): number | null {
   return Number(text);
 }
 
+function parseAroundOption({ around: text, grep, level, patterns }: LogsRequest): { around?: number } {
+  if (text === undefined) return {};
+  const around = parseAroundCount(text);
+  if (around === null) throw usageError('--around needs a number of lines, up to 999');
+  if (patterns || (grep ?? level) === null) throw usageError('--around needs --grep or --level, without --patterns');
+  return { around };
+}
+
 function parsePatternOptions(typed: LogsRequest, now: number): PatternsQuery | null {
   const { sort, newSince } = typed;
   if (!typed.patterns) {
@@ -149,7 +158,7 @@ export function parseLogsQuery(typed: LogsRequest, now: number): LogsQuery {
     previous: (typed.previous && (typed.kernel || typed.containers.length === 0)) || typed.newSince === 'boot',
     events: typed.events,
     test: compileLogFilter(
-      { include: [], exclude: [], level: parseLevelOption(typed.level) },
+      { include: [], exclude: [], level: parseLevelOption(typed.level), ...parseAroundOption(typed) },
       parseGrepOption(typed.grep),
     ),
     ...parseTimeRange(typed, now),

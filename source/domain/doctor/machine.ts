@@ -248,8 +248,8 @@ export function checkClock({ node, getDetail }: DiagnosedNode): readonly DoctorC
   });
   // The offset is known even if the time status cannot be read.
   const time = { ...synchronised, findings: isUnresponsive(node) ? [] : [...synchronised.findings, ...skewFindings] };
-  // With synchronisation disabled, there is no time server to query.
-  if (isSyncOff && timeCheck.status === 'failed') return [time];
+  // With synchronisation disabled, there is no time server to query. From Talos 1.15 on, os:reader may not name one.
+  if (timeCheck.status === 'failed' && (isSyncOff || timeCheck.error.kind === 'permission')) return [time];
   const compared = buildNodeCheck(node, {
     name: 'clock',
     command: 'time',

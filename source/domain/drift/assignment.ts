@@ -86,3 +86,5 @@ export function reassignPatch(
   const nodes = group === 'none' ? [] : (group ?? words);
   return patches.map((one) => (one === patch ? { file: one.file, nodes, by: { kind: 'answer' } } : one));
 }
+
+export const assignFileRemedy = 'Name its nodes under configPatches in config.json, or [] for none.';

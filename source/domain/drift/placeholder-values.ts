@@ -147,6 +147,23 @@ interface ResolvedDocuments {
   readonly open: (Pick<ConfigDocument, 'kind' | 'name'> & { readonly path: KeyPath }) | null;
 }
 
+/** A document that is named by a placeholder takes the name of an unclaimed one on the node: its equal, or the only one. */
+function withResolvedNames(
+  folder: readonly ConfigDocument[],
+  node: readonly ConfigDocument[],
+): readonly ConfigDocument[] {
+  const free = new Set(node.filter(({ kind, name }) => !folder.some((one) => one.kind === kind && one.name === name)));
+  return folder.map((document) => {
+    if (!isValuePlaceholder(document.name)) return document;
+    const candidates = [...free].filter(({ kind }) => kind === document.kind);
+    const isOnly =
+      candidates.length === 1 &&
+      folder.filter(({ kind, name }) => kind === document.kind && isValuePlaceholder(name)).length === 1;
+    const match = candidates.find(({ value }) => isOnly || isLooselyEqual(document.value, value));
+    return match && free.delete(match) ? { ...document, name: match.name } : document;
+  });
+}
+
 /** Replaces the placeholders in the folder's configuration with the node's own values. */
 export function resolvePlaceholders(
   folder: readonly ConfigDocument[],
@@ -154,7 +171,7 @@ export function resolvePlaceholders(
 ): ResolvedDocuments {
   if (!folder.some(({ value }) => hasPlaceholder(value))) return { documents: folder, open: null };
   let open: ResolvedDocuments['open'] = null;
-  const documents = folder.map(({ kind, name, value }) => {
+  const documents = withResolvedNames(folder, node).map(({ kind, name, value }) => {
     const onNode = node.find((one) => one.kind === kind && one.name === name)?.value;
     const report = (path: KeyPath): void => {
       open ??= { kind, name, path };

@@ -16,7 +16,9 @@ const maxContextNameLength = 253;
 export function validateContextName(name: string): string | null {
   if (name === '') return 'a context needs a name';
   if (name.length > maxContextNameLength) return `the name is longer than ${maxContextNameLength} characters`;
-  return /^[^\s\p{C}]+$/u.test(name) ? null : 'names cannot contain spaces or invisible characters';
+  return /^[^\s\p{C}]+(?: +[^\s\p{C}]+)*$/u.test(name)
+    ? null
+    : 'names cannot contain invisible characters, or begin or end with a space';
 }
 
 const emptySummary: KubeconfigSummary = { clusters: [], users: [], contexts: [], current: null };

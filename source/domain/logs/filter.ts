@@ -3,6 +3,7 @@ import type { LogLevel } from './level.ts';
 import { joinShownText, parseLogLine } from './line.ts';
 import { type LineMatcher, parseUserRegex, type SearchProblem } from './regex.ts';
 import { findRegexClues, findTextClues, type SearchClues, toJsonTolerantSource } from './search-clues.ts';
+import { parseTimeInput } from './times.ts';
 
 /** A search for plain text, or for a /regular expression/ between slashes. */
 export interface SearchPattern extends LineMatcher, SearchClues {
@@ -53,6 +54,10 @@ export function findMatchRanges(pattern: SearchPattern, line: string): ReturnTyp
 }
 
 export interface LogFilter {
+  /** Earlier lines are hidden. */
+  readonly since?: number;
+  /** This many lines are shown before and after each match. */
+  readonly around?: number;
   readonly include: readonly SearchPattern[];
   readonly exclude: readonly SearchPattern[];
   /** The minimum severity, where 0 shows all lines. A line without a level is below every other level. */
@@ -80,19 +85,42 @@ export function compileLogFilter(filter: LogFilter, search: SearchPattern | null
 /** A token is an optional "-" followed by "quoted text", a /regular expression/ or a word. */
 const filterTokenPattern = /(-(?=[^\s]))?(?:"([^"]*)("?)|(\/(?:[^\\]|\\.)*?\/(?=\s|$)|\/.*)|(\S+))/gsu;
 
+export const parseAroundCount = (text: string): number | null => (/^\d{1,3}$/.test(text) ? Number(text) : null);
+
+/** Parses `since:10m` and `around:3`. Returns null for any other word. */
+function parseFilterSetting(word: string, now: number): Pick<LogFilter, 'since' | 'around'> | SearchProblem | null {
+  const [, name, text = ''] = /^(since|around):(.*)$/.exec(word) ?? [];
+  if (name === undefined) return null;
+  const value = name === 'since' ? parseTimeInput(text, now) : parseAroundCount(text);
+  return typeof value === 'number'
+    ? { [name]: value }
+    : { problem: name === 'since' ? 'use e.g. since:10m or since:04:20' : 'use around:0 to around:999' };
+}
+
+function parseFilterToken([whole, , quoted, quote, regex, word]: RegExpExecArray, now: number) {
+  if (quote === '') return { problem: 'the quoted text is not finished: a " is missing at the end' };
+  return quoted === undefined
+    ? (parseFilterSetting(whole, now) ?? parseSearch(regex ?? word ?? ''))
+    : compileTextSearch(quoted);
+}
+
 /**
  * Parses the filter syntax: `etcd "two words" /reg.*exp/ -not -/not.*this/`. A line must match all includes and no
  * exclude.
  */
-export function parseLogFilter(text: string): Pick<LogFilter, 'include' | 'exclude'> | SearchProblem {
+export function parseLogFilter(
+  text: string,
+  now = 0,
+): Pick<LogFilter, 'include' | 'exclude' | 'since' | 'around'> | SearchProblem {
   const include: SearchPattern[] = [];
   const exclude: SearchPattern[] = [];
-  for (const [, minus, quoted, quote, regex, word] of text.matchAll(filterTokenPattern)) {
-    if (quote === '') return { problem: 'the quoted text is not finished: a " is missing at the end' };
-    const pattern = quoted === undefined ? parseSearch(regex ?? word ?? '') : compileTextSearch(quoted);
-    if (pattern === null) continue;
-    if ('problem' in pattern) return pattern;
-    (minus === undefined ? include : exclude).push(pattern);
+  const filter = { include, exclude };
+  for (const token of text.matchAll(filterTokenPattern)) {
+    const term = parseFilterToken(token, now);
+    if (term === null) continue;
+    if ('problem' in term) return term;
+    if ('test' in term) (token[1] === undefined ? include : exclude).push(term);
+    else Object.assign(filter, term);
   }
-  return { include, exclude };
+  return filter;
 }

@@ -10,9 +10,11 @@ export function scanLines(
   to: number,
   report: (line: number) => void,
 ): void {
-  const { acceptsPattern } = test;
+  const { acceptsPattern, since } = test;
   const onMatch = acceptsPattern ? (line: number) => acceptsPattern(chunk, line) && report(line) : report;
-  const passes = (line: number): boolean => passesLevelFilter(test, chunk.levels[line] as number);
+  const passes = (line: number): boolean =>
+    passesLevelFilter(test, chunk.levels[line] as number) &&
+    (since === undefined || (chunk.times[line] as number) >= since);
   const isPlain = test.scan === null && test.exclude.length === 0;
   if (isPlain) {
     for (let line = from; line < to; line++) if (passes(line)) onMatch(line);

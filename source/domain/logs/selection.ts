@@ -1,7 +1,13 @@
 import type { LogArchive } from './archive.ts';
 import type { CompiledLogFilter } from './filter.ts';
 import { createRingHits, type RingHits } from './hits.ts';
-import { type LogSequence, listPositionsAfter, listPositionsBefore, listPositionsFromTime } from './order.ts';
+import {
+  type LogSequence,
+  listPositionsAfter,
+  listPositionsBefore,
+  listPositionsFromTime,
+  type RingLineSet,
+} from './order.ts';
 import type { LogRing } from './ring.ts';
 
 /**
@@ -48,10 +54,13 @@ export function createFilteredSequence(
     return ringHits;
   }
 
+  const around = options.withMarks ? test.around : 0;
+  const listShown = () => (around ? syncRings().map((hits) => withLinesAround(hits, around)) : syncRings());
+
   return {
-    after: (position, count) => listPositionsAfter(syncRings(), position, count),
-    before: (position, count) => listPositionsBefore(syncRings(), position, count),
-    from: (time, count) => listPositionsFromTime(syncRings(), time, count),
+    after: (position, count) => listPositionsAfter(listShown(), position, count),
+    before: (position, count) => listPositionsBefore(listShown(), position, count),
+    from: (time, count) => listPositionsFromTime(listShown(), time, count),
     get count() {
       return syncRings().reduce((sum, ringHit) => sum + ringHit.count, 0);
     },
@@ -85,4 +94,20 @@ function findNextRingToScan(ringHits: readonly RingHits[]): RingHits | null {
     newestTime = time;
   }
   return newest;
+}
+
+/** Adds the neighbours of each match and mark in its own log. They are not counted. */
+function withLinesAround(hits: RingLineSet, count: number): RingLineSet {
+  const { ring } = hits;
+  return {
+    ring,
+    atOrAfter(line) {
+      const hit = line < ring.next ? hits.atOrAfter(Math.max(ring.first, line - count)) : null;
+      return hit === null ? null : Math.max(line, hit - count, ring.first);
+    },
+    atOrBefore(line) {
+      const hit = line >= ring.first ? hits.atOrBefore(Math.min(ring.next - 1, line + count)) : null;
+      return hit === null ? null : Math.min(line, hit + count, ring.next - 1);
+    },
+  };
 }

@@ -250,7 +250,8 @@ export function assessUserImage(
   const context: UserImageContext = { text, reference, installer, version, targetVersion, running };
   return {
     ...common,
-    image: text,
+    // Talos stores it without the tag, and would not find it by its full name (lifecycle/container.go).
+    image: reference.digest === null ? text : text.replace(`:${reference.tag}@`, '@'),
     how: 'given',
     schematicAfter: context.installer?.schematic ?? null,
     extensionsAfter: predictExtensionsOutcome(context),

@@ -46,5 +46,6 @@ export async function applyAdjacentPatches(
       const node = nodeByEntry.get(entry);
       return node && targets?.some((name) => matchesNodeNameOrAddress(node, name));
     },
+    (file) => options.answers[file]?.length === 0,
   );
 }

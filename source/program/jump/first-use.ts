@@ -7,7 +7,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 /** These notices describe each mode's side effects. The screen shows only one line, so the key fact comes first. */
 const noticesByMode = {
   remote: (host: string) =>
-    `your talosconfig is copied to a private directory in ${host}:/tmp until you disconnect; --jump-mode forward keeps it on this machine`,
+    `your talosconfig is copied to ${host}:/tmp until you disconnect; --jump-mode forward avoids that`,
   forward: (host: string, hasOneSession: boolean) =>
     `${host} ${hasOneSession ? 'allows only one session (MaxSessions), so talosctl' : 'cannot run talosctl, so it'} runs on this machine and connects through SSH; nothing is copied to the jump host`,
 } as const;

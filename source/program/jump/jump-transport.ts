@@ -17,6 +17,7 @@ import {
 import { createSshLink, type SshLink } from '../../jump/link.ts';
 import { withFileTransfer, withReconnect } from '../../jump/link-runner.ts';
 import { createRemoteRunner } from '../../jump/remote-runner.ts';
+import { withoutProxyUrl } from '../../jump/session.ts';
 import { getStepInputPath, getStepTalosconfigPath } from '../../jump/step-scripts.ts';
 import { removeFolderOnExit } from '../../talosctl/cleanup-guard.ts';
 import { buildTalosctlArguments } from '../../talosctl/commands.ts';
@@ -134,7 +135,14 @@ async function createForwardTransport(settings: Settings, link: SshLink): Promis
         leadingArguments: [],
         environment: { ...getTalosctlEnvironment(settings), ...forwarder.environment },
       };
-      return withReconnect(withForwarder(createProcessRunner(program, identity), forwarder, settings.endpoints), link);
+      return withReconnect(
+        withForwarder(
+          createProcessRunner(program, { ...identity, talosconfig: withoutProxyUrl(identity.talosconfig) }),
+          forwarder,
+          settings.endpoints,
+        ),
+        link,
+      );
     },
     step: (program, command, target) =>
       buildRelayCommand({

@@ -5,6 +5,7 @@ import { talosTuiLine } from '../../domain/command-line.ts';
 import { planToMatchFolder } from '../../domain/convert/result.ts';
 import { formatNameList } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
+import { assignFileRemedy } from '../../domain/drift/assignment.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
 import { type ConfigDifference, type ConfigDocument, formatConfigLocation } from '../../domain/drift/difference.ts';
@@ -206,6 +207,12 @@ export function buildConfigFromFolder(input: FolderApplyInput): ProposedConfig |
   if (!drift) return toBlockedStatus('its configuration cannot be read');
   if (!drift.isThisCluster) return toBlockedStatus(`${entry.file} has the configuration of another cluster`);
   const { applied, notes } = selectDifferencesToApply(drift.differences, task.kubernetes);
+  const [unassigned] = applied.flatMap((one) => (one.folder === undefined && entry.findUnassigned?.(one)) || []);
+  if (unassigned)
+    return toBlockedStatus(
+      `this would remove what ${unassigned.file} says, which is assigned to no node`,
+      assignFileRemedy,
+    );
   const upgrade = findNeededUpgrade(drift.differences, getConfigFacts(documents).installImage);
   const defaults = `not applied, because only the defaults of talosctl have it: ${formatNameList(unset)}`;
   return {

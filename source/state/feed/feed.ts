@@ -227,7 +227,7 @@ function listUnprobedNodes({ nodes }: ClusterState): readonly string[] {
 }
 
 function withEndpointFailure(state: ClusterState, failure: Failure, tried: readonly string[]): ClusterState {
-  const { kind, message, hint } = explainEndpointFailure(failure, tried, selectNodes(state.nodes));
+  const { kind, message, hint } = explainEndpointFailure(failure, tried, selectNodes(state.nodes), state.route);
   const isSame = state.accessFailure?.message === message && state.accessFailure.hint === hint;
   return isSame ? state : { ...state, accessFailure: { kind, message, hint } };
 }

@@ -204,7 +204,9 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
     const outcome = reportStreamEnd(tracks, end);
     if (!outcome) break;
     await abortableDelay(backoff.next(outcome.isSlow), attemptSignal);
-    await options.awaitTurn?.('health', attemptSignal);
+    // After an outage, the other reads use up the budget. A log that has worked does not queue behind them.
+    if (!tracks.some(({ hasLines }) => hasLines) && end.failure?.kind !== 'jump-host')
+      await options.awaitTurn?.('health', attemptSignal);
     // A requested restart resets the backoff.
     if (renewal.signal.aborted) backoff.reset();
   }

@@ -308,7 +308,9 @@ export function fitHeaderParts(parts: readonly HeaderPart[], columns: number): r
   for (const kind of partKindsByPriority) {
     if (kind === 'endpoint') freeWidth = addFittingSuffixes(parts, texts, freeWidth);
     const one = parts.find((candidate) => candidate.kind === kind);
-    if (one) addPart(one);
+    // Without its jump host, an endpoint such as 127.0.0.1 would mislead.
+    const isAlone = kind === 'endpoint' && !texts.has('jump host') && parts.some((part) => part.kind === 'jump host');
+    if (one && !isAlone) addPart(one);
   }
   const name = parts.find(({ kind }) => kind === 'name')?.text ?? '';
   const shownName = texts.get('name') ?? '';

@@ -58,7 +58,7 @@ export function parseSearchPattern(search: string): SearchPattern | null {
 /** An invalid or incomplete filter hides nothing. */
 function buildLogFilter(view: LogView): LogFilter {
   const { filter, level, raw, search } = view;
-  const parsed = parseLogFilter(filter);
+  const parsed = parseLogFilter(filter, Date.now());
   const patterns = 'problem' in parsed ? { include: [], exclude: [] } : parsed;
   // API request lines stay visible while a search or an include pattern is set, as the user may be looking for one.
   const hidesRequests = !raw && search.trim() === '' && patterns.include.length === 0;

@@ -186,7 +186,8 @@ function describeClockCheck(check: ClockOffset): TonedText {
 function getClockCheck({ read }: Pick<TabInput, 'read'>): Loaded<ClockOffset> | null {
   const { loaded } = read('timeCheck');
   const isSyncOff = getLastValue(read('timeStatus').loaded)?.syncDisabled === true;
-  return isSyncOff && loaded.status === 'failed' ? null : loaded;
+  // From Talos 1.15 on, os:reader may not name a server.
+  return loaded.status === 'failed' && (isSyncOff || loaded.error.kind === 'permission') ? null : loaded;
 }
 
 export function hardwareSection({ read, node }: TabInput): SheetSection {

@@ -2,9 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { createLogMerger, type LogMerger, type MergedLogEntry } from '../../../source/commands/logs/merger.ts';
 import { createLogArchive, type LogArchive } from '../../../source/domain/logs/archive.ts';
 import { apiRequestLevel, type StoredLineLevel } from '../../../source/domain/logs/chunk.ts';
-import { compileLogFilter, parseSearch } from '../../../source/domain/logs/filter.ts';
+import { compileLogFilter, type LogFilter, parseLogFilter, parseSearch } from '../../../source/domain/logs/filter.ts';
+import { createPatternTable } from '../../../source/domain/logs/pattern-table.ts';
 import type { LogRing } from '../../../source/domain/logs/ring.ts';
+import { createFilteredSequence } from '../../../source/domain/logs/selection.ts';
 import { createKernelLogSource, createServiceLogSource } from '../../../source/domain/logs/source.ts';
+import { splitIntoChunks } from '../../../source/state/batches.ts';
 import { randomFor } from '../../helpers/property-seed.ts';
 
 const everything = compileLogFilter({ include: [], exclude: [], level: 0 }, null);
@@ -223,4 +226,31 @@ describe('--tail with a filter', () => {
     const merger = createLogMerger({ ...all, isFiltered: true, tail: 2, until: 10 });
     expect(taken(merger, [mixedLog().ring])).toEqual(['fine 9', 'fine 10']);
   });
+});
+
+it.each([1, 3, 99])('shows the lines around each match once, as the screen does, if %i arrive at a time', (batch) => {
+  const { archive, rings } = open('etcd');
+  const test = compileLogFilter({ ...(parseLogFilter('X around:2') as LogFilter), level: 0 }, null);
+  const merger = createLogMerger({ ...all, test });
+  const printed = splitIntoChunks([...'aXbcdefgXhXijklmXn'], batch).flatMap((some) => {
+    for (const text of some) put(archive, rings[0] as LogRing, text, 1);
+    return taken(merger, rings);
+  });
+  const shown = createFilteredSequence(archive, test, { withMarks: true });
+  shown.advance(1, () => 0);
+  const read = [shown.after(null, 99), shown.before(null, 99)].map((lines) =>
+    lines.map(({ ring, line }) => ring.text(line)),
+  );
+  expect([printed, ...read].map((one) => one.join(''))).toEqual(Array(3).fill('aXbcfgXhXijlmXn'));
+});
+
+it('limits the lines and their patterns to the time window of a filter', () => {
+  const { archive, rings } = open('etcd');
+  for (const at of [1000, 7000, 9000]) put(archive, rings[0] as LogRing, 'slow', at);
+  const test = compileLogFilter({ ...(parseLogFilter('since:5s', 10_000) as LogFilter), level: 0 }, null);
+  const [lines, table] = [createFilteredSequence(archive, test), createPatternTable(rings, test)];
+  for (const one of [lines, table]) one.advance(1, () => 0);
+  expect([lines.count, table.lineCount]).toEqual([2, 2]);
+  expect(parseLogFilter('since:then')).toHaveProperty('problem');
+  expect(parseLogFilter('"since:then"')).toHaveProperty('include.length', 1);
 });

@@ -1,3 +1,4 @@
+import { userInfo } from 'node:os';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { JumpHostSettings } from '../../../source/config/settings.ts';
 import { withOwnLogin } from '../../../source/jump/jump-host.ts';
@@ -64,6 +65,15 @@ describe.skipIf(whyNoJumpServer !== null)(`logins to a jump host ${whyNoJumpServ
     await expect.poll(link.getState).toMatchObject({ kind: 'lost', retryInSeconds: null });
     expect(await runRemoteCommand(withOwnLogin(link.sshTarget), 'true')).toMatchObject({ exitCode: 255 });
     expect(jump.countWrongPasswords()).toBe(0);
+  });
+
+  it('a login may take longer than any timeout, at the host or at a hop', async () => {
+    // The server waits for this command, as it does for a push approval. Only the first login of each server is slow.
+    const approve = 'AuthorizedKeysCommand /bin/sh -c "mkdir $0.slow && sleep 17; cat $0" FOLDER/authorized';
+    const slow = ['AuthorizedKeysFile none', approve, `AuthorizedKeysCommandUser ${userInfo().username}`];
+    const logins = [];
+    for (const destination of ['jump', 'one-hop']) logins.push((await openLink(destination, slow)).link.open(true));
+    expect(await Promise.all(logins)).toMatchObject([{ kind: 'up' }, { kind: 'up' }]);
   });
 
   it('no hop is contacted if the program that refuses prompts cannot be written', async () => {

@@ -8,9 +8,11 @@ import { type Finding, getNodeSurvey, type MachineConfigSummary } from '../../pr
 import {
   applyExtensionEdits,
   describeSchematicEdits,
+  extensionReplacements,
   listEditedExtensions,
   normalizeExtension,
 } from '../../schematic-change.ts';
+import { hasFeature } from '../../talos-features.ts';
 import { listAwaitedDocuments, needsByExtension, storagePatternByExtension } from '../extension-needs.ts';
 import { getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
 import { checkLostDrivers, isReadingDevices } from './devices.ts';
@@ -50,6 +52,21 @@ function checkAwaitedDocuments(node: NodePlan, configuration: MachineConfigSumma
       }),
   );
 }
+
+const announceReplacements = (node: NodePlan): readonly Finding[] =>
+  extensionReplacements
+    .filter(
+      ({ name, feature }) =>
+        hasFeature(feature, node.to) && node.image?.schematicAfter && listExtensionsAfter(node).includes(name),
+    )
+    .map(({ name, by, caveat }) =>
+      makeFinding(
+        'warning',
+        `${node.name} gets ${by} instead of ${name}; ${caveat}`,
+        'exclude the node if that does not suit it',
+        { address: node.address },
+      ),
+    );
 
 /** `configuration` is null if it could not be read. */
 function checkExtensionRequirements(
@@ -145,6 +162,7 @@ export const extensionsCheck: UpgradeRule = (input, draft) => {
     ...getUpgradeTargets(draft).flatMap((node) =>
       checkAwaitedDocuments(node, getLastValue(getConfiguration(node.address))),
     ),
+    ...getUpgradeTargets(draft).flatMap(announceReplacements),
     ...editFindings,
   ];
   const changes = new Set(targets.flatMap(getImageEdits).map((edit) => describeSchematicEdits([edit])));

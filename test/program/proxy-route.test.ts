@@ -1,0 +1,63 @@
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { expect, it, onTestFinished } from 'vitest';
+import { parse } from 'yaml';
+import { explainEndpointFailure, type Route } from '../../source/domain/endpoint-failure.ts';
+import { withoutProxyUrl } from '../../source/jump/session.ts';
+import { findProxyRoute } from '../../source/program/proxy-route.ts';
+import { listen } from '../helpers/api-server.ts';
+import { openHttpProxy, openSocksProxy } from '../helpers/proxy-server.ts';
+
+it.each([
+  ['http', openHttpProxy],
+  ['socks5', openSocksProxy],
+])('connects through the %s proxy of the talosconfig, and names it if it refuses', async (scheme, openProxy) => {
+  const proxy = await openProxy('kim:sesame');
+  const to = `127.0.0.1:${await listen(createServer((socket) => socket.pipe(socket)))}`;
+  function echo(password: string) {
+    const stream =
+      findProxyRoute(`${scheme}://kim:${password}@${proxy.host}`, [], {}).dial?.(to) ?? expect.unreachable();
+    stream.write('hello');
+    return once(stream, 'data').finally(() => stream.destroy());
+  }
+  expect([String(await echo('sesame')), proxy.targets]).toEqual(['hello', [to]]);
+  await expect(echo('wrong')).rejects.toThrow(`the proxy at ${proxy.host} needs a valid user name`);
+});
+
+const explain = (route: Route | undefined) =>
+  JSON.stringify(explainEndpointFailure({ kind: 'no-route', message: 'no route', hint: null }, ['a'], [], route));
+
+it.each([
+  [undefined, {}, /proxy env:1.*HTTPS_PROXY/],
+  ['socks5://kim:sesame@file:2', {}, /proxy file:2.*proxy-url/],
+  [undefined, { NO_PROXY: '192.0.2.0/24' }, /^(?!.*proxy)/],
+  ['direct', {}, /^(?!.*proxy)/],
+])('with proxy-url %s and %j, an error matches %s, without a password', (url, more, pattern) => {
+  const text = explain(findProxyRoute(url, ['192.0.2.1'], { HTTPS_PROXY: 'kim:sesame@env:1', ...more }).route);
+  expect(text).toMatch(pattern);
+  expect(text).not.toContain('sesame');
+});
+
+it('names the Local Network permission only on a Mac', () => {
+  expect([explain({ kind: 'macOS' }), explain(undefined)].map((one) => one.includes('Local Network'))).toEqual([
+    true,
+    false,
+  ]);
+});
+
+it.each([
+  'proxy-url: http://a:b,c@d # office\r\nca: x',
+  '{"proxy-url":"http://d","ca":"x"}',
+  '{proxy-url: direct, ca: x}',
+])('keeps %j from leading talosctl around the jump host', (text) => {
+  const folder = mkdtempSync(`${tmpdir()}/proxy-`);
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(`${folder}/config`, text);
+  const copy = withoutProxyUrl(`${folder}/config`);
+  expect([parse(readFileSync(copy, 'utf8')), statSync(copy).mode & 0o777]).toEqual([
+    { 'proxy-url': '', ca: 'x' },
+    0o600,
+  ]);
+});
