@@ -53,22 +53,25 @@ const accessCauses = ['talosconfig', 'access'] as const;
 const nodeDownCauses = [...accessCauses, 'maintenance', 'other-secrets', 'stuck', 'not-responding'] as const;
 const diskCauses = ['disk', 'file-system'] as const;
 const hardwareCauses = [...diskCauses, 'hardware', 'network-card'] as const;
-const resourceCauses = ['address-overlap', 'clock', 'disk-full', 'volume', 'link', 'out-of-memory', 'memory'] as const;
-const machineCauses = [
-  'image-damaged',
-  ...hardwareCauses,
-  ...resourceCauses,
-  'kernel',
-  'dns',
-  'task',
-  'controller',
-  'diagnostic',
-] as const;
-const startupCauses = [...machineCauses, 'image-pull'] as const;
 const etcdFaultCauses = ['etcd-split', 'etcd-data', 'etcd-peers'] as const;
-const etcdStartCauses = [...machineCauses, ...etcdFaultCauses, 'image-pull'] as const;
-const etcdCauses = [...etcdFaultCauses, 'bootstrap', 'etcd-quorum', 'etcd-alarm', 'etcd-join', 'etcd-member'] as const;
-const controlPlaneCauses = [...etcdCauses, 'static-pods', 'api-down'] as const;
+
+/** What a node needs, from the bottom up. The lowest broken rung is the problem, and what fails above it its effect. */
+const ladder = {
+  link: ['network-card', 'link'],
+  address: ['address-overlap'],
+  route: ['route'],
+  names: ['dns'],
+  time: ['clock'],
+  disks: ['image-damaged', ...diskCauses, 'hardware', 'disk-full', 'volume', 'out-of-memory', 'memory', 'kernel'],
+  runtime: ['task', 'controller', 'diagnostic', 'image-pull'],
+  kubelet: ['extension', 'service'],
+  etcd: [...etcdFaultCauses, 'bootstrap', 'etcd-quorum', 'etcd-alarm', 'etcd-join', 'etcd-member'],
+  'control plane': ['virtual-ip', 'static-pods', 'api-down'],
+  conditions: ['network-pod', 'cni', 'kubernetes', 'node-condition'],
+  pods: [],
+} as const;
+
+const below = (rung: keyof typeof ladder) => Object.values(ladder).slice(0, Object.keys(ladder).indexOf(rung)).flat();
 
 /** Causes are listed before their effects. The names are those used by `doctor.muted` in config.json. */
 const rulesByName = {
@@ -89,13 +92,14 @@ const rulesByName = {
   'image-damaged': defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: diskCauses }),
   'network-card': defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['incident'] }),
   'address-overlap': defineKind('degraded', 'warn', 'ignore', 'ignore'),
-  clock: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['network-card', 'link', 'dns'] }),
+  route: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ladder.link, normalWhile: 'booting' }),
+  clock: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: below('time') }),
   'disk-full': defineKind('degraded', 'warn', 'ignore', 'ignore', { traits: ['lasting'] }),
   volume: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: ['stuck', ...diskCauses, 'disk-full'] }),
   link: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: ['network-card'], traits: ['lasting'] }),
   bond: defineKind('degraded', 'warn', 'stop', 'ignore', { causes: ['network-card'], traits: ['lasting'] }),
   dns: defineKind('degraded', 'warn', 'ignore', 'ignore', {
-    causes: ['network-card', 'address-overlap', 'link'],
+    causes: below('names'),
     normalWhile: 'booting',
     traits: ['lasting'],
   }),
@@ -110,32 +114,23 @@ const rulesByName = {
   'etcd-split': defineKind('unhealthy', 'warn', 'ignore', 'ignore'),
   'etcd-data': defineKind('unhealthy', 'guard', 'ignore', 'ignore', { causes: [...diskCauses, 'disk-full'] }),
   'etcd-peers': defineKind('degraded', 'warn', 'ignore', 'ignore', {
-    causes: ['etcd-split', 'etcd-data', 'network-card', 'clock', 'link', 'kubespan'],
+    causes: ['etcd-split', 'etcd-data', ...below('disks'), 'kubespan'],
   }),
   'image-pull': defineKind('degraded', 'warn', 'ignore', 'ignore', {
-    causes: ['image-damaged', ...hardwareCauses, 'clock', 'disk-full', 'link', 'dns'],
+    causes: [...below('disks'), 'image-damaged', ...hardwareCauses, 'disk-full'],
   }),
   controller: defineKind('degraded', 'warn', 'ignore', 'ignore', {
-    causes: [...diskCauses, 'clock', 'disk-full', 'volume', 'link', 'dns', 'task', 'image-pull'],
+    causes: [...below('disks'), ...diskCauses, 'disk-full', 'volume', 'task', 'image-pull'],
     traits: ['lasting'],
   }),
   extension: defineKind('degraded', 'warn', 'wait', 'ignore', {
-    causes: ['stuck', ...diskCauses, 'volume', 'task', 'controller', 'clock', 'link', 'dns', 'service', 'extension'],
+    causes: ['stuck', ...below('etcd')],
     normalWhile: 'booting',
   }),
   'boot-default': defineKind('degraded', 'guard', 'ignore', 'ignore'),
   'old-version': defineKind('degraded', 'ignore', 'wait', 'ignore'),
   service: defineKind('degraded', 'warn', 'wait', 'ignore', {
-    causes: [
-      'stuck',
-      ...startupCauses,
-      'service',
-      'extension',
-      'bootstrap',
-      ...etcdFaultCauses,
-      'etcd-quorum',
-      'etcd-slow',
-    ],
+    causes: ['stuck', ...below('etcd'), 'bootstrap', ...etcdFaultCauses, 'etcd-quorum', 'etcd-slow'],
     normalWhile: 'reconfigured',
   }),
   bootstrap: defineKind('unhealthy', 'guard', 'wait', 'ignore', { causes: ['clock', 'image-pull'] }),
@@ -144,23 +139,15 @@ const rulesByName = {
   }),
   'etcd-alarm': defineKind('degraded', 'guard', 'ignore', 'ignore'),
   'etcd-join': defineKind('degraded', 'guard', 'wait', 'ignore', {
-    causes: [...etcdStartCauses, 'bootstrap', 'etcd-quorum', 'etcd-join'],
+    causes: [...below('kubelet'), ...etcdFaultCauses, 'bootstrap', 'etcd-quorum', 'etcd-join'],
     normalWhile: 'joining',
   }),
   'etcd-member': defineKind('degraded', 'guard', 'wait', 'pause', {
-    causes: [...etcdStartCauses, 'service', 'etcd-quorum', ...nodeDownCauses, 'etcd-slow'],
+    causes: [...below('kubelet'), ...etcdFaultCauses, 'service', 'etcd-quorum', ...nodeDownCauses, 'etcd-slow'],
     normalWhile: 'joining',
   }),
   'etcd-quorum': defineKind('unhealthy', 'guard', 'wait', 'pause', {
-    causes: [
-      ...nodeDownCauses,
-      ...startupCauses,
-      ...etcdFaultCauses,
-      'service',
-      'etcd-alarm',
-      'etcd-join',
-      'etcd-member',
-    ],
+    causes: [...nodeDownCauses, ...below('control plane')],
   }),
   'virtual-ip': defineKind('unhealthy', 'warn', 'ignore', 'ignore', {
     traits: ['indirect'],
@@ -168,7 +155,7 @@ const rulesByName = {
   }),
   kubespan: defineKind('degraded', 'warn', 'ignore', 'ignore', {
     traits: ['indirect'],
-    causes: [...nodeDownCauses, 'network-card', 'clock', 'link'],
+    causes: [...nodeDownCauses, ...below('disks')],
     normalWhile: 'booting',
   }),
   mtu: noticeKind,
@@ -177,25 +164,16 @@ const rulesByName = {
   flannel: noticeKind,
   'load-balancer': noticeKind,
   'static-pods': defineKind('degraded', 'warn', 'wait', 'ignore', {
-    causes: [...startupCauses, ...etcdCauses, 'service', 'etcd-slow'],
+    causes: [...below('control plane'), 'etcd-slow'],
     normalWhile: 'reconfigured',
   }),
   'api-down': defineKind('unhealthy', 'guard', 'ignore', 'ignore', {
     traits: ['indirect', 'echo'],
-    causes: [...etcdCauses, 'static-pods', 'virtual-ip', 'service', ...nodeDownCauses, 'unknown'],
+    causes: [...ladder.etcd, 'static-pods', 'virtual-ip', 'service', ...nodeDownCauses, 'unknown'],
   }),
   'api-access': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     traits: ['echo'],
-    causes: [
-      'setting',
-      ...startupCauses,
-      ...etcdCauses,
-      'static-pods',
-      'virtual-ip',
-      'api-down',
-      'service',
-      'kubelet-certificate',
-    ],
+    causes: ['setting', ...below('conditions'), 'kubelet-certificate'],
     normalWhile: 'booting',
   }),
   'kubelet-certificate': defineKind('degraded', 'ignore', 'ignore', 'ignore', {
@@ -205,64 +183,42 @@ const rulesByName = {
   }),
   'network-pod': defineKind('degraded', 'warn', 'wait', 'ignore', {
     traits: ['pod network'],
-    causes: [...machineCauses, ...controlPlaneCauses, 'network-pod', 'mtu'],
+    causes: [...below('conditions'), 'network-pod', 'mtu'],
     normalWhile: 'booting',
   }),
   cni: defineKind('degraded', 'guard', 'wait', 'ignore', {
     traits: ['pod network'],
-    causes: ['address-overlap', 'controller', 'image-pull', ...controlPlaneCauses, 'network-pod'],
+    causes: [...below('conditions'), 'network-pod'],
     normalWhile: 'joining',
   }),
   kubernetes: defineKind('degraded', 'guard', 'wait', 'ignore', {
-    causes: [
-      ...nodeDownCauses,
-      ...machineCauses,
-      'setting',
-      'image-pull',
-      'service',
-      ...etcdCauses,
-      'virtual-ip',
-      'static-pods',
-      'network-pod',
-      'api-down',
-      'api-access',
-      'kubespan',
-    ],
+    causes: [...nodeDownCauses, 'setting', ...below('conditions'), 'network-pod', 'api-access', 'kubespan'],
     normalWhile: 'reconfigured',
   }),
   'system-pod': defineKind('degraded', 'warn', 'wait', 'ignore', {
     traits: ['pod network'],
-    causes: [...machineCauses, ...controlPlaneCauses, 'network-pod', 'cni', 'kubernetes', 'pod-security', 'mtu'],
+    causes: [...below('pods'), 'pod-security', 'mtu'],
     normalWhile: 'booting',
   }),
-  'node-condition': defineKind('degraded', 'warn', 'ignore', 'ignore', { normalWhile: 'booting' }),
+  'node-condition': defineKind('degraded', 'warn', 'ignore', 'ignore', {
+    causes: below('pods'),
+    normalWhile: 'booting',
+  }),
   condition: defineKind('degraded', 'block', 'wait', 'ignore', {
     traits: ['echo', 'pod network'],
-    causes: [
-      'stuck',
-      ...machineCauses,
-      'setting',
-      'image-pull',
-      'extension',
-      'service',
-      ...etcdCauses,
-      'static-pods',
-      'cni',
-      'kubernetes',
-      'stage',
-    ],
+    causes: ['stuck', 'setting', ...below('pods'), 'stage'],
     normalWhile: 'reconfigured',
   }),
   stage: defineKind('degraded', 'block', 'wait', 'ignore', {
-    causes: [...startupCauses, 'extension', 'service', ...etcdCauses, 'static-pods', 'kubernetes', 'cni'],
+    causes: below('pods'),
     normalWhile: 'reconfigured',
   }),
   diagnostic: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['clock', 'dns'] }),
   driver: defineKind('degraded', 'warn', 'stop', 'ignore', { traits: ['logged once'] }),
-  'log-errors': noticeKind,
+  'log-errors': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['lasting'] }),
   storage: defineKind('degraded', 'guard', 'ignore', 'ignore'),
   events: defineKind('degraded', 'ignore', 'ignore', 'ignore'),
-  pods: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: ['image-damaged'] }),
+  pods: defineKind('degraded', 'warn', 'ignore', 'ignore', { causes: [...nodeDownCauses, ...below('pods')] }),
   'two-nodes': defineKind('degraded', 'guard', 'ignore', 'ignore', { traits: ['lasting'] }),
   'lost-node': defineKind('degraded', 'guard', 'ignore', 'ignore'),
   'pod-security': defineKind('degraded', 'ignore', 'ignore', 'ignore', { traits: ['lasting'] }),
@@ -274,11 +230,11 @@ const rulesByName = {
   }),
   unknown: defineKind('unknown', 'guard', 'wait', 'ignore', {
     traits: ['indirect'],
-    causes: [...nodeDownCauses, ...startupCauses, ...etcdFaultCauses, 'service', 'etcd-join', 'etcd-member'],
+    causes: [...nodeDownCauses, ...below('control plane')],
     normalWhile: 'booting',
   }),
   unexplained: defineKind('degraded', 'guard', 'wait', 'ignore'),
-  application: defineKind('apart', 'ignore', 'ignore', 'ignore', { causes: ['image-damaged'] }),
+  application: defineKind('apart', 'ignore', 'ignore', 'ignore', { causes: [...nodeDownCauses, ...below('pods')] }),
   cordon: defineKind('notice', 'ignore', 'ignore', 'pause'),
   withdrawn: noticeKind,
   unsupported: noticeKind,

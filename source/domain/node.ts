@@ -167,6 +167,10 @@ export type ApiServerProblem =
   | { readonly kind: 'unread'; readonly message: string };
 
 export interface NodeRecord {
+  /** Problems that its own status does not show, such as a full disk. */
+  readonly diagnosed?:
+    | { readonly health: 'healthy' | 'unknown' | 'degraded' | 'unhealthy'; readonly reasons: readonly string[] }
+    | undefined;
   /** The address as passed to `-n`. It is the node's key everywhere. */
   readonly address: string;
   readonly sources: readonly NodeSource[];

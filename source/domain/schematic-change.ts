@@ -57,7 +57,7 @@ export const extensionReplacements = [
 ] as const;
 
 /** An extension and its replacement have the same key, so that a downgrade is as planned, too. */
-export const getExtensionKey = (name: string): string =>
+export const toReplacementKey = (name: string): string =>
   extensionReplacements.find((one) => one.name === normalizeExtension(name))?.by ?? normalizeExtension(name);
 
 /** Returns the extensions that the edits add if `isAdded` is true, and otherwise those that they remove. */

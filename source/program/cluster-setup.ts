@@ -12,6 +12,7 @@ import type { Settings } from '../config/settings.ts';
 import { isIpAddress, toCanonicalHost } from '../domain/address.ts';
 import { setCustomKeys } from '../domain/custom-keys.ts';
 import type { Failure } from '../domain/failure.ts';
+import type { ClusterMeters } from '../domain/meters/meters.ts';
 import type { Downloader } from '../state/releases/read-lists.ts';
 import type { TalosctlExecutable } from '../talosctl/commands.ts';
 import { withTestServer } from '../talosctl/program-server.ts';
@@ -54,6 +55,8 @@ export interface OtherContexts {
 
 /** Holds everything needed to make requests: which cluster to contact, and with which program. */
 export interface ClusterSetup {
+  /** A practice cluster's graphs begin with this. */
+  readonly recallLoad?: () => ClusterMeters;
   /** Host names in these settings have been replaced with addresses. */
   readonly settings: Settings;
   /** Maps each address to the name that the user gave for it. It is empty if the user gave only addresses. */

@@ -338,3 +338,6 @@ export async function waitForAllNodesRead(
   const [wasSettled] = await Promise.all([settled, kubernetesReady.then(() => kubernetesNodes.read())]);
   return wasSettled && waitUntilFullyRead(store, deadlineMs);
 }
+
+/** Loads with the engine, as one stage of the start. */
+export { awaitFirstVerdicts } from '../state/first-verdicts.ts';

@@ -4,6 +4,7 @@ import { findWantedVersions } from '../domain/drift/drift-state.ts';
 import { infoByAction } from '../domain/run/kinds.ts';
 import { getTaskAt } from '../domain/run/transitions.ts';
 import type { NodeCondition } from '../domain/run/types.ts';
+import { keepRowsDiagnosed } from '../state/findings.ts';
 import type { NewestBackup } from '../state/recovery/backup.ts';
 import type { RunView } from '../state/run/run-view.ts';
 import { createNodeFileReader } from '../state/tabs/node-file.ts';
@@ -168,8 +169,10 @@ export function openPageSources(
     if (!isDeepStrictEqual(wantedVersions, engine.store.getState().wantedVersions ?? {}))
       engine.store.setState({ wantedVersions });
   });
+  const stopRows = keepRowsDiagnosed(engine.store);
   engine.beforeStop(async () => {
     stop();
+    stopRows();
     stopVersions();
   });
   const timeline = openTimeline(engine, setup);

@@ -24,9 +24,10 @@ import {
   selectMembers,
   selectNodeNameLookup,
   selectNodes,
-  selectNodeVerdict,
+  selectOwnVerdict,
   withLinkLoss,
 } from './selectors.ts';
+import { type ClusterStore, updateStore } from './store.ts';
 
 /** Converts the live view's data into the input of the doctor's rules. The doctor adds its own readings later. */
 export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
@@ -64,7 +65,7 @@ export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
 /** Drops a node's changing CPU and memory samples. The rules only need to know if memory is full or a read failed. */
 const toProblemCacheKey = memoize(({ facts: { cpu, memory, ...facts }, ...node }: NodeRecord) => {
   const isFine = memory.status === 'ok' && !isMemoryFull(memory.value.usedBytes, memory.value.totalBytes);
-  return [{ ...node, cpuPercent: null, shown: null }, facts, cpu.status, isFine || memory];
+  return [{ ...node, cpuPercent: null, shown: null, diagnosed: null }, facts, cpu.status, isFine || memory];
 });
 
 type LiveDiagnosis = ReturnType<typeof findProblems>;
@@ -148,7 +149,7 @@ export const selectOtherProblems = memoize((state: ClusterState): readonly Docto
     if (etcdProblemNames.has(name)) return true;
     if (!kindsInRows.includes(name)) return false;
     const record = node === null ? undefined : state.nodes.byId[node];
-    return (record ? selectNodeVerdict(record) : selectMachinesVerdict(state)).health !== 'healthy';
+    return (record ? selectOwnVerdict(record) : selectMachinesVerdict(state)).health !== 'healthy';
   };
   return selectProblems(state).filter(
     (one) => one.name !== 'data-unavailable' && one.name !== 'unknown' && !isShown(one),
@@ -182,7 +183,7 @@ export const selectExcuse = memoize((state: ClusterState): { kind: 'starting' | 
   const { health } = selectMachinesVerdict(state);
   if (health === 'healthy' || health === 'unknown' || selectProblems(state).length > 0) return null;
   const { starting, muted } = selectLiveDiagnosis(state);
-  const waiting = starting.filter((node) => selectNodeVerdict(node).health !== 'healthy');
+  const waiting = starting.filter((node) => selectOwnVerdict(node).health !== 'healthy');
   if (waiting.length > 0) return { kind: 'starting', count: waiting.length };
   const isLoading =
     state.isCheckingApi || selectEtcd(state).isPending || selectNodes(state.nodes).some(isAwaitingResponse);
@@ -207,3 +208,34 @@ export const selectClusterVerdict = memoize((state: ClusterState): HealthVerdict
   ];
   return withLinkLoss(state, { health: getWorstHealth(healths), reasons: [...machines.reasons, ...others] });
 });
+
+/** Puts each problem into its node's row, so that rows, header and doctor agree. */
+export function withDiagnosedRows(state: ClusterState): ClusterState {
+  const byNode = Map.groupBy(selectOtherProblems(state), ({ node }) => node);
+  const changed = selectNodes(state.nodes).flatMap((node) => {
+    const own = byNode.get(node.address);
+    const diagnosed = own && {
+      health: getWorstHealth(own.map(getImpliedHealth)),
+      reasons: own.map(({ text }) => text),
+    };
+    return isDeepStrictEqual(diagnosed, node.diagnosed) ? [] : [[node.address, { ...node, diagnosed }] as const];
+  });
+  return changed.length === 0
+    ? state
+    : { ...state, nodes: { ...state.nodes, byId: { ...state.nodes.byId, ...Object.fromEntries(changed) } } };
+}
+
+/** The rules are too slow for every response of a large cluster. Returns a function that stops it. */
+export function keepRowsDiagnosed(store: ClusterStore): () => void {
+  let timer: NodeJS.Timeout | undefined;
+  const stop = store.subscribe(() => {
+    timer ??= setTimeout(() => {
+      updateStore(store, withDiagnosedRows);
+      timer = undefined;
+    }, 250);
+  });
+  return () => {
+    stop();
+    clearTimeout(timer);
+  };
+}

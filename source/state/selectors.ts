@@ -59,7 +59,12 @@ export function selectNodeNameLookup({ nodes }: ClusterState): (address: string)
   return createNameLookup(selectNamesByAddress(nodes));
 }
 
-export const selectNodeVerdict: (node: NodeRecord) => HealthVerdict = memoize(assessNode);
+/** What the node says about itself. The doctor's rules start from this. */
+export const selectOwnVerdict: (node: NodeRecord) => HealthVerdict = memoize(assessNode);
+
+/** What is shown: a node that calls itself healthy is not, if the doctor's rules disagree. */
+export const selectNodeVerdict = (node: NodeRecord): HealthVerdict =>
+  (selectOwnVerdict(node).health === 'healthy' && node.diagnosed) || selectOwnVerdict(node);
 
 /** While the link is lost, what was healthy is unknown. Known problems stay. */
 export function withLinkLoss(state: ClusterState, verdict: HealthVerdict): HealthVerdict {
@@ -89,7 +94,7 @@ export const selectEtcdDoubt: (state: ClusterState) => EtcdDoubt | null = memoiz
 const memoizedClusterVerdict = memoize((nodes: ClusterState['nodes']) =>
   memoize((etcd: EtcdSummary) =>
     assessCluster(
-      selectNodes(nodes).map((node) => ({ name: nodeName(node), verdict: selectNodeVerdict(node) })),
+      selectNodes(nodes).map((node) => ({ name: nodeName(node), verdict: selectOwnVerdict(node) })),
       etcd,
       isKubernetesApiDown(selectNodes(nodes), etcd),
     ),

@@ -1,5 +1,7 @@
 import { Box, useApp, useInput, usePaste, useWindowSize } from 'ink';
 import { type ReactElement, useEffect } from 'react';
+import { hasGraphHistory } from '../domain/meters/meters.ts';
+import { selectMeters } from '../state/meters/select-meters.ts';
 import { Notice, noticeLines } from './components/notice.tsx';
 import type { Screen } from './core/screen.ts';
 import { useCluster, useView } from './core/stores.tsx';
@@ -64,7 +66,9 @@ function useLayout(columns: number, rows: number, noticeLines: number): ScreenLa
   const sort = useView((view) => view.sort);
   const isTyping = useView((view) => view.filterField !== null);
   const nodes = useCluster((state) => countDesiredTableRows(state.nodes, { filter, sort }, isTyping));
+  const hasOnlyGauges = useCluster((state) => !hasGraphHistory(selectMeters(state)));
   return layoutScreen({
+    hasOnlyGauges,
     columns,
     rows,
     noticeLines,

@@ -2,7 +2,9 @@ import { type CustomKeysByAction, setCustomKeys, withCustomKeys } from '../domai
 import { getLastValue } from '../domain/loaded.ts';
 import type { LogArchive } from '../domain/logs/archive.ts';
 import type { LogSource } from '../domain/logs/source.ts';
+import { hasGraphHistory } from '../domain/meters/meters.ts';
 import type { ClusterState } from '../state/cluster.ts';
+import { selectMeters } from '../state/meters/select-meters.ts';
 import { selectNodeNameLookup, selectNodes } from '../state/selectors.ts';
 import { tryOpenActionConfirm } from './actions/commands.ts';
 import { pruneNodeMarks } from './actions/marks.ts';
@@ -162,6 +164,7 @@ function createLayoutReader({ cluster, size, view, notice }: LayoutReaderOptions
       tableShare,
       pane,
       isLogFull: log.isFull,
+      hasOnlyGauges: !hasGraphHistory(selectMeters(state)),
       isLogInBackground: isLogInBackground(view.getState()),
     };
     return { ...layoutScreen(needs), needs };

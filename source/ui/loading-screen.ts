@@ -5,8 +5,11 @@ import {
   columnHeadingsLine,
   columnSeparatorText,
   layoutNodeColumns,
+  type NodeColumn,
   rowMarkWidth,
 } from './format/columns.ts';
+
+type EarlyVerdict = Readonly<Record<'health' | 'text' | 'services', string>>;
 
 export interface LoadingScreenOptions {
   readonly context: string;
@@ -16,6 +19,8 @@ export interface LoadingScreenOptions {
   readonly remembered: Readonly<Record<string, CachedNodeInfo>>;
   /** The states that the nodes have reported so far, by address. */
   readonly states: ReadonlyMap<string, InitialMachineStatus>;
+  /** The health and the services of each node, once the engine knows them. */
+  readonly verdicts?: ReadonlyMap<string, EarlyVerdict>;
   readonly columns: number;
   readonly rows: number;
   readonly colours: boolean;
@@ -29,6 +34,13 @@ function formatNodeState(state: InitialMachineStatus | undefined): { readonly te
   if (!state) return { text: '–', colour: '' };
   if (state.stage !== 'running') return { text: `▲ ${state.stage}`, colour: yellowSequence };
   return state.ready ? { text: '● ready', colour: greenSequence } : { text: '▲ not ready', colour: yellowSequence };
+}
+
+function formatVerdict({ health, text, services }: EarlyVerdict, placed: readonly NodeColumn[]) {
+  const [glyph, colour] = health === 'healthy' ? ['●', greenSequence] : ['▲', yellowSequence];
+  const texts: Partial<Record<ColumnName, string>> = { health: `${glyph} ${text}`, services };
+  const cells = placed.map(({ name, width, align }) => fitToWidth(texts[name] ?? '', width, align));
+  return { text: cells.join(columnSeparatorText).trimEnd(), colour };
 }
 
 /**
@@ -54,7 +66,8 @@ export function renderLoadingScreen(options: LoadingScreenOptions): string {
     };
     const cells = left.map(({ name, width }) => fitToWidth(texts[name] ?? '', width) + columnSeparatorText);
     const before = truncate(' '.repeat(rowMarkWidth) + cells.join(''), columns);
-    const state = formatNodeState(states.get(address));
+    const verdict = options.verdicts?.get(address);
+    const state = verdict ? formatVerdict(verdict, placed.slice(left.length)) : formatNodeState(states.get(address));
     const shown = truncate(state.text, columns - displayWidth(before));
     return dim(before) + (colours && state.colour !== '' ? `${state.colour}${shown}\u001b[39m` : dim(shown));
   });

@@ -202,7 +202,7 @@ describe('the command line', () => {
     [['kubeconfig', '--print', '--force'], '--print writes no file'],
     [['kubeconfig', ''], 'kubeconfig needs a non-empty path'],
     [['kubeconfig', '--context-name='], '--context-name needs a non-empty name'],
-    [['kubeconfig', '--print', '--context-name', 'a b'], '--context-name: names cannot contain spaces'],
+    [['kubeconfig', '--print', '--context-name', 'a\tb'], '--context-name: names cannot contain invisible'],
     [['support', '--output='], '--output needs a non-empty path'],
     [['trust', 'me'], 'trust does not take "me"'],
     [['--fault', 'node-down'], '--fault works only with --demo'],

@@ -27,7 +27,7 @@ describe('the release table', () => {
   it.each(builtInReleases.releases)('has consistent versions and dates for $minor', (release) => {
     const { minor, latest, tagged, kubernetes, kubernetesRange, oldestSource } = release;
     expect(getMinorVersion(latest)).toBe(minor);
-    expect(tagged).toMatch(/^\d{4}-\d{2}-\d{2}$/);
+    if (tagged !== null) expect(tagged).toMatch(/^\d{4}-\d{2}-\d{2}$/);
     expect((tagged ?? '') <= builtInReleases.date).toBe(true);
     if (minor === '1.5') return;
     // By default the newest Kubernetes that it works with; six minors in all.

@@ -49,13 +49,14 @@ describe.concurrent('a node that reboots', () => {
     await terminal.waitFor(/ ✖ 1 starting$/m);
     await terminal.waitFor(/ ✖ no response from 192\.168\.1\.102; trying again$/m);
     reboot.isBack();
+    // Talos keeps logs in memory: nothing joins what was before the reboot and what is now. The mark soon scrolls away.
+    await terminal.waitFor(/── intel rebooted/);
     // Its boot falls between two tries.
     await terminal.waitFor(healthyRow('192.168.1.102'));
     await terminal.waitFor(/intel .* <10 min$/m);
     expect(terminal.text()).not.toContain(noRoute);
     await terminal.waitFor(/etcd 3\/3, can lose 1 +● healthy nodes( +Kubernetes not reached)?$/m);
-    // Talos keeps logs in memory: nothing joins what was before the reboot and what is now.
-    await terminal.waitFor(/── intel rebooted/);
+
     await whenLogShown(terminal, 'intel · kubelet log · following');
     await expectHeard(lab, terminal, 'intel');
     await quit(terminal);

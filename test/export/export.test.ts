@@ -51,7 +51,7 @@ describe('copy', () => {
   it('goes to the clipboard and to a private file', async () => {
     const { exporter, written, homeDirectory } = await setUp();
     expect(await exporter.copy('one\ntwo\nthree')).toBe(
-      'copied 3 lines to the clipboard; also in ~/.local/state/talos-tui/copied.txt',
+      'copied 3 lines if the terminal allows it; also in ~/.local/state/talos-tui/copied.txt',
     );
     expect(written).toEqual(['\x1b]52;c;b25lCnR3bwp0aHJlZQ==\x07']);
     const path = join(homeDirectory, '.local/state/talos-tui/copied.txt');
@@ -66,7 +66,7 @@ describe('copy', () => {
     environment.XDG_STATE_HOME = join(root, 'state');
     await exporter.copy('one');
     const path = join(root, 'state/talos-tui/copied.txt');
-    expect(await exporter.copy('two\n')).toMatch(/^copied 1 line to .*; also in .+copied\.txt$/);
+    expect(await exporter.copy('two\n')).toMatch(/^copied 1 line .*; also in .+copied\.txt$/);
     expect(await readFile(path, 'utf8')).toBe('two\n');
   });
 
@@ -88,7 +88,7 @@ describe('copy', () => {
     environment.XDG_STATE_HOME = await put(join(root, 'state'), 'a file');
     const text = await exporter.copy('one\ntwo');
     expect(text.replace(root, '')).toBe(
-      'copied 2 lines to the clipboard, but not written to /state/talos-tui/copied.txt: part of the path is a file, not a directory',
+      'copied 2 lines if the terminal allows it, but not written to /state/talos-tui/copied.txt: part of the path is a file, not a directory',
     );
     expect(written).toHaveLength(1);
     environment.TERM = 'dumb';

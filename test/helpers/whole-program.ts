@@ -69,7 +69,12 @@ function createClock() {
   let requests = 0;
   const onRequest = (message: unknown): void => {
     requests++;
-    (message as { request: ClientRequest }).request.once('close', () => requests--);
+    const { request } = message as { request: ClientRequest };
+    const { promise, resolve } = Promise.withResolvers();
+    // A watch stays open while time passes.
+    if (request.path.includes('watch=')) request.once('response', resolve);
+    request.once('close', resolve);
+    void promise.then(() => requests--);
   };
   subscribe('http.client.request.start', onRequest);
   let mayImport = true;

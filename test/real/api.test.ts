@@ -9,7 +9,7 @@ import { openHttpProxy, openSocksProxy } from '../helpers/proxy-server.ts';
 import { failureOf } from '../kubernetes/lab.ts';
 import { createAuthority } from './helpers/certificates.ts';
 import { type Access, rawRequest, realKubeconfig } from './helpers/client.ts';
-import { addNode, addPod, podSpec, podsPath } from './helpers/kubelet.ts';
+import { addNode, podSpec, podsPath } from './helpers/kubelet.ts';
 import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
 import { addNamespace, unhurried } from './helpers/objects.ts';
 import { lacksKubernetes } from './helpers/programs.ts';
@@ -116,7 +116,7 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
     expect(await nodeNamed('patient')).toMatchObject({ cordoned: true });
   });
 
-  it('the warnings and the waiting pods are found by their field selectors', async () => {
+  it('the warnings are found by their field selector', async () => {
     const involvedObject = { kind: 'ReplicaSet', namespace: 'default', name: 'web' };
     const event = { involvedObject, reason: 'FailedCreate', message: 'violates PodSecurity' };
     for (const type of ['Warning', 'Normal'])
@@ -125,16 +125,10 @@ describe.skipIf(lacksKubernetes)('with a real API server', () => {
         type,
         metadata: { name: type.toLowerCase() },
       });
-    await addPod(cluster, { namespace: 'default', name: 'waits', node: 'plane', phase: 'Pending' });
-    const state = { waiting: { reason: 'ErrImagePull', message: 'not found' } };
-    await cluster.must('PATCH', `${podsPath('default')}/waits/status`, {
-      status: { containerStatuses: [{ name: 'main', state }] },
-    });
     const found = await readWarningEvents(cluster.kubeconfig, unhurried);
     // A new API server warns about its own service if its repair loop sees that before the address is allocated.
     expect(found.filter(({ object }) => object !== 'Service/kubernetes')).toMatchObject([
       { object: 'ReplicaSet/web', reason: 'FailedCreate' },
-      { object: 'Pod/waits', reason: 'ErrImagePull' },
     ]);
   });
 

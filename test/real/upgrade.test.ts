@@ -44,8 +44,8 @@ describe.skipIf(lacksKubernetes)('a whole upgrade under the real controllers', (
     const database = (await listRunningPods(real)).find(({ name }) => name === 'database-0');
     const { placement } = await readKubernetesReport(real.kubeconfig, unhurried);
     expect(placement && forecastDrain(placement, 'm1mac').filter(({ reason }) => reason)).toMatchObject([
-      { key: 'Deployment default/pinned', outcome: 'down', reason: 'pinned to this node' },
       { key: 'StatefulSet default/database', outcome: 'down', reason: 'local volume' },
+      { key: 'Deployment default/pinned', outcome: 'down', reason: 'pinned to this node' },
       { key: 'Deployment default/quorum', outcome: 'keeps running', reason: 'anti-affinity' },
     ]);
 

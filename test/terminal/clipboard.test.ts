@@ -17,7 +17,7 @@ describe('OSC 52', () => {
   it.each(['xterm-256color', 'xterm-kitty', 'alacritty', 'foot', 'vte-256color'])('is sent unwrapped in %s', (TERM) => {
     expect(buildClipboardSequence(text, { TERM })).toEqual({
       sequence: plain,
-      note: 'to the clipboard',
+      note: 'if the terminal allows it',
     });
   });
 

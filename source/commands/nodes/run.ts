@@ -14,7 +14,12 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { clusterStateFromSettings } from '../../program/engine.ts';
 import type { ProgramOptions } from '../../program/program-options.ts';
 import type { ClusterState } from '../../state/cluster.ts';
-import { formatProblemWithNode, selectOtherProblems, selectUnavailableData } from '../../state/findings.ts';
+import {
+  formatProblemWithNode,
+  selectOtherProblems,
+  selectUnavailableData,
+  withDiagnosedRows,
+} from '../../state/findings.ts';
 import { outwaitHealthTimeouts } from '../../state/health/outwait-timeouts.ts';
 import { buildJsonSnapshot, hasNoNodeData } from '../../state/json-snapshot.ts';
 import { selectReleaseNotices } from '../../state/release-notices.ts';
@@ -48,7 +53,10 @@ function getExitCode(state: ClusterState, now: number): number {
 
 /** Builds the object for `--json`, which is documented in docs/dev/json.md. */
 export function buildNodesJsonOutput(state: ClusterState, now: number): CommandOutput {
-  return { text: `${JSON.stringify(buildJsonSnapshot(state, now), null, 2)}\n`, exitCode: getExitCode(state, now) };
+  return {
+    text: `${JSON.stringify(buildJsonSnapshot(withDiagnosedRows(state), now), null, 2)}\n`,
+    exitCode: getExitCode(state, now),
+  };
 }
 
 /** Builds the table for `--once`, with full reasons below it. It may be piped, so the terminal width is ignored. */
@@ -60,7 +68,7 @@ export function buildNodesTableOutput(state: ClusterState, now: number): Command
     late: selectStaleNodeAges(state),
     configs: null,
   };
-  const rows = selectNodes(state.nodes).map((node) => {
+  const rows = selectNodes(withDiagnosedRows(state).nodes).map((node) => {
     const cpu = getLastValue(node.facts.cpu);
     return { ...getNodeCells(node, cellContext), cpu: formatPercentCell(cpu && getCpuPercentSinceBoot(cpu)) };
   });

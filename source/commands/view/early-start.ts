@@ -9,7 +9,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { type LoadingScreenOptions, renderLoadingScreen } from '../../ui/loading-screen.ts';
 import type { ViewTerminal } from './terminal.ts';
 
-type PlaceholderContent = Pick<LoadingScreenOptions, 'context' | 'nodes' | 'remembered' | 'states'>;
+type PlaceholderContent = Pick<LoadingScreenOptions, 'context' | 'nodes' | 'remembered' | 'states' | 'verdicts'>;
 
 /** How long to wait for the nodes' states before loading more code, because loading blocks the event loop. */
 export const maxStateWaitMs = 150;

@@ -62,23 +62,34 @@ interface PlaceholderOptions {
 
 /**
  * Shows the nodes while the screen loads, and adds their status as soon as they report it.
- * @returns a function to call once the screen has loaded
+ * Call `stop` once the screen has loaded.
  */
-async function showPlaceholder({ settings }: ClusterSetup, placeholder: PlaceholderOptions): Promise<() => void> {
+async function showPlaceholder({ settings }: ClusterSetup, placeholder: PlaceholderOptions) {
   const { prefetch: initialRequests, remembered, taken: viewTerminal, isDrawn } = placeholder;
   const picture = { context: settings.context ?? '', nodes: getInitialNodes(settings).nodes, remembered };
   if (!isDrawn) drawPlaceholderFrame(viewTerminal, { ...picture, states: new Map() });
   let isOver = false;
+  let content: Parameters<typeof drawPlaceholderFrame>[1] = { ...picture, states: new Map() };
+  function draw(more: Partial<typeof content>): void {
+    content = { ...content, ...more };
+    if (!isOver) drawPlaceholderFrame(viewTerminal, content);
+  }
   const drawStates = async (): Promise<void> => {
     // An error can be ignored here, because the engine gets the same error when it makes the call.
     const response = await initialRequests?.machineStatus.catch(() => null);
     const states = parseInitialNodeStates(response?.stdout ?? '');
-    if (states.size > 0 && !isOver) drawPlaceholderFrame(viewTerminal, { ...picture, states });
+    if (states.size > 0) draw({ states });
   };
   // If a frame is already drawn, `startFromLastLaunch` has waited for the states, so there is no second wait.
   await Promise.race([drawStates(), delay(isDrawn ? 0 : maxStateWaitMs)]);
-  return () => {
-    isOver = true;
+  return {
+    async addVerdicts({ store }: Engine): Promise<void> {
+      const verdicts = await (await import('../../program/engine.ts')).awaitFirstVerdicts(store);
+      if (verdicts.size > 0) draw({ verdicts });
+    },
+    stop(): void {
+      isOver = true;
+    },
   };
 }
 
@@ -163,9 +174,10 @@ async function showCluster(
     taken: viewTerminal,
     isDrawn: picture === 'drawn',
   };
-  const stopPlaceholder = picture === 'none' ? () => {} : await showPlaceholder(setup, placeholder);
+  const shown = picture === 'none' ? null : await showPlaceholder(setup, placeholder);
   const initialRequests = cluster.prefetch ?? (await sendInitialRequests(setup));
   const engine = await startViewEngine({ ...cluster, prefetch: initialRequests }, remembered.nodes, viewContext);
+  await shown?.addVerdicts(engine);
   await endLoadingStage();
   const {
     openUpgradeServices,
@@ -183,7 +195,7 @@ async function showCluster(
   const { upgrade, warnings } = opened;
   for (const stop of [syncReleasesToStore(engine.store, setup), startReleaseRefresh(setup)])
     engine.beforeStop(async () => stop());
-  stopPlaceholder();
+  shown?.stop();
   const sources = openPageSources(engine, setup, opened, onContext);
   const { link } = setup.transport;
   const logIn = offerLogins(link);

@@ -14,7 +14,7 @@ export const listKnownHosts = ({ node, getDetail }: DiagnosedNode): readonly str
   );
 
 /** Returns the link that has the address at which we contact the node. */
-const findMainLink = ({ node, getDetail }: DiagnosedNode): string | undefined =>
+export const findMainLink = ({ node, getDetail }: DiagnosedNode): string | undefined =>
   getLastValue(getDetail('addresses'))?.find(
     ({ address }) => toCanonicalHost(address) === toCanonicalHost(node.address),
   )?.link;

@@ -1,3 +1,4 @@
+import type { Application } from '../apps/types.ts';
 import type { EtcdMember, EtcdSummary } from '../etcd.ts';
 import { type FindingName, isApplicationFinding, isProblemFinding } from '../finding-kinds.ts';
 import type { PastChange } from '../history.ts';
@@ -9,6 +10,7 @@ import type { StorageReading } from '../storage/types.ts';
 import type { PodWarning } from '../tabs/pods.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { type ClusterAccessState, checkClientCertificate, checkClusterAccess, findIssuerAddress } from './access.ts';
+import { withApplications } from './applications.ts';
 import { checkBootDefault } from './boot-default.ts';
 import { groupByRootCause, includesProblem } from './causes.ts';
 import { checkSettingsAcrossNodes } from './compare-nodes.ts';
@@ -23,6 +25,7 @@ import {
   type DoctorCheck,
   type DoctorFinding,
   flattenFindings,
+  getMainNode,
   isPermanentFailure,
   mapFindings,
 } from './finding.ts';
@@ -44,11 +47,11 @@ import { checkLinks } from './links.ts';
 import { findLogStorms } from './log-storm.ts';
 import { checkClock, checkMachineStage, checkMemoryUsage, checkOutOfMemory, checkTalosApiContact } from './machine.ts';
 import { getMuteId, isFindingMuted } from './mute.ts';
-import { checkKubeSpan, checkNameServers, checkVirtualIp } from './network.ts';
+import { checkKubeSpan, checkNameServers, checkRoutes, checkVirtualIp } from './network.ts';
 import { findLostNodes, findNodeConditionProblems } from './node-objects.ts';
 import { markUnseenStarts } from './onset.ts';
-import { findSuspects, listNodesToCompare } from './peer-leads.ts';
-import { withSpecificRemedies } from './remedies.ts';
+import { findSuspects, listNodesToCompare, withTellingNotices } from './peer-leads.ts';
+import { withFittingRemedies, withSpecificRemedies } from './remedies.ts';
 import { checkServices } from './services.ts';
 import { withoutTransientFindings } from './starting.ts';
 import { checkStaticPods } from './static-pods.ts';
@@ -78,6 +81,7 @@ export const runBasicNodeChecks = (diagnosed: DiagnosedNode): readonly DoctorChe
 export interface DiagnosedCluster extends ClusterAccessState {
   readonly diagnosedNodes: readonly DiagnosedNode[];
   readonly etcd: EtcdSummary;
+  readonly troubledApps?: readonly Application[];
   readonly etcdMembers: readonly EtcdMember[];
   readonly machines: Loaded<readonly KubernetesMachine[]>;
   readonly warnings: Loaded<readonly PodWarning[]>;
@@ -98,6 +102,7 @@ export const runAllNodeChecks = (
 ): readonly DoctorCheck[] => [
   ...runBasicNodeChecks({ ...diagnosed, changes: ownChanges }),
   ...checkStaticPods(diagnosed),
+  ...checkRoutes(diagnosed),
   checkNameServers(diagnosed),
   checkKubeSpan(diagnosed, nodes),
   ...checkKernelLog(diagnosed),
@@ -212,7 +217,11 @@ function collectCurrentFindings(cluster: DiagnosedCluster, all: readonly DoctorF
   const storms = flattenFindings(findLogStorms(cluster.diagnosedNodes, [...problems, ...rest]));
   const { starting, left } = withoutTransientFindings(
     withFailingJobs(
-      [...withoutUntimelyBootstrap(candidates), ...rest, ...storms],
+      withApplications(
+        [...withoutUntimelyBootstrap(candidates), ...rest, ...storms],
+        cluster.troubledApps ?? [],
+        cluster.diagnosedNodes,
+      ),
       cluster.diagnosedNodes,
       getLastList(cluster.warnings),
       cluster.now,
@@ -250,13 +259,14 @@ export function findProblems(cluster: DiagnosedCluster, muted: readonly string[]
 export function diagnoseCluster(cluster: DiagnosedCluster, muted: readonly string[]): Diagnosis {
   const checks = withLogEvidence(runClusterChecks(cluster), cluster.diagnosedNodes);
   const all = withSpecificRemedies(collectFindings(checks), cluster.diagnosedNodes);
-  const { starting, left } = collectCurrentFindings(cluster, all);
+  const { starting, left: current } = collectCurrentFindings(cluster, all);
+  const left = withFittingRemedies(withTellingNotices(current, cluster.diagnosedNodes), cluster.diagnosedNodes);
   const { open, hidden } = splitMutedFindings(left, muted);
   const notices = open.flatMap((one) => (includesProblem(one) ? [] : [one.cause, ...one.follows]));
   const chains = open.filter(includesProblem);
   const suspects = findSuspects([...chains.map(({ cause }) => cause), ...notices], left, cluster.diagnosedNodes);
   return {
-    toCompare: listNodesToCompare(suspects),
+    toCompare: [...listNodesToCompare(suspects), ...left.flatMap((one) => (one.advises && getMainNode(one)) || [])],
     groups: buildFindingGroups(chains, notices, { ...cluster, suspects }),
     notices: buildFindingGroups(
       notices.map((cause) => ({ cause, follows: [] })),

@@ -68,6 +68,12 @@ export interface DoctorFinding {
   readonly mutedAs?: 'notice';
   /** The key of a finding that its error shows to be its cause, whatever their kinds. */
   readonly causeKey?: string;
+  /** Only these kinds can be its cause, however mild they are. */
+  readonly causedBy?: readonly FindingName[];
+  /** The pods that it is about, as NAMESPACE/NAME. */
+  readonly pods?: readonly string[];
+  /** The setting that its remedy advises. */
+  readonly advises?: 'registry CA' | 'registry login' | 'no host DNS' | 'KubePrism' | 'no NTS' | undefined;
   /** The host, and port if any, at which the node fails to reach Kubernetes. */
   readonly endpoint?: string;
   readonly opens: FindingLink;
@@ -88,7 +94,7 @@ export interface DoctorFinding {
   readonly command?: string;
 }
 
-export type Remedy = Pick<DoctorFinding, 'next' | 'run' | 'fix'>;
+export type Remedy = Pick<DoctorFinding, 'next' | 'run' | 'fix' | 'advises'>;
 
 /** Also drops the command and the action of the old remedy, which would contradict the new one. */
 export const withRemedy = ({ run: _run, fix: _fix, ...finding }: DoctorFinding, remedy: Remedy): DoctorFinding => ({
@@ -220,3 +226,5 @@ export function getEarliestTime(times: readonly (number | null | undefined)[]): 
   const known = times.filter((at) => at != null);
   return known.length === 0 ? null : Math.min(...known);
 }
+
+export const getMainNode = ({ node, concerns }: DoctorFinding): string | null => node ?? concerns?.[0] ?? null;

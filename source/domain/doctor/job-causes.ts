@@ -1,5 +1,11 @@
+import type { DoctorFinding, Remedy } from './finding.ts';
 /** The first row that matches an error gives its cause. */
-export type JobCauses = readonly (readonly [error: RegExp, reason: string, next: string])[];
+export type JobCauses = readonly (readonly [
+  error: RegExp,
+  reason: string,
+  next: string,
+  advises?: DoctorFinding['advises'],
+])[];
 
 const untrustedPattern = /unknown authority/;
 const wrongNamePattern = /certificate is valid for|contain any IP SANs/;
@@ -46,6 +52,7 @@ export const apiClientCauses: JobCauses = [
     /:7445\b.*connection refused/,
     'KubePrism does not listen there',
     'Enable machine.features.kubePrism on this port. Only pods on the host network can use it.',
+    'KubePrism',
   ],
   [
     /(?:\.1|::1\]):443\//,
@@ -59,6 +66,7 @@ export const upstreamCauses: JobCauses = [
     /169\.254\.116\.108|10\.96\.0\.9:|fd54:616c:6f73/,
     'CoreDNS gets no response from the host DNS',
     'Set machine.features.hostDNS.forwardKubeDNSToHost to false, and restart CoreDNS. If Cilium runs with bpf.masquerade, bpf.hostLegacyRouting=true works too.',
+    'no host DNS',
   ],
   [
     noConnectionPattern,
@@ -112,6 +120,7 @@ export const registryCauses: JobCauses = [
     untrustedPattern,
     'its certificate is not trusted',
     'Add its CA to machine.registries.config, or as a TrustedRootsConfig.',
+    'registry CA',
   ],
   [
     wrongNamePattern,
@@ -133,6 +142,7 @@ export const registryCauses: JobCauses = [
     /\b401 Unauthorized|\b403 Forbidden|no basic auth credentials|pull access denied/,
     'it denies access',
     "Check the name of the image, then the credentials in machine.registries.config or a pod's imagePullSecrets. A mirror needs them under its own host name.",
+    'registry login',
   ],
   [
     /unexpected media type|: 50\d [A-Z]/,
@@ -151,7 +161,7 @@ export const registryCauses: JobCauses = [
   ],
 ];
 
-export function findJobCause(causes: JobCauses, error: string): { reason: string; next: string } | null {
+export function findJobCause(causes: JobCauses, error: string): ({ reason: string } & Remedy) | null {
   const row = causes.find(([pattern]) => pattern.test(error));
-  return row ? { reason: row[1], next: row[2] } : null;
+  return row ? { reason: row[1], next: row[2], ...(row[3] && { advises: row[3] }) } : null;
 }

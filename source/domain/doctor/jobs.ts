@@ -98,6 +98,7 @@ function buildJobFinding(job: Job, target: string, failing: readonly FailingLog[
     severity: 'warning',
     text: `${job.text(target)}${cause ? `: ${cause.reason}` : ''}`,
     next: cause?.next ?? job.next,
+    advises: cause?.advises,
     // Its effects are known by their errors, not by their kinds.
     isAlone: true,
     opens: (node !== null && first?.opens) || { tab: 'containers' },
@@ -125,11 +126,11 @@ function withCause(findings: readonly DoctorFinding[], cause: DoctorFinding, eff
   const [only] = problems;
   // A single finding of the same kind is the same problem. It keeps its key, so that it stays muted.
   if (problems.length === 1 && only?.name === cause.name && only.node === cause.node) {
-    const { text, next, concerns = [], evidence = [] } = cause;
+    const { text, next, advises, concerns = [], evidence = [] } = cause;
     const quotes = only.evidence?.some((one) => one.text.includes(evidence[0]?.text.slice(-100) ?? ''))
       ? []
       : evidence.slice(0, 1);
-    return [...others, { ...only, text, next, concerns, evidence: [...quotes, ...(only.evidence ?? [])] }];
+    return [...others, { ...only, text, next, advises, concerns, evidence: [...quotes, ...(only.evidence ?? [])] }];
   }
   return [...others, cause, ...problems.map((one) => ({ causeKey: cause.key, ...one }))];
 }

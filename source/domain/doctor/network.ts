@@ -1,15 +1,20 @@
 import { toCanonicalHost } from '../address.ts';
 import { formatNameList, pluralize } from '../count-text.ts';
-import { getLastList, getLoadError } from '../loaded.ts';
+import { getLastList, getLastValue, getLoadError } from '../loaded.ts';
 import { getHostname, getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
+import { isLinkUp, type NetworkRoute } from '../tabs/network.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
+import { findMainLink } from './compare-nodes.ts';
 import type { DiagnosedNode, KubeSpanPeer, NameServer } from './diagnosed-node.ts';
 import {
+  assignToNode,
+  buildCheckIfFound,
   buildNodeCheck,
   createCheck,
   type DoctorCheck,
   type DoctorFinding,
   type Findings,
+  flattenFindings,
   networkTabLink,
   toLocalClock,
 } from './finding.ts';
@@ -115,4 +120,48 @@ export function checkVirtualIp(diagnosedNodes: readonly DiagnosedNode[]): Doctor
   const state = isUnknown ? 'not read' : isRead ? 'read' : 'reading';
   const summary = shared.join(', ') || 'not in use';
   return createCheck('virtual IP', 'get addresses', state === 'read' && findings, { state, summary, error });
+}
+
+/** A cluster may do without a default route, so it is judged only if Talos misses it or nothing outside responds. */
+function findRouteProblem(routes: readonly NetworkRoute[], diagnosed: DiagnosedNode): Findings {
+  const { node, getDetail } = diagnosed;
+  const isAwaited = getLastValue(node.facts.machineStatus)?.unmetConditions.some(({ reason }) =>
+    reason.includes('connectivity'),
+  );
+  if (!isAwaited && flattenFindings(findNameServerOutage(getLastList(getDetail('nameServers')), node)).length === 0)
+    return null;
+  const [best, ...others] = routes
+    .filter(({ destination, table }) => destination === null && table === 'main')
+    .sort((a, b) => a.family.localeCompare(b.family) || Number(a.metric) - Number(b.metric));
+  const common = { name: 'route', key: 'route', severity: 'bad', opens: networkTabLink } as const;
+  if (!best)
+    return (
+      isAwaited === true && {
+        ...common,
+        text: 'has no default route',
+        next: 'Give its link a route with a gateway, in the machine config or by DHCP.',
+      }
+    );
+  const isDead = getLastList(getDetail('links')).some((link) => link.name === best.link && isLinkUp(link) === false);
+  const usual = others.find(
+    ({ link, family }) => family === best.family && link !== best.link && link === findMainLink(diagnosed),
+  );
+  const text = `its default route leads through ${best.link}, ${isDead ? 'which has no signal' : `not ${usual?.link}`}`;
+  return (
+    (isDead || usual !== undefined) && {
+      ...common,
+      text,
+      next: `Check ${best.link} and its gateway, or give another route a lower metric.`,
+    }
+  );
+}
+
+/** Routes are read only from nodes with a problem. */
+export function checkRoutes(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
+  const routes = getLastValue(diagnosed.getDetail('routes'));
+  return buildCheckIfFound(
+    'routes',
+    'get routes',
+    assignToNode(diagnosed.node, routes && findRouteProblem(routes, diagnosed)),
+  );
 }

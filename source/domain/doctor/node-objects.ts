@@ -1,4 +1,5 @@
 import { minuteMs } from '../duration.ts';
+import type { FindingName } from '../finding-kinds.ts';
 import { isSameKubernetesNode, type KubernetesMachine } from '../kubernetes-nodes.ts';
 import { isUnresponsive } from '../node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
@@ -9,6 +10,12 @@ const remediesByCondition: Readonly<Record<string, string>> = {
   MemoryPressure: 'The kubelet evicts pods until memory is free. Set memory limits for the largest pods.',
   PIDPressure: 'Find the pod that starts too many processes in the processes tab.',
   NetworkUnavailable: 'Check the CNI pod on this node, and the routes of the cloud controller if there is one.',
+};
+
+const causesByCondition: Readonly<Record<string, readonly FindingName[]>> = {
+  DiskPressure: ['disk', 'file-system', 'disk-full'],
+  MemoryPressure: ['memory', 'out-of-memory'],
+  NetworkUnavailable: ['link', 'route', 'network-pod', 'cni'],
 };
 
 /** A node can be Ready and still evict or refuse pods. */
@@ -23,6 +30,7 @@ export const findNodeConditionProblems = ({ node, object }: DiagnosedNode): Find
     opens: { tab: type === 'DiskPressure' ? 'disks' : 'overview' },
     evidenceLogs: [{ kind: 'service', name: 'kubelet' }],
     since,
+    causedBy: causesByCondition[type] ?? [],
     evidence: message === '' ? [] : [{ label: type, text: message }],
   }));
 

@@ -80,14 +80,19 @@ function describeSetting(difference: ConfigDifference): string {
   return `has ${location}: ${formatValue(own)}${usual === undefined ? '' : `, not ${formatValue(usual)}`}`;
 }
 
-function listOwnSettings({ node, getDetail }: DiagnosedNode, peers: readonly DiagnosedNode[]): readonly string[] {
+export function listOwnSettings(
+  { node, getDetail }: DiagnosedNode,
+  peers: readonly DiagnosedNode[],
+  location = /^/,
+): readonly string[] {
   const own = getLastValue(getDetail('settings'));
   const [first = [], ...others] = peers.flatMap((peer) => {
     const theirs = getLastValue(peer.getDetail('settings'));
     if (!own || !theirs) return [];
     // Workers and control planes share only the machine's own section.
-    const isComparable = ({ path }: ConfigDifference) =>
-      getNodeRole(peer.node) === getNodeRole(node) || path[0] === 'machine';
+    const isComparable = (one: ConfigDifference) =>
+      (getNodeRole(peer.node) === getNodeRole(node) || one.path[0] === 'machine') &&
+      location.test(formatConfigLocation(one));
     return [compareSettings(own)(theirs).filter(isComparable).map(describeSetting)];
   });
   return first.filter((text) => others.every((texts) => texts.includes(text)));

@@ -8,9 +8,10 @@ import { listSettingChanges } from './changes-before.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { formatLogQuote, parseEvidenceLine } from './evidence-line.ts';
 import type { DoctorFinding } from './finding.ts';
+import { getMainNode } from './finding.ts';
 import { isHarmlessMessage } from './harmless-messages.ts';
 import { memoizeByLog } from './kernel-log.ts';
-import { listPeerDifferences } from './peer-differences.ts';
+import { listOwnSettings, listPeerDifferences } from './peer-differences.ts';
 import { findRecurrence } from './recurring.ts';
 
 /** No setting or version explains these, or they already name theirs. */
@@ -55,12 +56,12 @@ export function findSuspects(
   const byKey = Map.groupBy(all, ({ key }) => key);
   return causes
     .filter(
-      ({ name, key, node }) =>
-        node !== null && !selfEvidentKinds.includes(name) && byKey.get(key)?.every((one) => one.node === node),
+      ({ name, key, node, podHost }) =>
+        (node ?? podHost) && !selfEvidentKinds.includes(name) && byKey.get(key)?.every((one) => one.node === node),
     )
     .slice(0, maxSuspects)
     .flatMap((finding) => {
-      const own = answering.find(({ node }) => node.address === finding.node);
+      const own = answering.find(({ node }) => node.address === getMainNode(finding));
       const others = answering.filter((one) => one !== own);
       if (!own || others.length === 0) return [];
       const alike = others.filter(({ node }) => getNodeRole(node) === getNodeRole(own.node));
@@ -171,4 +172,42 @@ export function findPeerLeads(
     ...(error ? [`only this node keeps logging: ${error}`] : []),
     ...(differences.length > 0 ? [`perhaps related: only this node ${differences.join('; ')}`] : []),
   ].map((text) => ({ label: 'lead', text }));
+}
+
+/** Nodes differ in many harmless ways, so a setting counts only if the component that logs the error reads it. */
+const settingsByComponent: Readonly<Record<string, RegExp>> = {
+  'kube-apiserver': /^cluster\.(?:apiServer|controlPlane|serviceAccount)|^Kube(?:APIServer|Cluster|Auth)/,
+  'kube-controller-manager': /^cluster\.(?:controllerManager|network)|^KubeControllerManager/,
+  'kube-scheduler': /^cluster\.scheduler|^KubeScheduler/,
+  kubelet: /^machine\.kubelet\.extra(?:Args|Config)|^KubeletConfig/,
+  cri: /^machine\.(?:registries|files)|^Registry|^CRI/,
+  etcd: /^cluster\.etcd|^Etcd/,
+};
+
+/** An error that goes on, on one node only, beside a setting that only this node has, is a problem. */
+export function withTellingNotices(
+  findings: readonly DoctorFinding[],
+  nodes: readonly DiagnosedNode[],
+): readonly DoctorFinding[] {
+  const suspects = findSuspects(
+    findings.filter(({ name }) => name === 'log-errors'),
+    findings,
+    nodes,
+  );
+  return findings.map((one) => {
+    const [suspect, read] = [
+      suspects.find(({ finding }) => finding === one),
+      settingsByComponent[one.key.replace('log-errors:', '')],
+    ];
+    const [setting] =
+      suspect && read && !isLoggedByPeer(suspect) ? listOwnSettings(suspect.own, suspect.peers, read) : [];
+    return setting
+      ? {
+          ...one,
+          severity: 'warning',
+          mutedAs: 'notice',
+          next: `Only this node ${setting}. Make that the same as on the others, unless it is intended.`,
+        }
+      : one;
+  });
 }

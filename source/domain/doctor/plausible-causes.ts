@@ -44,7 +44,7 @@ const canResultFromShutdown = (effect: DoctorFinding): boolean =>
   getServiceId(effect) === null || !isPermanentFailure(effect);
 
 /** The error of a failing job says what is wrong, so only the network and the clock can lie deeper. */
-const jobCauses = ['network-card', 'link', 'address-overlap', 'virtual-ip', 'setting', 'dns', 'clock'];
+const jobCauses = ['network-card', 'link', 'route', 'address-overlap', 'virtual-ip', 'setting', 'dns', 'clock'];
 
 function isPlausibleByKind(cause: DoctorFinding, effect: DoctorFinding): boolean {
   const isService = getServiceId(effect) !== null;
@@ -55,7 +55,8 @@ function isPlausibleByKind(cause: DoctorFinding, effect: DoctorFinding): boolean
   // At warning level these explain nothing: the disk still has space, and the API may be down only for this computer.
   if (cause.name === 'disk-full' || cause.name === 'api-down') return cause.severity === 'bad';
   // A cluster-wide pull failure concerns pod images, not the images of Talos services.
-  if (cause.name === 'image-pull' && cause.node === null) return !isService && !isEtcdFinding(effect);
+  if (cause.name === 'image-pull' && cause.node === null)
+    return !isService && !isEtcdFinding(effect) && !effect.name.endsWith('-pod');
   if (isService && (cause.name === 'service' || cause.name === 'extension')) {
     return joinEvidenceText(effect).includes(`"${getServiceId(cause)}"`);
   }
@@ -81,9 +82,26 @@ const isPlausibleNetworkOrder = (cause: DoctorFinding, effect: DoctorFinding): b
   effect.name !== 'network-pod' ||
   (isKubeProxyFinding(cause) && !isKubeProxyFinding(effect));
 
+/** A failing extension or a node under pressure still runs the rest. Pods fail for many reasons of their own. */
+function isPlausibleOnLadder(cause: DoctorFinding, effect: DoctorFinding): boolean {
+  if (effect.causedBy) return effect.causedBy.includes(cause.name) && cause.node !== null;
+  if (cause.name === 'extension')
+    return ['extension', 'service', 'condition', 'stage'].includes(effect.name) && isPlausibleByKind(cause, effect);
+  const isGrave =
+    cause.name === 'image-damaged' ||
+    (cause.node !== null &&
+      (cause.severity === 'bad' || ['kubernetes', 'cni', 'network-pod'].includes(cause.name)) &&
+      cause.severity !== 'notice' &&
+      !isEtcdFinding(cause) &&
+      cause.name !== 'static-pods');
+  if (effect.name === 'pods' || effect.name === 'application')
+    return isGrave && effect.node === null && isPlausibleByKind(cause, effect);
+  return cause.name !== 'node-condition' && isPlausibleByKind(cause, effect);
+}
+
 /** Checks whether one finding can have caused another, given their kinds, times and namespaces. */
 export const canCause = (cause: DoctorFinding, effect: DoctorFinding): boolean =>
-  isPlausibleByKind(cause, effect) &&
+  isPlausibleOnLadder(cause, effect) &&
   (!effect.key.startsWith('job:') || jobCauses.includes(cause.name)) &&
   isPlausibleByTime(cause, effect) &&
   isPlausibleNetworkOrder(cause, effect) &&

@@ -2,7 +2,7 @@ import { getLastList, getLastValue } from '../loaded.ts';
 import { compareVersions } from '../versions.ts';
 import { withDamagedImages } from './damaged-images.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { type DoctorFinding, findQuote, formatRemedyClause, type Remedy, withRemedy } from './finding.ts';
+import { type DoctorFinding, findQuote, formatRemedyClause, getMainNode, type Remedy, withRemedy } from './finding.ts';
 import { getWipeRemedy } from './wipe-remedy.ts';
 
 interface KnownError {
@@ -35,6 +35,13 @@ const knownErrors: readonly KnownError[] = [
     pattern: /no matching key was found for the provided/,
     remedy: {
       next: 'Put the earlier etcd encryption key back into the machine config, under its earlier name, and keep the new one. The Secrets in etcd cannot be read without it.',
+    },
+  },
+  {
+    pattern: /\bNTS\b/,
+    remedy: {
+      next: 'NTS needs TCP port 4460, and fails if a router answers NTP itself. Let both pass, or set ntp.useNTS: false in TimeSyncConfig.',
+      advises: 'no NTS',
     },
   },
   // Talos commit 36836878f, which repairs a file system whose mount fails with EINVAL.
@@ -73,3 +80,35 @@ export function withSpecificRemedies(
     return { ...withRemedy(finding, { ...wipe, next }), isPerNode: true };
   });
 }
+
+/** How each advised setting looks in a configuration's JSON, and the controllers that put it into effect. */
+const advisedSettings: Readonly<Record<NonNullable<DoctorFinding['advises']>, readonly [RegExp, RegExp]>> = {
+  'registry CA': [/"tls":\{[^}]*"ca":|"(?:RegistryTLS|TrustedRoots)Config"/, /CRI|cri\.|Registr|TrustedRoots|EtcFile/],
+  'registry login': [/"auth":\{|"RegistryAuthConfig"/, /CRI|cri\.|Registr|EtcFile/],
+  'no host DNS': [/"forwardKubeDNSToHost":false/, /DNS|EtcFile/],
+  KubePrism: [/"kubePrism":\{"enabled":true|"KubePrismConfig"/, /KubePrism/],
+  'no NTS': [/"useNTS":false/, /TimeServer/],
+};
+
+/** If a node already has the advised setting, the question is why it takes no effect. */
+export const withFittingRemedies = (
+  findings: readonly DoctorFinding[],
+  nodes: readonly DiagnosedNode[],
+): readonly DoctorFinding[] =>
+  findings.map((finding) => {
+    const own = finding.advises && nodes.find(({ node }) => node.address === getMainNode(finding));
+    if (!own || !finding.advises) return finding;
+    const [setting, controllers] = advisedSettings[finding.advises];
+    if (!setting.test(JSON.stringify(getLastValue(own.getDetail('settings'))))) return finding;
+    const failing = findings.find(
+      ({ name, key, node }) => name === 'controller' && node === own.node.address && controllers.test(key),
+    );
+    const advice = failing
+      ? 'Its controller fails.'
+      : 'Why it takes no effect is unknown. Check that its value and host fit the error, then the controller-runtime log.';
+    return {
+      ...finding,
+      ...(failing && { causeKey: failing.key }),
+      next: `The machine config already has a setting for this (${finding.advises}). ${advice}`,
+    };
+  });

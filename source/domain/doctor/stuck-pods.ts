@@ -123,7 +123,7 @@ function getRemedy({ state, id }: StuckPod, count: number): Pick<DoctorFinding, 
       : kubectlLine('describe', 'pod', '-n', namespace, name);
   return {
     next: hasStarted(state)
-      ? `Check ${count === 1 ? 'its log for what it needs' : 'their logs for what they have in common'}, such as DNS, storage or a device.`
+      ? `The cause is unknown. Check ${count === 1 ? 'its log' : 'their logs'}, and what changed just before.`
       : 'Fix the error that Kubernetes reports. It then retries automatically.',
     ...(/^[a-z\d][a-z\d./-]+$/.test(id) && { run: command }),
   };
@@ -145,6 +145,8 @@ function buildPodGroupFindings(group: readonly StuckPod[], key: string): Finding
     severity: 'warning',
     text: `${subject} ${state}${reason && `: ${reason}`}`,
     ...(nodeText !== '' && { podHost: node }),
+    pods: pods.map((one) => one.id),
+    ...(pods.some(({ message }) => /untolerated taint/.test(message)) && { causedBy: ['node-condition'] }),
     ...getRemedy(first, pods.length),
     isAlone: true,
     opens: { tab: 'containers' },

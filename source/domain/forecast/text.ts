@@ -1,4 +1,4 @@
-import { joinFirst } from '../count-text.ts';
+import { joinFirst, pluralize } from '../count-text.ts';
 import type { Interruption } from './interruptions.ts';
 import { harmWeights } from './types.ts';
 
@@ -46,7 +46,7 @@ export function formatInterruptionGroup(
   all: readonly Interruption[],
   maxNames: number,
 ): string {
-  if (maxNames === 0) return `${label}: ${workloads.length}`;
+  if (maxNames === 0) return `${label}: ${pluralize(workloads.length, 'app')}`;
   const byName = Map.groupBy(all, ({ key }) => getBareName(key));
   const names = workloads.map(({ key, reason }) => {
     const name = byName.get(getBareName(key))?.length === 1 ? getBareName(key) : key.slice(key.indexOf(' ') + 1);

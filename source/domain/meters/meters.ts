@@ -66,12 +66,12 @@ export interface LoadGraph {
 /** There are only a few steps, so that a graph seldom changes its scale. */
 const minutesPerColumnSteps = [20, 10, 5, 2];
 
-/** Picks the coarsest scale at which about half of the graph is filled. */
+/** Picks the coarsest scale at which three quarters of the graph are filled. */
 function pickMinutesPerColumn({ watched }: ClusterMeters, columns: number, maxMinutes: number): number {
   const maxScale = Math.max(1, Math.floor(Math.min(maxMinutes, maxSeriesMinutes) / columns));
   const isFilled = (scale: number): boolean => {
     const shown = watched.subarray(-scale * columns);
-    return 2 * shown.filter((value) => value !== unmeasuredMark).length > shown.length;
+    return shown.filter((value) => value !== unmeasuredMark).length > 0.75 * shown.length;
   };
   return [maxScale, ...minutesPerColumnSteps.filter((scale) => scale < maxScale)].find(isFilled) ?? 1;
 }
@@ -90,6 +90,14 @@ export function buildLoadGraph(
   return { values, minutes: scale * columns };
 }
 
+/** Until then, a gauge says more than a graph. */
+const minGraphSeconds = 20;
+export const minGraphColumns = 8;
+
+export const hasGraphHistory = ({ watched, byAddress }: ClusterMeters): boolean =>
+  watched.subarray(-60).filter((value) => value !== unmeasuredMark).length >= minGraphColumns ||
+  Object.values(byAddress).some(({ recent }) => (recent?.seconds ?? 0) >= minGraphSeconds);
+
 /** Uses the per-minute values once they fill half of the graph, and the per-second values until then. */
 export function buildLargeLoadGraph(
   meters: ClusterMeters,
@@ -100,7 +108,9 @@ export function buildLargeLoadGraph(
   const { values, minutes } = buildLoadGraph(meters, address, name, columns);
   const { recent } = getNodeMeters(meters, address);
   const isFilled = 2 * values.filter((value) => value !== null).length >= columns;
-  return isFilled || recent === null ? { values, seconds: 60 * minutes } : buildRecentGraph(recent, name, columns);
+  return isFilled || recent === null || recent.seconds < minGraphSeconds
+    ? { values, seconds: 60 * minutes }
+    : buildRecentGraph(recent, name, columns);
 }
 
 /** If there is only one sample so far, the value is the average since boot and `isRough` is true. */

@@ -47,12 +47,20 @@ export function withLoadSample(before: RecentLoad | null, { at, cpu, memory }: L
 
 const secondsPerColumnSteps = [8, 4, 2];
 
-/** Returns the graph's columns at the coarsest scale that the samples fill, and the time that they cover. */
+/** Returns the graph's columns at the coarsest scale that the samples fill, and the time that they cover. Few seconds are stretched. */
 export function buildRecentGraph(
   recent: RecentLoad,
   name: 'cpu' | 'memory',
   columns: number,
 ): { readonly values: readonly (number | null)[]; readonly seconds: number } {
+  if (recent.seconds < columns) {
+    const measured = toGraphColumns(recent[name], recent.second, recent.seconds, 1);
+    const values = Array.from(
+      { length: columns },
+      (_, at) => measured[Math.floor((at * recent.seconds) / columns)] ?? null,
+    );
+    return { values, seconds: recent.seconds };
+  }
   const scale = secondsPerColumnSteps.find((one) => one * columns <= recent.seconds) ?? 1;
   return { values: toGraphColumns(recent[name], recent.second, columns, scale), seconds: scale * columns };
 }

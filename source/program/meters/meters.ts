@@ -15,12 +15,12 @@ const historyLoadDelayMs = 100;
 /** Feeds the graphs and gauges of the first screen until the engine stops. */
 export function openMeters(
   { store, client, feed, beforeStop }: Pick<Engine, 'store' | 'client' | 'feed' | 'beforeStop'>,
-  setup: Pick<ClusterSetup, 'stateFolder' | 'settings'>,
+  setup: Pick<ClusterSetup, 'stateFolder' | 'settings' | 'recallLoad'>,
 ): MetersSource {
   const file = createMeterStorage(setup.stateFolder, store.getState());
   async function load(): Promise<ClusterMeters | null> {
     await delay(historyLoadDelayMs);
-    return file.load();
+    return (await file.load()) ?? setup.recallLoad?.() ?? null;
   }
   const recorder = startMeterRecorder(store, { ...file, load }, setup.settings.poll.resources);
   const attention = startAttentionTracker((isWatched) => {

@@ -1,6 +1,10 @@
 import { hourMs, minuteMs } from '../../domain/duration.ts';
+import { type ClusterMeters, emptyGauges } from '../../domain/meters/meters.ts';
+import { emptySeries, maxSeriesMinutes, type PercentSeries, toEpochMinute } from '../../domain/meters/series.ts';
 import type { TimelineNote } from '../../domain/timeline/notes.ts';
+import { getProcessorTime, getSimulatedMemoryUsage } from '../../simulator/kernel.ts';
 import type { Scenario } from '../../simulator/practice.ts';
+import { getWorldAt } from '../../simulator/world.ts';
 import { writeNotes } from '../../state/timeline/note-files.ts';
 
 /**
@@ -17,4 +21,29 @@ export function seedPracticeTimeline(folder: string, { startedAt, nodes }: Scena
     }),
   );
   writeNotes(folder, 'night', [{ kind: 'watch', at: until - hourMs, until }, ...configured]);
+}
+
+/** A little more than an hour fills the graphs at the usual sizes. */
+const seededMinutes = 80;
+
+/** The load that the simulated machines had in the last hour, as if it had been recorded. */
+export function recallPracticeLoad(scenario: Scenario): ClusterMeters {
+  const { startedAt } = scenario;
+  const toSeries = (read: (at: number) => number, from = 0): PercentSeries =>
+    emptySeries.map((none, index) => {
+      const ago = maxSeriesMinutes - 1 - index;
+      return ago < seededMinutes && startedAt - (ago + 1) * minuteMs > from
+        ? Math.round(100 * read(startedAt - ago * minuteMs))
+        : none;
+    });
+  const entries = getWorldAt(scenario, [], startedAt).nodes.map((state) => {
+    const getIdleSeconds = (at: number): number => getProcessorTime(state, at).idle / state.node.cores;
+    const cpu = toSeries((at) => 1 - (getIdleSeconds(at) - getIdleSeconds(at - minuteMs)) / 60, state.bootedAt);
+    const memory = toSeries((at) => {
+      const { available, total } = getSimulatedMemoryUsage(state, at);
+      return 1 - available / total;
+    }, state.bootedAt);
+    return [state.node.address, { ...emptyGauges, cpu, memory }];
+  });
+  return { minute: toEpochMinute(startedAt), watched: toSeries(() => 0), byAddress: Object.fromEntries(entries) };
 }

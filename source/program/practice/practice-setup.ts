@@ -12,7 +12,7 @@ import type { ClusterSetup } from '../cluster-setup.ts';
 import type { DemoChoice, ProgramOptions } from '../program-options.ts';
 import { createLocalTransport } from '../transport.ts';
 import { createFaultControls, openPracticeClusters, type PracticeClusterSet } from './practice.ts';
-import { seedPracticeTimeline } from './practice-night.ts';
+import { recallPracticeLoad, seedPracticeTimeline } from './practice-night.ts';
 
 /** Practice machines reboot within half a minute, so the waits after a reboot are shorter too. */
 const practiceWaits = { steadyTime: 5, podWatchTime: 10, patience: 40 };
@@ -83,6 +83,7 @@ export async function createPracticeSetup(
       faults: createFaultControls(practice),
       stateFolder,
       practiceFingerprint: practice.fingerprint,
+      recallLoad: () => recallPracticeLoad(readScenario(practice.directory)),
       // A folder given by a flag replaces the practice folder. config.json is ignored here, so it cannot set one.
       practiceConfiguration: settings.configDirectory === null ? configuration : null,
       practiceFactory: async (url, _redirects, body) => simulateImageFactory(practice.directory, url, body),

@@ -5,7 +5,7 @@ import { hasKernelDiskErrors } from '../../domain/doctor/kernel-disks.ts';
 import { listServicesToInspect } from '../../domain/doctor/service-loop.ts';
 import type { ReadingName } from '../../domain/freshness.ts';
 import { listSymptoms } from '../../domain/health.ts';
-import { getLastValue } from '../../domain/loaded.ts';
+import { getLastList, getLastValue } from '../../domain/loaded.ts';
 import { getNodeRole, isContainerNode, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import { memoize } from '../selectors.ts';
 import { getPartReading, type TabsState } from '../tabs/tab-store.ts';
@@ -99,6 +99,12 @@ const listDefaultEntryRequests = (
 /** The second pass sends these requests only to nodes that have a problem. */
 const unhealthyNodeRequests: readonly DoctorPartRequest[] = [
   ['configurationAt'],
+  [
+    'routes',
+    (node, { read }) =>
+      listSymptoms(node).length > 0 ||
+      getLastList(getPartReading(read, 'nameServers').loaded).some((one) => !one.isHealthy),
+  ],
   // Unlike the kernel log, this log has severity levels and each controller's first errors.
   ['serviceLog', (node, context) => !isContainerNode(node) && shouldReadKernelLog(node, context), 'controller-runtime'],
   ['disks', hasDiskErrors],

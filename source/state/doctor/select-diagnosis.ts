@@ -1,4 +1,5 @@
 import type { StoreApi } from 'zustand/vanilla';
+import { listTroubledApps } from '../../domain/apps/summary.ts';
 import { type Diagnosis, diagnoseCluster } from '../../domain/doctor/diagnose.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { type LogToRead, planLogReads } from '../../domain/doctor/evidence-logs.ts';
@@ -68,7 +69,15 @@ function computeDiagnosis(cluster: ClusterState, read: DoctorState): Diagnosis {
   const changes = mapChangesToNodes(read.changes, selectNodes(cluster.nodes));
   const diagnosedNodes = selectDiagnosedNodes(cluster, read);
   return diagnoseCluster(
-    { ...toDoctorInput(cluster), diagnosedNodes, warnings, changes, kubernetesRollback, stops },
+    {
+      ...toDoctorInput(cluster),
+      diagnosedNodes,
+      warnings,
+      changes,
+      kubernetesRollback,
+      stops,
+      troubledApps: listTroubledApps(cluster),
+    },
     muted,
   );
 }

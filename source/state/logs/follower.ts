@@ -100,6 +100,15 @@ async function recoverStalledLogs(options: FollowerOptions, since: number, attem
   await Promise.all(Array.from({ length: maxConcurrentRecoveries }, worker));
 }
 
+/** After an outage, the other reads use up the budget. A log that has worked does not queue behind them. */
+async function awaitRestartTurn(
+  { tracks, awaitTurn }: FollowerOptions,
+  { failure }: StreamResult,
+  signal: AbortSignal,
+): Promise<void> {
+  if (!tracks.some(({ hasLines }) => hasLines) && failure?.kind !== 'jump-host') await awaitTurn?.('health', signal);
+}
+
 /** Only service and container logs can make talosctl hang. Kernel messages and events cannot. */
 function canStall([first]: readonly LogTrack[]): boolean {
   return first?.source.kind === 'service' || first?.source.kind === 'container';
@@ -204,9 +213,7 @@ export async function followLogs(options: FollowerOptions): Promise<void> {
     const outcome = reportStreamEnd(tracks, end);
     if (!outcome) break;
     await abortableDelay(backoff.next(outcome.isSlow), attemptSignal);
-    // After an outage, the other reads use up the budget. A log that has worked does not queue behind them.
-    if (!tracks.some(({ hasLines }) => hasLines) && end.failure?.kind !== 'jump-host')
-      await options.awaitTurn?.('health', attemptSignal);
+    await awaitRestartTurn(options, end, attemptSignal);
     // A requested restart resets the backoff.
     if (renewal.signal.aborted) backoff.reset();
   }

@@ -16,7 +16,7 @@ const defineRowAction = (plan: (row: AppRow, screen: Screen) => string | (() => 
   }),
 });
 
-async function showLogs(screen: Screen, pods: readonly AppPod[], isCrash: boolean): Promise<void> {
+export async function showPodLogs(screen: Screen, pods: readonly AppPod[], isCrash: boolean): Promise<void> {
   const found = await screen.sources.apps.findLogs(pods, isCrash);
   if (typeof found === 'string') screen.showNote(found);
   // The user may have left meanwhile.
@@ -39,7 +39,7 @@ const bindings: readonly KeyBinding[] = [
     keys: ['L'],
     footer: 'logs',
     description: 'open the merged logs of its pods',
-    ...defineRowAction((row, screen) => () => void showLogs(screen, listRowPods(row), false)),
+    ...defineRowAction((row, screen) => () => void showPodLogs(screen, listRowPods(row), false)),
   },
   {
     name: 'crash-log',
@@ -51,7 +51,7 @@ const bindings: readonly KeyBinding[] = [
       const [pod] = listRowPods(row)
         .filter(({ crash }) => crash)
         .sort((a, b) => Number(b.crash?.at) - Number(a.crash?.at));
-      return pod ? () => void showLogs(screen, [pod], true) : 'no container has crashed';
+      return pod ? () => void showPodLogs(screen, [pod], true) : 'no container has crashed';
     }),
   },
   {

@@ -1,4 +1,5 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
+import { getCurrentApps } from '../../domain/apps/summary.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { type FindingFix, listRemedyCommands } from '../../domain/doctor/finding.ts';
 import { getMuteId } from '../../domain/doctor/mute.ts';
@@ -12,6 +13,7 @@ import { selectNodeNameLookup } from '../../state/selectors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { DoctorRow } from '../../views/doctor.ts';
 import { findRunningActionBlocker, startAction } from '../actions/commands.ts';
+import { showPodLogs } from '../apps/apps-page.ts';
 import { findRenewalBlocker, openCertificatePage } from '../certificate/certificate-page.ts';
 import { defineKeyAction, type KeyBinding, type Screen } from '../core/screen.ts';
 import { closeAllPages, openPage } from '../pages/commands.ts';
@@ -35,7 +37,11 @@ function openFindingDetails(screen: Screen): void {
   const opens = getSelectedFinding(screen)?.opens;
   const address = getFindingNode(screen);
   if (!opens) return;
-  if ('tab' in opens && opens.tab === 'etcd') openPage(screen, 'etcd');
+  const crashed = [...(getCurrentApps(screen.cluster())?.values() ?? [])]
+    .flatMap(({ pods }) => pods)
+    .find(({ id, crash }) => crash && getSelectedFinding(screen)?.pods?.includes(id));
+  if (crashed) void showPodLogs(screen, [crashed], true);
+  else if ('tab' in opens && opens.tab === 'etcd') openPage(screen, 'etcd');
   else if (address === null) return;
   else if ('log' in opens) {
     screen.view.setState({ selected: address });

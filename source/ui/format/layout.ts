@@ -18,6 +18,8 @@ export interface ScreenLayoutInput {
   readonly isLogFull: boolean;
   /** This is true until the user focuses, chooses or searches a log. */
   readonly isLogInBackground: boolean;
+  /** The graphs have too few values yet. */
+  readonly hasOnlyGauges?: boolean;
 }
 
 /** The heights of the screen's sections, including their titles. A hidden section has 0. */
@@ -34,6 +36,8 @@ export interface ScreenLayout {
   readonly card: number;
   /** The width of the pane beside the card. */
   readonly side: number;
+  /** The part of `card` that the timeline takes if it has no room beside it. */
+  readonly timeline?: number;
   readonly log: number;
 }
 
@@ -61,6 +65,7 @@ const backgroundLogHeight = 8;
 /** `lines` is the height below the table. At this size, the graphs of three nodes fit side by side. */
 const minSizeForGraphStrip = { lines: 36, columns: 150 };
 const graphStripHeightRatio = 0.42;
+const gaugeStripHeight = 6;
 const maxGraphStripHeight = 24;
 const cardHeightBelowStrip = 11;
 /** This fits a title and the services of a control plane. */
@@ -79,9 +84,11 @@ const tableShareLimits = { min: 10, max: 90 };
 const getFullTableHeight = (nodes: number): number => Math.max(1, nodes) + 2;
 
 /** `lines` is the space below the table. */
-function getGraphStripHeight(lines: number, { columns, nodes }: ScreenLayoutInput): number {
+function getGraphStripHeight(lines: number, { columns, nodes, hasOnlyGauges }: ScreenLayoutInput): number {
   const fits = columns >= minSizeForGraphStrip.columns && lines >= minSizeForGraphStrip.lines && nodes > 1;
-  return fits ? Math.min(maxGraphStripHeight, Math.round(lines * graphStripHeightRatio)) : 0;
+  return fits
+    ? Math.min(hasOnlyGauges ? gaugeStripHeight : maxGraphStripHeight, Math.round(lines * graphStripHeightRatio))
+    : 0;
 }
 
 /** `lines` is the space that the card shares with the log. */
@@ -101,6 +108,10 @@ function getGrownCardHeight(lines: number, hasStrip: boolean, needs: ScreenLayou
   const canGrow = needs.isLogInBackground && (hasStrip || card >= minCardRowsForPods);
   return canGrow ? Math.min(maxCardHeight, lines - backgroundLogHeight) : card;
 }
+
+/** Below a small card, the timeline takes half the rows of a log that shows only a few warnings. */
+const getStackedTimelineHeight = (card: number, log: number, { isLogInBackground }: ScreenLayoutInput): number =>
+  isLogInBackground && card === smallCardHeight && log >= 2 * smallCardHeight ? Math.floor(log / 2) : 0;
 
 function getMaxTableHeight(page: number, tableShare: number): number {
   return Math.min(page - minPanesHeight, Math.max(minTableHeight, Math.round((page * tableShare) / 100)));
@@ -137,7 +148,18 @@ export function layoutScreen(needs: ScreenLayoutInput): ScreenLayout {
   const graphs = getGraphStripHeight(lines - table, needs);
   const card = getGrownCardHeight(lines - table - graphs, graphs > 0, needs);
   const side = card > 0 && columns >= minColumnsForSidePane ? Math.round(columns * sidePaneWidthRatio) : 0;
-  return { notice, page, table, graphs, card, side, log: lines - table - graphs - card };
+  const log = lines - table - graphs - card;
+  const timeline = side === 0 ? getStackedTimelineHeight(card, log, needs) : 0;
+  return {
+    notice,
+    page,
+    table,
+    graphs,
+    card: card + timeline,
+    side,
+    log: log - timeline,
+    ...(timeline > 0 && { timeline }),
+  };
 }
 
 /** Returns the next larger or smaller share. Shrinking starts from the height that the table actually uses. */

@@ -3,8 +3,9 @@ import { andMore } from '../../domain/count-text.ts';
 import { assessNodeInDetail, type HealthReason } from '../../domain/health.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { staticPodNames } from '../../domain/logs/source.ts';
-import { type ClusterMeters, getNodeMeters } from '../../domain/meters/meters.ts';
+import { type ClusterMeters, getNodeMeters, hasGraphHistory } from '../../domain/meters/meters.ts';
 import { isUnresponsive, type NodeRecord } from '../../domain/node.ts';
+import { selectNodeVerdict } from '../../state/selectors.ts';
 import { displayWidth, fitToWidth, joinToFit, truncate, truncateMiddle, wrapWords } from '../../text/width.ts';
 import { contactProblemText } from '../../views/format.ts';
 import { classifyServiceStatus, getServicesNotice } from '../core/services.ts';
@@ -153,8 +154,8 @@ function formatHealthReason({ key, text }: HealthReason): string {
 /** Explains why the node is unhealthy in at most `rows` lines. Each service that is not up gets its own line. */
 function problemLines({ node, planned, columns }: CardInput, rows: number): readonly Line[] {
   if (planned?.address === node.address) return [toLine(`${plannedOutageGlyph} ${planned.text}`, 'accent')];
-  const verdict = assessNodeInDetail(node);
-  const own = verdict.reasons.map(formatHealthReason);
+  const verdict = selectNodeVerdict(node);
+  const own = verdict === node.diagnosed ? verdict.reasons : assessNodeInDetail(node).reasons.map(formatHealthReason);
   const contact = contactProblemText(node);
   const reasons = contact === null ? own : [contact, ...(verdict.health === 'degraded' ? own : [])];
   // A node that only responds slowly still counts as healthy, so its problem line uses the style for "unknown".
@@ -193,8 +194,11 @@ function linesWithGraphs(input: CardInput, rows: number): readonly Line[] {
   const above = hasBlankLines ? [nodeFactsLine(input), blankLine] : [nodeFactsLine(input)];
   const hasPods = rows + 2 >= minCardRowsForPods && !isUnresponsive(input.node);
   const podCount = hasPods ? minShownPods + Math.max(0, rows + 2 - fullCardHeight) : 0;
-  const below = hasBlankLines ? linesBelowGraphs(input, podCount) : [];
-  const height = rows - above.length - 1 - below.length;
+  const listBelow = (count: number) => (hasBlankLines ? linesBelowGraphs(input, count) : []);
+  const free = rows - above.length - 1 - listBelow(podCount).length;
+  // The pods have the rows until the graphs have something to show.
+  const height = hasGraphHistory(input.meters) ? free : Math.min(1, free);
+  const below = listBelow(hasPods ? podCount + free - height : 0);
   return height < 1 ? [...above, gaugesLine(input)] : [...above, ...cpuAndMemoryGraphLines(input, height), ...below];
 }
 

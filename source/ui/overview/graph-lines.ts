@@ -1,7 +1,12 @@
 import { formatGibibytes } from '../../domain/bytes.ts';
 import { formatTimeSpan } from '../../domain/duration.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { buildLargeLoadGraph, type ClusterMeters, getDisplayedCpu } from '../../domain/meters/meters.ts';
+import {
+  buildLargeLoadGraph,
+  type ClusterMeters,
+  getDisplayedCpu,
+  minGraphColumns,
+} from '../../domain/meters/meters.ts';
 import { isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import { getMemoryPercent } from '../../domain/smoothing.ts';
 import { displayWidth, fitToWidth, truncate } from '../../text/width.ts';
@@ -17,9 +22,6 @@ interface GraphInput {
   /** The height excludes the label. */
   readonly height: number;
 }
-
-/** A bar is drawn instead of the graph until this many of the graph's columns have a value. */
-const minCurveColumns = 8;
 
 function graphLabelLine(name: string, value: string, note: string, width: number): Line {
   const freeWidth = width - displayWidth(`${name} ${value}`);
@@ -47,7 +49,7 @@ export function graphLines(input: GraphInput): readonly Line[] {
   const { node, meters, name, width, height } = input;
   const { label, text, share } = getCurrentUsage(input);
   const { values, seconds } = buildLargeLoadGraph(meters, node.address, name, width);
-  const hasCurve = values.filter((value) => value !== null).length >= Math.min(minCurveColumns, width);
+  const hasCurve = values.filter((value) => value !== null).length >= Math.min(minGraphColumns, width);
   if (!hasCurve && share !== null && !isUnresponsive(node)) {
     const { filled, rest } = renderMeterBar(share, width);
     const bar = [span(filled, name), span(rest, 'dim')];

@@ -27,7 +27,7 @@ const NodeGraphs = memo(function NodeGraphs({ address, columns, rows }: StripSiz
   const meters = useCluster(selectMeters);
   if (!node) return null;
   // The title, two labels and a blank line take four lines.
-  const [width, cpuHeight] = [columns - 2, Math.ceil((rows - 4) * 0.6)];
+  const [width, cpuHeight] = [columns - 2, Math.min(rows - 5, Math.ceil((rows - 4) * 0.6))];
   const lines = [
     ...graphLines({ node, meters, name: 'cpu', width, height: cpuHeight }),
     blankLine,

@@ -25,7 +25,7 @@ export function Overview({ screen, columns, layout, notice }: OverviewProps): Re
           planned={planned}
           sources={screen.sources}
           hasCard={layout.card > 0}
-          hasPods={layout.card >= minCardRowsForPods || layout.graphs > 0}
+          hasPods={layout.card - (layout.timeline ?? 0) >= minCardRowsForPods || layout.graphs > 0}
           graphRows={layout.graphs}
         />
       )}

@@ -48,13 +48,20 @@ function VerticalDivider({ rows }: { readonly rows: number }): ReactElement {
 
 /** Shows the selected node's card and the side pane, with the full-width log below them. */
 export function DetailPanes({ layout, columns, planned, timeline }: DetailPanesProps): ReactElement {
-  const { graphs, card, side, log } = layout;
+  const { graphs, card, side, log, timeline: below = 0 } = layout;
   const pane = useView((view) => view.pane);
   const left = side === 0 ? columns : columns - side - 1;
   const drawCard = (rows: number) => <NodeCard columns={left} rows={rows} planned={planned} hasStrip={graphs > 0} />;
+  const drawTimeline = (width: number, height: number) => (
+    <ErrorBoundary pane="the timeline">
+      <NowPane columns={width} rows={height}>
+        {(rows) => <TimelinePane timeline={timeline} columns={width} rows={rows} />}
+      </NowPane>
+    </ErrorBoundary>
+  );
   const cardPane =
-    side > 0 ? (
-      drawCard(card)
+    side + below > 0 ? (
+      drawCard(card - below)
     ) : (
       <NowPane columns={left} rows={card}>
         {drawCard}
@@ -68,6 +75,7 @@ export function DetailPanes({ layout, columns, planned, timeline }: DetailPanesP
             <ErrorBoundary pane="the selected node">
               {pane === 'services' ? <ServicesPane columns={left} rows={card} focused /> : cardPane}
             </ErrorBoundary>
+            {below === 0 ? null : drawTimeline(left, below)}
           </Box>
           {side === 0 ? null : (
             <>
@@ -75,11 +83,7 @@ export function DetailPanes({ layout, columns, planned, timeline }: DetailPanesP
                 <VerticalDivider rows={card} />
               </Box>
               <Box width={side} flexShrink={0} flexDirection="column">
-                <ErrorBoundary pane="the timeline">
-                  <NowPane columns={side} rows={card}>
-                    {(rows) => <TimelinePane timeline={timeline} columns={side} rows={rows} />}
-                  </NowPane>
-                </ErrorBoundary>
+                {drawTimeline(side, card)}
               </Box>
             </>
           )}

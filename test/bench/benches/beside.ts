@@ -22,6 +22,8 @@ interface Contender {
   readonly quit: string | null;
   readonly picture: RegExp;
   readonly health: (terminal: Terminal) => boolean;
+  /** If `health` is less than the whole verdict. */
+  readonly verdict?: (terminal: Terminal) => boolean;
 }
 
 const screen = { columns: 120, rows: 40 };
@@ -38,6 +40,12 @@ function ours({ talosctl, talosconfig, environment }: Ground): Contender {
       }),
     quit: 'q',
     picture: /\d+ nodes?\b/,
+    verdict: (terminal) =>
+      terminal
+        .screen()
+        .slice(1)
+        .filter((line) => /● healthy.* \d+\/\d+/.test(line)).length >=
+      Number(/(\d+) nodes?\b/.exec(terminal.text())?.[1]),
     health(terminal) {
       const text = terminal.text();
       const nodes = Number(/(\d+) nodes?\b/.exec(text)?.[1]);
@@ -84,7 +92,7 @@ function pilot({ talosconfig }: Ground, command: string): Contender {
   };
 }
 
-async function timed({ start, quit, picture, health }: Contender, home: Home) {
+async function timed({ start, quit, picture, health, verdict = health }: Contender, home: Home) {
   const startedAt = performance.now();
   const terminal = start(home);
   try {
@@ -92,10 +100,12 @@ async function timed({ start, quit, picture, health }: Contender, home: Home) {
     const first = performance.now() - startedAt;
     await terminal.waitFor(health);
     const healthy = performance.now() - startedAt;
+    await terminal.waitFor(verdict);
+    const whole = performance.now() - startedAt;
     // What is remembered for the next start is written at the end.
     if (quit !== null) terminal.write(quit);
     if (quit !== null) await terminal.waitForExit();
-    return { first, healthy };
+    return { first, healthy, whole };
   } finally {
     await terminal.close();
   }
@@ -171,33 +181,35 @@ export async function beside(): Promise<readonly Figure[]> {
   const ground = await findGround();
   try {
     const contenders = contendersOn(ground, home);
-    const times = contenders.map((): { first: number; healthy: number }[] => []);
-    // The first run fills the caches, and is not counted.
+    const times = contenders.map((): Awaited<ReturnType<typeof timed>>[] => []);
+    // The first run fills the caches, and is listed apart.
     for (let run = 0; run <= runs; run++) {
       for (const [index, contender] of contenders.entries()) {
         const one = await timed(contender, home);
-        if (run > 0) times[index]?.push(one);
+        times[index]?.push(one);
       }
     }
     const costs = await Promise.all(contenders.map((contender) => idle(contender, home)));
     const figures = contenders.flatMap(({ name }, index) => {
       const goal = (text: string): string => (index === 0 ? `; goal: ${text}` : '');
       const { watched = 0, share = 0, memoryMb = 0, privateMb = 0, bytes = 0 } = costs[index] ?? {};
-      const median = (key: 'first' | 'healthy') =>
+      const median = (key: 'first' | 'healthy' | 'whole') =>
         percentile(
-          (times[index] ?? []).map((one) => one[key]),
+          (times[index] ?? []).slice(1).map((one) => one[key]),
           0.5,
         );
       return [
         figure(`${name}: first picture`, median('first'), 'ms', 'names from the last time, or data'),
         figure(
-          `${name}: health`,
+          `${name}: stage`,
           median('healthy'),
           'ms',
           name === 'talosctl dashboard' ? 'of one node' : `of all nodes${goal('a third of the dashboard’s')}`,
         ),
+        figure(`${name}: whole verdict`, median('whole'), 'ms', `with services${goal('less than the dashboard')}`),
+        figure(`${name}: first start`, times[index]?.[0]?.whole ?? 0, 'ms', 'to the whole verdict, once'),
         figure(`${name}: idle`, share, '%', `of a core, whole process tree${goal('less than the dashboard')}`),
-        figure(`${name}: watched`, watched, '%', `of a core, whole process tree${goal('three times the dashboard')}`),
+        figure(`${name}: watched`, watched, '%', `of a core, whole process tree${goal('twice the dashboard')}`),
         figure(`${name}: memory`, memoryMb / 1.024, 'MiB', 'whole process tree, at idle'),
         figure(
           `${name}: private memory`,

@@ -238,7 +238,7 @@ it.each([1, 3, 99])('shows the lines around each match once, as the screen does,
   });
   const shown = createFilteredSequence(archive, test, { withMarks: true });
   shown.advance(1, () => 0);
-  const read = [shown.after(null, 99), shown.before(null, 99)].map((lines) =>
+  const read = [shown.after(null, 99), shown.before(null, 99).toReversed()].map((lines) =>
     lines.map(({ ring, line }) => ring.text(line)),
   );
   expect([printed, ...read].map((one) => one.join(''))).toEqual(Array(3).fill('aXbcfgXhXijlmXn'));

@@ -176,7 +176,7 @@ it('never changes existing entries unless overwriting is allowed, for any option
   }
 });
 
-it.each(['', 'a b', 'a\n', '\u202e', 'x'.repeat(300), '\u001b[31m'])('rejects the context name %j', (name) => {
+it.each(['', 'a ', 'a\n', '\u202e', 'x'.repeat(300), '\u001b[31m'])('rejects the context name %j', (name) => {
   expect(validateContextName(name)).not.toBeNull();
 });
 
@@ -206,4 +206,8 @@ it('describes when the credentials expire', () => {
   expect(describeCertExpiry({ ...offered, certificateNotAfter }, now)).toContain('2026-11-24 (1 day)');
   expect(describeCertExpiry({ ...offered, certificateNotAfter: now - 1 }, now)).toContain('expired');
   expect(describeCertExpiry(offered, now)).toContain('token');
+});
+
+it('accepts the context of a cluster with a space in its name', () => {
+  expect(validateContextName('admin@Home Lab')).toBeNull();
 });

@@ -145,7 +145,7 @@ it('allows downgrading an image to an older patch', () => {
 describe('the version to upgrade to', () => {
   it('is the latest patch of the running or the requested minor', () => {
     expect(resolveKubernetesTarget(null, ['v1.36.1', null, 'v1.36.0'], builtInReleases)).toEqual({ to: 'v1.36.6' });
-    expect(resolveKubernetesTarget('1.37', ['v1.36.1'], builtInReleases)).toEqual({ to: 'v1.37.3' });
+    expect(resolveKubernetesTarget('1.37', ['v1.36.1'], builtInReleases)).toEqual({ to: 'v1.37.4' });
     expect(resolveKubernetesTarget('1.36.2', [], builtInReleases)).toEqual({ to: 'v1.36.2' });
     expect(resolveKubernetesTarget(null, ['v1.36.9'], builtInReleases)).toEqual({ to: 'v1.36.9' });
     expect(resolveKubernetesTarget('1.99', [], builtInReleases)).toHaveProperty('problem');

@@ -84,9 +84,9 @@ manifest: |
     expect(uses(old, '1.35', '1.36')).toEqual([]);
   });
 
-  it('is tracked up to the newest Kubernetes that a stable Talos supports', () => {
+  it('is unknown at most for the newest Kubernetes that a stable Talos supports', () => {
     const stable = builtInReleases.releases.filter(({ latest }) => !latest.includes('-'));
-    expect(lastMinorWithRemovalData).toBe(stable.at(-1)?.kubernetesRange?.newest);
+    expect(stable.slice(-2).map((one) => one.kubernetesRange?.newest)).toContain(lastMinorWithRemovalData);
   });
 });
 

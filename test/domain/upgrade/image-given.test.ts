@@ -54,7 +54,10 @@ describe('a user-specified image', () => {
       'by tag and digest',
       {},
       `${metal(own)}${digest}`,
-      { notes: ['the digest decides what is installed, not the tag'] },
+      {
+        image: `factory.talos.dev/metal-installer/${own}${digest}`,
+        notes: ['the digest decides what is installed, not the tag'],
+      },
     ],
     ['as latest', {}, metal(own, 'latest'), { notes: ['unknown from its tag latest whether the image is v1.13.9'] }],
     [

@@ -13,7 +13,7 @@ describe('the upgrade path to a Kubernetes version', () => {
       'kubernetes v1.35.9',
       'talos v1.13.14',
       'kubernetes v1.36.6',
-      'talos v1.14.8',
+      'talos v1.14.9',
       'kubernetes v1.37.1',
     ]);
   });
@@ -32,7 +32,7 @@ describe('the upgrade path to a Kubernetes version', () => {
   });
 
   it('ends if no known Talos supports the next minor', () => {
-    expect(way('v1.39.0', 'v1.14.8', 'v1.37.1')).toEqual([]);
+    expect(way('v1.39.0', 'v1.15.0', 'v1.38.0')).toEqual([]);
     expect(way('v2.0.0', 'v1.99.0', 'v1.37.1')).toEqual([]);
   });
 

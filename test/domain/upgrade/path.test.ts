@@ -328,8 +328,8 @@ describe('the path to Talos 1.15', () => {
     stepsOf(pathOf({ talos: [talos], kubernetes: [kubernetes], target: 'v1.15.0', table }));
 
   it('first upgrades Kubernetes to 1.33, the oldest supported minor', () => {
-    expect(steps('v1.14.8', 'v1.32.4')).toEqual(['Kubernetes v1.33.13', 'Talos v1.15.0']);
-    expect(steps('v1.14.8', 'v1.37.1')).toEqual(['Talos v1.15.0']);
+    expect(steps('v1.14.9', 'v1.32.4')).toEqual(['Kubernetes v1.33.13', 'Talos v1.15.0']);
+    expect(steps('v1.14.9', 'v1.37.1')).toEqual(['Talos v1.15.0']);
   });
 
   it('goes from 1.13 through 1.14, even though the installer accepts 1.13', () => {

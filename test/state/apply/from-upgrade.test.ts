@@ -19,7 +19,7 @@ cluster:
     - { name: "gro\\aups", contents: "apiVersion: scheduling.k8s.io/v1alpha2\\nkind: PodGroup\\n" }
 `;
 
-const made = (upgrade: KubernetesUpgrade, talosVersion = 'v1.14.8', kubernetesVersion: string | null = 'v1.36.1') => {
+const made = (upgrade: KubernetesUpgrade, talosVersion = 'v1.14.9', kubernetesVersion: string | null = 'v1.36.1') => {
   const version = { talosVersion, architecture: 'amd64', platform: 'metal' };
   const facts = { machineType: 'controlplane', kubernetesVersion, version } as const;
   const configuration = { documents: documentsOf(kept), updatedAt: 0 };
@@ -36,12 +36,12 @@ it('blocks the upgrade of a component whose new version does not support a confi
   });
   expect(made({ to: 'v1.36.3' })).toMatchObject({ notes: [] });
   // The kubelet is down.
-  expect(made({ to: 'v1.37.1' }, 'v1.14.8', null)).toMatchObject({ kind: 'blocked', reason });
+  expect(made({ to: 'v1.37.1' }, 'v1.14.9', null)).toMatchObject({ kind: 'blocked', reason });
 });
 
 it('blocks if Talos is too old, and suggests the command that upgrades it', () => {
   expect(made({ to: 'v1.37.1' }, 'v1.13.3')).toMatchObject({
     kind: 'blocked',
-    remedy: 'run talos-tui upgrade --to v1.14.8, then this command again',
+    remedy: 'run talos-tui upgrade --to v1.14.9, then this command again',
   });
 });

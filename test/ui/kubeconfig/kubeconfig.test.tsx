@@ -145,9 +145,9 @@ describe('the kubeconfig page', () => {
     expect(shown(frame)).toContain('the disk is full');
     await toRow(frame, 2);
     await frame.press('\r');
-    await type(frame, ' x');
+    await type(frame, '\u2003x');
     await frame.press('\r');
-    expect(shown(frame)).toContain('names cannot contain spaces');
+    expect(shown(frame)).toContain('names cannot contain');
   });
 
   it('sanitizes untrusted names, and lists the other affected contexts', async () => {

@@ -1,7 +1,7 @@
 import { getBootEntryVersion } from '../../boot-entries.ts';
 import { compareMinors, getMinorVersion } from '../../minor-versions.ts';
 import type { TalosUpgradeStep } from '../../preflight/plan.ts';
-import { getExtensionKey } from '../../schematic-change.ts';
+import { toReplacementKey } from '../../schematic-change.ts';
 import {
   createNoResponseVerdict,
   createPendingVerdict,
@@ -170,8 +170,8 @@ function listVersionMismatches({ version }: ExpectedSystem, now: NodeObservation
 }
 
 function listImageMismatches(expected: ExpectedSystem, now: NodeObservation): readonly string[] {
-  const extensions = now.extensions?.map(getExtensionKey);
-  const missing = extensions ? expected.extensions.filter((name) => !extensions.includes(getExtensionKey(name))) : [];
+  const extensions = now.extensions?.map(toReplacementKey);
+  const missing = extensions ? expected.extensions.filter((name) => !extensions.includes(toReplacementKey(name))) : [];
   return [
     ...(isOtherSchematic(expected, now) ? [`its schematic is ${now.schematic}, not ${expected.schematic}`] : []),
     ...missing.map((name) => `its extension ${name} is missing`),

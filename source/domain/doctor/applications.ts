@@ -1,0 +1,67 @@
+import { getAppName } from '../apps/summary.ts';
+import type { Application, AppPod } from '../apps/types.ts';
+import { joinFirst } from '../count-text.ts';
+import { minuteMs } from '../duration.ts';
+import { isProblemFinding } from '../finding-kinds.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
+import type { DoctorFinding } from './finding.ts';
+
+const listFailingPods = ({ pods }: Application): readonly AppPod[] => pods.filter(({ problem }) => problem !== null);
+
+/** What several failing pods have in common. */
+function describeShared(apps: readonly Application[]): readonly string[] {
+  const [pods, starts] = [apps.flatMap(listFailingPods), apps.map(({ since }) => since)];
+  const shared = (['node', 'image'] as const).flatMap((field) =>
+    pods[1]?.[field] && pods.every((one) => one[field] === pods[1]?.[field]) ? `the ${field} ${pods[1][field]}` : [],
+  );
+  return apps.length > 1 && Math.max(...starts) - Math.min(...starts) < 2 * minuteMs
+    ? [...shared, 'the time at which they began to fail']
+    : shared;
+}
+
+/** Images, admission and system pods have findings of their own, which name no pods. */
+const isAbout = (finding: DoctorFinding, app: Application): boolean =>
+  finding.pods
+    ? app.pods.some(({ id }) => finding.pods?.includes(id))
+    : app.key.includes(` ${finding.namespace}/`) || finding.key === `pod:${app.key.split('/')[1]}`;
+
+const toFinding = (app: Application): DoctorFinding => ({
+  name: 'application',
+  key: `application:${app.key}`,
+  node: null,
+  severity: 'warning',
+  text: `${getAppName(app.key)} is ${app.state === 'down' ? 'down' : 'degraded'}: ${app.reason}`,
+  next: 'The cause is unknown. Check its pods and their logs, and what changed just before.',
+  isAlone: true,
+  opens: { tab: 'containers' },
+  since: app.since,
+  podHost: app.node,
+  pods: listFailingPods(app).map(({ id }) => id),
+});
+
+/** Adds the troubled applications that no finding covers, and ties failing pods to the nodes that may explain them. */
+export function withApplications(
+  findings: readonly DoctorFinding[],
+  apps: readonly Application[],
+  nodes: readonly DiagnosedNode[],
+): readonly DoctorFinding[] {
+  const missed = apps.filter((app) => !findings.some((one) => isProblemFinding(one) && isAbout(one, app)));
+  return [...findings, ...missed.map(toFinding)].map((one) => {
+    if (!one.pods) return one;
+    const own = apps.filter((app) => isAbout(one, app));
+    const down = own.filter(({ state }) => state === 'down').map(({ key }) => getAppName(key));
+    const more = [
+      { label: 'down', text: joinFirst(down, 5) },
+      { label: 'they share', text: describeShared(own).join('; ') },
+    ];
+    // Each condition of a node comes with a taint.
+    const hosts = nodes.filter(
+      ({ object }) => object && (one.causedBy ? object.problems : object.name === one.podHost),
+    );
+    return {
+      ...one,
+      concerns: one.concerns ?? hosts.map(({ node }) => node.address),
+      evidence: [...(one.evidence ?? []), ...more.filter(({ text }) => text !== '')],
+    };
+  });
+}

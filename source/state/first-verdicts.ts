@@ -1,0 +1,31 @@
+import { countServices } from '../domain/health.ts';
+import { getLastList } from '../domain/loaded.ts';
+import type { NodeRecord } from '../domain/node.ts';
+import { maxNodesInFirstRead } from './feed/endpoints.ts';
+import { waitForState } from './pause.ts';
+import { selectNodes, selectNodeVerdict } from './selectors.ts';
+import type { ClusterStore } from './store.ts';
+
+/** A slow node must not delay the screen. */
+const maxWaitMs = 100;
+
+const isJudged = (node: NodeRecord): boolean =>
+  node.facts.services.status === 'ok' && selectNodeVerdict(node).health !== 'unknown';
+
+/** Returns what the first responses prove, to be shown while the screen's code loads. */
+export async function awaitFirstVerdicts(store: ClusterStore) {
+  await waitForState(
+    store,
+    ({ nodes }) => selectNodes(nodes).slice(0, maxNodesInFirstRead).every(isJudged),
+    AbortSignal.timeout(maxWaitMs),
+  );
+  return new Map(
+    selectNodes(store.getState().nodes)
+      .filter(isJudged)
+      .map((node) => {
+        const { health, reasons } = selectNodeVerdict(node);
+        const { up, total } = countServices(getLastList(node.facts.services));
+        return [node.address, { health, text: reasons[0] ?? health, services: `${up}/${total}` }];
+      }),
+  );
+}
