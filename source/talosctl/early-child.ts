@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { PassThrough } from 'node:stream';
+import { finished } from 'node:stream/promises';
 import { killGroupOnExit } from './cleanup-guard.ts';
 import type { ChildExit, RunningChild } from './runner.ts';
 
@@ -84,7 +85,12 @@ export function takeEarlyChild(file: string, args: readonly string[]): RunningCh
   const { child, forget } = earlyChild;
   forget();
   earlyChild = null;
-  return child;
+  // It may have ended long ago, but the caller has yet to read its buffered output.
+  const drained = Promise.allSettled([child.stdout, child.stderr].map((stream) => stream && finished(stream)));
+  return {
+    ...child,
+    ended: child.ended.then(async (exit) => (exit.exitCode === null ? exit : drained.then(() => exit))),
+  };
 }
 
 export function stopEarlyChild(): void {

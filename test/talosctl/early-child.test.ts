@@ -15,9 +15,10 @@ describe('a process started early', () => {
     const runner = createProcessRunner(program, { talosconfig: '/t', context: 'c' });
     const call = { command: ['version', '--json'], endpoint: 'e', nodes: ['n'], timeoutMs: 20_000 };
     const args = ['version', '--json', '-e', 'e', '-n', 'n', '--talosconfig', '/t', '--context', 'c'];
-    startEarlyChild(program.file, [...program.leadingArguments, ...args]);
+    await startEarlyChild(program.file, [...program.leadingArguments, ...args]);
     const other = await runner.run({ ...call, nodes: ['m'] });
     const first = await runner.run(call);
+    expect(first.stdout).toMatch(/^\d+$/);
     const second = await runner.run(call);
     expect(first).toMatchObject({ exitCode: 0, failure: null });
     expect(new Set([other, first, second].map(({ stdout }) => stdout)).size).toBe(3);
