@@ -8,7 +8,7 @@ import { manualPages } from '../source/commands/docs/pages.ts';
 import { listLeafKeys } from '../source/config/problems.ts';
 import { configSchema } from '../source/config/schema.ts';
 import { findingNames } from '../source/domain/finding-kinds.ts';
-import { checkIds } from '../source/domain/preflight/plan.ts';
+import { checkIds } from '../source/domain/preflight/check-list.ts';
 import { tabTitles } from '../source/views/tabs/tabs.ts';
 import { fences, manualCommands, manualFiles } from './helpers/manual.ts';
 

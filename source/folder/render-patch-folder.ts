@@ -58,6 +58,9 @@ import type {
 } from './running-cluster.ts';
 import { withoutSopsMetadata } from './sops.ts';
 
+// If the folder has no secrets, each node keeps its own. `secrets.yaml` may have both encryption keys, neither, or no
+// cluster ID, although `talosctl gen config` refuses such a file.
+
 /** `gen config` normally takes a fraction of a second. */
 const genConfigTimeoutMs = 30_000;
 

@@ -7,6 +7,11 @@ import type { RunnerCall, StreamCall, StreamResult, TalosctlRunner } from '../ta
 import { AppError } from '../text/errors.ts';
 import { joinStreams, openConnectProxy } from './dial.ts';
 
+// In `forward` mode, talosctl uses the endpoints' own names, so their certificates stay valid. Its connections go
+// through a proxy on 127.0.0.1 with a new password for each start. A name is passed twice (`-e cp,cp`), which makes
+// talosctl leave it to the jump host to resolve; a URL is resolved here. Go uses no proxy for loopback, so such an
+// endpoint gets a local port, which has no password and leads only to that endpoint.
+
 /** Leads the connections of a local talosctl through the jump host. */
 export interface Forwarder {
   readonly environment: Readonly<Record<string, string>>;

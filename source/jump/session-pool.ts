@@ -5,6 +5,14 @@ import type { LoginGate } from './logins.ts';
 import type { RemoteCommandResult } from './session.ts';
 import { openWorker, type RemoteWorker } from './workers.ts';
 
+// - `MaxSessions` is learned from the first refused session. Beyond it, each session gets its own login, one at a
+//   time. Reads try the first such login only after two seconds without a free session. A refusal ends all logins,
+//   also those of steps; three other failures pause them for a minute.
+// - Without more logins, streams get at most three quarters of the sessions, logs before events. Reads, files and a
+//   step take turns on the rest. A read's timeout starts once it has a session.
+// - One session keeps the private directory, and carries a byte every three seconds because of `ChannelTimeout`. With
+//   `MaxSessions 1`, the automatic mode is `forward` if talosctl is installed here.
+
 /** If sessions are scarce, they go to these in order. Events come last, because polls can replace them. */
 const sessionUses = ['call', 'stream', 'events'] as const;
 export type SessionUse = (typeof sessionUses)[number];

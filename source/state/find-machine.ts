@@ -11,6 +11,13 @@ import type { TalosClient } from '../talosctl/client.ts';
 import { selectMemberLists, selectNodes } from './selectors.ts';
 import type { ClusterStore } from './store.ts';
 
+// A machine is its node id (`get identity`), not its address. Before every change the id is read where the command
+// will go, at the check and again after the confirmation (`state/find-machine.ts`); if another machine answers,
+// nothing is run. The command itself is aimed at an address that only this machine has (`domain/other-addresses.ts`),
+// and not sent through a virtual IP. A machine that does not respond, or is listed by a virtual IP, is looked for at
+// its other addresses (`state/feed/address-finder.ts`). A run keeps the addresses of its plan; its handlers use those
+// that the machines have now (`domain/run/plan-run.ts`).
+
 export interface VerifyMachineOptions {
   readonly cluster: ClusterStore;
   readonly feed: { note(fact: 'identity', values: ReadonlyMap<string, string>): void };

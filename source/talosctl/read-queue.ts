@@ -9,6 +9,11 @@ import {
   toTerminationFailure,
 } from './runner.ts';
 
+// One queue for all reads (`talosctl/read-queue.ts`), inside the cluster's client. The guards of a run go first, then
+// health, the screen and the rest. Identical reads are joined. A read begins after its request unless the caller
+// passes `maxAgeMs`. A read that is stuck holds up only reads of the same nodes. Stopwatches start at `onStart`, not
+// in the queue.
+
 /** A read lets others pass that were requested up to this much later, so a busy screen cannot starve the polls. */
 const delayMsByPriority: Readonly<Record<ReadPriority, number>> = {
   deadline: 0,

@@ -1,5 +1,14 @@
 import { getTerminalTypeQuery } from './multiplexer.ts';
 
+// - To detect a slow terminal, talos-tui asks for its status (`CSI 5 n`) after an update, at most every five seconds.
+//   Before it quits, suspends or opens an editor, it waits up to three seconds for a pending answer, which would
+//   otherwise be typed into the shell.
+// - A terminal that has answered is asked for focus reports (mode 1004). They are turned off before that wait.
+// - Synchronized updates (mode 2026) are off in tmux and GNU screen, because some versions of tmux then redraw the
+//   whole pane. GNU screen restores the previous screen only with `altscreen on`.
+// - The background colour comes from `OSC 11`, and until then from `COLORFGBG`. With 16 colours or an unknown
+//   background, the terminal's own colours are used.
+
 /** Each query ends with a status request. Once the terminal has responded to that, no other response is pending. */
 export interface TerminalQueries {
   /** Returns the query to write once the program reads its input. It may be empty. */

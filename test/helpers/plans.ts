@@ -1,14 +1,8 @@
 import { summarizeEtcd } from '../../source/domain/etcd.ts';
 import { getLastValue, type Loaded } from '../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../source/domain/node.ts';
-import type {
-  Check,
-  CheckId,
-  ImageChoice,
-  PlanInput,
-  UpgradeChoices,
-  UpgradePlan,
-} from '../../source/domain/preflight/plan.ts';
+import type { CheckId } from '../../source/domain/preflight/check-list.ts';
+import type { Check, ImageChoice, PlanInput, UpgradeChoices, UpgradePlan } from '../../source/domain/preflight/plan.ts';
 import type {
   ClusterSurvey,
   KubernetesReport,

@@ -1,15 +1,14 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import { getLastValue } from '../../source/domain/loaded.ts';
 import { getNodeRole, type NodeRecord } from '../../source/domain/node.ts';
-import {
-  type Check,
-  type CheckId,
-  checkIds,
-  type NodePlan,
-  type PlannedCommand,
-  type PlannedStep,
-  type UpgradeChoices,
-  type UpgradePlan,
+import { type CheckId, checkIds } from '../../source/domain/preflight/check-list.ts';
+import type {
+  Check,
+  NodePlan,
+  PlannedCommand,
+  PlannedStep,
+  UpgradeChoices,
+  UpgradePlan,
 } from '../../source/domain/preflight/plan.ts';
 import { createEmptySurvey, type Finding, type PlanSurvey } from '../../source/domain/preflight/survey.ts';
 import type { RunSource, UpgradeSource } from '../../source/ui/core/screen.ts';

@@ -27,6 +27,12 @@ import { isTailFiltered, type LogsQuery, parseLogsQuery, shouldHideApiRequests }
 import { readAllLogs } from './read-all.ts';
 import { noLogChosenError, resolveLogSources } from './sources.ts';
 
+// - A line without a time follows the line before it and has its level. A log without any times is ordered by when it
+//   was read.
+// - `-k` matches a container's whole ID, otherwise its start, otherwise any part of a running container's ID.
+//   `kube-apiserver`, `kube-controller-manager` and `kube-scheduler` also work with `-s`.
+// - A reader that stops early (`| head`) is not an error, nor is a service that some nodes do not have.
+
 /** The size of the buffer for lines waiting to be printed. With `--follow`, new lines are also compared with it. */
 const bufferMegabytesByMode = { once: 256, follow: 64 } as const;
 const bytesPerMegabyte = 1_000_000;

@@ -1,6 +1,16 @@
 import type { ConfigDifference } from '../drift/difference.ts';
 import type { UpgradeTarget } from '../image-reference.ts';
 
+// - The modes are `try`, `staged` and `no-reboot`. `--mode=auto` is never used, because up to Talos 1.13 it may
+//   reboot without a drain. Talos 1.14 accepts some values that only take effect after a reboot; a table for each
+//   version decides to stage them.
+// - `--kubernetes` or an edit may change the patch release, or go back one minor with a warning. Any other minor is
+//   blocked unless all other control planes run it.
+// - If someone applies another configuration during a trial, Talos stops the timer ("on trial, without an end"). Keep
+//   it, or reboot to get the previous one back.
+// - Before Talos 1.10, a node does not show what is on its disk, so a staged configuration is known only from
+//   talosctl's output.
+
 /**
  * `trial` applies immediately and reverts unless it is confirmed. `staged` applies with a reboot. `written` applies
  * immediately without a trial, and is for settings that have no effect until the next installation or upgrade.

@@ -10,6 +10,13 @@ import type {
   WorkloadReading,
 } from './types.ts';
 
+// - A disk is identified by its serial number, a link by its MAC address, and a workload by its owner. Jobs, bare
+//   pods, the disks of pods, read-only media and unconfigured SR-IOV functions are left out. Modules need Talos 1.11.
+// - A device or service may vanish only with its own extension or module. A changed taint, label or resource counts
+//   if it keeps out a workload that the node could run.
+// - Worse at once: another node name, a service that Talos has given up, and a new kernel finding of a kind that
+//   stops a run. Other new kernel warnings are only listed.
+
 export interface ComparedNode {
   readonly name: string;
   readonly baseline: NodeBaseline;

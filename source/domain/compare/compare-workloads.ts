@@ -7,6 +7,13 @@ import type { ComparedNode } from './compare-node.ts';
 import { type AppHistory, describeMovesBefore } from './relapses.ts';
 import type { Difference, Workload, WorkloadBaseline, WorkloadPod, WorkloadReading } from './types.ts';
 
+// - A missing replica is fine if its pending pod needs a node that is away, if it was forecast to stay, or if its
+//   owner wants fewer or is gone. An owner without a count wants what it had.
+// - A failing pod may need a workload that is down as forecast. That excuses it only on an untouched node, or in a
+//   retry.
+// - A CronJob counts if it had not failed for a day, now fails only on returned nodes, and no node or whole workload
+//   came back after its Job began.
+
 export interface WorkloadComparisonInput {
   /** Undefined if Kubernetes could not be read before the run, or the journal is older. */
   readonly baseline: WorkloadBaseline | undefined;

@@ -13,6 +13,13 @@ import {
   type WorkloadReading,
 } from './types.ts';
 
+// - The journal has each node's baseline once, and the workloads' as changes. After the first node it only rises, and
+//   a retry keeps it, so no loss becomes normal.
+// - A comparison reads all workloads, but the hardware only of the latest 6 nodes and of 24 others in turn. It keeps
+//   the worst 40 differences.
+// - The final check adds the nodes, etcd, the API servers and the storage. A run that takes the cluster down on
+//   purpose has none.
+
 export interface ComparisonInput extends WorkloadComparisonInput {
   readonly kubernetes: WorkloadReading | { readonly problem: string };
   readonly accepted: readonly AcceptedDifference[];

@@ -5,6 +5,9 @@ import { type RestartCount, sortDifferences } from './compare.ts';
 import { hasReplicas } from './compare-workloads.ts';
 import type { Comparison, Difference, DifferenceVerdict } from './types.ts';
 
+// Progress is a state that this wait has not seen before, so a crash loop renews nothing. It counts for all
+// differences, because a kubelet pulls one image at a time.
+
 /** What one wait remembers between comparisons. Its times count from the start of the wait, unless they are dates. */
 export interface Patience {
   readonly lastDate: number;

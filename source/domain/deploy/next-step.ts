@@ -2,6 +2,18 @@ import { minuteMs } from '../duration.ts';
 import type { InsecureProbeResult } from '../machine.ts';
 import type { NodeRole } from '../node.ts';
 
+// - Talos 1.9 and older do not report their version in maintenance mode, and Talos 1.12 and older do not respond to
+//   talosctl 1.14 there. A machine gets no configuration while its disks or extensions cannot be read.
+// - The installed image keeps the booted image's overlay, kernel arguments, boot loader, platform and Secure Boot
+//   signature. An image that does not report its contents is installed unchanged. A Secure Boot machine needs the
+//   factory that made its image, because it trusts only that factory's keys.
+// - A schematic with an embedded machine configuration is ignored by git, because it may have secrets. A file of the
+//   user's is replaced only after they type `replace`.
+// - If the secrets are older than the deployment and a control plane cannot be read, it may already run etcd.
+//   talos-tui names such machines before it asks to bootstrap.
+// - The local talosctl is used, even with a jump host. Only one talos-tui deploys a folder at a time. To add
+//   machines, the folder must name the cluster's Kubernetes minor.
+
 /** The result of a request with the talosconfig. `unknown` means a different CA, or no talosconfig. */
 export type TalosconfigProbeResult = 'answers' | 'expired' | 'unknown' | 'refused' | 'silent';
 

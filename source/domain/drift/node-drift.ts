@@ -4,6 +4,10 @@ import { getConfigFacts, getDocumentValue } from './configuration-facts.ts';
 import type { ConfigDifference, ConfigDocument } from './difference.ts';
 import { isSameTalosValue, isValuePlaceholder, type PublicKeyGetter } from './placeholder-values.ts';
 
+// - Documents are matched by kind and name, and values by path. The folder is compared with the configuration on the
+//   node's disk, or before Talos 1.10 with the active one.
+// - Kernel arguments and the installation disk are compared as written, not with what runs.
+
 export interface NodeConfiguration {
   /** The time of the last write in epoch milliseconds, or null if it is unknown. */
   readonly updatedAt: number | null;

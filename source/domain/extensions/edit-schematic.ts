@@ -2,6 +2,13 @@ import { formatSchematicYaml, parseSchematicExtensions } from '../deploy/extensi
 import { hideSecrets } from '../logs/secrets.ts';
 import { normalizeExtension, type SchematicEdit } from '../schematic-change.ts';
 
+// - The running text comes from the node (`extraInfo`, Talos 1.7 and newer), else from its list of extensions, else
+//   from `GET /schematics/ID`. It counts only if its SHA-256 is the id.
+// - Only the lines of the edit change, in the factory's own layout, so the new id is known without the factory.
+// - `POST /schematics` may return another id. That counts only if it is the hash of the returned text, and the text
+//   differs only in layout.
+// - A schematic of another factory's image is never sent to the public one.
+
 const kernelArgsBlockPattern = /^ {4}extraKernelArgs:\n((?: {8}.*\n)*)/m;
 /** Matches the sections that the Image Factory writes after the kernel arguments. */
 const nextSectionPattern = /^ {4}(?:meta|systemExtensions|bootloader|secureboot|diskImage):/m;

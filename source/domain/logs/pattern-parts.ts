@@ -2,6 +2,14 @@ import { isOutcomeCode } from './pattern-codes.ts';
 import { isVariableToken, type MaskRules, splitVariableParts, tokenPattern } from './pattern-key.ts';
 import { isNameToken, isStateWord } from './pattern-names.ts';
 
+// - A pattern is a level, a message, its cause fields (`err`, `reason`, …) and its status fields, masked by
+//   `domain/logs/pattern-parts.ts`. The doctor and inventories use only the base rules in `pattern-key.ts`. A line's
+//   pattern never depends on other lines. Benches has the accuracy.
+// - HTTP statuses, exit codes, quoted states and Talos' `service[etcd]` are not masked. A number counts as a code
+//   only beside a request, a reason phrase or a word such as "status".
+// - An unquoted word is masked only if its form or context makes it a name: `kube-system/coredns`, `user alice`,
+//   `node intel is …`. Word lists exclude states and operations.
+
 const unitPattern = /^(?:[kKMGT]i?B|B|bytes?|[nm]?s|secs?|seconds?|minutes?)$/;
 const nine = 0x39;
 const pathWithQueryPattern = /\/[\w./%~-]{0,200}\?\w[^\s"\\]*[\w=]/;

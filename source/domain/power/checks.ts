@@ -3,12 +3,13 @@ import { isControlPlane } from '../node-facts.ts';
 import { apiServersPassedText, checkApiServers } from '../preflight/api-servers.ts';
 import { checkEndpoints } from '../preflight/check-endpoints.ts';
 import { checkEtcdMembers, checkQuorum } from '../preflight/check-etcd.ts';
+import type { PowerCheckId } from '../preflight/check-list.ts';
 import { checkNodes } from '../preflight/check-nodes.ts';
-import { buildCheck, makeFinding } from '../preflight/finding.ts';
+import { makeFinding } from '../preflight/finding.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { type RuleResult, repairPolicy } from '../preflight/policy.ts';
 import { checkKnownProblems } from '../preflight/problems.ts';
-import { isStorageCheckShown } from '../preflight/storage.ts';
+import { runChecks } from '../preflight/run-checks.ts';
 import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
 import { checkConfigChanges, findPendingChangeNode, isRebootFree, stagedRebootTask } from './apply.ts';
 import {
@@ -43,20 +44,7 @@ import {
   checkStorageOutages,
   checkWipedReplicas,
 } from './outages.ts';
-import type { PowerCheck, PowerCheckId, PowerNodePlan, PowerRequest, PowerTask } from './types.ts';
-
-const checkTitles: Readonly<Record<PowerCheckId, string>> = {
-  session: 'Permission',
-  nodes: 'Nodes',
-  endpoint: 'Endpoints',
-  etcd: 'etcd',
-  quorum: 'Quorum',
-  'api-servers': 'API servers',
-  kubernetes: 'Kubernetes',
-  storage: 'Storage',
-  configuration: 'Configuration',
-  wipe: 'Data to wipe',
-};
+import type { PowerCheck, PowerNodePlan, PowerRequest, PowerTask } from './types.ts';
 
 /** Returns the text that each check shows if it has no findings. */
 function getPassedMessages(
@@ -80,12 +68,6 @@ function getPassedMessages(
     wipe: 'the settings are consistent',
   };
 }
-
-/** These checks run only for the listed kinds of task. */
-const taskKindsByCheck: Partial<Record<PowerCheckId, readonly PowerTask['kind'][]>> = {
-  wipe: ['reset'],
-  configuration: ['apply', 'rollback'],
-};
 
 const isRestartingApi = (task: PowerTask, going: readonly NodeGoingDown[]): boolean =>
   task.kind === 'apply' && task.upgrade !== undefined && going.some(({ record }) => isControlPlane(record));
@@ -210,21 +192,11 @@ export function listPowerChecks(
     ...(isTalosctlPending && { kubernetes: 'the version of talosctl' }),
   };
   const results: Partial<Record<PowerCheckId, RuleResult>> = shared;
-  const ids = (Object.keys(checkTitles) as PowerCheckId[])
-    .filter((id) => taskKindsByCheck[id]?.includes(task.kind) ?? true)
-    .filter((id) => id !== 'api-servers' || stopping.length > 0)
-    .filter((id) => id !== 'storage' || isStorageCheckShown(input, found.storage));
   const passed = getPassedMessages(input, going);
-  return ids.map((id) =>
-    buildCheck(
-      {
-        id,
-        title: checkTitles[id],
-        passed: passed[id],
-        findings: found[id],
-        reading: results[id]?.reading ?? own[id] ?? null,
-      },
-      overrides,
-    ),
-  );
+  return runChecks(task.kind, input, overrides, (id) => ({
+    passed: passed[id],
+    findings: found[id],
+    reading: results[id]?.reading ?? own[id] ?? null,
+    isNeeded: id !== 'api-servers' || stopping.length > 0,
+  }));
 }

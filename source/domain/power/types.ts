@@ -1,5 +1,6 @@
 import type { ForecastRequest } from '../forecast/interruptions.ts';
 import type { NodeRole } from '../node.ts';
+import type { PowerCheckId } from '../preflight/check-list.ts';
 import type { BlockerOverride, Check, PlannedCommand } from '../preflight/plan.ts';
 import type { KubernetesUpgrade } from '../upgrade-k8s/images.ts';
 
@@ -46,22 +47,6 @@ export type PowerTask =
 
 /** These tasks each map to a single talosctl command. */
 export type PowerCommandTask = Exclude<PowerTask, ApplyTask>;
-
-/** The checks are listed in display order. docs/dev/checks.md explains each one. */
-export const powerCheckIds = [
-  'session',
-  'nodes',
-  'endpoint',
-  'etcd',
-  'quorum',
-  'api-servers',
-  'kubernetes',
-  'storage',
-  'configuration',
-  'wipe',
-] as const;
-
-export type PowerCheckId = (typeof powerCheckIds)[number];
 
 export type PowerCheck = Omit<Check, 'id'> & { readonly id: PowerCheckId };
 

@@ -49,9 +49,10 @@ function withOverrides<Id extends string>(
   }));
 }
 
-export interface CheckDraft<Id> {
-  readonly id: Id;
-  readonly title: string;
+export interface CheckResult {
+  /** If it differs from the list's. */
+  readonly title?: string;
+  readonly notes?: readonly Finding[];
   /** This summary is shown if the check passes. */
   readonly passed: string;
   readonly findings: readonly Finding[];
@@ -72,7 +73,7 @@ function deriveCheckStatus(findings: readonly Finding[], isReading: boolean, isN
 
 /** A check can block before everything has been read, but it can pass only afterwards. */
 export function buildCheck<Id extends string>(
-  source: CheckDraft<Id>,
+  source: CheckResult & { readonly id: Id; readonly title: string },
   overrides: readonly BlockerOverride<Id, string | null>[],
 ): Omit<Check, 'id'> & { readonly id: Id } {
   const { id, title, passed, reading = null, isNeeded = true, skipped = 'no node to upgrade' } = source;
@@ -88,6 +89,7 @@ export function buildCheck<Id extends string>(
     status,
     summary,
     findings,
+    ...(source.notes?.[0] && { notes: source.notes }),
     ...(status === 'reading' && reading !== null && { awaits: reading }),
   };
 }

@@ -6,6 +6,7 @@ import type { UpgradeTarget } from '../image-reference.ts';
 import type { NodeRecord, NodeRole } from '../node.ts';
 import type { ReleaseTable } from '../releases.ts';
 import type { SchematicEdit } from '../schematic-change.ts';
+import type { CheckId } from './check-list.ts';
 import type { Finding, PlanSurvey } from './survey.ts';
 
 export type UpgradeOrder = 'controlplanes-first' | 'workers-first';
@@ -166,36 +167,6 @@ export interface NodePlan {
 
 /** `skipped` means that there is nothing to check because no node is upgraded. */
 export type CheckStatus = 'reading' | 'passed' | 'warning' | 'blocked' | 'skipped';
-
-/** The checks are listed in display order. docs/dev/checks.md explains each one. */
-export const checkIds = [
-  'nodes',
-  'path',
-  'kubernetes-range',
-  'talosctl',
-  'access',
-  'certificate',
-  'endpoint',
-  'cluster-endpoint',
-  'stages',
-  'other-upgrade',
-  'etcd',
-  'quorum',
-  'api-servers',
-  'etcd-version',
-  'health',
-  'kubernetes',
-  'cordons',
-  'drain',
-  'storage',
-  'images',
-  'extensions',
-  'image-pulled',
-  'boot-loader',
-  'space',
-] as const;
-
-export type CheckId = (typeof checkIds)[number];
 
 export interface Check {
   readonly id: CheckId;

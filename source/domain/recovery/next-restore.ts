@@ -21,6 +21,10 @@ import {
 } from './restore-state.ts';
 import { explainForeignSnapshot } from './snapshots.ts';
 
+// A restore stops if a control plane has the machine type `init`, runs in a container, or cannot pull the etcd image,
+// and if the old data cannot be saved. Once a machine is wiped, the answers are kept for 24 hours. If a reboot
+// interrupts the restore, it is retried on the same control plane.
+
 /** This groups the control planes in the ways that the rules below need. */
 interface RestoreContext {
   readonly observation: RestoreObservation;

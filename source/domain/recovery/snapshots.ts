@@ -13,6 +13,13 @@ import {
 } from '../snapshot-names.ts';
 import { type DatedSnapshot, isDatedInFuture, sortSnapshotsByAge } from '../snapshot-order.ts';
 
+// - A snapshot is named `etcd-CLUSTER-2026-12-21T02-30-00Z-r1199-3fa91c07.db`: the time in UTC, the etcd revision,
+//   and a fingerprint of the cluster's CA. `--keep` deletes only files with that fingerprint. If the revision went
+//   back, it keeps the earlier files, so that a job never replaces good snapshots with those of an empty cluster.
+// - Runs keep their newest three snapshots, plus those of unfinished runs. `replace` keeps three
+//   (`…-before-replace.db`). A finished restore deletes what earlier restores saved (`…-before-wipe.db`), unless it
+//   has a higher revision.
+
 /** Judging by its name, this file is a snapshot of this cluster. */
 export interface BackupFile extends ParsedSnapshotName {
   /** This is false if only the cluster name matches. Such a file is offered for a restore but never deleted. */

@@ -7,6 +7,14 @@ import { getCommandTraits } from './progress.ts';
 import { getKubeUpgrade, getTaskAt } from './transitions.ts';
 import type { PendingConfirmation, RunAction, RunState, StepAttempt } from './types.ts';
 
+// - Talos ignores a refused eviction in a shutdown, a reset, and an upgrade that the node performs itself. So
+//   talos-tui also drains first for those, on any Ready node with pods.
+// - A drain that fails stops the step. If Talos would continue, the user can override that with the node's name; a
+//   new confirmation then names the pods and the data.
+// - If the step is aborted or fails before the reboot, the node is uncordoned. Before a shutdown or reset it is
+//   uncordoned too, so that Talos sets its own cordon, which ends with the next boot.
+// - A node that the user has cordoned is drained only if Talos would drain it, and keeps its cordon.
+
 type StepCommand = Pick<StepAttempt, 'action' | 'command'>;
 
 /**

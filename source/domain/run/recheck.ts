@@ -1,7 +1,8 @@
 import type { MachineStatus, NodeRecord } from '../node.ts';
 import { buildPowerPlan } from '../power/make-power-plan.ts';
+import type { CheckId } from '../preflight/check-list.ts';
 import { foldWarnings } from '../preflight/fold-warnings.ts';
-import type { Check, CheckId, NodePlan, PlanInput, UpgradeOverride } from '../preflight/plan.ts';
+import type { Check, NodePlan, PlanInput, UpgradeOverride } from '../preflight/plan.ts';
 import type { Finding, PlanSurvey } from '../preflight/survey.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import { buildUpgradePlan } from '../upgrade/make-plan.ts';

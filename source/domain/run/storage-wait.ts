@@ -19,6 +19,11 @@ import { isDownAfterTask } from './kinds.ts';
 import { getCurrentStep, getTaskAt, isAwaitingStorage, isStorageWatched } from './transitions.ts';
 import type { HealedStorageBlocker, RunPlan, RunState } from './types.ts';
 
+// - Storage only warns if a shutdown ends the cluster or its quorum, and for `talos-tui drain`. After the first node
+//   of a shutdown, only last replicas hold up the next. Accepted degraded data delays the run only if it gets worse.
+//   After 30 minutes without progress (or `upgrade.patience`, if longer), the run pauses.
+// - A reset and `replace` name the replicas on a machine, but do not know which disk holds them.
+
 /** `node` is the Kubernetes name of the next node. `problem` is set if the Kubernetes API cannot be reached. */
 export type StorageReadResult =
   | { readonly readings: readonly StorageReading[]; readonly node: string }

@@ -10,9 +10,10 @@ import type {
 } from '../compare/types.ts';
 import type { DrainForecast } from '../forecast/types.ts';
 import type { NodeRole } from '../node.ts';
-import type { FollowUpStep, PowerCheckId, PowerOverride, PowerTask } from '../power/types.ts';
+import type { FollowUpStep, PowerOverride, PowerTask } from '../power/types.ts';
+import type { CheckId, PowerCheckId } from '../preflight/check-list.ts';
 import type { FoldedWarning } from '../preflight/fold-warnings.ts';
-import type { BlockerOverride, CheckId, PlannedCommand, TalosUpgradeStep, UpgradeChoices } from '../preflight/plan.ts';
+import type { BlockerOverride, PlannedCommand, TalosUpgradeStep, UpgradeChoices } from '../preflight/plan.ts';
 import type { AcceptedStorageBlocker, StorageBlocker } from '../storage/blockers.ts';
 
 export type PowerStepTask = PowerTask & { readonly overrides: readonly PowerOverride[] };

@@ -17,6 +17,11 @@ import {
   withUpgradeRemedy,
 } from './images.ts';
 
+// - Only `talosctl upgrade-k8s` can update the manifests. It sends each control plane its active configuration again,
+//   even with `--dry-run`. talos-tui passes `--manifests-no-prune` if the user keeps obsolete objects, or if the
+//   preview has a line that it does not understand. A later `talosctl upgrade-k8s` without that flag deletes them.
+// - A new Talos creates missing manifests but updates none [Talos source, `ManifestApplyController`].
+
 /** Holds a control plane's active configuration, which `talosctl upgrade-k8s` would apply to it again. */
 export interface ManifestsControlPlane {
   readonly name: string;

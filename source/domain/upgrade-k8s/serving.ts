@@ -3,6 +3,14 @@ import type { ApiServerStatus } from '../preflight/survey.ts';
 import type { StaticPod } from '../tabs/containers.ts';
 import { isPodOfPart, type KubernetesPart, kubernetesParts } from './pods.ts';
 
+// - Before each step, every API server must serve, every static pod must be ready, and nothing may be staged or on
+//   trial on the node. An API server that is down goes first, because a new image may be the repair.
+// - A step is done when the new container runs and the node's own API server passes `/readyz`, both for 30 seconds
+//   without a restart (60 after a kubelet). If this computer cannot reach that port, the step waits for two minutes
+//   without a restart instead.
+// - Talos leaves a virtual IP on its node while the API server restarts and has no call to move it, so no order of
+//   nodes avoids the gap [Talos source, `operator/vip.go`]. Scheduler and kubelet steps can cause it too.
+
 /** Holds the response of one control plane's API server at `/readyz`. */
 export type ReadyzResult =
   | { readonly kind: 'serving' }

@@ -18,6 +18,13 @@ import { assessUserImage } from './custom-image.ts';
 import { checkImageSource, listImageSourceNotes, resolveSchematicImage } from './image-source.ts';
 import { findPendingImageFact, getRunningImage, type RunningImage, unknownBoard } from './running-image.ts';
 
+// - With `--image`, a node is at the target only if its schematic and Secure Boot match too. An image without a
+//   version tag counts as the final target, so earlier steps refuse it. From 1.14 on, `ghcr.io/siderolabs/installer`
+//   is always refused.
+// - `FACTORY` is the place of the configured install image if that is named after any schematic; a copy such as
+//   `REGISTRY/talos/SCHEMATIC` keeps that form. Otherwise it is the factory that the node reports, or the public one.
+//   If that may be wrong, the check images asks.
+
 const defaultInstallerImage: ImageReference = {
   registry: 'ghcr.io',
   repository: 'siderolabs/installer',

@@ -14,7 +14,7 @@ import type {
   UpgradePlan,
 } from '../preflight/plan.ts';
 import { planUpgradeCommand, planUpgradeSteps } from '../preflight/planned-commands.ts';
-import { isStorageCheckShown } from '../preflight/storage.ts';
+import { runChecks } from '../preflight/run-checks.ts';
 import { getNodeSurvey } from '../preflight/survey.ts';
 import { compareVersions } from '../versions.ts';
 import { getDrainMode } from './checks/check.ts';
@@ -162,10 +162,9 @@ export function buildUpgradePlan(input: PlanInput): UpgradePlan {
   const next = findNextTalosStep(path);
   const { target } = input.choices;
   const nodes = planNodes(input, step, { step: next, version: next?.to ?? getTargetVersion(target) });
-  const checks = upgradeCheckRules
-    .map((rule) => rule(input, { path, step, nodes }))
-    .filter(({ id, status }) => !['api-servers', 'extensions'].includes(id) || status !== 'skipped')
-    .filter(({ id, findings }) => id !== 'storage' || isStorageCheckShown(input, findings));
+  const checks = runChecks('upgrade', input, input.choices.overrides, (id) =>
+    upgradeCheckRules[id](input, { path, step, nodes }),
+  );
   const steps = planUpgradeSteps(input, path, step, nodes);
   return { target, path, step, nodes, checks, steps, verdict: getPlanVerdict(path, nodes, checks) };
 }

@@ -1,3 +1,6 @@
+// Without the tool, an `if` in a template is evaluated only if it tests a value from `.env` or `topf.yaml`, or a
+// variable named after the role. Other conditions and loops are listed and not compared.
+
 /** A template variable holds a string, a number, a flag, or the machine's role (which matches any spelling). */
 export type TemplateValue = string | number | boolean | { readonly role: 'controlplane' | 'worker' };
 

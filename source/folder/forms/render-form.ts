@@ -29,6 +29,10 @@ import {
 import type { PatchLayer } from './layer.ts';
 import type { ToolFolderFiles } from './registry.ts';
 
+// A tool runs once for each change of a file. It is not run if the cluster's secrets are missing, because some tools
+// would generate new ones. Old output, such as `clusterconfig/`, is ignored. talm gets `--show-secrets` if it hides
+// values. Permissions are stored in `trusted-commands.json`, by folder and exact command.
+
 interface FailedRender {
   readonly result: CallResult;
   /** This is the tool's error message, on one line. */

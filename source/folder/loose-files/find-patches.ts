@@ -13,6 +13,10 @@ import { findUnreadableSecrets, isSecretsBundle } from '../patch-folder.ts';
 import { parsePatchTarget } from '../patches.ts';
 import { createFileReader, type FileReadResult, isParsedFile, parseIfSkipped } from '../read-files.ts';
 
+// A file also counts as a patch, perhaps a broken one, if `configPatches` lists it, if it has a standard name, or if
+// it lies among patches and its first line seems misspelled or missing. Other files among patches, and listed files
+// that do not exist, get a note.
+
 /** Matches the Talos fields under `cluster`, to tell a patch from Helm values that also have a `cluster` key. */
 const talosClusterFieldPattern =
   /^(?:id|secret|token|ca|clusterName|controlPlane|network|apiServer|controllerManager|scheduler|proxy|discovery|etcd|coreDNS|\$patch)$|Manifest|CAs?$|Scheduling|Secret$|^(?:serviceAccount|externalCloudProvider|adminKubeconfig)$/;

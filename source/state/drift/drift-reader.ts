@@ -6,6 +6,9 @@ import { waitUntilFullyRead } from '../fully-read.ts';
 import { compareNodesWithFolder, type DriftCompareOptions } from './compare-nodes.ts';
 import { keepNodeConfigs, type NodeConfigReader } from './kept-configs.ts';
 
+// Nodes are read every 10 minutes and on `r`, because Talos does not report that a configuration was applied. A
+// changed file causes a read only if it changes a configuration and the last read is over 30 seconds old.
+
 /** This is long enough to read hundreds of nodes. After it, whatever is known is compared. */
 const firstReadTimeoutMs = 60_000;
 /** The nodes are polled, because no event signals that a configuration was applied. */

@@ -10,6 +10,13 @@ import { type ClusterStore, updateStore } from '../store.ts';
 import type { FailoverChannel } from './channel.ts';
 import type { EndpointSelector } from './endpoints.ts';
 
+// Endpoints share the reads (`state/feed/balancer.ts`): a node that is an endpoint is asked directly, others through
+// the one with the fewest calls. Only an endpoint that has responded, and whose node is running, gets a share.
+// Streams, probes and long calls use the current endpoint, and the next when it fails. A run watches its node through
+// another one. At the start, nodes that are endpoints are asked through themselves, so that a dead first endpoint
+// delays nobody. If a node's own address is known, a virtual IP is not used. A replaced talosconfig is read again
+// (`engine.ts`).
+
 export const findEndpointNode = ({ nodes }: ClusterState, endpoint: string): NodeRecord | undefined => {
   const host = toCanonicalHost(endpoint);
   return nodes.byId[endpoint] ?? selectNodes(nodes).find(({ address }) => toCanonicalHost(address) === host);

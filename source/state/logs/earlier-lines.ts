@@ -5,6 +5,10 @@ import { defaultCallTimeoutMs } from '../call-limits.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { readLogTail } from './recover.ts';
 
+// Earlier lines are fetched once for each log, and joined where its first lines are found. The title says "earlier
+// lines not read" for events, a full memory, or a read that fails, stalls or exceeds 16 MiB. The next search, `g` or
+// `T` tries again.
+
 /** `unread`: a node may have earlier lines that could not be fetched. */
 export type EarlierLinesStatus = 'loading' | 'unread';
 

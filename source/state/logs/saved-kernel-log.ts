@@ -3,6 +3,11 @@ import { classifyFailure } from '../../talosctl/failures.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { downloadNodeFile } from '../tabs/download-node-file.ts';
 
+// Earlier boots come from `/var/log/kernel.log` (`state/logs/saved-kernel-log.ts`), which is read once per boot; with
+// more than 30 nodes, only after a reboot. If several are due, one listing shows which machines have it.
+// `domain/timeline/boot-log.ts` splits it into boots and corrects a clock that was set late, and `boots.ts` finds
+// their reasons. Talos 1.14 logs no upgrade there, so a changed version reveals it.
+
 export const savedKernelLogFile = { directory: '/var/log', name: 'kernel.log' } as const;
 const kernelLogPath = `${savedKernelLogFile.directory}/${savedKernelLogFile.name}`;
 

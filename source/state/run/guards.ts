@@ -15,6 +15,15 @@ import type { QuorumCheckResult, StatusReporter } from './effect-handlers.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
 import type { StepTarget } from './step-handler.ts';
 
+// - Quorum, the API servers and the storage are read together: after the confirmation, after the wait for backups,
+//   and after the drain and the detaching. While talosctl can still be stopped, they are polled. The last good
+//   replica stops it at once; anything else must show twice, and counts only if some etcd member responds.
+// - A drain degrades data by itself. After it, these still count: the last good replica, a copy that has failed on
+//   another node, unavailable data that had a copy elsewhere, and an unknown state. Except for the first, they get
+//   `upgrade.patience` to clear.
+// - An override ends at the first check that no longer finds its blocker. Accepted storage damage ends, or shrinks,
+//   with the first reading that shows less.
+
 /** One failure is tolerated: an API server may miss a request, or an operator may be in a switchover. */
 const failuresBeforeStop = 2;
 /** Once a stop is requested, talosctl's progress is checked this often for a safe moment to stop it. */

@@ -1,8 +1,7 @@
 import * as z from 'zod';
 import { differenceVerdicts, itemKinds } from '../../domain/compare/types.ts';
 import { drainOutcomes, podFates } from '../../domain/forecast/types.ts';
-import { powerCheckIds } from '../../domain/power/types.ts';
-import { checkIds } from '../../domain/preflight/plan.ts';
+import { checkIds, powerCheckIds } from '../../domain/preflight/check-list.ts';
 import type { RunEvent, RunPlan } from '../../domain/run/types.ts';
 import { kubernetesParts } from '../../domain/upgrade-k8s/pods.ts';
 

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import type { DiagnosedNode } from '../../../source/domain/doctor/diagnosed-node.ts';
 import type { DoctorFinding } from '../../../source/domain/doctor/finding.ts';
-import { findPeerLeads, findSuspects } from '../../../source/domain/doctor/peer-leads.ts';
+import { findPeerLeads, findSuspects, withTellingNotices } from '../../../source/domain/doctor/peer-leads.ts';
+import { withFittingRemedies } from '../../../source/domain/doctor/remedies.ts';
 import type { PastChange } from '../../../source/domain/history.ts';
 import { loadingState } from '../../../source/domain/loaded.ts';
 import { settingsReader } from '../../../source/talosctl/configuration-client.ts';
@@ -108,4 +109,25 @@ it('names a change of the day before, unless a peer had one too', () => {
 it('names an extension for hardware only under a problem of the kernel or its drivers', () => {
   expect(leadsOf({ extensions: ['i915'] })).toBe('');
   expect(leadsOf({ extensions: ['i915'] }, [], [{ ...finding, name: 'kernel' }])).toContain('has the extension i915');
+});
+
+it.each([
+  [{ kubelet: { extraArgs: { v: '9' } } }, 'warning'],
+  [{ sysctls: { 'vm.swappiness': '1' } }, 'notice'],
+])('an error of one kubelet beside its own %j is a %s', (machine, severity) => {
+  const notice = { ...finding, name: 'log-errors', key: 'log-errors:kubelet', severity: 'notice' } as const;
+  expect(withTellingNotices([notice], [diagnose('ryzen'), diagnose('intel', { machine })])).toMatchObject([
+    { severity },
+  ]);
+});
+
+it('does not advise a CA that is there, but blames the controller that fails to apply it', () => {
+  const pull = { ...finding, advises: 'registry CA', next: 'Add its CA.' } as const;
+  const controller = { ...finding, name: 'controller', key: 'controller:files.CRIRegistryConfigController' } as const;
+  const advise = (machine: object) => withFittingRemedies([pull, controller], [diagnose('intel', { machine })])[0];
+  expect(advise({})).toBe(pull);
+  expect(advise({ registries: { config: { hub: { tls: { ca: 'YQ==' } } } } })).toMatchObject({
+    causeKey: controller.key,
+    next: expect.stringContaining('already has'),
+  });
 });

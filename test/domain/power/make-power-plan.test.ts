@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { Failure } from '../../../source/domain/failure.ts';
 import type { Loaded } from '../../../source/domain/loaded.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
-import type { PowerCheckId, PowerOverride, PowerPlan, PowerTask } from '../../../source/domain/power/types.ts';
+import type { PowerOverride, PowerPlan, PowerTask } from '../../../source/domain/power/types.ts';
+import type { PowerCheckId } from '../../../source/domain/preflight/check-list.ts';
 import type { ClusterSurvey } from '../../../source/domain/preflight/survey.ts';
 import { homelabNode, member, memberId, ok, readAt } from '../../helpers/nodes.ts';
 import {

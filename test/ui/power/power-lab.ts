@@ -1,13 +1,7 @@
 import { getLastValue } from '../../../source/domain/loaded.ts';
 import { getNodeRole, type NodeRecord } from '../../../source/domain/node.ts';
-import {
-  type PowerCheck,
-  type PowerCheckId,
-  type PowerNodePlan,
-  type PowerPlan,
-  type PowerRequest,
-  powerCheckIds,
-} from '../../../source/domain/power/types.ts';
+import type { PowerCheck, PowerNodePlan, PowerPlan, PowerRequest } from '../../../source/domain/power/types.ts';
+import { type PowerCheckId, powerCheckIds } from '../../../source/domain/preflight/check-list.ts';
 import type { Finding } from '../../../source/domain/preflight/survey.ts';
 import type { PowerSource } from '../../../source/ui/core/data-sources.ts';
 

@@ -26,6 +26,11 @@ import type {
 } from '../types.ts';
 import type { CurrentStep, StepKindDefinition } from './kind.ts';
 
+// - If talosctl hangs although the node is healthy, the run continues without it after 30 seconds. If talosctl was
+//   killed and the node has not rebooted, the user chooses after 30 seconds.
+// - A rollback is offered only if the new version was seen running or is still the boot loader's default, and across
+//   an etcd minor only while another control plane runs the old one.
+
 export const upgradeStepDefinition: StepKindDefinition = {
   noun: 'upgrade',
   participle: 'upgraded',

@@ -6,7 +6,7 @@ import { makeFinding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { chooseTalosctl, getVersionSkew } from '../../preflight/planned-commands.ts';
 import type { Finding, TalosctlProgram } from '../../preflight/survey.ts';
-import { getUpgradeTargets, type PlanDraft, type UpgradeRule, upgradeCheck } from './check.ts';
+import { getUpgradeTargets, type PlanDraft, type UpgradeRule } from './check.ts';
 
 /** Upgrading, pulling an image and getting the kubeconfig all need this role (docs/dev/talos.md, "Reading"). */
 const requiredRole = 'os:admin';
@@ -43,16 +43,10 @@ function findAccessProblems({ readOnly, roles }: PlanInput): readonly Finding[] 
   return findings;
 }
 
-export const accessCheck: UpgradeRule = (input) =>
-  upgradeCheck(
-    {
-      id: 'access',
-      title: 'Access',
-      passed: `the talosconfig has ${requiredRole}`,
-      findings: findAccessProblems(input),
-    },
-    input,
-  );
+export const accessCheck: UpgradeRule = (input) => ({
+  passed: `the talosconfig has ${requiredRole}`,
+  findings: findAccessProblems(input),
+});
 
 interface TalosctlAssignment {
   readonly program: TalosctlProgram;
@@ -125,15 +119,10 @@ export const talosctlCheck: UpgradeRule = (input, draft) => {
   });
   const reading = assignments.filter(({ program }) => program.version.status === 'loading');
   const paths = reading.map(({ program }) => program.path).join(', ');
-  return upgradeCheck(
-    {
-      id: 'talosctl',
-      title: 'talosctl',
-      passed: talosctlPassedText(assignments),
-      isNeeded: assignments.length > 0,
-      findings,
-      reading: reading.length === 0 ? null : `the version of ${paths}`,
-    },
-    input,
-  );
+  return {
+    passed: talosctlPassedText(assignments),
+    isNeeded: assignments.length > 0,
+    findings,
+    reading: reading.length === 0 ? null : `the version of ${paths}`,
+  };
 };

@@ -1,6 +1,6 @@
 import { checkEtcdQuorum, explainUnknownEtcdState } from '../../doctor/etcd.ts';
 import { apiServersPassedText, checkApiServers } from '../../preflight/api-servers.ts';
-import { getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
+import { getUpgradeTargets, type UpgradeRule } from './check.ts';
 
 export const lastApiServerCheck: UpgradeRule = (input, draft) => {
   // The check is skipped without etcd quorum: no API server serves then, and the etcd checks already block.
@@ -11,14 +11,9 @@ export const lastApiServerCheck: UpgradeRule = (input, draft) => {
   const stopping = getUpgradeTargets(draft)
     .filter(({ role }) => role !== 'worker' && isNeeded)
     .map(({ address, name }) => ({ address, name, gone: [] }));
-  return upgradeCheck(
-    {
-      id: 'api-servers',
-      title: 'API servers',
-      passed: apiServersPassedText,
-      isNeeded: stopping.length > 0,
-      ...checkApiServers(input, stopping),
-    },
-    input,
-  );
+  return {
+    passed: apiServersPassedText,
+    isNeeded: stopping.length > 0,
+    ...checkApiServers(input, stopping),
+  };
 };

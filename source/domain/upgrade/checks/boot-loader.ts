@@ -7,7 +7,7 @@ import { checkNextBoot } from '../../preflight/next-boot.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey, type NodeSurvey } from '../../preflight/survey.ts';
 import { hasFeature } from '../../talos-features.ts';
-import { getDrainMode, getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
+import { getDrainMode, getUpgradeTargets, type UpgradeRule } from './check.ts';
 
 const bootLoaderSubjectText = 'the boot loader';
 const boardArgumentPrefix = 'talos.board=';
@@ -163,22 +163,17 @@ export const bootLoaderCheck: UpgradeRule = (input, draft) => {
   // A default entry that cannot be read does not produce a finding.
   const defaults = groupReadResults(targets, input, (address) => getNodeSurvey(input.survey, address).defaultVersion);
   const reading = targets.filter((node) => [...results, defaults].some((result) => result.reading.includes(node)));
-  return upgradeCheck(
-    {
-      id: 'boot-loader',
-      title: 'Boot loader',
-      passed: 'kernel arguments are kept',
-      isNeeded: targets.length > 0,
-      findings: [
-        ...targets.flatMap((node) => [...checkDefaultBootEntry(node, input), ...checkNodeBootSettings(node, input)]),
-        ...checkPowercycleNames(input),
-        ...createUnreadWarnings(
-          bootLoaderSubjectText,
-          results.flatMap(({ unread }) => unread),
-        ),
-      ],
-      reading: describePendingRead(bootLoaderSubjectText, reading),
-    },
-    input,
-  );
+  return {
+    passed: 'kernel arguments are kept',
+    isNeeded: targets.length > 0,
+    findings: [
+      ...targets.flatMap((node) => [...checkDefaultBootEntry(node, input), ...checkNodeBootSettings(node, input)]),
+      ...checkPowercycleNames(input),
+      ...createUnreadWarnings(
+        bootLoaderSubjectText,
+        results.flatMap(({ unread }) => unread),
+      ),
+    ],
+    reading: describePendingRead(bootLoaderSubjectText, reading),
+  };
 };

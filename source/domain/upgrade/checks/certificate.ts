@@ -7,7 +7,7 @@ import { minuteMs } from '../../duration.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import type { Finding } from '../../preflight/survey.ts';
-import { getUpgradeTargets, type PlanDraft, type UpgradeRule, upgradeCheck } from './check.ts';
+import { getUpgradeTargets, type PlanDraft, type UpgradeRule } from './check.ts';
 
 /** This covers the image pull, the reboot and the checks, but not the drain. */
 const estimatedMsPerNode = 10 * minuteMs;
@@ -45,5 +45,5 @@ function checkExpiry(input: PlanInput, draft: PlanDraft): readonly Finding[] {
 export const certificateCheck: UpgradeRule = (input, draft) => {
   const { certificateNotAfter: notAfter } = input;
   const passed = notAfter === null ? '' : `the client certificate is valid until ${formatUtcDateTime(notAfter)}`;
-  return upgradeCheck({ id: 'certificate', title: 'Certificate', passed, findings: checkExpiry(input, draft) }, input);
+  return { passed, findings: checkExpiry(input, draft) };
 };

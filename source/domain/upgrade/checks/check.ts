@@ -1,6 +1,6 @@
 import { findNodeMemberId } from '../../node-facts.ts';
-import { buildCheck, type CheckDraft } from '../../preflight/finding.ts';
-import type { Check, CheckId, NodePlan, PlanInput, TalosUpgradeStep, UpgradePath } from '../../preflight/plan.ts';
+import type { CheckResult } from '../../preflight/finding.ts';
+import type { NodePlan, PlanInput, TalosUpgradeStep, UpgradePath } from '../../preflight/plan.ts';
 import type { DownNode } from '../../preflight/policy.ts';
 import { hasFeature } from '../../talos-features.ts';
 
@@ -13,10 +13,7 @@ export interface PlanDraft {
 }
 
 /** A check must be a pure function. */
-export type UpgradeRule = (input: PlanInput, draft: PlanDraft) => Check;
-
-export const upgradeCheck = (result: CheckDraft<CheckId>, input: PlanInput): Check =>
-  buildCheck(result, input.choices.overrides);
+export type UpgradeRule = (input: PlanInput, draft: PlanDraft) => CheckResult;
 
 /** talosctl drains a node from Talos 1.13 on. With an older Talos or talosctl, the node drains itself. */
 type DrainMode = 'talosctl' | 'node' | 'nobody';

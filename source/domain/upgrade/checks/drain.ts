@@ -9,7 +9,7 @@ import {
 } from '../../preflight/answers.ts';
 import { checkForwardedDrain } from '../../preflight/check-endpoints.ts';
 import { checkSlowPods, listRefusedEvictions } from '../../preflight/evictions.ts';
-import { type CheckDraft, makeFinding } from '../../preflight/finding.ts';
+import { type CheckResult, makeFinding } from '../../preflight/finding.ts';
 import {
   checkUnmovablePods,
   filterNodesWithFinding,
@@ -19,7 +19,7 @@ import {
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import type { Finding, KubernetesReport } from '../../preflight/survey.ts';
 import { checkVirtualMachines, warnUnreadVirtualMachines } from '../../preflight/virtual-machines.ts';
-import { getDrainMode, getUpgradeTargets, type PlanDraft, type UpgradeRule, upgradeCheck } from './check.ts';
+import { getDrainMode, getUpgradeTargets, type PlanDraft, type UpgradeRule } from './check.ts';
 
 const cordonSubjectText = 'the cordon';
 
@@ -65,31 +65,24 @@ export const cordonsCheck: UpgradeRule = (input, { nodes }) => {
   const cordoned = filterNodesWithFinding(nodes, 'cordon', input);
   const targets = cordoned.filter(({ part }) => part === 'upgrade');
   const others = cordoned.filter(({ part }) => part !== 'upgrade');
-  return upgradeCheck(
-    {
-      id: 'cordons',
-      title: 'Cordons',
-      passed: 'no node is cordoned',
-      findings: [
-        ...nodes
-          .filter(({ address }) => input.survey.ownCordons.includes(address))
-          .map((node) => buildLeftoverCordonWarning(node, input)),
-        ...targets.map((node) => buildCordonedTargetWarning(node, input)),
-        ...createGroupFinding(others, (left) =>
-          makeFinding('warning', `cordoned, and stays cordoned: ${left}; evicted pods cannot move there`, null),
-        ),
-        ...createUnreadWarnings(cordonSubjectText, unread),
-      ],
-      reading: describePendingRead(cordonSubjectText, reading),
-    },
-    input,
-  );
+  return {
+    passed: 'no node is cordoned',
+    findings: [
+      ...nodes
+        .filter(({ address }) => input.survey.ownCordons.includes(address))
+        .map((node) => buildLeftoverCordonWarning(node, input)),
+      ...targets.map((node) => buildCordonedTargetWarning(node, input)),
+      ...createGroupFinding(others, (left) =>
+        makeFinding('warning', `cordoned, and stays cordoned: ${left}; evicted pods cannot move there`, null),
+      ),
+      ...createUnreadWarnings(cordonSubjectText, unread),
+    ],
+    reading: describePendingRead(cordonSubjectText, reading),
+  };
 };
 
 /** Talos before 1.13 drains every node it upgrades, even the only one (DrainTimeout in its source). */
 const singleNodeDrainText = 'only one node; it still drains itself, for up to 5 minutes';
-
-const drainCheckHeader = { id: 'drain', title: 'Drain' } as const;
 
 /** talosctl cannot drain if this computer cannot reach the Kubernetes API. A node that drains itself is unaffected. */
 function warnKubernetesUnreachable(targets: readonly NodePlan[], cause: string): readonly Finding[] {
@@ -175,7 +168,7 @@ function checkNodeDrain(node: NodePlan, input: PlanInput, report: KubernetesRepo
   ];
 }
 
-function assessDrains(input: PlanInput, draft: PlanDraft): Omit<CheckDraft<'drain'>, 'id' | 'title'> {
+export function drainCheck(input: PlanInput, draft: PlanDraft): CheckResult {
   const targets = getUpgradeTargets(draft);
   if (targets.length === 0) return { passed: '', findings: [], isNeeded: false };
   if (input.nodes.length === 1) {
@@ -207,7 +200,3 @@ function assessDrains(input: PlanInput, draft: PlanDraft): Omit<CheckDraft<'drai
     ],
   };
 }
-
-/** Checks that the pods can leave each node before it goes down. */
-export const drainCheck: UpgradeRule = (input, draft) =>
-  upgradeCheck({ ...drainCheckHeader, ...assessDrains(input, draft) }, input);

@@ -11,7 +11,7 @@ import { makeFinding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
-import { getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
+import { getUpgradeTargets, type UpgradeRule } from './check.ts';
 
 /** Warns about an endpoint behind a tunnel, because only the user knows whether it leads to the node being upgraded. */
 function listTunnelWarnings(input: PlanInput, targets: readonly NodePlan[]): readonly Finding[] {
@@ -25,17 +25,12 @@ function listTunnelWarnings(input: PlanInput, targets: readonly NodePlan[]): rea
 export const endpointCheck: UpgradeRule = (input, draft) => {
   const targets = getUpgradeTargets(draft);
   const shared = checkEndpoints(input, targets, upgradePolicy);
-  return upgradeCheck(
-    {
-      id: 'endpoint',
-      title: 'Endpoints',
-      passed: 'every node can be reached through another one',
-      isNeeded: targets.length > 0,
-      ...shared,
-      findings: [...shared.findings, ...listTunnelWarnings(input, targets)],
-    },
-    input,
-  );
+  return {
+    passed: 'every node can be reached through another one',
+    isNeeded: targets.length > 0,
+    ...shared,
+    findings: [...shared.findings, ...listTunnelWarnings(input, targets)],
+  };
 };
 
 const clusterEndpointSubjectText = 'the cluster endpoint in the machine configuration';
@@ -72,16 +67,10 @@ export const clusterEndpointCheck: UpgradeRule = (input, draft) => {
   // The whole cluster has one endpoint, so one node that reports it is enough.
   const missing =
     unread.length > 0 ? createUnreadWarnings(clusterEndpointSubjectText, unread) : [noClusterEndpointWarning];
-  return upgradeCheck(
-    {
-      id: 'cluster-endpoint',
-      title: 'Cluster endpoint',
-      passed: `${known.join(', ')} is not one of the nodes being upgraded`,
-      isNeeded: targets.length > 0,
-      findings: [...known.flatMap((host) => checkEndpointHost(host, targets, input)), ...(isUnread ? missing : [])],
-      reading:
-        known.length === 0 && targets.length > 0 ? describePendingRead(clusterEndpointSubjectText, reading) : null,
-    },
-    input,
-  );
+  return {
+    passed: `${known.join(', ')} is not one of the nodes being upgraded`,
+    isNeeded: targets.length > 0,
+    findings: [...known.flatMap((host) => checkEndpointHost(host, targets, input)), ...(isUnread ? missing : [])],
+    reading: known.length === 0 && targets.length > 0 ? describePendingRead(clusterEndpointSubjectText, reading) : null,
+  };
 };

@@ -7,19 +7,14 @@ import { upgradePolicy } from '../../preflight/policy.ts';
 import type { Finding } from '../../preflight/survey.ts';
 import { getNodeSurvey } from '../../preflight/survey.ts';
 import { findRelease } from '../../releases.ts';
-import { getUpgradeTargets, listTargetsGoingDown, type PlanDraft, type UpgradeRule, upgradeCheck } from './check.ts';
+import { getUpgradeTargets, listTargetsGoingDown, type PlanDraft, type UpgradeRule } from './check.ts';
 
 export const etcdCheck: UpgradeRule = (input, draft) => {
   const total = input.etcd.members?.length ?? 0;
-  return upgradeCheck(
-    {
-      id: 'etcd',
-      title: 'etcd',
-      passed: `etcd ${total}/${total} started, healthy and in sync; no alarms or learners`,
-      ...checkEtcdMembers(input.etcd, listTargetsGoingDown(input, draft), upgradePolicy),
-    },
-    input,
-  );
+  return {
+    passed: `etcd ${total}/${total} started, healthy and in sync; no alarms or learners`,
+    ...checkEtcdMembers(input.etcd, listTargetsGoingDown(input, draft), upgradePolicy),
+  };
 };
 
 const isEtcdNode = ({ role }: Pick<NodePlan, 'role'>): boolean => role !== 'worker';
@@ -71,14 +66,9 @@ export const etcdVersionCheck: UpgradeRule = (input, draft) => {
     .map(({ address }) => getLastValue(getNodeSurvey(input.survey, address).configuration)?.etcdImage);
   const pinned = images.find(Boolean);
   const bundled = etcd ? `etcd ${etcd} before and after` : 'etcd is not upgraded';
-  return upgradeCheck(
-    {
-      id: 'etcd-version',
-      title: 'etcd version',
-      passed: pinned ? `the machine config pins etcd to ${pinned}` : bundled,
-      isNeeded: step !== null,
-      findings: pinned && images.every(Boolean) ? [] : checkEtcdVersionChange(input, draft),
-    },
-    input,
-  );
+  return {
+    passed: pinned ? `the machine config pins etcd to ${pinned}` : bundled,
+    isNeeded: step !== null,
+    findings: pinned && images.every(Boolean) ? [] : checkEtcdVersionChange(input, draft),
+  };
 };

@@ -14,7 +14,7 @@ import {
 } from '../../schematic-change.ts';
 import { hasFeature } from '../../talos-features.ts';
 import { listAwaitedDocuments, needsByExtension, storagePatternByExtension } from '../extension-needs.ts';
-import { getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
+import { getUpgradeTargets, type UpgradeRule } from './check.ts';
 import { checkLostDrivers, isReadingDevices } from './devices.ts';
 
 const getImageEdits = ({ image }: NodePlan) => image?.edits ?? [];
@@ -166,16 +166,10 @@ export const extensionsCheck: UpgradeRule = (input, draft) => {
     ...editFindings,
   ];
   const changes = new Set(targets.flatMap(getImageEdits).map((edit) => describeSchematicEdits([edit])));
-  return upgradeCheck(
-    {
-      id: 'extensions',
-      title: 'Extensions',
-      passed: `${[...changes].join(', ')}: no known obstacle`,
-      isNeeded: targets.length > 0,
-      findings,
-      reading:
-        describePendingRead('the storage', storage.reading) ?? describePendingRead('the devices', awaitingDevices),
-    },
-    input,
-  );
+  return {
+    passed: `${[...changes].join(', ')}: no known obstacle`,
+    isNeeded: targets.length > 0,
+    findings,
+    reading: describePendingRead('the storage', storage.reading) ?? describePendingRead('the devices', awaitingDevices),
+  };
 };

@@ -2,7 +2,7 @@ import { evaluateHealthSteps } from '../../health/talosctl-steps.ts';
 import { getLastValue, getLoadError } from '../../loaded.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import { filterNodesWithFinding } from '../../preflight/kubernetes-state.ts';
-import { type UpgradeRule, upgradeCheck } from './check.ts';
+import type { UpgradeRule } from './check.ts';
 
 const failedStepRemedy = 'look into what it reports; this check never blocks';
 
@@ -23,23 +23,18 @@ export const healthCheck: UpgradeRule = (input, draft) => {
   const waiting = steps.findLast(({ state }) => state === 'reading');
   const failed = steps.filter(({ state }) => state === 'failed');
   const reading = waiting ? `talosctl health: waiting for ${waiting.title}` : 'talosctl health';
-  return upgradeCheck(
-    {
-      id: 'health',
-      title: 'talosctl health',
-      passed: steps.some(({ state }) => state === 'warning')
-        ? 'every step passed, except for cordoned nodes'
-        : 'every step passed',
-      findings: [
-        ...failed.map(({ id, title, summary }) =>
-          makeFinding('warning', `talosctl health: ${id === 'ended' ? '' : `${title}: `}${summary}`, failedStepRemedy),
-        ),
-        ...(errorMessage === null
-          ? []
-          : [makeFinding('warning', `talosctl health has no result: ${errorMessage}`, null)]),
-      ],
-      reading: errorMessage === null && !report?.isOver ? reading : null,
-    },
-    input,
-  );
+  return {
+    passed: steps.some(({ state }) => state === 'warning')
+      ? 'every step passed, except for cordoned nodes'
+      : 'every step passed',
+    findings: [
+      ...failed.map(({ id, title, summary }) =>
+        makeFinding('warning', `talosctl health: ${id === 'ended' ? '' : `${title}: `}${summary}`, failedStepRemedy),
+      ),
+      ...(errorMessage === null
+        ? []
+        : [makeFinding('warning', `talosctl health has no result: ${errorMessage}`, null)]),
+    ],
+    reading: errorMessage === null && !report?.isOver ? reading : null,
+  };
 };

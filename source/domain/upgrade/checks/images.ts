@@ -13,7 +13,7 @@ import { makeFinding } from '../../preflight/finding.ts';
 import type { ImageChoice, NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey, type ImagePullState } from '../../preflight/survey.ts';
 import { findPendingImageFact, listStaleImageFacts } from '../running-image.ts';
-import { getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
+import { getUpgradeTargets, type UpgradeRule } from './check.ts';
 
 const imageDataSubjectText = 'the data that determines the image';
 
@@ -102,24 +102,19 @@ export const imagesCheck: UpgradeRule = (input, draft) => {
   // An image that is missing only because data is still being read is not a blocker.
   const known = reported.map(({ node }) => node);
   const all = pluralize(targets.length, 'node');
-  return upgradeCheck(
-    {
-      id: 'images',
-      title: 'Images',
-      passed: targets.some(({ image }) => image?.edits)
-        ? `${all}: everything but your change is kept`
-        : `${all}: schematic and extensions are kept`,
-      isNeeded: targets.length > 0,
-      findings: [
-        ...known.flatMap(findImageBlockers),
-        ...warnImageNotices(known, input),
-        ...known.flatMap((node) => warnStaleImageFacts(node, input)),
-        ...createUnreadWarnings(imageDataSubjectText, unread),
-      ],
-      reading: describePendingRead(imageDataSubjectText, reading),
-    },
-    input,
-  );
+  return {
+    passed: targets.some(({ image }) => image?.edits)
+      ? `${all}: everything but your change is kept`
+      : `${all}: schematic and extensions are kept`,
+    isNeeded: targets.length > 0,
+    findings: [
+      ...known.flatMap(findImageBlockers),
+      ...warnImageNotices(known, input),
+      ...known.flatMap((node) => warnStaleImageFacts(node, input)),
+      ...createUnreadWarnings(imageDataSubjectText, unread),
+    ],
+    reading: describePendingRead(imageDataSubjectText, reading),
+  };
 };
 
 /** Returns null if no pull of the planned image was requested. */
@@ -160,25 +155,20 @@ export const imagePulledCheck: UpgradeRule = (input, draft) => {
   const notes = createGroupFinding(missing, (names) =>
     makeFinding('warning', `not pulled yet on ${names}`, 'nothing to do: the run pulls it'),
   );
-  const check = upgradeCheck(
-    {
-      id: 'image-pulled',
-      title: 'Image pull',
-      // An image that is not pulled yet causes no warning, because the run pulls it before any node goes down.
-      passed:
-        missing.length === 0
-          ? `the image is on ${all}`
-          : `the run pulls it on ${all} before ${targets.length === 1 ? 'it' : 'the first one'} goes down`,
-      isNeeded: targets.length > 0,
-      // The `images` check explains why these nodes have no image.
-      ...(imageless.length > 0 ? { skipped: 'no image to pull' } : {}),
-      findings: [...listFailedPullBlockers(targets, input), ...createUnreadWarnings('the images', results.unread)],
-      reading: pullProgressText(
-        targets.filter((node) => states.get(node) === 'pulling'),
-        [...results.reading, ...getImageFactResults(imageless, input).reading],
-      ),
-    },
-    input,
-  );
-  return notes.length === 0 ? check : { ...check, notes };
+  return {
+    notes,
+    // An image that is not pulled yet causes no warning, because the run pulls it before any node goes down.
+    passed:
+      missing.length === 0
+        ? `the image is on ${all}`
+        : `the run pulls it on ${all} before ${targets.length === 1 ? 'it' : 'the first one'} goes down`,
+    isNeeded: targets.length > 0,
+    // The `images` check explains why these nodes have no image.
+    ...(imageless.length > 0 ? { skipped: 'no image to pull' } : {}),
+    findings: [...listFailedPullBlockers(targets, input), ...createUnreadWarnings('the images', results.unread)],
+    reading: pullProgressText(
+      targets.filter((node) => states.get(node) === 'pulling'),
+      [...results.reading, ...getImageFactResults(imageless, input).reading],
+    ),
+  };
 };

@@ -23,7 +23,7 @@ import type { KubernetesUpgradeStep, NodePlan, PlanInput, TalosUpgradeStep } fro
 import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
 import { findRelease, type MinorRange } from '../../releases.ts';
 import { findKubeDefaultChanges, formatPinImagesRemedy } from '../../upgrade-k8s/talos-default.ts';
-import { getUpgradeTargets, type PlanDraft, type UpgradeRule, upgradeCheck } from './check.ts';
+import { getUpgradeTargets, type PlanDraft, type UpgradeRule } from './check.ts';
 
 const kubernetesSubjectText = 'the Kubernetes state';
 
@@ -78,22 +78,18 @@ export const kubernetesCheck: UpgradeRule = (input, { nodes }) => {
     unread,
   } = groupReadResults(nodes, input, (address) => getKubernetesNodeFact(input, address));
   const absent = reported.filter(({ value }) => value === null).map(({ node }) => node);
-  return upgradeCheck(
-    {
-      id: 'kubernetes',
-      title: 'Kubernetes nodes',
-      passed: absent.length === nodes.length ? `no node is registered in Kubernetes` : 'every node is Ready',
-      findings: [
-        ...filterNodesWithFinding(nodes, 'kubernetes', input).map((node) => createNotReadyFinding(input, node)),
-        ...warnUnregisteredNodes(absent, nodes),
-        // While some node names are unknown, any Node object could belong to one of those nodes.
-        ...(unread.length + reading.length > 0 ? [] : warnUnknownNodeObjects(nodes, input)),
-        ...createUnreadWarnings(kubernetesSubjectText, unread),
-      ],
-      reading: describePendingRead(kubernetesSubjectText, reading),
-    },
-    input,
-  );
+  return {
+    title: 'Kubernetes nodes',
+    passed: absent.length === nodes.length ? `no node is registered in Kubernetes` : 'every node is Ready',
+    findings: [
+      ...filterNodesWithFinding(nodes, 'kubernetes', input).map((node) => createNotReadyFinding(input, node)),
+      ...warnUnregisteredNodes(absent, nodes),
+      // While some node names are unknown, any Node object could belong to one of those nodes.
+      ...(unread.length + reading.length > 0 ? [] : warnUnknownNodeObjects(nodes, input)),
+      ...createUnreadWarnings(kubernetesSubjectText, unread),
+    ],
+    reading: describePendingRead(kubernetesSubjectText, reading),
+  };
 };
 
 function buildKubernetesFirstBlocker({ from, to, why }: KubernetesUpgradeStep): Finding {
@@ -187,21 +183,16 @@ export const kubernetesRangeCheck: UpgradeRule = (input, draft) => {
   const { step } = draft;
   const changing = step ? getUpgradeTargets(draft).filter(({ from }) => from !== step.to) : [];
   const images = groupReadResults(changing, input, (address) => getNodeSurvey(input.survey, address).configuration);
-  return upgradeCheck(
-    {
-      id: 'kubernetes-range',
-      title: 'Kubernetes range',
-      passed: rangePassedText(input, draft),
-      isNeeded: draft.step !== null,
-      findings: [
-        ...checkKubernetesSupport(input, draft),
-        ...(step ? checkDefaultVersionChanges(input, changing, step.to) : []),
-        ...createUnreadWarnings('the Kubernetes images', images.unread),
-      ],
-      reading:
-        describePendingRead('the Kubernetes version', reading) ??
-        describePendingRead('the machine configuration', images.reading),
-    },
-    input,
-  );
+  return {
+    passed: rangePassedText(input, draft),
+    isNeeded: draft.step !== null,
+    findings: [
+      ...checkKubernetesSupport(input, draft),
+      ...(step ? checkDefaultVersionChanges(input, changing, step.to) : []),
+      ...createUnreadWarnings('the Kubernetes images', images.unread),
+    ],
+    reading:
+      describePendingRead('the Kubernetes version', reading) ??
+      describePendingRead('the machine configuration', images.reading),
+  };
 };

@@ -7,7 +7,7 @@ import type { PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import { getNodeSurvey } from '../../preflight/survey.ts';
 import { findPendingImageFact } from '../running-image.ts';
-import { type UpgradeRule, upgradeCheck } from './check.ts';
+import type { UpgradeRule } from './check.ts';
 
 /** A node that already runs the target version may still run a different image. */
 function checkImageKnown(input: PlanInput, node: NodeRecord): NodeOutcome {
@@ -28,23 +28,19 @@ function checkImageKnown(input: PlanInput, node: NodeRecord): NodeOutcome {
 
 export const nodesCheck: UpgradeRule = (input, draft) => {
   const { nodes, accessFailure } = input;
-  const id = 'nodes';
-  const title = 'Nodes';
+
   const passed = nodes.length === 1 ? 'the only node responds' : `${formatAllCount(nodes.length, 'node')} respond`;
   if (accessFailure !== null) {
-    return upgradeCheck(
-      { id, title, passed, findings: [makeFinding('blocked', accessFailure.message, accessFailure.hint)] },
-      input,
-    );
+    return { passed, findings: [makeFinding('blocked', accessFailure.message, accessFailure.hint)] };
   }
   if (nodes.length === 0) {
     const none = makeFinding('blocked', 'no node is known', 'add the nodes of the cluster');
-    return upgradeCheck({ id, title, passed, findings: [none] }, input);
+    return { passed, findings: [none] };
   }
   const parts = new Map(draft.nodes.map(({ address, part }) => [address, part]));
   const checked = nodes.map((record) => ({ record, part: parts.get(record.address) ?? 'not known' }));
   const result = checkNodes(input, checked, upgradePolicy, ({ record, part }) =>
     part === 'not known' ? checkImageKnown(input, record) : null,
   );
-  return upgradeCheck({ id, title, passed, ...result }, input);
+  return { passed, ...result };
 };

@@ -6,14 +6,7 @@ import { makeFinding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import type { Finding } from '../../preflight/survey.ts';
-import {
-  getDrainMode,
-  getUpgradeTargets,
-  listTargetsGoingDown,
-  type PlanDraft,
-  type UpgradeRule,
-  upgradeCheck,
-} from './check.ts';
+import { getDrainMode, getUpgradeTargets, listTargetsGoingDown, type PlanDraft, type UpgradeRule } from './check.ts';
 
 /**
  * talosctl 1.13 and newer drains only on request. An older Talos always drains itself, even if no node can take its
@@ -61,15 +54,10 @@ export const quorumCheck: UpgradeRule = (input, draft) => {
     upgradePolicy,
     (node, text) => [makeFinding('warning', `${node.name}: ${text}`, formatSoleMemberRemedy(node))],
   );
-  return upgradeCheck(
-    {
-      id: 'quorum',
-      title: 'Quorum',
-      passed: quorumPassedText(input, draft),
-      findings: reading === null ? [...findings, ...checkLeaderIsLast(input, draft)] : [],
-      reading,
-      isNeeded: getUpgradeTargets(draft).length > 0,
-    },
-    input,
-  );
+  return {
+    passed: quorumPassedText(input, draft),
+    findings: reading === null ? [...findings, ...checkLeaderIsLast(input, draft)] : [],
+    reading,
+    isNeeded: getUpgradeTargets(draft).length > 0,
+  };
 };

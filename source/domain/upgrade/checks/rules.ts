@@ -1,6 +1,7 @@
 import { joinFirst } from '../../count-text.ts';
 import { compareMinors, getMinorDistance, getMinorVersion } from '../../minor-versions.ts';
 import { createFactsLookup, describePendingRead, groupReadResults } from '../../preflight/answers.ts';
+import type { CheckId } from '../../preflight/check-list.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
 import type { Finding } from '../../preflight/survey.ts';
@@ -9,7 +10,7 @@ import { accessCheck, talosctlCheck } from './access.ts';
 import { lastApiServerCheck } from './api-servers.ts';
 import { bootLoaderCheck } from './boot-loader.ts';
 import { certificateCheck } from './certificate.ts';
-import { type PlanDraft, type UpgradeRule, upgradeCheck } from './check.ts';
+import type { PlanDraft, UpgradeRule } from './check.ts';
 import { cordonsCheck, drainCheck } from './drain.ts';
 import { clusterEndpointCheck, endpointCheck } from './endpoint.ts';
 import { etcdCheck, etcdVersionCheck } from './etcd.ts';
@@ -69,33 +70,32 @@ const pathCheck: UpgradeRule = (input, draft) => {
   const passed = pathPassedText(draft);
   const pending =
     describePendingRead('the version', reading) ?? describePendingRead('the Kubernetes version', kubernetes.reading);
-  return upgradeCheck({ id: 'path', title: 'Path', passed, findings, reading: pending }, input);
+  return { passed, findings, reading: pending };
 };
 
-/** The rules are in the order of `checkIds`. */
-export const upgradeCheckRules: readonly UpgradeRule[] = [
-  nodesCheck,
-  pathCheck,
-  kubernetesRangeCheck,
-  talosctlCheck,
-  accessCheck,
-  certificateCheck,
-  endpointCheck,
-  clusterEndpointCheck,
-  stagesCheck,
-  otherUpgradeCheck,
-  etcdCheck,
-  quorumCheck,
-  lastApiServerCheck,
-  etcdVersionCheck,
-  healthCheck,
-  kubernetesCheck,
-  cordonsCheck,
-  drainCheck,
-  storageCheck,
-  imagesCheck,
-  extensionsCheck,
-  imagePulledCheck,
-  bootLoaderCheck,
-  spaceCheck,
-];
+export const upgradeCheckRules: Readonly<Record<CheckId, UpgradeRule>> = {
+  nodes: nodesCheck,
+  path: pathCheck,
+  'kubernetes-range': kubernetesRangeCheck,
+  talosctl: talosctlCheck,
+  access: accessCheck,
+  certificate: certificateCheck,
+  endpoint: endpointCheck,
+  'cluster-endpoint': clusterEndpointCheck,
+  stages: stagesCheck,
+  'other-upgrade': otherUpgradeCheck,
+  etcd: etcdCheck,
+  quorum: quorumCheck,
+  'api-servers': lastApiServerCheck,
+  'etcd-version': etcdVersionCheck,
+  health: healthCheck,
+  kubernetes: kubernetesCheck,
+  cordons: cordonsCheck,
+  drain: drainCheck,
+  storage: storageCheck,
+  images: imagesCheck,
+  extensions: extensionsCheck,
+  'image-pulled': imagePulledCheck,
+  'boot-loader': bootLoaderCheck,
+  space: spaceCheck,
+};

@@ -14,7 +14,7 @@ import {
 } from '../../preflight/survey.ts';
 import { applyExtensionEdits } from '../../schematic-change.ts';
 import { hasFeature } from '../../talos-features.ts';
-import { getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
+import { getUpgradeTargets, type UpgradeRule } from './check.ts';
 
 const megabyte = 1_000_000;
 const gigabyte = 1000 * megabyte;
@@ -115,21 +115,16 @@ export const spaceCheck: UpgradeRule = (input, draft) => {
     value.length === 0 && hasFeature('diskResources', node.from) === false;
   const unreported = boot.responses.filter(isUnreported).map(({ node }) => ({ node, reason: talosTooOldText }));
   const reported = boot.responses.filter((one) => !isUnreported(one));
-  return upgradeCheck(
-    {
-      id: 'space',
-      title: 'Space',
-      passed: 'enough on EPHEMERAL; not measured on the boot volume',
-      isNeeded: targets.length > 0,
-      findings: [
-        ...space.responses.flatMap(({ node, value }) => checkEphemeralSpace(node, value)),
-        ...reported.flatMap(({ node, value }) => checkBootVolumeSize(node, value, input)),
-        ...createUnreadWarnings('the free space', space.unread),
-        ...createUnreadWarnings('the boot volume', [...unreported, ...boot.unread]),
-      ],
-      reading:
-        describePendingRead('the free space', space.reading) ?? describePendingRead('the boot volume', boot.reading),
-    },
-    input,
-  );
+  return {
+    passed: 'enough on EPHEMERAL; not measured on the boot volume',
+    isNeeded: targets.length > 0,
+    findings: [
+      ...space.responses.flatMap(({ node, value }) => checkEphemeralSpace(node, value)),
+      ...reported.flatMap(({ node, value }) => checkBootVolumeSize(node, value, input)),
+      ...createUnreadWarnings('the free space', space.unread),
+      ...createUnreadWarnings('the boot volume', [...unreported, ...boot.unread]),
+    ],
+    reading:
+      describePendingRead('the free space', space.reading) ?? describePendingRead('the boot volume', boot.reading),
+  };
 };

@@ -21,7 +21,7 @@ import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
 import { checkUpgradeControllers } from '../../preflight/upgraders.ts';
 import { explainStuckBoot, getBootTime, isTransitionalStage, maxBootDurationMs } from '../../transitions.ts';
 import { compareVersions } from '../../versions.ts';
-import { getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
+import { getUpgradeTargets, type UpgradeRule } from './check.ts';
 
 export const stagesCheck: UpgradeRule = (input, draft) => {
   const getFacts = createFactsLookup(input);
@@ -52,7 +52,7 @@ export const stagesCheck: UpgradeRule = (input, draft) => {
     describePendingRead('the configuration', configurations.reading) ??
     (input.survey.diagnosed === null ? 'reading logs, disks and links' : null);
   const passed = 'all nodes are running and ready, and all services are healthy';
-  return upgradeCheck({ id: 'stages', title: 'Stages', passed, findings, reading }, input);
+  return { passed, findings, reading };
 };
 
 /** The clocks of the node and this computer may differ by this much. */
@@ -116,19 +116,14 @@ export const otherUpgradeCheck: UpgradeRule = (input, draft) => {
     // A node in a transitional stage is not also reported as recently rebooted, because both have the same cause.
     return stage.length > 0 ? stage : checkRecentReboot(record, node.name, input);
   });
-  return upgradeCheck(
-    {
-      id: 'other-upgrade',
-      title: 'Other upgrades',
-      passed: 'no sign of another upgrade',
-      findings: [
-        ...findings,
-        ...draft.nodes.flatMap((node) => checkUnplannedInstallers(node, input)),
-        ...(draft.step ? checkUpgradeControllers(input, 'Talos', draft.step.to) : []),
-        ...createUnreadWarnings('the stage', statuses.unread),
-      ],
-      reading: describePendingRead('the stage', statuses.reading),
-    },
-    input,
-  );
+  return {
+    passed: 'no sign of another upgrade',
+    findings: [
+      ...findings,
+      ...draft.nodes.flatMap((node) => checkUnplannedInstallers(node, input)),
+      ...(draft.step ? checkUpgradeControllers(input, 'Talos', draft.step.to) : []),
+      ...createUnreadWarnings('the stage', statuses.unread),
+    ],
+    reading: describePendingRead('the stage', statuses.reading),
+  };
 };

@@ -1,6 +1,6 @@
 import { getKubernetesNodeName } from '../../preflight/kubernetes-state.ts';
 import { checkStorageForPlan, formatStoragePassed } from '../../preflight/storage.ts';
-import { getDrainMode, getUpgradeTargets, type UpgradeRule, upgradeCheck } from './check.ts';
+import { getDrainMode, getUpgradeTargets, type UpgradeRule } from './check.ts';
 
 /** Checks that the data stays available while each node is down. */
 export const storageCheck: UpgradeRule = (input, draft) => {
@@ -10,8 +10,5 @@ export const storageCheck: UpgradeRule = (input, draft) => {
     isDrained: getDrainMode(node) !== 'nobody',
   }));
   const findings = checkStorageForPlan(input, outages, false);
-  return upgradeCheck(
-    { id: 'storage', title: 'Storage', passed: formatStoragePassed(input), findings, isNeeded: outages.length > 0 },
-    input,
-  );
+  return { passed: formatStoragePassed(input), findings, isNeeded: outages.length > 0 };
 };

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { accessCheck } from '../../../../source/domain/upgrade/checks/access.ts';
 import { makeDraft, makeInput, said } from './homelab.ts';
+import { runUpgradeCheck } from './run-check.ts';
 
 const check = (rest: Parameters<typeof makeInput>[0]) => {
   const input = makeInput(rest);
-  return said(accessCheck(input, makeDraft(input)));
+  return said(runUpgradeCheck('access', input, makeDraft(input)));
 };
 
 it.each([

@@ -3,14 +3,15 @@ import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { NodePlan } from '../../../../source/domain/preflight/plan.ts';
 import type { MachineConfigSummary, NodeSurvey } from '../../../../source/domain/preflight/survey.ts';
 import { emptyNodeSurvey } from '../../../../source/domain/preflight/survey.ts';
-import { bootLoaderCheck } from '../../../../source/domain/upgrade/checks/boot-loader.ts';
 import { getRunningImage } from '../../../../source/domain/upgrade/running-image.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 import { commandWith, failedWith, imageWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
+import { runUpgradeCheck } from './run-check.ts';
 
 function check(node: Partial<NodeSurvey>, plan: Partial<NodePlan> = {}) {
   const input = makeInput({ nodes: [homelabNode('ryzen')], survey: surveyWith(node) });
-  return bootLoaderCheck(
+  return runUpgradeCheck(
+    'boot-loader',
     input,
     makeDraft(input, () => plan),
   );
@@ -64,7 +65,7 @@ describe('extraKernelArgs together with grubUseUKICmdline', () => {
       nodes: [homelabNode('ryzen', { version })],
       survey: surveyWith({ configuration: both }),
     });
-    expect(bootLoaderCheck(input, makeDraft(input)).status).toBe('passed');
+    expect(runUpgradeCheck('boot-loader', input, makeDraft(input)).status).toBe('passed');
   });
 });
 
@@ -161,7 +162,8 @@ it('warns of settings for containerd and of GPU pods that fail with Talos 1.15',
   const configuration = ok({ ...extraArguments, extraKernelArguments: [], oldContainerd: ['[metrics]'] });
   const input = makeInput({ nodes, survey: surveyWith({ configuration }) });
   const findings = (from: string, to: string) =>
-    bootLoaderCheck(
+    runUpgradeCheck(
+      'boot-loader',
       input,
       makeDraft(input, () => ({ from, to })),
     ).findings.map(({ reason }) => reason);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { certificateCheck } from '../../../../source/domain/upgrade/checks/certificate.ts';
 import { readAt } from '../../../helpers/nodes.ts';
 import { makeDraft, makeInput, planOf, said, workerNode } from './homelab.ts';
+import { runUpgradeCheck } from './run-check.ts';
 
 const minute = 60_000;
 const day = 24 * 60 * minute;
@@ -9,7 +9,7 @@ const day = 24 * 60 * minute;
 const at = (certificateNotAfter: number | null, targets = 3) => {
   const input = makeInput({ certificateNotAfter });
   const draft = { ...makeDraft(input), nodes: Array.from({ length: targets }, () => planOf(workerNode)) };
-  return certificateCheck(input, draft);
+  return runUpgradeCheck('certificate', input, draft);
 };
 
 it('passes with 30 or more days left, and shows the expiry date', () => {
@@ -21,7 +21,7 @@ it('passes with 30 or more days left, and shows the expiry date', () => {
 
 it('warns below 30 days, with the command that renews it', () => {
   const input = makeInput({ certificateNotAfter: readAt + 12 * day });
-  const check = certificateCheck(input, makeDraft(input));
+  const check = runUpgradeCheck('certificate', input, makeDraft(input));
   expect(said(check)).toEqual(['warning', 'warning: the talosconfig’s certificate expires in 12 days']);
   expect(check.findings[0]?.remedy).toBe(
     'renew it before it expires: talosctl -n 192.168.1.101 config new --roles os:admin --crt-ttl 8760h NEW-TALOSCONFIG',
@@ -52,7 +52,7 @@ it('requires more remaining validity for a longer drain timeout', () => {
   const input = makeInput({ certificateNotAfter: readAt + 100 * minute });
   const draft = makeDraft(input);
   const within = (drainTimeout: number) =>
-    certificateCheck({ ...input, choices: { ...input.choices, drainTimeout } }, draft).status;
+    runUpgradeCheck('certificate', { ...input, choices: { ...input.choices, drainTimeout } }, draft).status;
   expect(within(300)).toBe('warning');
   expect(within(3600)).toBe('blocked');
 });

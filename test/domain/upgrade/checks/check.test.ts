@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
-import { makeFinding } from '../../../../source/domain/preflight/finding.ts';
+import { buildCheck, makeFinding } from '../../../../source/domain/preflight/finding.ts';
 import type { UpgradeOverride } from '../../../../source/domain/preflight/plan.ts';
-import { upgradeCheck } from '../../../../source/domain/upgrade/checks/check.ts';
 import { makeInput } from './homelab.ts';
 
 const address = '192.168.1.101';
@@ -12,7 +11,7 @@ function statusWith(canOverride: boolean, ...overrides: readonly UpgradeOverride
   ];
   const { choices } = makeInput();
   const input = makeInput({ choices: { ...choices, overrides } });
-  return upgradeCheck({ id: 'images', title: 'Images', passed: 'fine', findings }, input).status;
+  return buildCheck({ id: 'images', title: 'Images', passed: 'fine', findings }, input.choices.overrides).status;
 }
 
 it('turns a blocker into a warning if it is overridden for this check and node', () => {
@@ -26,14 +25,20 @@ it('applies an override without a key, from an older journal, to the whole check
 it('skips an unneeded check, unless it has findings or is still loading', () => {
   const found = { id: 'space', title: 'Space', passed: 'room', isNeeded: false } as const;
   const input = makeInput();
-  expect(upgradeCheck({ ...found, findings: [] }, input)).toMatchObject({
+  expect(buildCheck({ ...found, findings: [] }, input.choices.overrides)).toMatchObject({
     status: 'skipped',
     summary: 'no node to upgrade',
   });
-  expect(upgradeCheck({ ...found, findings: [], skipped: 'nothing there' }, input).summary).toBe('nothing there');
-  expect(upgradeCheck({ ...found, findings: [makeFinding('warning', 'full', null)] }, input).status).toBe('warning');
-  expect(upgradeCheck({ ...found, findings: [makeFinding('blocked', 'full', null)] }, input).status).toBe('blocked');
-  expect(upgradeCheck({ ...found, findings: [], reading: 'it' }, input).status).toBe('reading');
+  expect(buildCheck({ ...found, findings: [], skipped: 'nothing there' }, input.choices.overrides).summary).toBe(
+    'nothing there',
+  );
+  expect(
+    buildCheck({ ...found, findings: [makeFinding('warning', 'full', null)] }, input.choices.overrides).status,
+  ).toBe('warning');
+  expect(
+    buildCheck({ ...found, findings: [makeFinding('blocked', 'full', null)] }, input.choices.overrides).status,
+  ).toBe('blocked');
+  expect(buildCheck({ ...found, findings: [], reading: 'it' }, input.choices.overrides).status).toBe('reading');
 });
 
 it.each<[string, boolean, UpgradeOverride]>([

@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { PlanInput } from '../../../../source/domain/preflight/plan.ts';
-import { clusterEndpointCheck } from '../../../../source/domain/upgrade/checks/endpoint.ts';
 import { ok } from '../../../helpers/nodes.ts';
 import { failedWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
+import { runUpgradeCheck } from './run-check.ts';
 
 const at = (clusterEndpoint: string | null) =>
   ok({ installImage: null, extraKernelArguments: [], clusterEndpoint, virtualAddresses: [] });
 
 function check(rest: Partial<PlanInput>) {
   const input = makeInput(rest);
-  return clusterEndpointCheck(input, makeDraft(input));
+  return runUpgradeCheck('cluster-endpoint', input, makeDraft(input));
 }
 const with_ = (clusterEndpoint: string | null, rest: Partial<PlanInput> = {}) =>
   check({ survey: surveyWith({ configuration: at(clusterEndpoint) }), ...rest });
@@ -36,13 +36,13 @@ it.each(['https://192.168.1.101:6443', 'https://10.9.9.1:6443', 'https://RYZEN:6
 it("passes if the endpoint's node is not being upgraded", () => {
   const input = makeInput({ survey: surveyWith({ configuration: at('https://192.168.1.101:6443') }) });
   const draft = makeDraft(input, ({ address }) => (address.endsWith('101') ? { part: 'at target' } : {}));
-  expect(clusterEndpointCheck(input, draft).status).toBe('passed');
+  expect(runUpgradeCheck('cluster-endpoint', input, draft).status).toBe('passed');
 });
 
 it('is skipped without waiting for data if no node is upgraded', () => {
   const input = makeInput({ survey: surveyWith({ configuration: loadingState }) });
   const draft = makeDraft(input, () => ({ part: 'at target' }));
-  expect(clusterEndpointCheck(input, draft)).toMatchObject({
+  expect(runUpgradeCheck('cluster-endpoint', input, draft)).toMatchObject({
     status: 'skipped',
     summary: 'no node to upgrade',
   });

@@ -1,16 +1,17 @@
 import { expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { NodePlan } from '../../../../source/domain/preflight/plan.ts';
-import { cordonsCheck } from '../../../../source/domain/upgrade/checks/drain.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 import { commandWith, failedWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
+import { runUpgradeCheck } from './run-check.ts';
 
 const cordoned = homelabNode('intel', { kubernetes: { name: 'k8s-intel', ready: true, cordoned: true } });
 const ryzen = homelabNode('ryzen');
 
 function check(rest: Partial<NodePlan>) {
   const input = makeInput({ nodes: [ryzen, cordoned] });
-  return cordonsCheck(
+  return runUpgradeCheck(
+    'cordons',
     input,
     makeDraft(input, (node) => (node === cordoned ? rest : {})),
   );
@@ -18,7 +19,7 @@ function check(rest: Partial<NodePlan>) {
 
 it('passes where no node is cordoned', () => {
   const input = makeInput();
-  expect(cordonsCheck(input, makeDraft(input))).toMatchObject({
+  expect(runUpgradeCheck('cordons', input, makeDraft(input))).toMatchObject({
     status: 'passed',
     summary: 'no node is cordoned',
   });
@@ -67,13 +68,13 @@ it('finds a cordon that only the Kubernetes API reports', () => {
     nodes: [homelabNode('intel', { kubernetes: failedWith('no response') })],
     survey: surveyWith({}, { kubernetes: ok({ nodes, evictable: {}, blocked: [] }) }),
   });
-  expect(cordonsCheck(input, makeDraft(input)).findings).toHaveLength(2);
+  expect(runUpgradeCheck('cordons', input, makeDraft(input)).findings).toHaveLength(2);
 });
 
 it('waits while the cordon state is loading, and warns if loading fails', () => {
   const of = (kubernetes: typeof loadingState) => {
     const input = makeInput({ nodes: [homelabNode('intel', { kubernetes })] });
-    return said(cordonsCheck(input, makeDraft(input)));
+    return said(runUpgradeCheck('cordons', input, makeDraft(input)));
   };
   expect(of(loadingState)).toEqual(['reading']);
   expect(of(failedWith('no response'))).toEqual([
@@ -87,7 +88,7 @@ it('warns that a node left cordoned by an interrupted run will be drained again'
   const { survey } = input;
   const [first] = input.nodes;
   const left = { ...input, survey: { ...survey, ownCordons: [first?.address ?? ''] } };
-  expect(said(cordonsCheck(left, makeDraft(left)))).toEqual([
+  expect(said(runUpgradeCheck('cordons', left, makeDraft(left)))).toEqual([
     'warning',
     expect.stringContaining('is still cordoned from an interrupted run; it will be drained again'),
   ]);

@@ -2,16 +2,17 @@ import { expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { NodePlan } from '../../../../source/domain/preflight/plan.ts';
 import type { KubernetesReport } from '../../../../source/domain/preflight/survey.ts';
-import { drainCheck } from '../../../../source/domain/upgrade/checks/drain.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 import { commandWith, failedWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
+import { runUpgradeCheck } from './run-check.ts';
 
 const nodes = ['ryzen', 'intel', 'm1mac'].map((name) => ({ name, cordoned: false, ready: true }));
 const report: KubernetesReport = { nodes, evictable: { ryzen: 4, intel: 8 }, blocked: [] };
 
 function check(kubernetes: Parameters<typeof surveyWith>[1], rest: Partial<NodePlan> = {}, input = makeInput()) {
   const own = { ...input, survey: surveyWith({}, kubernetes) };
-  return drainCheck(
+  return runUpgradeCheck(
+    'drain',
     own,
     makeDraft(own, ({ address }) => (address === '192.168.1.102' ? rest : {})),
   );
@@ -33,7 +34,7 @@ it.each([
   const clusterEndpoint = `https://${host}:6443`;
   const configuration = ok({ installImage: null, extraKernelArguments: [], clusterEndpoint, virtualAddresses: [] });
   const input = { ...makeInput(), isForwarded, survey: surveyWith({ configuration }, { kubernetes: ok(report) }) };
-  expect(drainCheck(input, makeDraft(input)).status).toBe(status);
+  expect(runUpgradeCheck('drain', input, makeDraft(input)).status).toBe(status);
 });
 
 it('warns for pods that no other node can take', () => {
@@ -110,7 +111,7 @@ it('passes for a single node: there is nothing to drain to', () => {
     summary: 'only one node, so pods have nowhere to move',
   });
   const own = makeDraft(input, () => ({ command: commandWith('--wait'), from: 'v1.12.11' }));
-  expect(drainCheck(input, own)).toMatchObject({
+  expect(runUpgradeCheck('drain', input, own)).toMatchObject({
     status: 'passed',
     summary: 'only one node; it still drains itself, for up to 5 minutes',
   });
@@ -119,7 +120,8 @@ it('passes for a single node: there is nothing to drain to', () => {
 it('is skipped if there is no node to upgrade', () => {
   const input = makeInput({ survey: surveyWith({}, { kubernetes: loadingState }) });
   expect(
-    drainCheck(
+    runUpgradeCheck(
+      'drain',
       input,
       makeDraft(input, () => ({ part: 'at target' })),
     ),
@@ -150,7 +152,7 @@ it('does not pass if a registered node is missing from the Kubernetes node list'
     nodes: [homelabNode('ryzen'), homelabNode('intel')],
     survey: surveyWith({}, { kubernetes }),
   });
-  expect(said(drainCheck(input, makeDraft(input)))).toEqual([
+  expect(said(runUpgradeCheck('drain', input, makeDraft(input)))).toEqual([
     'warning',
     'warning: could not check the pods of intel: Kubernetes does not list this node [192.168.1.102]',
   ]);
@@ -158,5 +160,5 @@ it('does not pass if a registered node is missing from the Kubernetes node list'
     nodes: [homelabNode('ryzen'), homelabNode('intel', { kubernetes: null })],
     survey: surveyWith({}, { kubernetes }),
   });
-  expect(drainCheck(unregistered, makeDraft(unregistered)).status).toBe('passed');
+  expect(runUpgradeCheck('drain', unregistered, makeDraft(unregistered)).status).toBe('passed');
 });

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { PlanInput } from '../../../../source/domain/preflight/plan.ts';
-import { endpointCheck } from '../../../../source/domain/upgrade/checks/endpoint.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 import { failedWith, makeDraft, makeInput, readNode, said, surveyWith, workerNode } from './homelab.ts';
+import { runUpgradeCheck } from './run-check.ts';
 
 const configured = readNode.configuration.status === 'ok' ? readNode.configuration.value : null;
 if (!configured) throw new Error('not read');
@@ -11,7 +11,7 @@ const withVip = ok({ ...configured, virtualAddresses: ['192.168.1.50'] });
 
 function check(rest: Partial<PlanInput>) {
   const input = makeInput(rest);
-  return endpointCheck(input, makeDraft(input));
+  return runUpgradeCheck('endpoint', input, makeDraft(input));
 }
 const through = (...endpoints: readonly string[]) => ({ endpoints, endpoint: endpoints[0] ?? null });
 const addEndpointRemedy = 'add another control plane as an endpoint: talosctl config endpoint ADDRESS…';
@@ -72,7 +72,7 @@ it('blocks a control plane reached through a configured virtual IP, unless overr
   const input = makeInput(rest);
   const overrides = input.nodes.map(({ address }) => ({ check: 'endpoint' as const, address }));
   const typed = { ...input, choices: { ...input.choices, overrides } };
-  expect(endpointCheck(typed, makeDraft(typed)).status).toBe('warning');
+  expect(runUpgradeCheck('endpoint', typed, makeDraft(typed)).status).toBe('warning');
 });
 
 it('only warns for a worker reached through a virtual IP', () => {
@@ -82,7 +82,7 @@ it('only warns for a worker reached through a virtual IP', () => {
     ...through('192.168.1.50'),
   });
   const draft = makeDraft(input, (node) => (node === workerNode ? {} : { part: 'at target' }));
-  expect(said(endpointCheck(input, draft))).toEqual([
+  expect(said(runUpgradeCheck('endpoint', input, draft))).toEqual([
     'warning',
     'warning: w1: the endpoint 192.168.1.50 is a virtual IP, a load balancer or an unknown node: the connection may drop [192.168.1.110]',
   ]);
@@ -111,7 +111,8 @@ it('waits for the configurations before trusting a discovered address, which may
   expect(check({ ...rest, survey: surveyWith({ configuration: loadingState }) }).status).toBe('blocked');
   const workerOnly = (configuration: typeof loadingState) => {
     const input = makeInput({ ...rest, survey: surveyWith({ configuration }), ...through('192.168.1.50') });
-    return endpointCheck(
+    return runUpgradeCheck(
+      'endpoint',
       input,
       makeDraft(input, ({ address }) => (address === '192.168.1.102' ? {} : { part: 'at target' })),
     );
@@ -153,7 +154,7 @@ it("suggests the node's own address for a single control plane behind a virtual 
 it('treats a node of unknown role behind a virtual IP as a control plane', () => {
   const input = makeInput({ survey: surveyWith({ configuration: withVip }), ...through('192.168.1.50') });
   const draft = makeDraft(input, () => ({ role: null }));
-  expect(endpointCheck(input, draft).status).toBe('blocked');
+  expect(runUpgradeCheck('endpoint', input, draft).status).toBe('blocked');
 });
 
 it('waits for another control plane that is slow to respond, and does not ask for a new endpoint', () => {

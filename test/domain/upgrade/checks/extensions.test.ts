@@ -8,13 +8,12 @@ import type {
 } from '../../../../source/domain/preflight/survey.ts';
 import { buildUpgradeRunPlan } from '../../../../source/domain/run/plan-run.ts';
 import type { SchematicEdit } from '../../../../source/domain/schematic-change.ts';
-import { bootLoaderCheck } from '../../../../source/domain/upgrade/checks/boot-loader.ts';
-import { extensionsCheck } from '../../../../source/domain/upgrade/checks/extensions.ts';
 import { buildUpgradePlan } from '../../../../source/domain/upgrade/make-plan.ts';
 import { addArgument, addExtension, removed } from '../../../helpers/extensions.ts';
 import { homelabNode, ok, schematic } from '../../../helpers/nodes.ts';
 import { makeChoices } from '../../../helpers/plans.ts';
 import { failedWith, imageWith, makeDraft, makeInput, readNode, surveyWith } from './homelab.ts';
+import { runUpgradeCheck } from './run-check.ts';
 
 const configured = (more: Partial<MachineConfigSummary>): Partial<NodeSurvey> => ({
   configuration: ok({ ...(getLastValue(readNode.configuration) as MachineConfigSummary), ...more }),
@@ -32,7 +31,8 @@ function check(
   versions: { from?: string; to?: string } = {},
 ) {
   const input = makeInput({ nodes: [homelabNode('ryzen')], survey: surveyWith(node, cluster) });
-  const { status, findings } = extensionsCheck(
+  const { status, findings } = runUpgradeCheck(
+    'extensions',
     input,
     makeDraft(input, () => ({ image: imageWith({ edits, extensions }), ...versions })),
   );
@@ -106,7 +106,8 @@ it.each([
 ])('checks for a fallback image when going from %s to %s with UKI %s: %s', (from, to, bootedWithUki, status) => {
   const input = makeInput({ survey: surveyWith({ security: ok({ secureBoot: false, bootedWithUki }) }) });
   expect(
-    bootLoaderCheck(
+    runUpgradeCheck(
+      'boot-loader',
       input,
       makeDraft(input, () => ({ from, to })),
     ).status,

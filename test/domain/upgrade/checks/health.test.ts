@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { HealthReport, HealthStep } from '../../../../source/domain/health/types.ts';
 import { loadingState } from '../../../../source/domain/loaded.ts';
-import { healthCheck } from '../../../../source/domain/upgrade/checks/health.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 import { failedWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
+import { runUpgradeCheck } from './run-check.ts';
 
 const passed: HealthStep = { name: 'etcd to be healthy', state: 'passed', message: null };
 const schedulable: HealthStep = {
@@ -19,7 +19,7 @@ const cordoned = [
 function check(health: Partial<HealthReport>, rest: Parameters<typeof makeInput>[0] = {}) {
   const report = { steps: [passed], isOver: true, problem: null, ...health };
   const input = makeInput({ survey: surveyWith({}, { health: ok(report) }), ...rest });
-  return healthCheck(input, makeDraft(input));
+  return runUpgradeCheck('health', input, makeDraft(input));
 }
 
 describe('the talosctl health check', () => {
@@ -88,7 +88,7 @@ describe('the schedulable step', () => {
       },
     );
     const input = makeInput({ survey });
-    expect(healthCheck(input, makeDraft(input)).status).toBe('passed');
+    expect(runUpgradeCheck('health', input, makeDraft(input)).status).toBe('passed');
   });
 });
 
@@ -111,12 +111,12 @@ describe('without a talosctl health result, the check', () => {
     },
   ])('warns: $expected', ({ health, accessFailure, expected }) => {
     const input = makeInput({ survey: surveyWith({}, { health }), accessFailure });
-    expect(said(healthCheck(input, makeDraft(input)))).toEqual(['warning', `warning: ${expected}`]);
+    expect(said(runUpgradeCheck('health', input, makeDraft(input)))).toEqual(['warning', `warning: ${expected}`]);
   });
 
   it('waits if the command has not started yet', () => {
     const input = makeInput({ survey: surveyWith({}, { health: loadingState }) });
-    expect(healthCheck(input, makeDraft(input))).toMatchObject({
+    expect(runUpgradeCheck('health', input, makeDraft(input))).toMatchObject({
       status: 'reading',
       summary: 'reading talosctl health',
     });

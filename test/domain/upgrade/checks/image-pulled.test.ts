@@ -1,17 +1,17 @@
 import { expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { ImagePullState } from '../../../../source/domain/preflight/survey.ts';
-import { imagePulledCheck } from '../../../../source/domain/upgrade/checks/images.ts';
 import { failingContact, homelabNode, ok } from '../../../helpers/nodes.ts';
 import { image } from '../../../helpers/plans.ts';
 import { failedWith, imageWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
+import { runUpgradeCheck } from './run-check.ts';
 
 function check(
   node: Parameters<typeof surveyWith>[0],
   pulls: Readonly<Record<string, { readonly image: string; readonly pull: ImagePullState }>> = {},
 ) {
   const input = makeInput({ survey: surveyWith(node, {}, pulls) });
-  return imagePulledCheck(input, makeDraft(input));
+  return runUpgradeCheck('image-pulled', input, makeDraft(input));
 }
 const none = { systemImages: ok([]) };
 const pulled = { image, pull: { state: 'pulled' } } as const;
@@ -68,7 +68,7 @@ const imageless = imageWith({ image: null, how: 'none' });
 it('skips nodes without a target image', () => {
   const input = makeInput({ survey: surveyWith({ systemImages: loadingState }) });
   const draft = makeDraft(input, () => ({ image: imageless }));
-  expect(imagePulledCheck(input, draft)).toMatchObject({
+  expect(runUpgradeCheck('image-pulled', input, draft)).toMatchObject({
     status: 'skipped',
     summary: 'no image to pull',
   });
@@ -77,7 +77,7 @@ it('skips nodes without a target image', () => {
 it('waits while the target images are being determined', () => {
   const input = makeInput({ survey: surveyWith({ '192.168.1.102': { security: loadingState } }) });
   const draft = makeDraft(input, ({ address }) => (address === '192.168.1.102' ? { image: imageless } : {}));
-  expect(imagePulledCheck(input, draft)).toMatchObject({
+  expect(runUpgradeCheck('image-pulled', input, draft)).toMatchObject({
     status: 'reading',
     summary: 'reading the images of intel',
   });
@@ -90,7 +90,7 @@ it('does not wait for the image of an unresponsive node', () => {
     survey: surveyWith({ '192.168.1.102': { security: loadingState } }),
   });
   const draft = makeDraft(input, (node) => (node === silent ? { image: imageless } : {}));
-  expect(imagePulledCheck(input, draft)).toMatchObject({
+  expect(runUpgradeCheck('image-pulled', input, draft)).toMatchObject({
     status: 'passed',
     summary: 'the image is on this node',
   });

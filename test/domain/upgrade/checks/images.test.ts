@@ -1,14 +1,15 @@
 import { expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { ImageChoice, PlanInput } from '../../../../source/domain/preflight/plan.ts';
-import { imagesCheck } from '../../../../source/domain/upgrade/checks/images.ts';
 import { failingContact, homelabNode } from '../../../helpers/nodes.ts';
 import { imageWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
+import { runUpgradeCheck } from './run-check.ts';
 
 /** The image of intel differs. */
 function check(choice: Partial<ImageChoice>, rest: Partial<PlanInput> = {}) {
   const input = makeInput(rest);
-  return imagesCheck(
+  return runUpgradeCheck(
+    'images',
     input,
     makeDraft(input, ({ address }) => (address === '192.168.1.102' ? { image: imageWith(choice) } : {})),
   );
@@ -93,7 +94,8 @@ it('merges identical warnings for several nodes', () => {
   const image = imageWith({ schematicBefore: null, schematicAfter: empty });
   expect(
     said(
-      imagesCheck(
+      runUpgradeCheck(
+        'images',
         input,
         makeDraft(input, () => ({ image })),
       ),
@@ -128,7 +130,8 @@ it('warns instead of waiting for an unresponsive node', () => {
 it('is skipped if there is no image because Kubernetes must be upgraded first', () => {
   const input = makeInput();
   expect(
-    imagesCheck(
+    runUpgradeCheck(
+      'images',
       input,
       makeDraft(input, () => ({ image: null })),
     ),

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { getLastValue, loadingState } from '../../../../source/domain/loaded.ts';
 import type { NodeRecord } from '../../../../source/domain/node.ts';
-import { kubernetesCheck } from '../../../../source/domain/upgrade/checks/kubernetes.ts';
 import { failingContact, homelabNode, ok } from '../../../helpers/nodes.ts';
 import { failedWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
+import { runUpgradeCheck } from './run-check.ts';
 
 const report = (...nodes: readonly (readonly [name: string, ready: boolean])[]) =>
   surveyWith(
@@ -21,7 +21,7 @@ const report = (...nodes: readonly (readonly [name: string, ready: boolean])[]) 
 const check = (...nodes: readonly NodeRecord[]) => {
   const names = nodes.map((node) => [getLastValue(node.facts.hostname) ?? '', true] as const);
   const input = makeInput({ nodes, survey: report(...names) });
-  return kubernetesCheck(input, makeDraft(input));
+  return runUpgradeCheck('kubernetes', input, makeDraft(input));
 };
 const ryzen = homelabNode('ryzen');
 
@@ -35,7 +35,8 @@ it('passes with every node Ready', () => {
 it('blocks on any NotReady node, upgraded or not, and uses its Kubernetes name in the remedy', () => {
   const nodes = [ryzen, homelabNode('intel', { kubernetes: { name: 'k8s-intel', ready: false, cordoned: false } })];
   const input = makeInput({ nodes, survey: report(['ryzen', true], ['k8s-intel', false]) });
-  const result = kubernetesCheck(
+  const result = runUpgradeCheck(
+    'kubernetes',
     input,
     makeDraft(input, () => ({ part: 'left out' })),
   );
@@ -89,7 +90,7 @@ it('allows overriding NotReady nodes, as in a cluster without a CNI', () => {
     choices: { ...choices, overrides: [{ check: 'kubernetes', address: '192.168.1.101' }] },
   });
   expect(check(...nodes).status).toBe('blocked');
-  expect(kubernetesCheck(typed, makeDraft(typed)).status).toBe('warning');
+  expect(runUpgradeCheck('kubernetes', typed, makeDraft(typed)).status).toBe('warning');
 });
 
 it('blocks if the Kubernetes API reports NotReady although the node reports Ready', () => {
@@ -97,7 +98,7 @@ it('blocks if the Kubernetes API reports NotReady although the node reports Read
     nodes: [ryzen, homelabNode('intel')],
     survey: report(['ryzen', true], ['intel', false]),
   });
-  expect(said(kubernetesCheck(input, makeDraft(input)))).toEqual([
+  expect(said(runUpgradeCheck('kubernetes', input, makeDraft(input)))).toEqual([
     'blocked',
     'blocked (overridable): intel is not Ready in Kubernetes [192.168.1.102]',
   ]);
@@ -108,7 +109,7 @@ it('warns that nodes known only to Kubernetes are not checked or upgraded', () =
     nodes: [ryzen],
     survey: report(['ryzen', true], ['w-7', true], ['w-8', false]),
   });
-  expect(said(kubernetesCheck(input, makeDraft(input)))).toEqual([
+  expect(said(runUpgradeCheck('kubernetes', input, makeDraft(input)))).toEqual([
     'warning',
     'warning: Kubernetes has nodes that talos-tui does not know, so they are not checked or upgraded: w-7, w-8 (not Ready)',
   ]);
@@ -119,7 +120,7 @@ it("reports a renamed machine's old Node object as a duplicate, not as an unknow
   const nodes = [{ name: 'ryzen', ready: true, cordoned: false, addresses: ['192.168.1.101'] }, old];
   const survey = surveyWith({}, { kubernetes: ok({ nodes, evictable: {}, blocked: [] }) });
   const input = makeInput({ nodes: [ryzen], survey });
-  const { findings } = kubernetesCheck(input, makeDraft(input));
+  const { findings } = runUpgradeCheck('kubernetes', input, makeDraft(input));
   expect(findings.map(({ reason }) => reason)).toEqual([
     'ryzen is in Kubernetes twice: old-ryzen is an earlier name of ryzen',
   ]);

@@ -2,16 +2,17 @@ import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../../source/domain/loaded.ts';
 import type { NodePlan } from '../../../../source/domain/preflight/plan.ts';
 import type { BootVolume, DedicatedVolumeName, NodeSurvey } from '../../../../source/domain/preflight/survey.ts';
-import { spaceCheck } from '../../../../source/domain/upgrade/checks/space.ts';
 import { homelabNode, ok } from '../../../helpers/nodes.ts';
 import { failedWith, imageWith, makeDraft, makeInput, said, surveyWith } from './homelab.ts';
+import { runUpgradeCheck } from './run-check.ts';
 
 const GB = 1e9;
 const MB = 1e6;
 
 function check(node: Partial<NodeSurvey>, plan: Partial<NodePlan> = {}) {
   const input = makeInput({ nodes: [homelabNode('ryzen')], survey: surveyWith(node) });
-  return spaceCheck(
+  return runUpgradeCheck(
+    'space',
     input,
     makeDraft(input, () => plan),
   );
@@ -151,7 +152,7 @@ it('waits while free space or boot volumes are loading, and warns if loading fai
 it('gives one warning for all nodes whose Talos does not report the boot volume', () => {
   const input = makeInput({ survey: surveyWith({ bootVolumes: ok([]) }) });
   const draft = makeDraft(input, () => ({ from: 'v1.6.4' }));
-  expect(said(spaceCheck(input, draft))).toEqual([
+  expect(said(runUpgradeCheck('space', input, draft))).toEqual([
     'warning',
     'warning: could not check the boot volume of ryzen, intel, m1mac: not reported by Talos before 1.8',
   ]);
