@@ -1,7 +1,6 @@
 import { countServices } from '../domain/health.ts';
 import { getLastList } from '../domain/loaded.ts';
 import type { NodeRecord } from '../domain/node.ts';
-import { maxNodesInFirstRead } from './feed/endpoints.ts';
 import { waitForState } from './pause.ts';
 import { selectNodes, selectNodeVerdict } from './selectors.ts';
 import type { ClusterStore } from './store.ts';
@@ -14,11 +13,7 @@ const isJudged = (node: NodeRecord): boolean =>
 
 /** Returns what the first responses prove, to be shown while the screen's code loads. */
 export async function awaitFirstVerdicts(store: ClusterStore) {
-  await waitForState(
-    store,
-    ({ nodes }) => selectNodes(nodes).slice(0, maxNodesInFirstRead).every(isJudged),
-    AbortSignal.timeout(maxWaitMs),
-  );
+  await waitForState(store, ({ nodes }) => selectNodes(nodes).every(isJudged), AbortSignal.timeout(maxWaitMs));
   return new Map(
     selectNodes(store.getState().nodes)
       .filter(isJudged)

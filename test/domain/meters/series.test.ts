@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { buildLoadGraph, type ClusterMeters, emptyMeters } from '../../../source/domain/meters/meters.ts';
-import { withMovedMeters, withPastMeters } from '../../../source/domain/meters/record.ts';
+import {
+  buildLargeLoadGraph,
+  buildLoadGraph,
+  type ClusterMeters,
+  emptyMeters,
+  hasGraphHistory,
+} from '../../../source/domain/meters/meters.ts';
+import { withLoadSample } from '../../../source/domain/meters/recent.ts';
+import { withGauges, withMovedMeters, withPastMeters } from '../../../source/domain/meters/record.ts';
 import { outageMark, unmeasuredMark } from '../../../source/domain/meters/series.ts';
 import { metersEnding } from '../../helpers/meters.ts';
 
@@ -19,7 +26,7 @@ describe('a graph', () => {
   it('spans more time as the history grows, up to the limit', () => {
     const span = (minutes: number, max?: number) =>
       buildLoadGraph(ending(1000, times(minutes, 5)), 'a', 'cpu', 12, max).minutes;
-    expect([span(12), span(13), span(31), span(480), span(480, 60)]).toEqual([12, 24, 60, 480, 60]);
+    expect([span(12), span(13), span(31), span(480), span(480, 60)]).toEqual([12, 12, 24, 480, 60]);
   });
 
   it('shows a brief outage in a multi-minute column, but not a brief gap in readings', () => {
@@ -50,4 +57,20 @@ describe('history from an earlier session', () => {
 it('moves the graphs to the new address of a machine', () => {
   const moved = withMovedMeters(ending(1000, [4]), { a: 'b' });
   expect([cpu(moved, 1, 'a'), cpu(moved, 1, 'b')]).toEqual([[null], [4]]);
+});
+
+it.each([
+  [10, false, 0],
+  [25, true, 60],
+])('after %i seconds, has a graph: %s, with %i of 60 columns filled', (seconds, hasGraph, filled) => {
+  const recent = withLoadSample(withLoadSample(null, { at: 0, cpu: 5, memory: 5 }), {
+    at: seconds * 1000,
+    cpu: 9,
+    memory: 5,
+  });
+  const meters = withGauges(emptyMeters, 'a', { recent });
+  expect([hasGraphHistory(meters), buildLargeLoadGraph(meters, 'a', 'cpu', 60).values.filter(Boolean).length]).toEqual([
+    hasGraph,
+    filled,
+  ]);
 });

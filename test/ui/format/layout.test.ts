@@ -55,7 +55,7 @@ describe('the layout', () => {
     [120, 40, 12, { table: 14, card: 12, side: 50, log: 12 }],
     [120, 40, 50, { table: 21, card: 5, side: 50, log: 12 }],
     [80, 24, 12, { table: 14, card: 3, side: 0, log: 5 }],
-    [80, 24, 3, { table: 5, card: 5, side: 0, log: 12 }],
+    [80, 24, 3, { table: 5, card: 11, timeline: 6, side: 0, log: 6 }],
     [80, 24, 500, { table: 12, card: 5, side: 0, log: 5 }],
     [60, 15, 3, { table: 5, card: 8, side: 0, log: 0 }],
     [60, 15, 50, { table: 13, card: 0, side: 0, log: 0 }],

@@ -145,9 +145,9 @@ describe('the kubeconfig page', () => {
     expect(shown(frame)).toContain('the disk is full');
     await toRow(frame, 2);
     await frame.press('\r');
-    await type(frame, '\u2003x');
+    await frame.press('x'.repeat(254));
     await frame.press('\r');
-    expect(shown(frame)).toContain('names cannot contain');
+    expect(shown(frame)).toContain('is longer than');
   });
 
   it('sanitizes untrusted names, and lists the other affected contexts', async () => {
