@@ -139,6 +139,7 @@ const ownerSchema = z.object({
     .nullish(),
   status: z
     .object({
+      readyReplicas: countSchema,
       desiredNumberScheduled: countSchema,
       currentNumberScheduled: countSchema,
       updatedNumberScheduled: countSchema,
@@ -171,6 +172,7 @@ export function parseAppOwner(kind: string, item: unknown): AppOwner | null {
     id: `${kind} ${metadata.namespace}/${metadata.name}`,
     wanted: metadata.deletionTimestamp ? 0 : (spec?.replicas ?? status?.desiredNumberScheduled ?? 0),
     isRollingOut: isRollingOut(data),
+    ...(status?.readyReplicas ? { hasReadyPods: true } : {}),
     problem: status?.conditions.find(({ type }) => type === 'ReplicaFailure')?.message ?? null,
   };
 }

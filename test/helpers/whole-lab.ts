@@ -39,6 +39,8 @@ export interface Program extends OpenHandlers {
 
 /** The practice cluster, talosctl and talos-tui in simulated time: a run of an hour takes some seconds. */
 export interface WholeLab extends FeedLab {
+  /** The state folder. */
+  readonly folder: string;
   readonly steps: World;
   /** Kills a process of the latest step. Without its supervisor, nobody learns how talosctl ends. */
   readonly kill: (victim: 'talosctl' | 'supervisor') => void;
@@ -104,6 +106,7 @@ export async function openWholeLab(
   const stuck: string[] = [];
   const lab: WholeLab = {
     ...feedLab,
+    folder,
     steps,
     kill(victim) {
       const step = steps.started.at(-1) ?? expect.unreachable();

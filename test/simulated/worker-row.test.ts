@@ -3,6 +3,7 @@ import { listAvailableChoices } from '../../source/domain/run/choices.ts';
 import { getChoicePrompt } from '../../source/domain/run/dialogue.ts';
 import { hasRunSucceeded } from '../../source/domain/run/transitions.ts';
 import { createFleetScenario } from '../../source/simulator/clusters.ts';
+import { describeWorkingRun } from '../../source/state/run/find-run.ts';
 import { passUntil } from '../helpers/handler-lab.ts';
 import { openWholeLab, simulatedStart, stateIn, talosRun } from '../helpers/whole-lab.ts';
 
@@ -53,4 +54,13 @@ it('asks again after a restart', async () => {
   again.runner.open(plan.clusterId);
   expect(await halt(again)).toMatchObject({ phase: 'confirming', at: 2 });
   expect(lab.steps.started).toHaveLength(2);
+});
+
+it('stands in the way of our own commands only while it works', async () => {
+  const { lab, plan, halt } = await startRow();
+  const describeRun = () => describeWorkingRun(lab.folder, lab.state().nodes.ids, () => true);
+  expect(describeRun()).toContain(`is working on ${plan.nodes[1]?.name}`);
+  lab.runner.fault({ name: 'upgrade-rolls-back', node: null });
+  await halt();
+  expect(describeRun()).toBeNull();
 });

@@ -33,6 +33,8 @@ export interface AppOwner {
   readonly id: string;
   readonly wanted: number;
   readonly isRollingOut: boolean;
+  /** By its own status. */
+  readonly hasReadyPods?: true;
   /** Why it cannot create a pod. */
   readonly problem: string | null;
 }

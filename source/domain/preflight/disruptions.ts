@@ -64,7 +64,24 @@ function findBlockingBudgets(pod: Pod, budgets: readonly DisruptionBudget[]): re
   return canEvict ? [] : [budget];
 }
 
-export function getEvictionRemedy({ isIrreversible = false }: BlockedEviction): string {
+/** An owner names its pods alike, but for the last part. */
+const getSiblingKey = ({ controller, namespace, name }: Pod): string =>
+  `${controller} ${namespace}/${name.replace(/-[^-]*$/, '')}`;
+
+const hasStandby = (
+  pod: Pod,
+  [budget, second]: readonly DisruptionBudget[],
+  siblings: ReadonlyMap<string, readonly Pod[]>,
+): boolean =>
+  pod.controller !== null &&
+  !second &&
+  budget?.currentHealthy === 1 &&
+  (siblings.get(getSiblingKey(pod)) ?? []).some(
+    (one) => one.isReady && one.node !== pod.node && !matchesLabelSelector(budget.selector, one.labels),
+  );
+
+export function getEvictionRemedy({ isIrreversible = false, hasStandby }: BlockedEviction): string {
+  if (hasStandby) return 'its operator may move its role to another pod after the cordon; if not, do that yourself';
   return isIrreversible
     ? 'delete all but one of these budgets: Kubernetes never evicts a pod with several'
     : 'add a replica, or wait until the others are Ready';
@@ -77,6 +94,7 @@ export function buildDisruptionReport({ nodes, pods, budgets }: KubernetesState)
   const blocked: BlockedEviction[] = [];
   const unmanaged: Pick<BlockedEviction, 'node' | 'pod'>[] = [];
   const evicted = pods.filter((pod) => pod.node !== null && isEvictedByDrain(pod));
+  const siblings = Map.groupBy(evicted, getSiblingKey);
   for (const pod of evicted) {
     if (pod.node === null) continue;
     evictable.set(pod.node, (evictable.get(pod.node) ?? 0) + 1);
@@ -90,6 +108,7 @@ export function buildDisruptionReport({ nodes, pods, budgets }: KubernetesState)
       pod: `${pod.namespace}/${pod.name}`,
       budget,
       ...(isIrreversible && { isIrreversible }),
+      ...(hasStandby(pod, matching, siblings) && { hasStandby: true }),
     });
   }
   const slow = evicted.flatMap(({ node, namespace, name, graceSeconds: seconds }) =>

@@ -125,6 +125,8 @@ export interface BlockedEviction {
   readonly budget: string;
   /** This is true if the pod has several budgets. Kubernetes never evicts such a pod. */
   readonly isIrreversible?: boolean;
+  /** The budget protects a role, such as a leader's, that a ready sibling on another node could take. */
+  readonly hasStandby?: true;
 }
 
 /** This is a running KubeVirt virtual machine. */

@@ -8,7 +8,7 @@ import { describeBlame, listMoveBackEffects } from './move-back-text.ts';
 import type { ReportedProgress } from './progress.ts';
 import { getCurrentStep } from './transitions.ts';
 import type { NodeCondition, RunState, RunUserChoice } from './types.ts';
-import { getRowForecast, listRowWorkers } from './worker-row.ts';
+import { getRowForecast, listRowWarnings, listRowWorkers } from './worker-row.ts';
 
 /** What a run says, made once for the screen and for `--plain`. */
 export interface Statement {
@@ -80,7 +80,7 @@ export function describeChoiceEffects(choice: ChoiceToConfirm, state: RunState):
   if (choice !== 'all workers' || !pending) return [];
   const lines = describeInterruptions(getRowForecast(pending), 'its node');
   return [
-    ...say('warning', pending.warnings),
+    ...say('warning', listRowWarnings(pending)),
     ...say(
       'fact',
       lines.length > 0

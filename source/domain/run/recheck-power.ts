@@ -10,7 +10,7 @@ import { checkKexec } from '../power/kexec.ts';
 import { buildPowerPlan } from '../power/make-power-plan.ts';
 import type { PowerCheck } from '../power/types.ts';
 import { describeAvailability } from '../preflight/availability.ts';
-import { checkEndpoints } from '../preflight/check-endpoints.ts';
+import { checkEndpoints, checkForwardedDrain } from '../preflight/check-endpoints.ts';
 import { checkStage } from '../preflight/check-nodes.ts';
 import { findDowngradeConfigBlocker } from '../preflight/documents.ts';
 import { type EtcdBlockers, findEtcdBlockers } from '../preflight/etcd.ts';
@@ -246,7 +246,11 @@ function findKubeDowngradeBlockers(restart: RebootOrRollbackContext): readonly s
 /** A drain that cannot work is left out, because talosctl would then never reboot the node. */
 function planRepairDrain(restart: RebootOrRollbackContext, action: RestartAction) {
   const flags = action === 'reboot' ? listRepairDrainFlags(restart) : [];
-  const blocker = flags.length > 0 && findDrainBlocker(restart.input, restart.record);
+  const blocker =
+    flags.length > 0 &&
+    (findDrainBlocker(restart.input, restart.record) ??
+      checkForwardedDrain(restart.input, [restart.node])[0]?.reason ??
+      null);
   if (blocker === null) return { flags, warnings: [] };
   const reason = blocker ? ` (${blocker})` : '';
   const warning = `the node is not drained${reason}; its remaining pods stop with it, and disruption budgets are ignored`;

@@ -25,7 +25,8 @@ import {
 } from './recheck-power.ts';
 import { withoutStorageBlockers } from './storage-wait.ts';
 import { getCurrentStep } from './transitions.ts';
-import type { RunAction, RunOverride, RunPlanNode, RunState } from './types.ts';
+import type { PendingConfirmation, RunAction, RunOverride, RunPlanNode, RunState } from './types.ts';
+import { listRowWorkers } from './worker-row.ts';
 
 /** When a failed node is retried, these checks do not block the new attempt. */
 const checksWaivedOnRetry: readonly CheckId[] = ['stages', 'cordons', 'health', 'kubernetes', 'drain'];
@@ -162,6 +163,21 @@ export function getOverrideObsoleteFlags(run: RunState, input: PlanInput): reado
   });
 }
 
+/** What the user must see before confirming the remaining workers together. */
+function findLaterWarnings(run: RunState, input: PlanInput): Pick<PendingConfirmation, 'laterWarnings'> {
+  const rest = listRowWorkers(run).map(({ address }) => address);
+  if (run.row || rest.length < 2) return {};
+  // What concerns the other nodes is in the question itself.
+  const findings = checkRemainingNodes(run, input)
+    .flatMap((check) => check.findings)
+    .filter((one) => isWarning(one) && (one.address === null || rest.includes(one.address)));
+  return {
+    laterWarnings: foldWarnings(findings, input.nodes, rest).filter(({ addresses }) =>
+      addresses.some((one) => rest.includes(one)),
+    ),
+  };
+}
+
 function recheckUpgrade(context: RecheckContext): RecheckResult {
   const { run, node, nodeState, input, plan, bootId } = context;
   const record = input.nodes.find(({ address }) => address === node.address);
@@ -172,7 +188,7 @@ function recheckUpgrade(context: RecheckContext): RecheckResult {
   const isCordonKnown = nodeState.starts > 0 || (record && getCordonState(input, record) !== undefined);
   const reading = checks.filter(({ status }) => status === 'reading');
   const before = record ? captureStateBefore(input, record, bootId) : null;
-  const folded = foldWarnings(findings.filter(isWarning), input.nodes);
+  const folded = foldWarnings(findings.filter(isWarning), input.nodes, [node.address]);
   const warnings = [
     ...folded.map(({ text }) => text),
     ...(isCordonLeft ? [`${node.name} is still cordoned from the last try`] : []),
@@ -197,6 +213,7 @@ function recheckUpgrade(context: RecheckContext): RecheckResult {
             meanwhile,
             warnings: [...new Set(warnings)],
             ...(folded.length > 0 && { folded }),
+            ...findLaterWarnings(run, input),
           }
         : null,
     checks,

@@ -174,6 +174,7 @@ export interface PendingConfirmation {
   readonly folded?: readonly FoldedWarning[] | undefined;
   /** What the workers after this one will interrupt. Absent unless they may be confirmed together. */
   readonly ahead?: DrainForecast | undefined;
+  readonly laterWarnings?: readonly FoldedWarning[] | undefined;
   readonly before: StateBeforeStep;
   /** Exactly this command runs, and nothing else. */
   readonly command: PlannedCommand;

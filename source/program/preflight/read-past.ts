@@ -39,7 +39,7 @@ const reportSchema = z.object({
   broke: z.array(z.string().transform(sanitizeLine)).default([]),
 });
 
-function readPastUpgrades(stateFolder: string): readonly PastUpgrade[] {
+export function readPastUpgrades(stateFolder: string): readonly PastUpgrade[] {
   return listJournalFiles(stateFolder)
     .slice(0, maxReports)
     .flatMap((journal) => {

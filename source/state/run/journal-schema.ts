@@ -220,6 +220,7 @@ const confirmationSchema = z.object({
   meanwhile: textsSchema,
   folded: z.array(z.object({ text: textSchema, kind: textSchema, addresses: textsSchema })).optional(),
   ahead: forecastSchema.optional(),
+  laterWarnings: z.array(z.object({ text: textSchema, kind: textSchema, addresses: textsSchema })).optional(),
   warnings: textsSchema,
 });
 

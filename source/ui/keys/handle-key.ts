@@ -138,8 +138,8 @@ const isTyping = (isEditing: boolean, field: ActiveField | null): boolean =>
   isEditing && !(field?.isQuestion && field.state.text === '');
 
 /** While the jump host needs a login, the key for refreshing starts that on every page. */
-const isLoginKey = (key: KeyName, { cluster, bindings }: Screen): boolean =>
-  isLoginNeeded(cluster().jump?.state) && findBinding(key, 'table', bindings)?.name === 'refresh';
+const isReconnectKey = (key: KeyName, { cluster, bindings }: Screen): boolean =>
+  cluster().jump?.state.kind === 'lost' && findBinding(key, 'table', bindings)?.name === 'refresh';
 
 function runBinding(key: KeyName, binding: KeyBinding, screen: Screen): void {
   const reason = binding.unavailable?.(screen) ?? null;
@@ -173,8 +173,8 @@ export function handleKey(key: KeyName, screen: Screen, isAlone = true): void {
   const focus = getFocus(screen.view.getState());
   const binding = findBinding(key, focus, screen.bindings);
   const isEditing = (field !== null || focus === 'sources') && isFieldKey(key);
-  if (isLoginKey(key, screen) && !isTyping(isEditing, field)) {
-    screen.logIn();
+  if (isReconnectKey(key, screen) && !isTyping(isEditing, field)) {
+    (isLoginNeeded(screen.cluster().jump?.state) ? screen.logIn : screen.refresh)();
     return;
   }
   if (isAlone && escapeThenKeyPattern.test(key) && !binding && !isEditing) {

@@ -20,7 +20,7 @@ import { canConfirmRow } from '../../domain/run/worker-row.ts';
 import { summarizeBlockers } from '../../domain/storage/blockers.ts';
 import { splitIntoChunks } from '../../state/batches.ts';
 import type { FollowedStep } from '../../state/run/run-view.ts';
-import { fitToWidth } from '../../text/width.ts';
+import { fitToWidth, truncate } from '../../text/width.ts';
 import { formatClockTime } from '../../views/format.ts';
 import type { Screen } from '../core/screen.ts';
 import { defaultKeysByChoice, getChoiceBindingName } from '../pages/run-view.ts';
@@ -43,6 +43,8 @@ import { comparisonLines, describeOtherNodes } from './comparison-lines.ts';
 import { endedRunLines, type RunLinesInput } from './end-lines.ts';
 
 export interface RunBodyInput extends RunLinesInput {
+  /** The rows in which a question needs no scrolling. */
+  readonly questionRows?: number;
   readonly now: number;
 }
 
@@ -142,22 +144,25 @@ function confirmingLines(input: RunBodyInput): readonly Line[] {
   const checks = run.checks.filter(({ status }) => status !== 'warning');
   const isFirst = run.state.nodes.every(({ starts }) => starts === 0);
 
+  const statements = describeStepQuestion(run.state, getMaxStatements(screen));
+  const command = [
+    toLine(` Will run on ${name}:`, 'dim'),
+    ...fullCommandLines(screen.upgrade.shown(pendingConfirmation.command), columns),
+  ];
+  const offer = canConfirmRow(run.state) ? [toLine(' Type all to confirm the remaining workers together.')] : [];
   const parts = [
     comparisonLines(run.state, input.now, columns, hasSpaceForGaps(screen) ? 8 : 1),
-    statementLines(describeStepQuestion(run.state, getMaxStatements(screen)), columns),
-    [
-      toLine(` Will run on ${name}:`, 'dim'),
-      ...fullCommandLines(screen.upgrade.shown(pendingConfirmation.command), columns),
-    ],
+    statementLines(statements, columns),
+    command,
     [...checkSummaryLines(checks, columns), ...(isFirst ? snapshotSavedLines(input) : [])],
-    wrapHanging(
-      ' ',
-      `${prompt.scope}${canConfirmRow(run.state) ? ' Type all to see the rest in a row.' : ''}`,
-      columns,
-      'dim',
-    ),
+    [...wrapHanging(' ', prompt.scope, columns, 'dim'), ...offer],
   ];
-  return hasSpaceForGaps(screen) ? joinParagraphs(parts) : parts.flat();
+  const whole = hasSpaceForGaps(screen) ? joinParagraphs(parts) : parts.flat();
+  if (run.state.action !== 'upgrade') return whole;
+  // What is fine gives way first, and then the ends of sentences. The command never does.
+  const cut = statements.map((one) => ({ ...one, text: truncate(one.text, columns - 4) }));
+  const brief = [statements, cut].map((some) => [...statementLines(some, columns), ...command, ...offer]);
+  return [whole, ...brief].find(({ length }) => length <= (input.questionRows ?? Infinity)) ?? whole;
 }
 
 /** Each error includes its remedy, if one is known. */

@@ -223,9 +223,10 @@ export function layoutRunPage(screen: Screen, columns: number, pageRows: number,
   const input = { run, now, columns };
   const question = confirmPromptLine(screen, run);
   const sheet = buildChoiceConfirmBody(screen, columns);
-  const body = sheet ?? buildRunBody({ screen, ...input });
-  const { length } = body.lines;
   const forecast = sheet ? [] : pendingForecastLines(run.state, columns, rows);
+  const fixedRows = minRowsBesideForecast - 1 + Math.min(minNodes, run.state.nodes.length) + forecast.length;
+  const body = sheet ?? buildRunBody({ screen, ...input, questionRows: rows - fixedRows });
+  const { length } = body.lines;
   const [titleRows, questionRows] = [Math.min(1, length), forecast.length + Number(question !== null)];
   const wantsLog = sheet === null && shouldShowLog(run.state.phase, getVisibleRunLog(page, view));
   // A log that nobody asked for gets only the rows that are left over.

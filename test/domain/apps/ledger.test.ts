@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { buildReportText } from '../../../source/commands/views/run.ts';
+import { AppLedger } from '../../../source/domain/apps/ledger.ts';
 import { getAppMuteId, listTroubledApps } from '../../../source/domain/apps/summary.ts';
 import { isHealthChange, observeAppHealth } from '../../../source/domain/changes/health-observations.ts';
 import { withError } from '../../../source/domain/loaded.ts';
@@ -137,4 +138,13 @@ describe('an application that is down', () => {
     expect(isHealthChange({ before, now, since: 0 })).toBe(true);
     expect(isHealthChange({ before: now, now: before, since: 0 })).toBe(false);
   });
+});
+
+it.each([
+  [{ hasReadyPods: true } as const, undefined],
+  [{}, 'down'],
+])('calls an owner with %j and no known pod %s', (status, state) => {
+  const [ledger, id] = [new AppLedger(), appKey('web')];
+  ledger.setOwner(id, { id, wanted: 2, isRollingOut: false, problem: null, ...status });
+  expect(ledger.settle(0).get(id)?.state).toBe(state);
 });

@@ -163,3 +163,37 @@ describe('blocked evictions', () => {
     );
   });
 });
+
+it.each([
+  [{}, true],
+  [{ isReady: false }, undefined],
+  [{ node: 'a' }, undefined],
+  [{ name: 'web-1' }, undefined],
+  [{ labels: { role: 'leader' } }, undefined],
+])('with a sibling %j, a budgeted leader has a standby: %s', (sibling, hasStandby) => {
+  const leader = {
+    namespace: 'data',
+    name: 'db-0',
+    node: 'a',
+    labels: { role: 'leader' },
+    phase: 'Running',
+    isReady: true,
+    isTerminating: false,
+    isStatic: false,
+    controller: 'StatefulSet',
+  };
+  const selector = { matchLabels: leader.labels, matchExpressions: [] };
+  const budgets = [
+    {
+      namespace: 'data',
+      name: 'leader',
+      selector,
+      disruptionsAllowed: 0,
+      currentHealthy: 1,
+      desiredHealthy: 1,
+      canEvictUnhealthy: false,
+    },
+  ];
+  const pods = [leader, { ...leader, name: 'db-1', node: 'b', labels: {}, ...sibling }];
+  expect(buildDisruptionReport({ nodes: [], pods, budgets }).blocked[0]?.hasStandby).toBe(hasStandby);
+});

@@ -1,5 +1,8 @@
 import { expect, it } from 'vitest';
+import { formatNameList } from '../../../source/domain/count-text.ts';
 import type { NodeRole } from '../../../source/domain/node.ts';
+import { makeFinding } from '../../../source/domain/preflight/finding.ts';
+import { foldWarnings } from '../../../source/domain/preflight/fold-warnings.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';
 import { isCoveredByRow, listRowWorkers } from '../../../source/domain/run/worker-row.ts';
 import { workloadWith } from '../../helpers/interruptions.ts';
@@ -29,5 +32,16 @@ it.each([
 ])('decides whether a question with %s needs no answer', (_, forecast, warnings, isCovered) => {
   const row = { ...foundAt('10.0.0.1', { forecast: [] }), warnings: ['old'], ahead: [workloadWith('db', 'down')] };
   const pendingConfirmation = { ...foundAt('10.0.0.1', forecast && { forecast }), warnings };
+  expect(isCoveredByRow({ ...atSecondNode(['worker', 'worker']), row, pendingConfirmation })).toBe(isCovered);
+});
+
+it.each([
+  [['10.0.0.1', '10.0.0.2'], true],
+  [['10.0.0.2'], false],
+])('after a warning for %j, the same for the next worker needs no answer: %s', (shown, isCovered) => {
+  const fold = (some: readonly string[]) =>
+    foldWarnings([makeFinding('warning', `${formatNameList(some)}: unsigned`, null)], [], some);
+  const row = { ...foundAt('10.0.0.0'), laterWarnings: fold(shown) };
+  const pendingConfirmation = { ...foundAt('10.0.0.1'), folded: fold(['10.0.0.1']), warnings: ['10.0.0.1: unsigned'] };
   expect(isCoveredByRow({ ...atSecondNode(['worker', 'worker']), row, pendingConfirmation })).toBe(isCovered);
 });

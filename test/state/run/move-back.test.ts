@@ -3,6 +3,7 @@ import { getRunQuestion, getRunStateKey } from '../../../source/commands/run/run
 import { listOffers } from '../../../source/domain/run/dialogue.ts';
 import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
 import { hasRunSucceeded } from '../../../source/domain/run/transitions.ts';
+import { readPastUpgrades } from '../../../source/program/preflight/read-past.ts';
 import { heldByOther, type LeaseApi, openGate, otherRun } from '../../helpers/gate.ts';
 import { passUntil } from '../../helpers/handler-lab.ts';
 import { openWholeLab, runToEnd, stateIn, talosRun } from '../../helpers/whole-lab.ts';
@@ -96,4 +97,13 @@ it('rolls the blamed node back from the stop, after a question of its own', asyn
     ['rollback', end.plan.nodes[0]?.address],
   ]);
   expect([end.phase, hasRunSucceeded(end)]).toEqual(['failed', false]);
+});
+
+it('remembers what broke, even after the pods have moved back', async () => {
+  const { lab, program } = await stopRun();
+  program.runner.choose('move back');
+  await runToEnd(lab, program);
+  program.runner.choose('abort');
+  await lab.until(() => readPastUpgrades(lab.folder).length > 0, 'reported');
+  expect(readPastUpgrades(lab.folder)).toMatchObject([{ to: 'v1.13.3', broke: [expect.stringContaining('shop/db')] }]);
 });

@@ -23,6 +23,8 @@ export interface PlanningContext {
   readonly cluster: DataSource<ClusterState>;
   /** Refreshes the live cluster data, which the checks also use. */
   readonly refresh: () => void;
+  /** The Talos version that the folder asks for, if a node is behind it. */
+  readonly readFolderVersion?: () => Promise<string | undefined>;
 }
 
 /** Returns the index of the chosen option. Keep the options in a fixed order, because numbers also select them. */
@@ -56,7 +58,7 @@ export async function askForTarget(context: PlanningContext, choices: UpgradeCho
   if (isTargetSet(choices.target)) return choices;
   const nodes = selectNodes(cluster.getState().nodes);
   const versions = nodes.map(({ facts }) => getLastValue(facts.version)?.talosVersion ?? null);
-  const suggested = suggestTargets(versions, upgrade.releases);
+  const suggested = suggestTargets(versions, upgrade.releases, await context.readFolderVersion?.());
   const options = suggested.map(({ version, note, steps }) =>
     createOption(version, `${note}, ${pluralize(steps, 'step')}`),
   );

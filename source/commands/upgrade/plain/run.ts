@@ -1,6 +1,8 @@
+import { findWantedVersions } from '../../../domain/drift/drift-state.ts';
 import type { UpgradeChoices } from '../../../domain/preflight/plan.ts';
 import { describeNextUpgradeStep } from '../../../domain/run/report.ts';
 import type { ClusterSetup } from '../../../program/cluster-setup.ts';
+import { openDrift } from '../../../program/drift/drift.ts';
 import type { ProgramOptions, UpgradeArgs } from '../../../program/program-options.ts';
 import type { Shutdown } from '../../../terminal/shutdown.ts';
 import { AppError, exitCodes } from '../../../text/errors.ts';
@@ -37,6 +39,11 @@ async function upgradeCluster(
     upgrade: opened.upgrade,
     cluster: store,
     refresh: feed.refresh,
+    async readFolderVersion() {
+      const { reader } = openDrift(engine, opened.folder);
+      await reader.read();
+      return findWantedVersions(reader.store.getState()).Talos;
+    },
     now: Date.now,
     prepare: prepare && ((choices) => prepare(setup, session, choices)),
   });

@@ -125,8 +125,8 @@ function checkBlockedEvictions(
     : '';
   return listRefusedEvictions(report, kubernetes).map((eviction) =>
     makeFinding(
-      isByTalosctl ? 'blocked' : 'warning',
-      `${eviction.pod} on ${node.name} cannot be evicted now because of disruption budget ${eviction.budget}${end}`,
+      isByTalosctl && !eviction.hasStandby ? 'blocked' : 'warning',
+      `${eviction.pod} on ${node.name} cannot be evicted now because of disruption budget ${eviction.budget}${eviction.hasStandby ? ', until another pod takes its role' : end}`,
       eviction.remedy,
       { address: node.address, key: `budget/${eviction.budget.replaceAll(' ', '-')}` },
     ),
