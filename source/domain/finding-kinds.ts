@@ -66,7 +66,7 @@ const ladder = {
   runtime: ['task', 'controller', 'diagnostic', 'image-pull'],
   kubelet: ['extension', 'service'],
   etcd: [...etcdFaultCauses, 'bootstrap', 'etcd-quorum', 'etcd-alarm', 'etcd-join', 'etcd-member'],
-  'control plane': ['virtual-ip', 'static-pods', 'api-down'],
+  'control plane': ['static-pods', 'api-down'],
   conditions: ['network-pod', 'cni', 'kubernetes', 'node-condition'],
   pods: [],
 } as const;
@@ -173,7 +173,7 @@ const rulesByName = {
   }),
   'api-access': defineKind('degraded', 'warn', 'ignore', 'ignore', {
     traits: ['echo'],
-    causes: ['setting', ...below('conditions'), 'kubelet-certificate'],
+    causes: ['setting', ...below('control plane'), 'virtual-ip', ...ladder['control plane'], 'kubelet-certificate'],
     normalWhile: 'booting',
   }),
   'kubelet-certificate': defineKind('degraded', 'ignore', 'ignore', 'ignore', {
@@ -192,7 +192,15 @@ const rulesByName = {
     normalWhile: 'joining',
   }),
   kubernetes: defineKind('degraded', 'guard', 'wait', 'ignore', {
-    causes: [...nodeDownCauses, 'setting', ...below('conditions'), 'network-pod', 'api-access', 'kubespan'],
+    causes: [
+      ...nodeDownCauses,
+      'setting',
+      ...below('conditions'),
+      'virtual-ip',
+      'network-pod',
+      'api-access',
+      'kubespan',
+    ],
     normalWhile: 'reconfigured',
   }),
   'system-pod': defineKind('degraded', 'warn', 'wait', 'ignore', {

@@ -83,7 +83,7 @@ function sendRequest(
     const request = (url.protocol === 'http:' ? http : https).request(url, options, resolve);
     request.on('socket', (socket) => {
       // A queued request gets a used socket, although `reusedSocket` is false.
-      if (onReached && !(socket as TLSSocket).authorized) socket.once('secureConnect', onReached);
+      if (onReached && (socket as TLSSocket).authorized === false) socket.once('secureConnect', onReached);
       if (!socket.connecting) return;
       const timeoutError = Object.assign(new Error('connect ETIMEDOUT'), { code: 'ETIMEDOUT' });
       const timer = setTimeout(() => request.destroy(timeoutError), connectTimeoutMs);

@@ -107,10 +107,10 @@ export function createUpgradedScenario(now: number): Scenario {
     talosctlVersion: '1.14.0-rc.1',
     nodes: scenario.nodes.map((node) => ({
       ...node,
-      talosVersion: 'v1.14.8',
+      talosVersion: 'v1.14.9',
       installation: {
         ...node.installation,
-        installImage: node.installation.installImage?.replace(/v[\d.]+$/, 'v1.14.8') ?? null,
+        installImage: node.installation.installImage?.replace(/v[\d.]+$/, 'v1.14.9') ?? null,
       },
     })),
   };

@@ -153,7 +153,7 @@ describe.concurrent('dead endpoints', () => {
     const lab = openServedLab({ faults: ['endpoint-dead'], poll });
     const terminal = lab.view(size);
     await terminal.waitFor(
-      /^ ✖ no endpoint reachable \(3 tried\): dial tcp 192\.168\.1\.10\d:50000: connect: connection/m,
+      /^ ✖ .*no endpoint reachable \(3 tried\): dial tcp 192\.168\.1\.10\d:50000: connect: connection/m,
     );
     for (const address of addresses) await terminal.waitFor(new RegExp(`${address} .*✖ not responding`));
     lab.practice.clearFaults();

@@ -87,7 +87,7 @@ describe.concurrent('the log page', () => {
     const lab = openServedLab({ scenario: { hasVaryingLoad: true } });
     const terminal = await openKubelet(lab);
     terminal.write('kkkvkky');
-    await terminal.waitFor('copied 3 lines to the clipboard; also in ');
+    await terminal.waitFor('copied 3 lines if the terminal allows it; also in ');
     const copied = readFileSync(join(lab.sandbox.environment.XDG_STATE_HOME ?? '', 'talos-tui/copied.txt'), 'utf8');
     expect(copied.match(/^[IWE]\d{4} /gm)).toHaveLength(3);
     const sequence = `\x1b]52;c;${Buffer.from(copied).toString('base64')}\x07`;

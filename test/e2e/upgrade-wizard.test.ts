@@ -108,7 +108,7 @@ describe('the upgrade wizard', () => {
     terminal.write('4');
     await terminal.waitFor('1 of 3: ryzen');
     terminal.write('y');
-    await terminal.waitFor(/copied \d+ lines to the clipboard/);
+    await terminal.waitFor(/copied \d+ lines if the terminal/);
     const copied = readFileSync(join(lab.sandbox.environment.XDG_STATE_HOME ?? '', 'talos-tui/copied.txt'), 'utf8');
     const upgrades = copied.split('\n').filter((line) => line.includes(' upgrade --image '));
     expect(upgrades.map((line) => / -n (\S+) /.exec(line)?.[1])).toEqual([

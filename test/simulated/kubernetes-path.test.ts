@@ -61,7 +61,7 @@ it('upgrades Kubernetes by three minors, with Talos in between', async () => {
     'kubernetes v1.35.9',
     'talos v1.13.14',
     'kubernetes v1.36.6',
-    'talos v1.14.8',
+    'talos v1.14.9',
     'kubernetes v1.37.1',
   ]);
   // As wanted for the last step.

@@ -52,9 +52,9 @@ export function groupByRootCause(findings: readonly DoctorFinding[]): readonly C
     ({ name, node }) => toIndexKey(name, node),
   );
   const findRoot = (finding: DoctorFinding, visited: readonly DoctorFinding[] = []): DoctorFinding => {
-    // A link without a time must not lead to a root that began too late.
+    // A link without a time must not lead to a root that began too late. An application never splits a node's chain.
     const isEarlier = (one: DoctorFinding): boolean =>
-      visited.every((effect) => !beganBefore(effect, one) || isPlausibleByTime(one, effect));
+      visited.every((effect) => effect.pods || !beganBefore(effect, one) || isPlausibleByTime(one, effect));
     const named = finding.causeKey === undefined ? [] : findings.filter(({ key }) => key === finding.causeKey);
     const timely = named.filter((one) => one.mayBeOlder || !beganBefore(finding, one));
     const cause = isQuorumFinding(finding)

@@ -1,4 +1,4 @@
-import { joinFirst, pluralize } from '../count-text.ts';
+import { joinFirst } from '../count-text.ts';
 import type { Interruption } from './interruptions.ts';
 import { harmWeights } from './types.ts';
 
@@ -46,13 +46,13 @@ export function formatInterruptionGroup(
   all: readonly Interruption[],
   maxNames: number,
 ): string {
-  if (maxNames === 0) return `${label}: ${pluralize(workloads.length, 'app')}`;
+  if (maxNames === 0 && workloads.length > 1) return `${label}: ${workloads.length}`;
   const byName = Map.groupBy(all, ({ key }) => getBareName(key));
   const names = workloads.map(({ key, reason }) => {
     const name = byName.get(getBareName(key))?.length === 1 ? getBareName(key) : key.slice(key.indexOf(' ') + 1);
     return isHarmful && reason !== null ? `${name} (${reason})` : name;
   });
-  return `${label}: ${joinFirst(names, maxNames)}`;
+  return `${label}: ${joinFirst(names, Math.max(1, maxNames))}`;
 }
 
 const maxMildNames = 3;

@@ -137,7 +137,10 @@ const isHandledByField = ({ isQuestion }: ActiveField, key: KeyName): boolean =>
 const isTyping = (isEditing: boolean, field: ActiveField | null): boolean =>
   isEditing && !(field?.isQuestion && field.state.text === '');
 
-/** While the jump host needs a login, the key for refreshing starts that on every page. */
+const reconnect = ({ cluster, logIn, refresh }: Screen): void =>
+  isLoginNeeded(cluster().jump?.state) ? logIn() : refresh();
+
+/** While the jump host is lost, the key for refreshing reconnects on every page. */
 const isReconnectKey = (key: KeyName, { cluster, bindings }: Screen): boolean =>
   cluster().jump?.state.kind === 'lost' && findBinding(key, 'table', bindings)?.name === 'refresh';
 
@@ -174,7 +177,7 @@ export function handleKey(key: KeyName, screen: Screen, isAlone = true): void {
   const binding = findBinding(key, focus, screen.bindings);
   const isEditing = (field !== null || focus === 'sources') && isFieldKey(key);
   if (isReconnectKey(key, screen) && !isTyping(isEditing, field)) {
-    (isLoginNeeded(screen.cluster().jump?.state) ? screen.logIn : screen.refresh)();
+    reconnect(screen);
     return;
   }
   if (isAlone && escapeThenKeyPattern.test(key) && !binding && !isEditing) {

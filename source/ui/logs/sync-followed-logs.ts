@@ -34,6 +34,9 @@ export function createLogSync(options: LogSyncOptions): () => void {
   function getSelectedLog(): LogSource | null {
     const node = selectedNode();
     const services = shownServices();
+    const { shownLog } = view.getState();
+    // A boot ends the list of services, but the lines from before it must stay.
+    if (services.length === 0 && shownLog?.kind === 'service' && shownLog.address === node?.address) return shownLog;
     const service = services[getServiceCursorIndex(services, getSelectedService(view.getState(), node?.address))];
     return node && service ? createServiceLogSource(node.address, service.id) : null;
   }

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { getAppMuteId } from '../../../source/domain/apps/summary.ts';
 import type { Application, AppPod } from '../../../source/domain/apps/types.ts';
+import { groupByRootCause } from '../../../source/domain/doctor/causes.ts';
 import { getLastValue } from '../../../source/domain/loaded.ts';
 import type { NetworkRoute } from '../../../source/domain/tabs/network.ts';
 import type { ClusterState } from '../../../source/state/cluster.ts';
@@ -103,4 +104,14 @@ it('reports an application that is down without any event, and what its pods sha
     evidence: expect.arrayContaining([{ label: 'they share', text: 'the node intel; the image web:2' }]),
   });
   expect(diagnose({ cluster: { ...cluster, muted: [getAppMuteId(app.key)] } })).toEqual([]);
+});
+
+it('keeps the kubelet under its dead disk, even if an application has failed for longer', () => {
+  const common = { node: 'a', severity: 'bad', text: '', next: '', opens: { tab: 'disks' } } as const;
+  const chains = groupByRootCause([
+    { ...common, name: 'disk', key: 'disk', since: readAt },
+    { ...common, name: 'service', key: 'service:kubelet' },
+    { ...common, name: 'application', key: 'app', node: null, concerns: ['a'], pods: [], since: 0 },
+  ]);
+  expect(chains.map(({ cause }) => cause.name)).toEqual(['disk']);
 });

@@ -40,7 +40,7 @@ describe.skipIf(whyNoJumpServer !== null)(`with a jump host, talosctl runs ${why
   it('on the jump host if installed there, with a one-time notice about the copied talosconfig', async () => {
     const { lab, run } = await openLab();
     const first = await run('--talosctl', lab.talosctl.path);
-    expect(first.stderr).toContain('your talosconfig is copied to a private directory in jump:/tmp');
+    expect(first.stderr).toContain('your talosconfig is copied to jump:/tmp');
     expect(lab.talosctl.calls()[0]).toMatch(/--talosconfig \/tmp\/talos-tui-\w{16}\/talosconfig/);
     expect(await run('--talosctl', lab.talosctl.path)).toMatchObject({ exitCode: 0, stderr: '' });
   });

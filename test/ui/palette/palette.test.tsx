@@ -251,6 +251,7 @@ it('resolves every CLI command name to a page, a row action or a command line', 
     health: doctor
     timeline: timeline
     services: node-services
+    apps: apps
     drift: drift
     apply: A in table
     convert: drift

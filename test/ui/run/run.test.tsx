@@ -125,7 +125,7 @@ describe('the confirmation prompt', () => {
 
   it('has its field right under the forecast, and a key for all workloads', async () => {
     const { app } = await open(runViews['confirming with a forecast'], '', { columns: 80 });
-    expect(app.lastFrame()).toMatch(/postgres \(local volume\).*(?:\n.*){2,3}(?:coredns|1 app)\n Type intel/);
+    expect(app.lastFrame()).toMatch(/postgres \(local volume\).*(?:\n.*){2,3}coredns\n Type intel/);
     await app.press(escapeKey);
     await app.waitFor('Press Enter, then');
     await app.press('d');
