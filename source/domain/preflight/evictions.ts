@@ -19,14 +19,17 @@ export function listRefusedEvictions(
         liftedBudgets.includes(budget) ||
         hazards.some((one) => one.node === node && one.budget === budget && one.status === 'blocked'),
     );
+  const isStorageRead = systems.length === storage.length;
   const defaultRemedy = (eviction: BlockedEviction): string =>
-    systems.length === storage.length || eviction.isIrreversible
+    isStorageRead || eviction.isIrreversible
       ? getEvictionRemedy(eviction)
       : `resolve the Storage check first: an operator may lift this budget after the cordon. If none does, ${getEvictionRemedy(eviction)}`;
   return blocked
     .filter((eviction) => eviction.node === node && !isKnown(eviction))
-    .map((eviction) => {
-      const healing = systems.find(({ healingBudgets }) => healingBudgets.includes(eviction.budget));
+    .map(({ hasStandby, ...refused }) => {
+      const healing = systems.find(({ healingBudgets }) => healingBudgets.includes(refused.budget));
+      // A storage daemon has siblings too, but they may not hold its data.
+      const eviction = hasStandby && isStorageRead && !healing ? { ...refused, hasStandby } : refused;
       const remedy = healing ? `wait until ${healing.title} has recovered` : defaultRemedy(eviction);
       return { ...eviction, remedy };
     });
