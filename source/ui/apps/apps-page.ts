@@ -17,10 +17,11 @@ const defineRowAction = (plan: (row: AppRow, screen: Screen) => string | (() => 
 });
 
 export async function showPodLogs(screen: Screen, pods: readonly AppPod[], isCrash: boolean): Promise<void> {
+  const page = getTopPage(screen);
   const found = await screen.sources.apps.findLogs(pods, isCrash);
   if (typeof found === 'string') screen.showNote(found);
   // The user may have left meanwhile.
-  else if (getTopPage(screen) === 'apps') showTabLog(screen, found);
+  else if (getTopPage(screen) === page) showTabLog(screen, found);
 }
 
 const bindings: readonly KeyBinding[] = [

@@ -1,0 +1,33 @@
+import { afterEach, expect, it, vi } from 'vitest';
+import { createContainerLogSource } from '../../source/domain/logs/source.ts';
+import { renderApp } from '../helpers/app.tsx';
+import { appPod, crashLoop, openLedger } from '../helpers/apps.ts';
+import { addresses, doctorInput } from '../helpers/doctor.ts';
+import { unmountAllFrames } from '../helpers/render.tsx';
+import { fakeSources } from '../helpers/sources.ts';
+
+afterEach(unmountAllFrames);
+
+const pod = appPod('web-1', 'intel', crashLoop);
+const log = createContainerLogSource(addresses.intel, 'apps/web-1:main:7');
+
+it.each([
+  ['the list of applications', 'p', 'P'],
+  ['the doctor', 'h', '\r'],
+])('opens the log of the crashed container from %s', async (_, pageKey, logKey) => {
+  const { cluster, viewState } = doctorInput({});
+  const { doctor, apps } = fakeSources();
+  const findLogs = vi.fn(async () => [log]);
+  const app = await renderApp(
+    { ...cluster, apps: { status: 'ok', value: openLedger(pod).at(0), at: 0 } },
+    {
+      columns: 120,
+      rows: 40,
+      sources: { doctor: { ...doctor, getState: () => viewState }, apps: { ...apps, findLogs } },
+    },
+  );
+  await app.press(pageKey);
+  await app.press(logKey);
+  expect(findLogs).toHaveBeenCalledWith([pod], true);
+  expect(app.screen.view.getState()).toMatchObject({ pages: [], log: { picked: [log], isFull: true } });
+});
