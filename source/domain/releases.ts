@@ -59,7 +59,8 @@ type ReleaseRow = readonly [
 /**
  * Patches, dates, etcd and default Kubernetes versions come from the siderolabs/talos release notes. Kubernetes ranges
  * and oldest sources are what the installers enforce (pkg/machinery/compatibility/talos1NN). For 1.14, the
- * documentation starts the range at Kubernetes 1.33, but the source starts it at 1.32.
+ * documentation starts the range at Kubernetes 1.33, but the source starts it at 1.32. For 1.15, etcd and the ranges
+ * are those of v1.15.0-beta.1, and the default Kubernetes version is assumed from it.
  */
 const builtInReleaseRows: readonly ReleaseRow[] = [
   ['1.5', 'v1.5.6', '2024-02-02', null, null, null, null, null],
