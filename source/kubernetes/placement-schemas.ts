@@ -46,7 +46,7 @@ export const placementNodeSchema = z
     }),
   );
 
-const stringsSchema = listSchema(z.string());
+export const stringsSchema = listSchema(z.string());
 const requirementsSchema = listSchema(z.object({ key: oneLineSchema, operator: z.string(), values: stringsSchema }));
 export const selectorSchema = z
   .object({ matchLabels: stringRecordSchema, matchExpressions: requirementsSchema })

@@ -4,12 +4,16 @@ import type { PlacementPod } from '../domain/forecast/placement.ts';
 import { harmWeights } from '../domain/forecast/types.ts';
 import { matchesLabelSelector } from '../domain/label-selector.ts';
 import type { KubernetesClient } from './api.ts';
-import { type ListedPlacementPod, placementNamespaceSchema, selectorSchema } from './placement-schemas.ts';
+import {
+  type ListedPlacementPod,
+  placementNamespaceSchema,
+  selectorSchema,
+  stringsSchema,
+} from './placement-schemas.ts';
 import { readResourceList } from './read-kubernetes.ts';
 import { listSchema, quantitySchema, stringRecordSchema } from './schemas.ts';
 
 const nameSchema = z.object({ namespace: z.string(), name: z.string() });
-const stringsSchema = listSchema(z.string());
 const amountsSchema = z.record(z.string(), quantitySchema).default({});
 
 const quotaSchema = z.object({

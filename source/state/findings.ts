@@ -28,6 +28,7 @@ import {
   withLinkLoss,
 } from './selectors.ts';
 import { type ClusterStore, updateStore } from './store.ts';
+import { withUpdatedNodes } from './updates.ts';
 
 /** Converts the live view's data into the input of the doctor's rules. The doctor adds its own readings later. */
 export function toDoctorInput(cluster: ClusterState): DiagnosedCluster {
@@ -218,11 +219,9 @@ export function withDiagnosedRows(state: ClusterState): ClusterState {
       health: getWorstHealth(own.map(getImpliedHealth)),
       reasons: own.map(({ text }) => text),
     };
-    return isDeepStrictEqual(diagnosed, node.diagnosed) ? [] : [[node.address, { ...node, diagnosed }] as const];
+    return isDeepStrictEqual(diagnosed, node.diagnosed) ? [] : [{ ...node, diagnosed }];
   });
-  return changed.length === 0
-    ? state
-    : { ...state, nodes: { ...state.nodes, byId: { ...state.nodes.byId, ...Object.fromEntries(changed) } } };
+  return withUpdatedNodes(state, changed);
 }
 
 /** The rules are too slow for every response of a large cluster. Returns a function that stops it. */

@@ -20,7 +20,7 @@ import type { ClusterState } from './cluster.ts';
 
 /** Every function in this file is pure, and returns the same state object if nothing changed. */
 
-function withUpdatedNodes(state: ClusterState, changed: readonly NodeRecord[]): ClusterState {
+export function withUpdatedNodes(state: ClusterState, changed: readonly NodeRecord[]): ClusterState {
   const different = changed.filter((node) => state.nodes.byId[node.address] !== node);
   if (different.length === 0) return state;
   const byId = { ...state.nodes.byId };

@@ -1,3 +1,4 @@
+import { getAppName } from '../apps/summary.ts';
 import { joinFirst } from '../count-text.ts';
 import type { Interruption } from './interruptions.ts';
 import { harmWeights } from './types.ts';
@@ -49,7 +50,7 @@ export function formatInterruptionGroup(
   if (maxNames === 0 && workloads.length > 1) return `${label}: ${workloads.length}`;
   const byName = Map.groupBy(all, ({ key }) => getBareName(key));
   const names = workloads.map(({ key, reason }) => {
-    const name = byName.get(getBareName(key))?.length === 1 ? getBareName(key) : key.slice(key.indexOf(' ') + 1);
+    const name = byName.get(getBareName(key))?.length === 1 ? getBareName(key) : getAppName(key);
     return isHarmful && reason !== null ? `${name} (${reason})` : name;
   });
   return `${label}: ${joinFirst(names, Math.max(1, maxNames))}`;

@@ -163,6 +163,8 @@ const nodeBaselineSchema = z.object({
     .optional(),
 });
 
+const foldedWarningsSchema = z.array(z.object({ text: textSchema, kind: textSchema, addresses: textsSchema }));
+
 const forecastSchema = z.array(
   z.object({
     key: textSchema,
@@ -218,9 +220,9 @@ const confirmationSchema = z.object({
   isAimed: z.boolean().optional(),
   does: textsSchema.default([]),
   meanwhile: textsSchema,
-  folded: z.array(z.object({ text: textSchema, kind: textSchema, addresses: textsSchema })).optional(),
+  folded: foldedWarningsSchema.optional(),
   ahead: forecastSchema.optional(),
-  laterWarnings: z.array(z.object({ text: textSchema, kind: textSchema, addresses: textsSchema })).optional(),
+  laterWarnings: foldedWarningsSchema.optional(),
   warnings: textsSchema,
 });
 

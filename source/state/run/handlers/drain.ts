@@ -14,7 +14,7 @@ import { defaultActionTimings } from '../../actions/options.ts';
 import { abortableDelay } from '../../pause.ts';
 import type { DrainCallbacks, HandlerOptions } from '../effect-handlers.ts';
 import { findKubernetesNodeName, setCordon } from './cordon.ts';
-import { createKubernetesReader } from './kubernetes-reader.ts';
+import { createKubernetesReader, readCurrentPods } from './kubernetes-reader.ts';
 import { abortedMessage } from './read.ts';
 
 const volumeWaitTimeoutMs = volumeWaitMinutes * minuteMs;
@@ -136,10 +136,7 @@ export async function readAwaitedJobs(
 ): Promise<readonly string[] | null> {
   const { kubernetes } = options.surveyStore.getState().cluster;
   if (kubernetes.status !== 'ok' || !kubernetes.value.placement?.pods.some(({ hasClaims }) => hasClaims)) return [];
-  const found = await createKubernetesReader(options)(
-    (kubeconfig, limits) => options.readWorkloads(kubeconfig, {}, new Map(), limits),
-    signal,
-  );
+  const found = await readCurrentPods(options, signal);
   if ('problem' in found || !found.placement) return null;
   return listAwaitedJobs(found.placement, findKubernetesNodeName(options, node) ?? node.name, options.now());
 }

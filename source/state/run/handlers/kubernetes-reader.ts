@@ -24,3 +24,10 @@ export function createKubernetesReader({ survey, cluster, client }: HandlerOptio
     }
   };
 }
+
+/** Reads where the pods run now, without a baseline to compare them with. */
+export const readCurrentPods = (options: HandlerOptions, signal: AbortSignal) =>
+  createKubernetesReader(options)(
+    (kubeconfig, limits) => options.readWorkloads(kubeconfig, {}, new Map(), limits),
+    signal,
+  );

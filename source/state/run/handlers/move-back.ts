@@ -5,7 +5,7 @@ import { evictUntilEmpty } from '../../actions/node-objects.ts';
 import { defaultActionTimings } from '../../actions/options.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import { findKubernetesNodeName } from './cordon.ts';
-import { createKubernetesReader } from './kubernetes-reader.ts';
+import { createKubernetesReader, readCurrentPods } from './kubernetes-reader.ts';
 
 export function createMoveBackHandlers(
   options: HandlerOptions,
@@ -14,10 +14,7 @@ export function createMoveBackHandlers(
   const readKubernetes = createKubernetesReader(options);
   return {
     async findMoveBlocker({ from, others }, signal) {
-      const found = await readKubernetes(
-        (kubeconfig, limits) => options.readWorkloads(kubeconfig, {}, new Map(), limits),
-        signal,
-      );
+      const found = await readCurrentPods(options, signal);
       if ('problem' in found) return found.problem;
       const names = from.map(({ node }) => getName(node));
       return !found.placement || canAnyPodMove(found.placement, names, others.map(getName))
@@ -26,10 +23,7 @@ export function createMoveBackHandlers(
     },
     async evict({ choices }, node, { permit, notify }, signal) {
       const command = { ...defaultActionTimings.command, drain: choices.drainTimeout * 1000 };
-      const found = await readKubernetes(
-        (kubeconfig, limits) => options.readWorkloads(kubeconfig, {}, new Map(), limits),
-        signal,
-      );
+      const found = await readCurrentPods(options, signal);
       if ('problem' in found) return `${node.name}: ${found.problem}`;
       const kept = found.placement ? listPodsToKeep(found.placement, getName(node)) : [];
       const selectOnce = selectEachPodOnce(true);
