@@ -279,17 +279,27 @@ export function withAdjacentPatches(
 }
 
 /** Names the files, and keeps `apply --remove` from deleting what they say. */
-function withUnassignedFiles(whole: FolderEntries, files: readonly ParsedFile[]): FolderEntries {
+export function withUnassignedFiles<T extends Pick<FolderEntries, 'entries' | 'notes'>>(
+  whole: T,
+  files: Parameters<typeof locateInPatches>[0],
+  next = assignFileRemedy,
+): T {
   if (files.length === 0) return whole;
-  const findUnassigned = (difference: ConfigDifference) => locateInPatches(files, difference);
+  const findUnassigned = (difference: ConfigDifference) => {
+    const place = locateInPatches(files, difference);
+    return place && { ...place, next };
+  };
   return {
     ...whole,
     entries: whole.entries.map((entry) => ({ ...entry, findUnassigned })),
-    notes: files.map(({ file }) => ({
-      file,
-      line: null,
-      reason: 'is assigned to no node, so it was not compared',
-      next: assignFileRemedy,
-    })),
+    notes: [
+      ...(whole.notes ?? []),
+      ...files.map(({ file }) => ({
+        file,
+        line: null,
+        reason: 'is assigned to no node, so it was not compared',
+        next,
+      })),
+    ],
   };
 }

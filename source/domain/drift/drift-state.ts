@@ -52,7 +52,7 @@ export interface FolderConfig extends FolderConfigEntry {
   readonly problem?: string;
   readonly leftToNode?: ValuesLeftToNode;
   /** Returns a file that has this value but is assigned to no node. Such a value must not be removed. */
-  readonly findUnassigned?: (difference: ConfigDifference) => FolderLocation | null;
+  readonly findUnassigned?: (difference: ConfigDifference) => (FolderLocation & { readonly next: string }) | null;
   /** The readable patches, in order. They replace `documents`, and only the fields that they set are compared. */
   readonly layers?: readonly (readonly ConfigDocument[])[];
   /** The names of the fields that an unreadable source may also set. If this is undefined, it may set any field. */

@@ -11,10 +11,17 @@ import type {
 } from '../../domain/drift/drift-state.ts';
 import { listDeletions, withPlaceholderFields } from '../../domain/drift/merge-patches.ts';
 import type { SourceLocator } from '../cluster-values.ts';
-import { createEmptyEntry, formatTrustRemedy, locateInPatches, toPartialReadReason } from '../complete-configs.ts';
+import {
+  createEmptyEntry,
+  formatTrustRemedy,
+  locateInPatches,
+  toPartialReadReason,
+  withUnassignedFiles,
+} from '../complete-configs.ts';
+import { isPatchDocument } from '../loose-files/find-patches.ts';
 import { matchesNodeNameOrAddress, type RunningCluster, type RunningNode } from '../running-cluster.ts';
-import type { ParsedToolFolder, ToolFolderNode } from './form.ts';
-import { findToolSetting } from './layer.ts';
+import type { ParsedToolFolder, TextsByPath, ToolFolderNode } from './form.ts';
+import { asPlainTemplate, findToolSetting, type PatchLayer, parseLayer } from './layer.ts';
 import { parseToolFolder, readToolFolderFiles } from './registry.ts';
 import {
   type RenderJob,
@@ -224,6 +231,15 @@ const describeUndecidedBlocks = ({ nodes }: ParsedToolFolder): readonly string[]
     ),
   );
 
+/** Patches that the tool gives to no machine. Complete configurations are its output, and charts include their own files. */
+function listUnassignedPatches({ nodes, notes }: ParsedToolFolder, files: TextsByPath): readonly PatchLayer[] {
+  const used = new Set([...notes, ...nodes.flatMap(({ layers, place }) => [place, ...layers])].map(({ file }) => file));
+  return [...files]
+    .filter(([file, text]) => /\.ya?ml$/i.test(file) && !used.has(file) && !text.includes('{{'))
+    .map(([file, text]) => parseLayer(file, asPlainTemplate(text), text))
+    .filter(({ documents }) => documents.some(isPatchDocument) && getConfigFacts(documents).role === null);
+}
+
 /** Machines share patches, so the same entry can occur several times. */
 const uniqueByJson = <T>(items: readonly T[]): readonly T[] => [
   ...new Map(items.map((one) => [JSON.stringify(one), one])).values(),
@@ -261,7 +277,11 @@ export async function readToolFolderConfigs(
   const blocker = await findRenderBlocker(job, options);
   const { outputs, fileErrors } = blocker ? emptyRenderResult : await renderToolFolder(job, options, signal);
   const missing = blocker?.missing ?? explainMissingOutput(form, fileErrors);
-  const { entries, notes, machines } = buildFolderEntries(form, outputs, cluster.nodes, missing);
+  const { entries, notes, machines } = withUnassignedFiles(
+    buildFolderEntries(form, outputs, cluster.nodes, missing),
+    listUnassignedPatches(form, folderFiles.files),
+    'Add it to the patches of a node, or move it out of the folder.',
+  );
   const unread = form.nodes.flatMap(({ layers }) => layers.flatMap(({ fileError }) => fileError ?? []));
   const isNamed = (file: string, line: number | null): boolean =>
     fileErrors.some((one) => one.file === file && one.line === line);

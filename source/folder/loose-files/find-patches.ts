@@ -21,7 +21,7 @@ import { createFileReader, type FileReadResult, isParsedFile, parseIfSkipped } f
 const talosClusterFieldPattern =
   /^(?:id|secret|token|ca|clusterName|controlPlane|network|apiServer|controllerManager|scheduler|proxy|discovery|etcd|coreDNS|\$patch)$|Manifest|CAs?$|Scheduling|Secret$|^(?:serviceAccount|externalCloudProvider|adminKubeconfig)$/;
 
-function isPatchDocument(document: ConfigDocument): boolean {
+export function isPatchDocument(document: ConfigDocument): boolean {
   const { apiVersion, kind, machine, cluster } = document.value;
   if (apiVersion !== undefined || kind !== undefined) return apiVersion === 'v1alpha1';
   const isCluster = isPlainObject(cluster) && Object.keys(cluster).some((name) => talosClusterFieldPattern.test(name));

@@ -5,7 +5,6 @@ import { talosTuiLine } from '../../domain/command-line.ts';
 import { planToMatchFolder } from '../../domain/convert/result.ts';
 import { formatNameList } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
-import { assignFileRemedy } from '../../domain/drift/assignment.ts';
 import { compareConfigurations } from '../../domain/drift/compare.ts';
 import { getConfigFacts } from '../../domain/drift/configuration-facts.ts';
 import { type ConfigDifference, type ConfigDocument, formatConfigLocation } from '../../domain/drift/difference.ts';
@@ -211,7 +210,7 @@ export function buildConfigFromFolder(input: FolderApplyInput): ProposedConfig |
   if (unassigned)
     return toBlockedStatus(
       `this would remove what ${unassigned.file} says, which is assigned to no node`,
-      assignFileRemedy,
+      unassigned.next,
     );
   const upgrade = findNeededUpgrade(drift.differences, getConfigFacts(documents).installImage);
   const defaults = `not applied, because only the defaults of talosctl have it: ${formatNameList(unset)}`;

@@ -145,12 +145,12 @@ describe('a talhelper folder with a year of accumulated changes', () => {
     expect(of('ryzen')).toContain('running: Kubernetes: "v1.34.1" / "v1.36.1" (talconfig.yaml:5)');
   });
 
-  it('reports leftovers: a machine that is no longer in the cluster, and stale output', async () => {
+  it('reports leftovers: a machine that is no longer in the cluster, a patch of no node, and stale output', async () => {
     const { top } = open('grown');
     const { folder, of, states } = await openCompared(top, onNodes, untrusted).compare();
     expect(folder).toMatchObject({
       unmatched: ['talconfig.yaml:47 (raspi)'],
-      notes: [{ file: 'clusterconfig/attic-optiplex.yaml' }],
+      notes: [{ file: 'patches/old/mayastor.yaml' }, { file: 'clusterconfig/attic-optiplex.yaml' }],
       given: ['encrypted values of patches/all/registry.sops.yaml'],
     });
     expect(states).toEqual({ ryzen: '1 difference', intel: '1 difference', m1mac: '1 difference' });
@@ -162,7 +162,7 @@ describe('a talhelper folder with a year of accumulated changes', () => {
     const { folder, states } = await openCompared(top, onNodes, untrusted, { intel: 'optiplex' }).compare();
     expect(states.intel).toBe('1 difference');
     expect(folder).toMatchObject({
-      notes: [{ file: 'talconfig.yaml', line: 26, reason: 'intel is called optiplex in the cluster' }, {}],
+      notes: [{ file: 'talconfig.yaml', line: 26, reason: 'intel is called optiplex in the cluster' }, {}, {}],
     });
   });
 });
