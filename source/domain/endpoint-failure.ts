@@ -33,6 +33,14 @@ export type Route =
   | { readonly kind: 'proxy'; readonly address: string; readonly setIn: 'talosconfig' | 'HTTPS_PROXY' | 'https_proxy' }
   | { readonly kind: 'macOS' };
 
+const localNetworkHint = 'allow your terminal in System Settings > Privacy & Security > Local Network, and restart it';
+
+/** A sentence to add when a new machine cannot be reached. */
+export function describeRoute(route: Route | undefined): string {
+  if (route?.kind !== 'proxy') return route ? `On a Mac, also ${localNetworkHint}.` : '';
+  return `talosctl connects through the proxy ${route.address}: check ${route.setIn}, or add the address to NO_PROXY.`;
+}
+
 function withRouteNamed(failure: Failure, route: Route | undefined): Failure {
   if (route?.kind === 'proxy') {
     const hint =
@@ -45,7 +53,7 @@ function withRouteNamed(failure: Failure, route: Route | undefined): Failure {
   if (route?.kind !== 'macOS' || failure.kind !== 'no-route') return failure;
   return {
     ...failure,
-    hint: `allow your terminal in System Settings > Privacy & Security > Local Network, and restart it; or ${failure.hint}`,
+    hint: `${localNetworkHint}; or ${failure.hint}`,
   };
 }
 

@@ -1,4 +1,5 @@
 import { minuteMs } from '../duration.ts';
+import { describeRoute, type Route } from '../endpoint-failure.ts';
 import type { InsecureProbeResult } from '../machine.ts';
 import type { NodeRole } from '../node.ts';
 
@@ -233,4 +234,10 @@ export function decideNextDeployStep(all: readonly DeployedMachine[], history: D
         kind: 'wait',
         text: `Waiting until ${joinHostnames(learners)} can vote in etcd; this can take a few minutes`,
       };
+}
+
+/** What lies on the way may be the reason why Talos does not respond. */
+export function explainDeployState(state: MachineDeployState, route: Route | undefined): string {
+  const isUnreached = ['silent', 'refused', 'occupied'].includes(state);
+  return `${deployStateTexts[state].long} ${isUnreached ? describeRoute(route) : ''}`.trim();
 }

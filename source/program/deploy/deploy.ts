@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { getHostEnv } from '../../config/paths.ts';
+import type { Route } from '../../domain/endpoint-failure.ts';
 import { listMachineImages, planDeployFiles, readNodePatches } from '../../folder/deploy-files.ts';
 import { type DiscoveredCluster, findCluster } from '../../folder/find-cluster.ts';
 import { findDefaultFolder } from '../../folder/find-folder.ts';
@@ -28,6 +29,7 @@ import type { DeploySource } from '../../ui/core/screen.ts';
 import { type ClusterSetup, checkTalosctlInstalled } from '../cluster-setup.ts';
 import { buildFolderOptions } from '../drift/drift.ts';
 import type { DeployArguments } from '../program-options.ts';
+import { findProxyRoute } from '../proxy-route.ts';
 import { createDownloader } from '../releases/download.ts';
 import { getReleaseCatalogue } from '../releases/releases.ts';
 import { withVersionCheck } from './check-joining.ts';
@@ -162,6 +164,10 @@ async function findJoinableCluster(
   }
 }
 
+const findDirectRoute = (address: string): Route | undefined =>
+  findProxyRoute(undefined, [address], process.env).route ??
+  (process.platform === 'darwin' ? { kind: 'macOS' } : undefined);
+
 /** @throws AppError in read-only mode, or if talosctl is missing */
 function checkCanDeploy(setup: ClusterSetup): void {
   if (setup.settings.readOnly) {
@@ -265,6 +271,7 @@ export async function openDeployment(
       return running;
     },
     prepared: prepared?.machines ?? [],
+    ...(!isPractice && !setup.openLink && { routeTo: findDirectRoute }),
     patches: readNodePatches(folder),
     isPractice,
     releases: getReleaseCatalogue(setup).table,

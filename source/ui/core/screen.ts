@@ -1,5 +1,6 @@
 import type { ClusterToJoin, PreparedMachine } from '../../domain/deploy/choices.ts';
 import type { MachinePatchFile } from '../../domain/deploy/machine.ts';
+import type { Route } from '../../domain/endpoint-failure.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import type { ListedContainer } from '../../domain/logs/successor.ts';
 import type { TalosService } from '../../domain/node.ts';
@@ -136,6 +137,7 @@ export interface DeploySource extends DeploymentController {
   readonly patches: readonly MachinePatchFile[];
   /** The machines that the folder has configurations for. It is empty if this deployment writes the folder. */
   readonly prepared: readonly PreparedMachine[];
+  routeTo?(address: string): Route | undefined;
   readonly isPractice: boolean;
 }
 

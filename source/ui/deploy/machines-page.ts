@@ -11,7 +11,7 @@ import {
   listInstallDisks,
   summarizeDisk,
 } from '../../domain/deploy/machine.ts';
-import { deployStateTexts } from '../../domain/deploy/next-step.ts';
+import { deployStateTexts, explainDeployState } from '../../domain/deploy/next-step.ts';
 import { isLinkUp, isVirtualLink } from '../../domain/tabs/network.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import { fitToWidth } from '../../text/width.ts';
@@ -161,7 +161,13 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
     keys: addresses,
     title: address,
     details: [
-      ...(one ? wrapHanging(' ', deployStateTexts[one.situation].long, columns) : [toLine(' Connecting …', 'dim')]),
+      ...(one
+        ? wrapHanging(
+            ' ',
+            explainDeployState(one.situation, getDeploySession(screen).source.routeTo?.(address)),
+            columns,
+          )
+        : [toLine(' Connecting …', 'dim')]),
       ...(warning === null ? [] : wrapHanging(' ▲ ', warning, columns, 'warning')),
       ...(machine && one?.situation === 'waiting'
         ? [blankLine, ...hardwareDetailLines(machine, fingerprints[address] ?? null, columns)]

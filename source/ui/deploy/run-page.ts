@@ -94,12 +94,13 @@ function buildPageContent(screen: Screen, columns: number): PageContent {
   const { field } = getPageViewState(screen, 'deploy-run');
   if (field?.kind === 'give up') return buildGiveUpContent(state, columns);
   const step = source.step();
+  const route = 'address' in step ? source.routeTo?.(step.address) : undefined;
   const { busy, observations } = state;
   const statusLines = deployStatusLines(state, columns);
   const details = [
     ...statusLines,
     ...(statusLines.length === 0 || busy !== null ? [] : [blankLine]),
-    ...(busy === null ? deployStepLines(state, step, columns) : []),
+    ...(busy === null ? deployStepLines(state, step, columns, route) : []),
     ...(field ? [blankLine, toLine(' To exclude a machine, press Esc first.', 'dim')] : []),
   ];
   const all = listDeployedMachines(state);

@@ -1,6 +1,7 @@
 import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
 import { hasDisk, hasTalosPartitions } from '../../domain/deploy/machine.ts';
-import { type DeployStep, deployStateTexts } from '../../domain/deploy/next-step.ts';
+import { type DeployStep, explainDeployState } from '../../domain/deploy/next-step.ts';
+import type { Route } from '../../domain/endpoint-failure.ts';
 import { quoteForShell } from '../../domain/shell-quote.ts';
 import type { DeployState } from '../../state/deploy/deploy-state.ts';
 import type { DeployedMachineRecord, DeployRecord } from '../../state/deploy/record.ts';
@@ -68,6 +69,7 @@ function stuckStepLines(
   { observations, machines, record }: DeployState,
   { address, hostname, diskMark }: DeployedMachineRecord,
   columns: number,
+  route: Route | undefined,
 ): readonly Line[] {
   const situation = observations[address]?.situation;
   const text = (message: string): readonly Line[] => wrapHanging(' ', message, columns);
@@ -90,7 +92,7 @@ function stuckStepLines(
   const canExclude = record?.machines.some((one) => one.address !== address && !one.isLeftOut);
   return [
     ...heading,
-    ...text(situation ? deployStateTexts[situation].long : ''),
+    ...text(situation ? explainDeployState(situation, route) : ''),
     ...(isBack && machine && diskMark !== null && !hasDisk(machine, diskMark)
       ? wrapHanging(' ▲ ', describeMissingDisk(hostname), columns, 'warning')
       : []),
@@ -177,7 +179,7 @@ function finishedStepLines({ record }: DeployState, columns: number): readonly L
   ];
 }
 
-export function deployStepLines(state: DeployState, step: DeployStep, columns: number): readonly Line[] {
+export function deployStepLines(state: DeployState, step: DeployStep, columns: number, route?: Route): readonly Line[] {
   if (step.kind === 'wait') return waitStepLines(state, step, columns);
   if (step.kind === 'finished') return finishedStepLines(state, columns);
   if (step.kind === 'empty') {
@@ -186,7 +188,7 @@ export function deployStepLines(state: DeployState, step: DeployStep, columns: n
   }
   const machine = state.record?.machines.find(({ address }) => address === step.address);
   if (!state.record || !machine) return [];
-  if (step.kind === 'stuck') return stuckStepLines(state, machine, columns);
+  if (step.kind === 'stuck') return stuckStepLines(state, machine, columns, route);
   return step.kind === 'configure'
     ? configureStepLines(state, machine, columns)
     : bootstrapStepLines(step, state.record, machine, columns);

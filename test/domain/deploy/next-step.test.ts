@@ -3,6 +3,7 @@ import {
   type DeployedMachine,
   type DeployHistory,
   decideNextDeployStep,
+  explainDeployState,
 } from '../../../source/domain/deploy/next-step.ts';
 import { listDeployPhases } from '../../../source/domain/deploy/phases.ts';
 
@@ -129,4 +130,10 @@ it.each<[Partial<DeployedMachine>, Partial<DeployHistory>, string]>([
   const [machines, history] = [[machine('a', change)], { ...fresh, ...done }];
   const phases = listDeployPhases(machines, decideNextDeployStep(machines, history, now), history.isAddition);
   expect(phases.map(({ state }) => state).join(' ')).toBe(states);
+});
+
+it('names the proxy if a machine does not respond, and only then', () => {
+  const route = { kind: 'proxy', address: 'proxy.test:3128', setIn: 'HTTPS_PROXY' } as const;
+  expect(explainDeployState('silent', route)).toContain('proxy.test:3128: check HTTPS_PROXY');
+  expect(explainDeployState('foreign', route)).toBe(explainDeployState('foreign', undefined));
 });
