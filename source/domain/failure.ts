@@ -46,6 +46,8 @@ export interface Failure {
   readonly message: string;
   /** The suggested fix, or null if waiting is the best option. */
   readonly hint: string | null;
+  /** This computer was too slow, so it says nothing about the other side. */
+  readonly isLocal?: true;
 }
 
 /**
@@ -60,8 +62,9 @@ export function withoutDialPrefix(message: string, address: string): string {
 /** A timeout that says nothing about the cluster. */
 export const busyComputerFailure: Failure = {
   kind: 'timeout',
+  isLocal: true,
   message: 'this computer is too busy: talosctl got too little processor time to finish',
   hint: 'close other programs, or raise poll.probeTimeout in config.json',
 };
 
-export const isComputerBusy = (failure: Failure | null): boolean => failure?.hint === busyComputerFailure.hint;
+export const isComputerBusy = (failure: Failure | null): boolean => failure?.isLocal === true;

@@ -3,7 +3,7 @@ import { parseTimestamp } from '../domain/age.ts';
 import type { AppOwner, AppPod, PodCrash } from '../domain/apps/types.ts';
 import { summarizeContainerStates } from '../domain/tabs/container-status.ts';
 import type { ContainerReport, PodWarning } from '../domain/tabs/pods.ts';
-import { countSchema } from './owners.ts';
+import { builtInOwnerApi, countSchema } from './owners.ts';
 import {
   describeUnreadyPod,
   getWorkloadKey,
@@ -101,14 +101,22 @@ function describeProblem(pod: PodObject): string | null {
 /** Null if it is no pod. @param aheadMs - how far the cluster's clock is ahead of ours */
 export function parseAppPod(item: unknown, aheadMs = 0): AppPod | null {
   const { data: pod } = podObjectSchema.safeParse(item);
-  if (!pod) return null;
+  return pod ? toAppPod(pod, aheadMs) : null;
+}
+
+export function toAppPod(pod: PodObject, aheadMs: number): AppPod {
   const { metadata, spec, status } = pod;
   const statuses = listContainerStatuses(pod);
+  const ownerApi = metadata.ownerReferences.find(({ controller }) => controller)?.apiVersion;
   const toOurTime = (at: number | null): number | null => at && at - aheadMs;
   return {
     id: `${metadata.namespace}/${metadata.name}`,
     uid: metadata.uid ?? '',
     workload: getWorkloadKey(pod),
+    ownerApi: ownerApi === builtInOwnerApi ? undefined : ownerApi,
+    started: statuses.filter(
+      ({ state }) => state?.running ?? state?.terminated ?? state?.waiting?.reason === 'CrashLoopBackOff',
+    ).length,
     node: spec?.nodeName ?? '',
     phase: status?.phase ?? '',
     image: spec?.containers[0]?.image ?? '',

@@ -42,6 +42,9 @@ export function createAppSource(ledger: AppLedger) {
     });
 
   return {
+    forgetVersions(): void {
+      for (const one of reflectors) one.forgetVersion();
+    },
     /** @throws AppError */
     list: (kubeconfig: string, limits: ApiRequestOptions): Promise<void> =>
       connect(kubeconfig, limits, (api) => reflectors.map((one) => one.list(api))),

@@ -39,6 +39,10 @@ const parseWithBoth = <A extends z.ZodType, B extends z.ZodType>(first: A, secon
     .transform((item): unknown => [item, item])
     .pipe(z.tuple([first, second])) as unknown as z.ZodType<readonly [z.output<A>, z.output<B>]>;
 
+/** Each node by the caller's schema, and for the forecast. @throws AppError */
+export const readNodes = <N extends z.ZodType>(api: KubernetesClient, schema: N) =>
+  readResourceList(api, { ...nodesListRequest, item: parseWithBoth(schema, placementNodeSchema) });
+
 async function readSurroundings(api: KubernetesClient, pods: readonly ListedPlacementPod[]): Promise<PodSurroundings> {
   const listIf = async <T extends z.ZodType>(isNeeded: boolean, resource: string, item: T) =>
     isNeeded
@@ -79,7 +83,7 @@ export async function readPodsAndNodes<P extends z.ZodType, N extends z.ZodType>
   isForForecast = false,
 ): Promise<{ pods: readonly z.output<P>[]; nodes: readonly z.output<N>[]; placement: Placement }> {
   const [nodes, pods] = await Promise.all([
-    readResourceList(api, { ...nodesListRequest, item: parseWithBoth(nodeSchema, placementNodeSchema) }),
+    readNodes(api, nodeSchema),
     readResourceList(api, { ...podsListRequest, item: parseWithBoth(podSchema, placementPodSchema) }),
   ]);
   const unfinished = pods

@@ -1,6 +1,8 @@
 import * as z from 'zod';
+import type { AppPod } from '../domain/apps/types.ts';
 import { hasReplicas } from '../domain/compare/compare-workloads.ts';
 import type {
+  RecordedPods,
   Workload,
   WorkloadBaseline,
   WorkloadOwners,
@@ -10,18 +12,13 @@ import type {
 import { minuteMs } from '../domain/duration.ts';
 import { sanitizeMessage } from '../text/sanitize.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
+import { toAppPod } from './app-objects.ts';
 import { readCronJobs } from './cron-jobs.ts';
-import { builtInOwnerApi, countSchema, createOwnerReader } from './owners.ts';
-import { readPodsAndNodes } from './placement.ts';
-import {
-  describeUnreadyPod,
-  getWorkloadKey,
-  isPodObjectReady,
-  listContainerStatuses,
-  type PodObject,
-  podObjectSchema,
-} from './pod-object.ts';
+import { countSchema, createOwnerReader } from './owners.ts';
+import { readNodes, readPodsAndNodes } from './placement.ts';
+import { podObjectSchema } from './pod-object.ts';
 import { budgetsListRequest, readResourceList } from './read-kubernetes.ts';
+import { getClockLead } from './reflector.ts';
 import { conditionsSchema, oneLineSchema, stringRecordSchema } from './schemas.ts';
 
 const messageSchema = z.string().transform((text) => sanitizeMessage(text).slice(0, 400));
@@ -34,42 +31,26 @@ const getReadySince = (conditions: Readonly<z.output<typeof conditionsSchema>> =
 const stableRunMs = 10 * minuteMs;
 const minCrashLoopRestarts = 5;
 
-const creatingReasons = [undefined, '', 'ContainerCreating', 'PodInitializing'];
+const creatingReasons = [null, 'waiting', 'ContainerCreating', 'PodInitializing'];
 
-function toWorkloadPod(pod: PodObject, now: number, event?: PodEvent): WorkloadPod {
-  const containers = listContainerStatuses(pod);
-  const started = containers.filter(
-    ({ state }) => state?.running ?? state?.terminated ?? state?.waiting?.reason === 'CrashLoopBackOff',
-  ).length;
-  const node = pod.spec?.nodeName || null;
+function toWorkloadPod(pod: AppPod, aheadMs: number, event?: PodEvent): WorkloadPod {
+  const { id, node, problem, started, restarts, crash, changedAt } = pod;
   // A pull that has failed, or a container that has crashed, also pulls again and again.
   const isPulling =
-    event?.reason === 'Pulling' && containers.every(({ state }) => creatingReasons.includes(state?.waiting?.reason));
-  const problem = isPulling
-    ? 'pulling'
-    : [
-        describeUnreadyPod(pod),
-        ...(event?.type === 'Warning' && !['BackOff', 'Failed'].includes(event.reason)
-          ? [`${event.reason}: ${event.message}`]
-          : []),
-      ].join('; ');
+    event?.reason === 'Pulling' && pod.containers.every(({ waiting }) => creatingReasons.includes(waiting));
+  const isTelling = event?.type === 'Warning' && !['BackOff', 'Failed'].includes(event.reason);
+  const explained = isTelling ? `${problem}; ${event.reason}: ${event.message}` : problem;
   return {
-    name: `${pod.metadata.namespace}/${pod.metadata.name}`,
-    node,
-    problem: isPodObjectReady(pod) ? null : problem,
-    stage: node === null ? 'pending' : `${started} started${isPulling ? ', pulling' : ''}`,
+    name: id,
+    node: node || null,
+    problem: isPulling ? 'pulling' : explained,
+    stage: node ? `${started} started${isPulling ? ', pulling' : ''}` : 'pending',
     hasStarted: started > 0,
     isPulling,
-    isCrashing: containers.some(({ lastState }) => lastState?.terminated && lastState.terminated.reason !== 'Unknown'),
-    readySince: getReadySince(pod.status?.conditions),
-    restarts: containers.reduce((sum, { restartCount }) => sum + restartCount, 0),
-    isUnstable: containers.some(({ restartCount, lastState }) => {
-      const { reason, finishedAt } = lastState?.terminated ?? {};
-      // "Unknown" is a reboot of its node.
-      return (
-        restartCount >= minCrashLoopRestarts && reason !== 'Unknown' && now - Date.parse(finishedAt ?? '') < stableRunMs
-      );
-    }),
+    isCrashing: crash !== null && restarts > 0,
+    readySince: problem === null && changedAt ? changedAt + aheadMs : undefined,
+    restarts,
+    isUnstable: restarts >= minCrashLoopRestarts && crash !== null && Date.now() - crash.at < stableRunMs,
   };
 }
 
@@ -87,10 +68,8 @@ type PodEvent = z.output<typeof eventSchema>;
 const kubeletSteps = ['Pulling', 'Pulled', 'Created', 'Started'];
 
 /** An event only explains, so a failure to read it changes nothing. */
-async function readLastEvent(
-  api: KubernetesClient,
-  { metadata: { namespace, name, uid } }: PodObject,
-): Promise<PodEvent | undefined> {
+async function readLastEvent(api: KubernetesClient, { id, uid }: AppPod): Promise<PodEvent | undefined> {
+  const [namespace = '', name] = id.split('/');
   const list = {
     path: `/api/v1/namespaces/${encodeURIComponent(namespace)}/events`,
     resource: 'events',
@@ -152,6 +131,19 @@ const budgetSchema = z
 
 const maxExplainedPods = 20;
 
+async function readPods(api: KubernetesClient, recorded: RecordedPods | undefined) {
+  if (recorded) {
+    const nodes = await readNodes(api, nodeSchema);
+    return {
+      pods: recorded.pods,
+      nodes: nodes.map(([node]) => node),
+      placement: { ...recorded.placement, nodes: nodes.map(([, node]) => node) },
+    };
+  }
+  const listed = await readPodsAndNodes(api, podObjectSchema, nodeSchema);
+  return { ...listed, pods: listed.pods.map((pod) => toAppPod(pod, getClockLead(api))) };
+}
+
 /**
  * Reads every workload's pods. Owners and events are read only for those that have fewer than expected.
  * @param daemonNodes - by DaemonSet, the nodes that should have a ready pod of it
@@ -163,18 +155,17 @@ export function readWorkloads(
   daemonNodes: ReadonlyMap<string, readonly string[]>,
   limits: ApiRequestOptions,
   owners: WorkloadOwners = {},
+  recorded?: RecordedPods,
 ): Promise<WorkloadReading> {
   return withKubernetesClient(kubeconfig, limits, async (api) => {
     const readOwner = createOwnerReader(api);
     const [{ pods, nodes, placement }, cronJobs, budgets] = await Promise.all([
-      readPodsAndNodes(api, podObjectSchema, nodeSchema),
+      readPods(api, recorded),
       readCronJobs(api),
       readResourceList(api, { ...budgetsListRequest, item: budgetSchema }),
     ]);
     const groups = Map.groupBy(pods, (pod) =>
-      pod.metadata.deletionTimestamp || ['Succeeded', 'Failed'].includes(pod.status?.phase ?? '')
-        ? null
-        : getWorkloadKey(pod),
+      pod.isLeaving || ['Succeeded', 'Failed'].includes(pod.phase) ? null : pod.workload,
     );
     const keys = [...new Set([...groups.keys(), ...Object.keys(baseline), ...daemonNodes.keys()])].filter(
       (key): key is string => key !== null && hasReplicas(key),
@@ -182,20 +173,22 @@ export function readWorkloads(
     let explained = 0;
     const workloads = keys.map(async (key): Promise<readonly [string, Workload]> => {
       const own = groups.get(key) ?? [];
-      const readyOn = own.filter(isPodObjectReady).map(({ spec }) => spec?.nodeName);
+      const readyOn = own.filter(({ problem }) => problem === null).map(({ node }) => node);
       const isShort =
         readyOn.length < (baseline[key] ?? 0) || daemonNodes.get(key)?.some((node) => !readyOn.includes(node));
-      const version = own[0]?.metadata.ownerReferences.find(({ controller }) => controller)?.apiVersion;
-      const ownerApi = version === builtInOwnerApi ? undefined : (version ?? owners[key]);
+      const ownerApi = own[0] ? own[0].ownerApi : owners[key];
       const [owner, ...events] = await Promise.all([
         isShort ? readOwner(key, ownerApi) : {},
         ...own.map((pod) =>
-          isShort && pod.spec?.nodeName && !isPodObjectReady(pod) && explained++ < maxExplainedPods
+          isShort && pod.node && pod.problem !== null && explained++ < maxExplainedPods
             ? readLastEvent(api, pod)
             : undefined,
         ),
       ]);
-      return [key, { ...owner, ownerApi, pods: own.map((pod, index) => toWorkloadPod(pod, api.now(), events[index])) }];
+      return [
+        key,
+        { ...owner, ownerApi, pods: own.map((pod, index) => toWorkloadPod(pod, getClockLead(api), events[index])) },
+      ];
     });
     return {
       workloads: new Map(await Promise.all(workloads)),

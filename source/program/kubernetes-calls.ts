@@ -32,8 +32,8 @@ export function createKubernetesCalls(transport: Transport): KubernetesCalls {
     readStorage: async (kubeconfig, limits) => (await importReader()).readStorageSystems(kubeconfig, dialed(limits)),
     listDetaching: async (kubeconfig, name, limits) =>
       (await importVolumes()).listDetachingVolumes(kubeconfig, name, dialed(limits)),
-    readWorkloads: async (kubeconfig, baseline, daemonNodes, limits, owners) =>
-      (await importWorkloads()).readWorkloads(kubeconfig, baseline, daemonNodes, dialed(limits), owners),
+    readWorkloads: async (kubeconfig, baseline, daemonNodes, limits, ...rest) =>
+      (await importWorkloads()).readWorkloads(kubeconfig, baseline, daemonNodes, dialed(limits), ...rest),
     readCordons: async (kubeconfig, nodes, limits) =>
       (await importLease()).readCordons(kubeconfig, nodes, dialed(limits)),
 

@@ -36,7 +36,7 @@ export function buildClipboardSequence(
     return { sequence: null, note: `this terminal has no clipboard (TERM=${sanitizeLine(terminal)})` };
   }
   if (environment.TERM_PROGRAM === 'Apple_Terminal')
-    return { sequence: null, note: 'Terminal.app lets no program copy' };
+    return { sequence: null, note: 'Terminal.app does not support OSC 52' };
   const payload = Buffer.from(text).toString('base64');
   if (payload.length > maxPayloadBytes) {
     const limit = Math.floor(((maxPayloadBytes / 4) * 3) / 1000);

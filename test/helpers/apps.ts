@@ -15,7 +15,7 @@ export const appPod = (name: string, node: string, more: Partial<AppPod> = {}): 
     image: 'app:1',
   },
   ...{ message: '', containers: [], warnings: [], createdAt: null, changedAt: 0, problem: null },
-  ...{ isLeaving: false, isInCrashLoop: false, restarts: 0, crash: null },
+  ...{ started: 1, isLeaving: false, isInCrashLoop: false, restarts: 0, crash: null },
   ...more,
 });
 

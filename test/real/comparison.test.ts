@@ -1,6 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { AppLedger } from '../../source/domain/apps/ledger.ts';
 import { compareWithBaseline, listBaselineChanges } from '../../source/domain/compare/compare.ts';
 import type { WorkloadBaseline } from '../../source/domain/compare/types.ts';
+import { createAppSource } from '../../source/kubernetes/app-source.ts';
 import { readWorkloads } from '../../source/kubernetes/workloads.ts';
 import { addNode, podSpec, podsOn, podsPath, reportPod, stopTerminatingPods } from './helpers/kubelet.ts';
 import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
@@ -63,6 +65,24 @@ describe.skipIf(lacksKubernetes)('the before/after workload comparison, with rea
     await expect.poll(app.compare).toEqual(['settling: Deployment rollout/app has 0 of 2 ready: a pod is missing']);
     await expect.poll(() => app.runKubelet().then(app.compare)).toEqual([]);
     expect((await app.listPods()).filter((name) => old.includes(name))).toEqual([]);
+  });
+
+  it('reads the same workloads from the record as from a list', async () => {
+    await startApp('record', 'StatefulSet', 2);
+    const ledger = new AppLedger();
+    await createAppSource(ledger).list(cluster.kubeconfig, unhurried);
+    const { workloads, placement = expect.unreachable() } = await read();
+    const recorded = await readWorkloads(
+      cluster.kubeconfig,
+      {},
+      new Map(),
+      unhurried,
+      {},
+      { pods: ledger.listPods(), placement },
+    );
+    expect(recorded.workloads.get('StatefulSet record/app')).toEqual({
+      pods: workloads.get('StatefulSet record/app')?.pods,
+    });
   });
 
   it('accepts a Deployment that its owner scales down', async () => {

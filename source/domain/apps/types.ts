@@ -13,6 +13,10 @@ export interface AppPod extends PodReport {
   readonly uid: string;
   /** "KIND NAMESPACE/NAME", or null if nobody keeps it running. */
   readonly workload: string | null;
+  /** The API version of its owner, unless that is `apps/v1`. */
+  readonly ownerApi?: string | undefined;
+  /** How many of its containers have begun to run. */
+  readonly started: number;
   readonly image: string;
   readonly createdAt: number | null;
   /** When its readiness last changed. */

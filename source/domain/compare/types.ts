@@ -1,3 +1,4 @@
+import type { AppPod } from '../apps/types.ts';
 import type { Placement } from '../forecast/placement.ts';
 import type { NodeTraits } from '../forecast/types.ts';
 
@@ -116,6 +117,12 @@ export interface CronJobState {
   readonly isReliable: boolean;
   /** Its latest run that fails, unless a later one has succeeded. */
   readonly failure: { readonly startedAt: number; readonly nodes: readonly string[]; readonly reason: string } | null;
+}
+
+/** Spares a list of all pods: the pods of the record, and what the last list said about where pods can run. */
+export interface RecordedPods {
+  readonly pods: readonly AppPod[];
+  readonly placement: Placement;
 }
 
 export interface WorkloadReading {

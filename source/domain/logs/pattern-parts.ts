@@ -4,7 +4,7 @@ import { isNameToken, isStateWord } from './pattern-names.ts';
 
 // - A pattern is a level, a message, its cause fields (`err`, `reason`, …) and its status fields, masked by
 //   `domain/logs/pattern-parts.ts`. The doctor and inventories use only the base rules in `pattern-key.ts`. A line's
-//   pattern never depends on other lines. Benches has the accuracy.
+//   pattern never depends on other lines. See docs/dev/benches.md for the accuracy.
 // - HTTP statuses, exit codes, quoted states and Talos' `service[etcd]` are not masked. A number counts as a code
 //   only beside a request, a reason phrase or a word such as "status".
 // - An unquoted word is masked only if its form or context makes it a name: `kube-system/coredns`, `user alice`,

@@ -206,7 +206,7 @@ const describerByChoice: Readonly<Record<RunUserChoice, ChoiceDescriber>> = {
     `${awaitedLease ? `${describeLeaseHolder(awaitedLease)}. ` : ''}Take over only if that run has ended and its talosctl has exited, or two nodes may go down together. ${node.name} is checked next, and asks for confirmation.`,
   'move back': (_turn, state) => describeMoveBack(state),
   'skip watch': ({ node }) => `Goes on with ${node.name} without watching the moved pods any longer.`,
-  'skip jobs': ({ node }) => `Goes on with ${node.name}, which ends its Jobs.`,
+  'skip jobs': ({ node }) => `Stops waiting. The Jobs on ${node.name} will be interrupted.`,
   'all workers': (_turn, state) =>
     `Upgrades ${formatNameList(listRowWorkers(state).map(({ name }) => name))}, one at a time and with every check. It stops at any difference, and asks before a warning or an outage that is not shown here.`,
   'rollback earlier': (turn, state) =>

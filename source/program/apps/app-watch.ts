@@ -22,8 +22,9 @@ export const openAppWatch = ({ cluster, client, survey, transport }: AppWatchPar
     doubtKubeconfig: survey.doubtKubeconfig,
     getApiServerPort: (address) => client.getApiServerPort(address)?.port ?? defaultApiServerPort,
     async openSource(ledger) {
-      const { list, watch } = (await import('../../kubernetes/app-source.ts')).createAppSource(ledger);
+      const { list, watch, forgetVersions } = (await import('../../kubernetes/app-source.ts')).createAppSource(ledger);
       return {
+        forgetVersions,
         list: (kubeconfig, limits) => list(kubeconfig, withDialer(transport, limits)),
         watch: (kubeconfig, limits, events) => watch(kubeconfig, withDialer(transport, limits), events),
       };

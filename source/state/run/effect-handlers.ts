@@ -1,6 +1,12 @@
 import type { ChangePermit } from '../../domain/change-permit.ts';
 import type { RestartCount } from '../../domain/compare/compare.ts';
-import type { Comparison, WorkloadBaseline, WorkloadOwners, WorkloadReading } from '../../domain/compare/types.ts';
+import type {
+  Comparison,
+  RecordedPods,
+  WorkloadBaseline,
+  WorkloadOwners,
+  WorkloadReading,
+} from '../../domain/compare/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { ComparisonMoment } from '../../domain/run/comparison.ts';
@@ -214,6 +220,7 @@ export interface HandlerOptions {
     daemonNodes: ReadonlyMap<string, readonly string[]>,
     limits: ApiCallLimits,
     owners?: WorkloadOwners,
+    recorded?: RecordedPods,
   ) => Promise<WorkloadReading>;
   /** `upgrade.patience` */
   readonly patienceMs: number;

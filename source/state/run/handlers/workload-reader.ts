@@ -1,6 +1,6 @@
 import { getCurrentApps } from '../../../domain/apps/summary.ts';
 import type { AppHistory } from '../../../domain/compare/relapses.ts';
-import type { WorkloadReading } from '../../../domain/compare/types.ts';
+import type { RecordedPods, WorkloadReading } from '../../../domain/compare/types.ts';
 import { isReadWithin } from '../../../domain/freshness.ts';
 import type { ReturnedNode } from '../../../domain/run/comparison.ts';
 import type { RunState } from '../../../domain/run/types.ts';
@@ -28,20 +28,43 @@ export class WorkloadReader {
   /** A resumed run has seen no node go down. */
   #backAt: number | null = 0;
   #bootKey = '';
+  #listedAt = 0;
 
   constructor(options: HandlerOptions) {
     this.#options = options;
   }
 
-  /** Unless `isFresh`, nothing is listed while the record shows that no pod has changed. */
+  /**
+   * Undefined if a list must tell: the record has heard nothing since the last one, so its link may be dead, or a new
+   * pod is pending, and the record does not know what it needs.
+   */
+  #getRecordedPods(): RecordedPods | undefined {
+    const { apps } = this.#options.cluster.getState();
+    const placement = this.#last?.reading.placement;
+    if (!placement || apps?.status !== 'ok' || apps.at <= this.#listedAt) return undefined;
+    const pods = [...apps.value.values()].flatMap((app) => app.pods);
+    const pending = new Set(placement.pods.flatMap(({ name, node }) => (node === null ? name : [])));
+    return pods.every(({ id, node }) => node || pending.has(id)) ? { pods, placement } : undefined;
+  }
+
+  /** Each step begins with a list. After that, pods come from the record, unless `isFresh`. */
   async read(run: RunState, nodes: readonly ReturnedNode[], isFresh: boolean, signal: AbortSignal) {
     const { cluster, now, readWorkloads } = this.#options;
     const [{ apps }, last, at, key] = [cluster.getState(), this.#last, now(), `${run.ticket} ${nodes.length}`];
     const isUnchanged = last?.key === key && apps?.status === 'ok' && last.at - apps.at > reuseLimitsMs.minQuiet;
     if (!isFresh && isUnchanged && isReadWithin(reuseLimitsMs.maxAge, last.at, at)) return last.reading;
+    const recorded = !isFresh && last?.key === key ? this.#getRecordedPods() : undefined;
+    if (!recorded) this.#listedAt = at;
     const reading = await createKubernetesReader(this.#options)(
       (kubeconfig, limits) =>
-        readWorkloads(kubeconfig, run.workloadBaseline ?? {}, listDaemonNodes(nodes), limits, run.workloadOwners),
+        readWorkloads(
+          kubeconfig,
+          run.workloadBaseline ?? {},
+          listDaemonNodes(nodes),
+          limits,
+          run.workloadOwners,
+          recorded,
+        ),
       signal,
     );
     this.#last = 'problem' in reading ? null : { key, at, reading };
