@@ -236,6 +236,7 @@ function listUnassignedPatches({ nodes, notes }: ParsedToolFolder, files: TextsB
   const used = new Set([...notes, ...nodes.flatMap(({ layers, place }) => [place, ...layers])].map(({ file }) => file));
   return [...files]
     .filter(([file, text]) => /\.ya?ml$/i.test(file) && !used.has(file) && !text.includes('{{'))
+    .filter(([file]) => !/^(?:_out|output|clusterconfig)\//.test(file))
     .map(([file, text]) => parseLayer(file, asPlainTemplate(text), text))
     .filter(({ documents }) => documents.some(isPatchDocument) && getConfigFacts(documents).role === null);
 }

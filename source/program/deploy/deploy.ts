@@ -223,12 +223,8 @@ export async function openDeployment(
       joins = choices.cluster.joins;
       // This is skipped for a practice cluster, which downloads no images.
       if (!prepared && !isPractice) {
-        const download = createDownloader(process.env, factoryTimeoutMs);
-        await registerImageSchematics(
-          { url: factoryUrl, download },
-          choices.cluster.talos,
-          listMachineImages(choices, machines),
-        );
+        const source = { url: factoryUrl, download: createDownloader(process.env, factoryTimeoutMs) };
+        await registerImageSchematics(source, choices.cluster.talos, listMachineImages(choices, machines));
       }
       const options = {
         setup,
