@@ -23,7 +23,7 @@ export const mutationGroups = [
       'domain/preflight/etcd',
       'domain/upgrade/checks/{quorum,etcd}',
       'domain/power/make-power-plan',
-      'domain/run/{etcd,recheck-power}',
+      'domain/run/{etcd,recheck-repair}',
     ],
   ),
   group(

@@ -1,17 +1,15 @@
-import { joinFirst, limitLines, pluralize } from '../../domain/count-text.ts';
+import { joinFirst, pluralize } from '../../domain/count-text.ts';
 import { formatDuration } from '../../domain/duration.ts';
-import { describeDamage } from '../../domain/run/breakage.ts';
-import { describeAccepted, describeComparison } from '../../domain/run/comparison.ts';
+import { describeComparison } from '../../domain/run/comparison.ts';
 import { formatRunTitle, getRunUnit } from '../../domain/run/kinds.ts';
-import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
 import { describeBlame } from '../../domain/run/move-back-text.ts';
 import { buildNodeStepRows, type StepRow } from '../../domain/run/node-steps.ts';
 import { describeDowngradeOption, describeNextUpgradeStep } from '../../domain/run/report.ts';
-import { describeDowntimes } from '../../domain/run/report-downtime.ts';
-import { describeRunNode, describeRunPhase, describeStepCondition } from '../../domain/run/run-text.ts';
+import { describeRunNode, describeRunPhase } from '../../domain/run/run-text.ts';
 import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, hasRunSucceeded, isInFinalCheck, isRunComplete } from '../../domain/run/transitions.ts';
 import type { RunNodeState, RunPlanNode, RunState, TalosctlExit } from '../../domain/run/types.ts';
+import { describeFailedStep, formatSummaryItem, summarizeRun } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';
 
@@ -139,8 +137,7 @@ function nodeVerdictLines(run: RunProgress, index: number, node: RunPlanNode, ow
   }
   if (own.state === 'skipped') return [`${node.name}: ${describeRunNode(run.state, index)}`];
   if (own.state !== 'failed') return [];
-  const isReportedDone = run.step?.ticket === run.state.step?.ticket && run.step?.reported.isPostCheckPassed === true;
-  const { heading, explanation } = describeStepCondition(run.state, index, isReportedDone);
+  const { heading, explanation } = describeFailedStep(run, index);
   return [
     `${node.name}: ${heading}`,
     ...(explanation === '' ? [] : [explanation]),
@@ -188,34 +185,22 @@ function phaseChangeLines(before: RunState | null, run: RunProgress, isUnattende
   return [`${position}${prefixWithNodeName(turn.node.name, text)}`];
 }
 
-/** A run's report is written next to its journal, as Markdown and as JSON. */
-const getReportPath = (journal: string): string => journal.replace(/\.jsonl$/, '.md');
-
-/** Describes how to downgrade again and, if this run is complete, the next step of the upgrade path. */
-function nextStepLines(state: RunState): readonly string[] {
-  const next = isRunComplete(state) ? describeNextUpgradeStep(state) : null;
-  return [...describeDowngradeOption(state), ...(next === null ? [] : [next])];
+/** Printed once the report has been written. It ends with the way back, and the next step of the upgrade path. */
+function closingLines(run: RunProgress): readonly string[] {
+  const { damage, reported } = summarizeRun(run, 5);
+  const next = isRunComplete(run.state) && describeNextUpgradeStep(run.state);
+  return [
+    ...damage,
+    ...reported.map(formatSummaryItem),
+    ...describeDowngradeOption(run.state),
+    ...(next ? [next] : []),
+  ];
 }
 
-/** These lines are printed once the report has been written. */
-const closingLines = ({ state, journal, alsoLeft, ended }: RunProgress): readonly string[] => [
-  ...describeDamage(ended ?? {}, 5),
-  ...limitLines(describeDowntimes(ended?.downtime), 6).map((text) => `downtime: ${text}`),
-  ...alsoLeft.map((sentence) => `left: ${sentence}`),
-  `report: ${getReportPath(journal)}`,
-  ...nextStepLines(state),
-];
-
 function endedRunLines(run: RunProgress): readonly string[] {
-  const { state, report } = run;
-  const left = describeRunLeftovers(state);
-  return [
-    `the run ${hasRunSucceeded(state) ? 'is' : 'has'} ${describeRunPhase({ ...state, reasons: state.reasons.filter((reason) => !left.includes(reason)) })}`,
-    ...(state.finalProblems ?? []).map((problem) => `problem: ${problem}`),
-    ...describeAccepted(state).map((text) => `accepted: ${text}`),
-    ...left.map((sentence) => `left: ${sentence}`),
-    ...(report === null ? [] : closingLines(run)),
-  ];
+  const { outcome, known } = summarizeRun(run, 0);
+  const heading = `the run ${hasRunSucceeded(run.state) ? 'is' : 'has'} ${outcome}`;
+  return [heading, ...known.map(formatSummaryItem), ...(run.report === null ? [] : closingLines(run))];
 }
 
 function newReportLines(before: RunProgress | null, run: RunProgress): readonly string[] {

@@ -17,6 +17,7 @@ import { describeRunChoice, getRunConfirmationText } from '../../domain/run/run-
 import { getAwaitedBlockers } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunState, RunUserChoice } from '../../domain/run/types.ts';
+import { getOwnStep } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { checkCountsText } from '../../views/check-text.ts';
 import { createOption, type Question, type QuestionOption } from '../shared/question.ts';
@@ -106,8 +107,8 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
   };
 }
 
-const listDescribedOptions = ({ state, step }: RunProgress): readonly OptionWithIntent[] =>
-  listOffers(state, step?.reported ?? null).map(({ choice, does, isRecommended }) => [
+const listDescribedOptions = (run: RunProgress): readonly OptionWithIntent[] =>
+  listOffers(run.state, getOwnStep(run)?.reported ?? null).map(({ choice, does, isRecommended }) => [
     createOption(choice, isRecommended ? `${does} Recommended.` : does),
     toIntent(choice),
   ]);

@@ -13,22 +13,31 @@ export function resolveOverrideKeys({ checks }: PowerPlan, keys: readonly string
   );
 }
 
+export async function askToOverride(
+  dialogue: Pick<Dialogue, 'ask'>,
+  word: string,
+  text: readonly string[],
+  decline: string,
+): Promise<boolean> {
+  const answer = await dialogue.ask({
+    key: `override ${word} ${text}`,
+    text,
+    typed: { word, prompt: `Type ${word} to override it` },
+    options: [createOption(decline)],
+    other: null,
+    isByLabel: true,
+  });
+  return answer.kind === 'typed';
+}
+
 /** Asks for the node's name once for each override. Returns false if the user quits. */
 export async function confirmOverrides(
   dialogue: Pick<Dialogue, 'ask'>,
   { checks, nodes }: PowerPlan,
 ): Promise<boolean> {
-  for (const { address, key, reason } of listOverriddenFindings(checks)) {
+  for (const { address, reason } of listOverriddenFindings(checks)) {
     const word = nodes.find((node) => node.address === address)?.name ?? String(address);
-    const answer = await dialogue.ask({
-      key: `override ${address} ${key}`,
-      text: [reason],
-      typed: { word, prompt: `Type ${word} to override it` },
-      options: [createOption('quit')],
-      other: null,
-      isByLabel: true,
-    });
-    if (answer.kind !== 'typed') return false;
+    if (!(await askToOverride(dialogue, word, [reason], 'quit'))) return false;
   }
   return true;
 }

@@ -1,7 +1,8 @@
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import { describeInterruptions } from '../../domain/forecast/text.ts';
-import type { ImageChoice, NodePlan, PlannedStep, UpgradePlan } from '../../domain/preflight/plan.ts';
+import type { ImageChoice, NodePlan, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
+import { formatStepsAsScript } from '../../domain/run/dialogue.ts';
 import {
   describeExtensionOutcome,
   describeImageOrigin,
@@ -121,24 +122,6 @@ function checksSectionLines({ checks, nodes }: UpgradePlan): readonly string[] {
   return [`Checks: ${checkCountsText(checks)}`, ...lines, ''];
 }
 
-/** The lines are valid shell input, with comments that say what the commands are for. */
-function stepCommandLines(
-  { title, commands }: PlannedStep,
-  { nodes }: UpgradePlan,
-  identity: TalosctlIdentity,
-): readonly string[] {
-  const down = nodes.filter(
-    ({ command, meanwhile }) => command !== null && commands.includes(command) && meanwhile.length > 0,
-  );
-  return [
-    '',
-    `# ${title}`,
-    ...down.map(({ name, meanwhile }) => `# while ${name} is down: ${meanwhile.join('; ')}`),
-    ...(commands.length === 0 ? ['# no command: see the checks'] : []),
-    ...commands.map((command) => formatPlannedCommand(command, identity)),
-  ];
-}
-
 function commandsSectionLines(plan: UpgradePlan, { identity, isPractice }: PlanClusterInfo): readonly string[] {
   if (plan.steps.length === 0) return [];
   // If the path starts with a Kubernetes upgrade, its commands are what removes the blocker, so they can run now.
@@ -147,7 +130,7 @@ function commandsSectionLines(plan: UpgradePlan, { identity, isPractice }: PlanC
   return [
     `Commands, in this order${isBlocked ? ', once nothing blocks them' : ''}`,
     ...(isPractice ? ['# these work only on this practice cluster'] : []),
-    ...plan.steps.flatMap((step) => stepCommandLines(step, plan, identity)),
+    ...formatStepsAsScript(plan, (command) => formatPlannedCommand(command, identity)),
     '',
   ];
 }

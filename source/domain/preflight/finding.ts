@@ -1,3 +1,5 @@
+import { formatRemedyClause } from '../doctor/finding.ts';
+import type { NodeLabel } from './answers.ts';
 import type { BlockerOverride, Check, CheckStatus } from './plan.ts';
 import type { Finding } from './survey.ts';
 
@@ -100,13 +102,36 @@ export function listOpenBlockers(findings: readonly Finding[]): readonly Finding
   return open.filter((one) => open.find(({ address, key }) => address === one.address && key === one.key) === one);
 }
 
-/** Returns, for each node, the blocker that typing the node's name would override. */
-export function pickNextBlockerPerNode(findings: readonly Finding[]): readonly Finding[] {
-  return [...Map.groupBy(listOpenBlockers(findings), ({ address }) => address).values()].flatMap((own) =>
+/**
+ * For each node, the blocker that can be overridden next, and the word to type: the node's name, or its address if two
+ * nodes share the name.
+ */
+export function listOverrideOffers<Id extends string>(
+  { id, findings }: { readonly id: Id; readonly findings: readonly Finding[] },
+  nodes: readonly NodeLabel[],
+  clusterName = '',
+) {
+  const next = [...Map.groupBy(listOpenBlockers(findings), ({ address }) => address).values()].flatMap((own) =>
     own.slice(0, 1),
   );
+  return next.map((finding) => {
+    const { address, key } = finding;
+    const name = nodes.find((node) => node.address === address)?.name;
+    const own = nodes.filter((node) => node.name === name).length === 1 ? name : address;
+    return {
+      finding,
+      word: id === 'quorum' ? 'break quorum' : (own ?? clusterName),
+      override: { check: id, address, key },
+    };
+  });
 }
 
 /** This blocker belongs to no node, so it cannot be overridden. */
 export const makeClusterBlocker = (reason: string, remedy: string | null) => makeFinding('blocked', reason, remedy);
 export const makeClusterWarning = (reason: string, remedy: string | null) => makeFinding('warning', reason, remedy);
+
+/** Overridden blockers count as warnings. */
+export const isWarning = ({ status, isOverridden }: Finding): boolean => status === 'warning' || isOverridden;
+
+export const formatFindingWithRemedy = ({ reason, remedy }: Finding): string =>
+  remedy === null ? reason : `${reason}; ${remedy.endsWith('.') ? formatRemedyClause({ next: remedy }) : remedy}`;

@@ -201,3 +201,10 @@ export interface UpgradePlan {
 }
 
 export const isTargetSet = ({ version, image }: UpgradeTarget): boolean => version !== null || image !== null;
+
+/** Excludes the node, or includes it again. An excluded node is no canary. */
+export function withNodeToggled(choices: UpgradeChoices, address: string): UpgradeChoices {
+  const others = choices.leftOut.filter((one) => one !== address);
+  const leftOut = others.length < choices.leftOut.length ? others : [...others, address];
+  return { ...choices, leftOut, canary: choices.canary === address ? null : choices.canary };
+}

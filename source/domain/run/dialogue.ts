@@ -1,6 +1,7 @@
 import { formatDifference, listDecisiveDifferences } from '../compare/patience.ts';
 import { limitLines } from '../count-text.ts';
 import { describeInterruptions } from '../forecast/text.ts';
+import type { PlannedCommand, UpgradePlan } from '../preflight/plan.ts';
 import { describeRunChoice } from './choice-text.ts';
 import { listAvailableChoices } from './choices.ts';
 import { listFailureReasons } from './comparison.ts';
@@ -135,3 +136,26 @@ export function listOffers(state: RunState, reported: ReportedProgress | null) {
     isRecommended: choice === recommended,
   }));
 }
+
+/** The steps of a plan, each with what stays up meanwhile. A step lacks commands if an image or endpoint is missing. */
+export const describePlannedSteps = ({ steps, nodes }: UpgradePlan, format: (command: PlannedCommand) => string) =>
+  steps.map(({ title, commands }) => {
+    const down = nodes.filter(
+      ({ command, meanwhile }) => command && commands.includes(command) && meanwhile.length > 0,
+    );
+    const notes = down.map(({ name, meanwhile }) => `while ${name} is down: ${meanwhile.join('; ')}`);
+    return {
+      title,
+      down,
+      notes: commands.length > 0 ? notes : ['no command: see the checks'],
+      commands: commands.map(format),
+    };
+  });
+
+/** The same as shell input, with comments. */
+export const formatStepsAsScript = (...args: Parameters<typeof describePlannedSteps>): readonly string[] =>
+  describePlannedSteps(...args).flatMap(({ title, notes, commands }) => [
+    '',
+    ...[title, ...notes].map((text) => `# ${text}`),
+    ...commands,
+  ]);

@@ -1,115 +1,23 @@
-import type { MachineStatus, NodeRecord } from '../node.ts';
+import { stagedRebootTask } from '../power/apply.ts';
 import { buildPowerPlan } from '../power/make-power-plan.ts';
-import type { CheckId } from '../preflight/check-list.ts';
+import type { PowerCheck } from '../power/types.ts';
+import { formatFindingWithRemedy, isWarning } from '../preflight/finding.ts';
 import { foldWarnings } from '../preflight/fold-warnings.ts';
-import type { Check, NodePlan, PlanInput, UpgradeOverride } from '../preflight/plan.ts';
-import type { Finding, PlanSurvey } from '../preflight/survey.ts';
-import { getBootTime, maxBootDurationMs } from '../transitions.ts';
+import type { Check, NodePlan, PlanInput } from '../preflight/plan.ts';
+import type { Finding } from '../preflight/survey.ts';
 import { buildUpgradePlan } from '../upgrade/make-plan.ts';
 import { compareVersions } from '../versions.ts';
-import { captureStateBefore, getCordonState, mapLoaded, uncordonInReport, withoutCordon } from './cordons.ts';
+import { captureStateBefore, getCordonState } from './cordons.ts';
 import { listNodesTakenDown } from './etcd.ts';
 import { listServiceBlockers } from './final-check.ts';
-import type { CurrentStep } from './kinds/kind.ts';
-import { isPowerTask } from './kinds.ts';
-import { getLeftoverCordons } from './leftovers.ts';
+import { isDownAfterTask, isPowerTask } from './kinds.ts';
 import { getActiveOverrides } from './overrides.ts';
-import {
-  formatFindingWithRemedy,
-  isWarning,
-  type RecheckContext,
-  type RecheckResult,
-  type RunCheck,
-  recheckPowerStep,
-  recheckRestart,
-} from './recheck-power.ts';
+import { buildRetryOverrides, isMovingOverride, isOwnCordon, narrowInputToNode } from './recheck-input.ts';
+import { type RecheckContext, type RecheckResult, type RunCheck, recheckRestart } from './recheck-repair.ts';
 import { withoutStorageBlockers } from './storage-wait.ts';
 import { getCurrentStep } from './transitions.ts';
-import type { PendingConfirmation, RunAction, RunOverride, RunPlanNode, RunState } from './types.ts';
+import type { PendingConfirmation, PowerStepTask, RunAction, RunState, RunTask } from './types.ts';
 import { listRowWorkers } from './worker-row.ts';
-
-/** When a failed node is retried, these checks do not block the new attempt. */
-const checksWaivedOnRetry: readonly CheckId[] = ['stages', 'cordons', 'health', 'kubernetes', 'drain'];
-
-/** An operator may move a budgeted pod, so its override holds on any node. The question shows it there as a warning. */
-const isMovingOverride = ({ check, key }: RunOverride): boolean =>
-  check === 'drain' && key?.startsWith('budget/') === true;
-
-/** These overrides are implied by a retry. They do not come from the user. */
-function buildRetryOverrides({ address }: RunPlanNode): readonly UpgradeOverride[] {
-  return checksWaivedOnRetry.map((check) => ({ check, address }));
-}
-
-/** Whether an earlier attempt or step cordoned the node, rather than an administrator. */
-function isOwnCordon(run: RunState, { node, nodeState }: CurrentStep): boolean {
-  return (
-    (nodeState.starts > 0 && nodeState.before?.cordoned === false) || getLeftoverCordons(run).get(node.address) === true
-  );
-}
-
-/**
- * Limits the plan input to the current node and this run's target version, even if other nodes already run it. Also
- * hides what the run itself changed: recent boots, pulled images and a cordon from an earlier attempt.
- */
-function narrowInputToNode(run: RunState, turn: CurrentStep, input: PlanInput): PlanInput {
-  const { node, nodeState } = turn;
-  const { choices, step } = run.plan;
-  const others = input.nodes.filter(({ address }) => address !== node.address);
-  const repairs = nodeState.starts > 0 ? buildRetryOverrides(node) : [];
-  const drain = run.failedDrain?.isOverridden ? [{ check: 'drain' as const, address: node.address }] : [];
-  const isCordonLeft = isOwnCordon(run, turn);
-  return {
-    ...input,
-    nodes: input.nodes.map((record) => {
-      const isOwn = record.address === node.address;
-      const known = isFreshBootByRun(run, record, input.now) ? withoutBootTime(record) : record;
-      return isOwn && isCordonLeft ? withoutCordon(known) : known;
-    }),
-    survey: buildRecheckSurvey(run, node, input, isCordonLeft),
-    choices: {
-      ...choices,
-      target: { ...choices.target, version: step?.to ?? null },
-      sequence: [node.address],
-      leftOut: others.map(({ address }) => address),
-      canary: null,
-      overrides: [
-        ...choices.overrides.map((one) => (isMovingOverride(one) ? { ...one, address: node.address } : one)),
-        ...repairs,
-        ...drain,
-      ],
-    },
-  };
-}
-
-/** Whether the run recently rebooted the node. A boot past the time limit is excluded, as the machine may be stuck. */
-function isFreshBootByRun({ plan, nodes }: RunState, record: NodeRecord, now: number): boolean {
-  const at = getBootTime(record);
-  if (at !== null && now - at >= maxBootDurationMs) return false;
-  return plan.nodes.some((node, index) => node.address === record.address && (nodes[index]?.starts ?? 0) > 0);
-}
-
-function buildRecheckSurvey(run: RunState, node: RunPlanNode, input: PlanInput, isCordonLeft: boolean): PlanSurvey {
-  const { survey } = input;
-  const others = run.plan.nodes.filter(({ address }) => address !== node.address);
-  const pulled = { state: 'pulled' } as const;
-  const ours = Object.fromEntries(
-    others.flatMap(({ address, image }) => (image === null ? [] : [[address, { image, pull: pulled }]])),
-  );
-  const record = input.nodes.find(({ address }) => address === node.address);
-  const cluster =
-    record && isCordonLeft
-      ? { ...survey.cluster, kubernetes: uncordonInReport(survey.cluster.kubernetes, record) }
-      : survey.cluster;
-  return { ...survey, cluster, pulls: { ...survey.pulls, ...ours } };
-}
-
-function withoutBootTime(record: NodeRecord): NodeRecord {
-  const strip = (status: MachineStatus) => ({ ...status, bootMarker: null });
-  const machineStatus = mapLoaded(record.facts.machineStatus, strip);
-  // The services' timestamps are cleared too, because they would reveal the boot time.
-  const services = mapLoaded(record.facts.services, (all) => all.map((one) => ({ ...one, changedAt: null })));
-  return { ...record, facts: { ...record.facts, machineStatus, services } };
-}
 
 /**
  * Repeats the preflight for the current step. The run's choices replace those in `cluster`.
@@ -125,7 +33,7 @@ export function recheckStep(
   const input = withoutStorageBlockers(run, cluster);
   const turn = getCurrentStep(run);
   if (!turn) throw new RangeError('every step is over');
-  if (isPowerTask(turn.task)) return recheckPowerStep(run, turn.node, turn.task, action, input, bootId);
+  if (isPowerTask(turn.task)) return recheckPower({ ...turn, run, input, bootId }, turn.task, action);
   const plan = buildUpgradePlan(narrowInputToNode(run, turn, input));
   const context: RecheckContext = { ...turn, run, input, plan, bootId };
   if (action === 'upgrade') return recheckUpgrade(context);
@@ -178,46 +86,104 @@ function findLaterWarnings(run: RunState, input: PlanInput): Pick<PendingConfirm
   };
 }
 
-function recheckUpgrade(context: RecheckContext): RecheckResult {
-  const { run, node, nodeState, input, plan, bootId } = context;
-  const record = input.nodes.find(({ address }) => address === node.address);
-  const planned = plan.nodes.find(({ address }) => address === node.address);
-  const checks = nodeState.starts > 0 ? withRetryWaivers(context) : plan.checks;
+type StepContext = Omit<RecheckContext, 'plan'>;
+
+/** A new plan for one node, and what its task adds to the checks. */
+interface Replanned {
+  readonly checks: readonly RunCheck[];
+  readonly planned: Pick<NodePlan, 'command' | 'meanwhile'> | undefined;
+  readonly blocked: readonly string[];
+  readonly warnings: readonly string[];
+  readonly does?: readonly string[];
+  /** This check may stay unread. Any other blocks while it is being read. */
+  readonly optional?: RunCheck['id'];
+}
+
+function concludeRecheck({ run, node, input, bootId }: StepContext, own: Replanned): RecheckResult {
+  const { checks, planned, does = [] } = own;
   const findings = checks.flatMap((check) => check.findings);
-  const isCordonLeft = isOwnCordon(run, context) && record !== undefined && getCordonState(input, record) === true;
-  const isCordonKnown = nodeState.starts > 0 || (record && getCordonState(input, record) !== undefined);
-  const reading = checks.filter(({ status }) => status === 'reading');
-  const before = record ? captureStateBefore(input, record, bootId) : null;
-  const folded = foldWarnings(findings.filter(isWarning), input.nodes, [node.address]);
-  const warnings = [
-    ...folded.map(({ text }) => text),
-    ...(isCordonLeft ? [`${node.name} is still cordoned from the last try`] : []),
+  const reading = checks.filter(({ id, status }) => status === 'reading' && id !== own.optional);
+  const blocked = [
+    ...own.blocked,
+    ...describeBlockers(findings),
+    ...new Set(reading.map(({ summary }) => `still ${summary}`)),
   ];
-  const { command = null, meanwhile = [] } = planned ?? {};
-  return {
+  const record = input.nodes.find(({ address }) => address === node.address);
+  const before = record && captureStateBefore(input, record, bootId);
+  if (!before || !planned?.command) return { blocked, found: null, checks };
+  const { command, meanwhile } = planned;
+  const folded = foldWarnings(findings.filter(isWarning), input.nodes, [node.address]);
+  // Two checks may report the same unresponsive node.
+  const warnings = [...new Set([...folded.map(({ text }) => text), ...own.warnings])];
+  const forRow = { ...(folded.length > 0 && { folded }), ...findLaterWarnings(run, input) };
+  return { blocked, found: { before, command, does, meanwhile, warnings, ...forRow }, checks };
+}
+
+function findCordon({ node, input }: StepContext): boolean | null | undefined {
+  const record = input.nodes.find(({ address }) => address === node.address);
+  return record && getCordonState(input, record);
+}
+
+const listUnknownCordon = (context: StepContext): readonly string[] =>
+  findCordon(context) === undefined ? [`unknown whether ${context.node.name} is cordoned`] : [];
+
+function describeConfigAfterReboot({ nodes, at }: RunState, task: RunTask, action: RunAction): readonly string[] {
+  if (task.kind !== 'apply' || action !== 'reboot') return [];
+  return nodes[at]?.condition === 'staged'
+    ? ['Its new configuration is staged, and takes effect with this reboot.']
+    : ['This reboot brings back its previous configuration.'];
+}
+
+/** Nodes that stay down degrade the storage on purpose, and the plan has already assessed their combined loss. */
+const isAssessedForWholeRun = ({ plan }: RunState, task: RunTask, { id }: PowerCheck): boolean =>
+  id === 'storage' && isDownAfterTask(task) && plan.nodes.length > 1;
+
+const downgradeToWarning = (check: PowerCheck): PowerCheck => ({
+  ...check,
+  status: check.status === 'blocked' ? 'warning' : check.status,
+  findings: check.findings.map((one) => ({ ...one, status: 'warning' })),
+});
+
+/** Earlier nodes may be down. Missing Kubernetes data only causes a warning, as it may never arrive. */
+function recheckPower(context: StepContext, task: PowerStepTask, action: RunAction): RecheckResult {
+  const { run, node, input } = context;
+  const { overrides, ...own } = task;
+  const request = {
+    task: own.kind === 'apply' && action === 'reboot' ? stagedRebootTask : own,
+    addresses: [node.address],
+    overrides,
+  };
+  const { nodes, checks } = buildPowerPlan(input, request, listNodesTakenDown(run, input.etcd));
+  const isLastNow = nodes[0]?.confirmation === 'cluster' && node.confirmation !== 'cluster';
+  const isUnread = checks.some(({ id, status }) => id === 'kubernetes' && status === 'reading');
+  return concludeRecheck(context, {
+    checks: checks.map((check) => (isAssessedForWholeRun(run, task, check) ? downgradeToWarning(check) : check)),
+    planned: nodes[0],
+    blocked: isLastNow ? [`${node.name} is now the last control plane; ${replanRemedy}`] : [],
+    warnings: [
+      ...(isUnread ? ['its pods are unknown, because Kubernetes has not responded yet'] : []),
+      ...listUnknownCordon(context),
+    ],
+    does: [...describeConfigAfterReboot(run, task, action), ...(nodes[0]?.does ?? [])],
+    optional: 'kubernetes',
+  });
+}
+
+function recheckUpgrade(context: RecheckContext): RecheckResult {
+  const { run, node, nodeState, input, plan } = context;
+  const planned = plan.nodes.find(({ address }) => address === node.address);
+  const isCordonLeft = isOwnCordon(run, context) && findCordon(context) === true;
+  return concludeRecheck(context, {
+    checks: nodeState.starts > 0 ? withRetryWaivers(context) : plan.checks,
+    planned,
     blocked: [
       ...(input.readOnly ? ['this session is read-only'] : []),
       ...(planned ? findPlanMismatches(context, planned) : [`${node.name} is no longer a node of this cluster`]),
-      ...(isCordonKnown ? [] : [`unknown whether ${node.name} is cordoned`]),
+      ...(nodeState.starts > 0 ? [] : listUnknownCordon(context)),
       ...listServiceBlockers(run, node, input),
-      ...describeBlockers(findings),
-      ...reading.map(({ summary }) => `still ${summary}`),
     ],
-    // Warnings are deduplicated, because two checks may report the same unresponsive node.
-    found:
-      before && command
-        ? {
-            before,
-            command,
-            does: [],
-            meanwhile,
-            warnings: [...new Set(warnings)],
-            ...(folded.length > 0 && { folded }),
-            ...findLaterWarnings(run, input),
-          }
-        : null,
-    checks,
-  };
+    warnings: isCordonLeft ? [`${node.name} is still cordoned from the last try`] : [],
+  });
 }
 
 /** Nothing can be overridden during a run, so the remedies do not offer an override. */

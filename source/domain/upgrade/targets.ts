@@ -1,3 +1,4 @@
+import { sanitizeLine } from '../../text/sanitize.ts';
 import type { UpgradeTarget } from '../image-reference.ts';
 import { parseImage } from '../image-reference.ts';
 import { getMinorVersion, getNextMinor, isFullVersion } from '../minor-versions.ts';
@@ -5,7 +6,7 @@ import { getNodeRole, type NodeRecord } from '../node.ts';
 import { getKubernetesVersion, getTalosVersion } from '../node-facts.ts';
 import type { PathStep, PlanInput, TalosUpgradeStep, UpgradePath } from '../preflight/plan.ts';
 import { getNodeSurvey } from '../preflight/survey.ts';
-import { findLatestStablePatch, isWithdrawn, type ReleaseTable } from '../releases.ts';
+import { findLatestStablePatch, isWithdrawn, parseVersionInput, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 import { isAtTarget } from './image.ts';
 import { computeTalosPath, computeUpgradePath } from './path.ts';
@@ -137,4 +138,15 @@ export function chooseDefaultTarget(
   // If all running versions were withdrawn, the oldest one is used, because that target changes no node.
   const newest = running.findLast((version) => !isWithdrawn(releases, version)) ?? running[0];
   return newest === undefined ? null : { version: newest, isNewer: false };
+}
+
+/** A minor version without a patch number means its latest known patch. */
+export function parseTypedTarget(text: string, releases: ReleaseTable): UpgradeTarget | { readonly problem: string } {
+  const typed = text.trim();
+  const resolved = parseVersionInput(typed, releases);
+  if (resolved === 'no release') return { problem: `no known release of ${sanitizeLine(typed)}` };
+  if (resolved !== 'no version') return { version: resolved.version, image: null };
+  const image = typed.includes('/') ? parseImage(typed) : null;
+  if (!image) return { problem: 'type a version, e.g. v1.13.9, or an image, e.g. ghcr.io/…/installer:v1.13.9' };
+  return { version: image.tag !== null && isFullVersion(image.tag) ? image.tag : null, image: typed };
 }

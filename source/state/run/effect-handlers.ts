@@ -13,7 +13,7 @@ import type { ComparisonMoment } from '../../domain/run/comparison.ts';
 import type { QuorumRound } from '../../domain/run/etcd.ts';
 import type { CordonedNode } from '../../domain/run/leftovers.ts';
 import type { PodMove } from '../../domain/run/move-back.ts';
-import type { RecheckResult } from '../../domain/run/recheck-power.ts';
+import type { RecheckResult } from '../../domain/run/recheck-repair.ts';
 import type { InstallImage } from '../../domain/run/report.ts';
 import type { AvailabilitySample } from '../../domain/run/report-downtime.ts';
 import type { PeerAssessment } from '../../domain/run/settling.ts';

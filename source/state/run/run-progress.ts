@@ -1,5 +1,5 @@
 import { hasRebooted } from '../../domain/run/health.ts';
-import type { RunCheck } from '../../domain/run/recheck-power.ts';
+import type { RunCheck } from '../../domain/run/recheck-repair.ts';
 import type { RunReport } from '../../domain/run/report.ts';
 import type { TimedEvent } from '../../domain/run/report-history.ts';
 import { initRunState, replayRunEvent } from '../../domain/run/state-machine.ts';

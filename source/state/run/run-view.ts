@@ -1,6 +1,6 @@
 import type { NodeMilestoneTimes } from '../../domain/run/node-steps.ts';
 import type { ReportedProgress } from '../../domain/run/progress.ts';
-import type { RunCheck } from '../../domain/run/recheck-power.ts';
+import type { RunCheck } from '../../domain/run/recheck-repair.ts';
 import type { RunReport } from '../../domain/run/report.ts';
 import type { RunState } from '../../domain/run/types.ts';
 import type { DataSource } from '../data-source.ts';

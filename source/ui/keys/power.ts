@@ -18,12 +18,7 @@ import {
   showRunPage,
   startPowerRun,
 } from '../power/commands.ts';
-import {
-  findPowerOverrideBlocker,
-  findPowerUndoBlocker,
-  openPowerOverrideField,
-  undoPowerOverride,
-} from '../power/override.ts';
+import { powerOverrides } from '../power/power-page.ts';
 import type { PowerKind } from '../power/tasks.ts';
 import { chooseTarget } from '../upgrade/commands.ts';
 
@@ -135,8 +130,7 @@ export const powerBindings: readonly KeyBinding[] = [
     focus: ['power'],
     footer: 'override',
     description: 'override the selected check by typing a confirmation',
-    unavailable: findPowerOverrideBlocker,
-    run: openPowerOverrideField,
+    ...powerOverrides.open,
   },
   {
     name: 'undo-override',
@@ -144,8 +138,7 @@ export const powerBindings: readonly KeyBinding[] = [
     focus: ['power'],
     footer: 'undo',
     description: 'undo the override of the selected check',
-    unavailable: findPowerUndoBlocker,
-    run: undoPowerOverride,
+    ...powerOverrides.undo,
   },
   {
     name: 'copy',

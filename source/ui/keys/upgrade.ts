@@ -10,17 +10,13 @@ import { findPowerStartBlocker, refreshPowerPlan, setPowerTask, startPowerRun } 
 import { findRunUncordonBlocker, startPlannedRun, startUncordonAction } from '../run/commands.ts';
 import {
   findCanaryBlocker,
-  findCheckOverrideBlocker,
   findExcludeBlocker,
   findMoveBlocker,
   findRoleOrderBlocker,
-  findUndoOverrideBlocker,
   moveNodeInOrder,
-  openCheckOverrideField,
   toggleCanary,
   toggleExcluded,
   toggleRoleOrder,
-  undoCheckOverrides,
 } from '../upgrade/choose.ts';
 import {
   chooseTargetAtCursor,
@@ -47,7 +43,7 @@ import {
 import { manifestsBindings } from '../upgrade/kubernetes/manifests-page.ts';
 import { getOptionAtCursor } from '../upgrade/kubernetes/plan-pages.ts';
 import { discardKubernetesPlan, getKubernetesPlan } from '../upgrade/kubernetes/planned-upgrade.ts';
-import { getCheckAtCursor } from '../upgrade/preflight-page.ts';
+import { getCheckAtCursor, preflightOverrides } from '../upgrade/preflight-page.ts';
 
 const descriptionByPage: Readonly<Record<WizardPage, string>> = {
   target: 'go to page 1: target',
@@ -209,8 +205,7 @@ const pageBindings: readonly KeyBinding[] = [
     focus: ['preflight'],
     footer: 'override',
     description: 'override a blocker by typing the node’s name',
-    unavailable: findCheckOverrideBlocker,
-    run: openCheckOverrideField,
+    ...preflightOverrides.open,
   },
   {
     name: 'undo-blocker',
@@ -218,8 +213,7 @@ const pageBindings: readonly KeyBinding[] = [
     focus: ['preflight'],
     footer: 'undo',
     description: 'undo the override of this check',
-    unavailable: findUndoOverrideBlocker,
-    run: undoCheckOverrides,
+    ...preflightOverrides.undo,
   },
   {
     name: 'uncordon',

@@ -1,21 +1,19 @@
 import { pluralize } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
-import type { PowerCheck, PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
-import type { Finding } from '../../domain/preflight/survey.ts';
+import type { PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
 import { listOverriddenFindings } from '../../views/check-text.ts';
 import { clusterTitle, type Screen } from '../core/screen.ts';
 import { choiceDetailLines } from '../pages/choice-rows.ts';
 import { combineFieldsByKind, getPageViewState } from '../pages/commands.ts';
-import { defineConfirmField } from '../pages/confirm-field.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
 import { findingLines } from '../pages/plan-lines.ts';
-import { checkSentenceLines, foldedRowText, ownSummaryLines } from '../text/check-lines.ts';
+import { checkSentenceLines, foldedRowText } from '../text/check-lines.ts';
 import { dimFlagsAndHashes, fullCommandLines } from '../text/command-lines.ts';
 import { forecastRestLines, forecastSummaryLines } from '../text/forecast-lines.ts';
 import { joinParagraphs, type Line, labelledLines, span, statusGlyphs, wrapHanging } from '../text/lines.ts';
+import { checkDetailLines, defineOverrides, listScreenOverrides } from '../upgrade/override.ts';
 import { findFolderUpgradeTarget, findPowerStartBlocker, handlePowerPageClose, submitPowerOption } from './commands.ts';
-import { applyTypedOverride, formatOverrideHint, getOverridePrompt, listOverrideWords } from './override.ts';
 import { getPowerPageData, listFindingsForNode, type PowerPageData } from './plan.ts';
 import { getPowerRows, getSelectedPowerRow, type PowerRow } from './rows.ts';
 import { explainPowerTask, getPowerTaskTitle } from './tasks.ts';
@@ -37,26 +35,6 @@ function taskExplanationLines(
     command ? fullCommandLines(screen.upgrade.shown(command), columns) : [],
     forecastRestLines(forecast, name, columns),
   ]);
-}
-
-/** Adds a hint on how to override the finding, if that is possible. */
-function findingLinesWithHint(screen: Screen, check: PowerCheck, one: Finding, name: string | null, columns: number) {
-  const hint = formatOverrideHint(screen, check, one);
-  return [
-    // The built-in hint is suppressed because it names a key of another page.
-    ...findingLines({ ...one, canOverride: false }, name, columns),
-    ...(hint === null ? [] : wrapHanging('   ! ', hint, columns, 'dim')),
-  ];
-}
-
-function checkDetailLines(screen: Screen, check: PowerCheck, columns: number): readonly Line[] {
-  return [
-    ...ownSummaryLines(check, columns),
-    ...check.findings.flatMap((one) => {
-      const name = one.address === null ? null : screen.nodeName(one.address);
-      return findingLinesWithHint(screen, check, one, name, columns);
-    }),
-  ];
 }
 
 const confirmationHints: Readonly<Record<PowerNodePlan['confirmation'], string>> = {
@@ -105,7 +83,7 @@ export function rowDetailLines(screen: Screen, data: PowerPageData, row: PowerRo
     case 'node':
       return nodeDetailLines(screen, data.plan, row.node, columns);
     case 'check':
-      return checkDetailLines(screen, row.check, columns);
+      return checkDetailLines(screen, row.check, keyLabel('override', 'o'), columns);
     case 'folded':
       return checkSentenceLines(row.checks, columns);
     case 'afterwards':
@@ -170,7 +148,7 @@ function describeNextStep(screen: Screen, { plan, request }: PowerPageData): str
   const blocker = plan.checks.find(({ status }) => status === 'blocked');
   if (!blocker) return startBlocker;
   const overrideSuffix =
-    listOverrideWords(screen, blocker).length > 0 ? `, then ${keyLabel('override', 'o')} overrides it` : '';
+    listScreenOverrides(screen, blocker).length > 0 ? `, then ${keyLabel('override', 'o')} overrides it` : '';
   return `blocked by the check "${blocker.title}"; ${keyLabel('next-finding', 'n')} shows why${overrideSuffix}`;
 }
 
@@ -211,11 +189,15 @@ function buildPowerContent(screen: Screen, columns: number): PageContent {
   };
 }
 
+export const powerOverrides = defineOverrides('power', (screen) =>
+  getPowerPageData(screen)?.plan.checks.find(({ id }) => `check ${id}` === getPageViewState(screen, 'power').cursor),
+);
+
 /** This page plans a reboot, shutdown, rollback, reset or configuration apply. */
 export const powerPage: PageDefinition = {
   content: buildPowerContent,
   field: combineFieldsByKind(
-    { override: defineConfirmField('power', { ask: getOverridePrompt, confirmed: applyTypedOverride }) },
+    { override: powerOverrides.field },
     {
       label: () => ' user disks to wipe:',
       hint: () => '/dev/sdb, /dev/nvme1n1; leave empty for none',

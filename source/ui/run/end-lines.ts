@@ -1,12 +1,11 @@
-import { joinFirst, limitLines, pluralize } from '../../domain/count-text.ts';
+import { joinFirst, pluralize } from '../../domain/count-text.ts';
 import { formatKey, keyLabel } from '../../domain/custom-keys.ts';
 import { formatDuration } from '../../domain/duration.ts';
-import { describeDamage } from '../../domain/run/breakage.ts';
-import { describeAccepted, describeComparison } from '../../domain/run/comparison.ts';
+import { describeComparison } from '../../domain/run/comparison.ts';
 import { describeDowngradeOption, describeNextUpgradeStep, type RunReport } from '../../domain/run/report.ts';
-import { describeDowntimes } from '../../domain/run/report-downtime.ts';
 import { describeRunPhase } from '../../domain/run/run-text.ts';
 import { getKubeUpgrade, hasRunSucceeded, isRunComplete } from '../../domain/run/transitions.ts';
+import { type SummaryItem, summarizeRun } from '../../state/run/run-summary.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Screen } from '../core/screen.ts';
@@ -51,16 +50,14 @@ function listNextSteps(screen: Screen, { state, report }: RunProgress): ResultSu
   return steps.flatMap(([isOffered, key, does]) => (isOffered ? { key, does } : []));
 }
 
-const maxDowntimeLines = 3;
-
-function listReportFacts(ended: RunReport, path: string): ResultSummary['facts'] {
+function listReportFacts(ended: RunReport, reported: readonly SummaryItem[]): ResultSummary['facts'] {
   const { seconds, snapshot, overrides, installImages } = ended;
   const stale = installImages.stale.map(({ name }) => name);
   const facts = [
     ['took', formatDuration(seconds * 1000)],
-    ...limitLines(describeDowntimes(ended.downtime), maxDowntimeLines).map(
-      (text, index) => [index === 0 ? 'downtime' : '', text] as const,
-    ),
+    ...reported
+      .filter(([label]) => label === 'downtime')
+      .map(([label, text], index) => [index === 0 ? label : '', text] as const),
     ['overridden', overrides.length > 0 && pluralize(overrides.length, 'blocker')],
     [
       'installer',
@@ -68,7 +65,7 @@ function listReportFacts(ended: RunReport, path: string): ResultSummary['facts']
         `still the old image in the configuration of ${joinFirst(stale, 3)}; the report has the patch`,
     ],
     ['snapshot', snapshot?.path],
-    ['report', path],
+    ...reported.filter(([label]) => label === 'report'),
   ] as const;
   return facts.flatMap(([label, text]) => (text ? [[label, sanitizeLine(text)] as const] : []));
 }
@@ -125,7 +122,8 @@ export interface RunLinesInput {
 
 /** Shows the summary of an ended run, or its full report if the user has opened it. */
 export function endedRunLines({ screen, run, columns }: RunLinesInput): readonly Line[] {
-  const { state, report, ended, alsoLeft, journal } = run;
+  const { state, report, ended, alsoLeft } = run;
+  const { damage, known, reported } = summarizeRun(run, 2);
   if (report !== null && getPageViewState(screen, 'report').isWhole) return markdownReportLines(report, columns);
   // The report lists the undo hints as remaining work. They need no action, so the summary shows them separately.
   const undoHints = describeDowngradeOption(state);
@@ -135,7 +133,7 @@ export function endedRunLines({ screen, run, columns }: RunLinesInput): readonly
   const summary = {
     isComplete: hasRunSucceeded(state),
     headline: describeRunPhase(state),
-    left: [...describeDamage(ended ?? {}, 2), ...(state.finalProblems ?? []), ...(ended?.left ?? alsoLeft)]
+    left: [...damage, ...(state.finalProblems ?? []), ...(ended?.left ?? alsoLeft)]
       .filter((text) => !unlisted.includes(text))
       .map(sanitizeLine),
     facts: [
@@ -143,8 +141,8 @@ export function endedRunLines({ screen, run, columns }: RunLinesInput): readonly
       ...describeComparison(state.comparison, null)
         .slice(0, 1)
         .map((text) => ['compared', text] as const),
-      ...describeAccepted(state).map((text) => ['accepted', text] as const),
-      ...(ended ? listReportFacts(ended, journal.replace(/jsonl$/, 'md')) : []),
+      ...known.filter(([label]) => label === 'accepted'),
+      ...(ended ? listReportFacts(ended, reported) : []),
       ...undoHints.map((text) => ['to undo', text] as const),
     ],
     next: listNextSteps(screen, run),

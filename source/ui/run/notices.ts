@@ -13,10 +13,11 @@ import {
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
 import { isBlameElsewhere } from '../../domain/run/move-back.ts';
 import { formatBlamedNodes } from '../../domain/run/move-back-text.ts';
-import { describeRunNode, describeRunPhase } from '../../domain/run/run-text.ts';
+import { describeRunNode } from '../../domain/run/run-text.ts';
 import { getCurrentStep, getTaskAt, isInFinalCheck, isRunComplete } from '../../domain/run/transitions.ts';
 import type { RunPhase, RunState } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
+import { formatSummaryItem, summarizeRun } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { selectNodes } from '../../state/selectors.ts';
 import type { RunSource } from '../core/screen.ts';
@@ -131,16 +132,10 @@ function describeUnfinishedNodes(state: RunState): readonly string[] {
   ];
 }
 
-function summarizeEndedRun({ state, journal, report, alsoLeft }: RunProgress): readonly string[] {
-  const left = describeRunLeftovers(state);
-  const reasons = state.reasons.filter((reason) => !left.includes(reason));
-  return [
-    `${formatRunTitle(state.plan)}, ${describeRunPhase({ ...state, reasons })}`,
-    ...(state.finalProblems ?? []).map((problem) => `problem: ${problem}`),
-    ...describeUnfinishedNodes(state),
-    ...[...left, ...alsoLeft].map((sentence) => `left: ${sentence}`),
-    ...(report === null ? [] : [`report: ${journal.replace(/\.jsonl$/, '.md')}`]),
-  ];
+function summarizeEndedRun(run: RunProgress): readonly string[] {
+  const { outcome, damage, known, reported } = summarizeRun(run, 2);
+  const items = [...known, ...reported.filter(([label]) => label !== 'downtime')].map(formatSummaryItem);
+  return [`${formatRunTitle(run.state.plan)}, ${outcome}`, ...damage, ...describeUnfinishedNodes(run.state), ...items];
 }
 
 function summarizeUnfinishedRun({ state }: RunProgress): readonly string[] {

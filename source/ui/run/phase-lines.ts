@@ -5,11 +5,10 @@ import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { listAvailableChoices } from '../../domain/run/choices.ts';
 import { describeStepQuestion, describeStop, listOffers } from '../../domain/run/dialogue.ts';
-import type { RunCheck } from '../../domain/run/recheck-power.ts';
+import type { RunCheck } from '../../domain/run/recheck-repair.ts';
 import {
   describeDrainDelay,
   describeRunPhase,
-  describeStepCondition,
   filterSlowEvictions,
   getRunConfirmationText,
 } from '../../domain/run/run-text.ts';
@@ -19,6 +18,7 @@ import type { RunPhase, RunUserChoice } from '../../domain/run/types.ts';
 import { canConfirmRow } from '../../domain/run/worker-row.ts';
 import { summarizeBlockers } from '../../domain/storage/blockers.ts';
 import { splitIntoChunks } from '../../state/batches.ts';
+import { describeFailedStep, getOwnStep } from '../../state/run/run-summary.ts';
 import type { FollowedStep } from '../../state/run/run-view.ts';
 import { fitToWidth, truncate } from '../../text/width.ts';
 import { formatClockTime } from '../../views/format.ts';
@@ -52,9 +52,7 @@ const maxDescribedOffers = 3;
 
 function availableChoiceLines({ screen, run, columns }: RunBodyInput, only?: RunUserChoice): readonly Line[] {
   if (findRunControlBlocker(screen) !== null) return [];
-  const { state, step } = run;
-  const reported = step?.ticket === state.step?.ticket ? (step?.reported ?? null) : null;
-  const offers = listOffers(state, reported)
+  const offers = listOffers(run.state, getOwnStep(run)?.reported ?? null)
     .filter(({ choice }) => choice === (only ?? choice))
     .map((one) => ({ ...one, key: keyLabel(getChoiceBindingName(one.choice), defaultKeysByChoice[one.choice]) }));
   // Each choice that changes something explains itself before it is confirmed.
@@ -173,19 +171,17 @@ const listTalosctlErrors = (step: FollowedStep | null): readonly string[] =>
 
 function workingLines(input: RunBodyInput): readonly Line[] {
   const { screen, run, now, columns } = input;
-  const { state, step } = run;
+  const [{ state }, step] = [run, getOwnStep(run)];
   const kubernetes = getLastValue(screen.upgrade.survey.getState().cluster.kubernetes);
-  const isCurrent = step !== null && step.ticket === state.step?.ticket;
-  const isDraining =
-    isCurrent && step.reported.steps.some(({ name, state: how }) => name === 'drain' && how === 'running');
-  const late = isDraining ? filterSlowEvictions(step.reported.evictions, now) : [];
+  const isDraining = step?.reported.steps.some(({ name, state: how }) => name === 'drain' && how === 'running');
+  const late = step && isDraining ? filterSlowEvictions(step.reported.evictions, now) : [];
   const { pods, options } = describeDrainDelay(late, kubernetes?.blocked ?? [], now);
   const others = describeOtherNodes(screen.cluster(), state);
   return [
     ...(run.activity === null ? liveComparisonLines(input) : activityOrComparisonLines(input)),
     ...availableChoiceLines(input, 'skip watch'),
     ...availableChoiceLines(input, 'skip jobs'),
-    ...bulletLines(listTalosctlErrors(isCurrent ? step : null), columns, statusGlyphs.warning, 'warning'),
+    ...bulletLines(listTalosctlErrors(step), columns, statusGlyphs.warning, 'warning'),
     ...(pods.length === 0 ? [] : [toLine(' The drain waits for:', 'bold')]),
     ...bulletLines(pods, columns, '▲', 'warning'),
     ...bulletLines(options, columns, '→', 'plain'),
@@ -197,17 +193,17 @@ function workingLines(input: RunBodyInput): readonly Line[] {
 
 function failedLines(input: RunBodyInput): readonly Line[] {
   const { run, columns } = input;
-  const { state, step } = run;
-  const turn = getCurrentStep(state);
-  if (!turn) return [];
-  const ended = step?.ticket === state.step?.ticket ? step : null;
-  const isReportedDone = ended?.reported.isPostCheckPassed === true;
-  const { heading, explanation } = describeStepCondition(state, state.at, isReportedDone);
+  const { state } = run;
+  if (!getCurrentStep(state)) return [];
+  const { heading, explanation } = describeFailedStep(run, state.at);
   const choices = availableChoiceLines(input);
   return [
     ...wrapHanging(' ✖ ', heading, columns, 'blocked'),
     ...(explanation === '' ? [] : wrapHanging('   ', explanation, columns)),
-    ...statementLines(describeStop(state, listTalosctlErrors(ended), getMaxStatements(input.screen)), columns),
+    ...statementLines(
+      describeStop(state, listTalosctlErrors(getOwnStep(run)), getMaxStatements(input.screen)),
+      columns,
+    ),
     ...(choices.length === 0 ? [] : [blankLine, toLine(' What you can do:', 'bold'), ...choices]),
   ];
 }

@@ -10,6 +10,7 @@ import { describeRunChoice, getRunConfirmationText } from '../../domain/run/run-
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import { describeTrialCountdown } from '../../domain/run/trial.ts';
 import type { RunAction, RunPhase, RunState } from '../../domain/run/types.ts';
+import { getOwnStep } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { joinToFit } from '../../text/width.ts';
 import { formatClockTime } from '../../views/format.ts';
@@ -113,9 +114,8 @@ function buildChoiceConfirmBody(screen: Screen, columns: number): RunPageBody | 
   const { field } = getPageViewState(screen, 'run');
   const run = getRunProgress(screen.upgrade.run.getState());
   if (!field || !needsTypedConfirmation(field.kind) || !run) return null;
-  const { state, step } = run;
-  const reported = step?.ticket === state.step?.ticket ? (step?.reported ?? null) : null;
-  const { label, does } = describeRunChoice(field.kind, state, reported);
+  const { state } = run;
+  const { label, does } = describeRunChoice(field.kind, state, getOwnStep(run)?.reported ?? null);
   // The description of the choice already has some of these sentences.
   const left = describeRunLeftovers(state).filter((text) => !does.includes(text));
   return {

@@ -1,11 +1,9 @@
 import { keyLabel } from '../../domain/custom-keys.ts';
+import { withNodeToggled } from '../../domain/preflight/plan.ts';
 import type { Screen } from '../core/screen.ts';
-import { openPageField, updatePageView } from '../pages/commands.ts';
-import { findReadOnlyBlocker, getUpgradeView, updateUpgradeChoices } from '../pages/upgrade-view.ts';
-import { undoPowerOverride } from '../power/override.ts';
-import { getKubernetesPlan } from './kubernetes/planned-upgrade.ts';
+import { updatePageView } from '../pages/commands.ts';
+import { getUpgradeView, updateUpgradeChoices } from '../pages/upgrade-view.ts';
 import { getSelectedNodePlan, hasBothRoles } from './nodes-page.ts';
-import { getCheckAtCursor, getSelectedKubernetesCheck, listCheckOverrideWords } from './preflight-page.ts';
 
 /** Returns the addresses of the nodes to upgrade, in order. */
 const getUpgradeOrder = (screen: Screen): readonly string[] =>
@@ -49,14 +47,8 @@ export function findExcludeBlocker(screen: Screen): string | null {
 export function toggleExcluded(screen: Screen): void {
   const node = getSelectedNodePlan(screen);
   if (!node) return;
-  const { leftOut, canary } = getUpgradeView(screen).choices;
-  const others = leftOut.filter((address) => address !== node.address);
-  const isExcluded = others.length < leftOut.length;
   updatePageView(screen, 'plan', { cursor: node.address });
-  updateUpgradeChoices(screen, {
-    leftOut: isExcluded ? others : [...leftOut, node.address],
-    canary: canary === node.address ? null : canary,
-  });
+  updateUpgradeChoices(screen, withNodeToggled(getUpgradeView(screen).choices, node.address));
 }
 
 export function findCanaryBlocker(screen: Screen): string | null {
@@ -86,37 +78,4 @@ export function toggleRoleOrder(screen: Screen): void {
     sequence: [],
   });
   if (sequence.length > 0) screen.showNote('your manual order was reset');
-}
-
-export function findCheckOverrideBlocker(screen: Screen): string | null {
-  const readOnlyReason = findReadOnlyBlocker(screen);
-  if (readOnlyReason !== null) return readOnlyReason;
-  return listCheckOverrideWords(screen).length > 0 ? null : 'this check cannot be overridden';
-}
-
-export function openCheckOverrideField(screen: Screen): void {
-  const check = getCheckAtCursor(screen);
-  if (!check) return;
-  updatePageView(screen, 'preflight', { cursor: check.id });
-  openPageField(screen, 'preflight', check.id);
-}
-
-const hasOverrideAtCursor = (screen: Screen): boolean => {
-  const check = getCheckAtCursor(screen);
-  const { overrides } = getKubernetesPlan(screen)?.request ?? getUpgradeView(screen).choices;
-  return overrides.some((one) => one.check === check?.id);
-};
-
-export function findUndoOverrideBlocker(screen: Screen): string | null {
-  return hasOverrideAtCursor(screen) ? null : 'no override to undo for this check';
-}
-
-export function undoCheckOverrides(screen: Screen): void {
-  if (getKubernetesPlan(screen)) {
-    undoPowerOverride(screen, getSelectedKubernetesCheck(screen));
-    return;
-  }
-  const id = getCheckAtCursor(screen)?.id;
-  const { overrides } = getUpgradeView(screen).choices;
-  updateUpgradeChoices(screen, { overrides: overrides.filter(({ check }) => check !== id) });
 }

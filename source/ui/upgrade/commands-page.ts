@@ -1,6 +1,7 @@
 import { keyLabel } from '../../domain/custom-keys.ts';
-import type { NodePlan, PlannedStep, UpgradePlan } from '../../domain/preflight/plan.ts';
+import type { UpgradePlan } from '../../domain/preflight/plan.ts';
 import { talosTuiProgramName } from '../../domain/preflight/planned-commands.ts';
+import { describePlannedSteps, formatStepsAsScript } from '../../domain/run/dialogue.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { listOverriddenFindings } from '../../views/check-text.ts';
 import type { Screen } from '../core/screen.ts';
@@ -8,38 +9,15 @@ import type { PageContent } from '../pages/page.ts';
 import { longVerdictLabel } from '../pages/plan-lines.ts';
 import { findRunStartBlocker } from '../pages/upgrade-view.ts';
 import { findPowerStartBlocker } from '../power/commands.ts';
-import { type PlannedStepText, plannedStepLines } from '../text/command-lines.ts';
+import { plannedStepLines } from '../text/command-lines.ts';
 import { type Tone, wrapHanging } from '../text/lines.ts';
 import { describeKubernetesSteps, kubernetesScriptLines } from './kubernetes/plan-pages.ts';
 import { getKubernetesPlan, getWizardPlan } from './kubernetes/planned-upgrade.ts';
 import { upgradeTargetText } from './target-page.ts';
 
-/** A node goes down in the step that contains its own upgrade command. */
-function listNodesGoingDown(plan: UpgradePlan, { commands }: PlannedStep): readonly NodePlan[] {
-  return plan.nodes.filter(({ address, command }) =>
-    commands.some((one) => one.node === address && one.command.join('\0') === command?.command.join('\0')),
-  );
-}
-
-/** Returns texts such as "while intel is down: etcd 2/3, can lose 0; 2 of 3 control planes". */
-function describeDowntime(plan: UpgradePlan, step: PlannedStep): readonly string[] {
-  return listNodesGoingDown(plan, step)
-    .filter(({ meanwhile }) => meanwhile.length > 0)
-    .map(({ name, meanwhile }) => `while ${name} is down: ${meanwhile.join('; ')}`);
-}
-
 /** A plan that upgrades Kubernetes first contains a talos-tui command, which asks before it changes anything. */
 const isKubernetesFirst = ({ steps }: UpgradePlan): boolean =>
   steps.some(({ commands }) => commands.some(({ program }) => program === talosTuiProgramName));
-
-/** This is shown if an image or endpoint is missing. The preflight explains which one and why. */
-const noCommandsText = 'no commands yet';
-
-const describePlannedStep = (screen: Screen, plan: UpgradePlan, step: PlannedStep): PlannedStepText => ({
-  title: step.title,
-  notes: [...describeDowntime(plan, step), ...(step.commands.length === 0 ? [noCommandsText] : [])],
-  commands: step.commands.map(screen.upgrade.shown),
-});
 
 /** Explains what the start key does, or why a run cannot start. */
 function startKeyHint(screen: Screen): { readonly text: string; readonly tone: Tone } {
@@ -71,7 +49,7 @@ export function commandsPageContent(screen: Screen, columns: number): PageConten
   const kubernetes = getKubernetesPlan(screen);
   const steps = kubernetes
     ? describeKubernetesSteps(screen, kubernetes)
-    : screen.plan().steps.map((step) => describePlannedStep(screen, screen.plan(), step));
+    : describePlannedSteps(screen.plan(), screen.upgrade.shown);
   return {
     head: [longVerdictLabel(getWizardPlan(screen)), startKeyHint(screen)].flatMap(({ text, tone }) =>
       wrapHanging(' ', text, columns, tone),
@@ -100,13 +78,7 @@ export function upgradeScriptLines(screen: Screen): readonly string[] {
     ...listOverriddenFindings(plan.checks).map(({ reason }) => `# overridden: ${reason}`),
     '# run one after the other; if one fails, fix that before you continue',
     ...(plan.verdict === 'ready' ? [] : ['# not ready: run these only once nothing blocks the upgrade']),
-    ...plan.steps.flatMap((step) => [
-      '',
-      `# ${step.title}`,
-      ...describeDowntime(plan, step).map((text) => `# ${text}`),
-      ...(step.commands.length === 0 ? [`# ${noCommandsText}`] : []),
-      ...step.commands.map((command) => `${prefix}${screen.upgrade.shown(command)}`),
-    ]),
+    ...formatStepsAsScript(plan, (command) => `${prefix}${screen.upgrade.shown(command)}`),
   ];
 }
 

@@ -10,10 +10,10 @@ import { forecastListLines, statementLines } from '../text/forecast-lines.ts';
 import { blankLine, joinParagraphs, type Line, statusGlyphs, wrapHanging } from '../text/lines.ts';
 import { cleanUpWizard } from './commands.ts';
 import { commandsPageContent } from './commands-page.ts';
-import { preflightOverrideField, pullConfirmField, saveCommandsField, upgradeTargetField } from './fields.ts';
+import { pullConfirmField, saveCommandsField, upgradeTargetField } from './fields.ts';
 import { kubernetesVersionField } from './kubernetes/commands.ts';
 import { nodesPageContent } from './nodes-page.ts';
-import { preflightContent, pullPromptContent } from './preflight-page.ts';
+import { preflightContent, preflightOverrides, pullPromptContent } from './preflight-page.ts';
 import { targetPageContent, wizardStepsLine } from './target-page.ts';
 
 /** Shows all checks, with their findings, from the preflight that ran before the current node's turn. */
@@ -74,7 +74,7 @@ export const wizardPageDefinitions = {
     field: combineFieldsByKind({ kubernetes: kubernetesVersionField }, upgradeTargetField),
   },
   plan: { ...stepPageDefaults, content: withHeaderGap(nodesPageContent) },
-  preflight: { ...stepPageDefaults, content: withHeaderGap(preflightContent), field: preflightOverrideField },
+  preflight: { ...stepPageDefaults, content: withHeaderGap(preflightContent), field: preflightOverrides.field },
   commands: { ...stepPageDefaults, content: withHeaderGap(commandsPageContent), field: saveCommandsField },
   sheet: { first: wizardStepsLine, content: detailsSheetContent },
   pull: { first: wizardStepsLine, content: pullPromptContent, field: pullConfirmField },

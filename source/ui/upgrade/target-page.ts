@@ -1,19 +1,17 @@
 import { formatAllCount, pluralize } from '../../domain/count-text.ts';
-import { parseImage, type UpgradeTarget } from '../../domain/image-reference.ts';
+import type { UpgradeTarget } from '../../domain/image-reference.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { isFullVersion } from '../../domain/minor-versions.ts';
 import { failureThreshold, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { getKubernetesVersion, getTalosVersion } from '../../domain/node-facts.ts';
 import { isBeingRead } from '../../domain/preflight/answers.ts';
 import { isTargetSet, type UpgradePath } from '../../domain/preflight/plan.ts';
 import { findFailedUpgrade } from '../../domain/preflight/survey.ts';
-import { describeReleaseTableAge, findRelease, parseVersionInput } from '../../domain/releases.ts';
+import { describeReleaseTableAge, findRelease } from '../../domain/releases.ts';
 import { getKubeUpgrade } from '../../domain/run/transitions.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { computePathForNodes, suggestTargets, type TargetSuggestion } from '../../domain/upgrade/targets.ts';
 import { suggestKubernetesVersions } from '../../domain/upgrade-k8s/offers.ts';
 import { selectNodes } from '../../state/selectors.ts';
-import { sanitizeLine } from '../../text/sanitize.ts';
 import { displayWidth, fitToWidth } from '../../text/width.ts';
 import { type WizardPage, wizardPages } from '../core/page-names.ts';
 import type { Screen } from '../core/screen.ts';
@@ -104,17 +102,6 @@ export function getTargetCursorIndex(screen: Screen): number {
         rows.findIndex((row) => row.kubernetes === undefined),
         rows.findIndex((row) => isSameTarget(target, row.target)),
       );
-}
-
-/** A minor version without a patch number means its latest known patch. */
-export function parseTypedTarget(text: string, screen: Screen): UpgradeTarget | { readonly problem: string } {
-  const typed = text.trim();
-  const resolved = parseVersionInput(typed, screen.upgrade.releases);
-  if (resolved === 'no release') return { problem: `no known release of ${sanitizeLine(typed)}` };
-  if (resolved !== 'no version') return { version: resolved.version, image: null };
-  const image = typed.includes('/') ? parseImage(typed) : null;
-  if (!image) return { problem: 'type a version, e.g. v1.13.9, or an image, e.g. ghcr.io/…/installer:v1.13.9' };
-  return { version: image.tag !== null && isFullVersion(image.tag) ? image.tag : null, image: typed };
 }
 
 export function upgradeTargetText({ version, image }: UpgradeTarget): string {

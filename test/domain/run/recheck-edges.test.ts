@@ -2,10 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { loadingState } from '../../../source/domain/loaded.ts';
 import { type NodeRecord, nodeName } from '../../../source/domain/node.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
-import { makeFinding } from '../../../source/domain/preflight/finding.ts';
+import { formatFindingWithRemedy, makeFinding } from '../../../source/domain/preflight/finding.ts';
 import type { UpgradeOverride } from '../../../source/domain/preflight/plan.ts';
 import { getOverrideObsoleteFlags, recheckStep } from '../../../source/domain/run/recheck.ts';
-import { formatFindingWithRemedy } from '../../../source/domain/run/recheck-power.ts';
 import type { RunAction, RunNodeState, RunPlan, RunPlanNode, RunState } from '../../../source/domain/run/types.ts';
 import { denied, type FactOverrides, failingContact, ok, readAt } from '../../helpers/nodes.ts';
 import {

@@ -1,6 +1,6 @@
 import { buildUpgradeRunPlan } from '../../../source/domain/run/plan-run.ts';
 import { recheckStep } from '../../../source/domain/run/recheck.ts';
-import type { RecheckResult } from '../../../source/domain/run/recheck-power.ts';
+import type { RecheckResult } from '../../../source/domain/run/recheck-repair.ts';
 import { initRunState } from '../../../source/domain/run/state-machine.ts';
 import type {
   RunAction,

@@ -5,7 +5,7 @@ import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts'
 import type { PowerOverride, PowerTask } from '../../../source/domain/power/types.ts';
 import { buildPowerRunPlan } from '../../../source/domain/run/plan-run.ts';
 import { recheckStep } from '../../../source/domain/run/recheck.ts';
-import type { RecheckResult } from '../../../source/domain/run/recheck-power.ts';
+import type { RecheckResult } from '../../../source/domain/run/recheck-repair.ts';
 import { initRunState } from '../../../source/domain/run/state-machine.ts';
 import type { RunNodeState } from '../../../source/domain/run/types.ts';
 import { controlPlanes, type InputOptions, makeInput, workers } from '../../helpers/plans.ts';

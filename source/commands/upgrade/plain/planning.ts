@@ -1,15 +1,17 @@
 import { pluralize } from '../../../domain/count-text.ts';
-import type { UpgradeTarget } from '../../../domain/image-reference.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
-import { isTargetSet, type NodePlan, type UpgradeChoices, type UpgradePlan } from '../../../domain/preflight/plan.ts';
-import type { ReleaseTable } from '../../../domain/releases.ts';
+import {
+  isTargetSet,
+  type NodePlan,
+  type UpgradeChoices,
+  type UpgradePlan,
+  withNodeToggled,
+} from '../../../domain/preflight/plan.ts';
 import { getUpgradeTargets } from '../../../domain/upgrade/checks/check.ts';
-import { suggestTargets } from '../../../domain/upgrade/targets.ts';
-import { resolveUpgradeTarget } from '../../../program/upgrade/target.ts';
+import { parseTypedTarget, suggestTargets } from '../../../domain/upgrade/targets.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import type { DataSource } from '../../../state/data-source.ts';
 import { selectNodes } from '../../../state/selectors.ts';
-import { AppError } from '../../../text/errors.ts';
 import type { UpgradeSource } from '../../../ui/core/screen.ts';
 import { roleText } from '../../../ui/format/cells.ts';
 import { upgradePathLines, upgradePathText } from '../../../ui/pages/plan-lines.ts';
@@ -37,19 +39,6 @@ export async function askForOption(
   const question: Question = { key, text, typed: null, options, other: null, isByLabel: true };
   const answer = await dialogue.ask(question);
   return answer.kind === 'option' ? answer.index : -1;
-}
-
-const emptyTargetSettings = { to: null, installerImage: null };
-
-/** Parses a version or an installer image, or explains what is wrong with it. */
-function parseTypedTarget(text: string, releases: ReleaseTable): UpgradeTarget | { readonly problem: string } {
-  const typed = text.includes('/') ? { to: null, image: text } : { to: text, image: null };
-  try {
-    return resolveUpgradeTarget(typed, emptyTargetSettings, releases).target;
-  } catch (error) {
-    if (!(error instanceof AppError)) throw error;
-    return { problem: [error.message, ...(error.hint === null ? [] : [error.hint])].join('; ') };
-  }
 }
 
 /** Asks for a target unless the command line or the configuration sets one. Returns null if the user quits. */
@@ -128,13 +117,7 @@ async function askToToggleNode(
 ): Promise<UpgradeChoices> {
   const nodes = plan.nodes.filter(({ part }) => part === 'upgrade' || part === 'left out');
   const node = await askForNode(context, 'exclude', 'Which node do you want to exclude or include?', nodes, backOption);
-  if (!node) return choices;
-  const others = choices.leftOut.filter((address) => address !== node.address);
-  return {
-    ...choices,
-    leftOut: others.length < choices.leftOut.length ? others : [...others, node.address],
-    canary: choices.canary === node.address ? null : choices.canary,
-  };
+  return node ? withNodeToggled(choices, node.address) : choices;
 }
 
 async function askToMoveNode(

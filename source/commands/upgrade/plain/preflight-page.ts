@@ -1,12 +1,12 @@
-import { listOpenBlockers } from '../../../domain/preflight/finding.ts';
-import type { Check, UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
+import { isWarning, listOpenBlockers, listOverrideOffers } from '../../../domain/preflight/finding.ts';
+import type { UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
 import type { Finding } from '../../../domain/preflight/survey.ts';
-import { isWarning } from '../../../domain/run/recheck-power.ts';
 import { describeSettling } from '../../../domain/run/settling.ts';
 import { stretchDeadline } from '../../../state/fully-read.ts';
 import { runWithTimeout, waitForState, waitSpeed } from '../../../state/pause.ts';
 import { longVerdictLabel } from '../../../ui/pages/plan-lines.ts';
 import { checkTextLines, findingText } from '../../../views/check-text.ts';
+import { askToOverride } from '../../shared/overrides.ts';
 import { createOption } from '../../shared/question.ts';
 import { askForOption, backOption, type PlanningContext } from './planning.ts';
 
@@ -26,27 +26,6 @@ function changedCheckLines(before: UpgradePlan | null, now: UpgradePlan): readon
 
 const listPendingCheckTitles = ({ checks }: UpgradePlan): readonly string[] =>
   checks.filter(({ status }) => status === 'reading').map(({ title }) => title);
-
-/** A blocker that the user can override by typing the node's name. */
-interface OverridableBlocker {
-  readonly check: Check;
-  readonly address: string;
-  /** The word to type. It is the node's name, or its address if two nodes share that name. */
-  readonly word: string;
-  readonly finding: Finding;
-}
-
-function listOverridableBlockers({ checks, nodes }: UpgradePlan): readonly OverridableBlocker[] {
-  return checks.flatMap((check) =>
-    listOpenBlockers(check.findings).flatMap((finding) => {
-      const { address } = finding;
-      if (address === null) return [];
-      const name = nodes.find((node) => node.address === address)?.name ?? address;
-      const isUnique = nodes.filter((node) => node.name === name).length <= 1;
-      return [{ check, address, word: isUnique ? name : address, finding }];
-    }),
-  );
-}
 
 /** Changes within this window are printed together. */
 const changeBatchWindowMs = 250;
@@ -110,29 +89,14 @@ function watchChecks(
   };
 }
 
-/** Asks the user to type the name of the node that the blocker concerns. */
-async function confirmOverride(
-  context: PlanningContext,
-  choices: UpgradeChoices,
-  one: OverridableBlocker,
-): Promise<UpgradeChoices> {
-  const answer = await context.dialogue.ask({
-    key: `override ${one.check.id} ${one.address} ${one.finding.key}`,
-    text: [`check ${one.check.title}:`, one.finding.reason],
-    typed: { word: one.word, prompt: `Type ${one.word} to override it` },
-    options: [createOption('back')],
-    other: null,
-    isByLabel: true,
-  });
-  if (answer.kind !== 'typed') return choices;
-  return {
-    ...choices,
-    overrides: [...choices.overrides, { check: one.check.id, address: one.address, key: one.finding.key }],
-  };
-}
-
 async function askWhichToOverride(context: PlanningContext, choices: UpgradeChoices): Promise<UpgradeChoices> {
-  const open = listOverridableBlockers(context.upgrade.plan(choices));
+  const { checks, nodes } = context.upgrade.plan(choices);
+  // A menu can offer all of a node's blockers at once.
+  const open = checks.flatMap((check) =>
+    listOpenBlockers(check.findings)
+      .flatMap((one) => listOverrideOffers({ ...check, findings: [one] }, nodes))
+      .map((offer) => ({ ...offer, check })),
+  );
   if (open.length === 0) {
     await context.dialogue.print(['none of the findings can be overridden']);
     return choices;
@@ -142,7 +106,15 @@ async function askWhichToOverride(context: PlanningContext, choices: UpgradeChoi
   const one =
     only ??
     open[await askForOption(context, 'override', ['Which one do you want to override?'], [...options, backOption])];
-  return one ? confirmOverride(context, choices, one) : choices;
+  const address = one?.override.address;
+  if (!one || !address) return choices;
+  const isTyped = await askToOverride(
+    context.dialogue,
+    one.word,
+    [`check ${one.check.title}:`, one.finding.reason],
+    'back',
+  );
+  return isTyped ? { ...choices, overrides: [...choices.overrides, { ...one.override, address }] } : choices;
 }
 
 /** On overloaded machines, static pods were unready for up to a minute. */

@@ -4,6 +4,7 @@ import { describeInterruptions } from '../../../domain/forecast/text.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
 import { isUnresponsive, type NodeRecord, nodeName } from '../../../domain/node.ts';
 import type { UpgradeChoices, UpgradePlan } from '../../../domain/preflight/plan.ts';
+import { describePlannedSteps } from '../../../domain/run/dialogue.ts';
 import type { ClusterState } from '../../../state/cluster.ts';
 import { waitForState } from '../../../state/pause.ts';
 import { selectNodes } from '../../../state/selectors.ts';
@@ -15,21 +16,13 @@ import { createOption } from '../../shared/question.ts';
 import { askForOption, askForTarget, type PlanningContext, runNodeMenu } from './planning.ts';
 import { runPreflightPage } from './preflight-page.ts';
 
-function plannedCommandLines({ steps, nodes }: UpgradePlan, formatCommand: UpgradeSource['shown']): readonly string[] {
-  return steps.flatMap(({ title, commands }) => [
+const plannedCommandLines = (plan: UpgradePlan, format: UpgradeSource['shown']): readonly string[] =>
+  describePlannedSteps(plan, format).flatMap(({ title, notes, down, commands }) => [
     `${title}:`,
-    ...nodes.flatMap(({ name, command, meanwhile, forecastRequest }) =>
-      command !== null && commands.includes(command) && meanwhile.length > 0
-        ? [
-            `while ${name} is down: ${meanwhile.join('; ')}`,
-            ...describeInterruptions(forecastInterruptions(forecastRequest), name),
-          ]
-        : [],
-    ),
-    ...(commands.length === 0 ? ['no commands yet'] : []),
-    ...commands.map(formatCommand),
+    ...notes,
+    ...down.flatMap(({ name, forecastRequest }) => describeInterruptions(forecastInterruptions(forecastRequest), name)),
+    ...commands,
   ]);
-}
 
 const startNoticeLines: readonly string[] = [
   'Starting saves an etcd snapshot and pulls the images. No node goes down before you confirm it.',

@@ -98,7 +98,7 @@ describe('the upgrade wizard in plain mode', () => {
     await vi.advanceTimersByTimeAsync(aMoment);
     expect(lines()).toContain('v1.13.9: latest patch of 1.13, 1 step');
     await type('nonsense');
-    expect(lines().some((line) => line.includes('is not a Talos version'))).toBe(true);
+    expect(lines().some((line) => line.includes('type a version'))).toBe(true);
     await type('1.13.3');
     expect(lines().at(-1)).toBe(nodesPrompt);
     expect(last()?.target).toEqual({ version: 'v1.13.3', image: null });

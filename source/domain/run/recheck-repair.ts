@@ -1,20 +1,17 @@
 import { getBootEntryVersion, isImageOverwritten } from '../boot-entries.ts';
-import { formatRemedyClause } from '../doctor/finding.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import { getMinorVersion } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord, type NodeRole } from '../node.ts';
 import { findNodeMemberId, getTalosVersion } from '../node-facts.ts';
-import { stagedRebootTask } from '../power/apply.ts';
 import { findDrainBlocker } from '../power/going-down.ts';
 import { checkKexec } from '../power/kexec.ts';
-import { buildPowerPlan } from '../power/make-power-plan.ts';
 import type { PowerCheck } from '../power/types.ts';
 import { describeAvailability } from '../preflight/availability.ts';
 import { checkEndpoints, checkForwardedDrain } from '../preflight/check-endpoints.ts';
 import { checkStage } from '../preflight/check-nodes.ts';
 import { findDowngradeConfigBlocker } from '../preflight/documents.ts';
 import { type EtcdBlockers, findEtcdBlockers } from '../preflight/etcd.ts';
-import { foldWarnings } from '../preflight/fold-warnings.ts';
+import { formatFindingWithRemedy, isWarning } from '../preflight/finding.ts';
 import { getDefaultBootVersion } from '../preflight/next-boot.ts';
 import { checkSurveyPendingConfig } from '../preflight/pending.ts';
 import type { Check, PlanInput, UpgradePlan } from '../preflight/plan.ts';
@@ -23,36 +20,12 @@ import { repairPolicy } from '../preflight/policy.ts';
 import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
 import { hasFeature } from '../talos-features.ts';
 import { findKubeDefaultChanges, formatPinImagesRemedy } from '../upgrade-k8s/talos-default.ts';
-import { captureStateBefore, getCordonState } from './cordons.ts';
-import { findApiServerBlocker, listNodesTakenDown } from './etcd.ts';
+import { captureStateBefore } from './cordons.ts';
+import { findApiServerBlocker } from './etcd.ts';
 import { listRepairDrainFlags } from './installation.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';
-import { isDownAfterTask } from './kinds.ts';
-import type { PendingConfirmation, PowerStepTask, RunAction, RunPlanNode, RunState, RunTask } from './types.ts';
-
-/** Overridden blockers count as warnings. */
-export const isWarning = ({ status, isOverridden }: Finding): boolean => status === 'warning' || isOverridden;
-
-export const formatFindingWithRemedy = ({ reason, remedy }: Finding): string =>
-  remedy === null ? reason : `${reason}; ${remedy.endsWith('.') ? formatRemedyClause({ next: remedy }) : remedy}`;
-
-function describeConfigAfterReboot({ nodes, at }: RunState, task: RunTask, action: RunAction): readonly string[] {
-  if (task.kind !== 'apply' || action !== 'reboot') return [];
-  return nodes[at]?.condition === 'staged'
-    ? ['Its new configuration is staged, and takes effect with this reboot.']
-    : ['This reboot brings back its previous configuration.'];
-}
-
-/** Nodes that stay down degrade the storage on purpose, and the plan has already assessed their combined loss. */
-const isAssessedForWholeRun = ({ plan }: RunState, task: RunTask, { id }: PowerCheck): boolean =>
-  id === 'storage' && isDownAfterTask(task) && plan.nodes.length > 1;
-
-const downgradeToWarning = (check: PowerCheck): PowerCheck => ({
-  ...check,
-  status: check.status === 'blocked' ? 'warning' : check.status,
-  findings: check.findings.map((one) => ({ ...one, status: 'warning' })),
-});
+import type { PendingConfirmation, RunAction, RunState } from './types.ts';
 
 export interface RecheckContext extends CurrentStep {
   readonly run: RunState;
@@ -71,58 +44,6 @@ export interface RecheckResult {
   readonly found: PendingConfirmation | null;
   /** This is empty for a reboot or rollback that repairs an upgrade, because those have no plan. */
   readonly checks: readonly RunCheck[];
-}
-
-/**
- * Makes a new plan for this one node from the current cluster, in which earlier nodes may be down. Data that is still
- * being read blocks the step. Missing Kubernetes data only causes a warning, as it may never arrive.
- * @param bootId - the node's boot id as just read, or null if reading failed
- */
-export function recheckPowerStep(
-  run: RunState,
-  node: RunPlanNode,
-  task: PowerStepTask,
-  action: RunAction,
-  input: PlanInput,
-  bootId: string | null,
-): RecheckResult {
-  const { overrides, ...baseTask } = task;
-  const requestedTask = baseTask.kind === 'apply' && action === 'reboot' ? stagedRebootTask : baseTask;
-  const request = { task: requestedTask, addresses: [node.address], overrides };
-  const plan = buildPowerPlan(input, request, listNodesTakenDown(run, input.etcd));
-  const [planned] = plan.nodes;
-  const record = input.nodes.find(({ address }) => address === node.address);
-  const checks = plan.checks.map((check) =>
-    isAssessedForWholeRun(run, task, check) ? downgradeToWarning(check) : check,
-  );
-  const findings = checks.flatMap((check) => check.findings);
-  const isCordonKnown = record !== undefined && getCordonState(input, record) !== undefined;
-  const before = record ? captureStateBefore(input, record, bootId) : null;
-  const reading = plan.checks.filter(({ status }) => status === 'reading');
-  const isUnknown = ({ id }: PowerCheck): boolean => id === 'kubernetes';
-  const isLastNow = planned?.confirmation === 'cluster' && node.confirmation !== 'cluster';
-  return {
-    blocked: [
-      ...findings.filter((one) => !isWarning(one)).map(formatFindingWithRemedy),
-      ...new Set(reading.filter((one) => !isUnknown(one)).map(({ summary }) => `still ${summary}`)),
-      ...(isLastNow ? [`${node.name} is now the last control plane; abort the run and make a new plan`] : []),
-    ],
-    found:
-      before && planned?.command
-        ? {
-            before,
-            command: planned.command,
-            does: [...describeConfigAfterReboot(run, task, action), ...planned.does],
-            meanwhile: planned.meanwhile,
-            warnings: [
-              ...foldWarnings(findings.filter(isWarning), input.nodes).map(({ text }) => text),
-              ...(reading.some(isUnknown) ? ['its pods are unknown, because Kubernetes has not responded yet'] : []),
-              ...(isCordonKnown ? [] : [`unknown whether ${node.name} is cordoned`]),
-            ],
-          }
-        : null,
-    checks,
-  };
 }
 
 type RestartAction = Extract<RunAction, 'reboot' | 'rollback'>;
