@@ -1,8 +1,8 @@
 import { getLastValue } from '../domain/loaded.ts';
 import { uncordonInReport } from '../domain/run/cordons.ts';
-import { updateSurvey } from '../state/preflight/survey-store.ts';
 import { listOwnCordons, saveOwnCordons } from '../state/run/own-cordons.ts';
 import type { RunDriver } from '../state/run/run-driver.ts';
+import { updateStore } from '../state/store.ts';
 import type { Engine } from './engine.ts';
 
 /**
@@ -16,7 +16,7 @@ export function watchCordons(
 ): () => void {
   const clusterId = (): string | null => getLastValue(surveyStore.getState().cluster.clusterId);
   const setOwnCordons = (addresses: readonly string[]): void =>
-    updateSurvey(surveyStore, (survey) =>
+    updateStore(surveyStore, (survey) =>
       survey.ownCordons.join() === addresses.join() ? survey : { ...survey, ownCordons: addresses },
     );
 
@@ -47,7 +47,7 @@ export function watchCordons(
       // The next talos-tui process tries again.
     }
     // The cached Kubernetes report is updated too. If it still showed the cordon, that would look like an admin's.
-    updateSurvey(surveyStore, (survey) => ({
+    updateStore(surveyStore, (survey) => ({
       ...survey,
       ownCordons: known.filter((address) => !lifted.includes(address)),
       cluster: {

@@ -1,8 +1,8 @@
 import type { ChangePermit } from '../domain/change-permit.ts';
 import type { Failure, FailureKind } from '../domain/failure.ts';
 import { parseErrorReport } from './failures.ts';
-import type { RequestOptions } from './reading.ts';
-import type { CallResult, TalosctlRunner } from './runner.ts';
+import type { ClientOptions, RequestOptions } from './reading.ts';
+import type { CallResult } from './runner.ts';
 
 export type ActionOutcome =
   | { readonly kind: 'taken' }
@@ -26,12 +26,6 @@ export interface ActionOutcomeWithOutput {
   readonly end: ActionOutcome;
   /** This is the command's raw standard output. */
   readonly printed: string;
-}
-
-export interface ActionClientOptions {
-  readonly runner: TalosctlRunner;
-  /** Builds the response for a call that was refused before it started. */
-  refusal(error: unknown): CallResult;
 }
 
 /** After these failures, it is unknown whether the change was made. */
@@ -72,9 +66,9 @@ export function toActionOutcome(response: CallResult): ActionOutcome {
   return { kind: isLost && !isServerError ? 'lost' : 'refused', failure };
 }
 
-export function createActionClient({ runner, refusal }: ActionClientOptions): ActionClient {
+export function createActionClient({ run }: ClientOptions): ActionClient {
   const actWithOutput = async (node: string, command: readonly string[], via: RequestOptions) => {
-    const response = await runner.run({ command, nodes: [node], ...via }).catch(refusal);
+    const response = await run({ command, nodes: [node], ...via });
     return { end: toActionOutcome(response), printed: response.stdout };
   };
   return {

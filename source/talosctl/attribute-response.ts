@@ -2,14 +2,11 @@ import { isIpAddress, toCanonicalHost } from '../domain/address.ts';
 import type { Failure } from '../domain/failure.ts';
 import { type ClassifiedFailure, type ErrorReport, parseErrorReport } from './failures.ts';
 import { quoteOutput } from './parse/quote-output.ts';
-import type { OutputParser, ParsedOutput } from './parsers.ts';
-import type { EndpointFailure, NodeFailure, Reading } from './reading.ts';
+import type { ParsedOutput } from './parsers.ts';
+import type { EndpointFailure, NodeFailure, Reader, Reading } from './reading.ts';
 import type { CallResult } from './runner.ts';
 
-interface ResponseReader<T> {
-  readonly fanOut: 'proxied' | 'sequential';
-  readonly parse: OutputParser<T>;
-}
+type ResponseReader<T> = Pick<Reader<T>, 'fanOut' | 'parse'>;
 
 /**
  * Finds a failure of the endpoint itself: it could not be reached, or the handshake failed (which names no address). If

@@ -124,11 +124,11 @@ const dryRunCommand = ['apply-config', '--file', privateFileChildPath, '--mode',
 /** Up to Talos 1.13, try mode is refused if a reboot is needed. The configuration itself is still valid. */
 const needsRebootPattern = /can't be applied in immediate mode/;
 
-export function createConfigurationClient({ runner, read, refusal }: ClientOptions): ConfigurationClient {
+export function createConfigurationClient({ run, read }: ClientOptions): ConfigurationClient {
   return {
     readConfigurations: (nodes, via) => read(configurationsReader, nodes, via),
     async checkConfiguration(node, input, via) {
-      const response = await runner.run({ command: dryRunCommand, nodes: [node], ...via, input }).catch(refusal);
+      const response = await run({ command: dryRunCommand, nodes: [node], ...via, input });
       // The diff is cut off because it contains secrets.
       const stderr = response.stderr.split(/^diff:|Config diff:/m, 1)[0] ?? '';
       if (needsRebootPattern.test(stderr)) return null;

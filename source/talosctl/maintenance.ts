@@ -21,7 +21,7 @@ import type { ResourceReader } from './parse/resources.ts';
 import * as resources from './parse/resources.ts';
 import { createReadPace } from './read-pace.ts';
 import { type Reader, resourceReader } from './reading.ts';
-import { diskParts, networkParts, overviewParts } from './readings/tabs.ts';
+import { tabReadings } from './readings/tabs.ts';
 import type { CallResult } from './runner.ts';
 
 /** Slow machines get longer (read-pace.ts). */
@@ -160,15 +160,15 @@ export function createMaintenanceClient(
 
       const { stdout } = await start(buildInsecureArguments(address, ['version']), signal);
       const [, talos, architecture] = serverVersionPattern.exec(stdout) ?? [];
-      const disks = (await readValue('disks', part(diskParts.disks))) ?? [];
-      const partitions = await readValue('partitions', part(diskParts.partitions));
-      const processors = (await readValue('processors', part(overviewParts.processors))) ?? [];
-      const modules = (await readValue('memory', part(overviewParts.memoryModules))) ?? [];
+      const disks = (await readValue('disks', part(tabReadings.disks))) ?? [];
+      const partitions = await readValue('partitions', part(tabReadings.partitions));
+      const processors = (await readValue('processors', part(tabReadings.processors))) ?? [];
+      const modules = (await readValue('memory', part(tabReadings.memoryModules))) ?? [];
       const image =
         (await readValue('extensions', resourceReader('extensionstatuses', readImageDetails, 'null-when-none'))) ??
         unknownImage;
-      const system = await readValue('model', part(overviewParts.systemInformation));
-      const routes = (await readValue('routes', part(networkParts.routes))) ?? [];
+      const system = await readValue('model', part(tabReadings.systemInformation));
+      const routes = (await readValue('routes', part(tabReadings.routes))) ?? [];
       const memory = modules.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0);
       return {
         address,
@@ -181,8 +181,8 @@ export function createMaintenanceClient(
         processors,
         memoryBytes: memory === 0 ? null : memory,
         disks: buildDiskViews({ disks, systemDisk: null, partitions, volumes: null, fileSystems: null }),
-        links: (await readValue('links', part(networkParts.links))) ?? [],
-        addresses: (await readValue('addresses', part(networkParts.addresses))) ?? [],
+        links: (await readValue('links', part(tabReadings.links))) ?? [],
+        addresses: (await readValue('addresses', part(tabReadings.addresses))) ?? [],
         cards: (await readValue('cards', resourceReader('pcidevices', readPciDevices, 'null-when-none'))) ?? [],
         image: {
           ...image,
@@ -190,7 +190,7 @@ export function createMaintenanceClient(
           isSigned: await readValue('Secure Boot state', resourceReader('securitystate', readIsSecureBootImage)),
         },
         gateway: routes.find(({ destination, gateway }) => destination === null && gateway !== null)?.gateway ?? null,
-        nameservers: (await readValue('name servers', part(networkParts.resolvers)))?.servers ?? [],
+        nameservers: (await readValue('name servers', part(tabReadings.resolvers)))?.servers ?? [],
         unread,
       };
     },

@@ -97,6 +97,18 @@ export function groupByNode<R>(
   return { byNode, unnamed, garbage };
 }
 
+export const toParsedOutput = <T>(
+  values: readonly (readonly [string, T])[],
+  { unnamed = false, garbage = false } = {},
+): ParsedOutput<T> => ({ values: new Map(values), unreadable: new Map(), unnamed, garbage });
+
+/** For output that has one entry for each node. */
+export function takeFirstByNode<R>(...args: Parameters<typeof groupByNode<R>>): ParsedOutput<R> {
+  const grouped = groupByNode(...args);
+  const values = [...grouped.byNode].map(([node, list]) => [node, requireFirstRow(list)] as const);
+  return toParsedOutput(values, grouped);
+}
+
 /**
  * Parses `get TYPE -o json`. `absent` says whether a responding node may lack the resource, as a worker lacks
  * `etcdmember` without any error. Its value is then what `read` returns for an empty list.
@@ -266,7 +278,7 @@ export const parseDisks: OutputParser<DiskTable> = createListParser(['DEV'], par
 /** Parses the raw output of a single node, as from `read` or `kubeconfig`. Empty output gives no value. */
 export function createTextParser<T>(read: (text: string) => T): OutputParser<T> {
   return (stdout, requested, hasResponded) => {
-    const none: ParsedOutput<T> = { values: new Map(), unreadable: new Map(), unnamed: false, garbage: false };
+    const none = toParsedOutput<T>([]);
     const [node] = requested;
     if (node === undefined || stdout === '' || !hasResponded(node)) return none;
     try {
@@ -281,17 +293,13 @@ export function createTextParser<T>(read: (text: string) => T): OutputParser<T> 
 export const parseVersion: OutputParser<VersionInfo> = (stdout, requested, hasResponded) => {
   const stream = parseJsonStream(stdout);
   const entries = stream.objects.map(parseVersionObject);
-  const { byNode, unnamed, garbage } = groupByNode(entries, requested);
+  const parsed = takeFirstByNode(entries, requested);
   const nodes = requested.filter(hasResponded);
   const [first, ...others] = new Set(entries.map((entry) => JSON.stringify(entry)));
   const isSame = first !== undefined && others.length === 0 && entries.length === nodes.length && !stream.broken;
   const value = entries[0]?.value;
-  const unreadable = new Map<string, string>();
-  if (unnamed && isSame && value !== undefined) {
-    return { values: new Map(nodes.map((node) => [node, value])), unreadable, unnamed: false, garbage };
-  }
-  const values = new Map([...byNode].map(([node, list]) => [node, requireFirstRow(list)]));
-  return { values, unreadable, unnamed, garbage: garbage || stream.broken };
+  if (!parsed.unnamed || !isSame || !value) return { ...parsed, garbage: parsed.garbage || stream.broken };
+  return { ...parsed, values: new Map(nodes.map((node) => [node, value])), unnamed: false };
 };
 
 export const parseVersionTextByNode: OutputParser<string> = (stdout, requested) => {
@@ -300,7 +308,5 @@ export const parseVersionTextByNode: OutputParser<string> = (stdout, requested) 
     const [node = '', ...lines] = block.trimEnd().split('\n');
     return { node: node.trim(), value: lines.join('\n') };
   });
-  const { byNode, unnamed, garbage } = groupByNode(entries, requested);
-  const values = new Map([...byNode].map(([node, list]) => [node, requireFirstRow(list)]));
-  return { values, unreadable: new Map(), unnamed, garbage };
+  return takeFirstByNode(entries, requested);
 };

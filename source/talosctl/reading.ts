@@ -1,7 +1,8 @@
 import type { Failure } from '../domain/failure.ts';
+import { AppError } from '../text/errors.ts';
 import type { ResourceReader } from './parse/resources.ts';
-import { createResourceParser, type OutputParser } from './parsers.ts';
-import type { CallResult, QueueOptions, TalosctlRunner } from './runner.ts';
+import { createResourceParser, createTextParser, type OutputParser } from './parsers.ts';
+import type { CallResult, QueueOptions, RunnerCall } from './runner.ts';
 
 export interface NodeFailure extends Failure {
   /** This is true if the node could not be reached. */
@@ -74,11 +75,13 @@ export function proxiedReader<T>(command: readonly string[], parse: OutputParser
   return { command, fanOut: 'proxied', parse };
 }
 
+/** Reading a file takes one node at a time, and needs os:admin. */
+export const fileReader = <T>(path: string, parse: (text: string) => T): Reader<T> =>
+  proxiedReader(['read', path], createTextParser(parse));
+
 export interface ClientOptions {
-  readonly runner: TalosctlRunner;
+  run(call: RunnerCall): Promise<CallResult>;
   read<T>(reader: Reader<T>, requested: readonly string[], via: RequestOptions): Promise<Reading<T>>;
-  /** Builds the response for a call that was refused before it started. */
-  refusal(error: unknown): CallResult;
 }
 
 export function isConnectionTimeout(error: NodeFailure): boolean {
@@ -101,3 +104,9 @@ export const readEachSeparately = async <T>(
   nodes: readonly string[],
   read: (node: string) => Promise<Reading<T>>,
 ): Promise<Reading<T>> => (await Promise.all(nodes.map((node) => read(node)))).reduce(mergeReadings);
+
+/** A call that is refused before it starts, e.g. for an invalid address, becomes an ordinary failure. */
+export function toRefusedResponse(error: unknown): CallResult {
+  if (!(error instanceof AppError)) throw error;
+  return { stdout: '', stderr: '', exitCode: null, durationMs: 0, failure: error.toFailure() };
+}

@@ -1,9 +1,13 @@
 import { buildConfigNewArgs } from '../domain/talosconfig.ts';
+import { AppError } from '../text/errors.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import { splitResponseByNode } from './attribute-response.ts';
 import { quoteOutput } from './parse/quote-output.ts';
 import type { OutputParser } from './parsers.ts';
+import { createTextParser, toParsedOutput } from './parsers.ts';
+import { privateFileChildPath } from './private-file.ts';
 import type { ClientOptions, Reading, RequestOptions } from './reading.ts';
+import { toRefusedResponse } from './reading.ts';
 import type { CallResult, RunnerCall } from './runner.ts';
 
 /** The details that `talosctl etcd snapshot` prints about its file. A field is null if it was not printed. */
@@ -97,8 +101,34 @@ interface SupportReport {
   readonly hasFailed: boolean;
 }
 
-/** The client methods that an upgrade run needs besides its steps. */
+/**
+ * Before 1.13, talosctl treats `-` as a file name in the working directory rather than as stdout, so it is given an
+ * unlinked file instead.
+ */
+export type KubeconfigOutput = 'standard output' | 'file';
+
+/** `--force` overwrites nothing here. Without it, a file named `-` left by an older talosctl blocks the call. */
+const kubeconfigCommands: Readonly<Record<KubeconfigOutput, Pick<RunnerCall, 'command' | 'file'>>> = {
+  'standard output': { command: ['kubeconfig', '--merge=false', '--force', '-'] },
+  file: { command: ['kubeconfig', '--merge=false', '--force', privateFileChildPath], file: true },
+};
+
+/** Rejects any name that talosctl could take for a flag or for two arguments. */
+export function isSafeImageName(text: string): boolean {
+  return /^[a-zA-Z0-9[][\w.:/@[\]-]*$/.test(text);
+}
+
+export const defaultApiServerPort = 6443;
+
+/** Commands for one node that fetch or write something, and interrupt nothing. */
 export interface RunClient {
+  /** Reads the admin kubeconfig. It contains secrets, so never show, log or save it. */
+  readKubeconfig(node: string, output: KubeconfigOutput, via: RequestOptions): Promise<Reading<string>>;
+  /**
+   * Pulls an image on one node.
+   * @param namespace - `system` for the images of Talos and the kubelet, `cri` for those of pods
+   */
+  pullImage(node: string, image: string, via: RequestOptions, namespace?: 'system' | 'cri'): Promise<Reading<true>>;
   /** Writes an etcd snapshot to a local file, replacing any existing one. */
   takeSnapshot(node: string, path: string, via: RequestOptions): Promise<Reading<SavedSnapshot>>;
   /** Has a control plane generate a talosconfig with these roles. The local `path` must not exist yet. */
@@ -117,50 +147,48 @@ export interface RunClient {
   ): Promise<Reading<SupportReport>>;
 }
 
-/** Creates a parser for a command whose success is determined by its exit code alone. */
-function createExitCodeParser<T>({ exitCode }: CallResult, read: (stdout: string) => T): OutputParser<T> {
-  return (stdout, requested, answered) => {
-    const done = exitCode === 0 ? requested.filter(answered) : [];
-    return {
-      values: new Map(done.map((node) => [node, read(stdout)])),
-      ...noParseProblems,
-    };
-  };
-}
-
-const noParseProblems = { unreadable: new Map<string, string>(), unnamed: false, garbage: false } as const;
-
 /** Only talosctl 1.14 and newer support `--no-encryption`. */
 export function buildSupportCommand(path: string, isUnencrypted: boolean): readonly string[] {
   return ['support', '-O', path, '-w', '4', ...(isUnencrypted ? ['--no-encryption'] : [])];
 }
 
-export function createRunClient({ runner, refusal }: ClientOptions): RunClient {
-  async function runOnNode<T>(
-    node: string,
-    command: RunnerCall['command'],
-    via: RequestOptions,
-    writes: string,
-    match: (stdout: string) => T,
-  ): Promise<Reading<T>> {
-    const response = await runner.run({ command, writes, nodes: [node], ...via }).catch(refusal);
-    const reader = { fanOut: 'proxied', parse: createExitCodeParser(response, match) } as const;
-    return splitResponseByNode(response, [node], via.endpoint, reader, Date.now()).reading;
+type NodeCall = Omit<RunnerCall, 'nodes'> & RequestOptions;
+
+export function createRunClient({ run }: ClientOptions): RunClient {
+  const attribute = <T>(response: CallResult, node: string, { endpoint }: RequestOptions, parse: OutputParser<T>) =>
+    splitResponseByNode(response, [node], endpoint, { fanOut: 'proxied', parse }, Date.now()).reading;
+
+  /** The exit code decides, because the output varies between versions and may be empty without a terminal. */
+  async function runOnNode<T>(node: string, call: NodeCall, read: (stdout: string) => T): Promise<Reading<T>> {
+    const response = await run({ ...call, nodes: [node] });
+    return attribute(response, node, call, (stdout, _, answered) =>
+      toParsedOutput(response.exitCode === 0 && answered(node) ? [[node, read(stdout)]] : []),
+    );
   }
 
   return {
-    createTalosconfig: (node, roles, path, via) =>
-      runOnNode(node, buildConfigNewArgs(roles, path), via, path, () => true as const),
-    takeSnapshot: (node, path, via) => runOnNode(node, ['etcd', 'snapshot', path], via, path, parseSavedSnapshot),
+    async readKubeconfig(node, output, via) {
+      const response = await run({ ...kubeconfigCommands[output], nodes: [node], ...via });
+      const stdout = output === 'file' ? (response.file ?? '') : response.stdout;
+      return attribute({ ...response, stdout }, node, via, createTextParser(String));
+    },
+    async pullImage(node, image, via, namespace = 'system') {
+      const command = ['image', 'pull', '--namespace', namespace, image];
+      if (isSafeImageName(image)) return runOnNode(node, { command, ...via }, () => true);
+      const refused = toRefusedResponse(new AppError('configuration', 'refused: not a valid image name'));
+      return attribute(refused, node, via, () => toParsedOutput([]));
+    },
+    createTalosconfig: (node, roles, writes, via) =>
+      runOnNode(node, { command: buildConfigNewArgs(roles, writes), writes, ...via }, () => true),
+    takeSnapshot: (node, writes, via) =>
+      runOnNode(node, { command: ['etcd', 'snapshot', writes], writes, ...via }, parseSavedSnapshot),
     async collectSupport(node, path, isUnencrypted, via, onOutput) {
       const call = { command: buildSupportCommand(path, isUnencrypted), writes: path, nodes: [node], ...via };
-      const response = await runner.run(onOutput ? { ...call, onOutput } : call).catch(refusal);
+      const response = await run(onOutput ? { ...call, onOutput } : call);
       // The bundle is written even if the node did not respond. Without Kubernetes, 1.14 writes it but exits with 1.
       const isWritten = response.exitCode === 0 || (response.failure === null && isBundleWritten(response.stderr));
       const report = { problems: parseSupportProblems(response.stderr), hasFailed: response.exitCode !== 0 };
-      const values = isWritten ? [[node, report] as const] : [];
-      const parse = () => ({ ...noParseProblems, values: new Map(values) });
-      return splitResponseByNode(response, [node], via.endpoint, { fanOut: 'proxied', parse }, Date.now()).reading;
+      return attribute(response, node, via, () => toParsedOutput(isWritten ? [[node, report]] : []));
     },
   };
 }

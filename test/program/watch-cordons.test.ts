@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { watchCordons } from '../../source/program/watch-cordons.ts';
-import { createSurveyStore, updateSurvey } from '../../source/state/preflight/survey-store.ts';
+import { createSurveyStore } from '../../source/state/preflight/survey-store.ts';
 import { listOwnCordons, saveOwnCordons } from '../../source/state/run/own-cordons.ts';
-import { createClusterStore } from '../../source/state/store.ts';
+import { createClusterStore, updateStore } from '../../source/state/store.ts';
 import { clusterOf } from '../helpers/cluster.ts';
 import { homelabNode, ok } from '../helpers/nodes.ts';
 
@@ -19,7 +19,7 @@ it('remembers a cordon from an earlier run until the node is seen uncordoned', (
   saveOwnCordons(folder, 'other', { [address]: true });
   const store = createClusterStore(clusterOf([nodeWith(true)]));
   const surveyStore = createSurveyStore([]);
-  updateSurvey(surveyStore, (survey) => ({
+  updateStore(surveyStore, (survey) => ({
     ...survey,
     cluster: {
       ...survey.cluster,

@@ -12,7 +12,7 @@ import { unescapeCell } from '../../source/talosctl/parse/table.ts';
 import { type OutputParser, parseServices } from '../../source/talosctl/parsers.ts';
 import { createProcessRunner } from '../../source/talosctl/process-runner.ts';
 import { withNamespaceFlagSupport } from '../../source/talosctl/program-version.ts';
-import { serviceParts } from '../../source/talosctl/readings/tabs.ts';
+import { tabReadings } from '../../source/talosctl/readings/tabs.ts';
 import { answer, expectCalls } from '../helpers/fake-runner.ts';
 
 /* What 1.15 does differently is not recorded: siderolabs/talos, cmd/talosctl/pkg/talos/safeout. */
@@ -58,7 +58,7 @@ describe('a cell with unprintable characters escaped by talosctl 1.15', () => {
         )
         .map((event) => event.message);
     expect(events('a\\x1b[0m\\x0ab')).toEqual(events('a\x1b[0m\nb'));
-    const { parse } = serviceParts.serviceEvents.reader(['etcd']);
+    const { parse } = tabReadings.serviceEvents.reader(['etcd']);
     const ofService = (message: string) =>
       read(parse, `NODE     ${node}\nEVENTS   [Failed]: ${message} (3s ago)\n`)?.map((event) => event.message);
     expect(ofService('a\\x0ab')).toEqual(ofService('a\nb'));

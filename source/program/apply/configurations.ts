@@ -8,8 +8,8 @@ import type { ReleaseTable } from '../../domain/releases.ts';
 import type { KubernetesUpgrade } from '../../domain/upgrade-k8s/images.ts';
 import { createConfigValidator } from '../../state/apply/make-change.ts';
 import { type ConfigPreparer, createConfigPreparer } from '../../state/apply/new-configurations.ts';
-import { updateSurvey } from '../../state/preflight/survey-store.ts';
 import type { RunDriver } from '../../state/run/run-driver.ts';
+import { updateStore } from '../../state/store.ts';
 import { runLocalProgram } from '../../talosctl/child-process.ts';
 import type { ClusterSetup } from '../cluster-setup.ts';
 import { createRunningClusterAccess, type FolderOpener, getCertificatePublicKey } from '../drift/drift.ts';
@@ -66,13 +66,13 @@ export function openPendingConfigurations(
     },
   });
   async function prepareForTask(task: ApplyTask, addresses: readonly string[], signal: AbortSignal): Promise<void> {
-    updateSurvey(surveyStore, (survey) => ({ ...survey, changes: {} }));
+    updateStore(surveyStore, (survey) => ({ ...survey, changes: {} }));
     // The findings must be stored first, because the plan counts as complete as soon as all configurations exist.
     const findings = task.upgrade
       ? await findClusterBlockers(task.upgrade, signal)
       : { upgradeFindings: [], repairs: [] };
     if (signal.aborted) return;
-    updateSurvey(surveyStore, (survey) => ({ ...survey, ...findings }));
+    updateStore(surveyStore, (survey) => ({ ...survey, ...findings }));
     await all.make(task, addresses, signal);
   }
   const applied = new Set<string>();

@@ -4,7 +4,7 @@ import type { ApiCallLimits } from '../../state/call-limits.ts';
 import { fetchAdminKubeconfig, type SurveyReader } from '../../state/preflight/survey.ts';
 import type { ClusterStore } from '../../state/store.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import { defaultApiServerPort } from '../../talosctl/survey-client.ts';
+import { defaultApiServerPort } from '../../talosctl/run-client.ts';
 import { AppError } from '../../text/errors.ts';
 import { type Transport, withDialer } from '../transport.ts';
 

@@ -1,7 +1,7 @@
 import { getLastValue } from '../../domain/loaded.ts';
-import { updateSurvey } from '../../state/preflight/survey-store.ts';
 import type { RunDriver } from '../../state/run/run-driver.ts';
 import { selectNodes } from '../../state/selectors.ts';
+import { updateStore } from '../../state/store.ts';
 import type { Engine } from '../engine.ts';
 
 /** Tries each responding node in turn, because one node may refuse while the others do not. */
@@ -16,7 +16,7 @@ export async function loadClusterIdIntoSurvey({
     const value = (await feed.request(address, client.readOne('clusterId'))).values.get(address);
     if (getLastValue(surveyStore.getState().cluster.clusterId) !== null) return;
     if (value === undefined) continue;
-    updateSurvey(surveyStore, (survey) => ({
+    updateStore(surveyStore, (survey) => ({
       ...survey,
       cluster: { ...survey.cluster, clusterId: { status: 'ok', value, at: Date.now() } },
     }));

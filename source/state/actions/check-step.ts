@@ -19,8 +19,9 @@ import type { RequestOptions } from '../../talosctl/reading.ts';
 import type { GatedChange } from '../change-gate.ts';
 import { resolveTarget } from '../find-machine.ts';
 import { findStaleEtcdListBlocker, refreshLiveData } from '../preflight/read-live.ts';
-import { updateSurvey, withClusterFact } from '../preflight/survey-store.ts';
+import { withClusterFact } from '../preflight/survey-store.ts';
 import { selectMembers, selectNodes } from '../selectors.ts';
+import { updateStore } from '../store.ts';
 import { isNodeObjectAction, readNodeObjects } from './node-objects.ts';
 import { observeActionTarget } from './observe-target.ts';
 import type { ActionDependencies } from './options.ts';
@@ -65,7 +66,7 @@ function createSurveyingNodeLister({
 }: ActionDependencies): ActionDependencies['listNodes'] {
   return async (kubeconfig, limits) => {
     const value = await readKubernetes(kubeconfig, limits);
-    updateSurvey(surveyStore, (survey) => withClusterFact(survey, 'kubernetes', { value }, now()));
+    updateStore(surveyStore, (survey) => withClusterFact(survey, 'kubernetes', { value }, now()));
     return value.nodes;
   };
 }
@@ -73,7 +74,7 @@ function createSurveyingNodeLister({
 /** The saved error makes the plan report that the replicas are unknown. */
 function saveKubernetesReadError({ surveyStore, now }: ActionDependencies, message: string): void {
   const error = { kind: 'other', message, hint: null } as const;
-  updateSurvey(surveyStore, (survey) => withClusterFact(survey, 'kubernetes', { problem: error }, now()));
+  updateStore(surveyStore, (survey) => withClusterFact(survey, 'kubernetes', { problem: error }, now()));
 }
 
 /** Reads storage so the plan can list the removed machine's replicas. A failed read does not block the removal. */

@@ -12,9 +12,10 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { splitIntoChunks } from '../batches.ts';
 import type { ClusterState } from '../cluster.ts';
 import { findConfigReadBlocker } from '../drift/compare-nodes.ts';
-import { type SurveyStore, updateSurvey } from '../preflight/survey-store.ts';
+import type { SurveyStore } from '../preflight/survey-store.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
+import { updateStore } from '../store.ts';
 import {
   type ConfigReadOptions,
   findPendingConfigBlocker,
@@ -203,7 +204,7 @@ export function createConfigPreparer(options: ConfigPreparerOptions): ConfigPrep
   const texts = new Map<string, string>();
   const saveStatus = (address: string, prepared: PreparedChange | UnreadyStatus): void => {
     const status = 'status' in prepared ? prepared.status : prepared;
-    updateSurvey(surveyStore, (survey) => ({
+    updateStore(surveyStore, (survey) => ({
       ...survey,
       changes: { ...survey.changes, [address]: status },
     }));
@@ -211,7 +212,7 @@ export function createConfigPreparer(options: ConfigPreparerOptions): ConfigPrep
 
   return {
     async make(task, addresses, signal) {
-      updateSurvey(surveyStore, (survey) => ({ ...survey, changes: {} }));
+      updateStore(surveyStore, (survey) => ({ ...survey, changes: {} }));
       await buildChangePerNode(options, task, addresses, signal, saveStatus);
     },
     async prepare(task, address, signal) {

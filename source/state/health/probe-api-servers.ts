@@ -2,7 +2,7 @@ import { toCanonicalHost } from '../../domain/address.ts';
 import type { ReadResult } from '../../domain/freshness.ts';
 import type { ReadyzResult } from '../../domain/upgrade-k8s/serving.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import { defaultApiServerPort } from '../../talosctl/survey-client.ts';
+import { defaultApiServerPort } from '../../talosctl/run-client.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { readApiServerPorts } from '../preflight/api-ports.ts';
 

@@ -7,6 +7,7 @@ import type { ClusterState } from '../cluster.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
+import { updateStore } from '../store.ts';
 import {
   type ClusterFactSourcesOptions,
   createClusterFactSources,
@@ -17,7 +18,7 @@ import {
 import { runHealthWithFallback } from './health-attempts.ts';
 import { buildHealthCommand } from './health-run.ts';
 import type { KeptKubeconfig } from './kept-kubeconfig.ts';
-import { type ClusterFactName, type ClusterFactValue, updateSurvey, withClusterFact } from './survey-store.ts';
+import { type ClusterFactName, type ClusterFactValue, withClusterFact } from './survey-store.ts';
 
 /** A task that never runs concurrently with itself. A request during a run causes one more run afterwards. */
 interface CoalescingJob {
@@ -130,7 +131,7 @@ export function createClusterSurveyReader(options: ClusterReaderOptions): Cluste
   let healthBlocker: Failure | null = null;
 
   function set<K extends ClusterFactName>(fact: K, result: ReadResult<ClusterFactValue<K>>): void {
-    if (!signal.aborted) updateSurvey(survey, (state) => withClusterFact(state, fact, asFinal(result), Date.now()));
+    if (!signal.aborted) updateStore(survey, (state) => withClusterFact(state, fact, asFinal(result), Date.now()));
   }
 
   async function readHealth(controlPlanes: readonly string[]): Promise<void> {

@@ -9,14 +9,15 @@ import type { KubernetesReport } from '../../domain/preflight/survey.ts';
 import { firstMinorWith } from '../../domain/talos-features.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { Reading, RequestOptions } from '../../talosctl/reading.ts';
-import type { KubeconfigOutput } from '../../talosctl/survey-client.ts';
+import type { KubeconfigOutput } from '../../talosctl/run-client.ts';
 import { AppError } from '../../text/errors.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { selectNodes } from '../selectors.ts';
+import { updateStore } from '../store.ts';
 import type { KeptKubeconfig } from './kept-kubeconfig.ts';
-import { type SurveyStore, updateSurvey, withTalosctlVersion } from './survey-store.ts';
+import { type SurveyStore, withTalosctlVersion } from './survey-store.ts';
 
 /** Any control plane can provide this data, so they are tried in turn until one does. */
 const maxControlPlanesToTry = 3;
@@ -86,17 +87,8 @@ export interface ClusterFactSourcesOptions {
   readonly signal: AbortSignal;
 }
 
-/** Reads the cluster-wide facts. The given control planes are tried one after another. */
-interface ClusterFactSources {
-  readPrograms(): Promise<void>;
-  clusterId(controlPlanes: readonly string[]): Promise<ReadResult<string>>;
-  /** Returns the admin kubeconfig, which contains secrets. The configured talosctl's version must be known. */
-  kubeconfig(controlPlanes: readonly string[]): Promise<ReadResult<string>>;
-  /** Reads the Kubernetes report. The configured talosctl's version must be known. */
-  kubernetes(controlPlanes: readonly string[], kept: KeptKubeconfig): Promise<ReadResult<KubernetesReport>>;
-}
-
-export function createClusterFactSources(options: ClusterFactSourcesOptions): ClusterFactSources {
+/** Tries the given control planes in turn. `readPrograms` must come before the kubeconfig, which has secrets, and Kubernetes. */
+export function createClusterFactSources(options: ClusterFactSourcesOptions) {
   const { survey, client, channel, readProgramVersion, readKubernetes, signal } = options;
 
   async function readPrograms(): Promise<void> {
@@ -105,7 +97,7 @@ export function createClusterFactSources(options: ClusterFactSourcesOptions): Cl
       [...paths].map(async (path) => {
         const result = await readProgramVersion(path, signal);
         if (signal.aborted) return;
-        updateSurvey(survey, (state) => withTalosctlVersion(state, path, result, Date.now()));
+        updateStore(survey, (state) => withTalosctlVersion(state, path, result, Date.now()));
       }),
     );
   }
@@ -166,7 +158,7 @@ export function createClusterFactSources(options: ClusterFactSourcesOptions): Cl
 
   return {
     readPrograms,
-    clusterId: (controlPlanes) =>
+    clusterId: (controlPlanes: readonly string[]) =>
       readFromFirst(controlPlanes, (node, via) => client.read('clusterId', [node], { ...via, maxAgeMs: wholeBootMs })),
     kubeconfig: readKubeconfig,
     kubernetes,

@@ -16,7 +16,8 @@ import { planReadBatches, readInBatches, toReadResults } from '../batches.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
-import { retainSurveyNodes, type SurveyStore, updateSurvey, withCurrentBoots, withNodeFact } from './survey-store.ts';
+import { updateStore } from '../store.ts';
+import { retainSurveyNodes, type SurveyStore, withCurrentBoots, withNodeFact } from './survey-store.ts';
 
 /** During a read, its nodes are checked this often to see whether any has stopped responding. */
 const lostNodeCheckIntervalMs = 500;
@@ -143,7 +144,7 @@ function readFact(
       },
       save(reading) {
         if (signal.aborted) return;
-        updateSurvey(survey, (state) => withNodeFact(state, fact, toReadResults(reading), Date.now()));
+        updateStore(survey, (state) => withNodeFact(state, fact, toReadResults(reading), Date.now()));
         scheduleRetry([...reading.errors].flatMap(([address, { connection }]) => (connection ? address : [])));
       },
     },
@@ -177,7 +178,7 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
   async function read(nodes: readonly NodeRecord[], factsToRead: readonly NodeSurveyKey[]): Promise<void> {
     activeReads++;
     const past = options.readPast?.();
-    if (past) updateSurvey(survey, (state) => ({ ...state, past }));
+    if (past) updateStore(survey, (state) => ({ ...state, past }));
     await Promise.all(
       factsToRead.map((fact) => readFact(options, { bootByAddress, pendingBatches, scheduleRetry }, fact, nodes)),
     );
@@ -192,9 +193,9 @@ export function createNodeSurveyReader(options: NodeReaderOptions): NodeSurveyRe
 
   function scan(isAgain = false): void {
     const { nodes } = cluster.getState();
-    updateSurvey(survey, (state) => retainSurveyNodes(state, nodes.ids));
+    updateStore(survey, (state) => retainSurveyNodes(state, nodes.ids));
     const due = listNodesToScan(options).filter((node) => claimIfDue(node, bootByAddress));
-    updateSurvey(survey, (state) => withCurrentBoots(state, due));
+    updateStore(survey, (state) => withCurrentBoots(state, due));
     const isCheap = isAgain && due.length > maxNodesToReread;
     if (due.length > 0) void read(due, isCheap ? cheapSurveyFacts : commonSurveyFacts);
     if (!isCheap) for (const { address } of due) withDevices.delete(address);

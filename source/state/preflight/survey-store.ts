@@ -23,13 +23,6 @@ export function createSurveyStore(programs: readonly Omit<TalosctlProgram, 'vers
   return createStore<PlanSurvey>()(() => createEmptySurvey(programs));
 }
 
-/** Applies a pure update. Subscribers are only notified if it changes something. */
-export function updateSurvey(store: SurveyStore, change: (survey: PlanSurvey) => PlanSurvey): void {
-  const before = store.getState();
-  const after = change(before);
-  if (after !== before) store.setState(after, true);
-}
-
 /** The functions below are pure. Each returns the next survey, or the same object if nothing changed. */
 
 export function withNodeFact<K extends NodeSurveyKey>(

@@ -6,10 +6,11 @@ import { getLastValue } from '../../domain/loaded.ts';
 import { dateFinding } from '../../domain/preflight/dated-findings.ts';
 import type { RecordedHistory } from '../../domain/preflight/survey.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import { isSafeImageName } from '../../talosctl/survey-client.ts';
+import { isSafeImageName } from '../../talosctl/run-client.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { runWithTimeout } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';
+import { updateStore } from '../store.ts';
 import { type ApiServerReader, createClusterSurveyReader, createCoalescingJob } from './cluster-reader.ts';
 import {
   createClusterFactSources,
@@ -18,8 +19,8 @@ import {
   type TalosctlVersionReader,
 } from './cluster-sources.ts';
 import { type KeptKubeconfig, keepKubeconfig } from './kept-kubeconfig.ts';
-import { createNodeSurveyReader } from './node-reader.ts';
-import { type ClusterFactName, type SurveyStore, updateSurvey, withImagePull } from './survey-store.ts';
+import { createNodeSurveyReader, type NodeReaderOptions } from './node-reader.ts';
+import { type ClusterFactName, type SurveyStore, withImagePull } from './survey-store.ts';
 
 /** The number is limited because the nodes share the connection to the registry. */
 const maxConcurrentPulls = 8;
@@ -36,12 +37,8 @@ type ImagePuller = (
   },
 ) => void;
 
-interface ImagePullerOptions {
-  readonly survey: SurveyStore;
-  readonly client: TalosClient;
-  readonly channel: Pick<FailoverChannel, 'readFromNodes'>;
+interface ImagePullerOptions extends Pick<NodeReaderOptions, 'survey' | 'client' | 'channel' | 'signal'> {
   readonly isReadOnly: () => boolean;
-  readonly signal: AbortSignal;
 }
 
 /**
@@ -53,7 +50,7 @@ function createImagePuller(options: ImagePullerOptions): ImagePuller {
   const limit = pLimit(maxConcurrentPulls);
 
   function fail(address: string, image: string, message: string): void {
-    updateSurvey(survey, (state) => withImagePull(state, address, image, { state: 'failed', message }));
+    updateStore(survey, (state) => withImagePull(state, address, image, { state: 'failed', message }));
   }
 
   function isDone(address: string, image: string, isAgain: boolean): boolean {
@@ -77,7 +74,7 @@ function createImagePuller(options: ImagePullerOptions): ImagePuller {
     );
     if (!isRequested(address, image)) return;
     if (values.has(address)) {
-      updateSurvey(survey, (state) => withImagePull(state, address, image, { state: 'pulled' }));
+      updateStore(survey, (state) => withImagePull(state, address, image, { state: 'pulled' }));
     } else fail(address, image, errors.get(address)?.message ?? 'talosctl reported nothing');
   }
 
@@ -88,7 +85,7 @@ function createImagePuller(options: ImagePullerOptions): ImagePuller {
       if (isReadOnly()) fail(address, image, 'refused: read only');
       else if (!isSafeImageName(image)) fail(address, image, 'refused: not a valid image name');
       else {
-        updateSurvey(survey, (state) => withImagePull(state, address, image, { state: 'pulling' }));
+        updateStore(survey, (state) => withImagePull(state, address, image, { state: 'pulling' }));
         void limit(() => pull(address, image, pullSignal));
       }
     }
@@ -164,11 +161,11 @@ function startSurveySession(
   let diagnosedAt = Number.NEGATIVE_INFINITY;
   async function diagnose(): Promise<void> {
     if (!options.readDiagnosis) return;
-    updateSurvey(survey, (state) => ({ diagnosed: null, ...state }));
+    updateStore(survey, (state) => ({ diagnosed: null, ...state }));
     const findings = await options.readDiagnosis(abort.signal);
     diagnosedAt = Date.now();
     const diagnosed = findings.map((one) => dateFinding(one, cluster.getState().nodes.byId, diagnosedAt));
-    if (!abort.signal.aborted) updateSurvey(survey, (state) => ({ ...state, diagnosed }));
+    if (!abort.signal.aborted) updateStore(survey, (state) => ({ ...state, diagnosed }));
   }
   const doctor = createCoalescingJob(diagnose, abort.signal, onChange);
   let timer: NodeJS.Timeout | null = null;

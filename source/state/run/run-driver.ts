@@ -79,6 +79,7 @@ export interface RunDriver extends DataSource<RunView> {
   resume(): void;
   /** Returns a sentence that says where the support bundle is, or why there is none. */
   collectSupport(): Promise<string>;
+  /** Closes a finished run, so that a new plan is possible. */
   dismiss(): void;
   /** Returns one sentence for each thing that would continue on its own if the program exited now. */
   leftRunning(): readonly string[];

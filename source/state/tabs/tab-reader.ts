@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Failure } from '../../domain/failure.ts';
-import type { ReadResult } from '../../domain/freshness.ts';
+import type { ReadingName, ReadResult } from '../../domain/freshness.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import type { TalosClient } from '../../talosctl/client.ts';
 import { classifyFailure } from '../../talosctl/failures.ts';
 import type { NodeFailure } from '../../talosctl/reading.ts';
 import type { PerItemPart, StreamPart } from '../../talosctl/readings/definition.ts';
@@ -12,6 +11,8 @@ import type { FailoverChannel } from '../feed/feed.ts';
 import { stretchInterval } from '../fully-read.ts';
 import { abortableDelay } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';
+import { updateStore } from '../store.ts';
+import type { ReadTabsOptions } from './read-tabs.ts';
 import {
   createTabStore,
   emptyTabsState,
@@ -19,6 +20,7 @@ import {
   findUnsupportedError,
   forCurrentBoot,
   getPartKey,
+  getPartReading,
   type TabStore,
   type TabsState,
   withoutParts,
@@ -40,21 +42,15 @@ interface ItemReadOptions {
 /** Returns true if the next item would fail in the same way. */
 const isFailureForAllItems = ({ kind, isFromNode }: NodeFailure): boolean => kind === 'permission' || !isFromNode;
 
-/** Returns null if the part has no value yet. */
-function getLastPartValue(name: string, { readings }: TabsState): unknown {
-  const loaded = readings[JSON.stringify([name])]?.loaded;
-  return loaded ? getLastValue(loaded) : null;
-}
-
 /** For each item that another part lists, reads its details if they are missing, a few items at a time. */
 async function readMissingItems(
-  name: string,
+  name: ReadingName,
   part: PerItemPart<unknown>,
   { state, read, take }: ItemReadOptions,
 ): Promise<void> {
-  const items = getLastPartValue(part.itemsPart, state());
+  const items = getLastValue(getPartReading(state(), part.itemsPart as ReadingName).loaded);
   if (items === null) return;
-  const started = part.begin(getLastPartValue(name, state()) ?? part.initial, items);
+  const started = part.begin(getLastValue(getPartReading(state(), name).loaded) ?? part.initial, items);
   let { value } = started;
   take({ value });
   for (let at = 0; at < started.missing.length; at += itemBatchSize) {
@@ -133,11 +129,9 @@ interface TabReader {
   stop(): void;
 }
 
-interface TabReaderOptions {
+interface TabReaderOptions extends Pick<ReadTabsOptions, 'client' | 'now'> {
   readonly cluster: ClusterStore;
-  readonly client: Pick<TalosClient, 'read'>;
   readonly channel: Pick<FailoverChannel, 'readFromNodes' | 'follow'>;
-  readonly now: () => number;
 }
 
 const getEarlyReadDelayMs = ({ hasRates }: TabReadRequest, isFirst: boolean): number | null =>
@@ -166,9 +160,7 @@ export function createTabReader(options: TabReaderOptions): TabReader {
   let controller = new AbortController();
 
   function take(address: string, part: PartRequest, result: ReadResult<unknown>, at = now()): void {
-    const before = store.getState();
-    const after = withPartResult(before, address, getPartKey(part), result, at);
-    if (after !== before) store.setState(after, true);
+    updateStore(store, (state) => withPartResult(state, address, getPartKey(part), result, at));
   }
 
   /** If the node's Talos does not support the part, this stores an error for the tab to show. */

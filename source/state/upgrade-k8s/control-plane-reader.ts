@@ -10,7 +10,7 @@ import {
 } from '../../domain/upgrade-k8s/serving.ts';
 import type { ControlPlaneStatus } from '../../domain/upgrade-k8s/step-blockers.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
-import { defaultApiServerPort } from '../../talosctl/survey-client.ts';
+import { defaultApiServerPort } from '../../talosctl/run-client.ts';
 import type { ClusterFeed } from '../feed/feed.ts';
 import type { ApiServerProberOptions } from '../health/probe-api-servers.ts';
 import { readApiServerPorts } from '../preflight/api-ports.ts';

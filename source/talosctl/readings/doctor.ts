@@ -13,7 +13,7 @@ import { sanitizeMessage } from '../../text/sanitize.ts';
 import { settingsReader } from '../configuration-client.ts';
 import { messageSchema, type ResourceReader, textSchema } from '../parse/resources.ts';
 import { parseServiceEventLines } from '../parse/services.ts';
-import { groupByNode, type OutputParser } from '../parsers.ts';
+import { groupByNode, type OutputParser, takeFirstByNode } from '../parsers.ts';
 import { proxiedReader } from '../reading.ts';
 import { defineReading, defineResources } from './definition.ts';
 
@@ -117,9 +117,7 @@ export const parseConfigDates: OutputParser<number | null> = (stdout, requested)
     node,
     value: parseTimestamp(at),
   }));
-  const { byNode, unnamed, garbage } = groupByNode(entries, requested);
-  const values = new Map([...byNode].map(([node, [at = null]]) => [node, at]));
-  return { values, unreadable: new Map(), unnamed, garbage };
+  return takeFirstByNode(entries, requested);
 };
 
 /** Parses `talosctl service ID`, which prints one block for each node that has the service. */
@@ -131,9 +129,7 @@ const parseServiceHistories: OutputParser<ServiceHistory> = (stdout, requested, 
     const value = { healthError: sanitizeMessage(health), events: parseServiceEventLines(block, now) };
     return node === undefined ? null : { node, value };
   });
-  const { byNode, unnamed, garbage } = groupByNode(entries, requested);
-  const values = new Map([...byNode].flatMap(([node, all]) => all.map((one) => [node, one] as const)));
-  return { values, unreadable: new Map(), unnamed, garbage };
+  return takeFirstByNode(entries, requested);
 };
 
 /** Only the date is printed, because the configuration has secrets. */

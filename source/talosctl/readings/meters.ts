@@ -1,7 +1,6 @@
 import type { CpuSample } from '../../domain/node.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
-import { createTextParser } from '../parsers.ts';
-import { proxiedReader } from '../reading.ts';
+import { fileReader } from '../reading.ts';
 import { defineReading } from './definition.ts';
 
 /** This is the unit of /proc/stat (USER_HZ) on amd64 and arm64. */
@@ -19,12 +18,7 @@ export function parseProcStatCpu(text: string): CpuSample {
 
 /** Both entries read a file on the node, which needs the os:admin role. */
 export const meterReadings = {
-  kernelCpu: defineReading(proxiedReader(['read', '/proc/stat'], createTextParser(parseProcStatCpu))),
+  kernelCpu: defineReading(fileReader('/proc/stat', parseProcStatCpu)),
   /** The argument is the path of a file with a single line. */
-  sensorFile: defineReading(([path = '']) =>
-    proxiedReader(
-      ['read', path],
-      createTextParser((text) => sanitizeLine(text.trim())),
-    ),
-  ),
+  sensorFile: defineReading(([path = '']) => fileReader(path, (text) => sanitizeLine(text.trim()))),
 } as const;

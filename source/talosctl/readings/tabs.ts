@@ -42,8 +42,9 @@ import {
   parseMounts,
   parseProcesses,
   parseTimeCheck,
+  toParsedOutput,
 } from '../parsers.ts';
-import { mergeReadings, proxiedReader, type RequestOptions, resourceReader } from '../reading.ts';
+import { fileReader, mergeReadings, proxiedReader, type RequestOptions, resourceReader } from '../reading.ts';
 import {
   defineReading,
   defineResources,
@@ -53,50 +54,9 @@ import {
   sharedOnRequest,
 } from './definition.ts';
 
-const configurationParts = {
-  /** The ID is needed because a second resource holds the config for the next boot. This needs os:admin. */
-  machineConfiguration: defineReading(
-    proxiedReader(['get', 'machineconfig', 'v1alpha1', '-o', 'yaml'], createTextParser(parseConfigurationText)),
-  ),
-} as const;
-
-const containerParts = {
-  talosContainers: defineReading(proxiedReader(['containers'], parseContainerRows)),
-  talosStats: defineReading(proxiedReader(['stats'], parseContainerStats)),
-  pods: defineReading(proxiedReader(['containers', '-k'], parseContainerRows), sharedOnRequest),
-  podStats: defineReading(proxiedReader(['stats', '-k'], parseContainerStats)),
-  staticPods: defineResources('staticpodstatus', readStaticPods, sharedOnRequest),
-} as const;
-
-const diagnosticParts = {
-  /** A healthy node has no diagnostics. */
-  diagnostics: defineResources('diagnostics', readDiagnostics, {
-    since: firstMinorWith.diagnostics,
-  }),
-} as const;
-
 /** Disks rarely change, unlike the usage of the file systems on them. */
 const maxDiskAgeMs = 5 * minuteMs;
 const diskPartOptions = { since: firstMinorWith.diskResources, maxAgeMs: maxDiskAgeMs } as const;
-
-export const diskParts = {
-  mounts: defineReading(proxiedReader(['mounts'], parseMounts), { ...sharedOnRequest, priority: 'health' }),
-  disks: defineResources('disks', readDisks, diskPartOptions),
-  systemDisk: defineResources('systemdisk', readSystemDisk, diskPartOptions),
-  partitions: defineResources('discoveredvolumes', readPartitions, diskPartOptions),
-  volumes: defineResources('volumestatus', readVolumes, {
-    since: firstMinorWith.diskResources,
-  }),
-  diskHealth: defineResources('smartstatuses', readDiskHealth, {
-    since: firstMinorWith.diskHealth,
-    maxAgeMs: maxDiskAgeMs,
-  }),
-  /** talosctl 1.9 and newer refuse this command with an error message of their own. */
-  diskTable: defineReading(proxiedReader(['disks'], parseDisks), {
-    before: firstMinorWith.diskResources,
-    maxAgeMs: maxDiskAgeMs,
-  }),
-} as const;
 
 const eventStreamPart: StreamPart<EventsParserState> = {
   kind: 'stream',
@@ -105,8 +65,6 @@ const eventStreamPart: StreamPart<EventsParserState> = {
   initial: initialEventsParserState,
   take: parseEventsChunk,
 };
-
-const eventParts = { events: eventStreamPart } as const;
 
 /** Talos visits every file below the folder on disk, which takes minutes for a big /var. */
 const usageTimeoutMs = 15 * minuteMs;
@@ -119,39 +77,8 @@ const maxUsageAgeMs = hourMs;
  */
 const getUsageDepth = (path: string): string => String(path === '/' ? diskUsageDepth - 1 : diskUsageDepth);
 
-const fileParts = {
-  list: defineReading(([path = '/']) => proxiedReader(['list', '-l', path], parseFolderListing)),
-  usage: defineReading(([path = '/']) => proxiedReader(['usage', '-d', getUsageDepth(path), path], parseDiskUsage), {
-    maxAgeMs: maxUsageAgeMs,
-    timeoutMs: usageTimeoutMs,
-  }),
-} as const;
-
-const imageParts = {
-  /** The argument is a containerd namespace, `cri` or `system`. */
-  images: defineReading(([namespace = 'cri']) =>
-    proxiedReader(['image', 'list', '--namespace', namespace], parseImages),
-  ),
-} as const;
-
 /** These settings change only with the machine configuration or a DHCP lease, so they are read less often. */
 const networkConfigOptions = { maxAgeMs: 60_000, endsWith: ['configuration'] } as const;
-
-export const networkParts = {
-  addresses: defineResources('addresses', readAddresses),
-  links: defineResources('links', readLinks),
-  neighbors: defineResources('lldpneighborstatus', readNeighbors, {
-    since: firstMinorWith.lldpNeighbors,
-    ...networkConfigOptions,
-  }),
-  routes: defineResources('routes', readRoutes, networkConfigOptions),
-  resolvers: defineResources('resolvers', readResolvers, networkConfigOptions),
-  timeServers: defineResources('timeservers', readTimeServers, networkConfigOptions),
-  /** This lists all sockets, including listening ones. The argument `--programs` adds their processes. */
-  connections: defineReading((args) => proxiedReader(['netstat', '--all', ...args], parseConnections)),
-  /** Reading a file needs os:admin, but talosctl has no other source of traffic counters. */
-  deviceCounters: defineReading(proxiedReader(['read', '/proc/net/dev'], createTextParser(parseDeviceCounters))),
-} as const;
 
 /** Hardware does not change while the user is viewing it. */
 const hardwarePartOptions = { maxAgeMs: 10 * minuteMs } as const;
@@ -169,9 +96,11 @@ const defaultTimeServer = 'time.cloudflare.com';
 const createTimeCheckReader = ([server]: readonly string[]) =>
   proxiedReader(['time', ...(server ? [`--check=${server}`] : [])], parseTimeCheck);
 
+const timeServers = defineResources('timeservers', readTimeServers, networkConfigOptions);
+
 /** Makes each node query the time server that it already uses. */
 async function checkTime(read: ReadFunction, nodes: readonly string[], via: RequestOptions) {
-  const servers = await read(networkParts.timeServers.reader([]), nodes, via);
+  const servers = await read(timeServers.reader([]), nodes, via);
   const groups = Map.groupBy(servers.values.keys(), (node) => servers.values.get(node)?.[0] ?? defaultTimeServer);
   const checks = [...groups].map(([server, group]) =>
     read(createTimeCheckReader(server === defaultTimeServer ? [] : [server]), group, via),
@@ -179,7 +108,46 @@ async function checkTime(read: ReadFunction, nodes: readonly string[], via: Requ
   return (await Promise.all(checks)).reduce(mergeReadings, { ...servers, values: new Map() });
 }
 
-export const overviewParts = {
+/** Each lookup starts talosctl once, so processes beyond this number get no parent. */
+const maxParentLookups = 400;
+
+/** talosctl's table lacks the parent, so it is read from /proc, which needs os:admin and a call per process. */
+const processParentsPart: PerItemPart<ProcessParents> = {
+  kind: 'each',
+  itemsPart: 'processes',
+  initial: { byPid: {}, all: 0 },
+  begin({ byPid }, items) {
+    const pids = (items as readonly Process[]).map(({ pid }) => String(pid)).slice(0, maxParentLookups);
+    const retained = pids.flatMap((pid) => {
+      const parent = byPid[pid];
+      return parent === undefined ? [] : [[pid, parent] as const];
+    });
+    const missing = pids.filter((pid) => byPid[pid] === undefined);
+    return { value: { byPid: Object.fromEntries(retained), all: pids.length }, missing };
+  },
+  reader: ([pid = '']) => fileReader(`/proc/${pid}/stat`, parseParentPid),
+  put: ({ byPid, all }, pid, parent) => ({
+    byPid: { ...byPid, [pid]: typeof parent === 'number' ? parent : null },
+    all,
+  }),
+};
+
+const resourceWatchPart: StreamPart<WatchParserState> = {
+  kind: 'stream',
+  command: (args) => ['get', ...args, '-o', 'json', '--watch'],
+  initial: initialWatchParserState,
+  take: parseWatchChunk,
+};
+
+const parseServiceEvents: OutputParser<readonly PastServiceEvent[]> = (stdout, requested, answered, now) => {
+  const [node] = requested;
+  const events = parseServiceEventLines(stdout, now);
+  const isParsed = /^EVENTS\b/m.test(stdout) ? events.length > 0 : /^ID\b/m.test(stdout);
+  const hasResponse = node !== undefined && answered(node) && isParsed;
+  return toParsedOutput(hasResponse ? [[node, events]] : [], { garbage: !hasResponse && stdout.trim() !== '' });
+};
+
+export const tabReadings = {
   systemInformation: defineResources('systeminformation', hardware.readSystemInformation, hardwarePartOptions),
   /** The full name is needed because `cpus` also matches cpustats and is refused as ambiguous. */
   processors: defineResources('processors.hardware.talos.dev', hardware.readProcessors, hardwarePartOptions),
@@ -199,47 +167,69 @@ export const overviewParts = {
     endsWith: ['configuration'],
     readInSteps: checkTime,
   }),
-  /** Reading a file needs os:admin. */
-  loadAverage: defineReading(proxiedReader(['read', '/proc/loadavg'], createTextParser(hardware.parseLoadAverage))),
-} as const;
+  loadAverage: defineReading(fileReader('/proc/loadavg', hardware.parseLoadAverage)),
 
-/** Each lookup starts talosctl once, so processes beyond this number get no parent. */
-const maxParentLookups = 400;
-
-/** talosctl's table lacks the parent, so it is read from /proc, which needs os:admin and a call per process. */
-const processParentsPart: PerItemPart<ProcessParents> = {
-  kind: 'each',
-  itemsPart: 'processes',
-  initial: { byPid: {}, all: 0 },
-  begin({ byPid }, items) {
-    const pids = (items as readonly Process[]).map(({ pid }) => String(pid)).slice(0, maxParentLookups);
-    const retained = pids.flatMap((pid) => {
-      const parent = byPid[pid];
-      return parent === undefined ? [] : [[pid, parent] as const];
-    });
-    const missing = pids.filter((pid) => byPid[pid] === undefined);
-    return { value: { byPid: Object.fromEntries(retained), all: pids.length }, missing };
-  },
-  reader: ([pid = '']) => proxiedReader(['read', `/proc/${pid}/stat`], createTextParser(parseParentPid)),
-  put: ({ byPid, all }, pid, parent) => ({
-    byPid: { ...byPid, [pid]: typeof parent === 'number' ? parent : null },
-    all,
+  mounts: defineReading(proxiedReader(['mounts'], parseMounts), { ...sharedOnRequest, priority: 'health' }),
+  disks: defineResources('disks', readDisks, diskPartOptions),
+  systemDisk: defineResources('systemdisk', readSystemDisk, diskPartOptions),
+  partitions: defineResources('discoveredvolumes', readPartitions, diskPartOptions),
+  volumes: defineResources('volumestatus', readVolumes, {
+    since: firstMinorWith.diskResources,
   }),
-};
+  diskHealth: defineResources('smartstatuses', readDiskHealth, {
+    since: firstMinorWith.diskHealth,
+    maxAgeMs: maxDiskAgeMs,
+  }),
+  /** talosctl 1.9 and newer refuse this command with an error message of their own. */
+  diskTable: defineReading(proxiedReader(['disks'], parseDisks), {
+    before: firstMinorWith.diskResources,
+    maxAgeMs: maxDiskAgeMs,
+  }),
 
-const processParts = {
   processes: defineReading(proxiedReader(['processes'], parseProcesses)),
   processParents: processParentsPart,
-} as const;
 
-const resourceWatchPart: StreamPart<WatchParserState> = {
-  kind: 'stream',
-  command: (args) => ['get', ...args, '-o', 'json', '--watch'],
-  initial: initialWatchParserState,
-  take: parseWatchChunk,
-};
+  talosContainers: defineReading(proxiedReader(['containers'], parseContainerRows)),
+  talosStats: defineReading(proxiedReader(['stats'], parseContainerStats)),
+  pods: defineReading(proxiedReader(['containers', '-k'], parseContainerRows), sharedOnRequest),
+  podStats: defineReading(proxiedReader(['stats', '-k'], parseContainerStats)),
+  staticPods: defineResources('staticpodstatus', readStaticPods, sharedOnRequest),
 
-export const resourceParts = {
+  addresses: defineResources('addresses', readAddresses),
+  links: defineResources('links', readLinks),
+  neighbors: defineResources('lldpneighborstatus', readNeighbors, {
+    since: firstMinorWith.lldpNeighbors,
+    ...networkConfigOptions,
+  }),
+  routes: defineResources('routes', readRoutes, networkConfigOptions),
+  resolvers: defineResources('resolvers', readResolvers, networkConfigOptions),
+  timeServers,
+  /** This lists all sockets, including listening ones. The argument `--programs` adds their processes. */
+  connections: defineReading((args) => proxiedReader(['netstat', '--all', ...args], parseConnections)),
+  /** Reading a file needs os:admin, but talosctl has no other source of traffic counters. */
+  deviceCounters: defineReading(fileReader('/proc/net/dev', parseDeviceCounters)),
+
+  /** The ID is needed because a second resource holds the config for the next boot. This needs os:admin. */
+  machineConfiguration: defineReading(
+    proxiedReader(['get', 'machineconfig', 'v1alpha1', '-o', 'yaml'], createTextParser(parseConfigurationText)),
+  ),
+
+  list: defineReading(([path = '/']) => proxiedReader(['list', '-l', path], parseFolderListing)),
+  usage: defineReading(([path = '/']) => proxiedReader(['usage', '-d', getUsageDepth(path), path], parseDiskUsage), {
+    maxAgeMs: maxUsageAgeMs,
+    timeoutMs: usageTimeoutMs,
+  }),
+
+  /** The argument is a containerd namespace, `cri` or `system`. */
+  images: defineReading(([namespace = 'cri']) =>
+    proxiedReader(['image', 'list', '--namespace', namespace], parseImages),
+  ),
+
+  /** A healthy node has no diagnostics. */
+  diagnostics: defineResources('diagnostics', readDiagnostics, {
+    since: firstMinorWith.diagnostics,
+  }),
+
   resourceTypes: defineReading(resourceReader('rd', readResourceTypes)),
   /** The argument is a resource type. */
   resourceTable: defineReading((args) => ({
@@ -255,47 +245,26 @@ export const resourceParts = {
   })),
   /** The argument is a resource type. */
   resourceWatch: resourceWatchPart,
-} as const;
 
-const securityParts = {
+  events: eventStreamPart,
+
   securityState: defineReading(resourceReader('securitystate', security.readFullSecurityState)),
   kernelProtection: defineReading(resourceReader('cmdline', security.readKernelProtection), {
     since: firstMinorWith.cmdlineResource,
   }),
-  /** Reading a file needs os:admin. */
-  kernelProtectionFile: defineReading(
-    proxiedReader(['read', '/proc/cmdline'], createTextParser(security.parseKernelProtection)),
-    {
-      before: firstMinorWith.cmdlineResource,
-    },
-  ),
+  kernelProtectionFile: defineReading(fileReader('/proc/cmdline', security.parseKernelProtection), {
+    before: firstMinorWith.cmdlineResource,
+  }),
   encryption: defineResources('volumestatus', security.readVolumeEncryption, {
     since: firstMinorWith.diskResources,
   }),
   mountEncryption: defineResources('mounts', security.readMountEncryption, {
     before: firstMinorWith.diskResources,
   }),
-} as const;
 
-const parseServiceEvents: OutputParser<readonly PastServiceEvent[]> = (stdout, requested, answered, now) => {
-  const [node] = requested;
-  const events = parseServiceEventLines(stdout, now);
-  const isParsed = /^EVENTS\b/m.test(stdout) ? events.length > 0 : /^ID\b/m.test(stdout);
-  const hasResponse = node !== undefined && answered(node) && isParsed;
-  return {
-    values: hasResponse ? new Map([[node, events]]) : new Map(),
-    unreadable: new Map(),
-    unnamed: false,
-    garbage: !hasResponse && stdout.trim() !== '',
-  };
-};
-
-export const serviceParts = {
   serviceEvents: defineReading(([id = '']) => proxiedReader(['service', id], parseServiceEvents)),
-} as const;
 
-/** This reads the raw resources of any type. Their specs may contain secrets. */
-const derivedParts = {
+  /** The raw resources of any type. Their specs may contain secrets. */
   derived: defineReading(([type = '']) =>
     resourceReader(
       type,
@@ -303,21 +272,4 @@ const derivedParts = {
       'null-when-none',
     ),
   ),
-} as const;
-
-export const tabReadings = {
-  ...overviewParts,
-  ...diskParts,
-  ...processParts,
-  ...containerParts,
-  ...networkParts,
-  ...configurationParts,
-  ...fileParts,
-  ...imageParts,
-  ...diagnosticParts,
-  ...resourceParts,
-  ...eventParts,
-  ...securityParts,
-  ...serviceParts,
-  ...derivedParts,
 } as const;

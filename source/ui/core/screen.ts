@@ -7,13 +7,12 @@ import type { TalosService } from '../../domain/node.ts';
 import type { PlannedCommand, UpgradeChoices, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
-import type { RunUserChoice } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { DataSource } from '../../state/data-source.ts';
 import type { DeploymentController } from '../../state/deploy/deployment.ts';
 import type { EarlierLinesLoader } from '../../state/logs/earlier-lines.ts';
 import type { LogState } from '../../state/logs/log-tail.ts';
-import type { RunView } from '../../state/run/run-view.ts';
+import type { RunDriver } from '../../state/run/run-driver.ts';
 import type { PaletteEntryNames } from '../../views/view.ts';
 import { productionBadgeText } from '../format/header.ts';
 import type { LayoutWithInput } from '../format/layout.ts';
@@ -100,7 +99,7 @@ export interface UpgradeSource {
 }
 
 /** Provides the state of the run and takes the user's decisions. */
-export interface RunSource extends DataSource<RunView> {
+export interface RunSource extends Omit<RunDriver, 'unfinished' | 'open' | 'begin' | 'nudge' | 'close'> {
   /**
    * Describes an unfinished run from the journal of a cluster with this name, before the cluster has responded. Returns
    * null if there is none.
@@ -113,16 +112,6 @@ export interface RunSource extends DataSource<RunView> {
   open(): void;
   /** Starts a run with the plan for these choices. Returns the reason why it cannot start, or null if it started. */
   begin(choices: UpgradeChoices): string | null;
-  confirm(ticket: number, typed: string): boolean;
-  choose(choice: RunUserChoice): void;
-  pause(): void;
-  resume(): void;
-  /** Collects a support bundle from the current node, and resolves to a sentence with its path or the error. */
-  collectSupport(): Promise<string>;
-  /** Closes a finished run, so that a new plan is possible. */
-  dismiss(): void;
-  /** Returns one sentence for each thing that continues after the program quits. */
-  leftRunning(): readonly string[];
 }
 
 export interface DeploySource extends DeploymentController {

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { openRun } from '../../../source/program/run/run.ts';
-import { createSurveyStore, updateSurvey } from '../../../source/state/preflight/survey-store.ts';
-import { createClusterStore } from '../../../source/state/store.ts';
+import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';
+import { createClusterStore, updateStore } from '../../../source/state/store.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 import { denied } from '../../helpers/nodes.ts';
 
@@ -21,7 +21,7 @@ it('checks for an unfinished run even if the first control plane denies the clus
     surveyStore,
     survey: {
       start: () =>
-        updateSurvey(surveyStore, (survey) => ({
+        updateStore(surveyStore, (survey) => ({
           ...survey,
           cluster: { ...survey.cluster, clusterId: denied },
         })),

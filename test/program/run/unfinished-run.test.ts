@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { getLastValue } from '../../../source/domain/loaded.ts';
 import { createUnfinishedRunOpener, loadClusterIdIntoSurvey } from '../../../source/program/run/unfinished-run.ts';
-import { createSurveyStore, updateSurvey } from '../../../source/state/preflight/survey-store.ts';
-import { createClusterStore } from '../../../source/state/store.ts';
+import { createSurveyStore } from '../../../source/state/preflight/survey-store.ts';
+import { createClusterStore, updateStore } from '../../../source/state/store.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
 
 it('requests the cluster ID from the next node if the first denies it', async () => {
@@ -36,7 +36,7 @@ it('retries until a node returns the cluster ID, then opens the unfinished run',
     surveyStore,
     survey: {
       start: () =>
-        updateSurvey(surveyStore, (survey) => ({
+        updateStore(surveyStore, (survey) => ({
           ...survey,
           cluster: { ...survey.cluster, clusterId: { status: 'failed', error, at: 0 } },
         })),

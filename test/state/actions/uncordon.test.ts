@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { buildCordonPatch } from '../../../source/domain/kubernetes-nodes.ts';
-import { updateSurvey } from '../../../source/state/preflight/survey-store.ts';
+import { updateStore } from '../../../source/state/store.ts';
 import { type ActionsLab, startActionsLab, wordsOf } from './lab.ts';
 
 beforeEach(() => vi.useFakeTimers({ now: Date.parse('2026-11-23T05:00:00Z') }));
@@ -13,7 +13,7 @@ const what = `PATCH /api/v1/nodes/intel ${JSON.stringify(buildCordonPatch(false)
 /** intel is cordoned; whether by a run of ours is what the survey says. */
 async function startLab(ownCordons: readonly string[]): Promise<ActionsLab> {
   const lab = await startActionsLab({ faults: [{ name: 'cordoned', node: 'intel' }] });
-  updateSurvey(lab.surveyStore, (survey) => ({ ...survey, ownCordons }));
+  updateStore(lab.surveyStore, (survey) => ({ ...survey, ownCordons }));
   let isCordoned = true;
   lab.listNodes.mockImplementation(async () => [{ name: 'intel', cordoned: isCordoned, ready: true }]);
   lab.setCordon.mockImplementation(async () => {

@@ -4,7 +4,7 @@ import type { PlanInput, PlannedCommand } from '../../../source/domain/preflight
 import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
 import { formatPlannedCommand, getPlannedCommandWords } from '../../../source/program/command-lines.ts';
 import { parseMachineConfigurations } from '../../../source/talosctl/parse/machine-configuration.ts';
-import { isSafeImageName } from '../../../source/talosctl/survey-client.ts';
+import { isSafeImageName } from '../../../source/talosctl/run-client.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';
 import { makeInput } from '../../helpers/plans.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import * as parsers from '../../../source/talosctl/parsers.ts';
-import { resourceParts, serviceParts } from '../../../source/talosctl/readings/tabs.ts';
+import { tabReadings } from '../../../source/talosctl/readings/tabs.ts';
 
 const node = '192.168.1.101';
 
@@ -11,7 +11,7 @@ const lists = {
   'containers, for their logs': [parsers.parseContainerLogSources, 'NODE   NAMESPACE   ID   IMAGE   PID   STATUS'],
   stats: [parsers.parseContainerStats, 'NODE   NAMESPACE   ID   MEMORY(MB)   CPU'],
   netstat: [parsers.parseConnections, 'NODE   Proto   Recv-Q   Send-Q   Local Address   Foreign Address   State'],
-  get: [resourceParts.resourceTable.reader(['members']).parse, 'NODE   NAMESPACE   TYPE   ID   VERSION'],
+  get: [tabReadings.resourceTable.reader(['members']).parse, 'NODE   NAMESPACE   TYPE   ID   VERSION'],
 } as const;
 
 describe.each(Object.entries(lists))('an empty list of `%s`', (_, [parse, header]) => {
@@ -38,7 +38,7 @@ describe.each(Object.entries(lists))('an empty list of `%s`', (_, [parse, header
 });
 
 it('a service that was never started has no events', () => {
-  const { parse } = serviceParts.serviceEvents.reader(['etcd']);
+  const { parse } = tabReadings.serviceEvents.reader(['etcd']);
   const printed = `NODE     ${node}\nID       etcd\nSTATE    Initialized\nHEALTH   ?\n`;
   expect(parse(printed, [node], () => true, 0).values.get(node)).toEqual([]);
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseServices } from '../../../source/talosctl/parsers.ts';
-import { serviceParts } from '../../../source/talosctl/readings/tabs.ts';
+import { tabReadings } from '../../../source/talosctl/readings/tabs.ts';
 import { readRecordings, recordedVersions } from '../../helpers/recordings.ts';
 
 /** As users have reported it (siderolabs/talos, issue 4665): Go's tabwriter sets its columns again after the message. */
@@ -54,7 +54,7 @@ worker-01   kubelet      Running   Fail     20h0m0s ago   Started task kubelet (
 
 const node = '192.168.1.101';
 const now = Date.parse('2026-11-23T05:00:00Z');
-const { parse, command } = serviceParts.serviceEvents.reader(['etcd']);
+const { parse, command } = tabReadings.serviceEvents.reader(['etcd']);
 
 describe.each(recordedVersions())('events of a service by talosctl %s', (version) => {
   it('are read as recorded, the newest first', () => {

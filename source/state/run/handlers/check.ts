@@ -13,8 +13,9 @@ import { toReadResults } from '../../batches.ts';
 import { resolveTarget, verifyMachineIdentity } from '../../find-machine.ts';
 import { raceWithAbort } from '../../pause.ts';
 import { findStaleEtcdListBlocker, refreshLiveData } from '../../preflight/read-live.ts';
-import { updateSurvey, withNodeFact } from '../../preflight/survey-store.ts';
+import { withNodeFact } from '../../preflight/survey-store.ts';
 import { selectNodes } from '../../selectors.ts';
+import { updateStore } from '../../store.ts';
 import type { HandlerOptions, StatusReporter, StepCheckResult } from '../effect-handlers.ts';
 import { judgeWhenSettled } from './await-flaps.ts';
 import { pullNodeImages } from './prepare.ts';
@@ -60,7 +61,7 @@ async function readGuardedValues(
     if (!title) continue;
     const reading = await raceWithAbort(feed.request(address, client.readOne(fact)), signal);
     if (!reading) return abortedMessage;
-    updateSurvey(surveyStore, (survey) => withNodeFact(survey, fact, toReadResults(reading), now()));
+    updateStore(surveyStore, (survey) => withNodeFact(survey, fact, toReadResults(reading), now()));
     const error = reading.errors.get(address);
     if (error) return `${title} of ${name} cannot be read: ${error.message}`;
   }

@@ -2,7 +2,6 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { getLastList, withError } from '../../../../source/domain/loaded.ts';
 import { type FactName, type FactValues, getBootMarker } from '../../../../source/domain/node.ts';
 import type { RunAction } from '../../../../source/domain/run/types.ts';
-import { updateSurvey } from '../../../../source/state/preflight/survey-store.ts';
 import { updateStore } from '../../../../source/state/store.ts';
 import { applyReading } from '../../../../source/state/updates.ts';
 import { crashedService, timedOutService, timeoutFailure, unmetStatus } from '../../../helpers/flaps.ts';
@@ -88,7 +87,7 @@ it.each(['upgrade', 'reboot'] as const)(
 it('reads the API servers again if their pods flapped', async () => {
   const { blocked, wait } = await check(() => {
     for (const address of [ryzen, m1mac]) flapPod(address);
-    updateSurvey(lab.surveyStore, (survey) => {
+    updateStore(lab.surveyStore, (survey) => {
       const servers = getLastList(survey.cluster.apiServers).map((one) =>
         one.address === intel ? one : { ...one, state: 'down' as const },
       );

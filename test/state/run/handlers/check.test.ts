@@ -4,7 +4,6 @@ import { withError } from '../../../../source/domain/loaded.ts';
 import type { PowerOverride } from '../../../../source/domain/power/types.ts';
 import { getNodeSurvey } from '../../../../source/domain/preflight/survey.ts';
 import type { RunAction, RunPlanNode, RunState, RunTask } from '../../../../source/domain/run/types.ts';
-import { updateSurvey } from '../../../../source/state/preflight/survey-store.ts';
 import { updateStore } from '../../../../source/state/store.ts';
 import { defaultBootEfiVarPath } from '../../../../source/talosctl/parse/boot-entries.ts';
 import type { CallResult } from '../../../../source/talosctl/runner.ts';
@@ -139,7 +138,7 @@ describe('the preflight of one node', () => {
 
   it('is not blocked by an earlier failed pull', async () => {
     const { lab, state } = await prepared();
-    updateSurvey(lab.surveyStore, (survey) => {
+    updateStore(lab.surveyStore, (survey) => {
       const image = nodeNamed(state, 'intel').image ?? '';
       const pull = { state: 'failed', message: 'canceled before it finished' } as const;
       return { ...survey, pulls: { ...survey.pulls, [intel]: { image, pull } } };
@@ -229,8 +228,8 @@ it('a reboot waits for a configuration that is still being read', async () => {
     ...getNodeSurvey(lab.surveyStore.getState(), intel),
     configuration: { status: 'loading' } as const,
   };
-  updateSurvey(lab.surveyStore, (survey) => ({ ...survey, nodes: { ...nodes, [intel]: loading } }));
-  setTimeout(() => updateSurvey(lab.surveyStore, (survey) => ({ ...survey, nodes })), 15_000);
+  updateStore(lab.surveyStore, (survey) => ({ ...survey, nodes: { ...nodes, [intel]: loading } }));
+  setTimeout(() => updateStore(lab.surveyStore, (survey) => ({ ...survey, nodes })), 15_000);
   const { blocked } = await check(lab, { ...state, plan: { ...state.plan, task, step: null } }, 'reboot');
   expect(blocked).toEqual([]);
 });

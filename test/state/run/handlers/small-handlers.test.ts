@@ -4,7 +4,6 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { RunNodeState, RunState } from '../../../../source/domain/run/types.ts';
 import { sharingWarningText } from '../../../../source/domain/support/bundle-texts.ts';
 import { createZipArchive } from '../../../../source/simulator/checksums.ts';
-import { updateSurvey } from '../../../../source/state/preflight/survey-store.ts';
 import type { HandlerOptions } from '../../../../source/state/run/effect-handlers.ts';
 import { updateStore } from '../../../../source/state/store.ts';
 import { AppError } from '../../../../source/text/errors.ts';
@@ -88,7 +87,7 @@ describe('a cordon', () => {
       nodes: { ...cluster.nodes, byId: { ...cluster.nodes.byId, [intel]: nameless } },
     }));
     expect(await attempt()).toBeNull();
-    updateSurvey(lab.surveyStore, (survey) => ({
+    updateStore(lab.surveyStore, (survey) => ({
       ...survey,
       cluster: { ...survey.cluster, kubernetes: { status: 'loading' } },
     }));
@@ -253,7 +252,7 @@ describe('a support bundle', () => {
 
   it('is unencrypted with talosctl 1.14, and comes with a warning if it may be incomplete', async () => {
     const lab = await startHandlerLab();
-    updateSurvey(lab.surveyStore, (survey) => ({
+    updateStore(lab.surveyStore, (survey) => ({
       ...survey,
       cluster: {
         ...survey.cluster,
