@@ -9,7 +9,7 @@ export function createClusterStore(initial: ClusterState): ClusterStore {
 }
 
 /** Applies a pure update, and notifies subscribers only if the state changed. */
-export function updateStore<S>(store: StoreApi<S>, change: (state: S) => NoInfer<S>): void {
+export function updateStore<const S>(store: StoreApi<S>, change: (state: S) => S): void {
   const before = store.getState();
   const after = change(before);
   if (after !== before) store.setState(after, true);

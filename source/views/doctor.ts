@@ -7,7 +7,9 @@ import type { Diagnosis } from '../domain/doctor/diagnose.ts';
 import {
   type DoctorCheck,
   type DoctorFinding,
+  type FindingLink,
   formatReadCommand,
+  getFindingLink,
   isPermanentFailure,
   listEvidence,
 } from '../domain/doctor/finding.ts';
@@ -142,7 +144,7 @@ function toSheetRow(row: DoctorRow, input: DoctorInput, details: typeof rowDetai
     cells: [`${glyph} ${kind}${findingSentence(row)}`, findingAgeText(finding, input.now)],
     tone,
     ...(isCause ? {} : { depth: 1 }),
-    opens: finding.opens,
+    opens: getFindingLink(finding),
     details: () => details(row, input),
   };
 }
@@ -162,18 +164,8 @@ function buildTable(input: DoctorInput, rows: readonly DoctorRow[], details: typ
   };
 }
 
-/** This sums up all checks that have the same name. */
-interface CheckSummary {
-  readonly name: string;
-  readonly command: string;
-  readonly read: number;
-  readonly reading: number;
-  readonly notRead: number;
-  /** This explains why some checks could not be read. It is null if all could be. */
-  readonly error: string | null;
-}
-
-function summarizeChecks({ checks }: Diagnosis): readonly CheckSummary[] {
+/** Sums up the checks that have the same name. `error` is why some could not be read. */
+function summarizeChecks({ checks }: Diagnosis) {
   return [...Map.groupBy(checks, ({ name }) => name)].map(([name, all]) => {
     const count = (state: DoctorCheck['state']): number => all.filter((one) => one.state === state).length;
     return {
@@ -195,7 +187,7 @@ const etcdCheckNames = ['etcd', 'etcd quorum', 'speed of etcd'];
 const kubernetesCheckNames = ['Node objects', 'pods that cannot start', 'storage'];
 
 /** Returns a line per read error, e.g. "links, volumes: timed out". An error that a listed problem explains is omitted. */
-function unreadCheckDetails(unread: readonly CheckSummary[], input: DoctorInput): readonly DetailLine[] {
+function unreadCheckDetails(unread: ReturnType<typeof summarizeChecks>, input: DoctorInput): readonly DetailLine[] {
   const findings = listDoctorRows(input).map(({ finding }) => finding);
   const explained = [
     ...(findings.some(({ key }) => ['etcd:quorum', 'etcd:unknown', 'bootstrap'].includes(key)) ? etcdCheckNames : []),
@@ -345,7 +337,7 @@ const findingToJson = ({ since, ...finding }: DoctorFinding) => ({
 });
 
 /** Returns the command that shows what Enter opens on the page, or null if there is none. */
-function getSeeMoreCommand({ opens }: DoctorFinding, [address]: readonly string[]): string | null {
+function getSeeMoreCommand(opens: FindingLink, [address]: readonly string[]): string | null {
   if ('tab' in opens && opens.tab === 'etcd') return talosTuiLine('etcd');
   if (address === undefined) return null;
   if ('log' in opens)
@@ -364,7 +356,7 @@ function reportRowDetails(row: DoctorRow, input: DoctorInput): readonly DetailLi
     const [first] = isInformative ? listUnquotedEvidence(row.finding) : [];
     return first === undefined || quoted.includes(first.text) ? [] : [first];
   }
-  const more = getSeeMoreCommand(row.finding, row.addresses);
+  const more = getSeeMoreCommand(getFindingLink(row.finding), row.addresses);
   return [
     ...rowDetails(row, input),
     ...(more === null ? [] : [{ label: 'see more', text: more, kind: 'value' } as const]),

@@ -1,6 +1,6 @@
 import { runAllNodeChecks } from '../doctor/diagnose.ts';
 import type { DiagnosedNode } from '../doctor/diagnosed-node.ts';
-import { type DoctorFinding, toLocalClock } from '../doctor/finding.ts';
+import { type DoctorFinding, getFindingLink, toLocalClock } from '../doctor/finding.ts';
 import { parseKernelMessages } from '../doctor/kernel-log.ts';
 import { isFindingMuted } from '../doctor/mute.ts';
 import { findingRulesByName, hasTrait, isProblemFinding } from '../finding-kinds.ts';
@@ -109,7 +109,7 @@ function readKernelAndFindings(diagnosed: DiagnosedNode, muted: readonly string[
           id: getFindingId(one),
           problem: [
             one.text,
-            ...('log' in one.opens
+            ...('log' in getFindingLink(one)
               ? (one.evidence ?? [])
                   .slice(0, 1)
                   .map(({ text }) => text)
@@ -117,7 +117,7 @@ function readKernelAndFindings(diagnosed: DiagnosedNode, muted: readonly string[
               : []),
           ].join(': '),
           source: command,
-          isFinal: 'log' in one.opens,
+          isFinal: 'log' in getFindingLink(one),
           isMuted: isFindingMuted(one, muted),
           isBootError:
             hasTrait(one.name, 'logged once') &&

@@ -20,7 +20,6 @@ export function checkApiServer({ node }: Pick<DiagnosedNode, 'node'>): readonly 
     severity: 'bad',
     text: describeApiServerProblem(problem).filter(Boolean).join(': '),
     next: 'Undo the last change to its configuration. If there was none, check etcd and the memory of the node.',
-    opens: { tab: 'containers' },
   } as const;
   return [createCheck('API server', 'containers -k', finding)];
 }

@@ -33,7 +33,6 @@ const toFinding = (app: Application): DoctorFinding => ({
   text: `${getAppName(app.key)} is ${app.state === 'down' ? 'down' : 'degraded'}: ${app.reason}`,
   next: 'The cause is unknown. Check its pods and their logs, and what changed just before.',
   isAlone: true,
-  opens: { tab: 'containers' },
   since: app.since,
   podHost: app.node,
   pods: listFailingPods(app).map(({ id }) => id),

@@ -54,7 +54,6 @@ export function checkBootDefault(
     node: node.address,
     ...describeBootDefault(next, running),
     run: talosctlLine('-n', node.address, 'rollback'),
-    opens: { tab: 'overview' },
     evidence: [
       { label: 'booted entry', text: booted ?? 'unknown' },
       { label: 'default entry', text: loaded.value },

@@ -42,7 +42,6 @@ const buildSettingFinding = (
   key: `setting:${key}`,
   node: node.address,
   severity: 'bad',
-  opens: { tab: 'overview' },
   ...rest,
 });
 

@@ -135,7 +135,6 @@ function findTimeServerProblems(messages: readonly TalosMessage[], { getDetail, 
     isAlone: true,
     text: 'its time servers have stopped responding',
     next: 'Check that it can reach them on UDP port 123, or set others. Do that before you reboot it: etcd and the kubelet wait for the time.',
-    opens: { tab: 'network' },
     since: streak.since,
   };
 }

@@ -5,7 +5,14 @@ import { parseContainerId } from '../logs/source.ts';
 import { type Container, isContainerRunning } from '../tabs/containers.ts';
 import { apiServerFindingKey } from './api-server.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { type DoctorFinding, findQuote, getEarliestTime, type Remedy, withRemedy } from './finding.ts';
+import {
+  type DoctorFinding,
+  type FindingPass,
+  findQuote,
+  getEarliestTime,
+  type Remedy,
+  withRemedy,
+} from './finding.ts';
 import { getControlPlaneComponent } from './static-pods.ts';
 import { getWorkloadName } from './system-pods.ts';
 import { getWipeRemedy } from './wipe-remedy.ts';
@@ -94,7 +101,6 @@ function buildDamageFinding(
     next: remedy.next + doubt,
     isPerNode: true,
     hasFailed: true,
-    opens: { tab: 'containers' },
     since: getEarliestTime(proof.map(({ since }) => since)),
     evidence: [...lost, ...proof.flatMap((one) => findProgramError(one) ?? [])].slice(0, 2),
   };
@@ -105,10 +111,7 @@ const getArchitectureRemedy = (own: DiagnosedNode): Remedy => ({
 });
 
 /** Adds one finding for each node with damaged images, and marks the failures that follow from it. */
-export function withDamagedImages(
-  findings: readonly DoctorFinding[],
-  nodes: readonly DiagnosedNode[],
-): readonly DoctorFinding[] {
+export const withDamagedImages: FindingPass = (findings, nodes) => {
   const byNode = Map.groupBy(findings, ({ node, podHost }) => node ?? podHost);
   const changed = new Map<DoctorFinding, DoctorFinding>();
   const causes = nodes.flatMap((own) => {
@@ -127,4 +130,4 @@ export function withDamagedImages(
     return proof.length > 0 ? buildDamageFinding(own, proof, findings) : [];
   });
   return [...causes, ...findings.map((one) => changed.get(one) ?? one)];
-}
+};

@@ -12,7 +12,7 @@ import { checkClusterAlarms, checkEtcdQuorum, getLostQuorumRemedy, lostQuorumFie
 import { findEtcdDataProblems } from './etcd-data.ts';
 import { getEtcdLogEntries, padMemberId } from './etcd-log.ts';
 import { findEtcdPeerProblems } from './etcd-peers.ts';
-import { buildCheckIfFound, type DoctorCheck, type DoctorFinding, etcdTabLink, type Findings } from './finding.ts';
+import { buildCheckIfFound, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
 
 /** Vote requests older than this are ignored, because a member without a leader sends them every second or two. */
 const maxVoteRequestAgeMs = 60_000;
@@ -88,7 +88,6 @@ function findSplitClusters(
       .flatMap(([first]) => first?.node.address ?? [])
       .map((address, at) => talosctlLine('-n', address, 'etcd', 'snapshot', `cluster-${at + 1}.db`))
       .join('\n'),
-    opens: etcdTabLink,
     evidence: sides.map((side, at) => ({
       label: `cluster ${at + 1}`,
       text: formatNameList(side.map(({ node }) => nodeName(node))),
@@ -128,7 +127,6 @@ function findOrphanedMembers(
       text: `etcd member ${id} has no machine, but still counts for the quorum`,
       next: 'If its machine is permanently gone, remove the member. Otherwise, switch the machine on.',
       run: talosctlLine('-n', healthyNode.node.address, 'etcd', 'remove-member', id),
-      opens: etcdTabLink,
       evidence: [{ label: `${name} (${peerHosts.join(', ')})`, text: reason }],
     };
   });

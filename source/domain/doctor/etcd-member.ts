@@ -11,7 +11,7 @@ import { getNodeRole, isUnresponsive } from '../node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { buildAlarmProblem, buildUnhealthyProblem, type EtcdMemberProblem, learnerProblem } from './etcd.ts';
 import { findForeignEtcdData } from './etcd-data.ts';
-import { createCheck, type DoctorCheck, type DoctorFinding, etcdTabLink, type Findings } from './finding.ts';
+import { createCheck, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
 import { isEtcdStartBlocker } from './plausible-causes.ts';
 import { getWaitingServiceRemedy } from './service-waits.ts';
 import { tryAgainRemedy } from './unexplained.ts';
@@ -48,7 +48,6 @@ export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): Doctor
     text: 'etcd has not started on any control plane: a new cluster waits for its bootstrap',
     next: 'If the cluster is new, run this once, on one control plane. If it had data before, restore a snapshot instead.',
     run: talosctlLine('-n', first.node.address, 'bootstrap'),
-    opens: etcdTabLink,
     since: since || null,
   };
   return createCheck('bootstrap', 'service etcd', isDue && finding, { summary: 'done' });
@@ -112,7 +111,7 @@ function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): Docto
     next: isLate
       ? 'Check that it and the other control planes can reach each other on port 2380.'
       : learnerProblem.next,
-    opens: since === null ? etcdTabLink : { tab: 'services' },
+    opens: { tab: since === null ? 'etcd' : 'services' },
     since: startedAt,
     ...(isLate && since !== null && getJoinRemedy(diagnosed)),
   };
@@ -152,7 +151,7 @@ function findMemberProblems(
         ...buildAlarmProblem(alarm, role === 'learner' ? null : node.address),
         ...(alarm === 'NOSPACE' && { run: formatNoSpaceCommands(etcd) }),
       },
-      { key: `etcd:alarm:${alarm}`, opens: etcdTabLink },
+      { key: `etcd:alarm:${alarm}` },
     ),
   );
   const isListed = etcd.members?.some((one) => one.id === id) ?? true;

@@ -6,7 +6,7 @@ import { listKnownHosts } from './compare-nodes.ts';
 import { type DiagnosedNode, seesLeader } from './diagnosed-node.ts';
 import { type EtcdPeerError, listCurrentPeerErrors } from './etcd-log.ts';
 import { cleanLogLine } from './evidence-line.ts';
-import { type DoctorFinding, etcdTabLink, type Findings } from './finding.ts';
+import type { DoctorFinding, Findings } from './finding.ts';
 
 /** An error that one member keeps logging about another. */
 interface PeerFailure {
@@ -101,7 +101,6 @@ function buildPeerFinding(
       severity: unhealthy.length === 0 ? 'warning' : 'bad',
       ...(unhealthy.length === 0 && { isAlone: true }),
       ...describe(new Intl.ListFormat('en-GB').format(involved.map(getName).toSorted())),
-      opens: etcdTabLink,
       evidence: quoted.map(({ from, last }) => ({
         label: `etcd on ${getName(from)}`,
         text: cleanLogLine(last.line),

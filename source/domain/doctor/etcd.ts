@@ -13,7 +13,7 @@ import {
 } from '../etcd-text.ts';
 import type { Failure } from '../failure.ts';
 import { createHealthReason, type HealthReason } from '../health.ts';
-import { buildCheckIfFound, createCheck, type DoctorCheck, type DoctorFinding, etcdTabLink } from './finding.ts';
+import { buildCheckIfFound, createCheck, type DoctorCheck, type DoctorFinding } from './finding.ts';
 
 /** Returns the reason why etcd cannot be assessed yet, or null if it can. */
 export function explainUnknownEtcdState(etcd: EtcdSummary): Failure | null {
@@ -138,7 +138,6 @@ export const lostQuorumFields = {
   key: 'etcd:quorum',
   node: null,
   severity: 'bad',
-  opens: etcdTabLink,
 } as const;
 
 export function checkEtcdQuorum(etcd: EtcdSummary): DoctorCheck {
@@ -168,7 +167,6 @@ const allCorruptFinding = (): DoctorFinding => ({
   text: 'every etcd member has the alarm CORRUPT, so etcd refuses all requests',
   next: allCorruptRemedy,
   run: talosTuiLine('etcd', 'restore', 'SNAPSHOT', '--dry-run'),
-  opens: etcdTabLink,
 });
 
 /** Reports alarms that belong to no node, because they are cluster-wide or from a removed member. */
@@ -183,7 +181,6 @@ export function checkClusterAlarms(etcd: EtcdSummary): readonly DoctorCheck[] {
         severity: 'bad',
         text: sentence,
         next,
-        opens: etcdTabLink,
       }),
     );
   return buildCheckIfFound('etcd alarms', 'etcd status', [isCorruptEverywhere(etcd) && allCorruptFinding(), findings]);

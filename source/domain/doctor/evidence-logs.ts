@@ -14,7 +14,7 @@ function listEvidenceLogs({ evidenceLogs, opens, key }: DoctorFinding, { node }:
   const starter = services
     .filter(({ id, state }) => key === `service:${id}` && state !== 'Failed')
     .map(({ id }): EvidenceLog => ({ kind: 'service', name: 'machined', about: id }));
-  if (!('log' in opens)) return starter;
+  if (!opens || !('log' in opens)) return starter;
   const hasExited = services.some(({ id, state }) => id === opens.log && state !== 'Running');
   return [{ kind: 'service', name: opens.log, hasExited }];
 }

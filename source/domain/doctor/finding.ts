@@ -3,6 +3,7 @@ import type { Failure } from '../failure.ts';
 import type { FindingName } from '../finding-kinds.ts';
 import { getLoadError, type Loaded } from '../loaded.ts';
 import { isUnresponsive, type NodeRecord } from '../node.ts';
+import type { DiagnosedNode } from './diagnosed-node.ts';
 
 /** The view that shows more about a finding: a node tab, a service log or a resource. */
 export type FindingLink =
@@ -76,7 +77,8 @@ export interface DoctorFinding {
   readonly advises?: 'registry CA' | 'registry login' | 'no host DNS' | 'KubePrism' | 'no NTS' | undefined;
   /** The host, and port if any, at which the node fails to reach Kubernetes. */
   readonly endpoint?: string;
-  readonly opens: FindingLink;
+  /** If it is not the tab of its kind. */
+  readonly opens?: FindingLink;
   /** The start time in ms since the epoch, if known. */
   readonly since?: number | null;
   /** Since then, its evidence could not be read again. */
@@ -114,8 +116,17 @@ export type Findings<T = NodeFinding> = T | null | false | readonly Findings<T>[
 export const flattenFindings = <T>(found: Findings<T>): readonly T[] =>
   Array.isArray(found) ? found.flatMap(flattenFindings<T>) : found ? [found as T] : [];
 
-export const etcdTabLink = { tab: 'etcd' } as const;
-export const networkTabLink = { tab: 'network' } as const;
+const kindsByTab: readonly (readonly [Extract<FindingLink, { tab: string }>['tab'], readonly FindingName[]])[] = [
+  ['containers', ['application', 'pods', 'api-down', 'static-pods', 'image-damaged']],
+  ['etcd', ['bootstrap', 'etcd-quorum', 'etcd-data', 'etcd-split', 'etcd-leftover', 'etcd-peers', 'etcd-alarm']],
+  ['network', ['mtu', 'link', 'bond', 'clock', 'dns', 'kubespan', 'virtual-ip', 'route', 'network-card']],
+  ['disks', ['disk-full', 'volume', 'disk']],
+  ['processes', ['memory', 'out-of-memory']],
+  ['events', ['stuck', 'stage', 'old-version']],
+];
+
+export const getFindingLink = ({ name, opens }: NodeFinding): FindingLink =>
+  opens ?? { tab: kindsByTab.find(([, kinds]) => kinds.includes(name))?.[0] ?? 'overview' };
 
 /** Formats the remedy to follow a sentence, as in "…; wait until it catches up", for checks before an action. */
 export function formatRemedyClause({ next, run }: Pick<DoctorFinding, 'next' | 'run'>): string {
@@ -228,3 +239,9 @@ export function getEarliestTime(times: readonly (number | null | undefined)[]): 
 }
 
 export const getMainNode = ({ node, concerns }: DoctorFinding): string | null => node ?? concerns?.[0] ?? null;
+
+/** Revises the findings with what is known of all nodes. */
+export type FindingPass = (
+  findings: readonly DoctorFinding[],
+  nodes: readonly DiagnosedNode[],
+) => readonly DoctorFinding[];

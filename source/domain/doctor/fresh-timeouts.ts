@@ -1,7 +1,7 @@
 import { hasHealthCheckTimedOut, isConditionFlapping, listConditionSubjects } from '../flaps.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import type { DoctorFinding } from './finding.ts';
+import type { DoctorFinding, FindingPass } from './finding.ts';
 import { findHealthFlapping } from './service-loop.ts';
 import { isLastingFlapping } from './services.ts';
 
@@ -28,10 +28,7 @@ function isFreshTimeout({ key, severity }: DoctorFinding, diagnosed: DiagnosedNo
 }
 
 /** The doctor's own reads can make the health checks of a weak machine time out. */
-export function withFreshTimeoutsAsNotices(
-  findings: readonly DoctorFinding[],
-  diagnosedNodes: readonly DiagnosedNode[],
-): readonly DoctorFinding[] {
+export const withFreshTimeoutsAsNotices: FindingPass = (findings, diagnosedNodes) => {
   const byAddress = new Map(diagnosedNodes.map((one) => [one.node.address, one]));
   return findings.map((finding) => {
     const diagnosed = byAddress.get(finding.node ?? '');
@@ -43,4 +40,4 @@ export function withFreshTimeoutsAsNotices(
       next: 'It began seconds ago, and the machine may only be busy. Check again in a minute.',
     };
   });
-}
+};

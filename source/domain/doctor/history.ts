@@ -85,7 +85,6 @@ export function checkRemovedNode(
       ? `If it is permanently gone, remove its address from ${file}: nodes and endpoints.`
       : 'Discovery forgets it within 30 minutes. If its Node object is left, delete that.',
     isAlone: true,
-    opens: { tab: 'overview' },
     since: last.at,
   };
   return createCheck('Talos API', 'version', finding);
@@ -123,7 +122,6 @@ export function checkUpgradeApplied({ node }: DiagnosedNode, own: readonly PastC
     text: `came back with ${version} after its upgrade to ${target}`,
     next: 'Watch its console while you upgrade it again: the new system did not start. Check image, schematic and UEFI settings.',
     fix: { action: 'upgrade' },
-    opens: { tab: 'events' },
     since: startedAt,
   };
   return createCheck(

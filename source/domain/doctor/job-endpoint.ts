@@ -3,7 +3,7 @@ import { getLastList, getLastValue } from '../loaded.ts';
 import { getNodeRole } from '../node.ts';
 import { listKnownHosts } from './compare-nodes.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import type { DoctorFinding } from './finding.ts';
+import type { DoctorFinding, FindingPass } from './finding.ts';
 import { endpointCauses, findJobCause } from './job-causes.ts';
 
 const listOwnHosts = (diagnosed: DiagnosedNode): readonly string[] => [
@@ -38,10 +38,7 @@ function explainEndpoint(finding: DoctorFinding, endpoint: string, nodes: readon
 }
 
 /** Names why the cluster endpoint fails. If the nodes cannot use it, the same failure on this computer is an effect. */
-export function withEndpointCause(
-  findings: readonly DoctorFinding[],
-  nodes: readonly DiagnosedNode[],
-): readonly DoctorFinding[] {
+export const withEndpointCause: FindingPass = (findings, nodes) => {
   const logged = findings.find(({ endpoint }) => endpoint !== undefined);
   const [configured] = nodes.flatMap(({ getDetail }) => getLastValue(getDetail('clusterEndpoint')) ?? []);
   return findings.map((one) => {
@@ -50,4 +47,4 @@ export function withEndpointCause(
     if (logged) return { ...one, causeKey: logged.key };
     return configured?.endsWith(':443') ? { ...one, next: explainEndpoint(one, configured, []).next } : one;
   });
-}
+};

@@ -87,7 +87,6 @@ function findNodeStatusProblems(diagnosed: NodeContext, status: KubernetesNode |
     text: 'cordoned; no new pods are scheduled here',
     next: 'When the work on it is done, uncordon it.',
     run: kubectlLine('uncordon', status.name),
-    opens: { tab: 'overview' },
   };
   return [!status.ready && buildNotReadyFinding(diagnosed), status.cordoned === true && cordoned];
 }
@@ -195,7 +194,6 @@ export function findStaleNodeObjects(
           next: 'Set a fixed host name in its configuration. Then delete the old Node.',
           run: kubectlLine('delete', 'node', object.name),
           fix: { action: 'delete node', name: object.name },
-          opens: { tab: 'overview' },
           since: object.changedAt ?? null,
         },
       ]);

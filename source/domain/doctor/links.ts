@@ -2,14 +2,14 @@ import { formatNameList } from '../count-text.ts';
 import { getLastList } from '../loaded.ts';
 import { isLinkUp, isVirtualLink, type NetworkLink } from '../tabs/network.ts';
 import type { DiagnosedNode, LinkSpec } from './diagnosed-node.ts';
-import { buildNodeCheck, type DoctorCheck, type Findings, networkTabLink } from './finding.ts';
+import { buildNodeCheck, type DoctorCheck, type Findings } from './finding.ts';
 
 const isPhysicalPort = (link: NetworkLink): boolean => !isVirtualLink(link) && link.kind === '';
 
 /** Finds ports that have an address but no signal, and ports at half duplex (a sign of failed auto-negotiation). */
 function findPortProblems(links: readonly NetworkLink[], { getDetail }: DiagnosedNode): Findings {
   const addresses = getLastList(getDetail('addresses')).filter(({ scope }) => scope === 'global');
-  const common = { name: 'network-card', severity: 'warning', isAlone: true, opens: networkTabLink } as const;
+  const common = { name: 'network-card', severity: 'warning', isAlone: true } as const;
   return links.filter(isPhysicalPort).map((link): Findings => {
     const { name, duplex, speedMegabits } = link;
     const own = addresses.find((one) => one.link === name);
@@ -36,7 +36,7 @@ function findDownBondMembers(links: readonly NetworkLink[]): Findings {
       if (bond === undefined) return [];
       const text = `${name} is down; ${bond} runs without it`;
       const next = 'Check its cable and the switch port.';
-      return { name: 'bond', key: `link:${name}`, severity: 'warning', text, next, opens: networkTabLink };
+      return { name: 'bond', key: `link:${name}`, severity: 'warning', text, next };
     });
 }
 
@@ -54,7 +54,6 @@ function findMtuMismatch(links: readonly NetworkLink[]): Findings {
     isAlone: true,
     text: `large pod packets are fragmented in KubeSpan: ${overlay.name} has an MTU of ${overlay.mtu}, and kubespan ${outer}`,
     next: `If large transfers between pods stall, set the MTU of the pod network to ${outer - vxlanOverheadBytes} or less. Talos 1.14 does that for its own Flannel.`,
-    opens: networkTabLink,
   };
 }
 
@@ -70,7 +69,6 @@ function findMissingLinks(links: readonly NetworkLink[], specs: readonly LinkSpe
       severity: 'warning',
       text: `has no link ${name}, which its configuration sets up`,
       next: 'The kernel may have renamed it. Select it by its MAC address or bus path instead of its name.',
-      opens: networkTabLink,
       evidence: [{ label: 'its links', text: formatNameList(physical) }],
     }));
 }

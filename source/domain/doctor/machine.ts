@@ -82,7 +82,6 @@ export function checkTalosApiContact(
     severity: 'bad',
     text: `not responding: ${errorText}`,
     next: diagnosed.object?.ready === true ? `${stillReadyRemedy} ${advice}` : advice,
-    opens: { tab: 'overview' },
     since: getUnresponsiveSince(diagnosed),
     ...overrides,
     ...probeFields,
@@ -175,7 +174,6 @@ export const checkMemoryUsage = ({ node }: DiagnosedNode): DoctorCheck =>
         severity: 'bad',
         text: `memory is nearly full: ${formatGibibytes(usedBytes)} of ${formatGibibytes(totalBytes)}`,
         next: 'Sort the processes by memory to see what uses it.',
-        opens: { tab: 'processes' },
       },
     summary: ({ usedBytes, totalBytes }) => `${formatGibibytes(usedBytes)} of ${formatGibibytes(totalBytes)} used`,
   });
@@ -192,7 +190,6 @@ function findRecentOomActions(actions: readonly OomAction[], now: number): Findi
     severity: recent.some(({ at }) => now - (at ?? 0) < 30 * minuteMs) ? 'warning' : 'notice',
     text: 'out of memory: Talos killed processes in the last 6 h',
     next: 'Set memory limits for its pods. Talos 1.12 and 1.13 may also do this while the disk is busy: use the latest patch release.',
-    opens: { tab: 'processes' },
     since: recent.at(-1)?.at ?? null,
     evidence: [
       { label: 'ended', text: [pluralize(recent.length, 'time'), formatNameList(names)].filter(Boolean).join(': ') },
@@ -214,7 +211,6 @@ const clockFindingFields = {
   key: 'clock:off',
   severity: 'warning',
   next: 'etcd and certificates need synchronised clocks. Check that it can reach its time servers.',
-  opens: { tab: 'network' },
 } as const;
 
 const unsyncedClockFinding: NodeFinding = {

@@ -15,7 +15,6 @@ import {
   type DoctorFinding,
   type Findings,
   flattenFindings,
-  networkTabLink,
   toLocalClock,
 } from './finding.ts';
 import { formatTalosMessage, listTalosMessages } from './talos-log.ts';
@@ -30,7 +29,6 @@ function findNameServerOutage(servers: readonly NameServer[], node: NodeRecord):
     severity: 'bad',
     text: 'names do not resolve: no name server responds',
     next: 'Check that it can reach them, or set others in its configuration.',
-    opens: networkTabLink,
     // The outage started when the last server stopped responding.
     since: toLocalClock(node, Math.max(...servers.map(({ changedAt }) => changedAt ?? 0)) || null),
     evidence: [{ label: 'asked', text: formatNameList(unhealthy) }],
@@ -73,7 +71,6 @@ export const checkKubeSpan = (diagnosed: DiagnosedNode, others: readonly NodeRec
           severity: 'warning',
           text: `KubeSpan has no connection to ${name}`,
           next: 'Open UDP port 51820 between them. If only large packets are lost, set a smaller MTU.',
-          opens: networkTabLink,
           since: handshakeAt,
           concerns: others.filter((other) => getHostname(other) === name).map(({ address }) => address),
           evidence: [{ label: 'state', text: state }],
@@ -112,7 +109,6 @@ export function checkVirtualIp(diagnosedNodes: readonly DiagnosedNode[]): Doctor
       severity: 'bad',
       text: `no control plane has the virtual IP ${address}`,
       next: `It needs etcd with a quorum, and the link ${link}. Never use it as an endpoint of talosctl.`,
-      opens: networkTabLink,
       concerns: controlPlanes.map(({ node }) => node.address),
       ...(failure && { evidence: [{ label: 'Talos log', text: formatTalosMessage(failure) }] }),
     }),
@@ -133,7 +129,7 @@ function findRouteProblem(routes: readonly NetworkRoute[], diagnosed: DiagnosedN
   const [best, ...others] = routes
     .filter(({ destination, table }) => destination === null && table === 'main')
     .sort((a, b) => a.family.localeCompare(b.family) || Number(a.metric) - Number(b.metric));
-  const common = { name: 'route', key: 'route', severity: 'bad', opens: networkTabLink } as const;
+  const common = { name: 'route', key: 'route', severity: 'bad' } as const;
   if (!best)
     return (
       isAwaited === true && {

@@ -52,7 +52,6 @@ export function findLostNodes(
       severity: 'warning',
       text: `the Node ${name} is not Ready, and Talos does not list its machine`,
       next: 'Check its power, console and network. If you removed the machine on purpose, delete the Node.',
-      opens: { tab: 'overview' },
       since: changedAt,
     }));
 }

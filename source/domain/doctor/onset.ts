@@ -3,7 +3,7 @@ import { hasTrait } from '../finding-kinds.ts';
 import { getLastList } from '../loaded.ts';
 import { parseTimeAndLevel } from '../logs/line.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { type DoctorFinding, isPermanentFailure } from './finding.ts';
+import { type DoctorFinding, type FindingPass, isPermanentFailure } from './finding.ts';
 
 /** A cause may show only after some timeouts and retries. */
 const maxReportDelayMs = 5 * minuteMs;
@@ -25,10 +25,7 @@ const isDatedByLastAttempt = (finding: DoctorFinding): boolean =>
   isPermanentFailure(finding) || ['network-pod', 'system-pod', 'diagnostic', 'address-overlap'].includes(finding.name);
 
 /** Marks the findings whose real start may be out of sight, unless their check knows. */
-export function markUnseenStarts(
-  findings: readonly DoctorFinding[],
-  nodes: readonly DiagnosedNode[],
-): readonly DoctorFinding[] {
+export const markUnseenStarts: FindingPass = (findings, nodes) => {
   const byAddress = new Map<string | null, DiagnosedNode>(nodes.map((one) => [one.node.address, one]));
   return findings.map((finding) => {
     const { name, since, node } = finding;
@@ -38,7 +35,7 @@ export function markUnseenStarts(
     const mayBeOlder = isDatedByLastAttempt(finding) || !diagnosed || isAtStartOfLog(since, diagnosed);
     return mayBeOlder ? { ...finding, mayBeOlder } : finding;
   });
-}
+};
 
 /** An earlier effect shows that the cause's time is not its start. */
 export const withoutRefutedStart = (cause: DoctorFinding, effects: readonly DoctorFinding[]): DoctorFinding =>

@@ -8,7 +8,7 @@ import { listSettingChanges } from './changes-before.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { formatLogQuote, parseEvidenceLine } from './evidence-line.ts';
 import type { DoctorFinding } from './finding.ts';
-import { getMainNode } from './finding.ts';
+import { type FindingPass, getMainNode } from './finding.ts';
 import { isHarmlessMessage } from './harmless-messages.ts';
 import { memoizeByLog } from './kernel-log.ts';
 import { listOwnSettings, listPeerDifferences } from './peer-differences.ts';
@@ -185,10 +185,7 @@ const settingsByComponent: Readonly<Record<string, RegExp>> = {
 };
 
 /** An error that goes on, on one node only, beside a setting that only this node has, is a problem. */
-export function withTellingNotices(
-  findings: readonly DoctorFinding[],
-  nodes: readonly DiagnosedNode[],
-): readonly DoctorFinding[] {
+export const withTellingNotices: FindingPass = (findings, nodes) => {
   const suspects = findSuspects(
     findings.filter(({ name }) => name === 'log-errors'),
     findings,
@@ -210,4 +207,4 @@ export function withTellingNotices(
         }
       : one;
   });
-}
+};

@@ -2,7 +2,15 @@ import { getLastList, getLastValue } from '../loaded.ts';
 import { compareVersions } from '../versions.ts';
 import { withDamagedImages } from './damaged-images.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { type DoctorFinding, findQuote, formatRemedyClause, getMainNode, type Remedy, withRemedy } from './finding.ts';
+import {
+  type DoctorFinding,
+  type FindingPass,
+  findQuote,
+  formatRemedyClause,
+  getMainNode,
+  type Remedy,
+  withRemedy,
+} from './finding.ts';
 import { getWipeRemedy } from './wipe-remedy.ts';
 
 interface KnownError {
@@ -61,10 +69,7 @@ function findKnownRemedy(finding: DoctorFinding, { node }: DiagnosedNode): Remed
 }
 
 /** Replaces general advice if the quoted errors, the release or the node's other findings allow better. */
-export function withSpecificRemedies(
-  findings: readonly DoctorFinding[],
-  nodes: readonly DiagnosedNode[],
-): readonly DoctorFinding[] {
+export const withSpecificRemedies: FindingPass = (findings, nodes) => {
   const byAddress = new Map<string | null, DiagnosedNode>(nodes.map((one) => [one.node.address, one]));
   return withDamagedImages(findings, nodes).map((finding): DoctorFinding => {
     const diagnosed = byAddress.get(finding.node);
@@ -79,7 +84,7 @@ export function withSpecificRemedies(
     const next = [restart, restart ? `${formatRemedyClause(wipe)}.` : wipe.next, known?.next].filter(Boolean).join(' ');
     return { ...withRemedy(finding, { ...wipe, next }), isPerNode: true };
   });
-}
+};
 
 /** How each advised setting looks in a configuration's JSON, and the controllers that put it into effect. */
 const advisedSettings: Readonly<Record<NonNullable<DoctorFinding['advises']>, readonly [RegExp, RegExp]>> = {
@@ -91,10 +96,7 @@ const advisedSettings: Readonly<Record<NonNullable<DoctorFinding['advises']>, re
 };
 
 /** If a node already has the advised setting, the question is why it takes no effect. */
-export const withFittingRemedies = (
-  findings: readonly DoctorFinding[],
-  nodes: readonly DiagnosedNode[],
-): readonly DoctorFinding[] =>
+export const withFittingRemedies: FindingPass = (findings, nodes) =>
   findings.map((finding) => {
     const own = finding.advises && nodes.find(({ node }) => node.address === getMainNode(finding));
     if (!own || !finding.advises) return finding;

@@ -32,7 +32,6 @@ function findDiskFullProblems(fileSystem: FileSystem): Findings {
     ...((isPodVolume || mountPoint.startsWith(userVolumePrefix)) && { isAlone: true }),
     text: `${mountPoint} ${words}: ${used} % used, ${freeText}`,
     next: 'Free some space. The usage command shows what fills it.',
-    opens: { tab: 'disks' },
   };
 }
 
@@ -84,7 +83,6 @@ function buildVolumeFinding({ name, phase, error, changedAt }: VolumeStatus, nod
       'Check that its disk is there, that the disk selector matches it, and that it has free space.',
     ...(name === 'EPHEMERAL' && corruptVolumePattern.test(error ?? '') && { damaged: 'EPHEMERAL' }),
     ...(!systemVolumeNames.includes(name) && !isBlockingBoot && { isAlone: true }),
-    opens: { tab: 'disks' },
     since: toLocalClock(node, changedAt),
     evidence: error === null ? [] : [{ label: 'error', text: error }],
   };
@@ -120,7 +118,6 @@ export function checkDiskHealth(diagnosed: DiagnosedNode): readonly DoctorCheck[
       isAlone: true,
       text: `${formatDiskLabel(disk)} reports that it is failing (SMART)${message === null ? '' : `: ${message}`}`,
       next: 'Back up its data now, then replace the disk.',
-      opens: { tab: 'disks' },
       evidence: buildDiskEvidence(disk),
     };
   };

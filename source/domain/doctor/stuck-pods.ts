@@ -149,7 +149,6 @@ function buildPodGroupFindings(group: readonly StuckPod[], key: string): Finding
     ...(pods.some(({ message }) => /untolerated taint/.test(message)) && { causedBy: ['node-condition'] }),
     ...getRemedy(first, pods.length),
     isAlone: true,
-    opens: { tab: 'containers' },
     since: getEarliestTime(pods.map(({ since }) => since)),
     evidence: pods.slice(0, 3).map((one) => ({ label: 'pod', text: `${one.id}: ${one.message}` })),
   };
@@ -202,7 +201,6 @@ export function findRepeatedWarnings(warnings: readonly PodWarning[], now: numbe
     text: `Kubernetes keeps warning: ${reason}`,
     next: 'Fix the error that Kubernetes reports. It then retries automatically.',
     isAlone: true,
-    opens: { tab: 'overview' },
     since: Math.min(...group.map(({ at }) => at ?? now)),
     evidence: group.slice(0, 3).map(({ object, message }) => ({
       label: 'event',
@@ -228,7 +226,6 @@ export function findFailedJobs(warnings: readonly PodWarning[]): Findings<Doctor
     text: `job ${job} has failed${runs.length === 1 ? '' : ` ${runs.length} times`}`,
     next: 'Check the log of its last pod.',
     isAlone: true,
-    opens: { tab: 'containers' },
     since: runs[0]?.at ?? null,
     evidence: runs.slice(-1).map(({ message }) => ({ label: 'event', text: cleanMessage(message) })),
   }));

@@ -118,7 +118,6 @@ export function findStuckShutdown(machine: NodeContext): NodeFinding | null {
     severity: 'bad',
     text: `hangs while ${stage}${formatTaskSuffix(task)}`,
     ...getRemedy(machine, stage, task),
-    opens: { tab: 'events' },
     since,
     evidence: collectEvidence(task, machine),
   };
@@ -138,7 +137,6 @@ export function findStuckBoot(machine: NodeContext): NodeFinding | null {
     severity: 'warning',
     text: `still booting${formatTaskSuffix(task)}`,
     next: getTaskHint(task),
-    opens: { tab: 'events' },
     since,
     evidence: collectEvidence(task, machine),
   };

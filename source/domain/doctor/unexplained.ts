@@ -106,7 +106,6 @@ function findApiOutage(
     name: 'api-down',
     key: 'api-down',
     node: null,
-    opens: { tab: 'containers' },
     concerns: listAddresses(controlPlanes),
   } as const;
   if (controlPlanes.length > 0 && isKubernetesApiDown(nodes, etcd)) {

@@ -2,6 +2,7 @@ import { pluralize } from '../count-text.ts';
 import { checkApiServer } from '../doctor/api-server.ts';
 import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
 import type { DoctorCheck, DoctorFinding } from '../doctor/finding.ts';
+import { getFindingLink } from '../doctor/finding.ts';
 import { checkKubernetesNode } from '../doctor/kubernetes.ts';
 import { checkMachineStage, checkTalosApiContact, findClockSkew } from '../doctor/machine.ts';
 import { checkServices } from '../doctor/services.ts';
@@ -21,7 +22,8 @@ function describePendingReads(nodes: readonly NodeRecord[]): string | null {
   return `reading ${nodes.length === 1 ? nodeName(first) : pluralize(nodes.length, 'node')}`;
 }
 
-function getFindingTarget({ opens, key }: DoctorFinding, address: string): InspectTarget {
+function getFindingTarget(finding: DoctorFinding, address: string): InspectTarget {
+  const [{ key }, opens] = [finding, getFindingLink(finding)];
   if ('log' in opens) return { kind: 'log', address, service: opens.log };
   const [, service] = /^service:(.*)/.exec(key) ?? [];
   return service === undefined ? { kind: 'node', address } : { kind: 'service', address, service };

@@ -1,6 +1,5 @@
 import { formatRemedyClause } from '../doctor/finding.ts';
-import type { NodeLabel } from './answers.ts';
-import type { BlockerOverride, Check, CheckStatus } from './plan.ts';
+import type { BlockerOverride, Check, CheckStatus, NodePlan } from './plan.ts';
 import type { Finding } from './survey.ts';
 
 /** Without an address, the finding is about the cluster. A blocker with a `key` can be overridden. */
@@ -108,7 +107,7 @@ export function listOpenBlockers(findings: readonly Finding[]): readonly Finding
  */
 export function listOverrideOffers<Id extends string>(
   { id, findings }: { readonly id: Id; readonly findings: readonly Finding[] },
-  nodes: readonly NodeLabel[],
+  nodes: readonly Pick<NodePlan, 'address' | 'name'>[],
   clusterName = '',
 ) {
   const next = [...Map.groupBy(listOpenBlockers(findings), ({ address }) => address).values()].flatMap((own) =>

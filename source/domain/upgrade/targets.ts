@@ -1,4 +1,3 @@
-import { sanitizeLine } from '../../text/sanitize.ts';
 import type { UpgradeTarget } from '../image-reference.ts';
 import { parseImage } from '../image-reference.ts';
 import { getMinorVersion, getNextMinor, isFullVersion } from '../minor-versions.ts';
@@ -144,7 +143,7 @@ export function chooseDefaultTarget(
 export function parseTypedTarget(text: string, releases: ReleaseTable): UpgradeTarget | { readonly problem: string } {
   const typed = text.trim();
   const resolved = parseVersionInput(typed, releases);
-  if (resolved === 'no release') return { problem: `no known release of ${sanitizeLine(typed)}` };
+  if (resolved === 'no release') return { problem: `no known release of ${typed}` };
   if (resolved !== 'no version') return { version: resolved.version, image: null };
   const image = typed.includes('/') ? parseImage(typed) : null;
   if (!image) return { problem: 'type a version, e.g. v1.13.9, or an image, e.g. ghcr.io/…/installer:v1.13.9' };

@@ -87,10 +87,7 @@ export function openDoctor(
     readRollback,
     readUnexpectedBoots: timeline.readUnexpectedBoots,
     checkApiServers: engine.apiServers.read,
-    toFailure(error) {
-      if (error instanceof AppError) return error.toFailure();
-      throw error;
-    },
+
     muted: readAllMuted(setup, cluster.getState()),
     now: Date.now,
   });

@@ -8,7 +8,7 @@ import { stretchDeadline, waitUntilFullyRead } from '../../state/fully-read.ts';
 import { runWithTimeout } from '../../state/pause.ts';
 import { fetchAdminKubeconfig, type SurveyReader, type SurveyReaderOptions } from '../../state/preflight/survey.ts';
 import type { ClusterStore } from '../../state/store.ts';
-import { AppError, asAppErrorOrRethrow } from '../../text/errors.ts';
+import { AppError } from '../../text/errors.ts';
 import { listPodWarnings } from '../apps/app-watch.ts';
 import { readChangeHistory } from '../history.ts';
 import { type Transport, withDialer } from '../transport.ts';
@@ -49,7 +49,6 @@ export function createDiagnosisReader(
     },
     readChanges: () => readChangeHistory(options, cluster.getState()),
     readRollback: async () => null,
-    toFailure: (error) => asAppErrorOrRethrow(error).toFailure(),
     muted: [],
     now: Date.now,
   });

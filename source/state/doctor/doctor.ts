@@ -2,20 +2,18 @@ import { createStore } from 'zustand/vanilla';
 import { collectFindings } from '../../domain/doctor/finding.ts';
 import { isComponentFinding, type KubernetesRollback } from '../../domain/doctor/kubernetes.ts';
 import { maxStopAgeMs } from '../../domain/doctor/unexpected-stops.ts';
-import type { Failure } from '../../domain/failure.ts';
 import type { PastChange } from '../../domain/history.ts';
 import { loadingState, withError } from '../../domain/loaded.ts';
 import type { InsecureProbeResult } from '../../domain/machine.ts';
 import { isUnresponsive } from '../../domain/node.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
-import type { TalosClient } from '../../talosctl/client.ts';
 import { getReadingTerms } from '../../talosctl/readings/table.ts';
-import type { FailoverChannel } from '../feed/feed.ts';
+import { asAppErrorOrRethrow } from '../../text/errors.ts';
 import { isClusterFullyRead, stretchInterval, waitUntilFullyRead } from '../fully-read.ts';
 import { abortableDelay, waitForState } from '../pause.ts';
 import { selectNodes } from '../selectors.ts';
 import type { ClusterStore } from '../store.ts';
-import { readTabs } from '../tabs/read-tabs.ts';
+import { type ReadTabsOptions, readTabs } from '../tabs/read-tabs.ts';
 import { emptyTabsState, getPartKey } from '../tabs/tab-store.ts';
 import {
   type DoctorPartRequest,
@@ -44,10 +42,8 @@ export interface DoctorController {
   read(signal: AbortSignal): Promise<void>;
 }
 
-export interface DoctorOptions {
+export interface DoctorOptions extends Pick<ReadTabsOptions, 'client' | 'readFromNodes' | 'now'> {
   readonly cluster: ClusterStore;
-  readonly client: Pick<TalosClient, 'read'>;
-  readonly readFromNodes: FailoverChannel['readFromNodes'];
   /** Probes a machine without the talosconfig. */
   readonly probe: (address: string, signal: AbortSignal) => Promise<InsecureProbeResult>;
   /** @throws AppError if Kubernetes cannot be reached. */
@@ -60,9 +56,7 @@ export interface DoctorOptions {
   readonly checkApiServers?: (firstPass: Promise<DoctorState['nodes']>) => Promise<void>;
   /** Also reads the configurations that give leads. A plan needs none. */
   readonly comparesPeers?: boolean;
-  readonly toFailure: (error: unknown) => Failure;
   readonly muted: readonly string[];
-  readonly now: () => number;
 }
 
 /** The refresh intervals while the doctor's page is open and while it is closed. The live view refreshes itself. */
@@ -117,7 +111,7 @@ async function probeUnresponsiveNodes(
 }
 
 export function createDoctor(options: DoctorOptions): DoctorController {
-  const { cluster, client, readFromNodes, readWarnings, toFailure, muted, now } = options;
+  const { cluster, client, readFromNodes, readWarnings, muted, now } = options;
   const store = createStore<DoctorState>()(() => ({ ...initialDoctorState, muted }));
 
   async function readPart(
@@ -166,7 +160,10 @@ export function createDoctor(options: DoctorOptions): DoctorController {
   async function loadPodWarnings(signal: AbortSignal): Promise<void> {
     const warnings = await readWarnings(signal).then(
       (value) => ({ status: 'ok', value, at: now() }) as const,
-      (error) => (signal.aborted ? loadingState : withError(store.getState().warnings, toFailure(error), now())),
+      (error) =>
+        signal.aborted
+          ? loadingState
+          : withError(store.getState().warnings, asAppErrorOrRethrow(error).toFailure(), now()),
     );
     if (!signal.aborted) store.setState({ warnings });
   }

@@ -6,11 +6,11 @@ import { listServicesToInspect } from '../../domain/doctor/service-loop.ts';
 import type { ReadingName } from '../../domain/freshness.ts';
 import { listSymptoms } from '../../domain/health.ts';
 import { getLastList, getLastValue } from '../../domain/loaded.ts';
-import { getNodeRole, isContainerNode, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
+import { isContainerNode, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
+import { isControlPlane } from '../../domain/node-facts.ts';
 import { memoize } from '../selectors.ts';
 import { getPartReading, type TabsState } from '../tabs/tab-store.ts';
 
-const isControlPlane = (node: NodeRecord): boolean => getNodeRole(node) === 'controlplane';
 const isNotReadyInKubernetes = ({ facts }: NodeRecord): boolean => getLastValue(facts.kubernetes)?.ready === false;
 
 /** Above this many nodes, some data is read only from the control planes, since every machine lists all the others. */

@@ -1,5 +1,5 @@
 import { type LogToRead, maxEvidenceLogs } from '../../domain/doctor/evidence-logs.ts';
-import { getPartKey, type TabsState } from '../tabs/tab-store.ts';
+import { getPartKey, type TabsState, withoutParts } from '../tabs/tab-store.ts';
 
 const getLogKey = ({ part, name }: LogToRead): string => getPartKey({ part, args: [name] });
 
@@ -26,10 +26,6 @@ export function withoutStaleContainerLogs(
   required: ReadonlySet<string>,
 ): ReadonlyMap<string, TabsState> {
   const isKept = (key: string): boolean => required.has(key) || JSON.parse(key)[0] !== 'containerLog';
-  return new Map(
-    [...nodes].map(([address, read]) => {
-      const kept = Object.entries(read.readings).filter(([key]) => isKept(key));
-      return [address, { ...read, readings: Object.fromEntries(kept) }];
-    }),
-  );
+  const listStale = ({ readings }: TabsState) => Object.keys(readings).filter((key) => !isKept(key));
+  return new Map([...nodes].map(([address, read]) => [address, withoutParts(read, listStale(read))]));
 }

@@ -1,7 +1,7 @@
 import type { ActionRequest } from '../../domain/actions/types.ts';
 import { getCurrentApps } from '../../domain/apps/summary.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
-import { type FindingFix, listRemedyCommands } from '../../domain/doctor/finding.ts';
+import { type FindingFix, getFindingLink, listRemedyCommands } from '../../domain/doctor/finding.ts';
 import { getMuteId } from '../../domain/doctor/mute.ts';
 import { findingNames } from '../../domain/finding-kinds.ts';
 import { createKernelLogSource, createServiceLogSource } from '../../domain/logs/source.ts';
@@ -34,12 +34,12 @@ const getFindingNode = (screen: Screen): string | null => getViewNodeAtCursor(sc
 
 /** Opens the tab, log or resource that shows more about the finding. */
 function openFindingDetails(screen: Screen): void {
-  const opens = getSelectedFinding(screen)?.opens;
-  const address = getFindingNode(screen);
-  if (!opens) return;
+  const [finding, address] = [getSelectedFinding(screen), getFindingNode(screen)];
+  if (!finding) return;
+  const opens = getFindingLink(finding);
   const crashed = [...(getCurrentApps(screen.cluster())?.values() ?? [])]
     .flatMap(({ pods }) => pods)
-    .find(({ id, crash }) => crash && getSelectedFinding(screen)?.pods?.includes(id));
+    .find(({ id, crash }) => crash && finding.pods?.includes(id));
   if (crashed) void showPodLogs(screen, [crashed], true);
   else if ('tab' in opens && opens.tab === 'etcd') openPage(screen, 'etcd');
   else if (address === null) return;

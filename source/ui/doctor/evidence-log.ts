@@ -1,6 +1,7 @@
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { cleanLogLine, formatLogQuote, parseEvidenceLine } from '../../domain/doctor/evidence-line.ts';
 import type { DoctorFinding } from '../../domain/doctor/finding.ts';
+import { memoizeByLog } from '../../domain/doctor/kernel-log.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { levelLetters } from '../../domain/logs/level.ts';
 import { formatLogTime } from '../../domain/logs/times.ts';
@@ -29,7 +30,7 @@ function listEvidenceLogs(
   getDetail: DiagnosedNode['getDetail'],
 ): readonly LoadedLog[] {
   const named = evidenceLogs.filter(({ about }) => about === undefined);
-  const opened = 'log' in opens ? [{ kind: 'service', name: opens.log }] : [];
+  const opened = opens && 'log' in opens ? [{ kind: 'service', name: opens.log }] : [];
   return [...named, ...opened].flatMap(({ kind, name }) => {
     const own = name === 'kernel' ? 'kernelLog' : name === 'etcd' ? 'etcdLog' : null;
     const read = getDetail(kind === 'service' ? 'serviceLog' : 'containerLog', name);
@@ -38,15 +39,14 @@ function listEvidenceLogs(
   });
 }
 
-/** The cleaned lines of each log are cached, because every key press redraws the page. */
-const cleanedLinesCache = new WeakMap<readonly string[], readonly string[]>();
+/** Every key press redraws the page. */
+const cleanLines = memoizeByLog((lines: readonly string[]) =>
+  lines.map((line, at) => (at < lines.length - maxSearchedLines ? '' : cleanLogLine(line))),
+);
 
 /** Returns the index of the last line that the finding quotes, or -1 if it quotes none. */
 function findQuotedLine({ evidence = [] }: DoctorFinding, lines: readonly string[]): number {
-  const first = lines.length - maxSearchedLines;
-  const texts = cleanedLinesCache.get(lines) ?? lines.map((line, at) => (at < first ? '' : cleanLogLine(line)));
-  cleanedLinesCache.set(lines, texts);
-  return texts.findLastIndex((text) => text !== '' && evidence.some((one) => one.text.includes(text)));
+  return cleanLines(lines).findLastIndex((text) => text !== '' && evidence.some((one) => one.text.includes(text)));
 }
 
 /** Shows the selected finding's log around the quoted line, in at most `rows` lines. Without a quote, it shows the end. */

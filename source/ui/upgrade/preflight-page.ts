@@ -6,6 +6,7 @@ import type { RunCheck } from '../../domain/run/recheck-repair.ts';
 import { checkCountsText } from '../../views/check-text.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
+import { checkDetailLines, defineOverrides } from '../pages/override.ts';
 import type { PageContent } from '../pages/page.ts';
 import {
   checkSentenceLines,
@@ -18,7 +19,6 @@ import {
 import { plannedStepLines } from '../text/command-lines.ts';
 import { blankLine, type Line, type Tone, toLine, wrapHanging } from '../text/lines.ts';
 import { getWizardPlan } from './kubernetes/planned-upgrade.ts';
-import { checkDetailLines, defineOverrides } from './override.ts';
 
 interface PlannedPull {
   readonly node: NodePlan;

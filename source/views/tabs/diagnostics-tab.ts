@@ -8,6 +8,7 @@ import {
   collectFindings,
   compareBySeverity,
   formatReadCommand,
+  getFindingLink,
   listEvidence,
   listRemedyCommands,
 } from '../../domain/doctor/finding.ts';
@@ -87,7 +88,7 @@ export const doctorFindingDetails = (
 ];
 
 function findingRow(found: DoctorFinding, now: number): SheetRow {
-  const { key, text, opens, command } = found;
+  const [{ key, text, command }, opens] = [found, getFindingLink(found)];
   const { glyph, tone } = getFindingStyle(found);
   return {
     key: `problem:${key}`,

@@ -24,7 +24,6 @@ const silentMachines: Omit<DoctorOptions, 'cluster'> = {
   readWarnings: async () => [],
   readChanges: () => [],
   readRollback: async () => null,
-  toFailure: () => timeout,
   muted: [],
   now: () => readAt,
 };

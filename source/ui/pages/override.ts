@@ -6,13 +6,12 @@ import type { RunCheck } from '../../domain/run/recheck-repair.ts';
 import type { RunOverride } from '../../domain/run/types.ts';
 import type { Screen } from '../core/screen.ts';
 import { getClusterDisplayName } from '../core/screen.ts';
-import { openPageField, updatePageView } from '../pages/commands.ts';
-import { defineConfirmField } from '../pages/confirm-field.ts';
-import { findingLines } from '../pages/plan-lines.ts';
-import { findReadOnlyBlocker, getUpgradeView, updateUpgradeChoices } from '../pages/upgrade-view.ts';
 import { ownSummaryLines } from '../text/check-lines.ts';
 import { type Line, wrapHanging } from '../text/lines.ts';
-import { getKubernetesPlan } from './kubernetes/planned-upgrade.ts';
+import { openPageField, updatePageView } from './commands.ts';
+import { defineConfirmField } from './confirm-field.ts';
+import { findingLines } from './plan-lines.ts';
+import { findReadOnlyBlocker, getUpgradeView, updateUpgradeChoices } from './upgrade-view.ts';
 
 type PlanPage = 'power' | 'preflight';
 
@@ -42,8 +41,10 @@ export function checkDetailLines(screen: Screen, check: RunCheck, key: string, c
 /** The keys and the field that override blockers on a plan's page. In the wizard, the field's `kind` is the check's id. */
 export function defineOverrides(page: PlanPage, getCheck: (screen: Screen) => RunCheck | undefined) {
   // A Kubernetes upgrade is a power plan, on the wizard's pages.
-  const getPower = (screen: Screen) =>
-    page === 'power' || getKubernetesPlan(screen) ? screen.view.getState().power : null;
+  function getPower(screen: Screen) {
+    const { power } = screen.view.getState();
+    return page === 'power' || (power?.request.task.kind === 'apply' && power.request.task.upgrade) ? power : null;
+  }
   const getAll = (screen: Screen): readonly RunOverride[] =>
     (getPower(screen)?.request ?? getUpgradeView(screen).choices).overrides;
   const listOffers = (screen: Screen) => listScreenOverrides(screen, getCheck(screen));
