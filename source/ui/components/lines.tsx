@@ -1,8 +1,11 @@
+import { isDeepStrictEqual } from 'node:util';
+import chalk from 'chalk';
 import { Box, Text } from 'ink';
 import type { ReactElement, ReactNode } from 'react';
+import { memo } from 'react';
 import { displayWidth, truncate } from '../../text/width.ts';
 import { selectedProblemColours, selectedRowColour, stylesByTone } from '../core/theme.ts';
-import type { Line, Tone } from '../text/lines.ts';
+import type { Line, Span, Tone } from '../text/lines.ts';
 
 interface RowProps {
   readonly isSelected: boolean;
@@ -54,33 +57,33 @@ export function TitleRule({ title, columns, focused = false, joint }: TitleRuleP
   );
 }
 
-/** This must be rendered inside a `Text`. */
-export function Spans({ line }: { readonly line: Line }): ReactNode {
-  return line.map(({ text, tone }, index) => (
-    // biome-ignore lint/suspicious/noArrayIndexKey: pieces of one line have no other identity.
-    <Text key={index} {...stylesByTone[tone]}>
-      {text}
-    </Text>
-  ));
+function paintSpan({ text, tone }: Span): string {
+  const { color, dimColor, bold } = stylesByTone[tone];
+  const dimmed = dimColor ? chalk.dim(text) : text;
+  const coloured = color ? chalk[color](dimmed) : dimmed;
+  return bold ? chalk.bold(coloured) : coloured;
 }
+
+/** Goes inside a `Text`. It is one string, because Ink styles every nested `Text` again for each frame. */
+export const Spans = ({ line }: { readonly line: Line }): ReactNode => line.map(paintSpan).join('');
 
 const findWorstTone = (line: Line): Tone | undefined =>
   (['blocked', 'warning'] as const).find((worst) => line.some(({ tone }) => tone === worst));
 
-export function LineText({
-  line,
-  isSelected = false,
-}: {
+interface LineTextProps {
   readonly line: Line;
   readonly isSelected?: boolean;
-}): ReactElement {
+}
+
+/** Pages build their lines anew for each frame, but few of them change. */
+export const LineText = memo(function LineText({ line, isSelected = false }: LineTextProps): ReactElement {
   return (
     <ListRow isSelected={isSelected} tone={findWorstTone(line)}>
       {line.length === 0 ? ' ' : null}
       <Spans line={line} />
     </ListRow>
   );
-}
+}, isDeepStrictEqual);
 
 /** Renders the lines of a pane with one column of padding on each side. */
 export function PaneLines({

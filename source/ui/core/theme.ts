@@ -1,3 +1,4 @@
+import type { ForegroundColorName } from 'chalk';
 import type { Health } from '../../domain/health.ts';
 import type { LogLevel } from '../../domain/logs/level.ts';
 import type { Tone } from '../text/lines.ts';
@@ -35,7 +36,7 @@ export const levelColours: Readonly<Record<LogLevel, 'gray' | 'yellow' | 'red' |
 };
 
 interface TextStyle {
-  readonly color?: string;
+  readonly color?: ForegroundColorName;
   readonly dimColor?: boolean;
   readonly bold?: boolean;
 }
