@@ -135,7 +135,7 @@ export default defineConfig({
           name: 'fast',
           include: ['test/**/*.test.{ts,tsx}'],
           exclude: [
-            'test/{e2e,real,release}/**',
+            'test/{cli,e2e,real,release}/**',
             ...simulated,
             ...withProcesses,
             ...slowScreens,
@@ -160,6 +160,19 @@ export default defineConfig({
           include: slowWithOwnModules,
           env: screens.env,
           setupFiles: screens.setupFiles,
+        },
+      },
+      {
+        test: {
+          ...native,
+          ...wholeProgram,
+          name: 'cli',
+          include: ['test/cli/*.test.ts'],
+          // A command runs in the test's own process, and takes over its environment and output.
+          maxConcurrency: 1,
+          env: { ...shared.env, TALOS_TUI_TEST_SPEED: '3' },
+          execArgv: [...wholeProgram.execArgv, '--import=./test/helpers/in-process/load.ts'],
+          setupFiles: [...native.setupFiles, 'test/helpers/in-process/run.ts'],
         },
       },
       { test: { ...native, ...wholeProgram, name: 'e2e', include: ['test/e2e/**/*.test.{ts,tsx}', ...withProcesses] } },

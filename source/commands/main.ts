@@ -1,5 +1,5 @@
 import { printExitMessage, restoreTerminal } from '../terminal/restore.ts';
-import { createShutdown, type Shutdown } from '../terminal/shutdown.ts';
+import { createShutdown, type Shutdown, type ShutdownProcess } from '../terminal/shutdown.ts';
 import { AppError, exitCodes, formatAppError } from '../text/errors.ts';
 import type { ParsedArguments } from './arguments.ts';
 import { withCommandHelpHint } from './usage.ts';
@@ -15,12 +15,12 @@ function shutDownWithError(error: unknown, { page }: ParsedArguments, shutdown: 
 }
 
 /** Runs a command. The program exits only through the shutdown. */
-export async function main(args: ParsedArguments): Promise<void> {
+export async function main(args: ParsedArguments, host: ShutdownProcess = process): Promise<void> {
   const { command, request, program } = args;
   // Only a command that draws restores the terminal, because escape sequences must not end up in plain output.
   const restore = command.draws?.(request) ? restoreTerminal : () => true;
   const { debug } = program;
-  const shutdown = createShutdown({ process, restoreTerminal: restore, print: printExitMessage, debug });
+  const shutdown = createShutdown({ process: host, restoreTerminal: restore, print: printExitMessage, debug });
   shutdown.listen();
   await command.run(program, request, shutdown).catch((error: unknown) => shutDownWithError(error, args, shutdown));
 }

@@ -62,9 +62,14 @@ async function all(stream: ChildProcess['stdout']): Promise<string> {
   return stream === null || stream.destroyed ? '' : text(stream);
 }
 
+/** Set for the tests in test/cli. It returns null for a command that needs a process. */
+export const inProcess: {
+  run?: (sandbox: Sandbox, args: readonly string[], environment: object) => Promise<Ended> | null;
+} = {};
+
 /** Runs talos-tui to its end without a terminal. */
 export function runProgram(sandbox: Sandbox, args: readonly string[], environment = {}): Promise<Ended> {
-  return whenEnded(spawnProgram(sandbox, args, environment));
+  return inProcess.run?.(sandbox, args, environment) ?? whenEnded(spawnProgram(sandbox, args, environment));
 }
 
 /** Starts talos-tui in a terminal. */

@@ -18,6 +18,9 @@ export interface TalosctlProgram {
   readonly endAll: () => void;
 }
 
+export type InstalledProgram = { readonly log: string } & ({ readonly place: string } | { readonly folder: string });
+export const installedPrograms = new Map<string, InstalledProgram>();
+
 /** Answers with the recordings of `VERSION/SCENARIO`. */
 export function installReplay(sandbox: Sandbox, place: string): TalosctlProgram {
   const log = join(sandbox.binaries, 'calls');
@@ -28,6 +31,7 @@ export function installReplay(sandbox: Sandbox, place: string): TalosctlProgram 
     quickProgram(log, portFile, `exec '${process.execPath}' '${script}'`),
     0o755,
   );
+  installedPrograms.set(path, { log, place });
   return program(path, log, answerQuickly(fromRecordings(place), portFile).stop);
 }
 
@@ -46,6 +50,7 @@ export function installSimulator(sandbox: Sandbox, practiceFolder: string): Talo
       ? `exec '${process.execPath}' '${script}'`
       : `${practiceFolderEnvName}='${practiceFolder}' exec -a "$0" ${executable} /dev/null/talos-tui/simulated-talosctl.js`;
   const path = sandbox.put('bin/talosctl', quickProgram(log, portFile, own), 0o755);
+  installedPrograms.set(path, { log, folder: practiceFolder });
   return program(path, log, answerQuickly(fromPractice(practiceFolder), portFile).stop);
 }
 

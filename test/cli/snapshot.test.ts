@@ -2,7 +2,6 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { cleanUp } from '../helpers/program.ts';
 import { nodeAt, replaySnapshot, unknownEtcd, unknownFacts } from '../helpers/snapshot.ts';
 
-// Concurrent: a snapshot waits for its second tries most of the time.
 afterAll(cleanUp);
 
 /** What the three machines of the recordings are, whatever their version. */
@@ -86,10 +85,10 @@ const away = [
 /** A reader's recordings differ in what is refused, and nothing of that is read: once is enough. */
 const wellScenarios = (talosctl: string) => (talosctl === 'v1.13.3' ? ['healthy', 'role-reader'] : ['healthy']);
 
-describe.concurrent.each(versions)('--json on the recordings of $talosctl', (version) => {
+describe.each(versions)('--json on the recordings of $talosctl', (version) => {
   const { talosctl, talosVersion, kubernetesVersion, memberIds } = version;
 
-  it.concurrent.each(wellScenarios(talosctl))('%s: reports a healthy cluster with all details', async (scenario) => {
+  it.each(wellScenarios(talosctl))('%s: reports a healthy cluster with all details', async (scenario) => {
     const { exitCode, stderr, snapshot } = await replaySnapshot(`${talosctl}/${scenario}`);
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
     expect(snapshot.cluster).toEqual({
@@ -142,7 +141,7 @@ describe.concurrent.each(versions)('--json on the recordings of $talosctl', (ver
     );
   });
 
-  it.concurrent('degraded: reports each problem and the affected node', async () => {
+  it('degraded: reports each problem and the affected node', async () => {
     const { exitCode, stderr, snapshot } = await replaySnapshot(`${talosctl}/degraded`);
     expect({ exitCode, stderr }).toEqual({ exitCode: 1, stderr: '' });
     const pods = ['apiserver', 'controller-manager', 'scheduler'];
@@ -188,7 +187,7 @@ describe.concurrent.each(versions)('--json on the recordings of $talosctl', (ver
     expect(snapshot.errors).toEqual([]);
   });
 
-  it.concurrent.each(away)('$scenario: reports two nodes in full, and the third with its error', async (one) => {
+  it.each(away)('$scenario: reports two nodes in full, and the third with its error', async (one) => {
     const { exitCode, snapshot } = await replaySnapshot(`${talosctl}/${one.scenario}`, ...one.order);
     expect(exitCode).toBe(1);
     const error = { kind: one.kind, message: one.message, hint: null };
@@ -224,7 +223,7 @@ describe.concurrent.each(versions)('--json on the recordings of $talosctl', (ver
     }
   });
 
-  it.concurrent('no-quorum: etcd is lost, and the one node that answers is shown', async () => {
+  it('no-quorum: etcd is lost, and the one node that answers is shown', async () => {
     const { exitCode, snapshot } = await replaySnapshot(`${talosctl}/no-quorum`);
     expect(exitCode).toBe(1);
     expect(snapshot.cluster).toMatchObject({
@@ -239,7 +238,7 @@ describe.concurrent.each(versions)('--json on the recordings of $talosctl', (ver
     ]);
   });
 
-  it.concurrent.each([
+  it.each([
     ['cert-expired', '127.0.0.1', 'certificate-expired', 'remote error: tls: expired certificate'],
     [
       'endpoint-dead',

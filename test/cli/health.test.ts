@@ -4,7 +4,6 @@ import { cleanUp, runProgram } from '../helpers/program.ts';
 import { openSandbox } from '../helpers/sandbox.ts';
 import { installReplay, putTalosconfig } from '../helpers/talosctl-programs.ts';
 
-// Concurrent: each waits for its cluster most of the time.
 afterAll(closeLabs);
 afterAll(cleanUp);
 
@@ -15,8 +14,8 @@ function replayed(place: string, ...args: readonly string[]) {
   return runProgram(sandbox, args);
 }
 
-describe.concurrent('talos-tui health', () => {
-  it.concurrent.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])(
+describe('talos-tui health', () => {
+  it.each(['v1.6.4', 'v1.9.5', 'v1.13.3'])(
     'prints the checks of a degraded %s cluster, and marks the failed step',
     async (version) => {
       const { exitCode, stdout } = await replayed(`${version}/degraded`, 'health');
@@ -28,7 +27,7 @@ describe.concurrent('talos-tui health', () => {
     },
   );
 
-  it.concurrent('does not run talosctl health with --talos', async () => {
+  it('does not run talosctl health with --talos', async () => {
     const lab = openServedLab();
     const { exitCode, stdout } = await lab.run('health', '--talos', '--json');
     expect(exitCode).toBe(0);
@@ -37,7 +36,7 @@ describe.concurrent('talos-tui health', () => {
     expect(lab.talosctl.calls().filter((call) => call.includes('health'))).toEqual([]);
   });
 
-  it.concurrent('prints a single object with --json', async () => {
+  it('prints a single object with --json', async () => {
     const { exitCode, stdout } = await openServedLab().run('health', '--json');
     expect(exitCode).toBe(0);
     const { talos, talosctl } = JSON.parse(stdout);
@@ -46,15 +45,15 @@ describe.concurrent('talos-tui health', () => {
     expect(talos.at(-1)).toMatchObject({ id: 'storage', state: 'warning' });
   });
 
-  it.concurrent('exits with 2 and reports checks as not run if the certificate has expired', async () => {
+  it('exits with 2 and reports checks as not run if the certificate has expired', async () => {
     const { exitCode, stdout } = await openServedLab({ faults: ['certificate-expired'] }).run('health');
     expect(exitCode).toBe(2);
     expect(stdout).toContain('✖ did not run: ');
   });
 });
 
-describe.concurrent('talos-tui nodes, services and disks', () => {
-  it.concurrent('print their data as a table or as JSON', async () => {
+describe('talos-tui nodes, services and disks', () => {
+  it('print their data as a table or as JSON', async () => {
     const lab = openServedLab();
     const [nodes, services, disks] = await Promise.all([
       lab.run('nodes'),
@@ -72,7 +71,7 @@ describe.concurrent('talos-tui nodes, services and disks', () => {
     expect(disks.stdout).toMatch(/^ryzen +\/var +50 % +998 GB +500 GB +\/dev\/nvme0n1p4$/m);
   });
 
-  it.concurrent('reject an unknown node', async () => {
+  it('reject an unknown node', async () => {
     const { exitCode, stderr } = await openServedLab().run('disks', 'nope');
     expect(exitCode).toBe(64);
     expect(stderr).toContain('no node "nope"; nodes: ryzen');

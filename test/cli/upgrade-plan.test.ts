@@ -12,7 +12,6 @@ import { closeRunPractices, openRunPractice } from '../helpers/run-practice.ts';
 import { openSandbox } from '../helpers/sandbox.ts';
 import { installReplay, putTalosconfig, type TalosctlProgram } from '../helpers/talosctl-programs.ts';
 
-// Concurrent: each waits for a program most of the time.
 afterAll(closeLabs);
 afterAll(closeRunPractices);
 afterAll(cleanUp);
@@ -47,7 +46,7 @@ function expectOnlyReads({ calls, pids }: TalosctlProgram): void {
   expect(pids().filter(isRunning)).toEqual([]);
 }
 
-describe.concurrent('a dry run on recordings', () => {
+describe('a dry run on recordings', () => {
   async function replayed(place: string, ...args: readonly string[]) {
     const sandbox = openSandbox();
     const talosctl = installReplay(sandbox, place);
@@ -185,7 +184,7 @@ describe.concurrent('a dry run on recordings', () => {
   });
 });
 
-describe.concurrent('a dry run on the practice clusters', () => {
+describe('a dry run on the practice clusters', () => {
   it('reports a healthy homelab as ready, and prints a command for every node', async ({ expect }) => {
     const lab = openLab();
     const ended = await lab.run('upgrade', '--to', '1.13', '--dry-run');
@@ -312,7 +311,7 @@ describe.concurrent('a dry run on the practice clusters', () => {
   });
 });
 
-describe.concurrent('wrong usage of upgrade', () => {
+describe('wrong usage of upgrade', () => {
   it.each([
     [['--to', '1.99', '--dry-run'], '--to: no known release of Talos 1.99'],
     [['--to', '1.13', '-n', 'intle', '--dry-run'], 'no node "intle"; nodes: ryzen (192.168.1.101), intel'],
@@ -328,9 +327,7 @@ describe.concurrent('wrong usage of upgrade', () => {
   });
 });
 
-it.concurrent('asks the configured Image Factory for newer releases if the target is unknown', async ({
-  onTestFinished,
-}) => {
+it('asks the configured Image Factory for newer releases if the target is unknown', async ({ onTestFinished }) => {
   const server = createServer((_, response) => response.end('["v1.98.3"]'));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void server.close());
@@ -345,7 +342,7 @@ it.concurrent('asks the configured Image Factory for newer releases if the targe
   expect({ exitCode, calls: talosctl.calls() }).toEqual({ exitCode: 64, calls: [] });
 });
 
-describe.concurrent('upgrade in a terminal', () => {
+describe('upgrade in a terminal', () => {
   it('opens the wizard with the target from the command line', async () => {
     const lab = openLab();
     const terminal = lab.view({ args: ['upgrade', '--to', '1.13'], columns: 120, rows: 40 });
@@ -356,7 +353,7 @@ describe.concurrent('upgrade in a terminal', () => {
   });
 });
 
-it.concurrent('a dry run recognises cordons left by an interrupted run, as the wizard does', async () => {
+it('a dry run recognises cordons left by an interrupted run, as the wizard does', async () => {
   const lab = await openRunPractice({ faults: ['cordoned:intel'] });
   const intel = '192.168.1.102';
   saveOwnCordons(lab.stateFolder, createHomelabScenario(0).clusterId, { [intel]: true });

@@ -8,12 +8,11 @@ import { cleanUp, runProgram } from '../helpers/program.ts';
 import { openSandbox } from '../helpers/sandbox.ts';
 import { installReplay, putTalosconfig } from '../helpers/talosctl-programs.ts';
 
-// Concurrent: each waits for a program most of the time.
 afterAll(cleanUp);
 
 const nothingPrinted = { exitCode: 64, signal: null, stdout: '' };
 
-describe.concurrent('wrong usage', () => {
+describe('wrong usage', () => {
   it.each([
     [['--frob'], 'unknown option --frob'],
     [['--talosconfg', 'x'], 'unknown option --talosconfg: did you mean --talosconfig?'],
@@ -51,7 +50,7 @@ describe.concurrent('wrong usage', () => {
   });
 });
 
-describe.concurrent('help and version', () => {
+describe('help and version', () => {
   it.each(['--help', '-h'])('%s prints the whole usage', async (flag) => {
     const ended = await runProgram(openSandbox(), [flag]);
     expect(ended).toEqual({ exitCode: 0, signal: null, stdout: formatHelp(null), stderr: '' });
@@ -68,7 +67,7 @@ it('docs prints a manual page that is bundled into the program', async () => {
   expect({ stdout, exitCode }).toEqual({ stdout: readFileSync('docs/keys.md', 'utf8'), exitCode: 0 });
 });
 
-describe.concurrent('invalid configuration', () => {
+describe('invalid configuration', () => {
   it('reports the file, key path, value and fix for every mistake in config.json', async () => {
     const sandbox = openSandbox();
     const file = sandbox.put('work/mine.json', {
@@ -116,7 +115,7 @@ describe.concurrent('invalid configuration', () => {
   });
 });
 
-describe.concurrent('the Node.js version check', () => {
+describe('the Node.js version check', () => {
   const checkPath = resolve('bin/check-node.cjs');
   const words = /^talos-tui needs Node\.js 22 or newer; this is v20\.20\.0 \(.+\)\.\nInstall a newer Node\.js/;
 

@@ -6,7 +6,6 @@ import { cleanUp, openProgram, runProgram } from '../helpers/program.ts';
 import { openSandbox, type Sandbox } from '../helpers/sandbox.ts';
 import { installReplay, putTalosconfig } from '../helpers/talosctl-programs.ts';
 
-// Concurrent: each waits for a program most of the time.
 afterAll(cleanUp);
 
 const homeOf = ({ environment }: Sandbox): string => environment.HOME ?? '';
@@ -38,7 +37,7 @@ function recorded(place: string): Sandbox {
   return sandbox;
 }
 
-describe.concurrent('the kubeconfig page', () => {
+describe('the kubeconfig page', () => {
   it('merges into ~/.kube/config without leaking secrets', async () => {
     const sandbox = recorded('v1.13.3/healthy');
     const config = join(homeOf(sandbox), '.kube', 'config');
@@ -99,7 +98,7 @@ describe.concurrent('the kubeconfig page', () => {
   });
 });
 
-describe.concurrent('talos-tui kubeconfig', () => {
+describe('talos-tui kubeconfig', () => {
   it('merges into ~/.kube/config, and overwrites entries only with --force', async () => {
     const sandbox = recorded('v1.13.3/healthy');
     const config = join(homeOf(sandbox), '.kube', 'config');

@@ -82,8 +82,7 @@ interface Told {
   readonly names: readonly string[];
 }
 
-// Concurrent: the upgrade waits for its machine most of the time.
-describe.concurrent('talos-tui doctor', { timeout: 300_000 }, () => {
+describe('talos-tui doctor', { timeout: 300_000 }, () => {
   it('diagnoses the most commonly reported problems when they all occur at once', async () => {
     const scenario = createMirroredScenario({ name: 'ward', nodes }, Date.now());
     const faults = [

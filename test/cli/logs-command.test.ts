@@ -6,7 +6,6 @@ import { cleanUp, isRunning, programPath, runProgram, spawnProgram } from '../he
 import { openTerminal } from '../helpers/pty.ts';
 import { openSandbox } from '../helpers/sandbox.ts';
 
-// Concurrent: each waits for its cluster most of the time.
 afterAll(closeLabs);
 afterAll(cleanUp);
 
@@ -65,8 +64,8 @@ function start(lab: Lab, ...args: readonly string[]): Running {
 
 const left = (lab: Lab): readonly number[] => lab.talosctl.pids().filter(isRunning);
 
-describe.concurrent('talos-tui logs', () => {
-  it.concurrent('merges lines by time, each prefixed with its node and service', async () => {
+describe('talos-tui logs', () => {
+  it('merges lines by time, each prefixed with its node and service', async () => {
     const lab = openLab();
     const { exitCode, stdout, stderr } = await lab.run('logs', '-s', 'etcd', '--tail', '40');
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
@@ -81,7 +80,7 @@ describe.concurrent('talos-tui logs', () => {
     expect(lab.talosctl.calls().filter((call) => call.startsWith('logs etcd --tail 40 '))).toHaveLength(3);
   });
 
-  it.concurrent('prints a single log without prefixes, and skips discovery for a node given by address', async () => {
+  it('prints a single log without prefixes, and skips discovery for a node given by address', async () => {
     const lab = openServedLab();
     const { exitCode, stdout } = await lab.run('logs', '192.168.1.102', '-s', 'kubelet', '--tail', '3');
     expect(exitCode).toBe(0);
@@ -89,7 +88,7 @@ describe.concurrent('talos-tui logs', () => {
     expect(lab.talosctl.calls()).toEqual([expect.stringMatching(/^logs kubelet --tail 3 .*-n 192\.168\.1\.102 /)]);
   });
 
-  it.concurrent('filters lines by pattern, severity and start time', async () => {
+  it('filters lines by pattern, severity and start time', async () => {
     const lab = openServedLab();
     const small = await lab.run('logs', 'ryzen', '-s', 'kubelet', '--grep', 'syncloop \\(probe');
     expect(linesOf(small.stdout).length).toBeGreaterThan(10);
@@ -106,7 +105,7 @@ describe.concurrent('talos-tui logs', () => {
     expect(nothing).toMatchObject({ exitCode: 0, stdout: '', stderr: '' });
   });
 
-  it.concurrent('prints objects with --json, including for dmesg, events and containers', async () => {
+  it('prints objects with --json, including for dmesg, events and containers', async () => {
     const lab = openLab();
     const container = 'kube-system/kube-apiserver';
     const args = ['--dmesg', '--events', '-k', container, '--tail', '2', '--json'];
@@ -138,7 +137,7 @@ describe.concurrent('talos-tui logs', () => {
     expect(left(lab)).toEqual([]);
   });
 
-  it.concurrent("prints the other nodes' logs if one is down, and reports it on stderr", async () => {
+  it("prints the other nodes' logs if one is down, and reports it on stderr", async () => {
     const lab = openServedLab({ faults: ['node-down:m1mac'] });
     const { exitCode, stdout, stderr } = await lab.run('logs', '-s', 'kubelet', '--tail', '5');
     expect(exitCode).toBe(1);
@@ -146,14 +145,14 @@ describe.concurrent('talos-tui logs', () => {
     expect(stderr).toBe('talos-tui: m1mac kubelet: dial tcp 192.168.1.103:50000: connect: no route to host\n');
   });
 
-  it.concurrent('uses the next endpoint if one is dead', async () => {
+  it('uses the next endpoint if one is dead', async () => {
     const lab = openServedLab({ faults: ['endpoint-dead:ryzen'] });
     const { exitCode, stdout, stderr } = await lab.run('logs', '-s', 'kubelet', '--tail', '5');
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
     expect(linesOf(stdout)).toHaveLength(15);
   });
 
-  it.concurrent('prints only an error and exits with 2 if the certificate has expired', async () => {
+  it('prints only an error and exits with 2 if the certificate has expired', async () => {
     const lab = openServedLab({ faults: ['certificate-expired'] });
     const { exitCode, stdout, stderr } = await lab.run('logs', '-s', 'kubelet');
     expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
@@ -161,7 +160,7 @@ describe.concurrent('talos-tui logs', () => {
     expect(stderr).toContain('→ create a new talosconfig');
   });
 
-  it.concurrent('continues after a line that stalls talosctl', async () => {
+  it('continues after a line that stalls talosctl', async () => {
     const lab = openLab({ faults: ['log-stall:ryzen'], scenario: { hasVaryingLoad: true } });
     const { exitCode, stdout, stderr } = await lab.run('logs', 'ryzen', 'intel', '-s', 'kubelet');
     expect(exitCode).toBe(1);
@@ -171,7 +170,7 @@ describe.concurrent('talos-tui logs', () => {
     expect(left(lab)).toEqual([]);
   });
 
-  it.concurrent('supports --until and a comma-separated node list', async () => {
+  it('supports --until and a comma-separated node list', async () => {
     const lab = openServedLab();
     const args = ['--since', '-2h', '--until', '30min', '-s', 'etcd', '--json'];
     const { exitCode, stdout, stderr } = await lab.run('logs', 'ryzen,intel', ...args);
@@ -181,7 +180,7 @@ describe.concurrent('talos-tui logs', () => {
     expect(Math.max(...times)).toBeLessThan(Date.now() - 1_750_000);
   });
 
-  it.concurrent('never prints control characters from a log', async () => {
+  it('never prints control characters from a log', async () => {
     const lab = openServedLab({ faults: ['garbage'], scenario: { hasVaryingLoad: true } });
     const running = start(lab, 'logs', '--json', '-f', '-s', 'apid,etcd', '--dmesg', '--tail', '100');
     await running.waitFor(() =>
@@ -197,17 +196,17 @@ describe.concurrent('talos-tui logs', () => {
   });
 });
 
-it.concurrent('logs --previous prints the last lines before the reboot', async () => {
+it('logs --previous prints the last lines before the reboot', async () => {
   const { stdout, exitCode } = await openServedLab().run('logs', 'intel', '--previous', '--tail', '4');
   expect(exitCode).toBe(0);
   expect(linesOf(stdout)).toHaveLength(4);
   expect(linesOf(stdout)[0]).toContain('reboot via API received');
 });
 
-describe.concurrent('talos-tui logs fails with an explanation', () => {
+describe('talos-tui logs fails with an explanation', () => {
   const lab = () => openServedLab();
 
-  it.concurrent.each([
+  it.each([
     [['logs'], 'choose what to print: --service NAME, --dmesg, --events or --container ID; the services are apid, '],
     [['logs', 'moon', '-s', 'etcd'], 'no node "moon"; nodes: ryzen (192.168.1.101), intel (192.168.1.102), '],
     [['logs', '-k', 'nonsense'], 'no container matches "nonsense"; the closest matches are '],
@@ -221,7 +220,7 @@ describe.concurrent('talos-tui logs fails with an explanation', () => {
     expect(left(one)).toEqual([]);
   });
 
-  it.concurrent('for a service that no node has', async () => {
+  it('for a service that no node has', async () => {
     const { exitCode, stdout, stderr } = await lab().run('logs', '-s', 'nonsense');
     expect({ exitCode, stdout }).toEqual({ exitCode: 2, stdout: '' });
     expect(stderr).toBe('talos-tui: no node has a log "nonsense"; for Kubernetes containers: -k nonsense\n');
@@ -232,7 +231,7 @@ describe.concurrent('talos-tui logs fails with an explanation', () => {
     });
   });
 
-  it.concurrent('without a talosconfig or without talosctl', async () => {
+  it('without a talosconfig or without talosctl', async () => {
     const none = await runProgram(openSandbox(), ['logs', '-s', 'etcd']);
     expect(none).toMatchObject({ exitCode: 64, stdout: '' });
     expect(none.stderr).toContain('No talosconfig was found.');
@@ -242,8 +241,8 @@ describe.concurrent('talos-tui logs fails with an explanation', () => {
   });
 });
 
-describe.concurrent('talos-tui logs -f', () => {
-  it.concurrent('prints past lines in time order, then new ones until Ctrl+C', async () => {
+describe('talos-tui logs -f', () => {
+  it('prints past lines in time order, then new ones until Ctrl+C', async () => {
     const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const running = start(lab, 'logs', '-s', 'kubelet', '-f', '--tail', '20');
     const count = (): number => linesOf(running.stdout()).length;
@@ -263,7 +262,7 @@ describe.concurrent('talos-tui logs -f', () => {
     expect(left(lab)).toEqual([]);
   });
 
-  it.concurrent('resumes without a gap after a node was down, and reports the interruption', async () => {
+  it('resumes without a gap after a node was down, and reports the interruption', async () => {
     const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const running = start(lab, 'logs', 'm1mac', '-s', 'kubelet', '-f', '--tail', '5');
     await running.waitFor(() => linesOf(running.stdout()).length >= 5);
@@ -281,7 +280,7 @@ describe.concurrent('talos-tui logs -f', () => {
     expect(left(lab)).toEqual([]);
   });
 
-  it.concurrent('continues across a reboot, and reports it on stderr', async () => {
+  it('continues across a reboot, and reports it on stderr', async () => {
     const lab = openServedLab({ scenario: { hasVaryingLoad: true } });
     const running = start(lab, 'logs', 'm1mac', 'intel', '-s', 'machined', '--dmesg', '-f', '--tail', '5');
     await running.waitFor(() => linesOf(running.stdout()).length >= 20);
@@ -295,7 +294,7 @@ describe.concurrent('talos-tui logs -f', () => {
     expect(running.stdout()).not.toContain('m1mac rebooted');
   });
 
-  it.concurrent('exits quietly when the output pipe is closed', async () => {
+  it('exits quietly when the output pipe is closed', async () => {
     const lab = openLab({ faults: ['log-flood:ryzen'] });
     const running = start(lab, 'logs', 'ryzen', '-s', 'kubelet', '-f');
     await running.waitFor(() => running.stdout() !== '');
@@ -306,7 +305,7 @@ describe.concurrent('talos-tui logs -f', () => {
   });
 });
 
-describe.concurrent('the output of logs', () => {
+describe('the output of logs', () => {
   function shell(lab: Lab, script: string, environment = {}) {
     return openTerminal({
       command: '/bin/sh',
@@ -322,7 +321,7 @@ describe.concurrent('the output of logs', () => {
     });
   }
 
-  it.concurrent('can be piped to head without an error', async () => {
+  it('can be piped to head without an error', async () => {
     const lab = openLab();
     const terminal = shell(lab, '"$@" logs -s kubelet | head -n 1; echo done');
     await terminal.waitForExit();
@@ -330,13 +329,13 @@ describe.concurrent('the output of logs', () => {
     expect(left(lab)).toEqual([]);
   });
 
-  it.concurrent('fails with exit code 74 if the disk is full', async () => {
+  it('fails with exit code 74 if the disk is full', async () => {
     const terminal = shell(openServedLab(), '"$@" logs -s kubelet >/dev/full; echo "exit $?"');
     await terminal.waitForExit();
     expect(terminal.text()).toMatch(/talos-tui: the output could not be written: the disk is full\nexit 74$/);
   });
 
-  it.concurrent('is coloured in a terminal, and only there', async () => {
+  it('is coloured in a terminal, and only there', async () => {
     const lab = openServedLab();
     const script = '"$@" logs -s kubelet --tail 1';
     const [terminal, plain, dumb, raw, piped] = [
@@ -357,7 +356,7 @@ describe.concurrent('the output of logs', () => {
     for (const one of [raw, piped]) expect(one.text()).toMatch(/^ryzen kubelet: [IWE]\d{4} /m);
   });
 
-  it.concurrent('ends with Ctrl+C in a terminal, too', async () => {
+  it('ends with Ctrl+C in a terminal, too', async () => {
     const lab = openLab({ scenario: { hasVaryingLoad: true } });
     const terminal = openTerminal({
       args: [programPath, 'logs', '-s', 'kubelet', '-f', '--tail', '2'],
@@ -373,7 +372,7 @@ describe.concurrent('the output of logs', () => {
     expect(left(lab)).toEqual([]);
   });
 
-  it.concurrent('works with --demo', async () => {
+  it('works with --demo', async () => {
     const { exitCode, stdout } = await runProgram(openSandbox(), [
       'logs',
       '--demo',

@@ -7,7 +7,6 @@ import { openSandbox, type Sandbox } from '../helpers/sandbox.ts';
 import { readSnapshot } from '../helpers/snapshot.ts';
 import { installReplay, putTalosconfig } from '../helpers/talosctl-programs.ts';
 
-// Concurrent: each waits for a program most of the time.
 afterAll(cleanUp);
 
 function replaying(place: string): Sandbox {
@@ -27,7 +26,7 @@ const withSystem = ({ environment, binaries }: Sandbox) => ({
 const withoutUptime = (table: string) =>
   table.replace(/ +(UP|–|<?\d+ (min|h|d))$/gm, '').replace(/^(notice: \w+ \S+) .*/gm, '$1');
 
-describe.concurrent('--once', () => {
+describe('--once', () => {
   it('prints a healthy cluster as a table', async ({ expect }) => {
     const { exitCode, stdout, stderr } = await runProgram(replaying('v1.9.5/healthy'), ['--once']);
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
@@ -91,7 +90,7 @@ describe.concurrent('--once', () => {
   });
 });
 
-describe.concurrent('without a terminal', () => {
+describe('without a terminal', () => {
   it('prints the table once and exits', async () => {
     const { exitCode, stdout } = await runProgram(replaying('v1.13.3/healthy'), []);
     expect(exitCode).toBe(0);
@@ -116,7 +115,7 @@ describe.concurrent('without a terminal', () => {
   );
 });
 
-describe.concurrent('a closed output pipe', () => {
+describe('a closed output pipe', () => {
   it.each([['--json'], ['--once']])('causes no error with %s', async (flag) => {
     const child = spawnProgram(replaying('v1.13.3/healthy'), [flag]);
     const closed = once(child.stdout as Readable, 'close');
@@ -139,7 +138,7 @@ describe.concurrent('a closed output pipe', () => {
   });
 });
 
-describe.concurrent('warnings about an untrusted config.json', () => {
+describe('warnings about an untrusted config.json', () => {
   it('go to stderr, so stdout stays valid JSON', async () => {
     const sandbox = replaying('v1.13.3/healthy');
     const schema = 'https://unpkg.com/talos-tui/config.schema.json';

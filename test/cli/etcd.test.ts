@@ -9,7 +9,6 @@ import { runProgram } from '../helpers/program.ts';
 import type { Terminal } from '../helpers/pty.ts';
 import { openSandbox } from '../helpers/sandbox.ts';
 
-// Concurrent: each waits for its cluster most of the time.
 afterAll(closeLabs);
 
 const size = { columns: 150, rows: 40 };
@@ -40,8 +39,8 @@ async function leave(terminal: Terminal): Promise<void> {
 const callsOf = ({ talosctl }: Lab, words: string): readonly string[] =>
   talosctl.calls().filter((call) => call.includes(`etcd ${words}`));
 
-describe.concurrent('the etcd page', () => {
-  it.concurrent('defragments a member after its name is typed, and shows the smaller database', async () => {
+describe('the etcd page', () => {
+  it('defragments a member after its name is typed, and shows the smaller database', async () => {
     const { lab, terminal } = await open();
     await selectNode(terminal, 'intel');
     await terminal.waitFor(/▸ intel .* 59 MB .* 64 %/);
@@ -54,7 +53,7 @@ describe.concurrent('the etcd page', () => {
     await leave(terminal);
   });
 
-  it.concurrent('saves and verifies a snapshot, and refuses to overwrite it', async () => {
+  it('saves and verifies a snapshot, and refuses to overwrite it', async () => {
     const { lab, terminal } = await open();
     const file = path.join(lab.sandbox.workingDirectory, 'backup', 'etcd.db');
     const askFor = async (typed: string): Promise<void> => {
@@ -83,7 +82,7 @@ describe.concurrent('the etcd page', () => {
     await leave(terminal);
   });
 
-  it.concurrent('refuses to remove a healthy member, and removes a dead one after its name is typed', async () => {
+  it('refuses to remove a healthy member, and removes a dead one after its name is typed', async () => {
     const { lab, terminal } = await open();
     await selectNode(terminal, 'm1mac');
     terminal.write('x');
@@ -107,8 +106,8 @@ describe.concurrent('the etcd page', () => {
   });
 });
 
-describe.concurrent('talos-tui etcd', () => {
-  it.concurrent('prints members and alarms, and reflects etcd health in the exit code', async () => {
+describe('talos-tui etcd', () => {
+  it('prints members and alarms, and reflects etcd health in the exit code', async () => {
     const lab = openServedLab();
     const { exitCode, stdout, stderr } = await lab.run('etcd');
     expect([exitCode, stderr]).toEqual([0, '']);
@@ -122,7 +121,7 @@ describe.concurrent('talos-tui etcd', () => {
     expect(JSON.parse(json.stdout).etcd).toMatchObject({ healthy: 3, alarms: [{ alarm: 'NOSPACE' }] });
   });
 
-  it.concurrent('saves a complete snapshot, and never overwrites an existing file', async () => {
+  it('saves a complete snapshot, and never overwrites an existing file', async () => {
     const lab = openServedLab();
     const file = path.join(lab.sandbox.workingDirectory, 'etcd.db');
     const taken = await lab.run('etcd', 'snapshot', 'etcd.db', '--json');
@@ -137,7 +136,7 @@ describe.concurrent('talos-tui etcd', () => {
     expect(readFileSync(file, 'utf8')).toBe('mine');
   });
 
-  it.concurrent('generates snapshot names in a directory, and prunes old ones with --keep', async () => {
+  it('generates snapshot names in a directory, and prunes old ones with --keep', async () => {
     const lab = openServedLab({ faults: ['snapshot-fails:ryzen'] });
     const folder = path.join(lab.sandbox.workingDirectory, 'backups');
     const save = () => lab.run('etcd', 'snapshot', 'backups', '--keep', '1', '--json');
@@ -155,7 +154,7 @@ describe.concurrent('talos-tui etcd', () => {
     expect(readdirSync(folder)).toHaveLength(2);
   });
 
-  it.concurrent('warns during a snapshot if the client certificate expires soon', async () => {
+  it('warns during a snapshot if the client certificate expires soon', async () => {
     const args = ['etcd', 'snapshot', 'backups/', '--demo', '--fault', 'certificate-ends-soon', '--json'];
     const { exitCode, stderr } = await runProgram(openSandbox(), args);
     expect([exitCode, stderr]).toEqual([0, expect.stringContaining('the client certificate expires in 12 days')]);
@@ -163,7 +162,7 @@ describe.concurrent('talos-tui etcd', () => {
     expect(stderr).not.toContain(inSource('another cluster'));
   });
 
-  it.concurrent('leaves no file if the snapshot fails on every member', async () => {
+  it('leaves no file if the snapshot fails on every member', async () => {
     const lab = openServedLab({ faults: ['snapshot-fails:ryzen', 'snapshot-fails:intel', 'snapshot-fails:m1mac'] });
     const { exitCode, stdout, stderr } = await lab.run('etcd', 'snapshot', 'new/etcd.db');
     expect([exitCode, stdout]).toEqual([1, '']);
@@ -171,7 +170,7 @@ describe.concurrent('talos-tui etcd', () => {
     expect(readdirSync(path.join(lab.sandbox.workingDirectory, 'new'))).toEqual([]);
   });
 
-  it.concurrent('exits with 64 on wrong usage, and with 2 if no node responds', async () => {
+  it('exits with 64 on wrong usage, and with 2 if no node responds', async () => {
     const lab = openServedLab({ faults: ['node-refused:ryzen', 'node-refused:intel', 'node-refused:m1mac'] });
     expect((await lab.run('etcd', 'defrag')).exitCode).toBe(64);
     expect((await lab.run('etcd')).exitCode).toBe(2);
