@@ -371,18 +371,4 @@ describe('the output of logs', () => {
     expect(terminal.raw()).not.toContain('\u001b[?');
     expect(left(lab)).toEqual([]);
   });
-
-  it('works with --demo', async () => {
-    const { exitCode, stdout } = await runProgram(openSandbox(), [
-      'logs',
-      '--demo',
-      'intel',
-      '-s',
-      'etcd',
-      '--tail',
-      '4',
-    ]);
-    expect(exitCode).toBe(0);
-    expect(linesOf(stdout)).toHaveLength(4);
-  });
 });

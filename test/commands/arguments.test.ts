@@ -246,3 +246,9 @@ describe('the command line', () => {
     expect(programOf(...argv).framesPerSecond).toBe(expected);
   });
 });
+
+it.each([true, false])('upgrade-k8s drains only with --drain: %s', (drain) => {
+  expect(readArguments(['upgrade-k8s', '--to', '1.35', ...(drain ? ['--drain'] : [])]).request).toMatchObject({
+    upgrade: { drain },
+  });
+});

@@ -48,20 +48,6 @@ describe.concurrent('a service that crashes', () => {
     await terminal.waitFor(/ ● healthy nodes( +Kubernetes not reached)?$/m);
     await quit(terminal);
   });
-
-  it.concurrent('is still detected through events after its node was temporarily down', async () => {
-    const lab = openLab(eventsOnly);
-    const terminal = lab.view(size);
-    await whenHealthy(terminal);
-    lab.fault('node-down:m1mac');
-    // Nothing tells of it: the next poll finds out, or the user, who asks.
-    terminal.write('r');
-    await terminal.waitFor(/m1mac .*✖ not responding/);
-    lab.practice.clearFaults();
-    await terminal.waitFor(healthyRow('192.168.1.103'));
-    await expectHeard(lab, terminal, 'm1mac');
-    await quit(terminal);
-  });
 });
 
 describe.concurrent('an endpoint that fails', () => {

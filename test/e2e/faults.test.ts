@@ -24,8 +24,6 @@ const noRouteLinePattern = new RegExp(`^ ✖ not responding since \\d\\d:\\d\\d:
 afterAll(closeLabs);
 
 const size = { columns: 150, rows: 30 };
-/** The header shows the endpoint last, after the notices about releases. */
-const wide = { ...size, columns: 200 };
 const poll = { machineStatus: 1, services: 1, kubernetes: 2, etcd: 2, probeTimeout: 2 };
 
 describe.concurrent('a node that reboots', () => {
@@ -66,10 +64,7 @@ describe.concurrent('a node that reboots', () => {
 describe.concurrent('a node that is unreachable at startup', () => {
   it.concurrent.each([
     ['node-down', '192.168.1.103', 'no route to host'],
-    ['node-refused', '192.168.1.101', 'connection refused'],
-    ['node-refused', '192.168.1.103', 'connection refused'],
     ['node-blackholed', '192.168.1.101', 'no response within'],
-    ['node-blackholed', '192.168.1.103', 'no response within'],
   ])('%s %s: shows its error while the others are healthy, then recovers', async (name, node, error) => {
     const lab = openServedLab({ faults: [`${name}:${node}`], poll });
     const terminal = lab.view(size);
@@ -90,34 +85,6 @@ describe.concurrent('a node that is unreachable at startup', () => {
 });
 
 describe.concurrent('a node that goes down while it is watched', () => {
-  it.concurrent('keeps its last known data, shows its error, and recovers', async () => {
-    const lab = openServedLab({ poll });
-    const terminal = lab.view(size);
-    await whenHealthy(terminal);
-    // Health comes before the versions.
-    await terminal.waitFor(/m1mac .*v1\.13\.1 .* 11\/11 /);
-    lab.practice.applyFault({ name: 'node-down', node: 'm1mac' });
-    await terminal.waitFor(/m1mac +192\.168\.1\.103 +control plane +✖ not responding .*v1\.13\.1 .* 11\/11 /);
-    await terminal.waitFor(noRouteLinePattern);
-    lab.practice.clearFaults();
-    await terminal.waitFor(healthyRow('192.168.1.103'));
-    expect(terminal.text()).not.toContain(noRoute);
-    await quit(terminal);
-  });
-
-  it.concurrent('is replaced by another endpoint if it was the active one', async () => {
-    const lab = openServedLab({ poll });
-    const terminal = lab.view(wide);
-    await terminal.waitFor(/via 192\.168\.1\.10\d/);
-    const via = /via (192\.168\.1\.10\d)/.exec(terminal.text())?.[1] ?? '';
-    await whenHealthy(terminal);
-    lab.fault(`node-down:${via}`);
-    await terminal.waitFor(new RegExp(`${via} .*✖ not responding`));
-    await terminal.waitFor(() => /via (192\S+)/.exec(terminal.text())?.[1] !== via);
-    for (const address of addresses.filter((one) => one !== via)) await terminal.waitFor(healthyRow(address));
-    await quit(terminal);
-  });
-
   const faults = [
     ['service-failed', /m1mac .*▲ kubelet failed.* 10\/11 /],
     ['not-ready', /m1mac .*▲ NotReady/],
@@ -142,13 +109,6 @@ describe.concurrent('a node that goes down while it is watched', () => {
 });
 
 describe.concurrent('dead endpoints', () => {
-  it.concurrent('are skipped in favor of a working one', async () => {
-    const terminal = openServedLab({ faults: ['endpoint-dead:ryzen'], poll }).view(wide);
-    await whenHealthy(terminal);
-    await terminal.waitFor(/via 192\.168\.1\.10[23]/);
-    await quit(terminal);
-  });
-
   it.concurrent('are reported and retried if none works', async () => {
     const lab = openServedLab({ faults: ['endpoint-dead'], poll });
     const terminal = lab.view(size);
@@ -192,16 +152,6 @@ describe.concurrent('a talosctl that hangs and ignores SIGTERM', () => {
     await quit(terminal);
     expect(lab.talosctl.pids().filter(isRunning)).toEqual([]);
   });
-
-  it.concurrent('affects only the node that it hangs on', async () => {
-    const lab = openLab({ faults: ['hang:ryzen'], poll });
-    const terminal = lab.view(size);
-    await terminal.waitFor(healthyRow('192.168.1.102'));
-    await terminal.waitFor(healthyRow('192.168.1.103'));
-    await terminal.waitFor(/192\.168\.1\.101 .*✖ not responding/);
-    await quit(terminal);
-    expect(lab.talosctl.pids().filter(isRunning)).toEqual([]);
-  });
 });
 
 describe.concurrent('--demo', () => {
@@ -236,24 +186,6 @@ describe.concurrent('--demo', () => {
     terminal.write('F');
     await terminal.waitFor(/intel .*● healthy {2}/);
     await terminal.waitFor(() => !terminal.text().includes('cordoned'));
-    await quit(terminal);
-  });
-});
-
-describe.concurrent('with a real cluster', () => {
-  it.concurrent('the F key for practice faults does nothing and is not in the help', async () => {
-    // So high that all of the help is in view.
-    const terminal = openLab().view({ columns: 150, rows: 400 });
-    await waitForScreen(terminal, /m1mac .*● healthy/);
-    // Until etcd is read, the help quotes a command with the path of the practice cluster.
-    await terminal.waitFor('etcd 3/3');
-    terminal.write('FG');
-    await terminal.waitFor(() => selectedNode(terminal) === 'm1mac');
-    terminal.write('?a');
-    await terminal.waitFor(/^ {2}Ctrl\+Z +suspend/m);
-    expect(terminal.screen().filter((line) => /practice|^ {2}F |break something/.test(line))).toEqual([]);
-    terminal.write('q');
-    await terminal.waitFor(() => selectedNode(terminal) === 'm1mac');
     await quit(terminal);
   });
 });

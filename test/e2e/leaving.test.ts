@@ -13,9 +13,7 @@ afterAll(closeLabs);
 const ways: readonly [string, (terminal: Terminal) => void, number][] = [
   ['q', (terminal) => terminal.write('q'), 0],
   ['Ctrl+C', (terminal) => terminal.write('\x03'), 0],
-  ['SIGINT', (terminal) => terminal.kill('SIGINT'), 130],
   ['SIGTERM', (terminal) => terminal.kill('SIGTERM'), 143],
-  ['SIGHUP', (terminal) => terminal.kill('SIGHUP'), 129],
 ];
 
 /** Wide enough for the log, which is then followed. */

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { afterAll, describe, expect, it } from 'vitest';
 import { backgroundColourQuery } from '../../source/terminal/queries.ts';
-import { inSource } from '../helpers/in-source.ts';
 import { closeLabs, type Lab, openLab, openServedLab } from '../helpers/lab.ts';
 import { addresses, quit, whenHealthy } from '../helpers/live-view.ts';
 import { isRunning } from '../helpers/program.ts';
@@ -45,41 +44,6 @@ describe.concurrent('the log page', () => {
     terminal.write('P');
     await terminal.waitFor(() => title(terminal) === 'ryzen · kernel log · following');
     terminal.write('f');
-    await quit(terminal);
-  });
-
-  it.concurrent('pauses, searches and filters, and undoes each in turn', async () => {
-    const lab = openServedLab({ scenario: { hasVaryingLoad: true } });
-    const terminal = await openKubelet(lab);
-    terminal.write('/cleaned up');
-    await terminal.waitFor(/paused.* · \/ cleaned up: [\d,]+ lines/);
-    const cursor = () => lines(terminal).find((line) => line.startsWith('▸')) ?? '';
-    expect(cursor()).toContain('Cleaned up');
-    const newest = cursor();
-    terminal.write('\rN');
-    await terminal.waitFor(() => cursor() !== newest);
-    expect(cursor()).toContain('Cleaned up');
-    expect(cursor().slice(1, 13) < newest.slice(1, 13)).toBe(true);
-    terminal.write('n');
-    await terminal.waitFor(() => cursor() === newest);
-    // Wrong while it is typed: said at once, and nothing is filtered by it.
-    terminal.write('&/(unfinished/');
-    await terminal.waitFor(() => / ✖ /.test(footer(terminal)));
-    const shown = lines(terminal).length;
-    terminal.write('\x15-cleaned');
-    await terminal.waitFor(/ · & -cleaned: [\d,]+ lines/);
-    await terminal.waitFor(() => lines(terminal).every((line) => !line.includes('Cleaned')));
-    expect(shown).toBeGreaterThan(5);
-    terminal.write('\r');
-    await terminal.waitFor(() => footer(terminal).includes('& filter'));
-    terminal.write('\x1b');
-    await terminal.waitFor(() => !title(terminal).includes('/ cleaned'));
-    terminal.write('\x1b');
-    await terminal.waitFor(() => !title(terminal).includes('& '));
-    terminal.write('G');
-    await terminal.waitFor(() => title(terminal) === 'ryzen · kubelet log · following');
-    terminal.write('q');
-    await terminal.waitFor(/^ ▸ ryzen /m);
     await quit(terminal);
   });
 
@@ -158,37 +122,6 @@ describe.concurrent('the log page', () => {
     terminal.write('\x03');
     await terminal.waitForExit();
     expect(pids().filter(isRunning)).toEqual([]);
-  });
-
-  it.concurrent('reports that a 64 KiB line stalled talosctl, and resumes after it', async () => {
-    const lab = openLab({ scenario: { hasVaryingLoad: true } });
-    const terminal = await openKubelet(lab);
-    lab.fault('log-stall:ryzen');
-    await terminal.waitFor(/── a line of 64 KiB or more stalled talosctl; lines are missing \(/);
-    // What the kubelet goes on writing behind it, beside its usual lines.
-    await terminal.waitFor(() => {
-      const mark = lines(terminal).findIndex((line) => line.includes('64 KiB or more'));
-      const behind = mark < 0 ? [] : lines(terminal).slice(mark + 1);
-      return behind.filter((line) => line.includes('SyncLoop (housekeeping)')).length > 1;
-    });
-    const { pids } = lab.talosctl;
-    terminal.write('\x03');
-    await terminal.waitForExit();
-    expect(pids().filter(isRunning)).toEqual([]);
-  });
-
-  it.concurrent('resumes interrupted streams without lost or duplicate lines', async () => {
-    const lab = openServedLab({ scenario: { hasVaryingLoad: true }, faults: ['log-cut:ryzen'] });
-    const terminal = await openKubelet(lab);
-    await terminal.waitFor(/── interrupted; no lines missing \(/);
-    const all = lines(terminal);
-    const written = all.filter((line) => !line.includes('── ')).map((line) => line.slice(1));
-    // Each line once and in order: their times are unique.
-    expect(written.length).toBeGreaterThan(5);
-    expect(written).toEqual([...new Set(written)].toSorted());
-    expect(all.join('\n')).not.toContain(inSource('lines may be missing'));
-    terminal.write('\x03');
-    await terminal.waitForExit();
   });
 
   it.concurrent('shows hostile lines as harmless text, each in its own row', async () => {

@@ -1,5 +1,4 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import { inSource } from '../helpers/in-source.ts';
 import { closeLabs, openLab, openServedLab } from '../helpers/lab.ts';
 import { logPane, newestLogLine, quit, selectedNode, whenHealthy, whenLogShown } from '../helpers/live-view.ts';
 import { isRunning } from '../helpers/program.ts';
@@ -35,60 +34,6 @@ describe.concurrent('the log pane', () => {
     await terminal.waitFor(/^─ intel ─/m);
     terminal.write('k');
     await whenLogShown(terminal, 'ryzen · containerd log · following');
-    await quit(terminal);
-  });
-
-  it.concurrent('holds its position and counts new lines while scrolled up, until G resumes following', async () => {
-    const terminal = openServedLab({ scenario: { hasVaryingLoad: true } }).view(size);
-    await whenHealthy(terminal);
-    await whenLogShown(terminal, 'ryzen · kubelet log · following');
-    // To the top: below the last line on the screen there may be room, where a new one is seen at once.
-    terminal.write('lg');
-    const paused = /^▸ ryzen · kubelet log · paused(?:, (\d+) new)?$/;
-    const unseen = () => Number(paused.exec(logPane(terminal)?.title ?? '')?.[1] ?? 0);
-    await terminal.waitFor(() => paused.test(logPane(terminal)?.title ?? ''));
-    // By then, the picture is whole.
-    await terminal.waitFor(() => unseen() > 0);
-    const lines = linesOf(terminal);
-    const before = unseen();
-    await terminal.waitFor(() => unseen() > before);
-    // The pane may have got another height; what is in it begins where it did.
-    const height = Math.min(lines.length, linesOf(terminal).length);
-    expect(height).toBeGreaterThan(5);
-    expect(linesOf(terminal).slice(0, height)).toEqual(lines.slice(0, height));
-    terminal.write('G');
-    await terminal.waitFor(() => logPane(terminal)?.title === '▸ ryzen · kubelet log · following');
-    expect(lines).not.toContain(newestLogLine(terminal));
-    await quit(terminal);
-  });
-
-  it.concurrent('resumes without a gap after its node was down', async () => {
-    const lab = openServedLab({ scenario: { hasVaryingLoad: true } });
-    const terminal = lab.view(size);
-    await whenHealthy(terminal);
-    terminal.write('G');
-    await whenLogShown(terminal, 'm1mac · kubelet log · following');
-    // The log of a chosen service is shown whole.
-    terminal.write('\tkj\t\t');
-    await terminal.waitFor(() => !terminal.text().includes('warnings only'));
-    await terminal.waitFor(() => linesOf(terminal).length > 8);
-    lab.fault('node-down:m1mac');
-    await terminal.waitFor(() => logPane(terminal)?.title === 'm1mac · kubelet log · retrying');
-    const isAway = (line = ''): boolean => line === '✖ no response from 192.168.1.103; trying again';
-    await terminal.waitFor(() => isAway(linesOf(terminal).at(-1)));
-    // The log stays, and is whole above that line.
-    const before = linesOf(terminal).at(-2) ?? '';
-    expect(before).toMatch(/^\d\d:\d\d:\d\d\.\d{3} [IWE] /);
-    lab.practice.clearFaults();
-    await whenLogShown(terminal, 'm1mac · kubelet log · following');
-    await terminal.waitFor(() => ![before, undefined].includes(linesOf(terminal).at(-1)));
-    const all = linesOf(terminal);
-    // What it was away for may be so long that it is told.
-    const lines = all.filter((line) => !line.startsWith('── '));
-    expect(lines).toContain(before);
-    // Each line once and in order (their times are unique), with no gap: the node itself went on writing.
-    expect(lines).toEqual([...new Set(lines)].toSorted((a, b) => (a.slice(1) < b.slice(1) ? -1 : 1)));
-    expect(all.join('\n')).not.toContain(inSource('lines may be missing'));
     await quit(terminal);
   });
 

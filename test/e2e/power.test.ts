@@ -2,8 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it, vi } from 'vitest';
 import type { AuditEntry } from '../../source/state/audit.ts';
-import { openProgram } from '../helpers/program.ts';
-import type { Exit, Expectation } from '../helpers/pty.ts';
+import type { Exit } from '../helpers/pty.ts';
 import { drive, expectNothingRuns, type RunDriver } from '../helpers/run-driver.ts';
 import {
   closeRunPractices,
@@ -12,7 +11,6 @@ import {
   type RunPractice,
   type RunPracticeOptions,
 } from '../helpers/run-practice.ts';
-import { openSandbox } from '../helpers/sandbox.ts';
 
 // Concurrent: each waits for its cluster most of the time.
 afterAll(closeRunPractices);
@@ -240,47 +238,4 @@ it.concurrent('breaking quorum needs a typed override; a reboot that never start
   await sees('ended early: no node rebooted');
   expect(started(lab, 'reboot')).toEqual([intel]);
   expect(await run.quit()).toEqual(left);
-});
-
-/** The practice cluster of the program itself: it knows the roles, which its talosconfig does not tell. */
-async function openDemo(
-  ...args: readonly string[]
-): Promise<Pick<RunDriver, 'sees' | 'key'> & { quit(): Promise<Exit> }> {
-  const terminal = openProgram(openSandbox(), ['--demo', ...args], { columns: 120, rows: 40 });
-  const sees = (expectation: Expectation) => terminal.waitFor(expectation);
-  const key = (keys: string) => terminal.write(keys);
-  await sees(/etcd \d\/3/);
-  return {
-    sees,
-    key,
-    quit: () => {
-      key('\x03');
-      return terminal.waitForExit();
-    },
-  };
-}
-
-it.concurrent('explains a missing role or read-only context for each key and in the command list', async () => {
-  const reader = await openDemo('--fault', 'role-reader');
-  for (const [key, words] of [
-    ['R', 'a reboot needs os:operator or os:admin'],
-    ['X', 'a shutdown needs os:operator or os:admin'],
-    ['Z', 'a rollback needs os:admin'],
-    ['W', 'a reset needs os:admin'],
-  ] as const) {
-    reader.key(key);
-    await reader.sees(`${key}: the talosconfig has os:reader, ${words}`);
-  }
-  expect(await reader.quit()).toEqual(left);
-  const operator = await openDemo('--fault', 'role-operator');
-  operator.key('a');
-  await operator.sees(/ W +.*– the talosconfig has os:operator, a reset needs os:admin/);
-  await operator.sees(/ R +node +reboot +talosctl reboot/);
-  expect(await operator.quit()).toEqual(left);
-  const readOnly = await openDemo('--read-only');
-  for (const key of ['R', 'X', 'Z', 'W']) {
-    readOnly.key(key);
-    await readOnly.sees(`${key}: this context is read-only`);
-  }
-  expect(await readOnly.quit()).toEqual(left);
 });

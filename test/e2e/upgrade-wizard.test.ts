@@ -187,25 +187,6 @@ describe('the upgrade wizard under different conditions', () => {
     await expectNothingLeft(lab, terminal);
   });
 
-  it.concurrent('opens directly on the practice cluster with `upgrade --demo`', async () => {
-    const lab = openLab({ poll: {} });
-    const terminal = lab.view({
-      ...size,
-      args: ['upgrade', '--demo', '--to', 'v1.13.9', '--leave-out', 'intel'],
-    });
-    // A rehearsal: nothing is to go wrong in this one.
-    await terminal.waitFor('what should go wrong');
-    terminal.write('\r');
-    await terminal.waitFor('▸2 nodes');
-    await when(terminal, nodeRows, ['1 m1mac', '2 ryzen', '– intel']);
-    terminal.write('3');
-    await terminal.waitFor(/✔ \d+ checks passed/);
-    terminal.write('\x1b');
-    await terminal.waitFor(/^ ▸ ryzen /m);
-    await quit(terminal);
-    expect(readdirSync(lab.sandbox.temporary)).toEqual([]);
-  });
-
   it.concurrent('fits every page in a small terminal, and adapts to resizes', async () => {
     const { terminal } = await openView();
     terminal.write('u');

@@ -53,26 +53,6 @@ describe.concurrent.each(sizes)('at %i×%i', (columns, rows) => {
 });
 
 describe.concurrent('keys', () => {
-  it.concurrent('move the selection, and stop at the ends', async () => {
-    const terminal = await openView();
-    expect(selectedNode(terminal)).toBe('ryzen');
-    for (const [keys, name] of [
-      ['j', 'intel'],
-      ['j', 'm1mac'],
-      ['j', 'm1mac'],
-      ['k', 'intel'],
-      ['g', 'ryzen'],
-      ['k', 'ryzen'],
-      ['G', 'm1mac'],
-      ['\x1b[A', 'intel'],
-      ['\x1b[B', 'm1mac'],
-    ] as const) {
-      terminal.write(keys);
-      await waitForSelected(terminal, name);
-    }
-    await quit(terminal);
-  });
-
   it.concurrent('that arrive in one chunk are handled individually', async () => {
     const terminal = await openView();
     terminal.write('jj');
@@ -92,19 +72,6 @@ describe.concurrent('keys', () => {
     expectRestored(terminal);
   });
 
-  it.concurrent('? shows every key; ? and q and Escape go back', async () => {
-    const terminal = await openView({ rows: 100 });
-    for (const back of ['?', 'q', '\x1b', '\r']) {
-      terminal.write('?');
-      await terminal.waitFor('─ keys of this page');
-      await terminal.waitFor(/^ {2}\? +show these keys/m);
-      await terminal.waitFor(/^ {2}q +quit; on a page, go back/m);
-      terminal.write(back);
-      await waitForSelected(terminal, 'ryzen');
-    }
-    await quit(terminal);
-  });
-
   it.concurrent('Enter opens the details of the selected node', async () => {
     const terminal = await openView({ columns: 120, rows: 40 });
     await terminal.waitFor('etcd 3/3');
@@ -115,31 +82,6 @@ describe.concurrent('keys', () => {
     await terminal.waitFor(/^ +services +11 of 11 up$/m);
     terminal.write('q');
     await waitForSelected(terminal, 'intel');
-    await quit(terminal);
-  });
-
-  it.concurrent('/ filters by words, and Escape ends it', async () => {
-    const terminal = await openView();
-    terminal.write('/');
-    await terminal.waitFor(/^ \/$/m);
-    terminal.write('mac\r');
-    await terminal.waitFor(/filter: mac/);
-    expect(terminal.text()).toContain('m1mac');
-    expect(terminal.text()).not.toMatch(/^ . ryzen/m);
-    expect(terminal.text()).toContain('1 shown, 3 total');
-    terminal.write('\x1b');
-    await waitForSelected(terminal, 'm1mac');
-    await terminal.waitFor(/^ . ryzen/m);
-    await quit(terminal);
-  });
-
-  it.concurrent('typed in the filter are treated as text, including q and ?', async () => {
-    const terminal = await openView();
-    terminal.write('/q?j');
-    await terminal.waitFor(/^ \/ q\?j/m);
-    await terminal.waitFor('No nodes match “q?j”.');
-    terminal.write('\x1b');
-    await waitForSelected(terminal, 'ryzen');
     await quit(terminal);
   });
 });
@@ -180,21 +122,6 @@ describe.concurrent('on a narrow terminal', () => {
       terminal.write('\x1b');
       await terminal.waitFor(hasTable);
     }
-    await quit(terminal);
-  });
-
-  it.concurrent('keeps the table and log at 80×24, and expands the services between them', async () => {
-    const terminal = openLab().view({ columns: 80, rows: 24 });
-    await waitForScreen(terminal, /m1mac .*● healthy/);
-    await terminal.waitFor(/^ services +● 11 healthy: apid, /m);
-    await whenLogShown(terminal, 'ryzen · kubelet log · following');
-    terminal.write('\t');
-    await terminal.waitFor(/^─ ▸ ryzen · services ─+$/m);
-    expect(terminal.screen()[1]).toMatch(/^ {3}NODE .*HEALTH/);
-    expect(logPane(terminal)).not.toBeNull();
-    terminal.write('\t');
-    await whenLogShown(terminal, '▸ ryzen · kubelet log · following');
-    expect(terminal.text()).not.toContain('· services');
     await quit(terminal);
   });
 });

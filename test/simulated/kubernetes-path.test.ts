@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { getKubernetesVersion, getTalosVersion } from '../../source/domain/node-facts.ts';
 import { builtInReleases } from '../../source/domain/releases.ts';
-import { listAvailableChoices } from '../../source/domain/run/choices.ts';
+import { getConfirmationWord, listAvailableChoices } from '../../source/domain/run/choices.ts';
 import type { RunState } from '../../source/domain/run/types.ts';
 import { planUpgradeStages, type UpgradeStage } from '../../source/domain/upgrade-k8s/path.ts';
 import { createFleetScenario } from '../../source/simulator/clusters.ts';
@@ -16,6 +16,7 @@ import {
   kubernetesRun,
   openWholeLab,
   runToEnd,
+  simulatedStart,
   stateIn,
   talosRun,
   type WholeLab,
@@ -246,4 +247,21 @@ it('aborting a run during a drain starts no command and uncordons the node', asy
   program.runner.choose('abort');
   await lab.until(() => !isCordoned() && isReported(program), 'as before');
   expect(lab.steps.started).toEqual([]);
+});
+
+it('upgrades the only control plane first, then drains the worker for its kubelet', async () => {
+  const fleet = createFleetScenario(4, simulatedStart);
+  const nodes = fleet.nodes.filter(({ hostname }) => ['control-1', 'worker-001'].includes(hostname));
+  const lab = await openWholeLab({ ...fleet, nodes, endpoints: fleet.endpoints.slice(0, 1) });
+  const program = lab.open();
+  program.runner.begin(await kubernetesRun(lab, program, 'v1.35.8', true));
+  const { outcome, plan } = await runToEnd(lab, program);
+  expect(outcome).toBe('complete');
+  expect(plan.nodes.map((node) => getConfirmationWord(node, plan))).toEqual([...Array(4).fill('control-1'), 'y']);
+  expect(lab.drained).toContain('worker-001');
+  expect(lab.runner.world().nodes.map(({ cordoned }) => cordoned)).toEqual([false, false]);
+  const ofWorker = lab.steps.started
+    .map(({ command }) => command.arguments.join(' '))
+    .filter((one) => one.endsWith('-n 10.64.0.4'));
+  expect(ofWorker.map((call) => /--mode (.*) -e/.exec(call)?.[1])).toEqual(['try --timeout 300s', 'no-reboot']);
 });

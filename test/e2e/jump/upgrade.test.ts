@@ -61,29 +61,7 @@ describe.skipIf(whyNoJumpServer !== null)(`an upgrade through a jump host ${whyN
     await vi.waitFor(() => expect(jump.left()).toEqual([]), { timeout: 60_000 });
   });
 
-  it('continues after talos-tui is killed, and is resumed at the next start', async () => {
-    const jump = await openJumpServer();
-    const lab = await openRunPractice({ pace: 0.2 });
-    jump.install(lab.sandbox);
-    const args = ['upgrade', '--to', 'v1.13.3', '--nodes', 'intel', '--jump', jump.destination];
-    const killed = drive(lab, lab.open(args));
-    await killed.begin();
-    const goOn = lab.talosctl.hold('upgrade');
-    await killed.confirm('intel');
-    await vi.waitFor(() => expect(lab.mutating()).toHaveLength(1), { timeout: 60_000 });
-    killed.terminal.kill('SIGKILL');
-    await killed.terminal.waitForExit();
-    expect(lab.mutating()).toHaveLength(1);
-    goOn();
-    const run = drive(lab, lab.open(args));
-    await run.sees(/✔ intel .*verified: version, boot id/);
-    expect(lab.upgradeCalls()).toEqual({ '192.168.1.102': 1 });
-    await expectNothingRuns(lab);
-    expect(await run.quit()).toEqual({ exitCode: 0, signal: 0 });
-    await vi.waitFor(() => expect(jump.left()).toEqual([]), { timeout: 60_000 });
-  });
-
-  it('is reattached at the next start even if the SSH key needs a passphrase', async () => {
+  it('survives a lost link and kill -9, and is reattached although the SSH key needs a passphrase', async () => {
     const jump = await openJumpServer();
     const lab = await openRunPractice({ pace: 0.2 });
     jump.install(lab.sandbox);
@@ -97,11 +75,15 @@ describe.skipIf(whyNoJumpServer !== null)(`an upgrade through a jump host ${whyN
     };
     const left = await open();
     await left.begin();
+    const goOn = lab.talosctl.hold('upgrade');
     await left.confirm('intel');
     await vi.waitFor(() => expect(lab.mutating()).toHaveLength(1), { timeout: 60_000 });
     jump.cut();
     await left.sees('needs a new login');
-    await left.quit();
+    left.terminal.kill('SIGKILL');
+    await left.terminal.waitForExit();
+    expect(lab.mutating()).toHaveLength(1);
+    goOn();
     const run = await open();
     await run.sees(/✔ intel .*verified: version, boot id/);
     expect(lab.upgradeCalls()).toEqual({ '192.168.1.102': 1 });
