@@ -187,7 +187,7 @@ function phaseChangeLines(before: RunState | null, run: RunProgress, isUnattende
 
 /** Printed once the report has been written. It ends with the way back, and the next step of the upgrade path. */
 function closingLines(run: RunProgress): readonly string[] {
-  const { damage, reported } = summarizeRun(run, 5);
+  const { damage, reported } = summarizeRun(run, 6);
   const next = isRunComplete(run.state) && describeNextUpgradeStep(run.state);
   return [
     ...damage,

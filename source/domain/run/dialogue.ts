@@ -70,7 +70,11 @@ export function describeStepQuestion(state: RunState, maxWarnings = Infinity): r
 }
 
 /** What the user must see before typing the word for a choice. */
-export function describeChoiceEffects(choice: ChoiceToConfirm, state: RunState): readonly Statement[] {
+export function describeChoiceEffects(
+  choice: ChoiceToConfirm,
+  state: RunState,
+  maxNames = Infinity,
+): readonly Statement[] {
   const { pendingConfirmation: pending, comparison } = state;
   if (choice === 'move back') return say('fact', listMoveBackEffects(state));
   if (choice === 'accept' || choice === 'accept all')
@@ -79,7 +83,7 @@ export function describeChoiceEffects(choice: ChoiceToConfirm, state: RunState):
       listDecisiveDifferences(comparison).map((one) => formatDifference(one)),
     );
   if (choice !== 'all workers' || !pending) return [];
-  const lines = describeInterruptions(getRowForecast(pending), 'its node');
+  const lines = describeInterruptions(getRowForecast(pending), 'its node', maxNames);
   return [
     ...say('warning', listRowWarnings(pending)),
     ...say(

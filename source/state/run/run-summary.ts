@@ -29,7 +29,7 @@ export function summarizeRun({ state, journal, alsoLeft, ended, report }: RunPro
       ...label('left', left),
     ],
     reported: [
-      ...label('downtime', limitLines(describeDowntimes(ended?.downtime), maxLines + 1)),
+      ...label('downtime', limitLines(describeDowntimes(ended?.downtime), maxLines)),
       ...label('left', alsoLeft),
       ...label('report', report === null ? [] : [journal.replace(/jsonl$/, 'md')]),
     ],

@@ -39,7 +39,9 @@ function openFindingDetails(screen: Screen): void {
   const opens = getFindingLink(finding);
   const crashed = [...(getCurrentApps(screen.cluster())?.values() ?? [])]
     .flatMap(({ pods }) => pods)
-    .find(({ id, crash }) => crash && finding.pods?.includes(id));
+    .find(
+      ({ id, crash }) => crash && (finding.pods?.includes(id) || finding.evidenceLogs?.[0]?.name.startsWith(`${id}:`)),
+    );
   if (crashed) void showPodLogs(screen, [crashed], true);
   else if ('tab' in opens && opens.tab === 'etcd') openPage(screen, 'etcd');
   else if (address === null) return;

@@ -140,9 +140,10 @@ const isTyping = (isEditing: boolean, field: ActiveField | null): boolean =>
 const reconnect = ({ cluster, logIn, refresh }: Screen): void =>
   isLoginNeeded(cluster().jump?.state) ? logIn() : refresh();
 
-/** While the jump host is lost, the key for refreshing reconnects on every page. */
+/** While the jump host is lost or nothing gets through, the key for refreshing reconnects on every page. */
 const isReconnectKey = (key: KeyName, { cluster, bindings }: Screen): boolean =>
-  cluster().jump?.state.kind === 'lost' && findBinding(key, 'table', bindings)?.name === 'refresh';
+  (cluster().jump?.state.kind === 'lost' || cluster().linkOutage !== undefined) &&
+  findBinding(key, 'table', bindings)?.name === 'refresh';
 
 function runBinding(key: KeyName, binding: KeyBinding, screen: Screen): void {
   const reason = binding.unavailable?.(screen) ?? null;

@@ -118,12 +118,14 @@ export interface RunLinesInput {
   readonly screen: Screen;
   readonly run: RunProgress;
   readonly columns: number;
+  /** The usual text would not fit. */
+  readonly isBrief?: boolean;
 }
 
 /** Shows the summary of an ended run, or its full report if the user has opened it. */
-export function endedRunLines({ screen, run, columns }: RunLinesInput): readonly Line[] {
+export function endedRunLines({ screen, run, columns, isBrief }: RunLinesInput): readonly Line[] {
   const { state, report, ended, alsoLeft } = run;
-  const { damage, known, reported } = summarizeRun(run, 2);
+  const { damage, known, reported } = summarizeRun(run, isBrief ? 1 : 3);
   if (report !== null && getPageViewState(screen, 'report').isWhole) return markdownReportLines(report, columns);
   // The report lists the undo hints as remaining work. They need no action, so the summary shows them separately.
   const undoHints = describeDowngradeOption(state);

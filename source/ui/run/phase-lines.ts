@@ -50,14 +50,16 @@ export interface RunBodyInput extends RunLinesInput {
 
 const maxDescribedOffers = 3;
 
-function availableChoiceLines({ screen, run, columns }: RunBodyInput, only?: RunUserChoice): readonly Line[] {
+function availableChoiceLines({ screen, run, columns, isBrief }: RunBodyInput, only?: RunUserChoice): readonly Line[] {
   if (findRunControlBlocker(screen) !== null) return [];
   const offers = listOffers(run.state, getOwnStep(run)?.reported ?? null)
     .filter(({ choice }) => choice === (only ?? choice))
     .map((one) => ({ ...one, key: keyLabel(getChoiceBindingName(one.choice), defaultKeysByChoice[one.choice]) }));
   // Each choice that changes something explains itself before it is confirmed.
   const brief =
-    hasSpaceForGaps(screen) || offers.length <= maxDescribedOffers ? [] : offers.filter((one) => !one.isRecommended);
+    !isBrief && (hasSpaceForGaps(screen) || offers.length <= maxDescribedOffers)
+      ? []
+      : offers.filter((one) => !one.isRecommended);
   const described = offers
     .filter((one) => !brief.includes(one))
     .map(({ key, label, does, isRecommended }) => ({
@@ -74,7 +76,7 @@ function availableChoiceLines({ screen, run, columns }: RunBodyInput, only?: Run
 }
 
 /** The details sheet has the rest. */
-const getMaxStatements = (screen: Screen): number => (hasSpaceForGaps(screen) ? 8 : 3);
+const getMaxStatements = ({ screen, isBrief }: RunBodyInput): number => (isBrief ? 1 : hasSpaceForGaps(screen) ? 8 : 3);
 
 /** The path and checksum are left out because the summary and the report show them. */
 function snapshotSavedLines({ run, columns }: RunLinesInput): readonly Line[] {
@@ -142,7 +144,7 @@ function confirmingLines(input: RunBodyInput): readonly Line[] {
   const checks = run.checks.filter(({ status }) => status !== 'warning');
   const isFirst = run.state.nodes.every(({ starts }) => starts === 0);
 
-  const statements = describeStepQuestion(run.state, getMaxStatements(screen));
+  const statements = describeStepQuestion(run.state, getMaxStatements(input));
   const command = [
     toLine(` Will run on ${name}:`, 'dim'),
     ...fullCommandLines(screen.upgrade.shown(pendingConfirmation.command), columns),
@@ -200,10 +202,7 @@ function failedLines(input: RunBodyInput): readonly Line[] {
   return [
     ...wrapHanging(' ✖ ', heading, columns, 'blocked'),
     ...(explanation === '' ? [] : wrapHanging('   ', explanation, columns)),
-    ...statementLines(
-      describeStop(state, listTalosctlErrors(getOwnStep(run)), getMaxStatements(input.screen)),
-      columns,
-    ),
+    ...statementLines(describeStop(state, listTalosctlErrors(getOwnStep(run)), getMaxStatements(input)), columns),
     ...(choices.length === 0 ? [] : [blankLine, toLine(' What you can do:', 'bold'), ...choices]),
   ];
 }
@@ -214,7 +213,7 @@ function pausedLines(input: RunBodyInput): readonly Line[] {
   const { run, columns } = input;
   const choices = availableChoiceLines(input);
   return [
-    ...statementLines(describeStop(run.state, [], getMaxStatements(input.screen)), columns),
+    ...statementLines(describeStop(run.state, [], getMaxStatements(input)), columns),
     ...(choices.length === 0 ? [] : nextKeyLines([{ key: keyLabel('pause', 'p'), does: continueHint }], columns)),
     ...choices,
     ...checkSummaryLines(

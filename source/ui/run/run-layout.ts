@@ -110,7 +110,7 @@ function buildBodyWithoutRun(view: Exclude<RunView, { readonly kind: 'ours' }>, 
 }
 
 /** Returns the text that replaces the page while the user confirms a choice, or null at other times. */
-function buildChoiceConfirmBody(screen: Screen, columns: number): RunPageBody | null {
+function buildChoiceConfirmBody(screen: Screen, columns: number, isBrief: boolean): RunPageBody | null {
   const { field } = getPageViewState(screen, 'run');
   const run = getRunProgress(screen.upgrade.run.getState());
   if (!field || !needsTypedConfirmation(field.kind) || !run) return null;
@@ -122,9 +122,12 @@ function buildChoiceConfirmBody(screen: Screen, columns: number): RunPageBody | 
     title: label,
     lines: [
       ...wrapHanging(' ', does, columns, 'warning'),
-      ...statementLines(describeChoiceEffects(field.kind, state), columns),
+      ...statementLines(describeChoiceEffects(field.kind, state, isBrief ? 2 : Infinity), columns),
       ...left.flatMap((text) => wrapHanging(' · ', `now: ${text}`, columns)),
-      toLine(' Escape cancels.', 'dim'),
+      toLine(
+        ` Escape cancels.${isBrief && field.kind === 'all workers' ? ` Esc again, then ${keyLabel('details', 'd')} lists all workloads.` : ''}`,
+        'dim',
+      ),
     ],
   };
 }
@@ -209,8 +212,17 @@ function pendingForecastLines(state: RunState, columns: number, rows: number): r
   return lines.slice(0, Math.max(0, rows - minRowsBesideForecast));
 }
 
-/** Gives space first to the prompt, then to the nodes and the text, and last to the log. */
+/** A stop, a summary or a choice that would need scrolling is cut short. The rest is one key away. */
 export function layoutRunPage(screen: Screen, columns: number, pageRows: number, now: number): RunLayout {
+  const whole = arrangePage(screen, columns, pageRows, now, false);
+  const isNodeQuestion = whole.question !== null;
+  return isNodeQuestion || whole.body.lines.length <= whole.bodyRows
+    ? whole
+    : arrangePage(screen, columns, pageRows, now, true);
+}
+
+/** Gives space first to the prompt, then to the nodes and the text, and last to the log. */
+function arrangePage(screen: Screen, columns: number, pageRows: number, now: number, isBrief: boolean): RunLayout {
   const rows = pageRows - Math.min(1, wizardStepsLine(screen, columns).length);
   const view = screen.upgrade.run.getState();
   const run = getRunProgress(view);
@@ -222,10 +234,10 @@ export function layoutRunPage(screen: Screen, columns: number, pageRows: number,
   }
   const input = { run, now, columns };
   const question = confirmPromptLine(screen, run);
-  const sheet = buildChoiceConfirmBody(screen, columns);
+  const sheet = buildChoiceConfirmBody(screen, columns, isBrief);
   const forecast = sheet ? [] : pendingForecastLines(run.state, columns, rows);
   const fixedRows = minRowsBesideForecast - 1 + Math.min(minNodes, run.state.nodes.length) + forecast.length;
-  const body = sheet ?? buildRunBody({ screen, ...input, questionRows: rows - fixedRows });
+  const body = sheet ?? buildRunBody({ screen, ...input, isBrief, questionRows: rows - fixedRows });
   const { length } = body.lines;
   const [titleRows, questionRows] = [Math.min(1, length), forecast.length + Number(question !== null)];
   const wantsLog = sheet === null && shouldShowLog(run.state.phase, getVisibleRunLog(page, view));

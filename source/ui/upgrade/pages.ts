@@ -1,5 +1,6 @@
-import { describeStepQuestion, describeStop } from '../../domain/run/dialogue.ts';
+import { describeChoiceEffects, describeStepQuestion, describeStop } from '../../domain/run/dialogue.ts';
 import { listPendingInterruptions } from '../../domain/run/pending-forecast.ts';
+import { canConfirmRow } from '../../domain/run/worker-row.ts';
 import type { Screen } from '../core/screen.ts';
 import { combineFieldsByKind } from '../pages/commands.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
@@ -7,7 +8,7 @@ import { findingLines } from '../pages/plan-lines.ts';
 import { getRunProgress } from '../pages/run-view.ts';
 import { getUpgradeView } from '../pages/upgrade-view.ts';
 import { forecastListLines, statementLines } from '../text/forecast-lines.ts';
-import { blankLine, joinParagraphs, type Line, statusGlyphs, wrapHanging } from '../text/lines.ts';
+import { blankLine, joinParagraphs, type Line, statusGlyphs, toLine, wrapHanging } from '../text/lines.ts';
 import { cleanUpWizard } from './commands.ts';
 import { commandsPageContent } from './commands-page.ts';
 import { pullConfirmField, saveCommandsField, upgradeTargetField } from './fields.ts';
@@ -34,13 +35,20 @@ function runChecksContent(screen: Screen, columns: number): PageContent {
         ...describeStepQuestion(run.state).filter(({ role }) => role === 'warning'),
       ]
     : [];
+  const row =
+    run && canConfirmRow(run.state)
+      ? [
+          toLine(' With all remaining workers:', 'bold'),
+          ...statementLines(describeChoiceEffects('all workers', run.state), columns),
+        ]
+      : [];
   const title = `${workloads.length > 0 ? `the workloads on ${name}, and ` : ''}the checks of the last preflight`;
   return {
     head: [],
     rows: [],
     keys: [],
     title,
-    details: joinParagraphs([workloads, statementLines(said, columns), details]),
+    details: joinParagraphs([workloads, statementLines(said, columns), row, details]),
   };
 }
 

@@ -6,6 +6,7 @@ import { formatFindingWithRemedy, makeFinding } from '../../../source/domain/pre
 import type { UpgradeOverride } from '../../../source/domain/preflight/plan.ts';
 import { getOverrideObsoleteFlags, recheckStep } from '../../../source/domain/run/recheck.ts';
 import type { RunAction, RunNodeState, RunPlan, RunPlanNode, RunState } from '../../../source/domain/run/types.ts';
+import { homelabNodes } from '../../helpers/cluster.ts';
 import { denied, type FactOverrides, failingContact, ok, readAt } from '../../helpers/nodes.ts';
 import {
   controlPlanes,
@@ -15,8 +16,9 @@ import {
   readSurvey,
   workers,
 } from '../../helpers/plans.ts';
+import { askedFor, homelabPlan } from '../../helpers/runs.ts';
 import { beforeTry, planFrom, version } from './recheck-lab.ts';
-import { upgraded } from './run-lab.ts';
+import { unchanged, upgraded, working } from './run-lab.ts';
 import { runWith } from './state-lab.ts';
 
 const [leader, own, next] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
@@ -263,3 +265,19 @@ describe('the recheck of a repair', () => {
     ]);
   });
 });
+
+it.each([true, false])(
+  'a repair drains through a loopback API only without forward mode (forwarded: %s)',
+  (isForwarded) => {
+    const configuration = ok({
+      installImage: null,
+      extraKernelArguments: [],
+      clusterEndpoint: 'https://127.0.0.1:6443',
+      virtualAddresses: [],
+    });
+    const nodes = homelabPlan.nodes.map((node) => ({ ...node, command: askedFor(node.address).command }));
+    const input = { ...makeInput({ nodes: homelabNodes, survey: { configuration } }), isForwarded };
+    const run = working((one) => one.see({ ...unchanged, cordoned: false }), { ...homelabPlan, nodes }).state();
+    expect(recheckStep(run, 'reboot', input, 'boot-1').found?.command.command.includes('--drain')).toBe(!isForwarded);
+  },
+);

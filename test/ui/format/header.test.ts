@@ -127,3 +127,11 @@ describe('a virtual endpoint', () => {
     expect(pickClusterNotice({ ...virtual, endpoint: '192.168.1.101' }, [], null)).toBeNull();
   });
 });
+
+it.each([
+  ['v1.13.9', true],
+  ['v1.13.1', false],
+])('marks the version %s of the folder only if it is newer', (Talos, isMarked) => {
+  const { parts } = selectHeader(clusterOf(homelabNodes, { wantedVersions: { Talos } }));
+  expect(parts.some(({ marks }) => marks?.includes(`↑ ${Talos} in the folder`))).toBe(isMarked);
+});

@@ -31,3 +31,22 @@ it.each([
   expect(findLogs).toHaveBeenCalledWith([pod], true);
   expect(app.screen.view.getState()).toMatchObject({ pages: [], log: { picked: [log], isFull: true } });
 });
+
+it('lists the worst application first, filters, shows its pods, mutes it and opens its merged logs', async () => {
+  const well = appPod('web-2', 'ryzen');
+  const [findLogs, mute] = [vi.fn(async () => [log]), vi.fn(async () => {})];
+  const value = openLedger(appPod('api-1', 'ryzen'), pod, well).at(0);
+  const sources = { apps: { ...fakeSources().apps, findLogs, mute } };
+  const app = await renderApp(
+    { ...doctorInput({}).cluster, apps: { status: 'ok', value, at: 0 } },
+    { columns: 120, rows: 40, sources },
+  );
+  await app.press('p');
+  expect(app.lastFrame()).toMatch(/apps\/web +1\/2 .*\n +apps\/api +1\/1/);
+  for (const key of ['/', 'web', '\r', '\r']) await app.press(key);
+  expect(app.lastFrame()).toContain('└ web-2');
+  expect(app.lastFrame()).not.toContain('apps/api');
+  await app.press('mL');
+  expect(mute).toHaveBeenCalledWith('app Deployment apps/web', true);
+  expect(findLogs).toHaveBeenCalledWith([pod, well], false);
+});
