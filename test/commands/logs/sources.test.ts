@@ -16,12 +16,14 @@ type Role = NodeRecord['announced']['role'];
 
 const podsOf: Readonly<Record<string, readonly string[]>> = {
   a: ['kube-system/kube-apiserver-a:kube-apiserver:11', 'kube-system/kube-proxy-x1:kube-proxy:22'],
+  c: ['shop/cart:main:77'],
   b: ['kube-system/kube-proxy-x2:kube-proxy:33', 'default/apiserver-test:web:44', 'default/kube-system:web:55'],
 };
 
 /** As `containers -k` prints it. */
 function listing(node: string): string {
   const rows = (podsOf[node] ?? []).map((id) => [node, 'k8s.io', `└─ ${id}`, 'image', '12', 'CONTAINER_RUNNING']);
+  if (node === 'c') rows.push([node, 'k8s.io', '└─ shop/cart:main:66', 'image', '0', 'CONTAINER_EXITED']);
   return formatGoTable([['NODE', 'NAMESPACE', 'ID', 'IMAGE', 'PID', 'STATUS'], ...rows]);
 }
 
@@ -85,6 +87,12 @@ describe('containers', () => {
     expect(part.notes).toEqual([
       '-k apiserver: kube-system/kube-apiserver-a:kube-apiserver, default/apiserver-test:web',
     ]);
+  });
+
+  it('are the exited ones with --previous, and an error if there is none', async () => {
+    expect((await chosen({ c: null }, '-k', 'cart')).keys).toEqual(['container c shop/cart:main:77']);
+    expect((await chosen({ c: null }, '-k', 'cart', '--previous')).keys).toEqual(['container c shop/cart:main:66']);
+    await expect(chosen(both, '-k', 'kube-proxy', '--previous')).rejects.toThrow('has exited');
   });
 
   it('are each read once, however often they were named', async () => {
