@@ -113,6 +113,12 @@ function getGrownCardHeight(lines: number, hasStrip: boolean, needs: ScreenLayou
 const getStackedTimelineHeight = (card: number, log: number, { isLogInBackground }: ScreenLayoutInput): number =>
   isLogInBackground && card === smallCardHeight && log >= 2 * smallCardHeight ? Math.floor(log / 2) : 0;
 
+/** Nodes that are left out get the rows of such a log first, unless the user has set the table's share. */
+function getRowsForHiddenNodes(table: number, log: number, needs: ScreenLayoutInput): number {
+  if (!needs.isLogInBackground || needs.tableShare !== defaultTableSharePercent) return 0;
+  return Math.max(0, Math.min(getFullTableHeight(needs.nodes) - table, log - smallCardHeight));
+}
+
 function getMaxTableHeight(page: number, tableShare: number): number {
   return Math.min(page - minPanesHeight, Math.max(minTableHeight, Math.round((page * tableShare) / 100)));
 }
@@ -148,12 +154,13 @@ export function layoutScreen(needs: ScreenLayoutInput): ScreenLayout {
   const graphs = getGraphStripHeight(lines - table, needs);
   const card = getGrownCardHeight(lines - table - graphs, graphs > 0, needs);
   const side = card > 0 && columns >= minColumnsForSidePane ? Math.round(columns * sidePaneWidthRatio) : 0;
-  const log = lines - table - graphs - card;
+  const spare = getRowsForHiddenNodes(table, lines - table - graphs - card, needs);
+  const log = lines - table - spare - graphs - card;
   const timeline = side === 0 ? getStackedTimelineHeight(card, log, needs) : 0;
   return {
     notice,
     page,
-    table,
+    table: table + spare,
     graphs,
     card: card + timeline,
     side,
@@ -167,7 +174,8 @@ export function stepTableShare({ page, notice, table, needs }: LayoutWithInput, 
   const { tableShare, nodes } = needs;
   const currentShare =
     getFullTableHeight(nodes) > table ? tableShare : Math.min(tableShare, Math.ceil((table / (page + notice)) * 100));
-  const from = direction === 1 ? tableShare : currentShare;
+  const hasGrown = table > getTableHeight(page + notice, needs) + Math.max(0, notice - 1);
+  const from = hasGrown ? heightToTableShare(table, page + notice) : direction === 1 ? tableShare : currentShare;
   return Math.min(tableShareLimits.max, Math.max(tableShareLimits.min, from + direction * tableShareStepPercent));
 }
 

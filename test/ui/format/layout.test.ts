@@ -3,10 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { formatTimeSince } from '../../../source/domain/age.ts';
 import { serviceStateLine } from '../../../source/ui/core/services.ts';
 import {
+  defaultTableSharePercent,
   layoutScreen,
   listFollowingSections,
   panesInTabOrder,
   type ScreenLayoutInput,
+  stepTableShare,
 } from '../../../source/ui/format/layout.ts';
 import { lineToText } from '../../../source/ui/text/lines.ts';
 
@@ -53,7 +55,7 @@ describe('the layout', () => {
     [140, 38, 3, { table: 5, card: 23, log: 8 }],
     [200, 50, 3, { table: 5, graphs: 18, card: 17, log: 8 }],
     [120, 40, 12, { table: 14, card: 12, side: 50, log: 12 }],
-    [120, 40, 50, { table: 21, card: 5, side: 50, log: 12 }],
+    [120, 40, 50, { table: 28, card: 5, side: 50, log: 5 }],
     [80, 24, 12, { table: 14, card: 3, side: 0, log: 5 }],
     [80, 24, 3, { table: 5, card: 11, timeline: 6, side: 0, log: 6 }],
     [80, 24, 500, { table: 12, card: 5, side: 0, log: 5 }],
@@ -126,4 +128,21 @@ it('fills spare room with the details of following rows, but only those that fit
   const content = { head: [], rows: lines(500), cursor: 0, title: '', details: [], describeRow };
   const titlesIn = (height: number) => listFollowingSections(content, height).map(({ title }) => title);
   expect([4, 5, 9, 10].map(titlesIn)).toEqual([[], ['row 1'], ['row 1'], ['row 1', 'row 3']]);
+});
+
+it('gives the rows of an unused log to nodes that are left out, and + still grows the table', () => {
+  const needs = {
+    columns: 120,
+    rows: 40,
+    noticeLines: 0,
+    nodes: 50,
+    tableShare: defaultTableSharePercent,
+    pane: 'table',
+    isLogFull: false,
+    isLogInBackground: true,
+  } as const;
+  const layout = layoutScreen(needs);
+  expect([layout.table, layout.log]).toEqual([28, 5]);
+  expect(layoutScreen({ ...needs, isLogInBackground: false }).log).toBe(12);
+  expect(layoutScreen({ ...needs, tableShare: stepTableShare({ ...layout, needs }, 1) }).table).toBeGreaterThan(28);
 });

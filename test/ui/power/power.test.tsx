@@ -376,7 +376,7 @@ describe('overriding', () => {
     expect(power.planned.at(-1)?.overrides).toEqual([{ check: 'quorum', address: intel }]);
     expect(app.lastFrame()).toContain('✖ 1 blocked, 1 overridden');
     await app.press('O');
-    expect(footer(app)).toBe(' O: no override to undo in this row');
+    expect(footer(app)).toBe(' O: no override to undo for this check');
   });
 
   it('is not confirmed by a paste, or by an Enter that arrives with other keys', async () => {
