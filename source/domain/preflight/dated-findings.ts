@@ -45,6 +45,8 @@ export const listLastingFindings = (
     return { ...finding, text: `${finding.text} (as of ${new Date(readAt).toTimeString().slice(0, 5)})` };
   });
 
-/** A warning that has only gained or lost its time is not a new one. */
-export const isSameWarning = (a: string, b: string): boolean =>
-  a === b || a.startsWith(`${b} (`) || b.startsWith(`${a} (`);
+const withoutTime = (warning: string): string => warning.replace(/ \(as of \d\d:\d\d\)$/, '');
+
+/** Journals keep warnings as text. One that differs only in the time added above is not new. */
+export const isSameWarning = (a: string, b: string): boolean => withoutTime(a) === withoutTime(b);
+
