@@ -120,7 +120,7 @@ interface OptionToken {
   /** The option as it was typed, e.g. `-l` or `--level`. */
   readonly rawName: string;
   readonly value?: string | undefined;
-  /** This is true for the forms `--name=value` and `-nvalue`. */
+  /** True for the forms `--name=value` and `-nvalue`. */
   readonly inlineValue?: boolean | undefined;
 }
 

@@ -20,7 +20,7 @@ export interface RenewedTalosconfig {
   /** The full text of the updated talosconfig. */
   readonly text: string;
   readonly context: string;
-  /** This is false if an existing context of this cluster received the new credentials. */
+  /** False if an existing context of this cluster received the new credentials. */
   readonly isNew: boolean;
   readonly roles: readonly string[];
   /** The context that talosctl uses by default. */

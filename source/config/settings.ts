@@ -64,7 +64,7 @@ export interface Settings {
   readonly nodes: readonly string[];
   /** `configuration` means config.json or the command line. */
   readonly nodesFrom: 'configuration' | 'talosconfig' | 'none';
-  /** This is a path, or a bare name to look up in PATH. */
+  /** A path, or a bare name to look up in PATH. */
   readonly talosctlPath: string;
   /** Overrides `talosctlPath` for nodes of a Talos minor version. The keys look like "1.12". */
   readonly talosctlPerMinor: Readonly<Record<string, string>>;
@@ -110,7 +110,7 @@ export interface Settings {
   readonly configDirectory: string | null;
   /** The program that prints the machine configuration of `{node}`, followed by its arguments. */
   readonly configCommand: readonly string[] | null;
-  /** This is null if notifications are off. */
+  /** Null if notifications are off. */
   readonly notify: NotifySettings | null;
   readonly doctor: Config['doctor'];
   readonly jumpHost: JumpHostSettings | null;

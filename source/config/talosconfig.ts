@@ -50,7 +50,7 @@ export interface Talosconfig {
   readonly roles: readonly string[] | null;
   /** The certificate's expiry time in ms since the epoch, or null without a readable certificate. */
   readonly certificateNotAfter: number | null;
-  /** This is set if the context signs its calls for Omni instead of using a certificate. */
+  /** Set if the context signs its calls for Omni instead of using a certificate. */
   readonly isOmni?: true;
   /** A URL, which may contain a password, or "direct". talosctl reads it from 1.14 on. */
   readonly proxyUrl?: string;

@@ -4,7 +4,7 @@ import { isIpAddress, toCanonicalHost } from './address.ts';
 export interface AddressHints {
   /** Several machines list these addresses, e.g. a virtual IP or a bridge that every machine has. */
   readonly shared: ReadonlySet<string>;
-  /** These are the addresses of etcd members, which never include a virtual IP. */
+  /** The addresses of etcd members, which never include a virtual IP. */
   readonly etcdHosts: ReadonlySet<string>;
   /** These hosts are known to be reachable, e.g. because the user named them. */
   readonly near: readonly string[];

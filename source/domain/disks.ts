@@ -12,11 +12,11 @@ export interface Disk {
   readonly wwid: string | null;
   /** The bus path shows where the disk is attached, e.g. "/pci0000:00/…". */
   readonly busPath: string | null;
-  /** This is null if not reported. Talos before 1.8 rounds it to two or three digits. */
+  /** Null if not reported. Talos before 1.8 rounds it to two or three digits. */
   readonly bytes: number | null;
   /** This is "nvme", "sata", "usb" or "virtio" (before Talos 1.8 "nvme", "ssd", "hdd", …), or null if not reported. */
   readonly transport: string | null;
-  /** This is null if not reported. Before Talos 1.8, use `transport` instead. */
+  /** Null if not reported. Before Talos 1.8, use `transport` instead. */
   readonly rotational: boolean | null;
   readonly readOnly: boolean;
   readonly isCdrom?: true;
@@ -72,17 +72,17 @@ export interface DiskVolume {
   readonly path: string;
   /** The Talos volume name, otherwise the partition label, or null if neither exists. */
   readonly name: string | null;
-  /** This is null if the partition is not a Talos volume. */
+  /** Null if the partition is not a Talos volume. */
   readonly phase: string | null;
   readonly content: string | null;
   readonly bytes: number | null;
-  /** This is null if the volume is not mounted. */
+  /** Null if the volume is not mounted. */
   readonly fileSystem: FileSystem | null;
 }
 
 export interface DiskView extends Disk {
   readonly isSystem: boolean;
-  /** This is null if the read failed, or if Talos does not report volumes (before 1.8). */
+  /** Null if the read failed, or if Talos does not report volumes (before 1.8). */
   readonly volumes: readonly DiskVolume[] | null;
   readonly health?: DiskHealth;
 }
@@ -90,7 +90,7 @@ export interface DiskView extends Disk {
 /** Everything that a node reports about its disks. A field is null if it could not be read. */
 export interface DiskReadings {
   readonly disks: readonly Disk[];
-  /** This is the ID of the disk that Talos is installed on. */
+  /** The ID of the disk that Talos is installed on. */
   readonly systemDisk: string | null;
   readonly partitions: readonly Partition[] | null;
   readonly volumes: readonly VolumeStatus[] | null;

@@ -68,7 +68,7 @@ const noResponseAssessment: MemberAssessment = {
   label: 'not responding',
 };
 
-/** This is the fallback if etcd as a whole cannot be assessed. */
+/** The fallback if etcd as a whole cannot be assessed. */
 function assessFromOwnStatus(node: NodeRecord, { summary }: MemberContext): MemberAssessment {
   const { etcdStatus } = node.facts;
   if (isNotAllowed(etcdStatus)) return { health: 'not allowed', reason: 'not allowed' };

@@ -18,7 +18,7 @@ import { computeQuorum, type Quorum } from './quorum.ts';
 export interface EtcdMember {
   /** The ID has sixteen lower-case hexadecimal digits. */
   readonly id: string;
-  /** This is empty for a member that was added but has not started yet. */
+  /** Empty for a member that was added but has not started yet. */
   readonly hostname: string;
   /** The hosts from the member's peer URLs. */
   readonly hosts: readonly string[];
@@ -45,7 +45,7 @@ export interface EtcdMemberCondition {
 
 /** The state of etcd as a whole. Counts are null if they could not be read or the role may not read them. */
 export interface EtcdSummary {
-  /** This is null until every member's state is known. */
+  /** Null until every member's state is known. */
   readonly members: readonly EtcdMemberCondition[] | null;
   /** The count includes learners. */
   readonly memberCount: number | null;
@@ -56,11 +56,11 @@ export interface EtcdSummary {
   readonly quorum: Quorum | null;
   readonly alarms: readonly EtcdAlarm[] | null;
   readonly leaderId: string | null;
-  /** This is true if the talosconfig's role may not read the status (os:reader before Talos 1.10.1). */
+  /** True if the talosconfig's role may not read the status (os:reader before Talos 1.10.1). */
   readonly notAllowed: boolean;
   /** The reason why etcd could not be read, if it should have been readable. */
   readonly error: Failure | null;
-  /** This is true while a control plane may still report its first status. */
+  /** True while a control plane may still report its first status. */
   readonly isPending: boolean;
   /**
    * The member list is `loading` only while a control plane may still return it. Without the list, `members` has only

@@ -67,7 +67,7 @@ export interface AuditLine {
   readonly outcome: string;
 }
 
-/** These are the stored values of `outcome`. Any other text is a display message and leaves the result unknown. */
+/** The stored values of `outcome`. Any other text is a display message and leaves the result unknown. */
 export const auditOutcomes = {
   begun: 'begun',
   done: 'done',
@@ -205,7 +205,7 @@ function parseCommand(line: AuditLine): ParsedOperation {
 }
 
 export interface ClusterSelector {
-  /** This is null if the talosconfig has no CA, as with Omni. */
+  /** Null if the talosconfig has no CA, as with Omni. */
   readonly clusterKey: string | null;
   /** The context's name, and the cluster's own name if that is known. */
   readonly names: readonly string[];

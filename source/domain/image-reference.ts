@@ -24,7 +24,7 @@ export interface InstallerImageInfo {
   readonly isStock: boolean;
 }
 
-/** This is the hash of the schematic without extensions, kernel arguments or overlay. */
+/** The hash of the schematic without extensions, kernel arguments or overlay. */
 export const vanillaSchematicId = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
 
 const maxReferenceLength = 512;
@@ -52,7 +52,7 @@ export function parseImage(text: string): ImageReference | null {
   return { registry: hasRegistry ? first : null, repository, tag, digest };
 }
 
-/** This is the inverse of {@link parseImage}. */
+/** The inverse of {@link parseImage}. */
 export function formatImage({ registry, repository, tag, digest }: ImageReference): string {
   const name = registry === null ? repository : `${registry}/${repository}`;
   return `${name}${tag === null ? '' : `:${tag}`}${digest === null ? '' : `@${digest}`}`;

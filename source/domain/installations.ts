@@ -15,7 +15,7 @@ export const canInstallWithoutReboot = (version: string): boolean =>
 
 export interface BootRecord {
   readonly at: number;
-  /** This is null if the version was not observed. */
+  /** Null if the version was not observed. */
   readonly version: string | null;
 }
 

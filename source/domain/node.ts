@@ -79,7 +79,7 @@ export interface EtcdAlarm {
 /** One row of `talosctl etcd status`. IDs have sixteen lower-case hexadecimal digits. */
 export interface EtcdStatus {
   readonly memberId: string;
-  /** This is null if there is no leader, for which etcd prints 0000000000000000. */
+  /** Null if there is no leader, for which etcd prints 0000000000000000. */
   readonly leaderId: string | null;
   readonly learner: boolean;
   readonly raftTerm: number;
@@ -101,7 +101,7 @@ export interface EtcdStatus {
 
 /** CPU seconds since boot, from `get cpustat`. Talos refreshes them every 30 s and increments `version`. */
 export interface CpuSample {
-  /** This is missing for a sample that was read from the kernel's own counters in /proc/stat. */
+  /** Missing for a sample that was read from the kernel's own counters in /proc/stat. */
   readonly version?: number;
   readonly busySeconds: number;
   /** The time of the sample in epoch milliseconds by the node's clock, or null if it is not reported. */
@@ -145,7 +145,7 @@ export interface ContactStatus {
   readonly error: Failure | null;
   /** The epoch milliseconds when the node started to fail or wait, or null while it responds. */
   readonly since: number | null;
-  /** This is set if a plan counts the node as failing only because a request is still pending. */
+  /** Set if a plan counts the node as failing only because a request is still pending. */
   readonly isPending?: true;
 }
 
@@ -193,7 +193,7 @@ export interface NodeRecord {
   /** The displayed values, or null if unknown. They only change after a large enough difference (smoothing.ts). */
   readonly shown: { readonly cpuPercent: number | null; readonly memory: MemoryUsage | null };
   readonly remembered?: CachedNodeInfo;
-  /** This is undefined on workers and until it has been read, and null if nothing is wrong. */
+  /** Undefined on workers and until it has been read, and null if nothing is wrong. */
   readonly apiServer?: ApiServerProblem | null;
   /** Our own talosctl has told it to go down, which may be newer than anything read from it. */
   readonly isTakenDown?: boolean;

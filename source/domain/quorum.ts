@@ -2,7 +2,7 @@
 export interface Quorum {
   /** This many members must agree. */
   readonly needed: number;
-  /** This is true if enough voters are healthy now. */
+  /** True if enough voters are healthy now. */
   readonly held: boolean;
   /** This many more healthy voters can fail without losing quorum. */
   readonly tolerates: number;

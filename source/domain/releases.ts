@@ -14,24 +14,24 @@ export interface MinorRange {
 export interface TalosRelease {
   /** A minor is written like "1.13". */
   readonly minor: string;
-  /** This is the latest known patch, e.g. "v1.13.9", or a pre-release if there is no stable one. */
+  /** The latest known patch, e.g. "v1.13.9", or a pre-release if there is no stable one. */
   readonly latest: string;
-  /** This is the release date of `latest`, e.g. "2026-08-18". */
+  /** The release date of `latest`, e.g. "2026-08-18". */
   readonly tagged: string | null;
-  /** This is the bundled etcd minor, e.g. "3.6". */
+  /** The bundled etcd minor, e.g. "3.6". */
   readonly etcd: string | null;
-  /** This is the Kubernetes version that is installed by default, e.g. "v1.36.3". */
+  /** The Kubernetes version that is installed by default, e.g. "v1.36.3". */
   readonly kubernetes: string | null;
-  /** These are the supported Kubernetes minors. */
+  /** The supported Kubernetes minors. */
   readonly kubernetesRange: MinorRange | null;
-  /** This is the oldest Talos minor that the installer can upgrade from, e.g. "1.11". */
+  /** The oldest Talos minor that the installer can upgrade from, e.g. "1.11". */
   readonly oldestSource: string | null;
 }
 
 export interface ReleaseTable {
   /** The data is current as of this date, e.g. "2026-08-31". */
   readonly date: string;
-  /** This is the Image Factory that the data came from. The built-in table has no source. */
+  /** The Image Factory that the data came from. The built-in table has no source. */
   readonly source?: string | undefined;
   /** The releases are sorted oldest first. */
   readonly releases: readonly TalosRelease[];

@@ -1,13 +1,13 @@
 export interface SchematicEdit {
   readonly kind: 'extension' | 'argument';
-  /** This is an extension as the factory lists it, e.g. "siderolabs/iscsi-tools", or a kernel argument. */
+  /** An extension as the factory lists it, e.g. "siderolabs/iscsi-tools", or a kernel argument. */
   readonly name: string;
   readonly isAdded: boolean;
 }
 
 /** The schematic's text is left out because it may contain secrets, and a run stores this object. */
 export interface SchematicChange {
-  /** This is null for the default image. */
+  /** Null for the default image. */
   readonly from: string | null;
   readonly to: string;
   /** Only edits that actually change this schematic are listed. */

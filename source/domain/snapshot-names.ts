@@ -55,13 +55,13 @@ export const buildOneOffFileName = (owner: Pick<SnapshotOwner, 'name' | 'key'>, 
 export interface ParsedSnapshotName {
   readonly file: string;
   readonly kind: 'backup' | 'single' | 'unfinished';
-  /** This is the name of the cluster, without the suffix that a run adds. */
+  /** The name of the cluster, without the suffix that a run adds. */
   readonly cluster: string;
-  /** This is null if an earlier version wrote the file or the talosconfig had no CA. */
+  /** Null if an earlier version wrote the file or the talosconfig had no CA. */
   readonly fingerprint: string | null;
   /** The time is in ms since the epoch. */
   readonly at: number;
-  /** This is the etcd revision, or 0 if it is unknown. */
+  /** The etcd revision, or 0 if it is unknown. */
   readonly revision: number;
   readonly before?: PreChangeSnapshotReason;
 }

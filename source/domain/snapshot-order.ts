@@ -4,7 +4,7 @@ export interface DatedSnapshot {
   readonly file: string;
   /** The time is in ms since the epoch, by the clock of the computer that saved the snapshot. */
   readonly at: number;
-  /** This is the etcd revision, or 0 if it is unknown. */
+  /** The etcd revision, or 0 if it is unknown. */
   readonly revision: number;
 }
 

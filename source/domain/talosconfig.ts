@@ -32,9 +32,9 @@ export const formatExpiredCertRemedy = (): string =>
 export interface SecretsFile {
   readonly path: string;
   readonly isEncrypted: boolean;
-  /** This is true for a control plane configuration, and false for the output of `talosctl gen secrets`. */
+  /** True for a control plane configuration, and false for the output of `talosctl gen secrets`. */
   readonly isConfiguration: boolean;
-  /** This is the certificate that a talosconfig uses as its `ca`, or null if it is encrypted. */
+  /** The certificate that a talosconfig uses as its `ca`, or null if it is encrypted. */
   readonly authority: string | null;
   /** The name comes from the cluster details stored with the secrets. It is null if unknown. */
   readonly clusterName: string | null;

@@ -24,7 +24,7 @@ const rulesByField: Readonly<Record<keyof ClusterValues, { readonly pattern: Reg
 const valueFieldNames = Object.keys(rulesByField) as readonly (keyof ClusterValues)[];
 
 interface ClusterValuesResult {
-  /** This is null if the file is missing or unreadable. */
+  /** Null if the file is missing or unreadable. */
   readonly file: ParsedFile | null;
   readonly values: ClusterValues;
   readonly fileErrors: readonly FolderFileError[];
@@ -104,7 +104,7 @@ export interface PatchFolder {
   readonly path: string;
   readonly secrets: FolderSecretsFile;
   readonly patches: readonly PatchFile[];
-  /** This is set if a patch cannot be read or its nodes are unknown. No node's configuration is then complete. */
+  /** Set if a patch cannot be read or its nodes are unknown. No node's configuration is then complete. */
   readonly lost: FolderFileError | null;
   readonly fileErrors: readonly FolderFileError[];
   readonly written: ClusterValues;

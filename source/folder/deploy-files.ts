@@ -145,7 +145,7 @@ function withMissingValues(before: string | null, values: Required<ClusterValues
 }
 
 export interface DeployFileOptions {
-  /** This is the host of the Image Factory, e.g. "factory.talos.dev". */
+  /** The host of the Image Factory, e.g. "factory.talos.dev". */
   readonly factory: string;
   readonly running: ClusterToJoin | null;
 }

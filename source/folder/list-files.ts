@@ -11,7 +11,7 @@ import { sanitizeLine } from '../text/sanitize.ts';
 const folderLimits = { entries: 10_000, files: 2000, levels: 6 } as const;
 
 export interface ListedFile {
-  /** This is the path relative to the folder, as shown to the user. */
+  /** The path relative to the folder, as shown to the user. */
   readonly file: string;
   /** Starts with the folder as the user named it, even if that is behind a link. */
   readonly path: string;

@@ -30,7 +30,7 @@ export interface TrustedCommandStore {
 }
 
 export interface FolderOptions {
-  /** This is the folder's absolute path, or null to search for it. */
+  /** The folder's absolute path, or null to search for it. */
   readonly named: string | null;
   /** If true, the folder belongs to a practice cluster, and it is not an error if it is missing. */
   readonly isPractice?: boolean;
@@ -40,11 +40,11 @@ export interface FolderOptions {
   readonly trust: TrustedCommandStore;
   /** This stores which nodes get which patch. A practice cluster has no store. */
   readonly answers?: PatchAssignmentStore;
-  /** This is the talosctl on this computer. */
+  /** The talosctl on this computer. */
   readonly talosctl: TalosctlExecutable;
   readonly run: ProgramRunner;
   isInstalled(file: string): boolean;
-  /** This is true if the user is waiting, as for a CLI command. In a background read, no program may prompt. */
+  /** True if the user is waiting, as for a CLI command. In a background read, no program may prompt. */
   readonly isWanted: boolean;
 }
 

@@ -126,7 +126,7 @@ interface DecryptionFailure {
 export type SecretsResult =
   | {
       readonly documents: readonly ConfigDocument[];
-      /** This is the decrypted text, or null if the file is not encrypted. */
+      /** The decrypted text, or null if the file is not encrypted. */
       readonly text: string | null;
     }
   | DecryptionFailure;

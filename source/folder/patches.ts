@@ -12,11 +12,11 @@ export type PatchTarget = 'all' | 'controlplane' | 'worker' | { readonly node: s
 
 export interface PatchFile extends ParsedFile {
   readonly target: PatchTarget;
-  /** This is the patch's position in the order, if that differs from the standard layout. */
+  /** The patch's position in the order, if that differs from the standard layout. */
   readonly rank?: number;
   /** This explains why the patch cannot be read. */
   readonly problem?: string;
-  /** This is the decrypted text of an encrypted patch. */
+  /** The decrypted text of an encrypted patch. */
   readonly text?: string;
   /** This explains why the patch is still encrypted. */
   readonly closed?: PartialReadReason;

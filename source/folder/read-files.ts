@@ -8,7 +8,7 @@ import { parsePatchTarget, readJsonPatch } from './patches.ts';
 
 export interface UnreadableFile extends ListedFile {
   readonly fileError: FolderFileError;
-  /** This is true if the file looks like a complete configuration rather than, say, a template. */
+  /** True if the file looks like a complete configuration rather than, say, a template. */
   readonly isLikely: boolean;
 }
 

@@ -73,7 +73,7 @@ export interface PatchFolderEntries extends FolderEntries {
   readonly values: GenConfigInputs | null;
   readonly lacksValues: boolean;
   readonly notes: readonly FolderNote[];
-  /** This is the command that would decrypt the secrets, set until the user allows it. */
+  /** The command that would decrypt the secrets, set until the user allows it. */
   readonly untrustedCommand?: readonly string[];
 }
 

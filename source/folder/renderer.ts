@@ -16,14 +16,14 @@ export type RenderOutcome =
   | {
       readonly reason: string;
       readonly line: number | null;
-      /** This is true if the program ran to completion but rejected its input. */
+      /** True if the program ran to completion but rejected its input. */
       readonly isRefusal?: boolean;
-      /** This is the first field that talosctl does not know, e.g. "machine.sysctl". */
+      /** The first field that talosctl does not know, e.g. "machine.sysctl". */
       readonly unknownField?: string | null;
     };
 
 interface DecryptedFile {
-  /** This is the path of the encrypted file. */
+  /** The path of the encrypted file. */
   readonly path: string;
   readonly text: string;
 }

@@ -3,16 +3,16 @@ import { getShortHostname } from '../domain/drift/match-nodes.ts';
 
 export interface RunningNode {
   readonly address: string;
-  /** This is null while the host name is unknown. */
+  /** Null while the host name is unknown. */
   readonly hostname: string | null;
   readonly role: 'controlplane' | 'worker' | null;
-  /** These are all of the node's addresses. */
+  /** All of the node's addresses. */
   readonly addresses?: readonly string[];
 }
 
 export interface NodeConfigReport {
   readonly documents: readonly ConfigDocument[];
-  /** These are the versions that the node runs. Each is null if unknown. */
+  /** The versions that the node runs. Each is null if unknown. */
   readonly talos: string | null;
   readonly kubernetes: string | null;
 }

@@ -63,7 +63,7 @@ export function joinStreams(client: Duplex, upstream: Duplex): void {
   for (const stream of [client, upstream]) stream.on('error', end).on('close', end);
 }
 
-/** This is a local HTTP CONNECT proxy for our child programs. talosctl finds it through its environment. */
+/** A local HTTP CONNECT proxy for our child programs. talosctl finds it through its environment. */
 interface ConnectProxy {
   /** These variables point a program at the proxy. They include a password that keeps other local users out. */
   readonly environment: Readonly<Record<string, string>>;

@@ -40,7 +40,7 @@ interface SshFailureRule {
   /** The rule applies only if the jump host was connected earlier. */
   readonly isAfterLogin?: true;
   readonly hint: (destination: string) => string | null;
-  /** This is false if the user must act first, because repeated refused logins may lock the account. */
+  /** False if the user must act first, because repeated refused logins may lock the account. */
   readonly isRetryable: boolean;
 }
 

@@ -11,7 +11,7 @@ export interface SshTarget {
     /** If this is null, ssh uses its own setting. */
     readonly port: number | null;
   };
-  /** This is the socket of the first ssh process, which all others share. */
+  /** The socket of the first ssh process, which all others share. */
   readonly controlPath: string;
   /** If true, ssh logs in by itself when the shared connection is gone or full. */
   readonly canLogIn?: boolean;
@@ -229,7 +229,7 @@ export type JumpStepRequest =
       readonly isCrowded?: boolean;
       readonly program: string;
       readonly arguments: readonly string[];
-      /** This is the path of the local talosconfig, or null if the jump host has its own. */
+      /** The path of the local talosconfig, or null if the jump host has its own. */
       readonly talosconfig: string | null;
       /** If true, talosctl reads the file that is open as descriptor 3, copied to `getStepInputPath(step)` on the jump host. */
       readonly hasInput?: boolean;

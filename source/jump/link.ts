@@ -13,7 +13,7 @@ import { SessionPool, type SessionRoute } from './session-pool.ts';
 
 export type LinkState = JumpHostConnection['state'];
 
-/** This is the shared connection to the jump host. It reconnects automatically until it is closed. */
+/** The shared connection to the jump host. It reconnects automatically until it is closed. */
 export interface SshLink extends Pick<StoreApi<LinkState>, 'getState' | 'subscribe'> {
   readonly sshTarget: SshTarget;
   /** This private folder exists on the jump host while the connection is up. Its path never changes. */
@@ -107,7 +107,7 @@ export function createSshLink(sshTarget: SshTarget, needsCommands: boolean): Ssh
   let master: SshMaster | null = null;
   let tries = 0;
   let wasUp = false;
-  /** This is true if the jump host runs no commands, so the connection is held open without one. */
+  /** True if the jump host runs no commands, so the connection is held open without one. */
   let isForwardOnly = false;
   /** This pings the jump host. It is null while a ping is waiting for its response. */
   let check: (() => void) | null = null;

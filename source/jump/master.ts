@@ -22,7 +22,7 @@ import { spawnUnattendedSsh } from './unattended.ts';
 
 /** This ssh process holds the shared connection, and runs the script that owns our remote folder (scripts.ts). */
 export interface SshMaster {
-  /** This is true if the time until a response measures one round trip. */
+  /** True if the time until a response measures one round trip. */
   readonly isTimed: boolean;
   /** Pings the jump host. The first response shows that the connection is up. */
   ping(): void;
@@ -34,7 +34,7 @@ export interface SshMaster {
 
 export interface MasterEvents {
   readonly onAnswer: () => void;
-  /** This is called once, with the output of ssh or the login shell. */
+  /** Called once, with the output of ssh or the login shell. */
   readonly onEnd: (sshOutput: string, cause: SshFailureCause | null) => void;
 }
 
@@ -67,7 +67,7 @@ export function startSshMaster(
   let sshOutput = '';
   let line = '';
   let isConnected = false;
-  /** This is true once our remote script runs. Before that, any output comes from another program. */
+  /** True once our remote script runs. Before that, any output comes from another program. */
   let hasStarted = false;
   let last = '';
   ssh.stderr.setEncoding('utf8').on('data', (chunk: string) => {

@@ -12,7 +12,7 @@ import { spawnUnattendedSsh } from './unattended.ts';
 export interface RemoteCommandResult {
   /** This is 255 if ssh itself failed, and null if it was killed or its output could not be written. */
   readonly exitCode: number | null;
-  /** This is empty if the output went to a stream instead. */
+  /** Empty if the output went to a stream instead. */
   readonly stdout: string;
   readonly stderr: string;
   readonly hasStarted?: boolean;

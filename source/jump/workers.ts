@@ -69,9 +69,9 @@ export interface RemoteWorker {
 type ChunkListener = (chunk: Buffer) => void;
 
 interface WorkerEvents {
-  /** This is called when the worker can run programs. */
+  /** Called when the worker can run programs. */
   readonly onReady: () => void;
-  /** This is called once, with the part of standard error that did not come from a program. */
+  /** Called once, with the part of standard error that did not come from a program. */
   readonly onEnd: (errorOutput: string) => void;
 }
 

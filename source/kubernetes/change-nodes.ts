@@ -49,7 +49,7 @@ const evictableSchema = podsListRequest.item.and(
 interface RemainingPod {
   /** The format is `NAMESPACE/NAME`. */
   readonly pod: string;
-  /** This is the API server's reason for refusing the eviction, or null if the pod is being stopped. */
+  /** The API server's reason for refusing the eviction, or null if the pod is being stopped. */
   readonly refusal: string | null;
 }
 

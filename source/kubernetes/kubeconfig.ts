@@ -7,14 +7,14 @@ import { parseProxy } from './proxy.ts';
 
 /** Holds the API server's address and credentials, which are kept only in memory. */
 export interface ApiConnection {
-  /** This is the server's URL. Its path, if any, is prepended to the path of every request. */
+  /** The server's URL. Its path, if any, is prepended to the path of every request. */
   readonly url: URL;
-  /** This is null for `http:`, which is only accepted for loopback addresses. */
+  /** Null for `http:`, which is only accepted for loopback addresses. */
   readonly tls: TlsSettings | null;
   readonly token: string | null;
-  /** This is the kubeconfig's `proxy-url`, if any. It takes precedence over HTTPS_PROXY and NO_PROXY. */
+  /** The kubeconfig's `proxy-url`, if any. It takes precedence over HTTPS_PROXY and NO_PROXY. */
   readonly proxy: URL | null;
-  /** This is when the client certificate expires, in ms since the epoch, or null if there is none. */
+  /** When the client certificate expires, in ms since the epoch, or null if there is none. */
   readonly certificateNotAfter: number | null;
 }
 

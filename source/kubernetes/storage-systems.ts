@@ -11,7 +11,7 @@ import type { KubernetesClient } from './api.ts';
 import { unreadableResponseError } from './failures.ts';
 import { listSchema } from './schemas.ts';
 
-/** This is null if the cluster does not list its API groups. */
+/** Null if the cluster does not list its API groups. */
 export type VersionsByApiGroup = ReadonlyMap<string, readonly string[]> | null;
 
 type ApiDiscoveryResult = { readonly groups: VersionsByApiGroup } | { readonly problem: string };

@@ -62,7 +62,7 @@ export interface ClusterSetup {
   /** Maps each address to the name that the user gave for it. It is empty if the user gave only addresses. */
   readonly typedNames: ReadonlyMap<string, string>;
   readonly transport: Transport;
-  /** This is the local talosctl. */
+  /** The local talosctl. */
   readonly program: TalosctlExecutable;
   /** Connects to the jump host, even before a cluster exists, or throws an AppError. It is null without a jump host. */
   readonly openLink: JumpSetup['openLink'];
@@ -78,7 +78,7 @@ export interface ClusterSetup {
   readonly stateFolder: string;
   /** Returns the fingerprint that a practice machine's console shows. This is null for real machines. */
   readonly practiceFingerprint: ((address: string) => string | null) | null;
-  /** This is the folder with the practice cluster's machine configurations, or null for a real cluster. */
+  /** The folder with the practice cluster's machine configurations, or null for a real cluster. */
   readonly practiceConfiguration: string | null;
   /** This stands in for the Image Factory in a practice cluster. */
   readonly practiceFactory?: Downloader;

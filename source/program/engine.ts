@@ -166,7 +166,7 @@ function syncJumpHostState(store: ClusterStore, { getState, subscribe, sshTarget
   return subscribe(show);
 }
 
-/** This is imported lazily, because TLS and HTTP are not needed earlier. */
+/** Imported lazily, because TLS and HTTP are not needed earlier. */
 const importKubernetesReader = () => import('../kubernetes/read-kubernetes.ts');
 
 /** Storage is only read once Kubernetes has responded, so this timeout is acceptable even for a one-time report. */
@@ -219,13 +219,13 @@ interface EngineOptions {
   readonly settleAgain: () => Promise<Settings>;
   /** This is awaited before any request to Kubernetes. */
   readonly beforeKubernetes: () => Promise<void>;
-  /** This is false for a single snapshot, in which everything is read only once. */
+  /** False for a single snapshot, in which everything is read only once. */
   readonly keepUpdated: boolean;
   /** If true, storage is read. With `keepUpdated`, the API servers are also checked, even with no sign of a problem. */
   readonly showsHealth?: boolean;
   /** If true, storage is read even without `showsHealth`. */
   readonly readsStorage?: boolean;
-  /** These are the names that the nodes had in the previous session. */
+  /** The names that the nodes had in the previous session. */
   readonly remembered?: RememberedNodes;
 }
 

@@ -18,7 +18,7 @@ export interface LastStart {
 /** Lists each file that affects the settings, with its stamp at the time. */
 type ConfigFileStamps = readonly (readonly [path: string, state: string])[];
 
-/** This is the form in which a `LastStart` is saved to disk. */
+/** The form in which a `LastStart` is saved to disk. */
 export interface SavedStart extends Omit<LastStart, 'remembered'> {
   readonly format: 1;
   readonly names: SavedNodeNames;

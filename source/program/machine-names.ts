@@ -24,7 +24,7 @@ const maxNodesToQuery = 3;
 export interface NameLookupContext {
   readonly settings: Settings;
   readonly transport: Transport;
-  /** These are the machines' names from the last start. */
+  /** The machines' names from the last start. */
   readonly remembered: RememberedNodes;
 }
 
@@ -102,7 +102,7 @@ function findCachedAddress(name: string, remembered: RememberedNodes, machines: 
 export interface ResolvedMachines {
   /** The keys are the names as typed. An address maps to itself. */
   readonly addresses: ReadonlyMap<string, string>;
-  /** This is empty if the cluster's node lists were not needed or could not be read. */
+  /** Empty if the cluster's node lists were not needed or could not be read. */
   readonly machines: readonly NodeRecord[];
 }
 

@@ -1,7 +1,7 @@
 import type { SettingsFlags } from '../config/settings.ts';
 import type { UpgradeOrder, UpgradeRebootMode } from '../domain/preflight/plan.ts';
 
-/** These are the names of the built-in practice clusters. */
+/** The names of the built-in practice clusters. */
 export const demoNames = ['homelab', 'storage', 'fleet', 'aged', 'bare', '1.14'] as const;
 
 type DemoName = (typeof demoNames)[number];
@@ -19,7 +19,7 @@ export interface ProgramOptions {
   readonly json: boolean;
   /** Selects a practice cluster. This is null for a real cluster. */
   readonly demo: DemoChoice | null;
-  /** These are the faults to inject into the practice cluster, as typed. */
+  /** The faults to inject into the practice cluster, as typed. */
   readonly faults: readonly string[];
   readonly debug: boolean;
   readonly createsTalosconfig?: true;
@@ -39,7 +39,7 @@ export interface NodeArgs {
 
 /** Holds the upgrade options as typed. Nodes are given by name or address. */
 export interface UpgradeArgs extends NodeArgs {
-  /** This is a full version, or a minor version that stands for its latest patch. */
+  /** A full version, or a minor version that stands for its latest patch. */
   readonly to: string | null;
   readonly image: string | null;
 }

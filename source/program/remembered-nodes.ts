@@ -6,7 +6,7 @@ import { sanitizeLine } from '../text/sanitize.ts';
 export type RememberedNodes = Readonly<Record<string, CachedNodeInfo>>;
 
 export interface SavedNodeNames {
-  /** This is in ms since the epoch. */
+  /** In ms since the epoch. */
   readonly at: number;
   readonly nodes: readonly (readonly [address: string, hostname: string, role: NodeRole | null])[];
 }

@@ -12,7 +12,7 @@ export type OutputStreamName = 'stdout' | 'stderr';
 export interface StepListener {
   /** Receives the next chunk of untrusted output. A chunk never splits a character. */
   readonly onOutput: (output: OutputStreamName, text: string) => void;
-  /** This is called once, after the last chunk, with `ended` or `not started`. */
+  /** Called once, after the last chunk, with `ended` or `not started`. */
   readonly onExit: (state: StepState) => void;
 }
 

@@ -45,7 +45,7 @@ export function parsePsStartTime(output: string): string | 'gone' {
   return !state || isZombie(state) || start.length === 0 ? 'gone' : start.join(' ');
 }
 
-/** This is the fallback for systems without /proc. */
+/** The fallback for systems without /proc. */
 export function readStartTimeFromPs(pid: number): string | 'gone' {
   try {
     // The user's language and time zone would change the output.

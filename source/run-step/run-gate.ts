@@ -7,7 +7,7 @@ export type GateResult =
       /** 0 lets the run continue. A signal is reported in `signal`, never as 128 + n. */
       readonly code: number | null;
       readonly signal: string | null;
-      /** This is the tail of the output. It is not yet sanitised. */
+      /** The tail of the output. It is not yet sanitised. */
       readonly lastOutput: string;
     }
   | { readonly kind: 'not started'; readonly reason: string }

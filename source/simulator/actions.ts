@@ -26,7 +26,7 @@ export interface ApplyAction {
   readonly applied: SimulatedConfiguration;
   /** `no-reboot` is saved and active at once, `staged` is active after the next boot, and `try` is temporary. */
   readonly mode: 'no-reboot' | 'staged' | 'try';
-  /** This is how long a trial lasts, in ms. */
+  /** How long a trial lasts, in ms. */
   readonly trialMs?: number;
   /** If this is set, the kubelet is unhealthy while this configuration is active. */
   readonly breaksKubelet?: true;
@@ -74,7 +74,7 @@ export interface RebootAction {
   readonly away: number;
   readonly booting: number;
   readonly running: number;
-  /** This is set if the machine goes down for something other than a reboot. */
+  /** Set if the machine goes down for something other than a reboot. */
   readonly descent?: PowerDownKind;
 }
 
@@ -109,13 +109,13 @@ export interface ForfeitLeaderAction {
 export interface ServiceAction {
   readonly at: number;
   readonly node: string;
-  /** This is a service ID such as "kubelet". */
+  /** A service ID such as "kubelet". */
   readonly service: string;
   readonly verb: ServiceVerb;
   readonly ending: 'stopped' | 'runs' | 'failed';
-  /** This is how long the service takes to reach `ending`, in ms. */
+  /** How long the service takes to reach `ending`, in ms. */
   readonly settles: number;
-  /** This is the failure message. Without it, the default text is used. */
+  /** The failure message. Without it, the default text is used. */
   readonly message?: string;
 }
 

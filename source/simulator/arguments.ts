@@ -6,10 +6,10 @@ export interface PowerFlags {
   readonly graceful: boolean;
   /** With `--reboot`, the machine boots after the reset instead of powering off. */
   readonly reboots: boolean;
-  /** These are the labels of the partitions to wipe. */
+  /** The labels of the partitions to wipe. */
   readonly systemLabels: readonly string[];
   readonly wipeMode: string;
-  /** These are the device paths of the disks to wipe. */
+  /** The device paths of the disks to wipe. */
   readonly userDisks: readonly string[];
   /** Uses the maintenance mode API. */
   readonly insecure: boolean;
@@ -64,29 +64,29 @@ export interface CommandLine {
   readonly kubernetes: boolean;
   /** For `dmesg`, `--tail` is a switch that prints only new messages. */
   readonly onlyNew: boolean;
-  /** This is the number of past entries to print. It is negative for all, and null if not given. */
+  /** The number of past entries to print. It is negative for all, and null if not given. */
   readonly tail: number | null;
-  /** This is true with `--merge=false`, which writes a separate kubeconfig. */
+  /** True with `--merge=false`, which writes a separate kubeconfig. */
   readonly apart: boolean;
   readonly force: boolean;
-  /** This is in ms. */
+  /** In ms. */
   readonly duration: number | null;
-  /** This is the timeout of `health`, in ms. */
+  /** The timeout of `health`, in ms. */
   readonly waitTimeout: number | null;
   readonly controlPlaneNodes: readonly string[];
   readonly workerNodes: readonly string[];
   /** Selects the containerd namespace for the `image` command. */
   readonly namespace: string | null;
-  /** This is the file that `support` writes, or null if none was named. */
+  /** The file that `support` writes, or null if none was named. */
   readonly archive: string | null;
   readonly image: string | null;
   /** Says whether `upgrade` and `reboot` drain the node. It is null if not given. */
   readonly drain: boolean | null;
-  /** This is in ms. */
+  /** In ms. */
   readonly drainTimeout: number | null;
   /** Says whether `upgrade` and `reboot` wait until the node is back. It is null if not given. */
   readonly wait: boolean | null;
-  /** This is how long talosctl waits, in ms. */
+  /** How long talosctl waits, in ms. */
   readonly timeout: number | null;
   /** Makes `upgrade` use the old API. */
   readonly legacy: boolean;
@@ -94,30 +94,30 @@ export interface CommandLine {
   readonly all: boolean;
   /** Makes `netstat` show which program owns each socket. */
   readonly programs: boolean;
-  /** This is how many folder levels `usage` reports, or null if not given. */
+  /** How many folder levels `usage` reports, or null if not given. */
   readonly depth: number | null;
   readonly power: PowerFlags;
   readonly apply: ApplyFlags;
   readonly kubernetesUpgrade: KubernetesFlags;
-  /** This is the snapshot from which `bootstrap` restores etcd, or null if none was named. */
+  /** The snapshot from which `bootstrap` restores etcd, or null if none was named. */
   readonly recoverFrom: string | null;
-  /** This is set if that snapshot was copied from a disk, and so has no checksum. */
+  /** Set if that snapshot was copied from a disk, and so has no checksum. */
   readonly skipsHashCheck: boolean;
 }
 
 /** Only `upgrade-k8s` takes these flags. */
 interface KubernetesFlags {
-  /** This is the target version, without a leading "v". */
+  /** The target version, without a leading "v". */
   readonly to: string;
   readonly dryRun: boolean;
   readonly prunes: boolean;
-  /** This is the kube-proxy image without its tag, or null for the default image. */
+  /** The kube-proxy image without its tag, or null for the default image. */
   readonly proxyImage: string | null;
 }
 
 /** Only `apply-config` takes these flags. */
 interface ApplyFlags {
-  /** This is the machine configuration file, or null if none was named. */
+  /** The machine configuration file, or null if none was named. */
   readonly file: string | null;
   readonly mode: string;
   readonly dryRun: boolean;

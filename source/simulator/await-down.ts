@@ -45,14 +45,14 @@ export function getInitialNodeState({ world }: TalosctlCall, target: string): No
 }
 
 interface ShutdownSequence {
-  /** This is when the request was sent, in ms since the epoch. */
+  /** When the request was sent, in ms since the epoch. */
   readonly at: number;
-  /** This is how long the machine takes to go down, in ms. */
+  /** How long the machine takes to go down, in ms. */
   readonly durationMs: number;
   readonly lines: readonly (readonly string[])[];
   /** `down`: the machine goes down. `hangs`: the last group of lines is never printed. An array: a failure's lines. */
   readonly ending: 'down' | 'hangs' | readonly string[];
-  /** This is null if talosctl does not wait for the machine to come back. */
+  /** Null if talosctl does not wait for the machine to come back. */
   readonly returnPollIntervalMs: number | null;
 }
 

@@ -24,7 +24,7 @@ export interface CallerFileSystem {
 
 /** Holds the actions recorded so far, and the current time in ms since the epoch. */
 export interface ActionLogSnapshot {
-  /** This is the same array as in the previous snapshot if nothing has been recorded since. */
+  /** The same array as in the previous snapshot if nothing has been recorded since. */
   readonly actions: readonly RecordedAction[];
   readonly now: number;
 }
@@ -203,7 +203,7 @@ export function formatNodeError({ world }: TalosctlCall, target: string, error: 
 }
 
 export interface NodeResponse<T> {
-  /** This is the value passed to `-n`, which the NODE column echoes. */
+  /** The value passed to `-n`, which the NODE column echoes. */
   readonly target: string;
   readonly state: NodeState;
   readonly value: T;

@@ -15,7 +15,7 @@ export interface SimulatedContainer {
   /** This has the form `NAMESPACE/POD:CONTAINER:HASH`, which `logs -k` accepts. */
   readonly id: string;
   readonly image: string;
-  /** This is the pod's PID. The container's PID is one higher. */
+  /** The pod's PID. The container's PID is one higher. */
   readonly pid: number;
   readonly stream: 'stdout' | 'stderr';
   readonly prompter: LogGenerator;

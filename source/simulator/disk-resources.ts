@@ -124,7 +124,7 @@ function listAttachedVolumes(state: NodeState, { id, bytes, content, partitions 
 }
 
 interface VolumeInfo {
-  /** This is a device name such as "sdb1". */
+  /** A device name such as "sdb1". */
   readonly id: string;
   readonly content: string;
   readonly bytes: number;

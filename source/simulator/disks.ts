@@ -6,7 +6,7 @@ import type { NodeState } from './world-state.ts';
 export interface SystemPartition {
   /** The index starts at 1. */
   readonly index: number;
-  /** This is a label such as "EPHEMERAL". */
+  /** A label such as "EPHEMERAL". */
   readonly label: string;
   /** This is Talos's name for the content, or empty if Talos does not recognise it. */
   readonly content: string;
@@ -48,7 +48,7 @@ const diskModelsByPrefix = {
   vd: { model: '', bytes: 274_877_906_944, transport: 'virtio' },
 } as const;
 
-/** This is the total size of all partitions except EPHEMERAL. */
+/** The total size of all partitions except EPHEMERAL. */
 const systemPartitionBytes = 2_400_000_000;
 
 const loopDeviceFields = { bytes: 78_643_200, isReadOnly: true, busPath: '/virtual' } as const;

@@ -6,7 +6,7 @@ import { listEvictablePods } from './kubernetes-objects.ts';
 import { signalMessage } from './stream.ts';
 import type { NodeState } from './world-state.ts';
 
-/** These are an eviction's duration, the retry interval after a refusal, and talosctl's default timeout. */
+/** An eviction's duration, the retry interval after a refusal, and talosctl's default timeout. */
 const evictionTimingsMs = { takes: 2000, retry: 5000, limit: 300_000 } as const;
 
 /** Cordons and drains as talosctl 1.13 does. On failure, it prints the reason and returns false. */

@@ -5,7 +5,7 @@ import type { SimulatedExtension, SimulatedNode } from './scenario.ts';
 
 /** Describes what is installed on a machine once the active faults are applied. */
 export interface EffectiveInstallation extends SimulatedInstallation {
-  /** This is the Image Factory schematic, or null for an image that the factory did not build. */
+  /** The Image Factory schematic, or null for an image that the factory did not build. */
   readonly schematic: string | null;
   readonly extensions: readonly SimulatedExtension[];
 }

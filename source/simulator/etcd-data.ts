@@ -5,7 +5,7 @@ import type { NodeState, World } from './world-state.ts';
 
 /** Holds only the etcd data whose restore has a visible effect in Kubernetes. */
 export interface SimulatedEtcdData {
-  /** This is when the data was captured, in ms since the epoch. */
+  /** When the data was captured, in ms since the epoch. */
   readonly at: number;
   readonly revision: number;
   /** Lists the addresses of the cordoned nodes. */
@@ -118,7 +118,7 @@ export function buildSnapshotFile(data: SimulatedEtcdData): Buffer {
   return Buffer.concat([database, sha256(database)]);
 }
 
-/** This is the recorded hash of the initial revision. */
+/** The recorded hash of the initial revision. */
 const initialSnapshotHash = 'c608b7a3';
 
 function getSnapshotHash({ at: _, hostnames: __, ...data }: SimulatedEtcdData): string {

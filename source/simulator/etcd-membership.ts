@@ -116,7 +116,7 @@ function joinIfPossible(
 }
 
 export interface SimulatedRaftState {
-  /** This is the leader's member ID, or null without quorum. */
+  /** The leader's member ID, or null without quorum. */
   readonly leader: string | null;
   readonly term: number;
   /** The raft index does not advance while there is no quorum. */

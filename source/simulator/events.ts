@@ -16,12 +16,12 @@ import { getStaticPodsReadyTime } from './world.ts';
 import type { NodeState, ServiceEvent, ServiceTransition, World } from './world-state.ts';
 
 export interface RuntimeEvent {
-  /** This is in ms since the epoch. */
+  /** In ms since the epoch. */
   readonly at: number;
   /** Identifies the boot that sent the event. Events are held in memory, so a reboot loses them. */
   readonly bootedAt: number;
   readonly type: 'SequenceEvent' | 'ServiceStateEvent' | 'MachineStatusEvent' | 'AddressEvent';
-  /** This is the service, sequence, stage or host name. */
+  /** The service, sequence, stage or host name. */
   readonly subject: string;
   readonly message: string;
 }

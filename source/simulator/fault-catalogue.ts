@@ -202,7 +202,7 @@ export const isStorageFault = (name: FaultName): boolean => Object.hasOwn(storag
 
 export interface Fault {
   readonly name: FaultName;
-  /** This is an address or host name. If it is null, the fault's scope selects the last node or the cluster. */
+  /** An address or host name. If it is null, the fault's scope selects the last node or the cluster. */
   readonly node: string | null;
 }
 

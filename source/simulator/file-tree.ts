@@ -12,11 +12,11 @@ import type { NodeState, World } from './world-state.ts';
 
 export interface SimulatedFile {
   readonly name: string;
-  /** This is in Go's format, such as "drwxr-xr-x". */
+  /** In Go's format, such as "drwxr-xr-x". */
   readonly mode: string;
-  /** This is the entry's own size, without anything below it. */
+  /** The entry's own size, without anything below it. */
   readonly bytes: number;
-  /** This is in ms since the epoch. */
+  /** In ms since the epoch. */
   readonly modifiedAt: number;
   readonly label: string;
   /** Only a link has a target. */

@@ -23,7 +23,7 @@ interface SimulatedImage {
   readonly name: string;
   /** This looks like "sha256:6f73…". */
   readonly digest: string;
-  /** This is in ms since the epoch. */
+  /** In ms since the epoch. */
   readonly createdAt: number;
   readonly bytes: number;
 }

@@ -1,4 +1,4 @@
-/** This is the schematic of the plain ISO, which has no extensions. */
+/** The schematic of the plain ISO, which has no extensions. */
 export const emptySchematicId = '376567988ad370138ad8b2698212367b8edcb69b5fd68c80be1f2ec7d603b4ba';
 
 /** Describes how a machine was installed and how it boots, which is what an upgrade depends on. */
@@ -10,17 +10,17 @@ export interface SimulatedInstallation {
   readonly installImage: string | null;
   /** This is `.machine.install.extraKernelArgs`. */
   readonly extraKernelArguments: readonly string[];
-  /** This is the single-board computer named by the kernel argument `talos.board`, if any. */
+  /** The single-board computer named by the kernel argument `talos.board`, if any. */
   readonly board: string | null;
-  /** This is the virtual IP of the first interface, if any. */
+  /** The virtual IP of the first interface, if any. */
   readonly virtualAddress: string | null;
-  /** This is a device name such as "nvme0n1". */
+  /** A device name such as "nvme0n1". */
   readonly systemDisk: string;
-  /** This is the source of the key for STATE and EPHEMERAL. Without it, they are not encrypted. */
+  /** The source of the key for STATE and EPHEMERAL. Without it, they are not encrypted. */
   readonly encryptionKey?: 'nodeID' | 'tpm';
-  /** These are the disks that Talos is not installed on, such as "sdb". */
+  /** The disks that Talos is not installed on, such as "sdb". */
   readonly userDisks?: readonly string[];
-  /** This is the size of the EFI partition with a UKI, and otherwise of BOOT. */
+  /** The size of the EFI partition with a UKI, and otherwise of BOOT. */
   readonly bootVolumeBytes: number;
   /** The EPHEMERAL partition is mounted at /var. */
   readonly ephemeral: { readonly totalBytes: number; readonly availableBytes: number };

@@ -10,7 +10,7 @@ export function getSimulatedPodUid({ nodeId }: SimulatedNode, pod: string): stri
 }
 
 export interface SimulatedLogLine {
-  /** This is in ms since the epoch. */
+  /** In ms since the epoch. */
   readonly at: number;
   readonly text: string;
 }

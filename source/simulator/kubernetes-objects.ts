@@ -196,9 +196,9 @@ function countWebPods({ faults, ...world }: World): { readonly healthy: number; 
 export interface EvictablePod {
   /** This has the form `NAMESPACE/NAME`. */
   readonly name: string;
-  /** This is true if a disruption budget forbids the eviction. */
+  /** True if a disruption budget forbids the eviction. */
   readonly isHeld: boolean;
-  /** This is the API server's explanation if the eviction is refused. */
+  /** The API server's explanation if the eviction is refused. */
   readonly cause: string;
   /** This pod gets a successor, so its eviction is recorded by name. */
   readonly isFollowed?: true;

@@ -220,7 +220,7 @@ interface FaultLogGenerator {
   readonly fault: FaultName;
   /** Only this service writes these lines. If it is null, every service does. */
   readonly service: string | null;
-  /** This is the interval between lines in ms, and may be less than 1. */
+  /** The interval between lines in ms, and may be less than 1. */
   readonly every: number;
   /** The lines start this many ms before the fault is noticed. */
   readonly before?: number;

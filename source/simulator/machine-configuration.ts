@@ -5,7 +5,7 @@ import type { NodeState, World } from './world-state.ts';
 
 interface ConfigurableMachine
   extends Pick<SimulatedNode, 'role' | 'kubernetesVersion' | 'sysctls' | 'nodeLabels' | 'features' | 'components'> {
-  /** This is null if several machines share one file. */
+  /** Null if several machines share one file. */
   readonly hostname: string | null;
   readonly installation: Pick<
     SimulatedInstallation,

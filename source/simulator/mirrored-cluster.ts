@@ -16,12 +16,12 @@ export interface MirroredNode extends Pick<SimulatedNode, 'address' | 'hostname'
   /** The version includes the leading "v". */
   readonly talosVersion: string;
   readonly kubernetesVersion: string;
-  /** This is null if the node has no schematic or does not report one. */
+  /** Null if the node has no schematic or does not report one. */
   readonly schematic: string | null;
   readonly extensions: readonly Pick<SimulatedExtension, 'name' | 'version'>[];
-  /** This is null if the node does not report it. */
+  /** Null if the node does not report it. */
   readonly etcdMemberId: string | null;
-  /** This is null if the node does not report it. */
+  /** Null if the node does not report it. */
   readonly memoryBytes: number | null;
 }
 
@@ -116,7 +116,7 @@ const createSampleNode = (
   memoryBytes: null,
 });
 
-/** These are the settings of the practice talosconfig's other clusters, in the format of config.json. */
+/** The settings of the practice talosconfig's other clusters, in the format of config.json. */
 export const extraContextSettings: Readonly<
   Record<string, { readonly production: boolean; readonly readOnly: boolean }>
 > = {

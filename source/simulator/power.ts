@@ -78,7 +78,7 @@ export function expandReboot(action: RebootAction): readonly FaultAction[] {
   ];
 }
 
-/** This is the time from power-on or configuration to a running node, before scaling by `pace`. */
+/** The time from power-on or configuration to a running node, before scaling by `pace`. */
 const bootDurationMs = 12_000;
 
 /** Each of these faults keeps a machine from running. The machine boots once none of them is active. */

@@ -19,7 +19,7 @@ export interface SimulatedLink {
   readonly kind: string;
   readonly mtu: number;
   readonly isUp: boolean;
-  /** This is the index of the bridge or bond that the link belongs to. */
+  /** The index of the bridge or bond that the link belongs to. */
   readonly masterIndex?: number;
   readonly hardware?: NetworkCard;
 }
@@ -27,7 +27,7 @@ export interface SimulatedLink {
 export interface NetworkCard {
   readonly driver: string;
   readonly product: string;
-  /** This is in Mbit/s. A virtual device has no speed. */
+  /** In Mbit/s. A virtual device has no speed. */
   readonly speed?: number;
 }
 
@@ -53,7 +53,7 @@ export interface SmbiosBoardInfo {
 }
 
 export interface PciDevice {
-  /** This is a PCI address such as "0000:09:00.0". */
+  /** A PCI address such as "0000:09:00.0". */
   readonly id: string;
   /** This and the next three fields hold an ID and its PCI database name, such as "0x03 Display controller". */
   readonly class: string;
@@ -65,16 +65,16 @@ export interface PciDevice {
 
 /** Describes a disk of a machine, or a mounted image that Talos runs from. */
 export interface SimulatedDisk {
-  /** This is a device name such as "nvme0n1". */
+  /** A device name such as "nvme0n1". */
   readonly id: string;
   readonly bytes: number;
   readonly isReadOnly: boolean;
   readonly busPath: string;
-  /** This is empty if the disk reports no model. */
+  /** Empty if the disk reports no model. */
   readonly model: string;
   readonly serial: string;
   readonly wwid: string;
-  /** This is a bus type such as "nvme". */
+  /** A bus type such as "nvme". */
   readonly transport: string;
   readonly isRotational?: true;
 }
@@ -82,17 +82,17 @@ export interface SimulatedDisk {
 /** Describes a disk and its contents before Talos is installed. */
 export interface AttachedDisk extends Omit<SimulatedDisk, 'isReadOnly'> {
   readonly isReadOnly?: boolean;
-  /** This is the partition table or the file system of the whole disk, or empty for a blank disk. */
+  /** The partition table or the file system of the whole disk, or empty for a blank disk. */
   readonly content: string;
   readonly partitions: readonly AttachedPartition[];
 }
 
 export interface AttachedPartition {
-  /** This is the file system, or empty if Talos recognises none. */
+  /** The file system, or empty if Talos recognises none. */
   readonly content: string;
   readonly bytes: number;
   readonly label?: string;
-  /** This is the name in the partition table. */
+  /** The name in the partition table. */
   readonly name?: string;
 }
 
@@ -116,7 +116,7 @@ export interface SimulatedNode {
   readonly load: number;
   /** The time of the last boot, in ms since the epoch. */
   readonly bootedAt: number;
-  /** This is set if the previous boot ended in a crash, and holds the times of that boot and of the crash. */
+  /** Set if the previous boot ended in a crash, and holds the times of that boot and of the crash. */
   readonly crash?: { readonly bootedAt: number; readonly at: number };
   /** The time at which the kernel killed the process of the node's web pod. */
   readonly memoryKillAt?: number;
@@ -132,7 +132,7 @@ export interface SimulatedNode {
   readonly features?: Readonly<Record<string, boolean>>;
   /** This holds only the component settings that come from an applied configuration. */
   readonly components?: ControlPlaneComponents;
-  /** This is set only if the hardware matters before Talos is installed. */
+  /** Set only if the hardware matters before Talos is installed. */
   readonly hardware?: SimulatedHardware;
   /** The machine configuration that the node was given. If this is missing, one is generated. */
   readonly configuration?: string;

@@ -4,7 +4,7 @@ import { pickBySeed, seededRandom } from './seeded-random.ts';
 export interface ServiceRestart {
   readonly address: string;
   readonly service: 'kubelet' | 'trustd';
-  /** This is when the service exited, in ms since the epoch. */
+  /** When the service exited, in ms since the epoch. */
   readonly at: number;
 }
 

@@ -97,7 +97,7 @@ export function buildTaskLines(sequence: string, tasks: readonly SequenceTask[])
   ]);
 }
 
-/** This is the last event that a machine sends, from which talosctl knows that it is going down. */
+/** The last event that a machine sends, from which talosctl knows that it is going down. */
 export const finalPhaseLine = 'phase: stopEverything action: START';
 
 /** When a task fails, the sequence ends and the machine stays as it is (v1alpha1_controller.go, Run). */

@@ -6,7 +6,7 @@ import type { NodeState, World } from './world-state.ts';
 
 /** `state` is empty for a UDP socket. */
 interface SimulatedSocket {
-  /** This is null for a socket that the kernel owns. */
+  /** Null for a socket that the kernel owns. */
   readonly program: string | null;
   readonly protocol: 'tcp' | 'tcp6' | 'udp';
   readonly local: string;

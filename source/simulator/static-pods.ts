@@ -38,7 +38,7 @@ function buildContainerSpec({ declared }: NodeState, name: StaticPodName, { comp
   };
 }
 
-/** These are the pods that Talos tells the kubelet to run. They follow a configuration change immediately. */
+/** The pods that Talos tells the kubelet to run. They follow a configuration change immediately. */
 export function buildStaticPodResources(state: NodeState): readonly SimulatedResource[] {
   if (state.node.role === 'worker') return [];
   return controlPlanePodNames.map((name) => {

@@ -19,16 +19,16 @@ export const streamPollIntervalMs = 200;
 /** A subscription lasts for one boot of the node. It is lost for good if the node reboots or goes offline. */
 export interface NodeSubscription {
   readonly target: string;
-  /** This is null if the node was never reached. */
+  /** Null if the node was never reached. */
   readonly bootedAt: number | null;
-  /** This is null while the node is healthy. `at` is when the error is reported, in ms since the epoch. */
+  /** Null while the node is healthy. `at` is when the error is reported, in ms since the epoch. */
   readonly loss: { readonly at: number; readonly error: string } | null;
 }
 
 export interface StreamReader {
   /** Reads a healthy node's output after `from`, up to and including `to`. `world` is rebuilt only on a change. */
   readonly read: (subscription: NodeSubscription, world: World, from: number, to: number) => Promise<void> | void;
-  /** This is called once for each node that fails. */
+  /** Called once for each node that fails. */
   readonly lost: (error: string, target: string) => void;
   /** Returns whether to simulate a broken connection now, which leaves the last read incomplete. */
   readonly isCut?: (world: World, now: number) => boolean;

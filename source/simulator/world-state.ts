@@ -66,10 +66,10 @@ export interface NodeState {
   readonly reachability: Reachability;
   readonly booting: boolean;
   readonly rebooting: boolean;
-  /** This is set during a shutdown or reset, when the pods and services have already stopped. */
+  /** Set during a shutdown or reset, when the pods and services have already stopped. */
   readonly goingDown: 'shutting down' | 'resetting' | null;
   readonly bootedAt: number;
-  /** This is null if the boot has not finished, or if it happened before the simulation started. */
+  /** Null if the boot has not finished, or if it happened before the simulation started. */
   readonly bootFinishedAt: number | null;
   /** Whether the machine is running while some of its static pods are still starting. */
   readonly arePodsStarting: boolean;

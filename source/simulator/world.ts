@@ -211,7 +211,7 @@ function listEtcdUnhealthyIntervals(
   return listUnhealthyPeriods(etcd, now).filter(({ from }) => from > bootedAt);
 }
 
-/** This is the time from the bootstrap until the first node is ready, before scaling by `pace`. */
+/** The time from the bootstrap until the first node is ready, before scaling by `pace`. */
 const kubernetesStartupMs = 9000;
 
 function findUnstartedComponent({ bootstrappedAt, pace }: Scenario, now: number): NodeState['withoutCluster'] {

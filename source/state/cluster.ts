@@ -54,7 +54,7 @@ export interface ClusterState {
   readonly etcdMembers: Loaded<readonly EtcdMember[]>;
   /** The Node objects are read rarely, and only with os:admin. */
   readonly kubernetesNodes: Loaded<readonly KubernetesMachine[]>;
-  /** This is undefined until the storage systems have been read. */
+  /** Undefined until the storage systems have been read. */
   readonly storage?: Loaded<readonly StorageReading[]>;
   /** The pods of the node whose containers were shown last. This is undefined until any are shown. */
   readonly podReports?: Loaded<readonly PodReport[]>;
@@ -90,11 +90,11 @@ export interface ClusterState {
   readonly accessFailure: Failure | null;
   /** The reason why a replaced talosconfig cannot be used, or null if it can. */
   readonly reloadFailure: Failure | null;
-  /** This is null if no jump host is used. */
+  /** Null if no jump host is used. */
   readonly jump: JumpHostConnection | null;
   /** If true, talosctl runs here and connects through the jump host. */
   readonly isForwarded?: boolean;
-  /** This is set while nothing gets through. */
+  /** Set while nothing gets through. */
   readonly linkOutage?: LinkOutage | undefined;
   /** The roles of the client certificate, such as `os:admin`, or null if they are unknown. */
   readonly roles: readonly string[] | null;

@@ -27,7 +27,7 @@ import {
   selectUncertainListReason,
 } from './selectors.ts';
 
-/** This is the output of `--json`, documented in docs/dev/json.md. Unknown values are null, never guessed. */
+/** The output of `--json`, documented in docs/dev/json.md. Unknown values are null, never guessed. */
 export interface JsonSnapshot {
   readonly schema: 1;
   readonly cluster: ClusterSnapshot;
@@ -40,7 +40,7 @@ export interface JsonSnapshot {
 interface StorageSnapshot {
   readonly id: string;
   readonly title: string;
-  /** This is the reason the system cannot be read, in which case `damages` is null. */
+  /** The reason the system cannot be read, in which case `damages` is null. */
   readonly problem: string | null;
   readonly damages: readonly Pick<DataDamage, 'key' | 'subject' | 'gravity' | 'message' | 'remedy'>[] | null;
 }
@@ -53,10 +53,10 @@ export interface ClusterSnapshot {
   readonly kubernetesVersions: readonly string[];
   readonly health: Health;
   readonly reasons: readonly string[];
-  /** This is the reason nodes may be missing from the list, or null if nothing suggests that. */
+  /** The reason nodes may be missing from the list, or null if nothing suggests that. */
   readonly incomplete: string | null;
   readonly releases: readonly ReleaseNotice[];
-  /** This is null if Kubernetes could not be read. */
+  /** Null if Kubernetes could not be read. */
   readonly storage: readonly StorageSnapshot[] | null;
   readonly etcd: {
     readonly members: number | null;

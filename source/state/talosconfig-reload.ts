@@ -35,7 +35,7 @@ export function applyReloadedTalosconfig(state: ClusterState, reloaded: Reloaded
 /** A node's stream must restart when this snapshot changes, which happens on an endpoint switch, reboot or refresh. */
 interface ConnectionSnapshot {
   readonly transport: string;
-  /** This is the node's boot marker, or null while it is unknown. */
+  /** The node's boot marker, or null while it is unknown. */
   readonly boot: string | null;
 }
 

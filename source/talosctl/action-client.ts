@@ -24,7 +24,7 @@ export interface ActionClient {
 
 export interface ActionOutcomeWithOutput {
   readonly end: ActionOutcome;
-  /** This is the command's raw standard output. */
+  /** The command's raw standard output. */
   readonly printed: string;
 }
 

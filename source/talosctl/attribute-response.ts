@@ -105,7 +105,7 @@ function getNodeError(
 
 export interface PerNodeResponse<T> {
   readonly reading: Reading<T>;
-  /** This is true if the output contains data that names no node. */
+  /** True if the output contains data that names no node. */
   readonly unnamed: boolean;
   /** talosctl never tried these nodes, because another one failed first. */
   readonly skipped: readonly string[];

@@ -4,11 +4,11 @@ import type { CallResult, RunnerCall, TalosctlRunner } from './runner.ts';
 
 /** A command that may change something gets one audit log entry before it runs, and one after. */
 export interface AuditedCall {
-  /** This is null for a command that contacts no node. */
+  /** Null for a command that contacts no node. */
   readonly node: string | null;
-  /** This is the command line, starting with talosctl, without the talosconfig and context. */
+  /** The command line, starting with talosctl, without the talosconfig and context. */
   readonly what: readonly string[];
-  /** This is one of `auditOutcomes`, or a message. */
+  /** One of `auditOutcomes`, or a message. */
   readonly outcome: string;
 }
 

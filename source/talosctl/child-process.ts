@@ -16,7 +16,7 @@ import {
 export interface ChildOptions {
   /** These variables are added to our own environment. */
   readonly environment: Readonly<Record<string, string>>;
-  /** This is the working directory, and defaults to our own. */
+  /** The working directory, and defaults to our own. */
   readonly folder?: string;
   /** The child inherits these descriptors in addition to its standard streams. */
   readonly descriptors?: readonly number[];

@@ -131,12 +131,12 @@ export function toTalosctlProcess(
 export interface TalosctlIdentity {
   readonly talosconfig: string;
   readonly context: string;
-  /** This is used for displaying commands, and is absent without a jump host. */
+  /** Used for displaying commands, and is absent without a jump host. */
   readonly jump?: {
     readonly mode: 'remote' | 'forward';
-    /** These are the ssh arguments that name the host. */
+    /** The ssh arguments that name the host. */
     readonly ssh: readonly string[];
-    /** This is the local file, if `talosconfig` is a temporary copy of it on the jump host. */
+    /** The local file, if `talosconfig` is a temporary copy of it on the jump host. */
     readonly sentFrom?: string;
   };
 }

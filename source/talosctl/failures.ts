@@ -6,13 +6,13 @@ import { sanitizeMessage } from '../text/sanitize.ts';
 
 /** Describes a failure that was parsed from talosctl's standard error. */
 export interface ClassifiedFailure extends Failure {
-  /** This is true if the machine could not be reached at all, rather than responding with an error. */
+  /** True if the machine could not be reached at all, rather than responding with an error. */
   readonly connection: boolean;
-  /** This is the endpoint or node in "dial tcp HOST:PORT" or "lookup HOST", if the text names one. */
+  /** The endpoint or node in "dial tcp HOST:PORT" or "lookup HOST", if the text names one. */
   readonly dialled: string | null;
-  /** This is true if the TLS handshake failed, which may also be the one between the endpoint and a node. */
+  /** True if the TLS handshake failed, which may also be the one between the endpoint and a node. */
   readonly handshake: boolean;
-  /** This is true if the error came from a server, rather than from the local talosctl. */
+  /** True if the error came from a server, rather than from the local talosctl. */
   readonly remote: boolean;
 }
 

@@ -29,9 +29,9 @@ export interface ParsedOutput<T> {
   readonly values: ReadonlyMap<string, T>;
   /** Maps each node whose part of the output could not be parsed to the reason. */
   readonly unreadable: ReadonlyMap<string, string>;
-  /** This is true if part of the output names no node although several were requested (talosctl ≥ 1.14). */
+  /** True if part of the output names no node although several were requested (talosctl ≥ 1.14). */
   readonly unnamed: boolean;
-  /** This is true if the output contained text that is not part of any response. */
+  /** True if the output contained text that is not part of any response. */
   readonly garbage: boolean;
 }
 

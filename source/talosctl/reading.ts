@@ -5,14 +5,14 @@ import { createResourceParser, createTextParser, type OutputParser } from './par
 import type { CallResult, QueueOptions, RunnerCall } from './runner.ts';
 
 export interface NodeFailure extends Failure {
-  /** This is true if the node could not be reached. */
+  /** True if the node could not be reached. */
   readonly connection: boolean;
-  /** This is true if the node itself responded with this error. */
+  /** True if the node itself responded with this error. */
   readonly isFromNode: boolean;
 }
 
 export interface EndpointFailure extends NodeFailure {
-  /** This is false if the error text could refer to either the endpoint or a node (both are host names). */
+  /** False if the error text could refer to either the endpoint or a node (both are host names). */
   readonly certain: boolean;
 }
 
@@ -20,9 +20,9 @@ export interface EndpointFailure extends NodeFailure {
 export interface Reading<T> {
   readonly values: ReadonlyMap<string, T>;
   readonly errors: ReadonlyMap<string, NodeFailure>;
-  /** This is set if the endpoint itself failed, in which case nothing is known about the nodes. */
+  /** Set if the endpoint itself failed, in which case nothing is known about the nodes. */
   readonly endpointFailure: EndpointFailure | null;
-  /** This is true if any response came through the endpoint, even just an error about a node behind it. */
+  /** True if any response came through the endpoint, even just an error about a node behind it. */
   readonly endpointAnswered: boolean;
   readonly durationMs: number;
   /** When it was requested, if it is a kept response. */

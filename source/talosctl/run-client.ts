@@ -12,7 +12,7 @@ import type { CallResult, RunnerCall } from './runner.ts';
 
 /** The details that `talosctl etcd snapshot` prints about its file. A field is null if it was not printed. */
 export interface SavedSnapshot {
-  /** This is the size of the whole file. */
+  /** The size of the whole file. */
   readonly bytes: number | null;
   readonly info: SnapshotInfo | null;
 }
@@ -41,7 +41,7 @@ function parseSavedSnapshot(stdout: string): SavedSnapshot {
 
 /** Something that could not be collected for a support bundle. */
 export interface SupportProblem {
-  /** This is the node as it was requested, or "cluster" for data from Kubernetes. */
+  /** The node as it was requested, or "cluster" for data from Kubernetes. */
   readonly source: string;
   readonly message: string;
 }
@@ -97,7 +97,7 @@ export function parseSupportProblems(stderr: string): readonly SupportProblem[] 
 
 interface SupportReport {
   readonly problems: readonly SupportProblem[];
-  /** This is true if talosctl wrote the file but exited with an error, so the file may be truncated. */
+  /** True if talosctl wrote the file but exited with an error, so the file may be truncated. */
   readonly hasFailed: boolean;
 }
 

@@ -4,7 +4,7 @@ import type { Failure } from '../domain/failure.ts';
 import { busyComputerFailure } from '../domain/failure.ts';
 
 export interface CallTarget {
-  /** This is null only for commands that contact no node. */
+  /** Null only for commands that contact no node. */
   readonly endpoint: string | null;
   readonly nodes: readonly string[];
 }
@@ -31,7 +31,7 @@ export interface RunnerCall extends CallTarget, QueueOptions {
   readonly signal?: AbortSignal;
   /** A disruptive command is refused without it. */
   readonly permit?: ChangePermit;
-  /** This is set if the command writes its output to `privateFileChildPath`. */
+  /** Set if the command writes its output to `privateFileChildPath`. */
   readonly file?: true;
   /** A secret text that the command reads from `privateFileChildPath`. */
   readonly input?: string;
@@ -45,12 +45,12 @@ export interface RunnerCall extends CallTarget, QueueOptions {
 export interface CallResult {
   readonly stdout: string;
   readonly stderr: string;
-  /** This is null if the child did not exit by itself. */
+  /** Null if the child did not exit by itself. */
   readonly exitCode: number | null;
   readonly durationMs: number;
-  /** This is set if the child did not run to completion (missing, timeout, cancelled, output limit). */
+  /** Set if the child did not run to completion (missing, timeout, cancelled, output limit). */
   readonly failure: Failure | null;
-  /** This is true if something else killed the child, which may have done part of its work. */
+  /** True if something else killed the child, which may have done part of its work. */
   readonly isKilled?: boolean;
   /** The content of the private file, if the call requested one. */
   readonly file?: string;
@@ -135,10 +135,10 @@ export function createStoppableRunner(
 }
 
 export interface ChildExit {
-  /** This is null if the process was killed or never started. */
+  /** Null if the process was killed or never started. */
   readonly exitCode: number | null;
   readonly signal: string | null;
-  /** This is the error code if the process could not be started, such as `ENOENT`, and otherwise null. */
+  /** The error code if the process could not be started, such as `ENOENT`, and otherwise null. */
   readonly code: string | null;
 }
 

@@ -12,7 +12,7 @@ import { withPrivateFile } from './private-file.ts';
 const maxReasonLength = 300;
 
 interface ValidationError extends ConfigParseError {
-  /** This is true if this talosctl does not know the field or document kind. A newer one might. */
+  /** True if this talosctl does not know the field or document kind. A newer one might. */
   readonly isUnknown?: boolean;
 }
 

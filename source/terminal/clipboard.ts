@@ -2,9 +2,9 @@ import { sanitizeLine } from '../text/sanitize.ts';
 import { detectMultiplexer } from './multiplexer.ts';
 
 interface ClipboardSequence {
-  /** This is null if copying is not possible, in which case `note` gives the reason. */
+  /** Null if copying is not possible, in which case `note` gives the reason. */
   readonly sequence: string | null;
-  /** This is the end of a message like "copied 3 lines …", or the reason for a failure. Terminals never confirm a copy. */
+  /** The end of a message like "copied 3 lines …", or the reason for a failure. Terminals never confirm a copy. */
   readonly note: string;
 }
 

@@ -115,7 +115,7 @@ interface InputOptions {
   readonly output: Pick<TerminalOutput, 'isDrained'>;
   readonly questions: TerminalQueries;
   readonly reports: Pick<ReportHandlers, 'background' | 'synchronized'>;
-  /** This is called on every key press and mouse event. */
+  /** Called on every key press and mouse event. */
   readonly onUsed: () => void;
 }
 
@@ -130,11 +130,11 @@ export function openTerminalInput({
   let onMouse: MouseListener | null = null;
   let onFocus: FocusListener | null = null;
   let reportsFocus = false;
-  /** This is true as soon as lending or closing the terminal begins. */
+  /** True as soon as lending or closing the terminal begins. */
   let isLeaving = false;
   let hasAnswered = false;
   let listensSince = Number.POSITIVE_INFINITY;
-  /** This is true while another program has the terminal, and after closing. */
+  /** True while another program has the terminal, and after closing. */
   let isReleased = false;
   let isInkReading = false;
   let isAwaitingReplies = false;

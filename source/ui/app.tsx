@@ -26,7 +26,7 @@ import { HelpDialog } from './screens/help.tsx';
 
 export interface AppProps {
   readonly screen: Screen;
-  /** This is false with NO_COLOR. Nothing may depend on colours then, not even the text cursor. */
+  /** False with NO_COLOR. Nothing may depend on colours then, not even the text cursor. */
   readonly colours: boolean;
   /** Passes Ink's suspend function to the terminal layer. */
   readonly onSuspender: (suspend: ReturnType<typeof useApp>['suspendTerminal']) => void;

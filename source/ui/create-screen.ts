@@ -109,7 +109,7 @@ export interface ScreenOptions {
   /** If this is set, the screen shows a deployment instead of a cluster. */
   readonly deploy?: DeploySession | null;
   readonly keys?: CustomKeysByAction;
-  /** This is the view state saved from the previous session. */
+  /** The view state saved from the previous session. */
   readonly start?: Partial<ViewState>;
   readonly size: () => { readonly columns: number; readonly rows: number };
   /** Returns the current time in ms since the epoch. */

@@ -10,7 +10,7 @@ import { openView } from './views/commands.ts';
 
 /** This part of a cluster's live view is restored at the next start. */
 export interface RememberedView extends Pick<ViewState, 'sort' | 'filter' | 'tableShare'> {
-  /** This is the open page, or null for the node table. */
+  /** The open page, or null for the node table. */
   readonly page: PageName | null;
   /** If the page is a tab, this is the address of its node. */
   readonly node: string | null;

@@ -47,9 +47,9 @@ const resizeRetryIntervalMs = 100;
 const firstFrameDelayMs = 50;
 
 export interface StartScreenOptions {
-  /** This is the engine's store, without a rate limit. */
+  /** The engine's store, without a rate limit. */
   readonly cluster: ClusterSource;
-  /** These are the log store (without a rate limit), its lines, and the function that requests logs. */
+  /** The log store (without a rate limit), its lines, and the function that requests logs. */
   readonly log: LogsSource;
   readonly archive: LogArchive;
   readonly onShowLogs: (sources: readonly LogSource[]) => void;
@@ -57,11 +57,11 @@ export interface StartScreenOptions {
   readonly readContainers: ContainerReader;
   /** Creates the exporter, which uses `handOver` to lend the terminal to another program. */
   readonly exporter: (handOver: SuspendTerminal) => LineExporter;
-  /** This is null on a real cluster. */
+  /** Null on a real cluster. */
   readonly faults: PracticeFaults | null;
   /** This provides the wizard's plans. Its survey has no rate limit. */
   readonly upgrade: UpgradeSource;
-  /** These are the data sources of the pages, without a rate limit. */
+  /** The data sources of the pages, without a rate limit. */
   readonly sources: PageSources;
   readonly terminal: InkTerminal;
   readonly output: TerminalOutput;
@@ -69,7 +69,7 @@ export interface StartScreenOptions {
   /** If this is set, the screen shows a deployment instead of a cluster. */
   readonly deploy?: DeploySession;
   readonly keys: CustomKeysByAction;
-  /** This is the view saved by the previous session, as read from the file and not yet validated. */
+  /** The view saved by the previous session, as read from the file and not yet validated. */
   readonly remembered: Readonly<Record<string, unknown>>;
   readonly colours: boolean;
   readonly mouse: boolean;
@@ -77,7 +77,7 @@ export interface StartScreenOptions {
   readonly onLogIn?: () => Promise<unknown>;
   readonly onRefresh: () => void;
   readonly onQuit: () => void;
-  /** This is called for an uncaught error while rendering. Ink has already closed the screen by then. */
+  /** Called for an uncaught error while rendering. Ink has already closed the screen by then. */
   readonly onCrash: (error: unknown) => void;
 }
 

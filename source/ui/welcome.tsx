@@ -17,7 +17,7 @@ export interface MissingSetupInfo {
   readonly searched: readonly { readonly place: string; readonly result: string }[];
   /** This says how to fix the problem, or is null if the list of locations is enough. */
   readonly hint: string | null;
-  /** This is true if creating a cluster would help. */
+  /** True if creating a cluster would help. */
   readonly isWithoutCluster: boolean;
 }
 

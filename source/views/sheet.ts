@@ -9,9 +9,9 @@ export interface SheetColumn {
   readonly dropOrder?: number;
   /** A growing column takes the remaining width, and is truncated if need be. A section has at most one. */
   readonly grows?: true;
-  /** This is the minimum width. For a growing column it defaults to 16, and other columns are dropped to make room. */
+  /** The minimum width. For a growing column it defaults to 16, and other columns are dropped to make room. */
   readonly min?: number;
-  /** This is the maximum width, in terminal columns. */
+  /** The maximum width, in terminal columns. */
   readonly max?: number;
   /** Names are truncated in the middle, because similar names differ at the end. */
   readonly isName?: true;
@@ -72,11 +72,11 @@ export interface SheetRow {
   /** There is one cell per column, each a single sanitised line. */
   readonly cells: readonly string[];
   readonly tone?: SheetTone;
-  /** This is the heading of the row's details. It defaults to the first cell. */
+  /** The heading of the row's details. It defaults to the first cell. */
   readonly title?: string;
   /** The row is dimmed, because its values date from before its node stopped responding. */
   readonly isOld?: true;
-  /** This is the nesting level, 0 by default. A filter retains the parents of a matching row. */
+  /** The nesting level, 0 by default. A filter retains the parents of a matching row. */
   readonly depth?: number;
   /** The filter searches this text as well as the cells. */
   readonly text?: string;
@@ -94,7 +94,7 @@ export interface SheetSection {
   readonly title?: string | null;
   readonly columns: readonly SheetColumn[];
   readonly rows: readonly SheetRow[];
-  /** These are the keys (`getPartKey`) of the parts that supply the data. While data is missing, the section says why. */
+  /** The keys (`getPartKey`) of the parts that supply the data. While data is missing, the section says why. */
   readonly from?: readonly string[];
   /** This text, e.g. "no static pod", is shown if everything was read but there are no rows. */
   readonly none?: string;

@@ -10,7 +10,7 @@ export type PaletteEntryNames = readonly [name: string, ...synonyms: string[]];
 export interface ViewInput<Own = null> {
   readonly cluster: ClusterState;
   readonly viewState: Own;
-  /** These are the addresses of the nodes marked on screen or named on the command line, or of all nodes if none are. */
+  /** The addresses of the nodes marked on screen or named on the command line, or of all nodes if none are. */
   readonly nodes: readonly string[];
   /** The time is in ms since the epoch. On the screen it comes from the coarse clock. */
   readonly now: number;
@@ -47,14 +47,14 @@ export interface ViewVerdict {
 
 /** An action is a key that changes the cluster. The change is planned, shown and confirmed elsewhere. */
 export interface ViewAction<Row> {
-  /** This is the default key. */
+  /** The default key. */
   readonly key: string;
   /** Users rebind the key by this name under `keys` in config.json. */
   readonly name: string;
   readonly footer: string;
   readonly description: string;
   readonly searchNames?: PaletteEntryNames;
-  /** This is set if the action is available only when something is wrong. Its key then comes first in the footer. */
+  /** Set if the action is available only when something is wrong. Its key then comes first in the footer. */
   readonly isRemedy?: true;
   /** The talosconfig must be allowed to run this command. */
   readonly needs: GuardedCommand;

@@ -24,7 +24,7 @@ interface ApplyPlanResult {
   readonly plan: PowerPlan;
   /** The status of each node's new configuration, by address. */
   readonly changes: Readonly<Record<string, ConfigChangeStatus>>;
-  /** This is null unless Kubernetes is being upgraded. */
+  /** Null unless Kubernetes is being upgraded. */
   readonly versionOverview: KubernetesVersionOverview | null;
 }
 

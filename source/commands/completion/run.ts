@@ -11,7 +11,7 @@ import type { CompletionRequest } from './command.ts';
 
 interface CompletionCandidate {
   readonly word: string;
-  /** This is empty if the word needs no explanation. */
+  /** Empty if the word needs no explanation. */
   readonly help: string;
 }
 

@@ -43,10 +43,10 @@ export function formatHealthCheck(check: HealthCheck, nodeName: (address: string
 export interface HealthOutcome {
   readonly cluster: string;
   readonly context: string;
-  /** This is true if at least one node has responded. */
+  /** True if at least one node has responded. */
   readonly isAnswered: boolean;
   readonly talos: readonly HealthCheck[];
-  /** This is null if `talosctl health` was skipped. */
+  /** Null if `talosctl health` was skipped. */
   readonly talosctl: {
     /** The control plane that `talosctl health` ran on, or null if it did not run. */
     readonly node: string | null;

@@ -71,7 +71,7 @@ function parseLogsRequest(values: LogsOptionValues, typed: readonly string[]) {
   const words = splitCommaLists(typed) ?? [];
   const services = pickServiceNames(words, values);
   return {
-    /** These are node names or addresses. An empty list means all nodes. */
+    /** Node names or addresses. An empty list means all nodes. */
     nodes: words.filter((word) => !services.includes(word)),
     services: splitCommaLists(values.service) ?? services,
     /** These are full or partial IDs of Kubernetes containers. */

@@ -20,7 +20,7 @@ export interface PatternsQuery {
 
 /** The options of `talos-tui logs` after parsing and validation. */
 export interface LogsQuery {
-  /** These are node names or addresses. An empty list means all nodes. */
+  /** Node names or addresses. An empty list means all nodes. */
   readonly nodes: readonly string[];
   readonly services: readonly string[];
   readonly containers: readonly string[];

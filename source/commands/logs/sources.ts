@@ -22,7 +22,7 @@ const maxListedMatches = 20;
 
 interface NodeContainerList {
   readonly address: string;
-  /** This is null if the containers could not be read. */
+  /** Null if the containers could not be read. */
   readonly containers: readonly ContainerLogSource[] | null;
 }
 
@@ -152,7 +152,7 @@ function canHaveServiceLog({ role }: LogTargetNode, service: string): boolean {
 
 interface ResolvedLogSources {
   readonly sources: readonly LogSource[];
-  /** This is true if a single log of a single node was requested, so its lines need no prefix. */
+  /** True if a single log of a single node was requested, so its lines need no prefix. */
   readonly isOne: boolean;
 }
 

@@ -158,7 +158,7 @@ const quoteInput = (line: string): string => {
 export function createDialogue({ source, write, onEnd, now }: DialogueOptions): Dialogue {
   let current: OpenQuestion | null = null;
   let getStatusLines: () => readonly string[] = () => [];
-  /** This is the question that was printed last, or null once it has been answered. */
+  /** The question that was printed last, or null once it has been answered. */
   let shownQuestion: Question | null = null;
   let hasShownMenu = false;
   let printedAt = now();

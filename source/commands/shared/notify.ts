@@ -20,7 +20,7 @@ export interface NotifierOptions {
   /** The working directory of the notification command. */
   readonly folder: string;
   readonly signal: AbortSignal;
-  /** This is called with a message the first time that the command fails. */
+  /** Called with a message the first time that the command fails. */
   readonly onFailure: (text: string) => void;
 }
 

@@ -12,7 +12,7 @@ const supportOptions = {
 function parseSupportFlags(values: OptionValues<typeof supportOptions>, words: readonly string[]) {
   if (values.output === '') throw usageError('--output needs a non-empty path');
   return {
-    /** These are node names or addresses. An empty list means all nodes. */
+    /** Node names or addresses. An empty list means all nodes. */
     nodes: parseNodeArguments(words),
     /** If this is null, a file with a generated name is written to the working directory. */
     file: values.output ?? null,

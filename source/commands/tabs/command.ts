@@ -9,7 +9,7 @@ export interface TabRequest {
   /** The key of the only section to print, or null for all sections. */
   readonly section: string | null;
   readonly choices: TabChoices;
-  /** These are node names or addresses. An empty list means all nodes. */
+  /** Node names or addresses. An empty list means all nodes. */
   readonly nodes: readonly string[];
 }
 

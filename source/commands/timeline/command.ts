@@ -2,7 +2,7 @@ import { defineCommand } from '../command.ts';
 import { parseNodeArguments } from '../usage.ts';
 
 export interface TimelineRequest {
-  /** These are node names or addresses. An empty list means all nodes. */
+  /** Node names or addresses. An empty list means all nodes. */
   readonly nodes: readonly string[];
   /** The time as the user typed it, or null for all recorded events. */
   readonly since: string | null;

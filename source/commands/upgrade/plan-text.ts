@@ -21,7 +21,7 @@ import type { CommandOutput } from '../shared/print.ts';
 
 export interface DryRunOutcome {
   readonly plan: UpgradePlan;
-  /** This is false if no node responds, in which case nothing in the plan is reliable. */
+  /** False if no node responds, in which case nothing in the plan is reliable. */
   readonly isAnswered: boolean;
 }
 
@@ -94,7 +94,7 @@ const unlimitedWidth = Number.POSITIVE_INFINITY;
 export interface PlanClusterInfo {
   readonly clusterName: string;
   readonly identity: TalosctlIdentity;
-  /** This is true for a practice cluster, whose commands do not work anywhere else. */
+  /** True for a practice cluster, whose commands do not work anywhere else. */
   readonly isPractice: boolean;
 }
 

@@ -15,7 +15,7 @@ function parseViewRequest({ plain = false, once, json }: OptionValues<typeof vie
   return { plain };
 }
 
-/** This is the default command. It runs if none is given, and cannot be typed by name. */
+/** The default command. It runs if none is given, and cannot be typed by name. */
 export const liveViewCommand = defineCommand({
   name: 'view',
   group: 'cluster',

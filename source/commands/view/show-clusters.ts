@@ -56,7 +56,7 @@ interface PlaceholderOptions {
   readonly prefetch: StartupPrefetch | null;
   readonly remembered: RememberedNodes;
   readonly taken: ViewTerminal;
-  /** This is true if the first placeholder frame has already been drawn. */
+  /** True if the first placeholder frame has already been drawn. */
   readonly isDrawn: boolean;
 }
 

@@ -7,7 +7,7 @@ import type { EtcdSnapshotRequest } from '../recovery/snapshot.ts';
 import { parseNodeArguments, usageError } from '../usage.ts';
 
 export interface ReportRequest {
-  /** These are node names or addresses. An empty list means all nodes. */
+  /** Node names or addresses. An empty list means all nodes. */
   readonly nodes?: readonly string[];
   /** The only section to print. If it is missing, all sections are printed. */
   readonly part?: string;

@@ -5,7 +5,7 @@ import type { EtcdAlarm, EtcdStatus, TalosService } from '../node.ts';
 export interface StepObservation {
   /** The time of the observation, in ms since the epoch. */
   readonly at: number;
-  /** This is true if the node that receives the command responds. */
+  /** True if the node that receives the command responds. */
   readonly answers: boolean;
   readonly service: TalosService | null;
   readonly status: EtcdStatus | null;
@@ -46,7 +46,7 @@ export interface EvaluationContext {
   readonly before: StepObservation | null;
   /** The time at which the command started, in ms since the epoch. */
   readonly startedAt: number;
-  /** This is true if the response to the command was lost. */
+  /** True if the response to the command was lost. */
   readonly isLost: boolean;
   /** How long the service has been in its current state. */
   readonly heldMs: number;

@@ -55,7 +55,7 @@ export interface ActionStep {
   readonly about: string | null;
   /** A display name, such as "kubelet on intel". */
   readonly name: string;
-  /** This is null if the step uses the Kubernetes API or no endpoint reaches the node. */
+  /** Null if the step uses the Kubernetes API or no endpoint reaches the node. */
   readonly command: PlannedCommand | null;
   /** The machine that the command is meant for, or null if there is no command. */
   readonly machine: TargetMachine | null;
@@ -100,7 +100,7 @@ export interface ActionState {
   readonly progress: readonly ActionStepProgress[];
   /** The ticket increases with each question or effect, and an answer with an older ticket is ignored. */
   readonly ticket: number;
-  /** This is true if nothing is left to do or the remaining steps were cancelled. */
+  /** True if nothing is left to do or the remaining steps were cancelled. */
   readonly isOver: boolean;
 }
 

@@ -51,7 +51,7 @@ export type ConfigChangeStatus =
       readonly kind: 'blocked';
       readonly reason: string;
       readonly remedy: string | null;
-      /** This is true if the folder or the node could not be read fully, so the desired configuration is unknown. */
+      /** True if the folder or the node could not be read fully, so the desired configuration is unknown. */
       readonly isUnread?: boolean;
     }
   | { readonly kind: 'ready'; readonly change: NodeConfigChange };

@@ -14,11 +14,11 @@ export interface HealthObservation extends KeyedObservation {
   readonly health: Health;
   /** This changes when the health or a reason changes, but not when only a reason's details do. */
   readonly healthKey: string;
-  /** These are the full texts, with the most severe first. */
+  /** The full texts, with the most severe first. */
   readonly reasons: readonly string[];
   /** The first reason without its details, e.g. "kubelet failed", or null if there is none. */
   readonly short: string | null;
-  /** This is null for etcd, or if the version is unknown. */
+  /** Null for etcd, or if the version is unknown. */
   readonly version: string | null;
   readonly isCordoned: boolean | null;
   /** The applications in trouble. Each new one is news. */
@@ -85,9 +85,9 @@ export function observeAppHealth(troubled: readonly Application[]): HealthObserv
 
 /** A change that has lasted long enough to be reported. */
 export interface NoticedChange {
-  /** This is null if the subject is new. */
+  /** Null if the subject is new. */
   readonly before: HealthObservation | null;
-  /** This is null if the subject no longer exists. */
+  /** Null if the subject no longer exists. */
   readonly now: HealthObservation | null;
   /** The time when the change started, in ms since the epoch. */
   readonly since: number;

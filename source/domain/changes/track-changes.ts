@@ -8,9 +8,9 @@ export interface KeyedObservation {
 
 /** The state that was last reported to the user, and the state that has been observed since. */
 export interface TrackedChange<T extends KeyedObservation> {
-  /** This is null if the subject is new and nothing has been reported yet. */
+  /** Null if the subject is new and nothing has been reported yet. */
   readonly reported: T | null;
-  /** This is null if the subject no longer exists. */
+  /** Null if the subject no longer exists. */
   readonly now: T | null;
   /** The time when the current state started, in ms since the epoch. */
   readonly since: number;

@@ -4,7 +4,7 @@ import type { ContextCheck } from './types.ts';
 
 /** The data that a quick health check has read from a cluster. */
 export interface ContextReadings {
-  /** These are the nodes that requests were sent to. */
+  /** The nodes that requests were sent to. */
   readonly requestedNodes: readonly string[];
   /** This maps each node that responded to its Talos version. */
   readonly versions: ReadonlyMap<string, string>;

@@ -4,14 +4,14 @@ import type { FileConversionPlan } from './plan.ts';
 /** The edit that the user must make by hand. Both fields are empty for a JSON patch, which must be rewritten. */
 export interface ManualEdit {
   readonly removes: readonly string[];
-  /** These are the documents to add, with placeholders for secrets. */
+  /** The documents to add, with placeholders for secrets. */
   readonly adds: string;
 }
 
 export interface ConvertedFile extends FileConversionPlan {
   /** The reason why the file cannot be changed automatically, or null if it can. */
   readonly fixed: string | null;
-  /** This is null if the file will not be written. */
+  /** Null if the file will not be written. */
   readonly change: { readonly path: string; readonly before: string; readonly after: string } | null;
   readonly byHand: ManualEdit | null;
 }

@@ -20,7 +20,7 @@ export interface ConvertibleFile {
 /** The documents that one subsystem of a file would become, and any reasons that prevent it. */
 export interface ConversionAttempt {
   readonly subsystem: Subsystem;
-  /** These are the subsystem's field paths that occur in the file. */
+  /** The subsystem's field paths that occur in the file. */
   readonly places: readonly string[];
   readonly documents: readonly NewDocument[];
   readonly refusals: readonly string[];

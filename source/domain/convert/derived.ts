@@ -44,7 +44,7 @@ export const extractDerivedValues = (
 
 export interface DerivedChange {
   readonly place: string;
-  /** This is null if the value did not exist before. */
+  /** Null if the value did not exist before. */
   readonly before: string | null;
   readonly after: string | null;
 }

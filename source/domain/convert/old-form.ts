@@ -26,9 +26,9 @@ export type DocumentContent =
 /** A part of the main document. Rules consume its fields, and a field left unconsumed blocks the conversion. */
 export interface OldFormSection {
   readonly path: FieldPath;
-  /** This is true even if the key has no value. */
+  /** True even if the key has no value. */
   readonly isPresent: boolean;
-  /** This is null if the section is missing or has no value. */
+  /** Null if the section is missing or has no value. */
   readonly value: unknown;
   /** Consumes a field so that it can be copied as written. Returns undefined if it is missing. */
   take(name: string): MovedValue | undefined;

@@ -12,7 +12,7 @@ export interface MachineToConvert {
   readonly role: NodeRole | null;
   /** The Talos version that the machine runs, or null if unknown. */
   readonly version: string | null;
-  /** This is true for systemd-boot, false for GRUB, and undefined if the machine did not report it. */
+  /** True for systemd-boot, false for GRUB, and undefined if the machine did not report it. */
   readonly bootsWithUki?: boolean | undefined;
   /** The machine's configuration is merged from these files, in this order. */
   readonly files: readonly string[];

@@ -11,7 +11,7 @@ import {
 /** A document in the new form. It may be partial, because merged files can each set some of its fields. */
 export interface NewDocument {
   readonly kind: string;
-  /** This is null for kinds that occur only once. */
+  /** Null for kinds that occur only once. */
   readonly name: string | null;
   readonly content: Readonly<Record<string, DocumentContent | undefined>>;
 }
@@ -26,10 +26,10 @@ export interface MergedFilesLookup {
 export interface ConversionContext {
   /** The role of the machines that use the file, or null if both roles use it. */
   readonly role: NodeRole | null;
-  /** This is true if all of those machines boot with systemd-boot, and null if one did not report it. */
+  /** True if all of those machines boot with systemd-boot, and null if one did not report it. */
   readonly bootsWithUki: boolean | null;
   /**
-   * This is true if no earlier file sets any part of the subsystem, in either form. The implicit defaults of the old
+   * True if no earlier file sets any part of the subsystem, in either form. The implicit defaults of the old
    * form are written only to this first file.
    */
   readonly isFirst: boolean;
@@ -45,7 +45,7 @@ export interface ConversionContext {
 /** A part of the configuration that is converted from the old form to the new one as a unit. */
 export interface Subsystem {
   readonly name: string;
-  /** These are the subsystem's field paths in the main document. */
+  /** The subsystem's field paths in the main document. */
   readonly fieldPaths: readonly string[];
   /** The first Talos minor version that supports the subsystem. Set only if its document kinds are older than that. */
   readonly since?: string;

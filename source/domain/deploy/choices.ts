@@ -50,9 +50,9 @@ export interface ClusterToJoin {
   readonly controlPlanes: number;
   /** The first new machine replaces a control plane that is dead. */
   readonly replacesControlPlane?: boolean;
-  /** These are the host names of all nodes. */
+  /** The host names of all nodes. */
   readonly nodes: readonly string[];
-  /** This is true if the folder has the secrets of this cluster. */
+  /** True if the folder has the secrets of this cluster. */
   readonly isInFolder: boolean;
   readonly shared?: SharedSettings;
 }

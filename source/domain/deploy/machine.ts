@@ -16,14 +16,14 @@ export interface PciCard {
 export interface BootedImage {
   /** The schematic ID, which is also null if the image did not come from an Image Factory. */
   readonly schematic: string | null;
-  /** This is the schematic's YAML. */
+  /** The schematic's YAML. */
   readonly contents: string | null;
-  /** This is the host of the Image Factory that built the image. */
+  /** The host of the Image Factory that built the image. */
   readonly factory: string | null;
   readonly extensions: readonly string[];
   /** An example is "metal". */
   readonly platform: string | null;
-  /** This is true if the image is signed for Secure Boot. */
+  /** True if the image is signed for Secure Boot. */
   readonly isSigned: boolean | null;
 }
 
@@ -55,7 +55,7 @@ export interface BareMachine {
   readonly talos: string | null;
   /** This is "amd64" or "arm64". */
   readonly architecture: string | null;
-  /** This is the host name that the network assigned. */
+  /** The host name that the network assigned. */
   readonly hostname: string | null;
   readonly system: SystemInformation | null;
   readonly processors: readonly Processor[];
@@ -179,7 +179,7 @@ export interface MachinePatchFile {
 }
 
 export interface UsedHostnames {
-  /** These are the names of the running cluster's nodes. */
+  /** The names of the running cluster's nodes. */
   readonly nodes: readonly string[];
   readonly patches: readonly MachinePatchFile[];
 }

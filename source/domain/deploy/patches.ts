@@ -36,7 +36,7 @@ interface InstallSettings {
   readonly mark: DiskIdentifier;
   readonly path: string;
   readonly image: string;
-  /** This is true if the disk holds data. The user has confirmed that it may be erased. */
+  /** True if the disk holds data. The user has confirmed that it may be erased. */
   readonly wipe: boolean;
 }
 

@@ -9,12 +9,12 @@ interface ClusterSettings {
   readonly network: PlainObject;
   /** The name of the CNI, e.g. "flannel" or "none". */
   readonly plugin: string;
-  /** These are the manifest URLs of a CNI other than Flannel. */
+  /** The manifest URLs of a CNI other than Flannel. */
   readonly pluginUrls: readonly unknown[];
   readonly flannel: PlainObject;
   readonly proxy: PlainObject;
   readonly dns: PlainObject;
-  /** This is true if kube-proxy has old-form arguments. The new form uses a file and ignores most of them. */
+  /** True if kube-proxy has old-form arguments. The new form uses a file and ignores most of them. */
   readonly hasOldArguments: boolean;
   /** If true, control planes also run workloads. */
   readonly schedules: boolean;

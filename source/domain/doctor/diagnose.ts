@@ -88,7 +88,7 @@ export interface DiagnosedCluster extends ClusterAccessState {
   readonly storage: Loaded<readonly StorageReading[]>;
   /** The changes are oldest first, and matched to current addresses by `mapChangesToNodes`. */
   readonly changes: readonly PastChange[];
-  /** This is null if there is no Kubernetes upgrade that can be undone. */
+  /** Null if there is no Kubernetes upgrade that can be undone. */
   readonly kubernetesRollback: KubernetesRollback | null;
   /** This maps each address to the boots that followed an unexpected stop. */
   readonly stops?: ReadonlyMap<string, readonly KnownBoot[]>;
@@ -187,7 +187,7 @@ export interface Diagnosis {
   /** Root causes come first and application problems last (see `groupByRootCause`). */
   readonly groups: readonly FindingGroup[];
   readonly notices: readonly FindingGroup[];
-  /** These are the problems and their effects, with a separate entry for each node. */
+  /** The problems and their effects, with a separate entry for each node. */
   readonly problems: readonly DoctorFinding[];
   readonly muted: Readonly<Partial<Record<FindingName, number>>>;
   /** These machines are starting or restarting, so what they still wait for is not a problem. */

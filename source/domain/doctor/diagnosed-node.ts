@@ -48,7 +48,7 @@ export interface VirtualIpSpec {
 
 /** The output of `talosctl service ID`. */
 export interface ServiceHistory {
-  /** This is empty if the health check passes. */
+  /** Empty if the health check passes. */
   readonly healthError: string;
   /** The events are newest first, with times by our clock. */
   readonly events: readonly {

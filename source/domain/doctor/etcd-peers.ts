@@ -11,7 +11,7 @@ import type { DoctorFinding, Findings } from './finding.ts';
 /** An error that one member keeps logging about another. */
 interface PeerFailure {
   readonly from: DiagnosedNode;
-  /** This is undefined if no known control plane has the logged ID or address. */
+  /** Undefined if no known control plane has the logged ID or address. */
   readonly to: DiagnosedNode | undefined;
   readonly last: EtcdPeerError;
 }

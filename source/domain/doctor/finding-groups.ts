@@ -18,7 +18,7 @@ export interface FindingGroup {
   readonly key: string;
   readonly cause: DoctorFinding;
   readonly each: readonly DoctorFinding[];
-  /** These are the node names. The list is empty for a cluster-wide problem. */
+  /** The node names. The list is empty for a cluster-wide problem. */
   readonly nodes: readonly string[];
   readonly addresses: readonly string[];
   readonly follows: readonly {

@@ -23,7 +23,7 @@ export type FindingFix =
 
 export interface EvidenceLog {
   readonly kind: 'service' | 'container';
-  /** This is the ID of the service or the container. */
+  /** The ID of the service or the container. */
   readonly name: string;
   /** The process has exited, so the end of its log is relevant however old it is. */
   readonly hasExited?: boolean;
@@ -42,7 +42,7 @@ export interface DoctorFinding {
   readonly subject?: string;
   /** The node's address, or null for a cluster-wide finding. */
   readonly node: string | null;
-  /** These are the addresses of other nodes whose problems may cause this finding. */
+  /** The addresses of other nodes whose problems may cause this finding. */
   readonly concerns?: readonly string[];
   readonly namespace?: string;
   /** A `notice` means that everything still works. It counts as a problem if it explains one, unless `isAlone` is set. */
@@ -90,9 +90,9 @@ export interface DoctorFinding {
   readonly evidence?: readonly { readonly label: string; readonly text: string }[];
   /** The first of these logs that has an error is quoted as evidence. The default is the log in `opens`. */
   readonly evidenceLogs?: readonly EvidenceLog[];
-  /** This is the label of a log that was read for this finding and had no errors. */
+  /** The label of a log that was read for this finding and had no errors. */
   readonly cleanLog?: string;
-  /** This is the `command` of the check that produced the finding. */
+  /** The `command` of the check that produced the finding. */
   readonly command?: string;
 }
 

@@ -14,7 +14,7 @@ export interface IdentifiedDisk {
   readonly id: string;
   readonly use: DiskPurpose;
   readonly isMounted: boolean;
-  /** This is missing if Talos does not currently list the disk. */
+  /** Missing if Talos does not currently list the disk. */
   readonly disk?: Disk;
 }
 

@@ -20,7 +20,7 @@ export interface RestartLoop {
   readonly exits: number;
   /** The time of the first exit, in ms since the epoch. */
   readonly since: number;
-  /** This is the event message of the last exit. */
+  /** The event message of the last exit. */
   readonly message: string;
 }
 
@@ -90,7 +90,7 @@ export function findRestartLoop(service: TalosService, { node, now, getDetail }:
 const minLoopStops = 5;
 
 export interface RepeatedEvent extends Recurrence {
-  /** This is the message of the latest occurrence. */
+  /** The message of the latest occurrence. */
   readonly message: string;
 }
 

@@ -21,7 +21,7 @@ interface StuckPod {
   readonly message: string;
   /** Whether the failure may be caused by the machine rather than by the application. */
   readonly isMachineRelated: boolean;
-  /** This is false for system pods, which have their own findings. */
+  /** False for system pods, which have their own findings. */
   readonly isApplication: boolean;
 }
 

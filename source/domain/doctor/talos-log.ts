@@ -15,7 +15,7 @@ export interface TalosMessage {
   readonly controller: string | null;
   /** The text excludes the structured fields that controllers and other components append. */
   readonly text: string;
-  /** This is the `error` field, or empty if there is none. */
+  /** The `error` field, or empty if there is none. */
   readonly error: string;
 }
 

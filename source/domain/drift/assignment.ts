@@ -19,7 +19,7 @@ export interface PatchAssignment {
 /** The patches of a folder that does not follow the standard layout, in the order in which they are applied. */
 export interface PatchAssignments {
   readonly patches: readonly PatchAssignment[];
-  /** This is true once config.json lists all the patches. Until then, nothing is applied. */
+  /** True once config.json lists all the patches. Until then, nothing is applied. */
   readonly isConfirmed: boolean;
 }
 

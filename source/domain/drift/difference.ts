@@ -1,7 +1,7 @@
 export interface ConfigDocument {
   /** This is "v1alpha1" for the main document, which has no kind. */
   readonly kind: string;
-  /** This is null for kinds that occur only once. */
+  /** Null for kinds that occur only once. */
   readonly name: string | null;
   readonly value: Readonly<Record<string, unknown>>;
 }
@@ -23,9 +23,9 @@ export interface ConfigDifference {
   readonly name: string | null;
   /** The path is empty if the whole document is missing on one side. */
   readonly path: readonly KeyPathSegment[];
-  /** This is undefined if the folder lacks the value. */
+  /** Undefined if the folder lacks the value. */
   readonly folder: unknown;
-  /** This is undefined if the node lacks the value. */
+  /** Undefined if the node lacks the value. */
   readonly node: unknown;
   /** Whether part or all of the value is hidden. */
   readonly isSecret: boolean;

@@ -57,7 +57,7 @@ export interface FolderConfig extends FolderConfigEntry {
   readonly layers?: readonly (readonly ConfigDocument[])[];
   /** The names of the fields that an unreadable source may also set. If this is undefined, it may set any field. */
   readonly alsoSet?: ReadonlySet<string>;
-  /** This is set if the configuration was only partly read. */
+  /** Set if the configuration was only partly read. */
   readonly missing?: PartialReadReason;
   /** The versions that the node should run, if the documents do not specify them. */
   readonly wanted?: RunningVersions;

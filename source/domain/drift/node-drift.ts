@@ -11,7 +11,7 @@ import { isSameTalosValue, isValuePlaceholder, type PublicKeyGetter } from './pl
 export interface NodeConfiguration {
   /** The time of the last write in epoch milliseconds, or null if it is unknown. */
   readonly updatedAt: number | null;
-  /** This is null if the configuration cannot be read. */
+  /** Null if the configuration cannot be read. */
   readonly documents: readonly ConfigDocument[] | null;
   /** The raw text as Talos stores it, with comments and secrets. Never show, log or write it. */
   readonly text?: string;
@@ -73,7 +73,7 @@ export type PendingConfigKind = 'staged' | 'trial';
 export interface NodeDrift {
   readonly differences: readonly ConfigDifference[];
   readonly pending: PendingConfigKind | null;
-  /** This is false if the folder is for another cluster, whose hundreds of differences are then left out. */
+  /** False if the folder is for another cluster, whose hundreds of differences are then left out. */
   readonly isThisCluster: boolean;
 }
 

@@ -14,9 +14,9 @@ export interface HealthFinding {
   readonly state: 'failed' | 'warning' | 'not allowed';
   /** The reason is one line, and includes the node's name if it is about a node. */
   readonly reason: string;
-  /** This is null if no page shows more. */
+  /** Null if no page shows more. */
   readonly lookAt: InspectTarget | null;
-  /** This is null if the problem must be investigated first. */
+  /** Null if the problem must be investigated first. */
   readonly remedy: string | null;
 }
 
@@ -84,7 +84,7 @@ export interface HealthStep {
 
 export interface HealthReport {
   readonly steps: readonly HealthStep[];
-  /** This is false while talosctl is running. */
+  /** False while talosctl is running. */
   readonly isOver: boolean;
   /** The reason why talosctl ended without a failed step, e.g. "no response within 75 s", or else null. */
   readonly problem: string | null;

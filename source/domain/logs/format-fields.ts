@@ -81,7 +81,7 @@ interface FieldRange {
   readonly to: number;
 }
 
-/** This is called for each field in order, and returns true to stop. */
+/** Called for each field in order, and returns true to stop. */
 export type FieldVisitor = (key: string, from: number, to: number) => boolean;
 
 export type TimeAndLevel = { readonly time: number | null; readonly level: LogLevel };

@@ -77,7 +77,7 @@ function parseDateTime(text: string, at: number, dash: number): ParsedTime | nul
   return time === null ? null : withFraction(text, at + 19, time);
 }
 
-/** This is used to reject a time that ends in the middle of a word. */
+/** Used to reject a time that ends in the middle of a word. */
 function isAlphanumericAt(text: string, at: number): boolean {
   const code = text.charCodeAt(at) | 0x20;
   return readDigit(text, at) >= 0 || (code >= 0x61 && code <= 0x7a);

@@ -7,7 +7,7 @@ import { parseContainerId } from './source.ts';
 export type PatternMoment = 'upgrade' | 'boot' | number;
 
 export interface PatternMarks {
-  /** This is false if no log has lines from before the moment. */
+  /** False if no log has lines from before the moment. */
   readonly hasEarlierLines: boolean;
   /** Returns null if that is unknown, because the pattern is partial or none of its logs reaches back to the moment. */
   isNew(pattern: LogPattern): boolean | null;

@@ -14,7 +14,7 @@ export interface DiskMeter extends Mount {
 
 export interface TemperatureMeter {
   readonly celsius: number;
-  /** This is null if the temperature is well below the sensor's own limit, or if the sensor has no limit. */
+  /** Null if the temperature is well below the sensor's own limit, or if the sensor has no limit. */
   readonly heat: 'hot' | 'critical' | null;
 }
 

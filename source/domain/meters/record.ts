@@ -18,7 +18,7 @@ export interface MeterTick {
   readonly clock: number;
   /** A reading older than this, e.g. after a suspend, is not recorded. */
   readonly freshMs: number;
-  /** This is false if no endpoint responds, in which case it is unknown whether a node is down. */
+  /** False if no endpoint responds, in which case it is unknown whether a node is down. */
   readonly canSee: boolean;
 }
 

@@ -23,7 +23,7 @@ const waitFlags = ['--wait', '--timeout', '30m'];
 interface PowerCommandInput {
   /** If the version is unknown (null), only flags that every talosctl has are used. */
   readonly talosctlVersion: string | null;
-  /** This is null if talosctl does not drain. It applies only to a reboot, as otherwise the node drains itself. */
+  /** Null if talosctl does not drain. It applies only to a reboot, as otherwise the node drains itself. */
   readonly drainSeconds: number | null;
 }
 

@@ -20,7 +20,7 @@ export interface ApplyTask {
   readonly kubernetes: boolean;
   /** If true, settings that exist only on the node are removed. Older journals lack this field. */
   readonly removes?: boolean | undefined;
-  /** This is set for a Kubernetes upgrade. A healthy result is kept without asking; any other is reverted. */
+  /** Set for a Kubernetes upgrade. A healthy result is kept without asking; any other is reverted. */
   readonly upgrade?: KubernetesUpgrade | undefined;
 }
 
@@ -50,24 +50,24 @@ export type PowerCommandTask = Exclude<PowerTask, ApplyTask>;
 
 export type PowerCheck = Omit<Check, 'id'> & { readonly id: PowerCheckId };
 
-/** This is a blocker that the user overrode. Its address is null if it concerns the whole cluster. */
+/** A blocker that the user overrode. Its address is null if it concerns the whole cluster. */
 export type PowerOverride = BlockerOverride<PowerCheckId, string | null>;
 
 export interface PowerRequest {
   readonly task: PowerTask;
-  /** These are the addresses of the marked nodes, without duplicates. */
+  /** The addresses of the marked nodes, without duplicates. */
   readonly addresses: readonly string[];
   readonly overrides: readonly PowerOverride[];
 }
 
 export interface PowerNodePlan {
   readonly address: string;
-  /** This is the host name, or the address if the name is unknown. */
+  /** The host name, or the address if the name is unknown. */
   readonly name: string;
   readonly role: NodeRole | null;
-  /** This is the running Talos version, or null if it is unknown. */
+  /** The running Talos version, or null if it is unknown. */
   readonly version: string | null;
-  /** This is null if no endpoint reaches the node. */
+  /** Null if no endpoint reaches the node. */
   readonly command: PlannedCommand | null;
   /** This explains the node's position in the order, e.g. "etcd leader, goes last of the control planes". */
   readonly place: string | null;
@@ -82,7 +82,7 @@ export interface PowerNodePlan {
 
 /** The user must carry out this step by hand after the run. */
 export interface FollowUpStep {
-  /** This is the node that makes the step necessary, or null if no single node does. */
+  /** The node that makes the step necessary, or null if no single node does. */
   readonly address: string | null;
   /** This sentence describes the step and includes its command, if there is one. */
   readonly words: string;

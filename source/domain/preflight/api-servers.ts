@@ -11,7 +11,7 @@ export const lastApiServerBlockerKey = 'last-api-server';
 export interface StoppingControlPlane {
   readonly address: string;
   readonly name: string;
-  /** These are the addresses of the control planes that are shut down or wiped before this one. */
+  /** The addresses of the control planes that are shut down or wiped before this one. */
   readonly gone: readonly string[];
 }
 

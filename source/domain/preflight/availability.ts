@@ -7,9 +7,9 @@ import { explainStuckBoot } from '../transitions.ts';
 import type { PlanInput } from './plan.ts';
 
 export interface EtcdNodeIdentity {
-  /** This is null if the role is unknown. The node then counts as a control plane. */
+  /** Null if the role is unknown. The node then counts as a control plane. */
   readonly role: NodeRole | null;
-  /** This is null if the node has no etcd member or the member is unknown. */
+  /** Null if the node has no etcd member or the member is unknown. */
   readonly memberId: string | null;
 }
 

@@ -5,7 +5,7 @@ import type { BlockedEviction, KubernetesReport } from './survey.ts';
 export interface Pod {
   readonly namespace: string;
   readonly name: string;
-  /** This is the Kubernetes name of the pod's node, or null if the pod is not scheduled. */
+  /** The Kubernetes name of the pod's node, or null if the pod is not scheduled. */
   readonly node: string | null;
   readonly labels: Readonly<Record<string, string>>;
   readonly phase: string;
@@ -13,7 +13,7 @@ export interface Pod {
   readonly isTerminating: boolean;
   /** The kubelet creates a static pod from a file, so it cannot be evicted. */
   readonly isStatic: boolean;
-  /** This is the kind of controller that would replace the pod, e.g. "ReplicaSet", or null if there is none. */
+  /** The kind of controller that would replace the pod, e.g. "ReplicaSet", or null if there is none. */
   readonly controller: string | null;
   /** This is `terminationGracePeriodSeconds`. It is set only if it is longer than the default. */
   readonly graceSeconds?: number;

@@ -7,7 +7,7 @@ export const volumeWaitMinutes = 2;
 /** An operator delays this pod's eviction until it has lifted a budget or migrated a virtual machine. */
 export interface OperatorHeldPod {
   readonly pod: string;
-  /** This is the operator's display name, e.g. "Longhorn". */
+  /** The operator's display name, e.g. "Longhorn". */
   readonly operator: string;
 }
 

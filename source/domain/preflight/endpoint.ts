@@ -12,7 +12,7 @@ import type { PlanSurvey } from './survey.ts';
 type EndpointKind = 'another node' | 'tunnel' | 'host name' | 'virtual' | 'the node itself' | 'none';
 
 interface EndpointChoice {
-  /** This is the endpoint as configured, or null if the kind is `none`. */
+  /** The endpoint as configured, or null if the kind is `none`. */
   readonly endpoint: string | null;
   readonly kind: EndpointKind;
 }
@@ -47,7 +47,7 @@ interface HostIndex {
   /** A node may announce a virtual IP while it holds it, but that is not the node's own address. */
   readonly virtual: ReadonlySet<string>;
   readonly owners: ReadonlyMap<string, NodeRecord>;
-  /** These are the addresses of all machines in discovery, including those not shown as nodes. */
+  /** The addresses of all machines in discovery, including those not shown as nodes. */
   readonly listed: ReadonlySet<string>;
 }
 

@@ -8,9 +8,9 @@ export const etcdUnknownFindingKey = 'etcd-unknown';
 /** This describes a node that goes down, and the etcd members that went down before it. */
 export interface EtcdNodeOutage {
   readonly name: string;
-  /** This is null if the role is unknown. The node then counts as a control plane. */
+  /** Null if the role is unknown. The node then counts as a control plane. */
   readonly role: NodeRole | null;
-  /** This is null if the node has no etcd member or the member is unknown. */
+  /** Null if the node has no etcd member or the member is unknown. */
   readonly memberId: string | null;
   /** If true, the node's member leaves etcd before the node goes down. */
   readonly leaves: boolean;
@@ -25,16 +25,16 @@ export interface RemainingQuorum extends Quorum {
   readonly healthy: number;
 }
 
-/** These are the etcd-related reasons not to take a node down, one sentence each. */
+/** The etcd-related reasons not to take a node down, one sentence each. */
 export interface EtcdBlockers {
   /** This explains why the state of etcd is unknown. It is null if the state is known. */
   readonly unknown: string | null;
-  /** These are the unhealthy members other than the node's own. */
+  /** The unhealthy members other than the node's own. */
   readonly unhealthy: readonly { readonly id: string; readonly sentence: string }[];
-  /** This is set if quorum would be lost. */
+  /** Set if quorum would be lost. */
   readonly breaks: string | null;
   readonly warnings: readonly string[];
-  /** This is null for workers and if the state of etcd is unknown. */
+  /** Null for workers and if the state of etcd is unknown. */
   readonly rest: RemainingQuorum | null;
 }
 

@@ -39,7 +39,7 @@ export function listRefusedEvictions(
 const talosDrainGraceSeconds = 60;
 
 export interface DrainedNode {
-  /** This is the node's Kubernetes name. */
+  /** The node's Kubernetes name. */
   readonly kubernetes: string;
   readonly drainsItself: boolean;
 }

@@ -59,7 +59,7 @@ export interface CheckResult {
   readonly findings: readonly Finding[];
   /** This names what is still being read, e.g. "the machine configuration of intel". */
   readonly reading?: string | null;
-  /** This is false if there is nothing to check. */
+  /** False if there is nothing to check. */
   readonly isNeeded?: boolean;
   /** This summary is shown if `isNeeded` is false. */
   readonly skipped?: string;

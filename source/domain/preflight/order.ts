@@ -6,7 +6,7 @@ interface NodeOrderInput {
   readonly nodes: readonly NodeRecord[];
   /** The etcd leader's node; null if unknown. */
   readonly leaderAddress: string | null;
-  /** This is set if only one API server is serving and the others are down. */
+  /** Set if only one API server is serving and the others are down. */
   readonly lastServerAddress?: string | null;
   readonly choices: Pick<UpgradeChoices, 'order' | 'sequence' | 'canary'>;
 }

@@ -17,7 +17,7 @@ export type UpgradeRebootMode = 'default' | 'powercycle';
 export interface UpgradeChoices {
   readonly target: UpgradeTarget;
   readonly order: UpgradeOrder;
-  /** This is the user's own order. Addresses that are not listed follow in the computed order. */
+  /** The user's own order. Addresses that are not listed follow in the computed order. */
   readonly sequence: readonly string[];
   readonly leftOut: readonly string[];
   /** The canary node is upgraded first, whatever its role. */
@@ -45,7 +45,7 @@ export const defaultUpgradeChoices: UpgradeChoices = {
 export interface BlockerOverride<Id, Address> {
   readonly check: Id;
   readonly address: Address;
-  /** This is the finding's key. Older journals have none, and the override then covers the whole check. */
+  /** The finding's key. Older journals have none, and the override then covers the whole check. */
   readonly key?: string | undefined;
 }
 
@@ -54,10 +54,10 @@ export type UpgradeOverride = BlockerOverride<CheckId, string>;
 export interface PlanInput {
   readonly now: number;
   readonly clusterName: string;
-  /** These are all known nodes of the cluster, in list order. */
+  /** All known nodes of the cluster, in list order. */
   readonly nodes: readonly NodeRecord[];
   readonly etcd: EtcdSummary;
-  /** These are the configured endpoints. `endpoint` is the one in use, or null until one has responded. */
+  /** The configured endpoints. `endpoint` is the one in use, or null until one has responded. */
   readonly endpoints: readonly string[];
   readonly endpoint: string | null;
   /** If true, talosctl runs here and connects through a jump host. */
@@ -69,9 +69,9 @@ export interface PlanInput {
   readonly readOnly: boolean;
   /** If true, a single key press is not enough to confirm anything. */
   readonly production: boolean;
-  /** This is set if a failure prevents every read. */
+  /** Set if a failure prevents every read. */
   readonly accessFailure: Failure | null;
-  /** These are the problems shown in the header. If omitted, only each machine's own problems count. */
+  /** The problems shown in the header. If omitted, only each machine's own problems count. */
   readonly problems?: readonly DoctorFinding[];
   readonly survey: PlanSurvey;
   readonly releases: ReleaseTable;
@@ -80,12 +80,12 @@ export interface PlanInput {
 
 export interface TalosUpgradeStep {
   readonly kind: 'talos';
-  /** This is the oldest version that runs before the step. */
+  /** The oldest version that runs before the step. */
   readonly from: string;
   readonly to: string;
   /** This says why the step is needed. The latest patch of a minor is installed before the next minor. */
   readonly why: 'latest patch' | 'next minor' | 'target';
-  /** This is set if the etcd minor changes. No rollback is possible once the last control plane is upgraded. */
+  /** Set if the etcd minor changes. No rollback is possible once the last control plane is upgraded. */
   readonly etcd: { readonly from: string; readonly to: string } | null;
 }
 
@@ -108,11 +108,11 @@ export interface UpgradePath {
 }
 
 export interface ImageChoice {
-  /** This is the full image reference, or null if there is none. */
+  /** The full image reference, or null if there is none. */
   readonly image: string | null;
   readonly how: 'given' | 'schematic' | 'stock' | 'empty schematic' | 'none';
   readonly schematicBefore: string | null;
-  /** This is null if the new image has no schematic or its schematic is unknown. */
+  /** Null if the new image has no schematic or its schematic is unknown. */
   readonly schematicAfter: string | null;
   /** Each entry is a name with a version, e.g. "amd-ucode 20251125". */
   readonly extensions: readonly string[];
@@ -125,9 +125,9 @@ export interface ImageChoice {
 export interface ImageRefusal {
   readonly reason: string;
   readonly remedy: string;
-  /** This is false if the image cannot possibly work. */
+  /** False if the image cannot possibly work. */
   readonly canOverride: boolean;
-  /** This is the finding's key. It is set only if the refusal can be overridden. */
+  /** The finding's key. It is set only if the refusal can be overridden. */
   readonly key?: string;
 }
 
@@ -135,7 +135,7 @@ export interface ImageRefusal {
 export type NodeParticipation = 'upgrade' | 'at target' | 'newer' | 'left out' | 'not known';
 
 export interface PlannedCommand {
-  /** This is the configured talosctl program. */
+  /** The configured talosctl program. */
   readonly program: string;
   /** The arguments omit `-e`, `-n`, talosconfig and context, as the runner expects. */
   readonly command: readonly string[];
@@ -145,16 +145,16 @@ export interface PlannedCommand {
 
 export interface NodePlan {
   readonly address: string;
-  /** This is the host name, or the address if the name is unknown. */
+  /** The host name, or the address if the name is unknown. */
   readonly name: string;
   readonly role: NodeRole | null;
   readonly part: NodeParticipation;
-  /** These are the versions before and after the step. Each is null if it is unknown. */
+  /** The versions before and after the step. Each is null if it is unknown. */
   readonly from: string | null;
   readonly to: string | null;
-  /** This is null if the node is not upgraded. */
+  /** Null if the node is not upgraded. */
   readonly image: ImageChoice | null;
-  /** This is null if there is no image or the node is not upgraded. */
+  /** Null if there is no image or the node is not upgraded. */
   readonly command: PlannedCommand | null;
   /** This explains the node's position in the order or why it is skipped, e.g. "etcd leader, goes last…". */
   readonly place: string | null;
@@ -181,7 +181,7 @@ export interface Check {
   readonly findings: readonly Finding[];
 }
 
-/** This is one of the things that a run does, with its commands in order. */
+/** One of the things that a run does, with its commands in order. */
 export interface PlannedStep {
   readonly title: string;
   readonly commands: readonly PlannedCommand[];
@@ -190,7 +190,7 @@ export interface PlannedStep {
 export interface UpgradePlan {
   readonly target: UpgradeTarget;
   readonly path: UpgradePath;
-  /** This is the step being planned, or null if Kubernetes must be upgraded first or there is nothing to do. */
+  /** The step being planned, or null if Kubernetes must be upgraded first or there is nothing to do. */
   readonly step: TalosUpgradeStep | null;
   /** The nodes to upgrade come first, in execution order. The others follow in list order. */
   readonly nodes: readonly NodePlan[];

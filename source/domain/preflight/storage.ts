@@ -10,7 +10,7 @@ import type { Finding, KubernetesReport } from './survey.ts';
 
 export interface NodeOutage {
   readonly address: string;
-  /** This is the node's Kubernetes name. */
+  /** The node's Kubernetes name. */
   readonly kubernetes: string;
   readonly isDrained: boolean;
 }

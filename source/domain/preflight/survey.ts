@@ -18,13 +18,13 @@ export interface BootSecurity {
   readonly bootedWithUki: boolean | null;
 }
 
-/** This is what an upgrade needs from `get machineconfig v1alpha1`. The rest holds secrets and is never saved. */
+/** What an upgrade needs from `get machineconfig v1alpha1`. The rest holds secrets and is never saved. */
 export interface MachineConfigSummary {
   /** This is `.machine.install.image` or the image of an UnattendedInstallConfig (Talos 1.14), if either is set. */
   readonly installImage: string | null;
   /** If true, the image is in an UnattendedInstallConfig, which takes precedence over `.machine.install`. */
   readonly isUnattendedInstall?: boolean;
-  /** This is the disk selector expression of the UnattendedInstallConfig, if it has one. */
+  /** The disk selector expression of the UnattendedInstallConfig, if it has one. */
   readonly diskSelector?: string;
   /** This is `.machine.install.extraKernelArgs`. */
   readonly extraKernelArguments: readonly string[];
@@ -34,28 +34,28 @@ export interface MachineConfigSummary {
   readonly clusterEndpoint: string | null;
   /** Set if the configuration pins etcd, which an upgrade of Talos then leaves alone. */
   readonly etcdImage?: string;
-  /** This is the port of the node's own API server. It is omitted if it is the default. */
+  /** The port of the node's own API server. It is omitted if it is the default. */
   readonly apiServerPort?: number;
-  /** These are the virtual IPs of all interfaces. */
+  /** The virtual IPs of all interfaces. */
   readonly virtualAddresses: readonly string[];
-  /** This is set if kube-proxy runs in `ipvs` mode. The control planes' setting applies to all nodes. */
+  /** Set if kube-proxy runs in `ipvs` mode. The control planes' setting applies to all nodes. */
   readonly usesIpvs?: boolean;
   readonly kernelModules?: readonly string[];
-  /** These are the names of the ExtensionServiceConfig documents, if any. */
+  /** The names of the ExtensionServiceConfig documents, if any. */
   readonly serviceConfigs?: readonly string[];
   /** The names of the EtcFileConfig documents, which are paths below /etc. */
   readonly etcFiles?: readonly string[];
   readonly userVolumes?: readonly string[];
-  /** These are the containerd settings that Talos 1.15 no longer supports, if any. */
+  /** The containerd settings that Talos 1.15 no longer supports, if any. */
   readonly oldContainerd?: readonly string[];
-  /** These are the image tags of the node's Kubernetes components at its next boot. An unset tag is null. */
+  /** The image tags of the node's Kubernetes components at its next boot. An unset tag is null. */
   readonly kubernetesImages?: readonly {
     readonly part: 'kube-apiserver' | 'kube-controller-manager' | 'kube-scheduler' | 'kubelet';
     readonly tag: string | null;
   }[];
-  /** These are the kinds of the other documents on disk, including those staged for the next boot. */
+  /** The kinds of the other documents on disk, including those staged for the next boot. */
   readonly documents?: readonly string[];
-  /** This is set if the next boot uses a different configuration. Talos before 1.10 does not report that. */
+  /** Set if the next boot uses a different configuration. Talos before 1.10 does not report that. */
   readonly pending?: PendingConfigKind;
 }
 
@@ -73,7 +73,7 @@ export interface FileSystemSpace {
 /** Since Talos 1.14 these can be separate volumes. Before that, and by default, they are directories on EPHEMERAL. */
 export type DedicatedVolumeName = 'ETCD' | 'CRI' | 'KUBELET' | 'LOG';
 
-/** This is the space on EPHEMERAL and on the volumes split off from it. */
+/** The space on EPHEMERAL and on the volumes split off from it. */
 export interface EphemeralSpace extends FileSystemSpace {
   readonly volumes?: readonly (FileSystemSpace & { readonly name: DedicatedVolumeName })[];
 }
@@ -81,7 +81,7 @@ export interface EphemeralSpace extends FileSystemSpace {
 /** These values come from `get imagefactoryschematics` (Talos 1.14 and newer). */
 export interface FactorySchematic {
   readonly id: string;
-  /** This is the factory's own name, e.g. "Image Factory", if reported. It is not part of the image. */
+  /** The factory's own name, e.g. "Image Factory", if reported. It is not part of the image. */
   readonly flavor: string | null;
   /** This is e.g. "https://factory.talos.dev", or null if it is not reported. */
   readonly apiUrl: string | null;
@@ -108,32 +108,32 @@ export type NodeSurveyKey = (typeof surveyReadings)[number];
 
 /** This is either the default talosctl or one that is configured for a Talos minor. */
 export interface TalosctlProgram {
-  /** This is a path or a name to look up in PATH, as configured. */
+  /** A path or a name to look up in PATH, as configured. */
   readonly path: string;
-  /** This is the Talos minor that the program is configured for, e.g. "1.12", or null for the default. */
+  /** The Talos minor that the program is configured for, e.g. "1.12", or null for the default. */
   readonly minor: string | null;
-  /** This is the version of talosctl itself, e.g. "v1.13.3". */
+  /** The version of talosctl itself, e.g. "v1.13.3". */
   readonly version: Loaded<string>;
 }
 
 export interface BlockedEviction {
-  /** This is the Kubernetes name of the pod's node. */
+  /** The Kubernetes name of the pod's node. */
   readonly node: string;
   /** The name includes the namespace, e.g. "default/web-6d4cf56db6-00002". */
   readonly pod: string;
   /** This names the disruption budget, e.g. "default/web". */
   readonly budget: string;
-  /** This is true if the pod has several budgets. Kubernetes never evicts such a pod. */
+  /** True if the pod has several budgets. Kubernetes never evicts such a pod. */
   readonly isIrreversible?: boolean;
   /** The budget protects a role, such as a leader's, that a ready sibling on another node could take. */
   readonly hasStandby?: true;
 }
 
-/** This is a running KubeVirt virtual machine. */
+/** A running KubeVirt virtual machine. */
 export interface VirtualMachine {
   readonly namespace: string;
   readonly name: string;
-  /** This is the Kubernetes name of the machine's node. */
+  /** The Kubernetes name of the machine's node. */
   readonly node: string;
   /** These pods run the machine. Each is given as NAMESPACE/NAME. */
   readonly pods: readonly string[];
@@ -147,7 +147,7 @@ export interface UpgradeControllerObject {
   readonly kind: string;
   readonly name: string;
   readonly product: 'Talos' | 'Kubernetes';
-  /** This is the version that the controller installs, or null if the object names none. */
+  /** The version that the controller installs, or null if the object names none. */
   readonly version: string | null;
   readonly isSuspended: boolean;
 }
@@ -159,10 +159,10 @@ export interface KubernetesReport {
     readonly name: string;
     readonly cordoned: boolean;
     readonly ready: boolean;
-    /** These are the node's addresses within the cluster, if any. */
+    /** The node's addresses within the cluster, if any. */
     readonly addresses?: readonly string[];
     readonly taints?: readonly NodeTaint[];
-    /** This is set if any volume is attached to the node. */
+    /** Set if any volume is attached to the node. */
     readonly hasVolumes?: true;
   }[];
   /**
@@ -175,15 +175,15 @@ export interface KubernetesReport {
   readonly unmanaged?: readonly Pick<BlockedEviction, 'node' | 'pod'>[];
   /** These pods may take longer to stop than the default 30 seconds. */
   readonly slow?: readonly (Pick<BlockedEviction, 'node' | 'pod'> & { readonly seconds: number })[];
-  /** These are the installed storage systems and database operators. An unreadable one has a `problem`. */
+  /** The installed storage systems and database operators. An unreadable one has a `problem`. */
   readonly storage?: readonly StorageReading[];
-  /** This is omitted if there is no such storage or if `unread.drivers` is set. */
+  /** Omitted if there is no such storage or if `unread.drivers` is set. */
   readonly uncheckedStorage?: readonly UncheckedStorage[];
-  /** These are the names of the CSI drivers. This is omitted if there are none or they could not be read. */
+  /** The names of the CSI drivers. This is omitted if there are none or they could not be read. */
   readonly drivers?: readonly string[];
-  /** This is omitted if there are none or they could not be read (see `unread`). */
+  /** Omitted if there are none or they could not be read (see `unread`). */
   readonly virtualMachines?: readonly VirtualMachine[];
-  /** This is omitted if there are none or they could not be read (see `unread`). */
+  /** Omitted if there are none or they could not be read (see `unread`). */
   readonly upgraders?: readonly UpgradeControllerObject[];
   /** This holds the error message of each part that could not be read. */
   readonly unread?: Readonly<Partial<Record<'drivers' | 'virtualMachines' | 'upgraders', string>>>;
@@ -232,7 +232,7 @@ export function findFailedUpgrade(
   return last?.broke.length ? last : null;
 }
 
-/** This is what talos-tui has recorded about the cluster. */
+/** What talos-tui has recorded about the cluster. */
 export interface RecordedHistory {
   /** Those that succeeded or broke something, newest first. */
   readonly upgrades?: readonly PastUpgrade[];
@@ -246,11 +246,11 @@ export interface Finding {
   readonly reason: string;
   /** What nodes with this finding have in common, if `reason` differs by more than their names. */
   readonly common?: string;
-  /** This is null if waiting is the best option. */
+  /** Null if waiting is the best option. */
   readonly remedy: string | null;
   /** The remedy without its offer to override. It is shown during a run, where overrides are not possible. */
   readonly fix?: string;
-  /** This is the affected node, or null if the finding concerns several nodes or the cluster. */
+  /** The affected node, or null if the finding concerns several nodes or the cluster. */
   readonly address: string | null;
   /** Every affected address. This is empty for a cluster-wide finding, even if typing a node's name overrides it. */
   readonly concerns: readonly string[];
@@ -275,13 +275,13 @@ export interface PlanSurvey {
   readonly ownCordons: readonly string[];
   /** The keys are node addresses. An entry is valid only for its `image`; another image must be pulled again. */
   readonly pulls: Readonly<Record<string, { readonly image: string; readonly pull: ImagePullState }>>;
-  /** These are the new configurations by address. Only plans that apply a configuration have them. */
+  /** The new configurations by address. Only plans that apply a configuration have them. */
   readonly changes?: Readonly<Record<string, ConfigChangeStatus>>;
   /** If a Kubernetes upgrade is planned, these are its findings about the whole cluster and the user's folder. */
   readonly upgradeFindings?: readonly Finding[];
   /** The Kubernetes upgrade repairs the failed API servers of the control planes with these addresses. */
   readonly repairs?: readonly string[];
-  /** This is missing until the first node has been read. */
+  /** Missing until the first node has been read. */
   readonly past?: RecordedHistory;
 }
 

@@ -10,9 +10,9 @@ export interface VirtualMachineInstance {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
-  /** This is empty if the machine is not running. */
+  /** Empty if the machine is not running. */
   readonly node: string;
-  /** This is the machine's `evictionStrategy`, or else the cluster's. It is empty if neither is set. */
+  /** The machine's `evictionStrategy`, or else the cluster's. It is empty if neither is set. */
   readonly strategy: string;
   readonly canMigrate: boolean;
 }
@@ -70,7 +70,7 @@ export function withVirtualMachines(
 
 interface DrainTarget {
   readonly address: string;
-  /** This is the node's Kubernetes name. */
+  /** The node's Kubernetes name. */
   readonly kubernetes: string;
 }
 

@@ -20,13 +20,13 @@ export type RecoveryNoteKind = 'info' | 'loss' | 'warning' | 'done' | 'failed' |
 /** Advice names keys if it is shown on the screen, and commands if it is printed in a shell. */
 export type RecoveryUiMode = 'screen' | 'shell';
 
-/** This is a change to the cluster that has passed its checks. */
+/** A change to the cluster that has passed its checks. */
 export interface RecoveryChange {
   readonly title: string;
   /** The user types this word to confirm the change. */
   readonly word: string;
   readonly does: readonly string[];
-  /** This is the command as typed in a shell, or null if there is none. */
+  /** The command as typed in a shell, or null if there is none. */
   readonly command: string | null;
   readonly warnings: readonly string[];
 }

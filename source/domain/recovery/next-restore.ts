@@ -36,7 +36,7 @@ interface RestoreContext {
   readonly where: (...states: readonly ControlPlaneEtcdState[]) => readonly NodeRecord[];
   /** These control planes still have etcd data and must be wiped. */
   readonly withData: readonly NodeRecord[];
-  /** This is true if etcd is corrupt but still has a leader. */
+  /** True if etcd is corrupt but still has a leader. */
   readonly hasLeader: boolean;
 }
 

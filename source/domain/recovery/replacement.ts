@@ -15,15 +15,15 @@ import { hasContactTimedOut } from '../node-facts.ts';
 
 export type RemovalRequest = Extract<ActionRequest, { readonly kind: 'remove member' | 'delete node' }>;
 
-/** This is what the cluster reports about a machine that is to be replaced. */
+/** What the cluster reports about a machine that is to be replaced. */
 export interface ReplacementObservation {
   readonly node: NodeRecord;
   readonly nodes: readonly NodeRecord[];
-  /** This is the machine's etcd member, even if it has been removed. It is null for a worker. */
+  /** The machine's etcd member, even if it has been removed. It is null for a worker. */
   readonly member: EtcdMemberView | null;
-  /** These are the ids of the current etcd members, or null if the list cannot be read now. */
+  /** The ids of the current etcd members, or null if the list cannot be read now. */
   readonly listed: readonly string[] | null;
-  /** These are all Kubernetes Node objects. A stale list counts as unknown. */
+  /** All Kubernetes Node objects. A stale list counts as unknown. */
   readonly objects: Loaded<readonly KubernetesMachine[]>;
   /** How long a machine of this cluster may take to respond. */
   readonly patienceMs?: number | undefined;
@@ -33,7 +33,7 @@ export interface ReplacementObservation {
 
 /** This covers the current session only. It is not stored, as the cluster itself shows what is left to do. */
 export interface ReplacementHistory {
-  /** This is when the wait for Kubernetes started, in ms since the epoch, or null if it has not. */
+  /** When the wait for Kubernetes started, in ms since the epoch, or null if it has not. */
   readonly waitsSince: number | null;
   /** If Kubernetes cannot be read, the user must confirm that the machine is dead. */
   readonly isDeathConfirmed: boolean;

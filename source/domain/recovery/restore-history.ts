@@ -4,11 +4,11 @@ import { type NodeRecord, nodeName } from '../node.ts';
 
 /** These earlier commands are taken from the change log of talos-tui. */
 export interface RestoreCommandHistory {
-  /** This is the last restore command, or null if its node has been wiped since. `hasFailed` comes from talosctl. */
+  /** The last restore command, or null if its node has been wiped since. `hasFailed` comes from talosctl. */
   readonly restore: { readonly address: string; readonly at: number; readonly hasFailed?: true } | null;
   /** This maps each address to the time when its etcd data was ordered to be wiped. */
   readonly wipes: ReadonlyMap<string, number>;
-  /** These are the names and addresses of removed etcd members. A successor may reuse them. */
+  /** The names and addresses of removed etcd members. A successor may reuse them. */
   readonly removed: readonly string[];
 }
 

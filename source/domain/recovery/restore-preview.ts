@@ -28,7 +28,7 @@ import { describeWipeLosses } from './wipe-loss.ts';
 
 type SaveStep = Extract<RestoreStep, { readonly kind: 'save' }>;
 
-/** This is what a restore would do if the user agreed to everything, up to the first step that needs the cluster. */
+/** What a restore would do if the user agreed to everything, up to the first step that needs the cluster. */
 export interface RestorePreview {
   readonly questions: readonly RestoreQuestion[];
   readonly saves: readonly SaveStep[];
@@ -57,7 +57,7 @@ export function getRestoreStepLabel(observation: RestoreObservation, { step, mem
   return step.kind === 'wipe' || step.kind === 'recover' || step.kind === 'blocked' ? step.kind : 'unknown';
 }
 
-/** This is a snapshot that the user restores by hand. `before` explains how to obtain the file. */
+/** A snapshot that the user restores by hand. `before` explains how to obtain the file. */
 export interface ManualRestoreSnapshot extends SnapshotToRestore {
   readonly before: readonly MessageLine[];
 }

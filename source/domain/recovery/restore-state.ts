@@ -8,10 +8,10 @@ import type { RestoreCommandHistory } from './restore-history.ts';
 
 /** A restore reads these from each control plane. A field is null if it could not be read. */
 export interface ControlPlaneDetails {
-  /** This is true if the node has the deprecated machine type `init`. */
+  /** True if the node has the deprecated machine type `init`. */
   readonly isInit: boolean | null;
   readonly volumes: readonly VolumeStatus[] | null;
-  /** This is the image that etcd is configured to run. */
+  /** The image that etcd is configured to run. */
   readonly etcdImage: string | null;
   /** This says whether the etcd image has been pulled. It is read only while etcd is preparing. */
   readonly hasImage: boolean | null;
@@ -26,18 +26,18 @@ export interface RestoreObservation {
   readonly now: number;
   readonly nodes: readonly NodeRecord[];
   readonly etcd: Pick<EtcdSummary, 'quorum'>;
-  /** This is true if there is evidence that machines are missing from the node list. */
+  /** True if there is evidence that machines are missing from the node list. */
   readonly isListIncomplete: boolean;
   /** The keys are node addresses. */
   readonly details: ReadonlyMap<string, ControlPlaneDetails>;
   readonly orders: RestoreCommandHistory;
-  /** This is the snapshot that the user named. `nodes` lists the names of the nodes in it, if they are known. */
+  /** The snapshot that the user named. `nodes` lists the names of the nodes in it, if they are known. */
   readonly snapshot: {
     readonly isCopy: boolean;
     readonly revision: number | null;
     readonly nodes: readonly string[];
   };
-  /** This is the pre-wipe snapshot with the highest revision, or null if there is none. */
+  /** The pre-wipe snapshot with the highest revision, or null if there is none. */
   readonly newestSaved: DatedSnapshot | null;
 }
 
@@ -47,7 +47,7 @@ export type RestoreRisk = (typeof restoreRisks)[number];
 
 /** The user's decisions are stored so that a resumed restore does not ask again. */
 export interface RestoreAnswers {
-  /** These are the addresses of the control planes that are permanently lost. */
+  /** The addresses of the control planes that are permanently lost. */
   readonly lost: readonly string[];
   readonly accepted: readonly RestoreRisk[];
   /** The user's choice of data, or null until asked. `takesSaved` prefers the data saved at `revision` to the snapshot. */
@@ -65,7 +65,7 @@ export interface RestoreProgress extends RestoreAnswers {
   readonly saved: ReadonlyMap<string, boolean>;
   /** This lists, by address, what else a wipe deletes. An entry is null if the read failed. */
   readonly measured: ReadonlyMap<string, readonly string[] | null>;
-  /** This is true once a restore command has started etcd, even if talosctl reported an error. */
+  /** True once a restore command has started etcd, even if talosctl reported an error. */
   readonly isRestored: boolean;
   /** These problems have already been reported to the user. */
   readonly reportedProblems: readonly { readonly address: string; readonly problem: JoinProblem }[];

@@ -41,11 +41,11 @@ export interface SessionPhase {
   readonly state: 'waiting' | 'running' | 'done' | 'failed';
   readonly startedAt: number | null;
   readonly endedAt: number | null;
-  /** This is set if the task continued although this phase did not finish all of its work. */
+  /** Set if the task continued although this phase did not finish all of its work. */
   readonly isIncomplete?: true;
 }
 
-/** This is the page state of a backup, restore or replacement. It is not stored, as the cluster shows what is left. */
+/** The page state of a backup, restore or replacement. It is not stored, as the cluster shows what is left. */
 export interface RecoverySession {
   readonly request: RecoveryRequest;
   readonly phases: readonly SessionPhase[];

@@ -22,7 +22,7 @@ import { type DatedSnapshot, isDatedInFuture, sortSnapshotsByAge } from '../snap
 
 /** Judging by its name, this file is a snapshot of this cluster. */
 export interface BackupFile extends ParsedSnapshotName {
-  /** This is false if only the cluster name matches. Such a file is offered for a restore but never deleted. */
+  /** False if only the cluster name matches. Such a file is offered for a restore but never deleted. */
   readonly isProven: boolean;
 }
 

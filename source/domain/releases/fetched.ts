@@ -4,9 +4,9 @@ import { extendReleases, type ReleaseTable } from '../releases.ts';
 import { compareVersions } from '../versions.ts';
 
 export interface FetchedReleases {
-  /** This is the host that returned the list, e.g. "factory.talos.dev". */
+  /** The host that returned the list, e.g. "factory.talos.dev". */
   readonly source: string;
-  /** This is the date of the request, e.g. "2026-12-19". */
+  /** The date of the request, e.g. "2026-12-19". */
   readonly date: string;
   /** This holds the latest patch of each minor, e.g. "v1.14.7". */
   readonly latest: readonly string[];

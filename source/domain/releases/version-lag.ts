@@ -7,10 +7,10 @@ import { compareVersions } from '../versions.ts';
 /** This compares a running version with the known releases. It says nothing about security. */
 export interface VersionLag {
   readonly product: 'Talos' | 'Kubernetes';
-  /** This is the running version, e.g. "v1.13.1". */
+  /** The running version, e.g. "v1.13.1". */
   readonly version: string;
   readonly minor: string;
-  /** This is the latest known patch of the same minor that was not withdrawn, if any. */
+  /** The latest known patch of the same minor that was not withdrawn, if any. */
   readonly latest: string | null;
   /** This counts the newer patches of the same minor, excluding withdrawn ones. */
   readonly patches: number;
@@ -19,11 +19,11 @@ export interface VersionLag {
   readonly isWithdrawn: boolean;
   /** An unsupported minor may still get patches. */
   readonly isUnsupported: boolean;
-  /** This is the newest known stable release of any minor. */
+  /** The newest known stable release of any minor. */
   readonly newest: string | null;
-  /** This is the date of the release list, e.g. "2026-12-21". */
+  /** The date of the release list, e.g. "2026-12-21". */
   readonly listDate: string;
-  /** This is the host that the list came from, or null for the built-in list. */
+  /** The host that the list came from, or null for the built-in list. */
   readonly listSource: string | null;
 }
 

@@ -111,7 +111,7 @@ export function describeDrainDelay(
 }
 
 interface ChoiceText {
-  /** This is shown in the list of choices, e.g. "retry". */
+  /** Shown in the list of choices, e.g. "retry". */
   readonly label: string;
   /** This explains what the choice does and what it leaves behind. */
   readonly does: string;

@@ -15,9 +15,9 @@ export interface ConditionText {
 
 /** This records how the node got into its condition. */
 interface ConditionContext extends Partial<ConditionHistory> {
-  /** This is the kind of the node's step. The default is an upgrade. */
+  /** The kind of the node's step. The default is an upgrade. */
   readonly task?: RunTask['kind'];
-  /** This is true if talosctl reported success. */
+  /** True if talosctl reported success. */
   readonly isPostCheckPassed?: boolean;
 }
 
@@ -65,7 +65,7 @@ function describeRolledBack(
   ];
 }
 
-/** These are the default texts. A kind of step can override them. */
+/** The default texts. A kind of step can override them. */
 const describerByCondition: Readonly<Record<NodeCondition, ConditionDescriber>> = {
   untouched: ({ fromVersion }, _course, noun) => [
     `Untouched: runs ${fromVersion} as before.`,

@@ -8,7 +8,7 @@ import { isTransitionalStage } from '../transitions.ts';
 interface NodeObservation {
   readonly name: string;
   readonly isSilent: boolean;
-  /** This is true if the last request to the node failed. */
+  /** True if the last request to the node failed. */
   readonly isFailing?: boolean;
   readonly stage: string | null;
   readonly bootMarker: string | null;
@@ -25,9 +25,9 @@ interface VoterObservation {
 export interface ClusterObservation {
   /** The keys are node addresses. */
   readonly nodes: Readonly<Record<string, NodeObservation>>;
-  /** This is null if the member list is unknown. */
+  /** Null if the member list is unknown. */
   readonly voters: readonly VoterObservation[] | null;
-  /** This is set if etcd has quorum but too few of its members could be read from here. */
+  /** Set if etcd has quorum but too few of its members could be read from here. */
   readonly tooFewRead?: string | null;
 }
 

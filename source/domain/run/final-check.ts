@@ -13,7 +13,7 @@ import type { RunPlan, RunPlanNode, RunState } from './types.ts';
 interface ClusterProblem {
   /** The key stays the same while the problem lasts. */
   readonly key: string;
-  /** This is null if the problem concerns no node or the node is unknown. */
+  /** Null if the problem concerns no node or the node is unknown. */
   readonly address: string | null;
   readonly text: string;
 }

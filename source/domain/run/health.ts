@@ -10,9 +10,9 @@ export interface ObservedFacts {
   readonly bootId?: string | undefined;
   readonly extensions?: NodeExtensions | undefined;
   readonly services?: readonly TalosService[] | undefined;
-  /** This is null if the node is not registered in Kubernetes. */
+  /** Null if the node is not registered in Kubernetes. */
   readonly kubernetes?: KubernetesNode | null | undefined;
-  /** This is the other members' view, so it does not prove that the node is alive. It is null for workers. */
+  /** The other members' view, so it does not prove that the node is alive. It is null for workers. */
   readonly member: NodeObservation['member'];
   readonly configuration?: NodeObservation['configuration'];
 }

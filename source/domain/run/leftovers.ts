@@ -112,7 +112,7 @@ export function describeStepLeftovers(state: RunState, at: number): readonly str
 
 export interface CordonedNode {
   readonly address: string;
-  /** This is the node's Kubernetes name. */
+  /** The node's Kubernetes name. */
   readonly name: string;
 }
 

@@ -21,13 +21,13 @@ export type StepRow = Omit<ProgressStep, 'name'> & { readonly name: StepRowName 
 /** Each time is in ms since the epoch, or null if the node has not reached that point yet. */
 export interface NodeMilestoneTimes {
   readonly address: string;
-  /** This is when the node was first observed to be down after the step started. */
+  /** When the node was first observed to be down after the step started. */
   readonly downAt: number | null;
-  /** This is when the node first responded after booting. */
+  /** When the node first responded after booting. */
   readonly bootedAt: number | null;
-  /** This is when the node first reached the stage `running` after booting. */
+  /** When the node first reached the stage `running` after booting. */
   readonly runningAt: number | null;
-  /** This is when the node's verdict became final. */
+  /** When the node's verdict became final. */
   readonly verifiedAt: number | null;
 }
 
@@ -38,7 +38,7 @@ interface StepRowContext {
   readonly milestones: NodeMilestoneTimes | null;
 }
 
-/** This is the node's progress as observed by talos-tui rather than reported by talosctl. */
+/** The node's progress as observed by talos-tui rather than reported by talosctl. */
 interface ObservedProgress {
   readonly isDown: boolean;
   readonly isBooted: boolean;
@@ -229,7 +229,7 @@ function withSingleRunningRow(rows: readonly StepRow[], { isAtWork, step }: Step
 
 interface NodeStepsInput {
   readonly state: RunState;
-  /** This is the progress of the last talosctl process that was followed. */
+  /** The progress of the last talosctl process that was followed. */
   readonly step: { readonly ticket: number; readonly reported: ReportedProgress } | null;
   readonly milestones: NodeMilestoneTimes | null;
 }

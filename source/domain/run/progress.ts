@@ -38,7 +38,7 @@ export interface ProgressStep {
 export interface PendingEviction {
   readonly namespace: string;
   readonly name: string;
-  /** This is the time of the first eviction attempt, in ms. */
+  /** The time of the first eviction attempt, in ms. */
   readonly since: number;
   /** This explains why the eviction failed. It is null while talosctl is still trying. */
   readonly reason: string | null;
@@ -63,11 +63,11 @@ export interface ReportedProblem {
   readonly kind: ReportedProblemKind;
   readonly message: string;
   readonly hint: string | null;
-  /** This is true if the command was refused before anything started on the node. */
+  /** True if the command was refused before anything started on the node. */
   readonly isRefusal: boolean;
 }
 
-/** This is what talosctl reports about an upgrade or reboot. None of it is verified. */
+/** What talosctl reports about an upgrade or reboot. None of it is verified. */
 export interface ReportedProgress {
   readonly generation: UpgradeDriver;
   readonly steps: readonly ProgressStep[];

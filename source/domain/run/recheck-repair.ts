@@ -42,7 +42,7 @@ export interface RecheckResult {
   /** Each sentence is one reason why the step must not start. */
   readonly blocked: readonly string[];
   readonly found: PendingConfirmation | null;
-  /** This is empty for a reboot or rollback that repairs an upgrade, because those have no plan. */
+  /** Empty for a reboot or rollback that repairs an upgrade, because those have no plan. */
   readonly checks: readonly RunCheck[];
 }
 

@@ -15,7 +15,7 @@ import type {
   TalosctlExit,
 } from './types.ts';
 
-/** This is a journal event with its time in ms since the epoch. */
+/** A journal event with its time in ms since the epoch. */
 export interface TimedEvent {
   readonly at: number;
   readonly event: RunEvent;
@@ -24,20 +24,20 @@ export interface TimedEvent {
 /** This records a confirmed command and its result. Times are in ms since the epoch. */
 export interface CommandRecord {
   readonly ticket: number;
-  /** This is the index of the command's step in the plan. */
+  /** The index of the command's step in the plan. */
   readonly at: number;
   readonly action: RunAction;
   readonly command: PlannedCommand;
   readonly confirmedAt: number;
-  /** This is the word that the user typed to confirm the command. */
+  /** The word that the user typed to confirm the command. */
   readonly typed: string;
   /** These effects and warnings were shown at the confirmation. */
   readonly does: readonly string[];
   readonly warnings: readonly string[];
-  /** This is null if the start was not recorded. The command may have been started anyway. */
+  /** Null if the start was not recorded. The command may have been started anyway. */
   readonly startedAt: number | null;
   readonly endedAt: number | null;
-  /** This is null while talosctl may be running, and if it never ran. */
+  /** Null while talosctl may be running, and if it never ran. */
   readonly end: TalosctlExit | null;
   readonly installed: InstallStatus | null;
   /** If the command is known never to have run, this says why. */
@@ -45,9 +45,9 @@ export interface CommandRecord {
 }
 
 export interface StepTimes {
-  /** This is the time of the step's first confirmation. */
+  /** The time of the step's first confirmation. */
   readonly startedAt: number | null;
-  /** This is when the step was last done, failed or skipped. */
+  /** When the step was last done, failed or skipped. */
   readonly endedAt: number | null;
 }
 

@@ -18,7 +18,7 @@ import type {
   RunState,
 } from './types.ts';
 
-/** This is the installer image in a node's configuration, with the document that sets it. */
+/** The installer image in a node's configuration, with the document that sets it. */
 export interface InstallImage {
   readonly image: string;
   readonly document: '.machine.install' | 'UnattendedInstallConfig';
@@ -30,10 +30,10 @@ export interface InstallImage {
 interface StaleInstallImage {
   readonly name: string;
   readonly address: string;
-  /** This is the image that the configuration names. */
+  /** The image that the configuration names. */
   readonly image: string;
   readonly planned: string;
-  /** This is a strategic merge patch in YAML. */
+  /** A strategic merge patch in YAML. */
   readonly patch: string;
   /** The command expects the patch in this file. */
   readonly patchFile: string;
@@ -115,7 +115,7 @@ interface ReportInput {
   /** All times in this input are in ms since the epoch. */
   readonly startedAt: number;
   readonly endedAt: number;
-  /** These are all entries of the journal, oldest first. */
+  /** All entries of the journal, oldest first. */
   readonly entries: readonly TimedEvent[];
   /** The keys are addresses. An entry is null if no image is configured, and missing if the node was not read. */
   readonly installImages: Readonly<Record<string, InstallImage | null>>;
@@ -138,7 +138,7 @@ export interface ReportCommand {
   readonly endedAt: string | null;
   /** `never started` means that it certainly did not run. `not ended` means that its end was never observed. */
   readonly end: 'exit code' | 'not known' | 'not ended' | 'never started';
-  /** This is set only if `end` is `exit code`. */
+  /** Set only if `end` is `exit code`. */
   readonly exitCode: number | null;
   /** This says whether talosctl's output shows the new system on disk. It is null until talosctl has exited. */
   readonly installed: InstallStatus | null;
@@ -152,9 +152,9 @@ export interface ReportNode {
   readonly role: RunPlanNode['role'];
   readonly versionBefore: string;
   readonly versionPlanned: string;
-  /** This is the last observed version, or the old one if the node was not touched. It is null if unknown. */
+  /** The last observed version, or the old one if the node was not touched. It is null if unknown. */
   readonly versionAfter: string | null;
-  /** This is null unless the step is an upgrade. */
+  /** Null unless the step is an upgrade. */
   readonly image: string | null;
   readonly schematic: string | null;
   readonly state: RunNodeState['state'];
@@ -189,7 +189,7 @@ export interface RunReport {
   readonly reasons: readonly string[];
   readonly problems: readonly string[];
   readonly nodes: readonly ReportNode[];
-  /** These are the overridden blockers of the plan and the overridden storage waits. */
+  /** The overridden blockers of the plan and the overridden storage waits. */
   readonly overrides: readonly string[];
   /** The last comparison of the run, if there was one. */
   readonly comparison?: ReportComparison;
@@ -199,13 +199,13 @@ export interface RunReport {
   readonly broke?: readonly string[];
   /** The workloads that went down, or had a pod on a node that did. Missing if none was watched. */
   readonly downtime?: readonly Downtime[];
-  /** These are the decisions and disturbances, oldest first. */
+  /** The decisions and disturbances, oldest first. */
   readonly incidents: readonly { readonly at: string; readonly words: string }[];
   /** These describe what is still running or was left in a bad state. */
   readonly left: readonly string[];
   readonly installImages: {
     readonly stale: readonly StaleInstallImage[];
-    /** These are the names of upgraded nodes whose configuration was not read. */
+    /** The names of upgraded nodes whose configuration was not read. */
     readonly notRead: readonly string[];
   };
   /** This describes the next step of the upgrade path, or is null if this was the last. */

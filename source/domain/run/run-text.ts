@@ -129,7 +129,7 @@ export interface RunConfirmationText {
   readonly word: string;
   /** The prompt reads like "Type intel to reboot it". */
   readonly prompt: string;
-  /** This is the end of the prompt, e.g. "reboot it". */
+  /** The end of the prompt, e.g. "reboot it". */
   readonly purpose: string;
   /** This says which nodes the confirmation covers. */
   readonly scope: string;

@@ -24,7 +24,7 @@ import type {
   StepVerdict,
 } from './types.ts';
 
-/** This is the current node with its latest attempt. Events of earlier attempts are ignored. */
+/** The current node with its latest attempt. Events of earlier attempts are ignored. */
 interface ActiveStep extends CurrentStep {
   readonly step: StepAttempt;
 }

@@ -22,28 +22,28 @@ export type RunOverride = BlockerOverride<CheckId | PowerCheckId, string | null>
 
 export type RunTask = { readonly kind: 'upgrade' } | PowerStepTask;
 
-/** This is one step of a run: a node and its expected result, frozen when the run starts. */
+/** One step of a run: a node and its expected result, frozen when the run starts. */
 export interface RunPlanNode {
   readonly address: string;
-  /** This is the host name, or the address if that is unknown. The user types it to confirm a control plane. */
+  /** The host name, or the address if that is unknown. The user types it to confirm a control plane. */
   readonly name: string;
-  /** This is the node id, or null if it was unknown. A step does not start if the responding machine has another id. */
+  /** The node id, or null if it was unknown. A step does not start if the responding machine has another id. */
   readonly identity: string | null;
   readonly role: NodeRole | null;
   readonly fromVersion: string;
   /** This equals `fromVersion` unless the step is an upgrade. */
   readonly toVersion: string;
-  /** This is null unless the step is an upgrade. */
+  /** Null unless the step is an upgrade. */
   readonly image: string | null;
-  /** This is null if the image has no schematic or its schematic is unknown. */
+  /** Null if the image has no schematic or its schematic is unknown. */
   readonly schematic: string | null;
   /** These extensions must be installed after the step. */
   readonly extensions: readonly string[];
-  /** This is the planned command. The one that runs comes from the last check and may use another endpoint. */
+  /** The planned command. The one that runs comes from the last check and may use another endpoint. */
   readonly command: PlannedCommand;
   /** With `cluster`, the user must type the cluster's name, because the task destroys the cluster. */
   readonly confirmation: 'y' | 'name' | 'cluster';
-  /** This is set only if the step's task differs from the run's. */
+  /** Set only if the step's task differs from the run's. */
   readonly task?: RunTask | undefined;
 }
 
@@ -53,11 +53,11 @@ export interface RunPlan {
   readonly clusterName: string;
   /** This task applies to every step that has none of its own. */
   readonly task: RunTask;
-  /** This is the step of the upgrade path, or null if the run is not a Talos upgrade. */
+  /** The step of the upgrade path, or null if the run is not a Talos upgrade. */
   readonly step: TalosUpgradeStep | null;
   /** The preflight before each node uses these choices to plan again. */
   readonly choices: UpgradeChoices;
-  /** These are the steps, in order. A node may appear several times. */
+  /** The steps, in order. A node may appear several times. */
   readonly nodes: readonly RunPlanNode[];
   /** The run waits this many seconds between two nodes. */
   readonly soak: number;
@@ -75,10 +75,10 @@ export interface RunPlan {
   readonly controlPlanesStaying: number;
   /** These manual steps remain after the last node. */
   readonly afterwards: readonly FollowUpStep[];
-  /** This is omitted if no storage system was found. */
+  /** Omitted if no storage system was found. */
   readonly storage?: PlannedStorage | undefined;
   /**
-   * These are the keys of the problems that predate the run; the final check reports all others. There is no baseline,
+   * The keys of the problems that predate the run; the final check reports all others. There is no baseline,
    * and so no final check, if the run takes the cluster down on purpose or its journal is older than version 5.
    */
   readonly baseline?: readonly string[] | undefined;
@@ -103,7 +103,7 @@ export interface StorageWaitState {
   readonly isRepair: boolean;
 }
 
-/** This is an accepted blocker that has shrunk. `extent` is null if it is gone. */
+/** An accepted blocker that has shrunk. `extent` is null if it is gone. */
 export interface HealedStorageBlocker {
   readonly key: string;
   readonly extent: number | null;
@@ -141,21 +141,21 @@ export interface StateBeforeStep {
   readonly bootId: string | null;
   readonly bootMarker: string | null;
   readonly schematic: string | null;
-  /** This is null if the node is not registered in Kubernetes. An unreadable cordon state blocks the step instead. */
+  /** Null if the node is not registered in Kubernetes. An unreadable cordon state blocks the step instead. */
   readonly cordoned: boolean | null;
-  /** This is null for workers. */
+  /** Null for workers. */
   readonly memberId: string | null;
-  /** This is set only if the step applies a configuration. */
+  /** Set only if the step applies a configuration. */
   readonly configuration?: ConfigReplacement | undefined;
   /** If true, the run drains the node and waits for its volumes before talosctl starts. */
   readonly isDrainedFirst?: boolean | undefined;
-  /** This is set only for a node that goes down and comes back. Journals before version 5 lack it. */
+  /** Set only for a node that goes down and comes back. Journals before version 5 lack it. */
   readonly workloads?: RecordedWorkloads | undefined;
   /** Set if the node goes down and Kubernetes was read. */
   readonly forecast?: DrainForecast | undefined;
   /** This data has no good copy on another node, so the confirmation names it. */
   readonly onlyCopies?: readonly string[] | undefined;
-  /** This is the version of the default boot entry. It is set only if it is known and not the running version. */
+  /** The version of the default boot entry. It is set only if it is known and not the running version. */
   readonly defaultVersion?: string | undefined;
 }
 
@@ -168,7 +168,7 @@ export interface ConfigReplacement {
   readonly pods?: StaticPodGroups | undefined;
 }
 
-/** This is what the user is asked to confirm: what would happen to the node, and its current state. */
+/** What the user is asked to confirm: what would happen to the node, and its current state. */
 export interface PendingConfirmation {
   /** Which nodes its warnings are about. */
   readonly folded?: readonly FoldedWarning[] | undefined;
@@ -196,10 +196,10 @@ export interface RunSnapshot {
   readonly sha256: string;
 }
 
-/** This is the state of the node at one moment. A field is null if the node did not report it. */
+/** The state of the node at one moment. A field is null if the node did not report it. */
 export interface NodeObservation {
   readonly answers: boolean;
-  /** This is the endpoint that failed to reach the node. It is omitted if the node responds or was read directly. */
+  /** The endpoint that failed to reach the node. It is omitted if the node responds or was read directly. */
   readonly through?: string | undefined;
   readonly version: string | null;
   readonly bootId: string | null;
@@ -208,7 +208,7 @@ export interface NodeObservation {
   readonly extensions: readonly string[] | null;
   readonly stage: string | null;
   readonly ready: boolean | null;
-  /** These are the names of the conditions that keep the node from being ready, if any. */
+  /** The names of the conditions that keep the node from being ready, if any. */
   readonly unmet?: readonly string[] | undefined;
   readonly servicesDown: readonly string[] | null;
   readonly kubernetesReady: boolean | null;
@@ -219,15 +219,15 @@ export interface NodeObservation {
   readonly lacks?: readonly string[] | undefined;
   /** This lists what exited during such a step, with its exit code and last log line. */
   readonly causes?: readonly string[] | undefined;
-  /** This is true if the node's own API server has passed /readyz. */
+  /** True if the node's own API server has passed /readyz. */
   readonly servesKubernetes?: boolean | undefined;
-  /** This is set only after the reboot, and only if the node has a workload baseline. */
+  /** Set only after the reboot, and only if the node has a workload baseline. */
   readonly workloads?: WorkloadReport | undefined;
-  /** This is the version of the default boot entry. It is read only if a step has left the version as it was. */
+  /** The version of the default boot entry. It is read only if a step has left the version as it was. */
   readonly defaultVersion?: string | undefined;
   /** Whether Talos' installer runs. It is read only if talosctl has exited without reporting an installation. */
   readonly isInstalling?: boolean | undefined;
-  /** This is the state of the node's etcd member, or null if it has none. `healthy` implies that it is in sync. */
+  /** The state of the node's etcd member, or null if it has none. `healthy` implies that it is in sync. */
   readonly member: 'healthy' | 'behind' | 'gone' | 'not known' | null;
 }
 
@@ -260,9 +260,9 @@ export interface StepVerdict {
   readonly condition: NodeCondition;
   /** Each sentence says what is missing or wrong. The list is empty for `upgraded`. */
   readonly reasons: readonly string[];
-  /** This is set if the previous configuration is back but the node has not recovered. */
+  /** Set if the previous configuration is back but the node has not recovered. */
   readonly needsReboot?: true;
-  /** This is false if waiting may still change the verdict. */
+  /** False if waiting may still change the verdict. */
   readonly isFinal: boolean;
 }
 
@@ -275,23 +275,23 @@ export type RunAction = RunTask['kind'] | 'keep';
 /** This says whether the new system is on the disk and ready to boot, according to talosctl's output. */
 export type InstallStatus = 'yes' | 'no' | 'not known';
 
-/** This is one talosctl command that changes a node. Once confirmed, it may be running even without a recorded start. */
+/** One talosctl command that changes a node. Once confirmed, it may be running even without a recorded start. */
 export interface StepAttempt {
   /** The ticket is unique within the run. */
   readonly ticket: number;
   readonly action: RunAction;
   readonly command: PlannedCommand;
-  /** This is true once the start is recorded. If it is false, the command may have been started anyway. */
+  /** True once the start is recorded. If it is false, the command may have been started anyway. */
   readonly isStarted: boolean;
-  /** This is null while talosctl may still be running. */
+  /** Null while talosctl may still be running. */
   readonly end: TalosctlExit | null;
   /** This value is final once talosctl has ended. */
   readonly installed: InstallStatus;
-  /** This is true if talosctl reported that the node completed the shutdown or reset. */
+  /** True if talosctl reported that the node completed the shutdown or reset. */
   readonly isSequenceDone: boolean;
-  /** This is true once the trial's time, plus a margin of a few seconds, has passed. */
+  /** True once the trial's time, plus a margin of a few seconds, has passed. */
   readonly isTrialOver?: boolean | undefined;
-  /** These are the reasons why the configuration was not kept, as last observed during its trial. */
+  /** The reasons why the configuration was not kept, as last observed during its trial. */
   readonly saveProblem?: readonly string[] | undefined;
   /** If true, the user chose to let the trial revert and is not asked again. */
   readonly isRevertChosen?: boolean | undefined;
@@ -358,13 +358,13 @@ export interface RunNodeState {
   readonly reasons: readonly string[];
   /** This is copied from the node's last verdict. */
   readonly needsReboot?: true | undefined;
-  /** This is the node's state before the current attempt. Its cordon and etcd member date from before the first attempt. */
+  /** The node's state before the current attempt. Its cordon and etcd member date from before the first attempt. */
   readonly before: StateBeforeStep | null;
-  /** This is the latest observation since the node's last step started or ended, if there is one. */
+  /** The latest observation since the node's last step started or ended, if there is one. */
   readonly observation: NodeObservation | null;
   /** This says what the last finished upgrade left on the disk. */
   readonly installed: InstallStatus;
-  /** This is true if the node was done while its talosctl was still hanging, so the process was left running. */
+  /** True if the node was done while its talosctl was still hanging, so the process was left running. */
   readonly isTalosctlLeft: boolean;
   /** The run cordoned the node for a step that did not start. Removing that cordon may have failed. */
   readonly wasDrained?: boolean | undefined;
@@ -380,20 +380,20 @@ export interface RunState {
   readonly nodes: readonly RunNodeState[];
   /** This action is the next to be checked, confirmed and started on the current node. */
   readonly action: RunAction;
-  /** This is the latest attempt on the current node, or null if there was none. */
+  /** The latest attempt on the current node, or null if there was none. */
   readonly step: StepAttempt | null;
-  /** This is null unless a confirmation is pending. */
+  /** Null unless a confirmation is pending. */
   readonly pendingConfirmation: PendingConfirmation | null;
   /** The user has already confirmed a prompt that showed these warnings. */
   readonly accepted?: readonly string[];
-  /** This is null if no snapshot was taken. */
+  /** Null if no snapshot was taken. */
   readonly snapshot: RunSnapshot | null;
-  /** This is the last ticket issued. A response with another ticket is late and is ignored. */
+  /** The last ticket issued. A response with another ticket is late and is ignored. */
   readonly ticket: number;
   readonly isPrepared: boolean;
-  /** This is false if the soak and gate still have to run before the current node. */
+  /** False if the soak and gate still have to run before the current node. */
   readonly isGatePassed: boolean;
-  /** This is missing until a storage system has been found. */
+  /** Missing until a storage system has been found. */
   readonly storage?: StorageWaitState | undefined;
   /** Set if the run's own drain failed and the command would take the node down anyway. The next confirmation clears it. */
   readonly failedDrain?: { readonly reason: string; readonly isOverridden: boolean } | undefined;
@@ -411,15 +411,15 @@ export interface RunState {
   readonly awaitedLease?: LeaseHolder | undefined;
   readonly leaseTakenFrom?: LeaseHolder | undefined;
   readonly acceptedDifferences?: readonly AcceptedDifference[] | undefined;
-  /** These are the problems found by the final check. This is missing until the last step is over. */
+  /** The problems found by the final check. This is missing until the last step is over. */
   readonly finalProblems?: readonly string[] | undefined;
   /** If set, the run pauses for these reasons once the node in progress has its verdict. */
   readonly pauseWanted: readonly string[] | null;
-  /** These are the reasons for a current or pending pause that the user did not request. */
+  /** The reasons for a current or pending pause that the user did not request. */
   readonly disturbances: readonly string[];
   /** These explain why the run is paused, refused a choice or ended early, and what state that left. */
   readonly reasons: readonly string[];
-  /** This is null until the run has ended. */
+  /** Null until the run has ended. */
   readonly outcome: 'complete' | 'aborted' | null;
 }
 
@@ -444,7 +444,7 @@ export type RunEvent =
   | ({
       readonly type: 'checked';
       readonly blocked: readonly string[];
-      /** This is null if the node could not be read or no command can be built. `blocked` then has the reason. */
+      /** Null if the node could not be read or no command can be built. `blocked` then has the reason. */
       readonly found: PendingConfirmation | null;
       /** If true, the check found a storage system that the run did not know about. */
       readonly isStorageFound?: boolean | undefined;
@@ -515,7 +515,7 @@ export type RunEvent =
       readonly up: readonly string[];
       readonly unknown?: readonly string[] | undefined;
     }
-  /** This is one round of the final check. Unless `isFinal` is set, it keeps waiting for the problems to clear. */
+  /** One round of the final check. Unless `isFinal` is set, it keeps waiting for the problems to clear. */
   | ({
       readonly type: 'cluster checked';
       readonly problems: readonly string[];

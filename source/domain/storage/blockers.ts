@@ -2,7 +2,7 @@ import { limitLines } from '../count-text.ts';
 import { getLastList, getLoadError, type Loaded } from '../loaded.ts';
 import type { DataDamage, NodeHazard, StorageReading } from './types.ts';
 
-/** This is a storage-related reason not to take a node down yet. */
+/** A storage-related reason not to take a node down yet. */
 export interface StorageBlocker {
   /** The key stays the same while the blocker lasts. */
   readonly key: string;

@@ -6,9 +6,9 @@ export interface CsiDriver {
 
 /** This storage may have replicas on the nodes, but talos-tui has no rules for it. */
 export interface UncheckedStorage {
-  /** This is the name of the product, or the driver's name if the product is unknown. */
+  /** The name of the product, or the driver's name if the product is unknown. */
   readonly title: string;
-  /** This is false if talos-tui does not know the driver, so its data may not be on the nodes at all. */
+  /** False if talos-tui does not know the driver, so its data may not be on the nodes at all. */
   readonly isReplicated: boolean;
 }
 

@@ -2,9 +2,9 @@
 interface StorageIssue {
   /** The key is unique in the cluster, e.g. "longhorn/degraded/pvc-1". */
   readonly key: string;
-  /** This is the name that users know, e.g. "media/photos". */
+  /** The name that users know, e.g. "media/photos". */
   readonly subject: string;
-  /** This is a complete statement, e.g. "Longhorn is rebuilding media/photos, 62 %". */
+  /** A complete statement, e.g. "Longhorn is rebuilding media/photos, 62 %". */
   readonly message: string;
   readonly remedy: string | null;
 }
@@ -33,18 +33,18 @@ export interface DataDamage extends StorageIssue {
 
 /** A hazard is a reason not to take a particular node down. */
 export interface NodeHazard extends StorageIssue {
-  /** This is the node's name in Kubernetes. */
+  /** The node's name in Kubernetes. */
   readonly node: string;
   readonly status: 'blocked' | 'warning';
   /** A `drain` hazard applies only if the node is drained. A `down` hazard applies however the node stops. */
   readonly when: 'drain' | 'down';
-  /** This is the NAMESPACE/NAME of the disruption budget that the hazard explains, if there is one. */
+  /** The NAMESPACE/NAME of the disruption budget that the hazard explains, if there is one. */
   readonly budget: string | null;
 }
 
 /** Describes a copy of data that wiping the node would destroy. */
 export interface DataCopy {
-  /** This is the node's name in Kubernetes. */
+  /** The node's name in Kubernetes. */
   readonly node: string;
   readonly subject: string;
   /** Counts the other nodes that have a good copy. It is null if the number is unknown. */
@@ -67,7 +67,7 @@ export interface StorageState {
   /** The operator does not consider these nodes to be back yet, so its status predates their return. */
   readonly absentNodes: readonly string[];
   /**
-   * This is when the operator last refreshed its status, by the cluster's clock, in ms since the epoch. It is null if
+   * When the operator last refreshed its status, by the cluster's clock, in ms since the epoch. It is null if
    * the status is always current. A system with several clusters has one time per cluster name.
    */
   readonly checkedAt: number | Readonly<Record<string, number>> | null;

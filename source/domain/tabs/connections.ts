@@ -51,7 +51,7 @@ export function sortConnections(connections: readonly Connection[]): readonly Co
 }
 
 /**
- * These are the default ports of Talos and Kubernetes. See "Ingress Firewall" and "Network connectivity" in the Talos
+ * The default ports of Talos and Kubernetes. See "Ingress Firewall" and "Network connectivity" in the Talos
  * documentation, and "Ports and Protocols" in the Kubernetes documentation.
  */
 const tcpPurposeByPort: ReadonlyMap<number, string> = new Map([
@@ -103,7 +103,7 @@ export interface ServerPort {
   /** The address family is left out, so "tcp6" becomes "tcp". */
   readonly protocol: string;
   readonly port: number | null;
-  /** This is null unless the port is a well-known one. */
+  /** Null unless the port is a well-known one. */
   readonly purpose: string | null;
 }
 

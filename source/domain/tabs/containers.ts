@@ -8,12 +8,12 @@ export interface Container {
    * `NAMESPACE/POD:NAME[:HASH]`.
    */
   readonly id: string;
-  /** This is the ID in readable form. */
+  /** The ID in readable form. */
   readonly name: string;
-  /** This is true if talosctl lists the container below its pod. */
+  /** True if talosctl lists the container below its pod. */
   readonly isInPod: boolean;
   readonly image: string;
-  /** This is null once the container has exited. */
+  /** Null once the container has exited. */
   readonly pid: number | null;
   /** Examples are RUNNING, CONTAINER_RUNNING, SANDBOX_READY and CONTAINER_EXITED. */
   readonly status: string;
@@ -23,7 +23,7 @@ export interface Container {
 export interface ContainerUsage {
   readonly id: string;
   readonly memoryBytes: number;
-  /** This is the total CPU time since the container started. */
+  /** The total CPU time since the container started. */
   readonly cpuSeconds: number;
 }
 
@@ -33,15 +33,15 @@ export interface StaticPod {
   readonly id: string;
   /** Examples are Running, Pending and Failed. It is null if the kubelet does not report it. */
   readonly phase: string | null;
-  /** This is null if the kubelet does not report it. */
+  /** Null if the kubelet does not report it. */
   readonly isReady: boolean | null;
-  /** This is when readiness last changed, if known, by the machine's clock, in ms since the epoch. */
+  /** When readiness last changed, if known, by the machine's clock, in ms since the epoch. */
   readonly changedAt?: number | null;
   /** Lists the conditions that are not met, with the reasons that Kubernetes gives. */
   readonly unmet: readonly string[];
-  /** This is the total over all containers, or null if the kubelet does not report it. */
+  /** The total over all containers, or null if the kubelet does not report it. */
   readonly restarts: number | null;
-  /** These are the images of the containers that are running or ran last. */
+  /** The images of the containers that are running or ran last. */
   readonly images: readonly string[];
   /** Gives the first running container, if any is reported, and its start time by the machine's clock. */
   readonly running?: { readonly container: string; readonly since: number };
@@ -106,9 +106,9 @@ export interface ImageListRow {
   /** Examples are "registry.k8s.io/pause:3.10", "registry.k8s.io/pause@sha256:…" and "sha256:…". */
   readonly name: string;
   readonly digest: string;
-  /** This is the compressed size, rounded to two or three digits, or null if it cannot be parsed. */
+  /** The compressed size, rounded to two or three digits, or null if it cannot be parsed. */
   readonly bytes: number | null;
-  /** This is when the machine pulled the image, in ms since the epoch, or null if it cannot be parsed. */
+  /** When the machine pulled the image, in ms since the epoch, or null if it cannot be parsed. */
   readonly createdAt: number | null;
   /** The labels are kept as talosctl prints them. This is null if there are none, and before talosctl 1.13. */
   readonly labels: string | null;

@@ -4,7 +4,7 @@ export interface Diagnostic {
   readonly id: string;
   readonly message: string;
   readonly details: readonly string[];
-  /** This is when Talos first reported it, if known, by the machine's clock, in ms since the epoch. */
+  /** When Talos first reported it, if known, by the machine's clock, in ms since the epoch. */
   readonly since?: number | null;
 }
 

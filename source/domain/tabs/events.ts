@@ -2,7 +2,7 @@ import { hasServiceFailed } from '../health.ts';
 
 export interface MachineEvent {
   readonly id: string;
-  /** This is when the event was sent, by the node's clock, in ms since the epoch (whole seconds). */
+  /** When the event was sent, by the node's clock, in ms since the epoch (whole seconds). */
   readonly at: number;
   /** This is Talos' name for the event type, e.g. ServiceStateEvent or MachineStatusEvent. */
   readonly kind: string;

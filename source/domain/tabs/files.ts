@@ -7,7 +7,7 @@ export type FileKind = 'folder' | 'file' | 'link' | 'device' | 'pipe' | 'socket'
 export interface FileEntry {
   /** The name is sanitised and fits on one line. */
   readonly name: string;
-  /** This is false if the real name has characters that are not shown, so the file cannot be requested. */
+  /** False if the real name has characters that are not shown, so the file cannot be requested. */
   readonly isWhole: boolean;
   readonly kind: FileKind;
   /** The mode is in Go's format, e.g. "drwxr-xr-x". */
@@ -21,9 +21,9 @@ export interface FileEntry {
    * older than half a year.
    */
   readonly modifiedAt: number | null;
-  /** This is the SELinux label, or null if there is none or talosctl does not report it. */
+  /** The SELinux label, or null if there is none or talosctl does not report it. */
   readonly label: string | null;
-  /** This is the unresolved target of a symbolic link, or null for any other file. */
+  /** The unresolved target of a symbolic link, or null for any other file. */
   readonly target: string | null;
 }
 
@@ -32,7 +32,7 @@ export interface FolderListing {
   /** If the path is not a directory, this is false and the only entry is the file itself. */
   readonly isFolder: boolean;
   readonly entries: readonly FileEntry[];
-  /** This is true if talosctl also reported a read error, for this directory or another node in the request. */
+  /** True if talosctl also reported a read error, for this directory or another node in the request. */
   readonly mayBeIncomplete: boolean;
 }
 
@@ -43,7 +43,7 @@ export const diskUsageDepth = 4;
 export interface DiskUsageTree {
   /** The names are relative to PATH, e.g. "lib/containerd". PATH itself is ".". */
   readonly folders: readonly { readonly name: string; readonly bytes: number }[];
-  /** This is true if talosctl also reported a read error. */
+  /** True if talosctl also reported a read error. */
   readonly mayBeIncomplete: boolean;
 }
 
@@ -93,7 +93,7 @@ export function isWithinUsageDepth(folder: string, path: string): boolean {
 
 /** Holds the total size of a directory and of each of its subdirectories, in bytes. */
 export interface FolderUsage {
-  /** This is null if talosctl did not report it. */
+  /** Null if talosctl did not report it. */
   readonly totalBytes: number | null;
   readonly folders: ReadonlyMap<string, number>;
 }
@@ -119,7 +119,7 @@ export type FileSortKey = 'name' | 'size' | 'time';
 
 export interface SizedEntry {
   readonly entry: FileEntry;
-  /** This is the total size. It is null for special files, and for directories whose usage is unknown. */
+  /** The total size. It is null for special files, and for directories whose usage is unknown. */
   readonly bytes: number | null;
 }
 

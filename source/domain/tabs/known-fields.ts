@@ -166,7 +166,7 @@ ZswapConfig: maxPoolPercent shrinkerEnabled
 export interface KnownConfigField {
   /** A field with the rule `any` may hold arbitrary subfields, which are checked one by one. */
   readonly rule: 'shown' | 'secret' | 'any';
-  /** These are the subfields, or null if there are none. For a secret field, only those that may be shown are listed. */
+  /** The subfields, or null if there are none. For a secret field, only those that may be shown are listed. */
   readonly fields: ReadonlyMap<string, KnownConfigField> | null;
 }
 

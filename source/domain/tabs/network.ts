@@ -6,13 +6,13 @@ export interface NetworkLink {
   readonly name: string;
   /** A configuration may also refer to the link by these aliases. This is missing if there are none. */
   readonly otherNames?: readonly string[];
-  /** This is the kernel's interface index, or null if it is not reported. */
+  /** The kernel's interface index, or null if it is not reported. */
   readonly index: number | null;
   /** Examples are "ether", "loopback" and "none". */
   readonly type: string;
   /** Examples are "bridge", "bond", "vlan" and "veth". It is empty for a physical device, or if not reported. */
   readonly kind: string;
-  /** This is the kernel's value, e.g. "up", "down", "unknown", "lowerLayerDown" or "dormant". */
+  /** The kernel's value, e.g. "up", "down", "unknown", "lowerLayerDown" or "dormant". */
   readonly operationalState: string;
   /** The value comes from ethtool, and is null if it is not reported. */
   readonly hasCarrier: boolean | null;
@@ -24,7 +24,7 @@ export interface NetworkLink {
   readonly duplex: string | null;
   readonly driver: string | null;
   readonly product: string | null;
-  /** This is the index of the bridge or bond that the link belongs to, if any. */
+  /** The index of the bridge or bond that the link belongs to, if any. */
   readonly masterIndex: number | null;
 }
 
@@ -32,7 +32,7 @@ export interface NetworkLink {
 export interface LldpNeighbor {
   /** This names the machine's own link to the switch. */
   readonly link: string;
-  /** This is the switch's name, or its address if it has no name. */
+  /** The switch's name, or its address if it has no name. */
   readonly name: string;
   readonly port: string;
   readonly vlans: readonly number[];
@@ -42,13 +42,13 @@ export interface LldpNeighbor {
 export interface NetworkRoute {
   /** The ID is unique among the routes of the machine. */
   readonly id: string;
-  /** This is null for the default route. */
+  /** Null for the default route. */
   readonly destination: string | null;
   readonly gateway: string | null;
-  /** This is null for a route without a link, e.g. an unreachable one. */
+  /** Null for a route without a link, e.g. an unreachable one. */
   readonly link: string | null;
   readonly metric: number | null;
-  /** This is a name such as "main" or "local", or a number. */
+  /** A name such as "main" or "local", or a number. */
   readonly table: string;
   readonly family: string;
   readonly scope: string;
@@ -56,7 +56,7 @@ export interface NetworkRoute {
   readonly type: string;
   /** This names the origin of the route, e.g. "kernel", "boot", "static" or "dhcp". */
   readonly protocol: string;
-  /** This is the source address for traffic on the route, if one is set. */
+  /** The source address for traffic on the route, if one is set. */
   readonly source: string | null;
 }
 

@@ -40,12 +40,12 @@ export interface LoadAverage {
 }
 
 /**
- * This is the result of `talosctl time`, for which the node queries its first time server. The offset is approximate,
+ * The result of `talosctl time`, for which the node queries its first time server. The offset is approximate,
  * because the duration of that query is not subtracted (v1alpha1_time.go in machined).
  */
 export interface ClockOffset {
   readonly server: string;
-  /** This is how far the node is ahead of the server. It is negative if the node is behind. */
+  /** How far the node is ahead of the server. It is negative if the node is behind. */
   readonly aheadMs: number;
 }
 

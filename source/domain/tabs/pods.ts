@@ -5,7 +5,7 @@ import type { Container, ContainerUsage, StaticPod } from './containers.ts';
 export interface ContainerReport {
   readonly name: string;
   readonly restarts: number;
-  /** This is the reason why the container is not running, e.g. "ImagePullBackOff", or null if it is. */
+  /** The reason why the container is not running, e.g. "ImagePullBackOff", or null if it is. */
   readonly waiting: string | null;
   /** An example is "OOMKilled". It is null if the container has never exited. */
   readonly lastExitReason: string | null;
@@ -24,7 +24,7 @@ export interface PodReport {
 }
 
 export interface PodUsage extends ContainerUsage {
-  /** This is in percent of one core, and null until there are two readings. */
+  /** In percent of one core, and null until there are two readings. */
   readonly cpuPercent: number | null;
 }
 
@@ -133,7 +133,7 @@ export interface PodWarning {
   readonly at: number | null;
   /** The time when Kubernetes last reported the warning. It is missing for a current status. */
   readonly lastAt?: number | null;
-  /** This is set if the whole pod is waiting to be scheduled or to terminate. */
+  /** Set if the whole pod is waiting to be scheduled or to terminate. */
   readonly held?: { readonly state: 'Pending' | 'Terminating'; readonly node: string };
   readonly isDaemon?: true;
   /** This describes the affected container and its node. It is missing for an event. */

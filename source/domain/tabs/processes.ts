@@ -4,12 +4,12 @@ export interface Process {
   /** The state is one letter, as in /proc/PID/stat, e.g. R, S, D, Z, T or I. */
   readonly state: string;
   readonly threads: number;
-  /** This is the total CPU time since the process started. */
+  /** The total CPU time since the process started. */
   readonly cpuSeconds: number;
   /** talosctl rounds the sizes ("218 MB"), so they are approximate. They are null if not reported. */
   readonly virtualBytes: number | null;
   readonly residentBytes: number | null;
-  /** This is the SELinux label, or null if there is none or talosctl does not report it (before 1.8). */
+  /** The SELinux label, or null if there is none or talosctl does not report it (before 1.8). */
   readonly label: string | null;
   readonly command: string;
 }

@@ -1,11 +1,11 @@
 /** Describes a resource type from `talosctl get rd`. */
 export interface ResourceType {
-  /** This is the full name in lower case, e.g. "members.cluster.talos.dev". Unlike titles and aliases, it is unique. */
+  /** The full name in lower case, e.g. "members.cluster.talos.dev". Unlike titles and aliases, it is unique. */
   readonly name: string;
-  /** This is the name in talosctl's tables, e.g. "Member". */
+  /** The name in talosctl's tables, e.g. "Member". */
   readonly title: string;
   readonly aliases: readonly string[];
-  /** This is the default namespace for `get`. */
+  /** The default namespace for `get`. */
   readonly namespace: string;
   /** A sensitive type may contain secrets, so its values stay hidden until the user asks for them. */
   readonly isSensitive: boolean;
@@ -15,7 +15,7 @@ export interface ResourceType {
 /** Describes a column that `get` prints for a type, besides the common ones. */
 export interface ResourceTypeColumn {
   readonly title: string;
-  /** This is a path as in `ResourceField`, or null if the column's expression is more than a field name. */
+  /** A path as in `ResourceField`, or null if the column's expression is more than a field name. */
   readonly path: string | null;
 }
 
@@ -28,13 +28,13 @@ export interface ResourceTable {
 
 export interface ResourceYaml {
   readonly text: string;
-  /** This is the resource's own type name in lower case, or null if it cannot be read. */
+  /** The resource's own type name in lower case, or null if it cannot be read. */
   readonly type: string | null;
-  /** This is true if the secrets are left out because the role may not read them. */
+  /** True if the secrets are left out because the role may not read them. */
   readonly isRedacted: boolean;
-  /** This is the spec if it is a multi-line text, such as a machine configuration, and otherwise null. */
+  /** The spec if it is a multi-line text, such as a machine configuration, and otherwise null. */
   readonly specText: string | null;
-  /** This is a machine configuration without secrets and comments. It is null for other types or invalid YAML. */
+  /** A machine configuration without secrets and comments. It is null for other types or invalid YAML. */
   readonly hiddenSpecText: string | null;
 }
 
@@ -117,13 +117,13 @@ export interface WatchedResource {
 export interface WatchEvent {
   readonly event: 'created' | 'updated' | 'destroyed';
   readonly resource: WatchedResource;
-  /** This is when the resource last changed, if reported, by the node's clock, in ms since the epoch. */
+  /** When the resource last changed, if reported, by the node's clock, in ms since the epoch. */
   readonly at: number | null;
 }
 
 export interface FieldChange {
   readonly path: string;
-  /** This is null if the field did not exist. */
+  /** Null if the field did not exist. */
   readonly before: string | null;
   readonly after: string | null;
 }
@@ -141,7 +141,7 @@ export interface ResourceWatch {
   readonly resources: ReadonlyMap<string, WatchedResource>;
   /** The newest change is last. The list includes the initial `created` events for existing resources. */
   readonly changes: readonly ResourceChange[];
-  /** This is true if there are more resources than `maxWatchedResources`. */
+  /** True if there are more resources than `maxWatchedResources`. */
   readonly isCut: boolean;
 }
 

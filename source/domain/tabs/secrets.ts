@@ -118,7 +118,7 @@ export function withoutSecrets(document: unknown): unknown {
 
 /** Holds a machine configuration as lines, with and without its secrets. Neither has control characters. */
 export interface FullAndRedactedConfig {
-  /** This is the text as Talos stores it, with comments and secrets. */
+  /** The text as Talos stores it, with comments and secrets. */
   readonly whole: readonly string[];
   /** This omits comments and secrets. If the YAML is invalid or too long, it is null and nothing may be shown. */
   readonly hidden: readonly string[] | null;

@@ -4,14 +4,14 @@ import { firstMinorWith } from '../talos-features.ts';
 /** The data comes from `get securitystate`. A value is null if this Talos version does not report it. */
 export interface SecurityState {
   readonly secureBoot: boolean;
-  /** This is false if the machine booted with GRUB. */
+  /** False if the machine booted with GRUB. */
   readonly bootedWithUki: boolean | null;
   readonly moduleSignatureEnforced: boolean | null;
   /** The values are "disabled", "enabled, permissive" and "enabled, enforcing". */
   readonly selinux: string | null;
   /** The values are "disabled", "enabled" and "enabled, strict". */
   readonly fips: string | null;
-  /** These are the fingerprints of the keys, if any, that signed the image and its TPM measurements. */
+  /** The fingerprints of the keys, if any, that signed the image and its TPM measurements. */
   readonly ukiSigningKey: string | null;
   readonly pcrSigningKey: string | null;
 }
@@ -58,7 +58,7 @@ export const insecureKernelArgEffects: Readonly<Record<string, string>> = {
 export interface KernelSecurityArgs {
   /** The entries are keys of `insecureKernelArgEffects`. */
   readonly weakening: readonly string[];
-  /** This is the value of `lockdown=`, either "integrity" or "confidentiality", or null if it is not set. */
+  /** The value of `lockdown=`, either "integrity" or "confidentiality", or null if it is not set. */
   readonly lockdown: string | null;
 }
 
@@ -75,12 +75,12 @@ export function extractKernelSecurityArgs(words: readonly string[]): KernelSecur
 export interface VolumeEncryption {
   /** Examples are "STATE", "EPHEMERAL" and "u-data". */
   readonly name: string;
-  /** This is the encryption provider, e.g. "luks2", or null if the volume is not encrypted. */
+  /** The encryption provider, e.g. "luks2", or null if the volume is not encrypted. */
   readonly provider: string | null;
   /** Lists the key kinds ("static", "nodeID", "kms", "tpm"). It is empty if they are not reported. */
   readonly keys: readonly string[];
   /** Lists the configured keys that could not be written to the disk, with the reasons. */
   readonly failedKeys: readonly string[];
-  /** This is false until Talos has prepared the volume. Until then, its encryption is unknown. */
+  /** False until Talos has prepared the volume. Until then, its encryption is unknown. */
   readonly isReady: boolean;
 }

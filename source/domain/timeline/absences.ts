@@ -10,13 +10,13 @@ export interface MachineAbsence {
   readonly machine: MachineSnapshot;
   /** This boot ended the absence. It is null if the machine did not reboot or is still down. */
   readonly boot: KnownBoot | null;
-  /** This is the downtime as a live view observed it. */
+  /** The downtime as a live view observed it. */
   readonly downtime: MergedPeriod | null;
   /** These commands of talos-tui caused the absence. The oldest comes first. */
   readonly ours: readonly PastChange[];
-  /** This is the Talos version that the machine ran before, or null if it is unknown. */
+  /** The Talos version that the machine ran before, or null if it is unknown. */
   readonly from: string | null;
-  /** This is true if no earlier boot is known. */
+  /** True if no earlier boot is known. */
   readonly isFirst: boolean;
 }
 

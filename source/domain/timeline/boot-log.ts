@@ -4,9 +4,9 @@ import type { LogMoment } from '../logs/source.ts';
 
 /** Holds one line of /var/log/kernel.log. */
 export interface KernelLogLine {
-  /** This is the raw line. */
+  /** The raw line. */
   readonly text: string;
-  /** This is null for a line that continues the previous one, or whose header was cut off. */
+  /** Null for a line that continues the previous one, or whose header was cut off. */
   readonly writer: 'kernel' | 'talos' | 'other' | null;
   readonly message: string;
   /** The time is in ms since the epoch, or null if unknown. It is corrected if the clock was set later. */
@@ -15,7 +15,7 @@ export interface KernelLogLine {
 
 export interface BootLog {
   readonly lines: readonly KernelLogLine[];
-  /** This is false if the first lines of the boot were lost to log rotation. */
+  /** False if the first lines of the boot were lost to log rotation. */
   readonly hasStart: boolean;
   readonly startedAt: number | null;
 }

@@ -6,7 +6,7 @@ import type { TimelineEntry } from './types.ts';
 
 /** Holds what every timeline rule needs besides the notes. */
 export interface TimelineContext {
-  /** This is the time of the last observation. */
+  /** The time of the last observation. */
   readonly now: number;
   readonly spans: readonly WatchedSpan[];
   /** The changes are sorted oldest first, and have been through `mapChangesToNodes`. */

@@ -36,7 +36,7 @@ export interface TimelineInput {
   readonly nodes: readonly NodeRecord[];
   /** The changes are sorted oldest first, and have been through `mapChangesToNodes`. */
   readonly changes: readonly PastChange[];
-  /** This is the time of the last observation. */
+  /** The time of the last observation. */
   readonly now: number;
 }
 

@@ -3,9 +3,9 @@ import type { PastBoot } from './types.ts';
 
 export interface KnownBoot extends Omit<PastBoot, 'startedAt' | 'memoryKills'> {
   readonly at: number;
-  /** This is the Talos version of the boot, or null if it was never observed. */
+  /** The Talos version of the boot, or null if it was never observed. */
   readonly version: string | null;
-  /** This is true if the boot was read from the machine's log file. */
+  /** True if the boot was read from the machine's log file. */
   readonly isLogged: boolean;
 }
 

@@ -10,7 +10,7 @@ import type { MemoryKill, PastBoot } from './types.ts';
 
 /** Identifies a machine as it was known when a note was made. */
 export interface MachineSnapshot {
-  /** This is the node ID, or null if it was unknown. */
+  /** The node ID, or null if it was unknown. */
   readonly id: string | null;
   readonly name: string;
   readonly address: string;
@@ -54,9 +54,9 @@ export type TimelineNote =
       readonly kind: 'spell';
       readonly machine: MachineSnapshot | null;
       readonly what: (typeof periodKinds)[number];
-      /** This is the service ID, the stage of a machine that is going down, or the problem key. Otherwise it is empty. */
+      /** The service ID, the stage of a machine that is going down, or the problem key. Otherwise it is empty. */
       readonly subject: string;
-      /** This is the error text that users see. */
+      /** The error text that users see. */
       readonly reason: string;
       readonly at: number;
       readonly until: number;

@@ -16,11 +16,11 @@ export interface TimelineObservation {
   readonly at: number;
   readonly nodes: readonly NodeRecord[];
   readonly etcd: EtcdSummary;
-  /** This is null unless the member list is current. */
+  /** Null unless the member list is current. */
   readonly members: readonly EtcdMember[] | null;
-  /** This is set only if nothing at all can be read, and gives the reason. */
+  /** Set only if nothing at all can be read, and gives the reason. */
   readonly problem: Failure | null;
-  /** These are the root causes among the problems in the live view. */
+  /** The root causes among the problems in the live view. */
   readonly causes?: readonly RootCause[];
   /** Those in trouble, or null while they are not seen. */
   readonly apps?: readonly Application[] | null;
@@ -39,7 +39,7 @@ export interface ProblemTrackingState {
   readonly watch: NoteOfKind<'watch'>;
   /** The keys come from `getPeriodKey`. */
   readonly open: ReadonlyMap<string, PeriodNote>;
-  /** These are the topics (etcd, a node's services, …) whose state could be read. See `getConditionTopic`. */
+  /** The topics (etcd, a node's services, …) whose state could be read. See `getConditionTopic`. */
   readonly known: ReadonlySet<string>;
 }
 

@@ -36,9 +36,9 @@ export interface MergedPeriod extends NoteOfKind<'spell'> {
   readonly parts: readonly NoteOfKind<'spell'>[];
   /** Counts how often the condition started. */
   readonly times: number;
-  /** This is the total time between the parts during which the condition was known to be absent. */
+  /** The total time between the parts during which the condition was known to be absent. */
   readonly pausedMs: number;
-  /** This is true if no live view was open for part of the period. */
+  /** True if no live view was open for part of the period. */
   readonly hasGap: boolean;
 }
 

@@ -7,21 +7,21 @@ export type BootCause = 'requested' | 'upgrade' | 'power-button' | 'failed' | 'u
 /** Talos or the kernel killed processes to free memory. */
 export interface MemoryKill {
   readonly at: number;
-  /** This is null if the processes had no pod, or the log does not name it. */
+  /** Null if the processes had no pod, or the log does not name it. */
   readonly podUid: string | null;
   readonly process: string | null;
 }
 
 /** Describes one boot of a machine, from its kernel log. Times are in ms since the epoch. */
 export interface PastBoot {
-  /** This is null if the machine's clock was never set. */
+  /** Null if the machine's clock was never set. */
   readonly startedAt: number | null;
-  /** This is the time of the last log line of the previous boot, or null if it is unknown. */
+  /** The time of the last log line of the previous boot, or null if it is unknown. */
   readonly previousEndedAt: number | null;
   readonly cause: BootCause;
   /** This text is shown to users, e.g. "shutdown", the version of an upgrade, or why the cause is unknown. */
   readonly detail: string | null;
-  /** This is the reset reason that the hardware reports, in plain language, or null if it reports none. */
+  /** The reset reason that the hardware reports, in plain language, or null if it reports none. */
   readonly hardware: string | null;
   readonly memoryKills: readonly MemoryKill[];
 }
@@ -46,12 +46,12 @@ export interface TimelineEntry {
   /** `calm` means that the event was planned or harmless. */
   readonly gravity: 'bad' | 'warning' | 'calm';
   readonly at: number;
-  /** This is null if the entry has no duration or is still ongoing. */
+  /** Null if the entry has no duration or is still ongoing. */
   readonly endedAt: number | null;
   readonly isOngoing: boolean;
   /** If set, the event happened unobserved at some time between this and `at`. Otherwise `at` is exact. */
   readonly notBefore?: number;
-  /** This is empty if the entry is about the whole cluster. */
+  /** Empty if the entry is about the whole cluster. */
   readonly nodes: readonly { readonly name: string; readonly address: string }[];
   /** The text omits node names, e.g. "down for 4 min: no clean shutdown, reset by its thermal limit". */
   readonly text: string;
@@ -67,10 +67,10 @@ export interface TimelineEntry {
 export interface Timeline {
   /** The oldest entry comes first. */
   readonly entries: readonly TimelineEntry[];
-  /** This is when a live view was last open before this session, or null if none ever was. */
+  /** When a live view was last open before this session, or null if none ever was. */
   readonly lastLookedAt: number | null;
   /** Each line explains what cannot be known, e.g. because of the role or the Talos version. */
   readonly missing: readonly string[];
-  /** This is true while the machines' own records are still being read. */
+  /** True while the machines' own records are still being read. */
   readonly isReading: boolean;
 }

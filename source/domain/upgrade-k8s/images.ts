@@ -23,9 +23,9 @@ export const kubernetesPartLabels: Readonly<Record<KubernetesPart, string>> = {
 export interface KubernetesUpgrade {
   /** The version starts with "v". */
   readonly to: string;
-  /** This is the previous patch version, if any, to roll back to. It is missing in the task of a single step. */
+  /** The previous patch version, if any, to roll back to. It is missing in the task of a single step. */
   readonly from?: string | undefined;
-  /** This is set in the task of a single step, and missing in the task of the whole run. */
+  /** Set in the task of a single step, and missing in the task of the whole run. */
   readonly part?: KubernetesPart | undefined;
   /** If true, the pods of a node are evicted before it gets a new kubelet. */
   readonly drain?: boolean | undefined;
@@ -41,7 +41,7 @@ export const shouldDrainForStep = (step: KubernetesUpgrade | null | undefined): 
 interface ImageLocation {
   /** From Talos 1.14 on, this kind of document holds the image, if the configuration uses such documents. */
   readonly kind: string;
-  /** This is the path of the image in the main document. */
+  /** The path of the image in the main document. */
   readonly path: readonly string[];
   /** Talos runs this image if the configuration names none. */
   readonly standard: string;
@@ -254,7 +254,7 @@ export const hasImageVersion = (image: string, version: string): boolean =>
 
 /** A value is undefined if it cannot be read from the node. */
 export interface RunningKubernetesParts {
-  /** This is empty on a worker. */
+  /** Empty on a worker. */
   readonly pods: readonly StaticPod[] | undefined;
   readonly kubelet: string | null | undefined;
 }

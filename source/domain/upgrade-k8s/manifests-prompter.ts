@@ -1,8 +1,8 @@
-/** This is a yes-or-no question. Declining is always safe. */
+/** A yes-or-no question. Declining is always safe. */
 export interface ManifestsQuestion {
   readonly key: 'preview' | 'delete objects' | 'update manifests';
   readonly text: readonly string[];
-  /** This is the shell command for the update that the question is about. */
+  /** The shell command for the update that the question is about. */
   readonly command: string | null;
   /** The user must type this word to agree. It is null if a key press is enough. */
   readonly word: string | null;

@@ -28,7 +28,7 @@ export interface ManifestsControlPlane {
   readonly documents: readonly ConfigDocument[];
   /** This is `unknown` before Talos 1.10, which does not report it. */
   readonly pending: PendingConfigKind | 'unknown' | null;
-  /** This is the image of the running kube-proxy, or null if none runs or it is unknown. */
+  /** The image of the running kube-proxy, or null if none runs or it is unknown. */
   readonly proxy: string | null;
 }
 
@@ -38,14 +38,14 @@ export interface ManifestsInput {
   readonly unread: readonly string[];
   /** All control planes run this version, written with a "v". Older kubelets do not matter for the manifests. */
   readonly version: string;
-  /** This is the version of the talosctl that would run, or null if it is unknown. */
+  /** The version of the talosctl that would run, or null if it is unknown. */
   readonly talosctl: string | null;
-  /** This is the newest Talos version among the nodes, or null if it is unknown. */
+  /** The newest Talos version among the nodes, or null if it is unknown. */
   readonly talos: string | null;
   readonly releases: ReleaseTable;
-  /** This is true if the last update from this computer failed. */
+  /** True if the last update from this computer failed. */
   readonly hasFailed: boolean;
-  /** This is the result of {@link listOutdatedImages}. */
+  /** The result of {@link listOutdatedImages}. */
   readonly older: readonly string[];
   /** Formats the full command line, or returns null if no endpoint leads to the cluster. */
   readonly shown: (command: readonly string[]) => string | null;

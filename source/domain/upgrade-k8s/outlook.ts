@@ -12,7 +12,7 @@ import { compareVersions } from '../versions.ts';
 interface NewerKubernetesMinor {
   readonly minor: string;
   readonly latest: string;
-  /** This is true if the oldest running Talos is too old for the minor, and null if that is unknown. */
+  /** True if the oldest running Talos is too old for the minor, and null if that is unknown. */
   readonly needsNewerTalos: boolean | null;
 }
 

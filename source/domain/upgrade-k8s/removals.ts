@@ -21,7 +21,7 @@ const configLocationByComponent: Readonly<
 
 /** Describes something in a configuration that a newer Kubernetes minor no longer supports. */
 export interface RemovedUse {
-  /** This is null for a manifest, which Talos will then be unable to apply. */
+  /** Null for a manifest, which Talos will then be unable to apply. */
   readonly component: Component | null;
   /** This describes the removed feature, e.g. "this flag". */
   readonly what: string;

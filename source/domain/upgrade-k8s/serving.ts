@@ -39,7 +39,7 @@ interface ApiServerEvidence {
   readonly readyz: ReadyzResult;
   /** If the server has responded to this computer before, the network is not to blame for its silence. */
   readonly hasResponded: boolean;
-  /** This is undefined if the pods cannot be read. */
+  /** Undefined if the pods cannot be read. */
   readonly pods: readonly StaticPod[] | undefined;
   readonly now: number;
 }

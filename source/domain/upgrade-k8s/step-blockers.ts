@@ -10,7 +10,7 @@ import type { ApiServerState } from './serving.ts';
 export interface ControlPlaneStatus {
   readonly name: string;
   readonly address: string | null;
-  /** This is undefined if the pods cannot be read. */
+  /** Undefined if the pods cannot be read. */
   readonly pods: readonly StaticPod[] | undefined;
   readonly server: ApiServerState;
 }

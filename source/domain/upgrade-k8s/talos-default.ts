@@ -18,7 +18,7 @@ interface NodeComponent {
   readonly address: string;
   /** If the configuration names no image, the component runs the default version of the node's Talos. */
   readonly isDefault: boolean;
-  /** This is null if the version is unknown. */
+  /** Null if the version is unknown. */
   readonly minor: string | null;
 }
 

@@ -47,11 +47,11 @@ export interface VersionCheckInput {
   readonly before: ConfigDocuments;
   readonly after: ConfigDocuments;
   readonly role: NodeRole | null;
-  /** This is the node's kubelet version, or null if it is unknown. */
+  /** The node's kubelet version, or null if it is unknown. */
   readonly running: string | null;
   /** Lists the version of each other control plane, with null for an unknown one. */
   readonly others: readonly (string | null)[];
-  /** This is true if the user has edited the version, or asked for the folder's version. */
+  /** True if the user has edited the version, or asked for the folder's version. */
   readonly isWanted: boolean;
 }
 

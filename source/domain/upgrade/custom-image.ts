@@ -15,11 +15,11 @@ import { type RunningImage, unknownBoard } from './running-image.ts';
 interface UserImageContext {
   readonly text: string;
   readonly reference: ImageReference;
-  /** This is null for a custom image, whose name does not reveal its content. */
+  /** Null for a custom image, whose name does not reveal its content. */
   readonly installer: InstallerImageInfo | null;
-  /** This is the version after this step, or else the version in the tag. It is null if neither is known. */
+  /** The version after this step, or else the version in the tag. It is null if neither is known. */
   readonly version: string | null;
-  /** This is the cluster's final version, if known. An image without a version tag is assumed to have it. */
+  /** The cluster's final version, if known. An image without a version tag is assumed to have it. */
   readonly targetVersion: string | null;
   readonly running: RunningImage;
 }

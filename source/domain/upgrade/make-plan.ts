@@ -24,9 +24,9 @@ import { isDowngrade } from './path.ts';
 import { computePlanPath, findNextTalosStep, getCurrentTalosStep, getTargetVersion } from './targets.ts';
 
 interface StepTarget {
-  /** This is the next Talos step, even if a Kubernetes upgrade comes first. */
+  /** The next Talos step, even if a Kubernetes upgrade comes first. */
   readonly step: TalosUpgradeStep | null;
-  /** This is the step's version, or else the target version. It is null if both are unknown. */
+  /** The step's version, or else the target version. It is null if both are unknown. */
   readonly version: string | null;
 }
 

@@ -23,7 +23,7 @@ interface TalosPath {
 interface IntermediateVersions {
   readonly versions: readonly string[];
   readonly problems: readonly Finding[];
-  /** This is false if an intermediate version is unknown. */
+  /** False if an intermediate version is unknown. */
   readonly reachesTarget: boolean;
 }
 

@@ -13,21 +13,21 @@ export interface RunningImage {
   readonly schematic: string | null;
   /** Each entry has the form "amd-ucode 20251125". The list is null if it could not be read. */
   readonly extensions: readonly string[] | null;
-  /** This is true if the image has extensions but no schematic, so the factory cannot rebuild it. */
+  /** True if the image has extensions but no schematic, so the factory cannot rebuild it. */
   readonly isCustomImage: boolean;
-  /** This is true if the node needs the secure boot variant, and null if that is unknown. */
+  /** True if the node needs the secure boot variant, and null if that is unknown. */
   readonly secureBoot: boolean | null;
-  /** This is false if the node boots with GRUB. A UKI contains its platform (siderolabs/talos, 1.10 and newer). */
+  /** False if the node boots with GRUB. A UKI contains its platform (siderolabs/talos, 1.10 and newer). */
   readonly mayBootUki: boolean;
   /**
-   * This is the board name that Talos 1.6 and older report, e.g. "rpi_generic", `unknownBoard` if unclear, or null for
+   * The board name that Talos 1.6 and older report, e.g. "rpi_generic", `unknownBoard` if unclear, or null for
    * none.
    */
   readonly board: string | null;
-  /** This is the install image in the machine configuration. It is null if there is none or it was not read. */
+  /** The install image in the machine configuration. It is null if there is none or it was not read. */
   readonly configured: { readonly text: string; readonly reference: ImageReference | null } | null;
   readonly isConfigurationRead: boolean;
-  /** This is the host of the factory that built the image, or null if the node does not report it. */
+  /** The host of the factory that built the image, or null if the node does not report it. */
   readonly factoryHost: string | null;
 }
 

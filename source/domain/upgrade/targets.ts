@@ -74,7 +74,7 @@ export function findNextTalosStep(path: UpgradePath): TalosUpgradeStep | null {
 export interface TargetSuggestion {
   readonly version: string;
   readonly minor: string;
-  /** This is the number of Talos upgrades needed to reach the version. */
+  /** The number of Talos upgrades needed to reach the version. */
   readonly steps: number;
   readonly isNewestStable: boolean;
   /** The note describes the version, e.g. "latest patch of 1.12". */
@@ -121,7 +121,7 @@ export function suggestTargets(
 
 interface DefaultTarget {
   readonly version: string;
-  /** This is false if the cluster already runs the version and there is nothing newer to upgrade to. */
+  /** False if the cluster already runs the version and there is nothing newer to upgrade to. */
   readonly isNewer: boolean;
 }
 

@@ -4,7 +4,7 @@ import { keepLineBreaks, scanTemplate } from '../forms/fill-template.ts';
 interface StrippedTemplate {
   /** The line numbers are the same as in the template. */
   readonly text: string;
-  /** These are the legacy field paths or document kinds that were removed. An empty string means everything. */
+  /** The legacy field paths or document kinds that were removed. An empty string means everything. */
   readonly places: readonly string[];
 }
 

@@ -56,7 +56,7 @@ export async function generateBaseConfigs(
   return withPrivateFile('secrets.yaml', text, basesFor);
 }
 
-/** This is the last Talos version for which talosctl generates the old configuration form. */
+/** The last Talos version for which talosctl generates the old configuration form. */
 export const lastLegacyContract = 'v1.13';
 
 /** Returns the generated base configurations as read-only source files. Their old-form fields prevent some conversions. */

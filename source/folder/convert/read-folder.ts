@@ -33,7 +33,7 @@ export interface SourceFolderOptions extends Pick<RunningCluster, 'readConfig' |
   /** This lists the running machines. With only a version, just the folder is read and all are assumed to run it. */
   readonly nodes: readonly ConvertedNode[] | { readonly version: string };
   readonly tools: ValidationTools;
-  /** These are the assignments of patches to nodes from config.json. */
+  /** The assignments of patches to nodes from config.json. */
   readonly answers?: NodesByPatch | undefined;
 }
 

@@ -8,10 +8,10 @@ export type ReportedMachineInfo = Pick<MachineToConvert, 'version' | 'bootsWithU
 export type ConvertedNode = NodeToMatch & ReportedMachineInfo;
 
 export interface SourceFile extends FileToConvert {
-  /** This is null if the source is not a file of its own. */
+  /** Null if the source is not a file of its own. */
   readonly path: string | null;
   readonly text: string | null;
-  /** This is true if the user has to change the file by hand. */
+  /** True if the user has to change the file by hand. */
   readonly isByHand: boolean;
   /** If true, a dollar sign is written as `$$` in this file. */
   readonly escapesDollars?: boolean;

@@ -21,9 +21,9 @@ interface MachineConversion {
   readonly before: ConfigDocuments;
   readonly after: ConfigDocuments;
   readonly moved: readonly string[];
-  /** These are the paths that the machine's files may set in a way that cannot be read. */
+  /** The paths that the machine's files may set in a way that cannot be read. */
   readonly unread: readonly string[];
-  /** This is false if the user changes the files by hand. */
+  /** False if the user changes the files by hand. */
   readonly isWritten: boolean;
   afterOnly(subsystems: readonly string[]): ConfigDocuments;
 }

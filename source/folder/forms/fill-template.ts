@@ -110,11 +110,11 @@ const fillExpressions = (text: string, names: TemplateVariables): string =>
 /** A segment is the text of a template up to the next statement or the end. */
 interface TemplateSegment {
   readonly text: string;
-  /** This is null if only the tool knows whether the segment applies. */
+  /** Null if only the tool knows whether the segment applies. */
   readonly applies: boolean | null;
-  /** This is the statement that follows the segment. It is empty for the last segment. */
+  /** The statement that follows the segment. It is empty for the last segment. */
   readonly tag: string;
-  /** This is true if that statement ends a block. */
+  /** True if that statement ends a block. */
   readonly isClosed: boolean;
   /** These variables are known within the segment. */
   readonly names: TemplateVariables;

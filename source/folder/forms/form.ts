@@ -20,7 +20,7 @@ export interface ToolFolderNode {
   /** If true, the entry stands for all machines of its role. */
   readonly isForRole?: boolean;
   readonly place: FolderLocation;
-  /** These are the requested versions and schematic. A value is null if it cannot be read. */
+  /** The requested versions and schematic. A value is null if it cannot be read. */
   readonly wanted: RunningVersions;
   /** The layers are in the order in which they apply, so the last one wins. */
   readonly layers: readonly PatchLayer[];

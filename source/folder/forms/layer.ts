@@ -13,7 +13,7 @@ export interface PatchLayer {
   /** The path is relative to the folder. */
   readonly file: string;
   readonly documents: readonly ConfigDocument[];
-  /** These are the names of fields with unknown values: the conditional ones, or all fields if the patch is unreadable. */
+  /** The names of fields with unknown values: the conditional ones, or all fields if the patch is unreadable. */
   readonly sets: ReadonlySet<string>;
   readonly isEncrypted: boolean;
   /** If set, only the folder's tool can read the patch. */
@@ -22,7 +22,7 @@ export interface PatchLayer {
   readonly unreadReason?: string;
   /** Each entry says whether that segment of the template certainly applies to the machine. */
   readonly certain?: readonly boolean[] | undefined;
-  /** This is the first line inside a loop or inside a condition that cannot be evaluated. */
+  /** The first line inside a loop or inside a condition that cannot be evaluated. */
   readonly undecidedLine?: number;
   readonly lineOf: LineFinder;
   readonly fileError: FolderFileError | null;

@@ -169,7 +169,7 @@ const emptyRenderResult: RenderResult = { outputs: [], fileErrors: [] };
 interface RenderBlocker {
   readonly missing: PartialReadReason;
   readonly notes: readonly FolderNote[];
-  /** This is the tool's command. It is set if the only obstacle is that the user has not allowed it yet. */
+  /** The tool's command. It is set if the only obstacle is that the user has not allowed it yet. */
   readonly untrustedCommand?: readonly string[];
 }
 

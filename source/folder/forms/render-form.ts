@@ -35,7 +35,7 @@ import type { ToolFolderFiles } from './registry.ts';
 
 interface FailedRender {
   readonly result: CallResult;
-  /** This is the tool's error message, on one line. */
+  /** The tool's error message, on one line. */
   readonly text: string;
   readonly files: TextsByPath;
   readonly layers: readonly PatchLayer[];
@@ -117,7 +117,7 @@ const renderTimeoutMs = 60_000;
 const maxParallelRenders = 2;
 
 export interface RenderOutput {
-  /** This is the file name without its extension, or the machine's name. */
+  /** The file name without its extension, or the machine's name. */
   readonly name: string;
   readonly documents: readonly ConfigDocument[];
 }

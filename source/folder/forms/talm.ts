@@ -3,7 +3,7 @@ import { type FolderFormatDefinition, filePlaceholder, type ParsedToolFolder, ty
 import { asPlainTemplate, parseLayer, resolveDesiredVersions, withVersionPrefix } from './layer.ts';
 import { readMainFile, type ToolMainFile } from './main-file.ts';
 
-/** This is the first line of a machine's file. It distinguishes a talm folder from a Helm chart. */
+/** The first line of a machine's file. It distinguishes a talm folder from a Helm chart. */
 const modelinePattern = /^#\s*talm:.*\bnodes=\[([^\]]*)\]/m;
 const yamlExtensionPattern = /\.ya?ml$/;
 

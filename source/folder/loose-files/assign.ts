@@ -80,9 +80,9 @@ function findMatchingPatches(pattern: string, patches: readonly LoosePatch[]): r
 interface PatchUse {
   readonly file: string;
   readonly call: ScriptPatchCommand;
-  /** This is null if the command does not name its nodes. */
+  /** Null if the command does not name its nodes. */
   readonly nodes: PatchNodes | null;
-  /** This is the order: 0 for `gen config` patches for all nodes, 1 for role patches, 2 for patches in other commands. */
+  /** The order: 0 for `gen config` patches for all nodes, 1 for role patches, 2 for patches in other commands. */
   readonly stage: number;
 }
 

@@ -25,7 +25,7 @@ export interface LooseFilesOptions extends Pick<RunningCluster, 'nodes' | 'readF
    * it.
    */
   readonly isCautious?: boolean;
-  /** These are the patch assignments for this folder from config.json. */
+  /** The patch assignments for this folder from config.json. */
   readonly answers: NodesByPatch;
 }
 

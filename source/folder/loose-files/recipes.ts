@@ -6,7 +6,7 @@ import { listFoldersUpToRepoRoot } from '../find-folder.ts';
 import { type ListedFile, listFiles } from '../list-files.ts';
 
 export interface PatchArgument {
-  /** This is the end of the patch's path, and may contain `*`. */
+  /** The end of the patch's path, and may contain `*`. */
   readonly pattern: string;
   /** The role comes from `--config-patch-control-plane` or `--config-patch-worker`. */
   readonly role: NodeRole | null;
@@ -17,9 +17,9 @@ export interface ScriptPatchCommand {
   readonly file: string;
   readonly line: number;
   readonly isGenerate: boolean;
-  /** This is the role of the configuration that the command generates or patches, if it names only one. */
+  /** The role of the configuration that the command generates or patches, if it names only one. */
   readonly role: NodeRole | null;
-  /** These are the values of `--nodes`, except variables. */
+  /** The values of `--nodes`, except variables. */
   readonly nodes: readonly string[];
   readonly patches: readonly PatchArgument[];
 }

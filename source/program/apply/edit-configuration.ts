@@ -19,7 +19,7 @@ import type { Engine } from '../engine.ts';
 import { hashEditBase, readEditFile, runEditSession } from './edit-session.ts';
 
 interface EditBaseline {
-  /** This is the complete text, including secrets. */
+  /** The complete text, including secrets. */
   readonly whole: string;
   readonly text: string;
   readonly secrets: PlaceholderSecrets;

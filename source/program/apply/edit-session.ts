@@ -17,9 +17,9 @@ const headerLinePrefix = '#:';
 interface ConfigurationEdit {
   /** Each secret in this text is replaced with a placeholder. */
   readonly text: string;
-  /** This is the hash of the text that the edit started from, or null if the user deleted the line that holds it. */
+  /** The hash of the text that the edit started from, or null if the user deleted the line that holds it. */
   readonly base: string | null;
-  /** This is when the edit started, in ms since the epoch. */
+  /** When the edit started, in ms since the epoch. */
   readonly begunAt: number | null;
 }
 
@@ -98,7 +98,7 @@ type ConfigurationErrors = readonly ConfigParseError[];
 interface EditSession {
   readonly file: string;
   readonly name: string;
-  /** This is the node's configuration in its editable form. */
+  /** The node's configuration in its editable form. */
   readonly start: string;
   readonly open: EditorLauncher;
   readonly check: (text: string) => Promise<ConfigurationErrors>;

@@ -2,7 +2,7 @@ import type { Settings, SettingsFlags } from '../../config/settings.ts';
 
 export interface StartupOptions {
   readonly flags: SettingsFlags;
-  /** This is the context opened at startup, to which the flags and config.json apply. */
+  /** The context opened at startup, to which the flags and config.json apply. */
   readonly context: string | null;
 }
 

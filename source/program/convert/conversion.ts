@@ -69,7 +69,7 @@ export function openConversionSource(
   { store, read }: Pick<DriftReader, 'store' | 'read'>,
 ): ConversionSource {
   let isOpen = false;
-  /** This is the folder state that was checked last. Each read of the folder creates a new object. */
+  /** The folder state that was checked last. Each read of the folder creates a new object. */
   let lastFolder: DriftState['folder'] | null = null;
   const proofs = createConversionVerifier(engine, setup.stateFolder, store);
   let waiting: { readonly plan: PreparedConversion; readonly copied: readonly string[] } | null = null;

@@ -108,7 +108,7 @@ async function saveBaselines(engine: Engine, { stateFolder }: ClusterSetup, { ma
 }
 
 interface ConversionOptions {
-  /** These are the subsystems that the user named, or null for all. */
+  /** The subsystems that the user named, or null for all. */
   readonly only?: readonly string[] | null;
   /** If this is omitted, the folder is searched for. */
   readonly folder?: string;

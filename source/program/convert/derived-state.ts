@@ -19,7 +19,7 @@ const baselineSchema = z.object({
   at: z.number(),
   /** This marker changes with each boot. */
   boot: z.string(),
-  /** This is a digest of the machine's configuration. */
+  /** A digest of the machine's configuration. */
   configuration: z.string(),
   derived: z.record(z.string(), z.string()),
 });
@@ -46,7 +46,7 @@ const getNodeFailure = <T>({ errors, endpointFailure }: Reading<T>, address: str
   errors.get(address) ?? endpointFailure;
 
 export interface DerivedStateReading extends Pick<ConversionBaseline, 'configuration' | 'derived'> {
-  /** This is when the configuration became active, in ms since the epoch. */
+  /** When the configuration became active, in ms since the epoch. */
   readonly updatedAt: number | null;
 }
 

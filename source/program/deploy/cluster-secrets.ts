@@ -9,7 +9,7 @@ import { isTalosconfigOnJumpHost } from '../contexts/other-contexts.ts';
 /** A restore needs these secrets in addition to a snapshot. */
 export interface ClusterSecretsInfo {
   readonly path: string;
-  /** This is true if the secrets belong to the talosconfig's cluster, and null if unknown, e.g. when encrypted. */
+  /** True if the secrets belong to the talosconfig's cluster, and null if unknown, e.g. when encrypted. */
   readonly isOfCluster: boolean | null;
 }
 

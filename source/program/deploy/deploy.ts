@@ -40,7 +40,7 @@ const factoryTimeoutMs = 15_000;
 
 /** Machines without a configuration are reached directly, because no other node can forward requests to them. */
 interface MaintenanceAccess {
-  /** This is the local talosctl. Its connections go through the jump host if there is one. */
+  /** The local talosctl. Its connections go through the jump host if there is one. */
   readonly program: TalosctlExecutable;
   fingerprint(address: string, signal: AbortSignal): Promise<string | null>;
   close(): void;

@@ -75,7 +75,7 @@ async function ensureSecretsFile({ folder, running, choices, tools }: PrepareFol
 }
 
 interface NewRecordFields extends Pick<DeployRecord, 'hasNewSecrets' | 'isPrepared'> {
-  /** This is the name of a new cluster, or null if the machines join the talosconfig's cluster. */
+  /** The name of a new cluster, or null if the machines join the talosconfig's cluster. */
   readonly name: string | null;
   /** These machines in the folder may be control planes. */
   readonly inFolder: readonly string[];

@@ -75,7 +75,7 @@ async function checkRemoteTalosctl(
 
 export interface JumpSetup {
   readonly settings: Settings;
-  /** This is null if there is no jump host. */
+  /** Null if there is no jump host. */
   readonly transport: Transport | null;
   readonly settle: (flags: SettingsFlags) => Promise<Settings>;
   /** Connects to the jump host, even before a cluster exists. This is null without one. @throws AppError */

@@ -19,9 +19,9 @@ import { checkTalosctlInstalled } from '../cluster-setup.ts';
 
 export interface RecreatedTalosconfig extends Omit<RenewedTalosconfig, 'text'> {
   readonly path: string;
-  /** This is the backup of the old file, or null if there was no old file. */
+  /** The backup of the old file, or null if there was no old file. */
   readonly backup: string | null;
-  /** This is the path of the secrets file that was used. */
+  /** The path of the secrets file that was used. */
   readonly from: string;
 }
 
@@ -65,7 +65,7 @@ const createReadOnlyError = (reason: string): AppError =>
   new AppError('configuration', `no talosconfig was created, because ${reason}`, 'Run it again without that setting.');
 
 export interface TalosconfigRequest {
-  /** This is the secrets file. If it is null, the user's folder is searched. */
+  /** The secrets file. If it is null, the user's folder is searched. */
   readonly from: string | null;
   readonly roles: readonly string[] | null;
 }

@@ -38,7 +38,7 @@ export interface RestoreStepContext {
   readonly work: RecoveryContext;
   readonly reader: RestoreReader;
   readonly memory: RestoreProgress;
-  /** This is the snapshot that the user named. */
+  /** The snapshot that the user named. */
   readonly snapshot: OpenedSnapshot;
   readonly signal: AbortSignal;
 }

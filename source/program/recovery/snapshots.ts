@@ -190,11 +190,11 @@ export async function removeSupersededBackups(
 }
 
 export interface OpenedSnapshot extends SnapshotToRestore {
-  /** This is null if the revision is unknown. */
+  /** Null if the revision is unknown. */
   readonly revision: number | null;
   /** Explains why this snapshot was chosen from a folder. It is null if the user named the file. */
   readonly why: string | null;
-  /** This is the encrypted original if `file` is a temporary decrypted copy, and otherwise null. */
+  /** The encrypted original if `file` is a temporary decrypted copy, and otherwise null. */
   readonly encrypted: string | null;
   /** Lists the names of the nodes in the snapshot. It is empty if they are unknown. */
   readonly nodes: readonly string[];
@@ -203,7 +203,7 @@ export interface OpenedSnapshot extends SnapshotToRestore {
 /** `typed` is the path that the user gave: a file, or a directory with snapshots of this cluster. */
 export interface SnapshotInput {
   readonly typed: string;
-  /** This is the path of the age key file, or null if none was given. */
+  /** The path of the age key file, or null if none was given. */
   readonly ageIdentity: string | null;
   /** Tells the user how to supply the key file, if not through the command-line option. */
   readonly keyHint?: string;

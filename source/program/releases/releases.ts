@@ -12,7 +12,7 @@ type ReleasesSetup = Pick<ClusterSetup, 'settings' | 'stateFolder' | 'faults'>;
 interface ReleaseCatalogue extends Pick<ReleaseSource, 'getState' | 'subscribe'> {
   /** This object keeps its identity, and its fields are always current. */
   readonly table: ReleaseTable;
-  /** This is null for a practice cluster, which makes no network requests. */
+  /** Null for a practice cluster, which makes no network requests. */
   readonly list: ReleaseListUpdater | null;
 }
 

@@ -34,7 +34,7 @@ export interface OpenRunOptions {
   readonly releases: ReleaseTable;
   /** This folder is private to the program. A practice cluster has its own. */
   readonly stateFolder: string;
-  /** This is the talosctl on this machine. */
+  /** The talosctl on this machine. */
   readonly program: TalosctlExecutable;
   /** New configurations are read from this folder. */
   readonly folder: FolderOpener;

@@ -41,7 +41,7 @@ interface ManifestsJob {
 
 interface ManifestsStatus {
   readonly input: ManifestsInput;
-  /** This is the result of {@link planManifestsCommand}: the command, or the reason that it may not run. */
+  /** The result of {@link planManifestsCommand}: the command, or the reason that it may not run. */
   readonly command: ReturnType<typeof planManifestsCommand>;
   /** Holds the node and endpoint for the command. It is null if no endpoint reaches the node. */
   readonly target: PlannedCommand | null;

@@ -23,7 +23,7 @@ export interface ApplicationPod {
   readonly id: string;
   /** No two pods have the same number, even if they have the same name. */
   readonly serial: number;
-  /** This is null while the pod is pending. */
+  /** Null while the pod is pending. */
   readonly hostname: string | null;
   readonly home: string;
   /** This is 0 if the pod is older than the practice cluster. */

@@ -83,5 +83,5 @@ function toSimulatedNode({ machine, action, bootedAt }: ConfiguredMachine): Simu
   };
 }
 
-/** This is the total size of all partitions except EPHEMERAL. */
+/** The total size of all partitions except EPHEMERAL. */
 const systemPartitionBytes = 2_400_000_000;

@@ -27,7 +27,7 @@ export type ControlPlaneComponents = Readonly<
     {
       readonly image: string | null;
       readonly extraArgs: Readonly<Record<string, string>>;
-      /** This is set if the component has its own document, as from Talos 1.14 on. */
+      /** Set if the component has its own document, as from Talos 1.14 on. */
       readonly hasDocument?: boolean;
     }
   >
@@ -38,11 +38,11 @@ export interface ConfigureAction {
   readonly at: number;
   readonly node: string;
   readonly configured: SimulatedConfiguration;
-  /** This is a name such as "nvme0n1". If it is null, installation fails and the machine waits again. */
+  /** A name such as "nvme0n1". If it is null, installation fails and the machine waits again. */
   readonly disk: string | null;
   /** Names the selected install disk if it disappeared before the installation. */
   readonly lostDisk?: string;
-  /** This is when the machine reboots, or null if it never gets that far. */
+  /** When the machine reboots, or null if it never gets that far. */
   readonly away: number | null;
   readonly booting: number;
   readonly running: number;
@@ -55,7 +55,7 @@ export interface BootstrapAction {
   readonly bootstrapped: true;
   /** If etcd was restored from a snapshot, this is the snapshot's revision. */
   readonly restored?: number;
-  /** This is set if the restore failed and left partial data on the disk. */
+  /** Set if the restore failed and left partial data on the disk. */
   readonly isBroken?: true;
 }
 
@@ -66,7 +66,7 @@ export interface PowerDownAction {
   readonly at: number;
   readonly node: string;
   readonly descent: PowerDownKind;
-  /** This is when the machine is off, in ms after `at`. It is null if the machine hangs and stays up. */
+  /** When the machine is off, in ms after `at`. It is null if the machine hangs and stays up. */
   readonly off: number | null;
 }
 
@@ -87,7 +87,7 @@ interface WipeAction {
 interface MemberRemovedAction {
   readonly at: number;
   readonly node: string;
-  /** This is the member ID, as 16 hexadecimal digits. */
+  /** The member ID, as 16 hexadecimal digits. */
   readonly removedMember: string;
 }
 

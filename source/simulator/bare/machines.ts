@@ -224,7 +224,7 @@ const installedTalosPartitions: readonly AttachedPartition[] = [
   { name: 'EPHEMERAL', content: 'xfs', bytes: 237 * gigabyte, label: 'EPHEMERAL' },
 ];
 
-/** This is a small, old machine whose disk was never wiped. */
+/** A small, old machine whose disk was never wiped. */
 const usedMachineHardware: SimulatedHardware = {
   board: {
     manufacturer: 'Dell Inc.',

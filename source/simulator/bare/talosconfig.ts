@@ -2,12 +2,12 @@ export interface TalosconfigContext {
   readonly name: string;
   readonly endpoints: readonly string[];
   readonly nodes: readonly string[];
-  /** This is in base64, as in the file. */
+  /** In base64, as in the file. */
   readonly ca: string;
 }
 
 export interface Talosconfig {
-  /** This is the name of the current context, or empty if there is none. */
+  /** The name of the current context, or empty if there is none. */
   readonly context: string;
   /** Each context retains all its fields as they were written. */
   readonly contexts: Readonly<Record<string, Readonly<Record<string, unknown>>>>;

@@ -16,7 +16,7 @@ import type { NodeState, World } from '../world-state.ts';
 
 interface RecoverySnapshot {
   readonly data: SimulatedEtcdData;
-  /** This is true if the node will accept the snapshot. */
+  /** True if the node will accept the snapshot. */
   readonly isValid: boolean;
 }
 

@@ -28,7 +28,7 @@ export function createLogCutFault(call: TalosctlCall): LogCutFault {
   const names = getTargetNodes(call);
   const seed = seededRandom(call.world.now, names.join(), call.line.args.join());
   const delay = 1000 + (seed % 9000);
-  /** This is when the stream first noticed the fault. */
+  /** When the stream first noticed the fault. */
   let since: number | null = null;
   return {
     isDue(world, now) {

@@ -148,10 +148,10 @@ export async function simulateEtcdLeave(call: TalosctlCall): Promise<number> {
 }
 
 interface MemberRemoval {
-  /** This is the API's name in Talos error messages. */
+  /** The API's name in Talos error messages. */
   readonly api: string;
   readonly failure: string;
-  /** This is null for a node that is not a member. */
+  /** Null for a node that is not a member. */
   readonly id: string | null;
 }
 

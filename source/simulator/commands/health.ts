@@ -12,7 +12,7 @@ interface HealthScope {
 }
 
 interface HealthCheck {
-  /** This is a phrase such as "etcd to be healthy". */
+  /** A phrase such as "etcd to be healthy". */
   readonly name: string;
   /** Returns the problem, which may have one line per node, or null once the check has passed. */
   readonly problem: (scope: HealthScope) => string | null;
@@ -20,7 +20,7 @@ interface HealthCheck {
 
 const createPassingCheck = (name: string): HealthCheck => ({ name, problem: () => null });
 
-/** These are all the checks of `talosctl health`, in its order. */
+/** All the checks of `talosctl health`, in its order. */
 const healthChecks: readonly HealthCheck[] = [
   {
     name: 'etcd to be healthy',

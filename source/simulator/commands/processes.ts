@@ -7,12 +7,12 @@ import type { NodeState, World } from '../world-state.ts';
 
 interface ProcessTemplate {
   readonly command: string;
-  /** This is the index of the parent process, or null for the first process. */
+  /** The index of the parent process, or null for the first process. */
   readonly parent: number | null;
   readonly isOfControlPlane?: true;
 }
 
-/** These are in the order of their process IDs. */
+/** In the order of their process IDs. */
 const processTemplates: readonly ProcessTemplate[] = [
   { command: '/sbin/init', parent: null },
   { command: '/usr/bin/containerd', parent: 0 },

@@ -12,7 +12,7 @@ export interface GenConfigOptions {
   readonly dnsDomain: string;
   readonly additionalNames: readonly string[];
   readonly discovery: boolean;
-  /** This is the Talos minor version whose defaults are written. */
+  /** The Talos minor version whose defaults are written. */
   readonly contract: number;
 }
 

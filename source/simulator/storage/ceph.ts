@@ -13,7 +13,7 @@ import {
 
 export const cephClaimId = 'cloud/files';
 
-/** This is null while all placement groups are clean. */
+/** Null while all placement groups are clean. */
 export type CephRecovery = {
   /** The host whose OSD stopped first. */
   readonly host: string;

@@ -28,7 +28,7 @@ export interface WorkloadPod {
 }
 
 interface PodPlacement {
-  /** This is null while the pod is pending. */
+  /** Null while the pod is pending. */
   readonly node: string | null;
   /** The number of ticks until the pod is ready. */
   readonly startsIn: number;

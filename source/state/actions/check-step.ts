@@ -29,7 +29,7 @@ import type { ActionDependencies } from './options.ts';
 /** A freshly planned step, with the state of its target before the step runs. */
 export interface CheckedStep {
   readonly step: ActionStep;
-  /** This is null if the step is blocked, because there is then nothing to compare. */
+  /** Null if the step is blocked, because there is then nothing to compare. */
   readonly before: StepObservation | null;
 }
 

@@ -59,7 +59,7 @@ export interface ConfigPreparer {
 
 interface ConfigSource {
   readonly task: ApplyTask;
-  /** This is null if the configurations do not come from a folder. */
+  /** Null if the configurations do not come from a folder. */
   readonly folder: MatchedFolder | null;
 }
 

@@ -60,7 +60,7 @@ export interface ChangeReporterOptions {
   readonly pauseMs: number;
   /** Whether to report the first known state of a node that appears after the start. */
   readonly shouldReportNew: boolean;
-  /** This is called for each change that has lasted long enough. The key is a node's address or "etcd". */
+  /** Called for each change that has lasted long enough. The key is a node's address or "etcd". */
   readonly decideReport: (key: string, change: NoticedChange) => ReportDecision;
   readonly notify: (changes: readonly NoticedChange[]) => void;
 }

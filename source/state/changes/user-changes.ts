@@ -7,9 +7,9 @@ import type { RunView } from '../run/run-view.ts';
 import type { ReportDecision } from './report-changes.ts';
 
 export interface UserChangeTrackerOptions {
-  /** This is null if runs are not available. */
+  /** Null if runs are not available. */
   readonly run: DataSource<RunView> | null;
-  /** This is null if actions are not available. */
+  /** Null if actions are not available. */
   readonly actions: DataSource<ActionState | null> | null;
   /** Returns the time in ms since the epoch. */
   readonly now: () => number;
@@ -19,7 +19,7 @@ type NodeOperation = readonly [address: string, staysDown: boolean];
 
 interface AffectedNode {
   readonly staysDown: boolean;
-  /** This is null while the operation is in progress. */
+  /** Null while the operation is in progress. */
   readonly endedAt: number | null;
 }
 

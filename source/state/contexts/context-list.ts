@@ -64,7 +64,7 @@ export interface ContextResolver {
 }
 
 export interface ContextListState {
-  /** This is null until the contexts have been read. */
+  /** Null until the contexts have been read. */
   readonly entries: readonly ContextEntry[] | null;
   /** The reason why the talosconfig cannot be read, or null if it can. */
   readonly failure: string | null;

@@ -26,7 +26,7 @@ export interface MemberObservation {
 /** The last observed state of a machine. */
 export interface DeployObservation {
   readonly situation: MachineDeployState;
-  /** This is null until the machine has its configuration. */
+  /** Null until the machine has its configuration. */
   readonly member: MemberObservation | null;
 }
 
@@ -41,7 +41,7 @@ export interface DeployState {
   readonly fingerprints: Readonly<Record<string, string>>;
   /** The files that would be written to the folder, or null until they have been planned. */
   readonly files: readonly DeployFile[] | null;
-  /** This is null until the folder has been written. */
+  /** Null until the folder has been written. */
   readonly record: DeployRecord | null;
   /** A description of the current operation, such as "sending ryzen its configuration". */
   readonly busy: string | null;

@@ -15,7 +15,7 @@ const bootstrapTimeoutMs = 60_000;
 const bootstrapRetryDelayMs = 2000;
 
 interface BootstrapOptions {
-  /** This is null if there is no talosconfig. */
+  /** Null if there is no talosconfig. */
   readonly members: MemberClient | null;
   readonly record: DeployRecord | null;
   /** Saves which control plane received the bootstrap request. */

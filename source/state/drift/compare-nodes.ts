@@ -101,7 +101,7 @@ function buildDesiredDocuments(
 export interface FolderComparison {
   /** The configuration that the node should have. */
   readonly documents: FolderConfig['documents'];
-  /** This is null if the node has no readable configuration. */
+  /** Null if the node has no readable configuration. */
   readonly drift: NodeDrift | null;
   /** The part of the folder that could not be read, or null if all was. Nothing may be applied while it is set. */
   readonly missing: PartialReadReason | null;

@@ -38,7 +38,7 @@ export interface AddressFinderOptions {
 const maxAddressesPerSearch = 4;
 /** The member lists are re-read for unresponsive nodes at most this often. */
 const minListRefreshIntervalMs = 30_000;
-/** This is the interval between searches for a node that something is waiting for. */
+/** The interval between searches for a node that something is waiting for. */
 const searchIntervalMs = 30_000;
 
 /** Searches back off: they run after the first, second, fourth, eighth failure, and so on. */

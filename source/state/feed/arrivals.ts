@@ -201,7 +201,7 @@ interface ArrivalReaderOptions {
   readonly facts: FactReader;
   readonly lists: ClusterListReader;
   readonly opening: StartupReader;
-  /** This is called after a list is read, because the list may have revealed new nodes. */
+  /** Called after a list is read, because the list may have revealed new nodes. */
   readonly afterLists: () => void;
   readonly isSnapshot?: boolean;
 }

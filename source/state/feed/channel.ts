@@ -46,7 +46,7 @@ export interface ChannelCallbacks {
   /** Names an endpoint that takes this read off the current one. */
   share?(nodes: readonly string[]): string | undefined;
   readonly awaitTurn?: CallBudget['awaitTurn'];
-  /** This is called if none of the tried endpoints responds. An empty list means that talosctl itself failed. */
+  /** Called if none of the tried endpoints responds. An empty list means that talosctl itself failed. */
   onFailure(failure: Failure, tried: readonly string[]): void;
 }
 

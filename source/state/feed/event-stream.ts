@@ -12,7 +12,7 @@ interface EventStreamOptions {
   /** The arguments that select past events, such as `--tail 1`. */
   readonly past: readonly string[];
   readonly signal: AbortSignal;
-  /** This is called whenever output arrives, even if it completes no event. */
+  /** Called whenever output arrives, even if it completes no event. */
   readonly onEvents: (events: readonly NodeEvent[]) => void;
 }
 
@@ -50,7 +50,7 @@ interface EventFeedOptions {
   readonly store: ClusterStore;
   readonly channel: Pick<FailoverChannel, 'follow'>;
   readonly onEvents: (events: readonly NodeEvent[]) => void;
-  /** This is called if events may have been missed, so the facts that they cover must be read again. */
+  /** Called if events may have been missed, so the facts that they cover must be read again. */
   readonly onGap: () => void;
 }
 

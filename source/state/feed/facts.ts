@@ -34,7 +34,7 @@ export interface FactReaderOptions {
   readonly fixedNodes: boolean;
   /** Applies the events that have arrived since a read was requested, as they may be newer than its response. */
   readonly replayEvents: (state: ClusterState, since: number) => ClusterState;
-  /** This is called if a node has rebooted since the last read, because any of its facts may have changed. */
+  /** Called if a node has rebooted since the last read, because any of its facts may have changed. */
   readonly onBoot: (address: string) => void;
 }
 

@@ -41,7 +41,7 @@ export interface FeedOptions {
   readonly store: ClusterStore;
   readonly endpoints: readonly string[];
   readonly poll: PollIntervals;
-  /** This is true if the user named the nodes, in which case no others are added. */
+  /** True if the user named the nodes, in which case no others are added. */
   readonly fixedNodes: boolean;
   /** If true, everything is read once, only to be printed. */
   readonly isSnapshot?: boolean;

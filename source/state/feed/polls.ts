@@ -18,7 +18,7 @@ interface PollTask {
   readonly name: string;
   /** Returns the time from the start of one read to the start of the next. It is evaluated for every read. */
   readonly intervalMs: () => number;
-  /** This is the delay before the first read, and defaults to one interval. */
+  /** The delay before the first read, and defaults to one interval. */
   readonly firstMs?: number;
   /** Reads once. Returning false or throwing counts as a failure. The signal aborts when the user refreshes. */
   readonly read: (refresh: AbortSignal) => Promise<boolean>;

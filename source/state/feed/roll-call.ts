@@ -11,11 +11,11 @@ import { maxNodesInFirstRead } from './endpoints.ts';
 import { followEvents } from './event-stream.ts';
 
 interface DetectNodesOptions {
-  /** This is called with the time that the first node took to respond. */
+  /** Called with the time that the first node took to respond. */
   readonly onFirst: (durationMs: number) => void;
-  /** This is called with the nodes that have just responded for the first time. */
+  /** Called with the nodes that have just responded for the first time. */
   readonly onUp: (addresses: readonly string[]) => void;
-  /** This is how long to wait for each further node. The first node gets twice as long. */
+  /** How long to wait for each further node. The first node gets twice as long. */
   readonly timeoutMs: number;
 }
 

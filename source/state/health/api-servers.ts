@@ -36,7 +36,7 @@ export interface ApiServerWatchOptions {
   readonly client: Pick<TalosClient, 'read'>;
   readonly readFromNodes: FailoverChannel['readFromNodes'];
   readonly probeApiServers: ApiServerProber;
-  /** This is true if the user named the nodes, in which case the Node objects are never listed. */
+  /** True if the user named the nodes, in which case the Node objects are never listed. */
   readonly fixedNodes: boolean;
 }
 

@@ -8,7 +8,7 @@ import { AppError } from '../../text/errors.ts';
 export interface KubeconfigTarget {
   /** The real path, which differs from the entered one if that is a symbolic link. */
   readonly path: string;
-  /** This is null if the file does not exist. */
+  /** Null if the file does not exist. */
   readonly text: string | null;
   /** The raw content for the backup, since the file may be UTF-16. It is empty if the file does not exist. */
   readonly bytes: Uint8Array;

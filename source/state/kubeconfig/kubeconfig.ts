@@ -28,7 +28,7 @@ export interface KubeconfigPreview {
   readonly request: KubeconfigRequest;
   /** The file's real path, with symbolic links resolved. */
   readonly path: string;
-  /** This is null if no plan could be made, in which case `problem` gives the reason. */
+  /** Null if no plan could be made, in which case `problem` gives the reason. */
   readonly plan: KubeconfigPlan | null;
   readonly problem: string | null;
 }

@@ -20,7 +20,7 @@ export interface FollowerOptions {
   readonly gate: ProbeRateLimiter;
   readonly awaitTurn?: ClusterFeed['awaitTurn'] | undefined;
   readonly listContainers: ContainerLister;
-  /** This is called for a log that makes talosctl hang, and so must not share a process with other logs. */
+  /** Called for a log that makes talosctl hang, and so must not share a process with other logs. */
   readonly onStalling: (source: LogSource) => void;
 }
 

@@ -7,7 +7,7 @@ import type { StreamResult } from '../../talosctl/runner.ts';
 export interface LogInterruption {
   /** One sentence that says what failed and what happens next. */
   readonly error: string;
-  /** This is true if retrying soon is pointless, because nothing is broken. */
+  /** True if retrying soon is pointless, because nothing is broken. */
   readonly slow: boolean;
 }
 

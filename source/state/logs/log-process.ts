@@ -24,9 +24,9 @@ export interface LogProcessOptions {
   readonly follow: FailoverChannel['follow'];
   readonly wanted: AbortSignal;
   readonly onChunk: () => void;
-  /** This is called with each complete line of standard error. */
+  /** Called with each complete line of standard error. */
   readonly onError: (line: string) => void;
-  /** This is called if the output does not go back far enough, so a new process must read a longer backlog. */
+  /** Called if the output does not go back far enough, so a new process must read a longer backlog. */
   readonly onTooShort: () => void;
 }
 

@@ -12,7 +12,7 @@ interface SuccessorWatchOptions {
   readonly listContainers: ContainerLister;
   readonly gate: ProbeRateLimiter;
   readonly signal: AbortSignal;
-  /** This is called when the track switches to another container, so that the follower restarts. */
+  /** Called when the track switches to another container, so that the follower restarts. */
   readonly onReplaced: () => void;
 }
 

@@ -27,11 +27,11 @@ export interface LogTrack {
   readonly hasLines: boolean;
   /** The total number of lines that this log's processes have printed. */
   readonly receivedLines: number;
-  /** This is true until it is known where the incoming lines continue the known ones. */
+  /** True until it is known where the incoming lines continue the known ones. */
   readonly isJoining: boolean;
-  /** This is true if the lines do not overlap the known ones, so the process must restart with a long tail. */
+  /** True if the lines do not overlap the known ones, so the process must restart with a long tail. */
   readonly needsLongTail: boolean;
-  /** This is true if a long tail is needed but would hang talosctl, so `recoverStalledLog` must fetch the lines. */
+  /** True if a long tail is needed but would hang talosctl, so `recoverStalledLog` must fetch the lines. */
   readonly needsRecovery: boolean;
   /** Returns how many past lines the process should request. A negative number means all. */
   requestedTail(): number;

@@ -31,7 +31,7 @@ const gaugeNames = Object.keys(intervalMsByGauge) as readonly GaugeName[];
 export const maxNodesReadIndividually = 6;
 /** Reads start once the selection has not moved for this long. */
 const readDebounceMs = 700;
-/** This is the time between the first two samples of a counter. */
+/** The time between the first two samples of a counter. */
 const secondSampleDelayMs = 1500;
 
 /** This state is kept until the node reboots or stops responding. */

@@ -30,7 +30,7 @@ export interface NodePollerOptions {
   readonly readKubeconfig: (signal: AbortSignal) => Promise<ReadResult<string>>;
   /** @throws AppError if the API cannot be reached. The error never contains a secret. */
   readonly listMachines: (kubeconfig: string, limits: ApiCallLimits) => Promise<readonly KubernetesMachine[]>;
-  /** This is true if the user named the nodes, in which case nothing is read. */
+  /** True if the user named the nodes, in which case nothing is read. */
   readonly fixedNodes: boolean;
   /** If true, someone is waiting for the list, so a shorter timeout applies. */
   readonly isSnapshot?: boolean;

@@ -51,7 +51,7 @@ export interface NodeReaderOptions {
   readonly channel: Pick<FailoverChannel, 'readFromNodes'>;
   readonly signal: AbortSignal;
   readonly readPast?: () => RecordedHistory;
-  /** This is called when all reads have finished. */
+  /** Called when all reads have finished. */
   readonly onIdle: () => void;
 }
 

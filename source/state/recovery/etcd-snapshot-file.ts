@@ -19,7 +19,7 @@ const checksumBytes = 32;
 const pageBytes = 512;
 
 export interface SnapshotJob {
-  /** This is the control plane to take the snapshot from, as passed to `-n`. */
+  /** The control plane to take the snapshot from, as passed to `-n`. */
   readonly node: string;
   /** The path is absolute. */
   readonly path: string;
@@ -29,15 +29,15 @@ export interface SnapshotJob {
 
 export interface VerifiedSnapshot {
   readonly snapshot: RunSnapshot;
-  /** This is what talosctl reported about the snapshot, or null if it reported nothing. */
+  /** What talosctl reported about the snapshot, or null if it reported nothing. */
   readonly info: SnapshotInfo | null;
 }
 
 export interface SnapshotFailure {
   readonly problem: string;
-  /** This is set if the problem is the target path rather than the cluster. */
+  /** Set if the problem is the target path rather than the cluster. */
   readonly isRefused?: true;
-  /** This is set if this computer could not write the file. */
+  /** Set if this computer could not write the file. */
   readonly writeError?: unknown;
 }
 
@@ -82,9 +82,9 @@ async function makePrivateAndSync(file: string): Promise<number | null> {
 }
 
 interface SnapshotDigests {
-  /** This is the hexadecimal SHA-256 of the whole file. */
+  /** The hexadecimal SHA-256 of the whole file. */
   readonly whole: string;
-  /** This is true if the checksum at the end of the file matches everything before it. */
+  /** True if the checksum at the end of the file matches everything before it. */
   readonly isValid: boolean;
 }
 
@@ -122,7 +122,7 @@ async function verifyChecksum(
 }
 
 export interface RestorableSnapshot {
-  /** This is true if the file has no trailing checksum, like a database copied from a member's disk. */
+  /** True if the file has no trailing checksum, like a database copied from a member's disk. */
   readonly isCopy: boolean;
   readonly revision: number;
 }

@@ -12,7 +12,7 @@ import { makePrivateFolderSync, tryReadJson, writeJsonAtomically } from '../../r
 
 const answersFileSchema = z.object({
   version: z.literal(1),
-  /** This is the time of the first answer, in ms since the epoch. */
+  /** The time of the first answer, in ms since the epoch. */
   at: z.number(),
   /** This identifies the snapshot that the answers refer to. */
   snapshot: z.string(),

@@ -24,7 +24,7 @@ export type Downloader = (
 const joinUrl = (base: string, path: string): string => `${base.replace(/\/+$/, '')}/${path}`;
 
 export interface ImageFactoryClient {
-  /** This is the base URL, such as "https://factory.talos.dev". */
+  /** The base URL, such as "https://factory.talos.dev". */
   readonly url: string;
   readonly download: Downloader;
 }
@@ -53,7 +53,7 @@ export async function fetchFactoryJson(
 interface TalosReleaseList {
   /** This holds the latest patch of each minor version, and is never empty. */
   readonly latest: readonly string[];
-  /** This is null if the factory did not report its withdrawn versions. */
+  /** Null if the factory did not report its withdrawn versions. */
   readonly withdrawn: readonly string[] | null;
 }
 

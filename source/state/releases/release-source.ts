@@ -24,7 +24,7 @@ const releaseCacheSchema = z.object({
   kubernetes: optionalField(z.object({ address: z.string(), date: isoDateSchema, latest: versionListSchema })),
   /** The user has asked for the lists once, so they may be refreshed in the background. */
   agreed: optionalField(z.boolean()),
-  /** This is when the last request started, whether or not it succeeded, in ms since the epoch. */
+  /** When the last request started, whether or not it succeeded, in ms since the epoch. */
   askedAt: optionalField(z.number()),
 });
 
@@ -34,7 +34,7 @@ export interface ReleaseSourceOptions {
   /** These releases are built into the program or listed in config.json. */
   readonly known: ReleaseTable;
   readonly factory: string;
-  /** This is the URL of the Kubernetes release files, or null if they should not be fetched. */
+  /** The URL of the Kubernetes release files, or null if they should not be fetched. */
   readonly kubernetes: string | null;
   /** Whether config.json allows background refreshes. This is not saved in the cache, so that it can be turned off. */
   readonly isAllowed: boolean;
@@ -79,7 +79,7 @@ export function createReleaseSource(options: ReleaseSourceOptions): ReleaseSourc
   }
 
   let cache = readCache();
-  /** This is the reason the cache could not be saved, or null if the file is up to date. */
+  /** The reason the cache could not be saved, or null if the file is up to date. */
   let saveError: string | null = null;
   let pendingUpdate: Promise<string> | null = null;
   const store = createStore(() => buildTable(cache));

@@ -24,7 +24,7 @@ export interface DispatcherOptions {
   /** Throws if the entry cannot be recorded. */
   readonly append: (entry: TimedEvent) => void;
   readonly state: () => RunState;
-  /** This is called after recording, to apply the new state and start the effects. */
+  /** Called after recording, to apply the new state and start the effects. */
   readonly onAdvance: (entry: TimedEvent, next: RunTransition) => void;
   readonly onFailure: () => void;
   readonly now: () => number;
@@ -33,7 +33,7 @@ export interface DispatcherOptions {
 
 interface QueuedEvent {
   readonly entry: TimedEvent;
-  /** This is called once the event is recorded. It is null for events that are not the user's choice. */
+  /** Called once the event is recorded. It is null for events that are not the user's choice. */
   readonly onTaken: (() => void) | null;
 }
 

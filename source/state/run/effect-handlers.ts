@@ -70,7 +70,7 @@ export interface ComparisonReading extends Comparison {
 export interface QuorumCheckResult {
   /** This explains why etcd would lose quorum without the node. It is null if the node may go down. */
   readonly blocker: string | null;
-  /** This is false if no other member responded, in which case the local network may be down. */
+  /** False if no other member responded, in which case the local network may be down. */
   readonly hasResponse: boolean;
 }
 

@@ -47,12 +47,12 @@ export interface FollowStepOptions {
   readonly folder: string;
   readonly step: StepAttempt;
   readonly address: string;
-  /** This is the time at which the step started, in ms. */
+  /** The time at which the step started, in ms. */
   readonly startedAt: number;
   readonly follow: StepSupervisorApi['followStep'];
   readonly now: () => number;
   readonly onChange: () => void;
-  /** This is called with `ended` or `not started` once talosctl is gone. The progress is then complete. */
+  /** Called with `ended` or `not started` once talosctl is gone. The progress is then complete. */
   readonly onExit: (state: StepState, reported: ReportedProgress) => void;
 }
 

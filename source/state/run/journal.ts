@@ -27,10 +27,10 @@ import {
 
 export interface RunRecord {
   readonly plan: RunPlan;
-  /** This is the run's start time, in ms since the epoch. */
+  /** The run's start time, in ms since the epoch. */
   readonly begunAt: number;
   readonly entries: readonly TimedEvent[];
-  /** This is the length of all complete lines, in bytes. An incomplete last line does not count. */
+  /** The length of all complete lines, in bytes. An incomplete last line does not count. */
   readonly length: number;
 }
 

@@ -16,7 +16,7 @@ export interface RunTracker {
   readonly state: RunState;
   readonly turns: readonly NodeTurnTimes[];
   readonly milestones: StepMilestones | null;
-  /** This is when the last step started, or null before the first step. */
+  /** When the last step started, or null before the first step. */
   readonly stepAt: number | null;
   /** When talosctl last applied a configuration, or null. A trial's timeout runs from then, even if other steps follow. */
   readonly appliedAt: number | null;
@@ -146,7 +146,7 @@ export interface LiveRun {
   /** The state before the run was resumed. It is null for a new run, and is reset to null once `meanwhile` is filled. */
   before: RunState | null;
   meanwhile: readonly string[];
-  /** This is true if the run had already ended when `meanwhile` was filled. */
+  /** True if the run had already ended when `meanwhile` was filled. */
   hadEnded?: boolean;
   report: string | null;
   ended?: RunReport;

@@ -10,12 +10,12 @@ import type { EffectHandlers } from './effect-handlers.ts';
 
 /** All values are in ms. */
 export interface RunTimings {
-  /** These are the intervals between observations of the current node, and of a node that has failed. */
+  /** The intervals between observations of the current node, and of a node that has failed. */
   readonly observe: number;
   readonly observeFailed: number;
   /** While the current node does not change, `observe` grows up to this. */
   readonly observeCalm: number;
-  /** This is the interval between checks of the other etcd members, until the current node reboots. */
+  /** The interval between checks of the other etcd members, until the current node reboots. */
   readonly members: number;
   /** A run stops waiting for a node that has been silent for this long. */
   readonly silence: number;
@@ -33,11 +33,11 @@ export interface RunTimings {
   readonly jobWait: number;
   /** A question is withdrawn, and the node checked again, once its check is older than this. */
   readonly question: number;
-  /** This is the delay before a failed journal write is retried. */
+  /** The delay before a failed journal write is retried. */
   readonly retry: number;
-  /** This is the interval between repaints of talosctl's output. */
+  /** The interval between repaints of talosctl's output. */
   readonly publish: number;
-  /** This is the interval between reads of another talos-tui's journal. */
+  /** The interval between reads of another talos-tui's journal. */
   readonly view: number;
 }
 

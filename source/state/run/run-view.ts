@@ -7,9 +7,9 @@ import type { DataSource } from '../data-source.ts';
 
 /** These times mark when the run worked on a node, in ms since the epoch. */
 export interface NodeTurnTimes {
-  /** This is the time of the node's first confirmation, or null before it. */
+  /** The time of the node's first confirmation, or null before it. */
   readonly startedAt: number | null;
-  /** This is when the node finished, failed for good or was skipped, or null before that. */
+  /** When the node finished, failed for good or was skipped, or null before that. */
   readonly endedAt: number | null;
 }
 
@@ -17,7 +17,7 @@ export interface NodeTurnTimes {
 export interface RunActivity {
   readonly text: string;
   readonly since: number;
-  /** This is the latest time at which the activity ends, as for a soak, or null if that is unknown. */
+  /** The latest time at which the activity ends, as for a soak, or null if that is unknown. */
   readonly until: number | null;
 }
 
@@ -26,9 +26,9 @@ export interface FollowedStep {
   readonly ticket: number;
   readonly address: string;
   readonly reported: ReportedProgress;
-  /** These are the last lines of talosctl's output, sanitised, oldest first. */
+  /** The last lines of talosctl's output, sanitised, oldest first. */
   readonly output: readonly string[];
-  /** This is when the step was started, or when it was found if an earlier talos-tui started it, in ms. */
+  /** When the step was started, or when it was found if an earlier talos-tui started it, in ms. */
   readonly startedAt: number;
   readonly endedAt: number | null;
 }
@@ -46,7 +46,7 @@ export interface RunProgress {
   readonly turns: readonly NodeTurnTimes[];
   readonly step: FollowedStep | null;
   readonly milestones: StepMilestones | null;
-  /** This is when the trial configuration reverts, in ms, or null if there is no trial. */
+  /** When the trial configuration reverts, in ms, or null if there is no trial. */
   readonly trialEndsAt: number | null;
   readonly activity: RunActivity | null;
   /** These come from the last preflight, and are empty before the first. */
@@ -55,11 +55,11 @@ export interface RunProgress {
   readonly meanwhile: readonly string[];
   /** The report is Markdown, and is null until the run has ended. */
   readonly report: string | null;
-  /** This is the same report as data. It is absent until the report has been built. */
+  /** The same report as data. It is absent until the report has been built. */
   readonly ended?: RunReport | undefined;
   /** These sentences list further things to do, such as other cordons. They are filled in with the report. */
   readonly alsoLeft: readonly string[];
-  /** This is the reason the run cannot be recorded, and so cannot continue, or null. */
+  /** The reason the run cannot be recorded, and so cannot continue, or null. */
   readonly problem: string | null;
 }
 

@@ -57,11 +57,11 @@ export interface RunSessionOptions {
   readonly tools: RunDependencies;
   readonly journal: Journal;
   readonly plan: RunPlan;
-  /** This is in ms since the epoch. */
+  /** In ms since the epoch. */
   readonly begunAt: number;
   readonly release: () => void;
   readonly onAdvance: () => void;
-  /** This is called when only the display changes, such as talosctl's output or a node's last response. */
+  /** Called when only the display changes, such as talosctl's output or a node's last response. */
   readonly onChange: () => void;
 }
 

@@ -52,7 +52,7 @@ function createStepAuditLog({ audit, handlers }: RunDependencies, plan: RunPlan)
 export interface StepTarget {
   readonly step: StepAttempt;
   readonly node: RunPlanNode;
-  /** This is when the step started, in ms, or null if it is about to start. */
+  /** When the step started, in ms, or null if it is about to start. */
   readonly startedAt: number | null;
   /** Reverts the preparations for a step that never starts. Returns an error message, or null on success. */
   readonly undo?: () => Promise<string | null>;
@@ -87,7 +87,7 @@ export interface StepHandlerOptions {
   readonly plan: RunPlan;
   readonly dispatch: (event: RunEvent) => void;
   readonly onChange: () => void;
-  /** This is called with the reason the step's state cannot be read, and with null once it can. */
+  /** Called with the reason the step's state cannot be read, and with null once it can. */
   readonly onFailure: (message: string | null) => void;
 }
 

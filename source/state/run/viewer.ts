@@ -13,7 +13,7 @@ const pollsPerLockAttempt = 5;
 
 export interface RunViewerOptions {
   readonly tools: RunDependencies;
-  /** This is the path of the journal that another talos-tui writes. */
+  /** The path of the journal that another talos-tui writes. */
   readonly journal: string;
   readonly onChange: () => void;
   /** Tries to take over the cluster's lock. Returns true on success, which ends the viewing. */

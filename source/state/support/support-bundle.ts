@@ -64,7 +64,7 @@ interface BundleJob {
 interface SupportBundle {
   readonly file: string;
   readonly bytes: number;
-  /** These are the files in the bundle, or null if it is encrypted. */
+  /** The files in the bundle, or null if it is encrypted. */
   readonly entries: readonly ZipEntry[] | null;
   /** These describe what could not be collected. */
   readonly problems: readonly SupportProblem[];
@@ -196,7 +196,7 @@ interface SupportRequest {
 
 export interface BundleStatus extends SupportTarget {
   readonly state: 'waiting' | 'collecting' | 'done' | 'failed';
-  /** This is the progress that talosctl last reported. */
+  /** The progress that talosctl last reported. */
   readonly progress: string | null;
   readonly collected: CollectResult | null;
 }

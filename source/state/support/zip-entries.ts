@@ -3,7 +3,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 
 export interface ZipEntry {
   readonly name: string;
-  /** This is the uncompressed size, in bytes. */
+  /** The uncompressed size, in bytes. */
   readonly size: number;
 }
 

@@ -112,7 +112,7 @@ export const minRateSampleGapMs = 2000;
 export interface TabReadRequest {
   readonly address: string;
   readonly parts: readonly PartRequest[];
-  /** This is the delay between reads, or null to read again only on request. */
+  /** The delay between reads, or null to read again only on request. */
   readonly everyMs: number | null;
   /** If the tab shows rates, its second reading is taken early. */
   readonly hasRates?: boolean;

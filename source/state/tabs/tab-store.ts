@@ -17,9 +17,9 @@ import { getReadingTerms, type PartRequest } from '../../talosctl/readings/table
 
 export interface PartReading<T> {
   readonly loaded: Loaded<T>;
-  /** This is the time of the last response, in ms since the epoch, or null before the first. */
+  /** The time of the last response, in ms since the epoch, or null before the first. */
   readonly at: number | null;
-  /** This is the response before the last one, or null. A rate is computed from the two. */
+  /** The response before the last one, or null. A rate is computed from the two. */
   readonly previous: { readonly value: T; readonly at: number } | null;
 }
 

@@ -5,7 +5,7 @@ import type { FailoverChannel } from '../feed/feed.ts';
 import { readSavedKernelLog, type SavedLogProblem } from '../logs/saved-kernel-log.ts';
 
 interface ReadBootsOptions {
-  /** This is a version such as "v1.13.1", or null if it is unknown. */
+  /** A version such as "v1.13.1", or null if it is unknown. */
   readonly talosVersion: string | null;
   readonly signal: AbortSignal;
   /** Boots are read back to this time, in ms since the epoch. The default goes back to the previous boot. */

@@ -128,7 +128,7 @@ export function parseResourceText(printed: string): ResourceYaml {
 export interface WatchParserState {
   readonly watch: ResourceWatch;
   readonly rest: string;
-  /** This is set once talosctl prints something other than an event. That text may hold secrets, so it is dropped. */
+  /** Set once talosctl prints something other than an event. That text may hold secrets, so it is dropped. */
   readonly hasGaps?: true;
 }
 

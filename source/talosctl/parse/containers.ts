@@ -11,7 +11,7 @@ import type { TalosctlRow } from './table.ts';
 export interface ContainerLogSource {
   /** `logs -k` takes this ID: `NAMESPACE/POD:CONTAINER`, plus `:` and the container's hash in newer versions. */
   readonly id: string;
-  /** This is the ID, sanitised for display. */
+  /** The ID, sanitised for display. */
   readonly name: string;
   readonly isRunning: boolean;
 }
@@ -92,7 +92,7 @@ const containerStatusSchema = z.object({
   state: containerStateSchema.nullish(),
   lastState: containerStateSchema.nullish(),
 });
-/** These are the fields that we use of the kubelet's v1.PodStatus (Talos's StaticPodStatusController). */
+/** The fields that we use of the kubelet's v1.PodStatus (Talos's StaticPodStatusController). */
 const podStatusSchema = z.object({
   phase: textSchema.optional(),
   conditions: z.array(podConditionSchema).nullish(),

@@ -142,7 +142,7 @@ function parseOptionalCell(cell: string | undefined): string | null {
 
 export interface DiskTable {
   readonly disks: readonly Disk[];
-  /** This is the ID of the disk that Talos is installed on, or null if none is marked. */
+  /** The ID of the disk that Talos is installed on, or null if none is marked. */
   readonly systemDisk: string | null;
 }
 

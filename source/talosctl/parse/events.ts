@@ -5,11 +5,11 @@ import { quoteOutput } from './quote-output.ts';
 import { getFirstCellLine } from './table.ts';
 
 export interface NodeEvent {
-  /** This is the node as passed to `-n`, or null if this talosctl does not print it. */
+  /** The node as passed to `-n`, or null if this talosctl does not print it. */
   readonly node: string | null;
   /** Examples are ServiceStateEvent, MachineStatusEvent, SequenceEvent, PhaseEvent, TaskEvent, AddressEvent. */
   readonly kind: string;
-  /** This is the service, stage or sequence that the event is about. */
+  /** The service, stage or sequence that the event is about. */
   readonly subject: string;
   readonly message: string;
 }

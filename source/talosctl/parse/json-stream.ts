@@ -7,7 +7,7 @@ const maxObjects = 100_000;
 /** Holds the JSON objects that `get -o json` or `version --json` print one after another. */
 interface JsonStreamResult {
   readonly objects: readonly unknown[];
-  /** This is true if the text also contained garbage or a truncated object. */
+  /** True if the text also contained garbage or a truncated object. */
   readonly broken: boolean;
 }
 

@@ -176,9 +176,9 @@ function summarizeConfiguration(documents: readonly unknown[]): MachineConfigSum
 
 export interface PrintedConfiguration {
   readonly node: string | null;
-  /** This is true for the saved configuration that the next boot uses (Talos 1.10 and newer), not the active one. */
+  /** True for the saved configuration that the next boot uses (Talos 1.10 and newer), not the active one. */
   readonly isOnDisk: boolean;
-  /** This is null if parsing failed. No reason is given, because it would quote the configuration. */
+  /** Null if parsing failed. No reason is given, because it would quote the configuration. */
   readonly value: MachineConfigSummary | null;
   /** This holds a hash of the configuration and the time it was written. It is absent if parsing failed. */
   readonly revision?: { readonly digest: string; readonly updatedAt: number | null };

@@ -6,7 +6,7 @@ import { isLikelySecret } from '../../domain/tabs/secrets.ts';
 
 export interface HiddenValue {
   readonly value: unknown;
-  /** This is the value as it was written, or null if that takes more than one line. */
+  /** The value as it was written, or null if that takes more than one line. */
   readonly source: string | null;
 }
 
@@ -91,7 +91,7 @@ export function findSecretsInComments(text: string, hidden: readonly HiddenValue
     isPlaceholderLike(part) ||
     part.split(/["'\s]+/).some(isLikelySecret) ||
     isLikelySecret(part);
-  /** This is the indent of the secret field above. Lines that are indented further belong to it. */
+  /** The indent of the secret field above. Lines that are indented further belong to it. */
   let secretIndent = Number.POSITIVE_INFINITY;
 
   /** Returns null if the comment has no secret. */

@@ -19,7 +19,7 @@ interface MachinedEvent {
   readonly text: string;
 }
 
-/** This is a parsed line of `talosctl upgrade` or `reboot`. `text` is the line without its node prefix. */
+/** A parsed line of `talosctl upgrade` or `reboot`. `text` is the line without its node prefix. */
 export type UpgradeLine =
   /** In a legacy upgrade, the node drives the steps instead of talosctl. */
   | { readonly kind: 'legacy' }

@@ -103,11 +103,11 @@ export interface UpgradeParserState {
   steps: UpgradeStepTracker;
   generation: UpgradeDriver;
   isAccepted: boolean;
-  /** This is true once the node has gone down and talosctl lost contact. Events of the new boot come only after that. */
+  /** True once the node has gone down and talosctl lost contact. Events of the new boot come only after that. */
   wasLost: boolean;
   isPostCheckPassed: boolean;
   isSequenceDone: boolean;
-  /** This is true if the previous line was an error, which may continue on the next. */
+  /** True if the previous line was an error, which may continue on the next. */
   isErrorOpen: boolean;
 }
 

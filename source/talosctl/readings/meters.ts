@@ -3,7 +3,7 @@ import { sanitizeLine } from '../../text/sanitize.ts';
 import { fileReader } from '../reading.ts';
 import { defineReading } from './definition.ts';
 
-/** This is the unit of /proc/stat (USER_HZ) on amd64 and arm64. */
+/** The unit of /proc/stat (USER_HZ) on amd64 and arm64. */
 const ticksPerSecond = 100;
 
 /** Sums the first line of /proc/stat as Talos does for `get cpustat`. @throws Error if it is missing */

@@ -1,5 +1,5 @@
 export type InkWrite =
-  /** This is a whole frame. Its rows are text with SGR sequences. */
+  /** A whole frame. Its rows are text with SGR sequences. */
   | { readonly kind: 'frame'; readonly rows: readonly string[] }
   /** This only matters to Ink's own way of painting, and is dropped. */
   | { readonly kind: 'needless' }

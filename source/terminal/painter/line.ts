@@ -126,7 +126,7 @@ export interface PaintedLine {
   readonly text: string;
   /** Trailing unstyled blanks are omitted. */
   readonly cells: readonly Cell[];
-  /** This is true if terminals disagree about the width of some of the row's characters. */
+  /** True if terminals disagree about the width of some of the row's characters. */
   readonly isUncertain: boolean;
 }
 

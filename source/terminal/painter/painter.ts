@@ -44,10 +44,10 @@ const syncUpdateThresholdBytes = 1200;
 
 export function createPainter(options: PainterOptions): Painter {
   const { stdout, output, pace } = options;
-  /** This is the newest frame, painted or not. It is empty while another program has the screen. */
+  /** The newest frame, painted or not. It is empty while another program has the screen. */
   let rows: readonly string[] = [];
   let hasPendingFrame = false;
-  /** This is null if the screen's content is unknown. */
+  /** Null if the screen's content is unknown. */
   let shown: Frame | null = null;
   let timer: NodeJS.Timeout | null = null;
   let isWaitingForDrain = false;

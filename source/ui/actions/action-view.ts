@@ -35,7 +35,7 @@ function getQuestionTicket(state: ActionState | null): number | null {
   return state && getCurrentActionStep(state)?.progress.state === 'confirming' ? state.ticket : null;
 }
 
-/** This is the current step until the user moves the cursor, and undefined if there is no action. */
+/** The current step until the user moves the cursor, and undefined if there is no action. */
 export function getSelectedActionStep(screen: Screen): StepWithProgress | undefined {
   const state = screen.sources.actions.getState();
   if (!state) return undefined;

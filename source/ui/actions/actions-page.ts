@@ -206,7 +206,7 @@ export const actionCatalogue: readonly CatalogueEntry[] = [
 
 interface BoundAction {
   readonly entry: CatalogueEntry;
-  /** This is null if the user has assigned the key to another action. */
+  /** Null if the user has assigned the key to another action. */
   readonly key: KeyName | null;
   readonly binding: KeyBinding;
   /** The reason why the action is unavailable now, or null if it is available. */

@@ -4,7 +4,7 @@ import { displayWidth, splitGraphemes } from '../../text/width.ts';
 import type { TextFieldState } from '../input/text-field.ts';
 
 export interface TextFieldProps {
-  /** This is shown before the field, followed by a space. */
+  /** Shown before the field, followed by a space. */
   readonly label: string;
   readonly state: TextFieldState;
   /** The width of the field without the label. It must be at least 3. */

@@ -40,7 +40,7 @@ export interface LogView {
   /** The chosen logs, or null to show the log of the selected service. */
   readonly picked: readonly LogSource[] | null;
   readonly isFull: boolean;
-  /** This is null while the view follows the newest lines. */
+  /** Null while the view follows the newest lines. */
   readonly pause: PausedLogPosition | null;
   /** The filter text as typed (see domain/logs/filter.ts). */
   readonly filter: string;
@@ -153,7 +153,7 @@ export interface TextRange {
 
 export interface VisibleLogPage {
   readonly places: readonly LinePosition[];
-  /** This is null while following. */
+  /** Null while following. */
   readonly cursor: LinePosition | null;
   /** The number of new lines that the user has not seen since pausing. */
   readonly unseen: number;

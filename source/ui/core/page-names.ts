@@ -34,7 +34,7 @@ const generalPages = [
   'palette',
 ] as const;
 
-/** These are the steps of the upgrade wizard and of a run. At most one of them is open. */
+/** The steps of the upgrade wizard and of a run. At most one of them is open. */
 export const wizardStepPageNames = ['target', 'plan', 'preflight', 'commands', 'run', 'report'] as const;
 
 /** This adds the pages that open on top of a step: the row details and the prompt about pulling images. */

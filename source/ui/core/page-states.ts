@@ -9,7 +9,7 @@ import type { PageName, WizardPage } from './page-names.ts';
 
 export interface FieldState {
   readonly state: TextFieldState;
-  /** This is the reason why the submitted text was rejected, or null. */
+  /** The reason why the submitted text was rejected, or null. */
   readonly problem: string | null;
 }
 
@@ -21,11 +21,11 @@ export interface PageField extends FieldState {
 }
 
 export interface PageViewState {
-  /** This is the key of the selected row, or null for the first row. */
+  /** The key of the selected row, or null for the first row. */
   readonly cursor: string | null;
   /** On a page without rows, this is the first visible line of the details. */
   readonly top: number;
-  /** This is true while the page shows only the full details of the selected row. */
+  /** True while the page shows only the full details of the selected row. */
   readonly isWhole: boolean;
   readonly field: PageField | null;
   /** Only rows that contain these words are shown. An empty filter shows all rows. */
@@ -42,7 +42,7 @@ export interface FaultListItem {
 
 /** Tracks a prompt that needs typed text, and whether it accepts keys yet. */
 export interface PromptHoldState {
-  /** This is the ticket of the visible prompt, or null if there is none. */
+  /** The ticket of the visible prompt, or null if there is none. */
   readonly question: number | null;
   /** All keys are dropped while this is true, because a prompt just appeared or a field closed automatically. */
   readonly isHeld: boolean;
@@ -52,9 +52,9 @@ export const noPromptState: PromptHoldState = { question: null, isHeld: false };
 
 /** Holds the node screen's node and the choices in its tabs. The visible tab is the top page. */
 export interface NodeScreenState {
-  /** This is null until the node screen is first opened. */
+  /** Null until the node screen is first opened. */
   readonly address: string | null;
-  /** This is the last visible tab. The next node opens on it. */
+  /** The last visible tab. The next node opens on it. */
   readonly tab: TabName;
   readonly choices: TabChoices;
   /** Closing a full-screen log returns to this tab or page. */
@@ -69,7 +69,7 @@ export const initialNodeScreenState: NodeScreenState = {
 };
 
 export interface DeployView {
-  /** This is null until the choices page has been opened. */
+  /** Null until the choices page has been opened. */
   readonly choices: DeployChoices | null;
   /** The state of the question that is asked before a machine is changed. */
   readonly promptHold: PromptHoldState;
@@ -107,11 +107,11 @@ export type SnapshotProgress =
   | { readonly state: 'failed'; readonly problem: string };
 
 export interface FaultPickerRow {
-  /** This is the fault's name in the practice cluster, or null for the row without a fault. */
+  /** The fault's name in the practice cluster, or null for the row without a fault. */
   readonly fault: string | null;
   /** This describes in one sentence what the user will see. */
   readonly symptom: string;
-  /** This is false if the fault affects the whole cluster. */
+  /** False if the fault affects the whole cluster. */
   readonly isOfNode: boolean;
 }
 
@@ -128,9 +128,9 @@ export const initialFaultPicker: FaultPickerState = { rows: [], cursor: 0, place
 export type RunLogName = 'none' | 'talosctl' | 'kernel';
 
 export interface RunPageState extends PromptHoldState {
-  /** This is the log that the user has chosen, or null before the first choice. */
+  /** The log that the user has chosen, or null before the first choice. */
   readonly log: RunLogName | null;
-  /** This is true once the user has dismissed the "While you were away" list. */
+  /** True once the user has dismissed the "While you were away" list. */
   readonly isNewsRead: boolean;
 }
 

@@ -24,7 +24,7 @@ import type { FaultListItem } from './page-states.ts';
 import type { KeyboardFocus, ViewStore } from './view-state.ts';
 
 export interface PracticeFaults {
-  /** This is true if the practice cluster was started with a fault. */
+  /** True if the practice cluster was started with a fault. */
   readonly wereGiven?: boolean;
   /** Lists all faults, and whether each is active for this node (or for the cluster, if it is cluster-wide). */
   list(address: string): readonly FaultListItem[];
@@ -76,7 +76,7 @@ export interface UpgradeSource {
   readonly survey: SurveySource;
   /** This table is always current, because it changes when the list of releases is updated. */
   readonly releases: ReleaseTable;
-  /** This is null in the practice cluster. */
+  /** Null in the practice cluster. */
   readonly releaseList: ReleaseListUpdater | null;
   /** These choices come from the configuration or the command line. */
   readonly defaults: UpgradeChoices;
@@ -200,7 +200,7 @@ export interface PageControls {
 /** Holds everything that key handlers can use. Commands and views reach the program only through this. */
 export interface Screen {
   readonly view: ViewStore;
-  /** This is null on a real cluster. */
+  /** Null on a real cluster. */
   readonly faults: PracticeFaults | null;
   /** This deployment is shown instead of a cluster. It is null in the live view. */
   readonly deploy: DeploySession | null;
@@ -220,7 +220,7 @@ export interface Screen {
   readonly exporter: LineExporter;
   /** Returns the binding whose default key is `key` in this focus, with the user's custom keys applied. */
   bindingOf(key: KeyName, focus: KeyboardFocus): KeyBinding | undefined;
-  /** This is the whole key table, with the user's custom keys applied. */
+  /** The whole key table, with the user's custom keys applied. */
   readonly bindings: readonly KeyBinding[];
   nodeName(address: string): string;
   /** Returns the notice to show above the nodes, or null if there is none. */

@@ -27,10 +27,10 @@ import {
 
 /** The view state holds no cluster data and is never rate-limited, so that keys respond immediately. */
 export interface ViewState {
-  /** This is the selected node's address. Before the first selection it is null, meaning the first node. */
+  /** The selected node's address. Before the first selection it is null, meaning the first node. */
   readonly selected: string | null;
   readonly dialog: 'none' | 'help' | 'faults' | 'rehearsal' | 'line' | 'sources' | 'quit';
-  /** This is the index of the dialog's first visible line. */
+  /** The index of the dialog's first visible line. */
   readonly dialogTop: number;
   readonly helpShowsAll: boolean;
   /** The help lists only the keys that match these words, or all keys if this is empty. */
@@ -67,7 +67,7 @@ export interface ViewState {
   readonly kubeconfig: KubeconfigView;
   /** These settings are null until the first support bundle is planned. */
   readonly support: SupportBundleRequest | null;
-  /** These are the addresses of the marked nodes, in the order in which they were marked. */
+  /** The addresses of the marked nodes, in the order in which they were marked. */
   readonly marked: readonly string[];
   /** This holds the progress of a running etcd snapshot, or the result of the last one. */
   readonly etcdSnapshot: SnapshotProgress | null;

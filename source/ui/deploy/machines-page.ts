@@ -111,7 +111,7 @@ function describeFailedReads({ unread: [first, ...rest] }: BareMachine): string 
   return `talos-tui ${first && describeReadFailure(first)}.${others} To read it again, remove it (${keyLabel('exclude', 'x')}) and add it again. If that does not help, use a talosctl that matches its Talos version.`;
 }
 
-/** This is shown until the first address has been added. */
+/** Shown until the first address has been added. */
 const getIntroParagraphs = () => [
   'Boot each machine from the Talos ISO or a USB stick. Its console then shows its address.',
   'https://factory.talos.dev builds the image: choose "Bare-metal Machine", and for a Mac the ARM64 image for a virtual machine.',

@@ -146,7 +146,7 @@ export interface NodeCells {
   readonly uptime: string;
   /** The image that the node was installed from. */
   readonly image: string;
-  /** This is the age of the row's data if it is stale or from an earlier session, and is empty if it is current. */
+  /** The age of the row's data if it is stale or from an earlier session, and is empty if it is current. */
   readonly age: string;
   /** The node's drift from the configuration folder. It is empty if there is no folder. */
   readonly config: string;
@@ -200,7 +200,7 @@ export interface NodeCellsContext {
   readonly clock: number;
   /** This maps the address of each node with stale data to the age of that data. */
   readonly late: Readonly<Record<string, string>>;
-  /** This is null if there is no configuration folder. */
+  /** Null if there is no configuration folder. */
   readonly configs: DriftTexts | null;
 }
 

@@ -63,7 +63,7 @@ interface HeaderPart {
   readonly kind: (typeof partKindsByPriority)[number];
   readonly side: HeaderSide;
   readonly text: string;
-  /** This is used if the full text does not fit. */
+  /** Used if the full text does not fit. */
   readonly short?: string;
   /** These optional suffixes are listed longest first. They get space after all other parts except the endpoint. */
   readonly marks?: readonly string[];
@@ -72,7 +72,7 @@ interface HeaderPart {
 }
 
 export interface HeaderContent {
-  /** This is true if no node has responded or failed yet, and nothing prevents reaching them. */
+  /** True if no node has responded or failed yet, and nothing prevents reaching them. */
   readonly isConnecting: boolean;
   readonly health: Health;
   readonly parts: readonly HeaderPart[];

@@ -16,7 +16,7 @@ export interface ScreenLayoutInput {
   readonly pane: Pane;
   /** If this is true, the log takes the whole page while it has the focus. */
   readonly isLogFull: boolean;
-  /** This is true until the user focuses, chooses or searches a log. */
+  /** True until the user focuses, chooses or searches a log. */
   readonly isLogInBackground: boolean;
   /** The graphs have too few values yet. */
   readonly hasOnlyGauges?: boolean;
@@ -26,7 +26,7 @@ export interface ScreenLayoutInput {
 export interface ScreenLayout {
   /** The notice is below the table, or above the page if no table is shown. */
   readonly notice: number;
-  /** This is the height of a page that is opened over the overview. It excludes the notice. */
+  /** The height of a page that is opened over the overview. It excludes the notice. */
   readonly page: number;
   /** This includes the heading and the notice line below the table. */
   readonly table: number;
@@ -272,7 +272,7 @@ export interface ListPageContent {
   /** The list, with one line per row. It is empty on a page that has only text. */
   readonly rows: readonly Line[];
   readonly cursor: number;
-  /** This is shown between the list and the details of the selected row. */
+  /** Shown between the list and the details of the selected row. */
   readonly title: string;
   readonly details: readonly Line[];
   /** Each row's title and details. A tall page also shows those of the following rows, as far as they fit. */

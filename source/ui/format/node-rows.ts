@@ -14,16 +14,16 @@ export type SortColumn = 'listed' | 'health' | 'name' | 'talos' | 'cpu' | 'memor
 
 export interface NodeSort {
   readonly column: SortColumn;
-  /** This is true for the opposite of the column's default direction. */
+  /** True for the opposite of the column's default direction. */
   readonly reversed: boolean;
 }
 
 export const inventoryOrderSort: NodeSort = { column: 'listed', reversed: false };
 
 interface SortRule {
-  /** This is the label, e.g. "by health". */
+  /** The label, e.g. "by health". */
   readonly text: string;
-  /** This is true if the largest (or most severe) value comes first by default. */
+  /** True if the largest (or most severe) value comes first by default. */
   readonly largestFirst: boolean;
   readonly order: (nodes: readonly NodeRecord[], descending: boolean) => readonly NodeRecord[];
 }

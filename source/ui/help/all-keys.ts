@@ -50,7 +50,7 @@ function isSearchMatch(binding: KeyBinding, group: KeyGroup, search: string): bo
     .every((word) => text.includes(word));
 }
 
-/** This is shown once, instead of in every line. */
+/** Shown once, instead of in every line. */
 const markedNodesHint = '  Keys act on the marked nodes, or on the selected one.';
 
 /** Lists the keys by group, each group with its heading. Groups without a match are left out. */

@@ -15,7 +15,7 @@ type DeployKeyGroup = DeployPageName extends `deploy-${infer Page}` ? `deploy: $
 /** Returns a name such as "deploy: machines". */
 const toDeployKeyGroup = (page: DeployPageName): DeployKeyGroup => page.replace('-', ': ') as DeployKeyGroup;
 
-/** These are the sections of the help and the README, in order. */
+/** The sections of the help and the README, in order. */
 export const keyGroups = [
   'nodes',
   'services',

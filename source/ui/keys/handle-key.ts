@@ -29,7 +29,7 @@ export interface ActiveField extends FieldState {
   readonly press: (key: KeyName, isAlone: boolean) => void;
   readonly paste: (text: string) => void;
   /**
-   * This is true if the field opened automatically for a question. Letters then never act as other keys, but keys that
+   * True if the field opened automatically for a question. Letters then never act as other keys, but keys that
    * have no meaning in a text field still scroll the page.
    */
   readonly isQuestion: boolean;

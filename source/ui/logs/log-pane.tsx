@@ -99,7 +99,7 @@ function PlainLogLines({
   );
 }
 
-/** This is a separate component, so that a log with lines does not re-render when its node changes. */
+/** A separate component, so that a log with lines does not re-render when its node changes. */
 function NoLogPlaceholder({ columns, rows }: Omit<PaneProps, 'focused'>): ReactElement {
   const node = useSelectedNode();
   const texts = [explainMissingLog(node), node && getUnresponsiveAdvice(node)].filter(

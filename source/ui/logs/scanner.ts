@@ -31,7 +31,7 @@ export interface LogScannerOptions {
   readonly now: () => number;
   /** Calls back soon, after pending keys and timers. Returns a function that cancels the call. */
   readonly later: (callback: () => void) => () => void;
-  /** This is called when a search or filter has made progress or finished. */
+  /** Called when a search or filter has made progress or finished. */
   readonly onObserved: () => void;
 }
 

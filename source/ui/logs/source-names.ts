@@ -3,7 +3,7 @@ import { getLogSourceKey, type LogSource, parseContainerId } from '../../domain/
 
 export interface SourceLabel {
   readonly text: string;
-  /** This is one of the 16 terminal colours. The same set of logs always gets the same colours. */
+  /** One of the 16 terminal colours. The same set of logs always gets the same colours. */
   readonly colour: string;
 }
 

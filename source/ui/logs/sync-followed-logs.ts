@@ -18,7 +18,7 @@ export interface LogSyncOptions {
   readonly otherLog: () => LogSource | null;
   /** Returns the address of the node whose kernel log accompanies the run, or null if no run is shown. */
   readonly runNode: () => string | null;
-  /** This is called when the screen needs different logs. */
+  /** Called when the screen needs different logs. */
   readonly showLogs: (sources: readonly LogSource[]) => void;
 }
 

@@ -99,7 +99,7 @@ const titleSeparator = ' · ';
 interface TitleOptions {
   readonly nodeNames: NodeNameLookup;
   readonly columns: number;
-  /** This is the result of `describeSilentNodes`. */
+  /** The result of `describeSilentNodes`. */
   readonly silence?: string | null;
   /** This text is shown instead of the filter's description when the filter was not set by the user. */
   readonly filterLabel?: string | null;

@@ -12,7 +12,7 @@ import { describeLogErrors } from './title.ts';
 /** The window holds the visible lines. The last line may be cut off at the bottom. */
 interface LogWindow {
   readonly places: readonly LinePosition[];
-  /** This is true if the lines fill all rows. */
+  /** True if the lines fill all rows. */
   readonly isFull: boolean;
 }
 

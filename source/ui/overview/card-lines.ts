@@ -26,7 +26,7 @@ export interface CardInput {
   /** The size excludes the margins and the title. */
   readonly columns: number;
   readonly rows: number;
-  /** This is true if the graphs are drawn in a strip above the card. */
+  /** True if the graphs are drawn in a strip above the card. */
   readonly hasStrip?: boolean;
   readonly pauseReason?: string | null;
 }

@@ -25,11 +25,11 @@ interface NodeRowProps {
   readonly name: string;
   readonly line: Line;
   readonly selected: boolean;
-  /** This is true if the row is selected and the table has the focus. */
+  /** True if the row is selected and the table has the focus. */
   readonly focused: boolean;
-  /** This is true if the node is marked, so keys act on it together with the other marked nodes. */
+  /** True if the node is marked, so keys act on it together with the other marked nodes. */
   readonly marked: boolean;
-  /** This is true if the name is remembered from an earlier session. */
+  /** True if the name is remembered from an earlier session. */
   readonly remembered: boolean;
 }
 

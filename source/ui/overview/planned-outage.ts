@@ -11,9 +11,9 @@ import { getRunProgress } from '../pages/run-view.ts';
 /** Describes a node that a run is taking down on purpose, which is no reason for an alarm. */
 export interface PlannedOutage {
   readonly address: string;
-  /** This is the activity, e.g. "upgrading". */
+  /** The activity, e.g. "upgrading". */
   readonly activity: string;
-  /** This is the full description, e.g. "upgrading intel, 1 of 3". */
+  /** The full description, e.g. "upgrading intel, 1 of 3". */
   readonly text: string;
 }
 

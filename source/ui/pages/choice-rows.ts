@@ -11,7 +11,7 @@ interface ChoiceValue<T> {
   readonly short?: string;
   /** This explains the value's meaning and effects in full. */
   readonly explanation?: string;
-  /** This is the reason why the value is unavailable, or null if it is available. */
+  /** The reason why the value is unavailable, or null if it is available. */
   readonly blocker?: string | null;
   readonly change: Partial<T>;
 }
@@ -27,12 +27,12 @@ export interface ChoiceRow<T> {
   readonly value: string;
   /** This explains why a user would change the setting. */
   readonly help: string;
-  /** This is the reason why the current value is invalid, or null if it is valid. */
+  /** The reason why the current value is invalid, or null if it is valid. */
   readonly problem?: string | null;
   readonly isHeading?: true;
-  /** This is true if the current value causes data loss. */
+  /** True if the current value causes data loss. */
   readonly isRisky?: boolean;
-  /** This is the reason why the setting cannot be changed now, or null if it can. */
+  /** The reason why the setting cannot be changed now, or null if it can. */
   readonly blocker?: string | null;
   /** Returns the settings with this row's next or previous value applied. */
   readonly next?: (direction: 1 | -1) => T;

@@ -16,9 +16,9 @@ export interface FieldDefinition<F extends FieldState = PageField> {
   /** Returns the text shown after the field while it is empty. */
   hint(field: F): string;
   submit(screen: Screen, field: F): void;
-  /** This is called after each change, for text that takes effect while the user types. */
+  /** Called after each change, for text that takes effect while the user types. */
   typed?(screen: Screen, field: F): void;
-  /** This is called when the user leaves the field with Esc. */
+  /** Called when the user leaves the field with Esc. */
   cancelled?(screen: Screen, field: F): void;
   /** Returns true for a confirmation field, which ignores pasted text and any Enter that arrives with other keys. */
   confirms(field: F): boolean;

@@ -20,13 +20,13 @@ import { shellOnlyCommands } from './shell-commands.ts';
 /** An entry runs a key binding of the current view, the node table, the services pane or another page. */
 export interface PaletteEntry extends SearchableEntry {
   readonly id: string;
-  /** This is missing if the entry has no key. */
+  /** Missing if the entry has no key. */
   readonly binding?: KeyBinding;
   readonly place: KeyboardFocus;
   readonly blocker: string | null;
   /** If the entry only opens a page, this names that page and the key to press there. */
   readonly there?: { readonly page: string; readonly key: string };
-  /** This is the command line that the entry copies, for a command that has no page in the UI. */
+  /** The command line that the entry copies, for a command that has no page in the UI. */
   readonly line?: string;
   /** Runs the action or, if it belongs to another page, opens that page and names the key. */
   readonly run: () => void;

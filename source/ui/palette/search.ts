@@ -6,7 +6,7 @@ export interface SearchableEntry {
   readonly description: string;
   /** This holds the entry's page, or the commands that the entry stands for. */
   readonly context: string;
-  /** This is true if the entry runs at once, and false if it only takes the user to its page. */
+  /** True if the entry runs at once, and false if it only takes the user to its page. */
   readonly isHere: boolean;
 }
 

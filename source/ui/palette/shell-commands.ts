@@ -6,7 +6,7 @@ interface ShellCommand {
   readonly description: string;
   /** These arguments follow the name in the copied command line. */
   readonly args: readonly string[];
-  /** This is set if the command needs the options that select the open cluster. */
+  /** Set if the command needs the options that select the open cluster. */
   readonly isOfCluster?: true;
 }
 

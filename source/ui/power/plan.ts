@@ -14,11 +14,11 @@ import type { Screen } from '../core/screen.ts';
 
 /** Describes what the target nodes and their talosctl support, as far as is known. */
 export interface PowerCapabilities {
-  /** This is the reason why the nodes cannot be drained before a reboot, or null if none is known. */
+  /** The reason why the nodes cannot be drained before a reboot, or null if none is known. */
   readonly drainBlocker: string | null;
-  /** This is the reason why the nodes cannot reboot without a clean shutdown, or null if none is known. */
+  /** The reason why the nodes cannot reboot without a clean shutdown, or null if none is known. */
   readonly forceBlocker: string | null;
-  /** This is true if any of the nodes may be a control plane, in which case etcd is affected. */
+  /** True if any of the nodes may be a control plane, in which case etcd is affected. */
   readonly hasControlPlane: boolean;
 }
 

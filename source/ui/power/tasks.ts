@@ -48,7 +48,7 @@ export const defaultTasksByKind: Readonly<Record<PowerKind, PowerTask>> = {
 interface TaskExplanation {
   readonly short: string;
   readonly sentences: readonly string[];
-  /** This is true if the task cannot be undone. */
+  /** True if the task cannot be undone. */
   readonly isIrreversible: boolean;
 }
 

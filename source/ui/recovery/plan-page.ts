@@ -112,7 +112,7 @@ const planTextsByTask = {
   },
 } as const;
 
-/** This is the width of the cursor plus the longest label, in columns. */
+/** The width of the cursor plus the longest label, in columns. */
 const valueColumnOffset = 18;
 
 function buildPlanContent(screen: Screen, columns: number): PageContent {

@@ -16,7 +16,7 @@ export interface PromptGuardOptions {
   readonly actions: Pick<ActionsSource, 'getState'>;
   /** Runs a callback once after a delay, and returns a function that cancels it. */
   readonly later: (ms: number, callback: () => void) => () => void;
-  /** This is called to show the run page if a run appears while the wizard is open. */
+  /** Called to show the run page if a run appears while the wizard is open. */
   readonly onFound: () => void;
   /** Each function opens the confirmation field, if the prompt can be answered from here. */
   readonly openField: Readonly<Record<'run' | 'action', () => void>>;

@@ -138,14 +138,14 @@ interface RunLayout {
   readonly above: readonly Line[];
   /** The body appears below a rule with its title, if it has any text. */
   readonly body: RunPageBody;
-  /** These are the first visible line of the body and the number of visible lines. */
+  /** The first visible line of the body and the number of visible lines. */
   readonly top: number;
   readonly bodyRows: number;
   /** This includes the log's title line, and is 0 if there is no space for the log. */
   readonly logRows: number;
   /** What the step will interrupt. It stands right above the prompt, and never scrolls. */
   readonly forecast: readonly Line[];
-  /** This is the prompt line, or null if there is no prompt. The open field takes its place. */
+  /** The prompt line, or null if there is no prompt. The open field takes its place. */
   readonly question: Line | null;
 }
 

@@ -45,7 +45,7 @@ function getPartTone(
   return kind === 'endpoint' || kind === 'context' || kind === 'jump host' ? 'dim' : 'plain';
 }
 
-/** This is the width of the spinner before "asking the nodes", including the space after the spinner. */
+/** The width of the spinner before "asking the nodes", including the space after the spinner. */
 const spinnerWidth = 2;
 
 export interface HeaderProps {

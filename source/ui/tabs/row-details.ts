@@ -1,7 +1,7 @@
 import { displayWidth } from '../../text/width.ts';
 import type { DetailLine } from '../../views/sheet.ts';
 
-/** This is the width of the rule before a title plus "rows 1–40 of 53" after it. */
+/** The width of the rule before a title plus "rows 1–40 of 53" after it. */
 const titleFrameWidth = 26;
 
 /** Removes what the title already says from a row's details, unless the title may be cut off. */

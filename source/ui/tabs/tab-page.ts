@@ -109,7 +109,7 @@ const minRowsForGaps = 30;
 interface TabPageRow {
   readonly key: string;
   readonly line: Line;
-  /** This is null for headings and for the text of an empty section. */
+  /** Null for headings and for the text of an empty section. */
   readonly row: SheetRow | null;
   readonly section: SheetSection;
 }

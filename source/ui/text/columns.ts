@@ -13,7 +13,7 @@ export interface ColumnLayout extends Omit<SheetColumn, 'title' | 'hasTone' | 'i
 type RowCells = readonly string[];
 
 export interface PlacedColumn {
-  /** This is the index of the column's cell in a row. */
+  /** The index of the column's cell in a row. */
   readonly at: number;
   readonly width: number;
   readonly align: 'left' | 'right';

@@ -9,7 +9,7 @@ export interface ProgressPhase {
   readonly state: ProgressState;
   readonly startedAt: number | null;
   readonly endedAt: number | null;
-  /** This is how long the phase usually takes, or null if that cannot be predicted. */
+  /** How long the phase usually takes, or null if that cannot be predicted. */
   readonly usualMs: number | null;
   /** This text describes the current activity. It is shown while the phase runs, if the phase has its own row. */
   readonly text?: string | null;

@@ -143,7 +143,7 @@ export function getDriftAdvice(
 export interface DriftRow {
   readonly key: string;
   readonly finding: DriftFinding;
-  /** These are the affected nodes. The list is empty if the row is about a file. */
+  /** The affected nodes. The list is empty if the row is about a file. */
   readonly addresses: readonly string[];
 }
 

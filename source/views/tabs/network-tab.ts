@@ -51,7 +51,7 @@ const linkColumns: readonly SheetColumn[] = [
 interface LinkActivity {
   readonly counters: DeviceCounters | undefined;
   readonly rate: DeviceRate | undefined;
-  /** These are the devices at the other end of the link's cable. */
+  /** The devices at the other end of the link's cable. */
   readonly neighbors: readonly LldpNeighbor[];
 }
 

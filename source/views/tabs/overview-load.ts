@@ -146,7 +146,7 @@ function memoryModuleText({ bytes, product, manufacturer, megatransfers }: Memor
 }
 
 interface HardwareItem {
-  /** This is the slot or socket that holds the item. */
+  /** The slot or socket that holds the item. */
   readonly place: string;
   readonly text: string;
 }

@@ -29,7 +29,7 @@ const buildColumns = (hasLabels: boolean): readonly SheetColumn[] => [
   { title: 'COMMAND', grows: true, min: 30 },
 ];
 
-/** These are the state codes of /proc/PID/stat; see proc(5). */
+/** The state codes of /proc/PID/stat; see proc(5). */
 const processStateLabels: Readonly<Record<string, string>> = {
   R: 'running',
   S: 'sleeping',

@@ -24,7 +24,7 @@ export const securityColumns: readonly SheetColumn[] = [
 export interface SecurityItem {
   readonly what: string;
   readonly status: TonedText;
-  /** This is the source of the value: talosctl arguments, "talosconfig", or null if the value is not read. */
+  /** The source of the value: talosctl arguments, "talosconfig", or null if the value is not read. */
   readonly from: string | null;
   /** The details explain what the item means and what to do about it. */
   readonly details: readonly DetailLine[];

@@ -69,7 +69,7 @@ export const initialTabChoices: TabChoices = {
 
 export interface TabInput {
   readonly node: NodeRecord;
-  /** This is the state of the live view. Tabs reuse its data instead of reading it again. */
+  /** The state of the live view. Tabs reuse its data instead of reading it again. */
   readonly cluster: ClusterState;
   readonly choices: TabChoices;
   read<K extends ReadingName>(part: K, words?: readonly string[]): PartReading<ReadingValues[K]>;
@@ -87,7 +87,7 @@ export interface TabDefinition {
   readonly everyMs: number | null;
   /** If this is or returns true, the tab's data contains secrets and is discarded when the tab is hidden. */
   readonly shouldDiscard?: true | ((choices: TabChoices) => boolean);
-  /** This is set if the tab shows rates, which need two readings. */
+  /** Set if the tab shows rates, which need two readings. */
   readonly hasRates?: true;
   /** Returns the parts to read in addition to the live view. `node` is null while the node is unknown. */
   parts(choices: TabChoices, node: NodeRecord | null): readonly PartRequest[];

@@ -94,7 +94,7 @@ export function isAppliedExternally({ nodeState: { before, observation, conditio
 
 export interface ApplyCommandStatus {
   readonly action: RunAction;
-  /** This is null while talosctl may still be running. */
+  /** Null while talosctl may still be running. */
   readonly end: TalosctlExit | null;
   readonly isTrialOver: boolean;
 }

@@ -43,11 +43,11 @@ export type HeadingWithDetails = readonly [heading: string, ...sentences: string
 
 /** This records how a node got into its condition. */
 export interface ConditionHistory {
-  /** This is the last action that was started on the node. */
+  /** The last action that was started on the node. */
   readonly action: RunAction;
   /** This says what the last upgrade left on the disk. */
   readonly installed: InstallStatus;
-  /** This is the last observation of the node. */
+  /** The last observation of the node. */
   readonly observation: NodeObservation | null;
 }
 

@@ -99,11 +99,11 @@ export const resetStepDefinition: StepKindDefinition<PowerTaskOfKind<'reset'>> =
 };
 
 export interface PowerCommandStatus {
-  /** This is null while talosctl may still be running. */
+  /** Null while talosctl may still be running. */
   readonly end: TalosctlExit | null;
-  /** This is true if the server refused the command before anything started. */
+  /** True if the server refused the command before anything started. */
   readonly isRefused: boolean;
-  /** This is true if talosctl reported that the node completed the whole sequence. */
+  /** True if talosctl reported that the node completed the whole sequence. */
   readonly isSequenceDone: boolean;
 }
 

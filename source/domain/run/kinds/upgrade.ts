@@ -92,14 +92,14 @@ function getExpectedSystem(node: RunPlanNode, action: RunAction): ExpectedSystem
 
 export interface ExpectedSystem {
   readonly version: string;
-  /** This is null if the image has no schematic or its schematic is unknown. */
+  /** Null if the image has no schematic or its schematic is unknown. */
   readonly schematic: string | null;
   readonly extensions: readonly string[];
   readonly isMember: boolean;
 }
 
 export interface UpgradeCommandStatus {
-  /** This is null while talosctl may still be running. */
+  /** Null while talosctl may still be running. */
   readonly end: TalosctlExit | null;
   readonly installed: InstallStatus;
 }

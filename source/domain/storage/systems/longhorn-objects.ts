@@ -37,7 +37,7 @@ function parseReplica(object: ObjectField) {
   return {
     volume: object.at('spec.volumeName').required().text(),
     node: object.at('spec.nodeID').text(),
-    /** This is the UUID of the replica's disk. */
+    /** The UUID of the replica's disk. */
     disk: object.at('spec.diskID').text(),
     isIntact: wasHealthy && !hasFailed && object.at('metadata.deletionTimestamp').text() === '',
     /** A replica that has never been complete holds nothing that Longhorn protects. */

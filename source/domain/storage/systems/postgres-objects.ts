@@ -48,7 +48,7 @@ function parseVolume(object: ObjectField) {
   return {
     claim: `${claim.at('namespace').text()}/${claim.at('name').text()}`,
     isReleased: object.at('status.phase').text() === 'Released',
-    /** This is null if the volume is not tied to a single node. */
+    /** Null if the volume is not tied to a single node. */
     node: nodes.length === 1 ? (nodes[0]?.text() ?? null) : null,
   };
 }
@@ -89,7 +89,7 @@ export function buildPostgresDatabases({ clusters, persistentvolumes }: Postgres
         node,
         isReady: pod !== undefined && isPodServing(pod),
         isFenced: cluster.fenced.includes(name) || cluster.fenced.includes('*'),
-        /** This is the node that holds the data, or null for network storage. An unknown volume counts as local. */
+        /** The node that holds the data, or null for network storage. An unknown volume counts as local. */
         dataNode: volume?.node === null ? null : (node ?? volume?.node ?? null),
       };
     });

@@ -4,7 +4,7 @@ import type { ObjectField } from './field.ts';
 
 /** Describes how to read one kind of Kubernetes object that a storage system needs. */
 export interface ObjectListSpec<T> {
-  /** This is set only for a kind outside the system's API group, e.g. "/api/v1". */
+  /** Set only for a kind outside the system's API group, e.g. "/api/v1". */
   readonly api?: string;
   /** If true, a list that cannot be read counts as empty. */
   readonly isOptional?: boolean;

@@ -21,7 +21,7 @@ const causeSearchIntervalMs = 15_000 / waitSpeed;
 interface PodObservation {
   /** These pods must keep running without a restart for the step to succeed. */
   readonly pods: readonly StaticPod[];
-  /** This is null if the step does not wait for an API server. */
+  /** Null if the step does not wait for an API server. */
   readonly server: ApiServerState | null;
   readonly lacks: readonly string[];
 }
