@@ -1,7 +1,6 @@
 import { toCanonicalHost } from './address.ts';
 import { talosctlLine } from './command-line.ts';
-import type { Failure, FailureKind } from './failure.ts';
-import { isComputerBusy } from './failure.ts';
+import { type Failure, type FailureKind, isComputerBusy } from './failure.ts';
 import type { NodeRecord } from './node.ts';
 
 /** After these failures, another endpoint may work. An expired certificate, in contrast, affects them all. */

@@ -1,5 +1,4 @@
-import type { FactValues, MachineStatus, NodeRecord, TalosService } from './node.ts';
-import { isUpAndRunning } from './node.ts';
+import { type FactValues, isUpAndRunning, type MachineStatus, type NodeRecord, type TalosService } from './node.ts';
 
 /** What an event says completely. A health check that has not passed has timed out. */
 export type EventNews =

@@ -2,8 +2,7 @@ import { describeApiServerProblem, getApiServerProblem } from './api-server.ts';
 import { describeClockSkew } from './clocks.ts';
 import type { Failure, FailureKind } from './failure.ts';
 import { getLastList, getLastValue, getLoadError, isNotAllowed } from './loaded.ts';
-import type { NodeRecord, TalosService } from './node.ts';
-import { isUnresponsive } from './node.ts';
+import { isUnresponsive, type NodeRecord, type TalosService } from './node.ts';
 
 /** docs/dev/health.md explains the health rules to users, and every row there has a test. */
 export type Health = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';

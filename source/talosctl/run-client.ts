@@ -3,11 +3,9 @@ import { AppError } from '../text/errors.ts';
 import { sanitizeLine, sanitizeMessage } from '../text/sanitize.ts';
 import { splitResponseByNode } from './attribute-response.ts';
 import { quoteOutput } from './parse/quote-output.ts';
-import type { OutputParser } from './parsers.ts';
-import { createTextParser, toParsedOutput } from './parsers.ts';
+import { createTextParser, type OutputParser, toParsedOutput } from './parsers.ts';
 import { privateFileChildPath } from './private-file.ts';
-import type { ClientOptions, Reading, RequestOptions } from './reading.ts';
-import { toRefusedResponse } from './reading.ts';
+import { type ClientOptions, type Reading, type RequestOptions, toRefusedResponse } from './reading.ts';
 import type { CallResult, RunnerCall } from './runner.ts';
 
 /** The details that `talosctl etcd snapshot` prints about its file. A field is null if it was not printed. */

@@ -1,7 +1,6 @@
 import type { Readable } from 'node:stream';
 import type { ChangePermit } from '../domain/change-permit.ts';
-import type { Failure } from '../domain/failure.ts';
-import { busyComputerFailure } from '../domain/failure.ts';
+import { busyComputerFailure, type Failure } from '../domain/failure.ts';
 
 export interface CallTarget {
   /** Null only for commands that contact no node. */

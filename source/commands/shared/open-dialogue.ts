@@ -2,8 +2,7 @@ import type { ReadStream, WriteStream } from 'node:tty';
 import { openTerminalOutput } from '../../terminal/output.ts';
 import type { Shutdown } from '../../terminal/shutdown.ts';
 import { exitCodes } from '../../text/errors.ts';
-import type { Dialogue, LineSource } from './dialogue.ts';
-import { createDialogue } from './dialogue.ts';
+import { createDialogue, type Dialogue, type LineSource } from './dialogue.ts';
 import { writeToStream } from './print.ts';
 
 /** Reads lines from a terminal that does its own editing and echoing. The caller handles errors of `stdin`. */

@@ -2,8 +2,7 @@ import { hasServiceFailed } from '../health.ts';
 import { getLastList, getLastValue } from '../loaded.ts';
 import { getNodeRole, type NodeRecord, nodeName, type TalosService } from '../node.ts';
 import type { PlanInput } from '../preflight/plan.ts';
-import type { ServiceVerb } from '../service-verbs.ts';
-import { explainUnsupportedVerb } from '../service-verbs.ts';
+import { explainUnsupportedVerb, type ServiceVerb } from '../service-verbs.ts';
 import {
   buildNodeCommand,
   createActionStep,

@@ -4,8 +4,7 @@ import { keyLabel } from '../custom-keys.ts';
 import { getDocumentValue } from '../drift/configuration-facts.ts';
 import { type ConfigDifference, type ConfigDocument, formatConfigLocation } from '../drift/difference.ts';
 import { extractVersion, findOlderSide, getEffectTiming } from '../drift/meaning.ts';
-import type { UpgradeTarget } from '../image-reference.ts';
-import { formatImage, parseImage } from '../image-reference.ts';
+import { formatImage, parseImage, type UpgradeTarget } from '../image-reference.ts';
 import { isFullVersion } from '../minor-versions.ts';
 import type { ApplyMethod } from './change.ts';
 

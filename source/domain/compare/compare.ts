@@ -1,15 +1,14 @@
 import { getAppMuteId } from '../apps/summary.ts';
 import { compareNode, getItemKey, getItemLabel, pairItems } from './compare-node.ts';
-import type { WorkloadComparisonInput } from './compare-workloads.ts';
-import { compareWorkloads, hasReplicas, isPodWell } from './compare-workloads.ts';
+import { compareWorkloads, hasReplicas, isPodWell, type WorkloadComparisonInput } from './compare-workloads.ts';
 import { findRelapses } from './relapses.ts';
-import type { WorkloadOwners } from './types.ts';
 import {
   type AcceptedDifference,
   type Comparison,
   type Difference,
   differenceVerdicts,
   type WorkloadBaseline,
+  type WorkloadOwners,
   type WorkloadReading,
 } from './types.ts';
 

@@ -1,7 +1,6 @@
 import { describeCertificateExpiry } from '../age.ts';
 import { dayMs } from '../duration.ts';
-import type { Failure } from '../failure.ts';
-import { busyComputerFailure, isComputerBusy } from '../failure.ts';
+import { busyComputerFailure, type Failure, isComputerBusy } from '../failure.ts';
 import { isClientSideFailure } from '../health.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
 import { formatConfigNewCommand, formatTalosconfigCommand } from '../talosconfig.ts';

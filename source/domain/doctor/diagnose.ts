@@ -29,8 +29,7 @@ import {
   isPermanentFailure,
   mapFindings,
 } from './finding.ts';
-import type { FindingGroup } from './finding-groups.ts';
-import { buildFindingGroups } from './finding-groups.ts';
+import { buildFindingGroups, type FindingGroup } from './finding-groups.ts';
 import { withFreshTimeoutsAsNotices } from './fresh-timeouts.ts';
 import { checkRemovedNode, checkUpgradeApplied, explainPlannedShutdown } from './history.ts';
 import { withFailingJobs } from './jobs.ts';

@@ -1,16 +1,12 @@
 import { isProblemFinding } from '../finding-kinds.ts';
 import type { PastChange } from '../history.ts';
 import { nodeName } from '../node.ts';
-import type { CauseWithEffects } from './causes.ts';
-import { mayExplain } from './causes.ts';
-import type { RecentChange } from './changes-before.ts';
-import { listChangesBeforeProblem } from './changes-before.ts';
+import { type CauseWithEffects, mayExplain } from './causes.ts';
+import { listChangesBeforeProblem, type RecentChange } from './changes-before.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import type { DoctorFinding } from './finding.ts';
-import { getEarliestTime } from './finding.ts';
+import { type DoctorFinding, getEarliestTime } from './finding.ts';
 import { withoutRefutedStart } from './onset.ts';
-import type { Suspect } from './peer-leads.ts';
-import { findPeerLeads } from './peer-leads.ts';
+import { findPeerLeads, type Suspect } from './peer-leads.ts';
 import { groupMatchingFindings, mergeFindings, toGroupKey } from './same-problem.ts';
 /** One problem that occurs on one or more nodes, with its effects on all of them. */
 export interface FindingGroup {

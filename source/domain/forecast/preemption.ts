@@ -1,7 +1,6 @@
 import { matchesLabelSelector } from '../label-selector.ts';
 import { isSureToFit, listPlacementLimits } from './fit.ts';
-import type { PlacementLookup } from './lookup.ts';
-import { sumRequests } from './lookup.ts';
+import { type PlacementLookup, sumRequests } from './lookup.ts';
 import { passesFilters } from './node-rules.ts';
 import type { PlacementNode, PlacementPod } from './placement.ts';
 import { buildDrainScene, type DrainScene, type SceneChanges } from './scene.ts';

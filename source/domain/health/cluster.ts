@@ -1,7 +1,6 @@
 import { noApiServerMessage } from '../api-server.ts';
 import { listEtcdMemberProblems } from '../doctor/etcd.ts';
-import type { EtcdSummary } from '../etcd.ts';
-import { describeTooFewRead } from '../etcd.ts';
+import { describeTooFewRead, type EtcdSummary } from '../etcd.ts';
 import {
   createHealthReason,
   getWorstHealth,

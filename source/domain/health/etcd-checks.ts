@@ -1,11 +1,9 @@
 import { pluralize } from '../count-text.ts';
 import { checkEtcdQuorum, explainUnknownEtcdState, listEtcdMemberProblems } from '../doctor/etcd.ts';
-import type { DoctorFinding } from '../doctor/finding.ts';
-import { formatRemedyClause } from '../doctor/finding.ts';
+import { type DoctorFinding, formatRemedyClause } from '../doctor/finding.ts';
 import type { EtcdSummary } from '../etcd.ts';
 import { describeEtcdDoubt, type EtcdDoubt } from '../etcd-doubt.ts';
-import type { NodeRecord } from '../node.ts';
-import { isUnresponsive } from '../node.ts';
+import { isUnresponsive, type NodeRecord } from '../node.ts';
 import { createHealthCheck, type HealthCheck, type HealthFinding, healthFinding, type InspectTarget } from './types.ts';
 
 const etcdPageTarget: InspectTarget = { kind: 'etcd' };

@@ -1,8 +1,7 @@
 import { pluralize } from '../count-text.ts';
 import { checkApiServer } from '../doctor/api-server.ts';
 import { toBasicDiagnosedNode } from '../doctor/diagnosed-node.ts';
-import type { DoctorCheck, DoctorFinding } from '../doctor/finding.ts';
-import { getFindingLink } from '../doctor/finding.ts';
+import { type DoctorCheck, type DoctorFinding, getFindingLink } from '../doctor/finding.ts';
 import { checkKubernetesNode } from '../doctor/kubernetes.ts';
 import { checkMachineStage, checkTalosApiContact, findClockSkew } from '../doctor/machine.ts';
 import { checkServices } from '../doctor/services.ts';

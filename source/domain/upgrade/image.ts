@@ -1,9 +1,11 @@
-import type { ImageReference, InstallerImageInfo, UpgradeTarget } from '../image-reference.ts';
 import {
   findSchematicId,
   formatImage,
+  type ImageReference,
+  type InstallerImageInfo,
   parseImage,
   parseInstallerName,
+  type UpgradeTarget,
   vanillaSchematicId,
 } from '../image-reference.ts';
 import { getLastValue } from '../loaded.ts';

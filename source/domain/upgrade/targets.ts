@@ -1,5 +1,4 @@
-import type { UpgradeTarget } from '../image-reference.ts';
-import { parseImage } from '../image-reference.ts';
+import { parseImage, type UpgradeTarget } from '../image-reference.ts';
 import { getMinorVersion, getNextMinor, isFullVersion } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord } from '../node.ts';
 import { getKubernetesVersion, getTalosVersion } from '../node-facts.ts';

@@ -1,6 +1,5 @@
 import type { Settings } from '../../config/settings.ts';
-import type { UpgradeTarget } from '../../domain/image-reference.ts';
-import { parseImage } from '../../domain/image-reference.ts';
+import { parseImage, type UpgradeTarget } from '../../domain/image-reference.ts';
 import { isFullVersion } from '../../domain/minor-versions.ts';
 import { parseVersionInput, type ReleaseTable } from '../../domain/releases.ts';
 import { AppError } from '../../text/errors.ts';

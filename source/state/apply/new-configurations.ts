@@ -14,8 +14,7 @@ import type { ClusterState } from '../cluster.ts';
 import { findConfigReadBlocker } from '../drift/compare-nodes.ts';
 import type { SurveyStore } from '../preflight/survey-store.ts';
 import { selectNodes } from '../selectors.ts';
-import type { ClusterStore } from '../store.ts';
-import { updateStore } from '../store.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
 import {
   type ConfigReadOptions,
   findPendingConfigBlocker,

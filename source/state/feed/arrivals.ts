@@ -1,7 +1,6 @@
 import type { DiscoveryMember } from '../../domain/kubernetes-nodes.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import type { FactName, FactValues } from '../../domain/node.ts';
-import { getHostname, getNodeRole, type NodeRecord } from '../../domain/node.ts';
+import { type FactName, type FactValues, getHostname, getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { ReadPriority } from '../../talosctl/runner.ts';
 import { abortableDelay, delayExcludingStalls } from '../pause.ts';

@@ -1,7 +1,6 @@
 import { toCanonicalHost } from '../../domain/address.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import type { NodeRecord } from '../../domain/node.ts';
-import { isUpAndRunning } from '../../domain/node.ts';
+import { isUpAndRunning, type NodeRecord } from '../../domain/node.ts';
 import { isNonNodeEndpoint } from '../../domain/own-endpoint.ts';
 import type { ReadPace } from '../../talosctl/read-pace.ts';
 import type { ClusterState } from '../cluster.ts';

@@ -3,8 +3,7 @@ import { minuteMs } from '../../domain/duration.ts';
 import type { ReadPace } from '../../talosctl/read-pace.ts';
 import type { ReadPriority } from '../../talosctl/runner.ts';
 import { waitSpeed } from '../pause.ts';
-import type { ClusterStore } from '../store.ts';
-import { updateStore } from '../store.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
 
 /** A slow cluster may only be far away. It struggles if its health checks time out too, or a run keeps it busy. */
 type ClusterLoad = 'quick' | 'slow' | 'struggling';

@@ -18,13 +18,11 @@ import {
 } from './arrivals.ts';
 import { chooseSharedEndpoint, createEndpointChecker } from './balancer.ts';
 import { createLatencyTracker } from './batch-pace.ts';
-import type { CallBudget } from './budget.ts';
-import { createCallBudget } from './budget.ts';
+import { type CallBudget, createCallBudget } from './budget.ts';
 import { createFailoverChannel, type FailoverChannel } from './channel.ts';
 import { type ContactTracker, createContactTracker, failSilentNodesEarly } from './contacts.ts';
 import { createEndpointSelector, type EndpointSelector } from './endpoints.ts';
-import type { EventReactions } from './event-reactions.ts';
-import { createEventReactions } from './event-reactions.ts';
+import { createEventReactions, type EventReactions } from './event-reactions.ts';
 import { createEventFeed, type EventFeed } from './event-stream.ts';
 import { createFactReader } from './facts.ts';
 import { createLinkWatch, type LinkWatch } from './link-watch.ts';

@@ -4,14 +4,12 @@ import type { FactName, NodeRecord } from '../../domain/node.ts';
 import { getPollPriority, getReadingTerms } from '../../talosctl/readings/table.ts';
 import { stretchInterval } from '../fully-read.ts';
 import { selectNodes } from '../selectors.ts';
-import type { ClusterStore } from '../store.ts';
-import { updateStore } from '../store.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
 import type { FactReader } from './arrivals.ts';
 import type { CallBudget } from './budget.ts';
 import type { EventReactions } from './event-reactions.ts';
 import type { EventFeed } from './event-stream.ts';
-import type { ClusterListReader } from './lists.ts';
-import { hasUnhealthyEtcdMember } from './lists.ts';
+import { type ClusterListReader, hasUnhealthyEtcdMember } from './lists.ts';
 
 /** A poll task is a read that is repeated until the program exits. */
 interface PollTask {

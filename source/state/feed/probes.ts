@@ -1,8 +1,7 @@
 import { minuteMs } from '../../domain/duration.ts';
 import type { Failure } from '../../domain/failure.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import type { ContactStatus, MachineStatus, NodeRecord } from '../../domain/node.ts';
-import { failureThreshold } from '../../domain/node.ts';
+import { type ContactStatus, failureThreshold, type MachineStatus, type NodeRecord } from '../../domain/node.ts';
 import type { Reading } from '../../talosctl/reading.ts';
 import { abortableDelay } from '../pause.ts';
 import type { ClusterStore } from '../store.ts';

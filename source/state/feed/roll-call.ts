@@ -6,8 +6,7 @@ import type { ArrivalBatcher } from './arrivals.ts';
 import type { LatencyTracker } from './batch-pace.ts';
 import type { FailoverChannel } from './channel.ts';
 import type { ContactTracker } from './contacts.ts';
-import type { EndpointSelector } from './endpoints.ts';
-import { maxNodesInFirstRead } from './endpoints.ts';
+import { type EndpointSelector, maxNodesInFirstRead } from './endpoints.ts';
 import { followEvents } from './event-stream.ts';
 
 interface DetectNodesOptions {

@@ -6,8 +6,7 @@ import type { ApiServerStatus, ClusterSurvey } from '../../domain/preflight/surv
 import type { ClusterState } from '../cluster.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { selectNodes } from '../selectors.ts';
-import type { ClusterStore } from '../store.ts';
-import { updateStore } from '../store.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
 import {
   type ClusterFactSourcesOptions,
   createClusterFactSources,

@@ -5,14 +5,12 @@ import type { KubernetesMachine } from '../../domain/kubernetes-nodes.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { failureThreshold } from '../../domain/node.ts';
 import { AppError } from '../../text/errors.ts';
-import type { ApiCallLimits } from '../call-limits.ts';
-import { defaultCallTimeoutMs } from '../call-limits.ts';
+import { type ApiCallLimits, defaultCallTimeoutMs } from '../call-limits.ts';
 import type { ClusterState } from '../cluster.ts';
 import type { ClusterFeed } from '../feed/feed.ts';
 import { waitUntilFullyRead } from '../fully-read.ts';
 import { selectNodes } from '../selectors.ts';
-import type { ClusterStore } from '../store.ts';
-import { updateStore } from '../store.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
 import { explainNoControlPlane } from './cluster-sources.ts';
 
 /** Adds the nodes that Kubernetes knows but Talos discovery does not list. */

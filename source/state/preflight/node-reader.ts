@@ -2,10 +2,10 @@ import { wholeBootMs } from '../../domain/freshness.ts';
 import { getLastValue, getLoadError } from '../../domain/loaded.ts';
 import { getBootMarker, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { hasContactTimedOut } from '../../domain/node-facts.ts';
-import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import {
   getNodeSurvey,
   type NodeSurveyKey,
+  type PlanSurvey,
   type RecordedHistory,
   surveyReadings,
 } from '../../domain/preflight/survey.ts';
@@ -15,8 +15,7 @@ import { getReadingTerms } from '../../talosctl/readings/table.ts';
 import { planReadBatches, readInBatches, toReadResults } from '../batches.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { selectNodes } from '../selectors.ts';
-import type { ClusterStore } from '../store.ts';
-import { updateStore } from '../store.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
 import { retainSurveyNodes, type SurveyStore, withCurrentBoots, withNodeFact } from './survey-store.ts';
 
 /** During a read, its nodes are checked this often to see whether any has stopped responding. */

@@ -9,8 +9,7 @@ import type { TalosClient } from '../../talosctl/client.ts';
 import { isSafeImageName } from '../../talosctl/run-client.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { runWithTimeout } from '../pause.ts';
-import type { ClusterStore } from '../store.ts';
-import { updateStore } from '../store.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
 import { type ApiServerReader, createClusterSurveyReader, createCoalescingJob } from './cluster-reader.ts';
 import {
   createClusterFactSources,

@@ -1,6 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { RestartCount } from '../../domain/compare/compare.ts';
-import { sortDifferences } from '../../domain/compare/compare.ts';
+import { type RestartCount, sortDifferences } from '../../domain/compare/compare.ts';
 import { formatDifference, getOverallVerdict, type Patience, trackPatience } from '../../domain/compare/patience.ts';
 import type { Comparison, Difference } from '../../domain/compare/types.ts';
 import {

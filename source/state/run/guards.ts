@@ -1,6 +1,5 @@
 import type { Clearance } from '../../domain/change-permit.ts';
-import type { QuorumRound } from '../../domain/run/etcd.ts';
-import { getNextQuorumRound, getStopOpportunity } from '../../domain/run/etcd.ts';
+import { getNextQuorumRound, getStopOpportunity, type QuorumRound } from '../../domain/run/etcd.ts';
 import { describeSettling } from '../../domain/run/settling.ts';
 import { findBlockersAfterDrain, findLastCopyBlockers, findNodeBlockers } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, shouldAwaitStorage } from '../../domain/run/transitions.ts';

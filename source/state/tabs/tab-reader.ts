@@ -10,8 +10,7 @@ import type { StreamResult } from '../../talosctl/runner.ts';
 import type { FailoverChannel } from '../feed/feed.ts';
 import { stretchInterval } from '../fully-read.ts';
 import { abortableDelay } from '../pause.ts';
-import type { ClusterStore } from '../store.ts';
-import { updateStore } from '../store.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
 import type { ReadTabsOptions } from './read-tabs.ts';
 import {
   createTabStore,

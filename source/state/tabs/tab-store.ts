@@ -10,8 +10,7 @@ import {
 } from '../../domain/freshness.ts';
 import { getLastValue, type Loaded, loadingState } from '../../domain/loaded.ts';
 import { isAtLeastMinor } from '../../domain/minor-versions.ts';
-import type { NodeRecord } from '../../domain/node.ts';
-import { getBootMarker } from '../../domain/node.ts';
+import { getBootMarker, type NodeRecord } from '../../domain/node.ts';
 import type { TalosVersionRange } from '../../talosctl/readings/definition.ts';
 import { getReadingTerms, type PartRequest } from '../../talosctl/readings/table.ts';
 

@@ -1,7 +1,6 @@
 import { type Validity, wholeBootMs } from '../../domain/freshness.ts';
 import type { ResourceReader } from '../parse/resources.ts';
-import type { Reader } from '../reading.ts';
-import { type ClientOptions, type Reading, type RequestOptions, resourceReader } from '../reading.ts';
+import { type ClientOptions, type Reader, type Reading, type RequestOptions, resourceReader } from '../reading.ts';
 
 /** The Talos minor versions, such as "1.8", that support a part. Nodes outside the range are not queried. */
 export interface TalosVersionRange {

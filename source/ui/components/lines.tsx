@@ -1,8 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import chalk from 'chalk';
 import { Box, Text } from 'ink';
-import type { ReactElement, ReactNode } from 'react';
-import { memo } from 'react';
+import { memo, type ReactElement, type ReactNode } from 'react';
 import { displayWidth, truncate } from '../../text/width.ts';
 import { selectedProblemColours, selectedRowColour, stylesByTone } from '../core/theme.ts';
 import type { Line, Span, Tone } from '../text/lines.ts';

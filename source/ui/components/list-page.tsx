@@ -1,8 +1,7 @@
 import { Box } from 'ink';
 import { type ReactElement, useRef } from 'react';
 import { keyLabel } from '../../domain/custom-keys.ts';
-import type { ListPageContent } from '../format/layout.ts';
-import { getRowsAroundCursor, layoutListPage, listFollowingSections } from '../format/layout.ts';
+import { getRowsAroundCursor, type ListPageContent, layoutListPage, listFollowingSections } from '../format/layout.ts';
 import { blankLine, type Line } from '../text/lines.ts';
 import { LineList, LineText, TitleRule } from './lines.tsx';
 import { findRowTarget, findTextTarget, rowWheelSteps, scrollWheelSteps, useMouseArea } from './mouse-areas.tsx';

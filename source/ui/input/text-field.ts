@@ -1,7 +1,6 @@
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { splitGraphemes } from '../../text/width.ts';
-import type { KeyName } from './keys.ts';
-import { isTextKey } from './keys.ts';
+import { isTextKey, type KeyName } from './keys.ts';
 
 export interface TextFieldState {
   readonly text: string;

@@ -2,11 +2,12 @@ import { formatTimeSince } from '../../domain/age.ts';
 import { pluralize } from '../../domain/count-text.ts';
 import { checkApiServer } from '../../domain/doctor/api-server.ts';
 import { runBasicNodeChecks } from '../../domain/doctor/diagnose.ts';
-import type { DoctorCheck, DoctorFinding } from '../../domain/doctor/finding.ts';
 import {
   buildCheckIfFound,
   collectFindings,
   compareBySeverity,
+  type DoctorCheck,
+  type DoctorFinding,
   formatReadCommand,
   getFindingLink,
   listEvidence,

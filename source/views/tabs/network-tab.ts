@@ -3,21 +3,19 @@ import { formatBytes } from '../../domain/bytes.ts';
 import { pluralize } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastList, getLastValue, getLoadError } from '../../domain/loaded.ts';
-import type {
-  DeviceCounters,
-  DeviceRate,
-  LinkTreeRow,
-  LldpNeighbor,
-  NetworkLink,
-  NetworkRoute,
-} from '../../domain/tabs/network.ts';
 import {
   buildLinkTree,
   computeDeviceRates,
   countDeviceDrops,
   countDeviceErrors,
+  type DeviceCounters,
+  type DeviceRate,
   isLinkUp,
   isVirtualLink,
+  type LinkTreeRow,
+  type LldpNeighbor,
+  type NetworkLink,
+  type NetworkRoute,
   sortAddresses,
   sortRoutes,
 } from '../../domain/tabs/network.ts';

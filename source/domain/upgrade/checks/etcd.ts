@@ -4,8 +4,7 @@ import { checkEtcdMembers } from '../../preflight/check-etcd.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput, TalosUpgradeStep } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
-import type { Finding } from '../../preflight/survey.ts';
-import { getNodeSurvey } from '../../preflight/survey.ts';
+import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
 import { findRelease } from '../../releases.ts';
 import { getUpgradeTargets, listTargetsGoingDown, type PlanDraft, type UpgradeRule } from './check.ts';
 

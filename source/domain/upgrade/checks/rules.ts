@@ -4,8 +4,7 @@ import { createFactsLookup, describePendingRead, groupReadResults } from '../../
 import type { CheckId } from '../../preflight/check-list.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
-import type { Finding } from '../../preflight/survey.ts';
-import { findFailedUpgrade } from '../../preflight/survey.ts';
+import { type Finding, findFailedUpgrade } from '../../preflight/survey.ts';
 import { accessCheck, talosctlCheck } from './access.ts';
 import { lastApiServerCheck } from './api-servers.ts';
 import { bootLoaderCheck } from './boot-loader.ts';

@@ -1,7 +1,6 @@
 import { joinFirst } from '../../../domain/count-text.ts';
 import { formatDuration, minuteMs } from '../../../domain/duration.ts';
-import type { PodSelector } from '../../../domain/forecast/drain-order.ts';
-import { planDrainOrder, selectEachPodOnce } from '../../../domain/forecast/drain-order.ts';
+import { type PodSelector, planDrainOrder, selectEachPodOnce } from '../../../domain/forecast/drain-order.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
 import { describeDrainWaits, listOperatorHeldPods, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
 import { isDrainedAfterInstall, isDrainedByTalos } from '../../../domain/run/drain-first.ts';

@@ -7,8 +7,7 @@ import { buildObservation, hasRebooted, type ObservedFacts } from '../../../doma
 import { isDownAfterTask } from '../../../domain/run/kinds.ts';
 import { getTaskAt } from '../../../domain/run/transitions.ts';
 import type { NodeObservation, RunPlanNode, RunState, StateBeforeStep } from '../../../domain/run/types.ts';
-import type { Reading, RequestOptions } from '../../../talosctl/reading.ts';
-import { isNoResponseError } from '../../../talosctl/reading.ts';
+import { isNoResponseError, type Reading, type RequestOptions } from '../../../talosctl/reading.ts';
 import { defaultCallTimeoutMs } from '../../call-limits.ts';
 import { stretchInterval } from '../../fully-read.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
