@@ -2,6 +2,7 @@ import type { ConfigChangeStatus } from '../../domain/apply/change.ts';
 import { pluralize } from '../../domain/count-text.ts';
 import { getKubernetesVersion, getTalosVersion } from '../../domain/node-facts.ts';
 import type { PowerCheck, PowerPlan, PowerRequest } from '../../domain/power/types.ts';
+import { isWarning } from '../../domain/preflight/finding.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import { type KubernetesUpgrade, resolveKubernetesTarget } from '../../domain/upgrade-k8s/images.ts';
 import { planNextKubernetesUpgrade } from '../../domain/upgrade-k8s/offers.ts';
@@ -102,9 +103,7 @@ function upgradePathLines({ task }: PowerRequest): readonly string[] {
 function unblockedNodesHint({ nodes, checks, verdict, request: { task } }: PowerPlan): readonly string[] {
   const isForAll = task.kind === 'apply' && task.upgrade;
   if (verdict !== 'blocked' || isForAll) return [];
-  const blocking = checks
-    .flatMap(({ findings }) => findings)
-    .filter(({ status, isOverridden }) => status === 'blocked' && !isOverridden);
+  const blocking = checks.flatMap(({ findings }) => findings).filter((one) => !isWarning(one));
   const blocked = blocking.flatMap(({ concerns }) => concerns);
   const others = nodes.filter(({ address }) => !blocked.includes(address)).map(({ name }) => name);
   return others.length === 0 || blocking.some(({ concerns }) => concerns.length === 0)

@@ -11,7 +11,7 @@ import { hasUpgraded, updateFolderAfterUpgrade } from '../run/update-folder.ts';
 import { askAboutPatches } from '../shared/assign-patches.ts';
 import { confirmOverrides } from '../shared/overrides.ts';
 import { runWithCluster } from '../shared/print.ts';
-import { createOption } from '../shared/question.ts';
+import { createOption, createQuestion } from '../shared/question.ts';
 import { withAllNodes } from '../shared/read-cluster.ts';
 import { offerPlainManifestsUpdate } from '../upgrade-k8s/manifests.ts';
 import type { ApplyRequest } from './command.ts';
@@ -30,6 +30,11 @@ async function confirmAndStartRun(
 ): Promise<number | null> {
   const { engine, opened, dialogue, conclude } = session;
   const { power, upgrade } = opened;
+  async function giveUp(reason: string): Promise<number> {
+    await dialogue.print([`nothing was started${reason}`]);
+    conclude();
+    return exitCodes.notHealthy;
+  }
   const first = applyRequest.upgrade ? 'reading the images on the nodes' : 'comparing the nodes with the folder';
   if (!isUpgradeFinished) await dialogue.print([first]);
   const read = await readApplyPlan(engine, opened, applyRequest);
@@ -44,34 +49,15 @@ async function confirmAndStartRun(
     ...applyPlanLines(plan, upgrade.shown),
   ]);
   if (plan.nodes.length === 0) return exitCodes.healthy;
-  if (plan.verdict !== 'ready') {
-    await dialogue.print(['nothing was started: see above']);
-    conclude();
-    return exitCodes.notHealthy;
-  }
-  if (!(await confirmOverrides(dialogue, plan))) {
-    await dialogue.print(['nothing was started']);
-    conclude();
-    return exitCodes.notHealthy;
-  }
-  const answer = await dialogue.ask({
-    key: 'apply',
-    text: [
-      applyRequest.upgrade
-        ? 'You confirm each part of the control plane once, and each kubelet.'
-        : 'Nothing changes before you confirm it, node by node.',
-    ],
-    typed: null,
-    options: [createOption('start'), createOption('quit')],
-    other: null,
-    isByLabel: true,
-  });
+  if (plan.verdict !== 'ready') return giveUp(': see above');
+  if (!(await confirmOverrides(dialogue, plan))) return giveUp('');
+  const notice = applyRequest.upgrade
+    ? 'You confirm each part of the control plane once, and each kubelet.'
+    : 'Nothing changes before you confirm it, node by node.';
+  const answer = await dialogue.ask(createQuestion('apply', [notice], [createOption('start'), createOption('quit')]));
   if (answer.kind !== 'option' || answer.index !== 0) return exitCodes.notHealthy;
   const refusal = power.begin(request);
-  if (refusal === null) return null;
-  await dialogue.print([`nothing was started: ${refusal}`]);
-  conclude();
-  return exitCodes.notHealthy;
+  return refusal === null ? null : giveUp(`: ${refusal}`);
 }
 
 /**

@@ -18,14 +18,13 @@ function describeStepRow({ name, state, startedAt, endedAt, text }: StepRow): st
   const took = startedAt === null || endedAt === null ? '' : ` after ${formatDuration(endedAt - startedAt)}`;
   const printed = text === null || text === '' ? '' : `: ${text}`;
   switch (state) {
-    case 'waiting':
-      return null;
     case 'running':
       return `${name}${printed === '' ? ': started' : printed}`;
     case 'done':
       return `${name}: done${took}`;
     case 'failed':
       return `${name}: failed${took}${printed}`;
+    case 'waiting':
     case 'not seen':
       return null;
   }
@@ -86,15 +85,8 @@ const isChanged = (before: unknown, now: unknown): boolean => JSON.stringify(bef
 
 function viewKindChangeLines(before: RunView, now: RunView): readonly string[] {
   if (now.kind === before.kind) return [];
-  switch (now.kind) {
-    case 'looking':
-      return ['looking for an unfinished upgrade'];
-    case 'theirs':
-    case 'broken':
-      return [now.text];
-    default:
-      return [];
-  }
+  if (now.kind === 'looking') return ['looking for an unfinished upgrade'];
+  return 'text' in now ? [now.text] : [];
 }
 
 function headerLinesForRun({ state, journal, meanwhile }: RunProgress): readonly string[] {

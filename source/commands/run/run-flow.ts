@@ -116,10 +116,8 @@ export function followRun({
           void collectSupport();
           break;
         case 'pause':
-          run.pause();
-          break;
         case 'resume':
-          run.resume();
+          run[intent.kind]();
           break;
         case 'quit':
           finish('quit');

@@ -73,6 +73,12 @@ function buildQuestion(key: string, text: readonly string[], offers: readonly Op
   };
 }
 
+const withTypedWord = (asked: RunQuestion, typed: Question['typed'], intent: AnswerIntent): RunQuestion => ({
+  ...asked,
+  question: { ...asked.question, typed },
+  typed: intent,
+});
+
 const maxNamesInQuestion = 12;
 
 const formatStatement = ({ role, text }: Statement): string => (role === 'warning' ? `Warning: ${text}` : text);
@@ -99,12 +105,12 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
     confirm.scope,
     ...describeInterruptions(listPendingInterruptions(state), name, maxNamesInQuestion),
   ];
-  const { question, options } = buildQuestion(`confirm ${state.ticket}`, text, offers);
-  return {
-    question: { ...question, typed: { word: confirm.word, prompt: confirm.prompt } },
-    typed: { kind: 'confirm', ticket: state.ticket, word: confirm.word },
-    options,
-  };
+  const [{ ticket }, { word, prompt }] = [state, confirm];
+  return withTypedWord(
+    buildQuestion(`confirm ${ticket}`, text, offers),
+    { word, prompt },
+    { kind: 'confirm', ticket, word },
+  );
 }
 
 const listDescribedOptions = (run: RunProgress): readonly OptionWithIntent[] =>
@@ -149,16 +155,9 @@ function inProgressMenu({ state }: RunProgress): RunQuestion {
 function buildChoiceConfirmation({ state, step }: RunProgress, choice: ChoiceToConfirm): RunQuestion {
   const { word, purpose } = getChoicePrompt(choice, state);
   const { does } = describeRunChoice(choice, state, step?.reported ?? null);
-  const { question, options } = buildQuestion(
-    `${word} ${getRunStateKey(state)}`,
-    [does, ...describeChoiceEffects(choice, state).map(formatStatement)],
-    [[createOption('back'), { kind: 'back' }]],
-  );
-  return {
-    question: { ...question, typed: { word, prompt: `Type ${word} to ${purpose}` } },
-    typed: { kind: 'choose', choice },
-    options,
-  };
+  const text = [does, ...describeChoiceEffects(choice, state).map(formatStatement)];
+  const asked = buildQuestion(`${word} ${getRunStateKey(state)}`, text, [[createOption('back'), { kind: 'back' }]]);
+  return withTypedWord(asked, { word, prompt: `Type ${word} to ${purpose}` }, { kind: 'choose', choice });
 }
 
 function ownRunQuestion(

@@ -6,6 +6,7 @@ import { buildNodeStepRows, getStepDurationKind } from '../../domain/run/node-st
 import { describeRunNode, describeRunPhase } from '../../domain/run/run-text.ts';
 import { getCurrentStep, getTaskAt } from '../../domain/run/transitions.ts';
 import { describeTrialCountdown } from '../../domain/run/trial.ts';
+import { listDoneNodeDurations } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { getRunProgress } from '../../ui/pages/run-view.ts';
 import { prefixWithNodeName } from './progress-lines.ts';
@@ -83,11 +84,6 @@ export function heartbeatLinesForRun(view: RunView, context: RunStatusContext): 
   ];
   return lines.length > 0 ? lines : [describeRunPhase(run.state)];
 }
-
-const listDoneNodeDurations = ({ state, turns }: RunProgress): readonly number[] =>
-  turns.flatMap(({ startedAt, endedAt }, index) =>
-    state.nodes[index]?.state === 'done' && startedAt !== null && endedAt !== null ? [endedAt - startedAt] : [],
-  );
 
 /** These lines are printed when the user presses Enter on an empty line. */
 export function fullRunStatusLines(view: RunView, context: RunStatusContext): readonly string[] {

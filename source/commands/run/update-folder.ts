@@ -11,7 +11,7 @@ import { refreshLiveData } from '../../state/preflight/read-live.ts';
 import type { RunView } from '../../state/run/run-view.ts';
 import type { DriftSource } from '../../ui/core/data-sources.ts';
 import type { Dialogue } from '../shared/dialogue.ts';
-import { createOption } from '../shared/question.ts';
+import { createOption, createQuestion } from '../shared/question.ts';
 import type { PlainSession } from './plain-session.ts';
 
 /** Lists the old versions that remain in the folder, with file and line, and without duplicates. */
@@ -87,19 +87,13 @@ async function confirmAndWriteVersions(
   path: string,
 ): Promise<string | null> {
   const edits = source.getState().edits?.edits ?? [];
-  const answer = await dialogue.ask({
-    key: 'folder',
-    text: [
-      `${path} has the versions from before the upgrade. These lines get the new ones:`,
-      ...edits.map(
-        ({ file, line, before, after }) => `${file}:${line}: ${stripYamlComment(before)} → ${stripYamlComment(after)}`,
-      ),
-    ],
-    typed: null,
-    options: [createOption('write'), createOption('leave')],
-    other: null,
-    isByLabel: true,
-  });
+  const text = [
+    `${path} has the versions from before the upgrade. These lines get the new ones:`,
+    ...edits.map(
+      ({ file, line, before, after }) => `${file}:${line}: ${stripYamlComment(before)} → ${stripYamlComment(after)}`,
+    ),
+  ];
+  const answer = await dialogue.ask(createQuestion('folder', text, [createOption('write'), createOption('leave')]));
   if (answer.kind !== 'option' || answer.index !== 0) return null;
   const { isWritten, message } = await source.writeVersions();
   await dialogue.print([message]);

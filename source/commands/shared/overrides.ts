@@ -2,7 +2,7 @@ import type { PowerOverride, PowerPlan } from '../../domain/power/types.ts';
 import { listOpenBlockers } from '../../domain/preflight/finding.ts';
 import { listOverriddenFindings } from '../../views/check-text.ts';
 import type { Dialogue } from './dialogue.ts';
-import { createOption } from './question.ts';
+import { createOption, createQuestion } from './question.ts';
 
 /** Finds the blockers that `--override` names. A key without a match is ignored, because its blocker may be gone. */
 export function resolveOverrideKeys({ checks }: PowerPlan, keys: readonly string[]): readonly PowerOverride[] {
@@ -19,14 +19,8 @@ export async function askToOverride(
   text: readonly string[],
   decline: string,
 ): Promise<boolean> {
-  const answer = await dialogue.ask({
-    key: `override ${word} ${text}`,
-    text,
-    typed: { word, prompt: `Type ${word} to override it` },
-    options: [createOption(decline)],
-    other: null,
-    isByLabel: true,
-  });
+  const question = createQuestion(`override ${word} ${text}`, text, [createOption(decline)]);
+  const answer = await dialogue.ask({ ...question, typed: { word, prompt: `Type ${word} to override it` } });
   return answer.kind === 'typed';
 }
 

@@ -29,6 +29,16 @@ export type TypedAnswer =
 
 export const createOption = (label: string, text: string | null = null): QuestionOption => ({ label, text });
 
+/** A question whose options are chosen by their labels. */
+export const createQuestion = (key: string, text: readonly string[], options: readonly QuestionOption[]): Question => ({
+  key,
+  text,
+  options,
+  typed: null,
+  other: null,
+  isByLabel: true,
+});
+
 /** Option numbers get a "#" prefix if the confirmation word is itself a number, as for a node named "1". */
 function formatOptionNumber({ typed }: Question, index: number): string {
   const number = String(index + 1);

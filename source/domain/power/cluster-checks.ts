@@ -5,7 +5,7 @@ import { nodeName } from '../node.ts';
 import type { StoppingControlPlane } from '../preflight/api-servers.ts';
 import { findEtcdBlockers } from '../preflight/etcd.ts';
 import { listRefusedEvictions } from '../preflight/evictions.ts';
-import { makeFinding } from '../preflight/finding.ts';
+import { makeFinding, warnAbout } from '../preflight/finding.ts';
 import { checkUnmovablePods, filterNodesWithFinding, getKubernetesNodeName } from '../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import type { Finding, KubernetesReport } from '../preflight/survey.ts';
@@ -25,7 +25,7 @@ export function buildQuorumWarnings(
   if (isRebootFree(input, task, address)) return [];
   const isWipedOut = endsCluster && task.kind === 'reset' && isEphemeralWiped(task);
   const reason = isWipedOut ? 'the only etcd member, so all etcd data is permanently lost' : warning;
-  return [makeFinding('warning', reason, null, { address })];
+  return warnAbout(address, reason, null);
 }
 
 /** Cases without a quorum are skipped, because no API server works then and the etcd checks report that. */
@@ -83,28 +83,18 @@ function getKubeconfigDenial(input: PlanInput): Failure | null {
 /** Reports what happens to the node's pods, and what could not be checked. */
 export function checkPodImpact(input: PlanInput, task: PowerTask, going: NodeGoingDown): readonly Finding[] {
   const { record, name } = going;
-  const about = { address: record.address };
+  const warn = (reason: string) => warnAbout(record.address, reason, null);
   const drain = decideDrain(input, task, going);
   const kubernetes = input.survey.cluster.kubernetes;
   const report = getLastValue(kubernetes);
   const own = getLastValue(record.facts.kubernetes)?.name ?? nodeName(record);
   const pods = report?.evictable[own] ?? 0;
   const error = getLoadError(kubernetes);
+  const stopping = `${pluralize(pods, 'pod')} on ${name} ${pods === 1 ? 'stops' : 'stop'}`;
   const denied = getKubeconfigDenial(input);
   return [
-    ...(drain.blocker === null
-      ? []
-      : [makeFinding('warning', `${name} is not drained: ${drain.blocker}`, null, about)]),
-    ...(!drain.isDrained && pods > 0
-      ? [
-          makeFinding(
-            'warning',
-            `${pluralize(pods, 'pod')} on ${name} ${pods === 1 ? 'stops' : 'stop'} with it, and disruption budgets are ignored`,
-            null,
-            about,
-          ),
-        ]
-      : []),
+    ...(drain.blocker === null ? [] : warn(`${name} is not drained: ${drain.blocker}`)),
+    ...(!drain.isDrained && pods > 0 ? warn(`${stopping} with it, and disruption budgets are ignored`) : []),
     ...(drain.isDrained && report ? checkDrainBlockers(report, task, going, own) : []),
     ...(error && drain.blocker === null
       ? [buildApiUnreachableFinding(task, going, denied ?? error, drain.isDrained)]

@@ -1,5 +1,5 @@
 import { type NodeRecord, nodeName } from '../node.ts';
-import { makeFinding } from '../preflight/finding.ts';
+import { warnAbout } from '../preflight/finding.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { shouldPowercycle } from '../preflight/planned-commands.ts';
 import type { Finding } from '../preflight/survey.ts';
@@ -13,5 +13,5 @@ const mayUseKexecAnyway = (task: PowerTask): boolean =>
 export function checkKexec(input: PlanInput, task: PowerTask, record: NodeRecord): readonly Finding[] {
   if (!mayUseKexecAnyway(task) || !shouldPowercycle(input, record)) return [];
   const reason = `${nodeName(record)} may reboot with kexec, because a ${task.kind} has no mode powercycle`;
-  return [makeFinding('warning', reason, 'if it hangs, power it off and on', { address: record.address })];
+  return warnAbout(record.address, reason, 'if it hangs, power it off and on');
 }

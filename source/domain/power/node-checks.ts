@@ -10,7 +10,7 @@ import { checkClusterEndpoint, listClusterEndpoints } from '../preflight/check-e
 import { checkStage } from '../preflight/check-nodes.ts';
 import { findDowngradeConfigBlocker } from '../preflight/documents.ts';
 import { getVirtualIps } from '../preflight/endpoint.ts';
-import { makeFinding } from '../preflight/finding.ts';
+import { makeFinding, warnAbout } from '../preflight/finding.ts';
 import { checkNextBoot, findRollbackTarget } from '../preflight/next-boot.ts';
 import { checkSurveyPendingConfig } from '../preflight/pending.ts';
 import type { PlanInput } from '../preflight/plan.ts';
@@ -102,11 +102,7 @@ function checkRebootMode(
     const reason = `${name}: the mode "force" needs Talos and talosctl 1.12 or newer`;
     return [makeFinding('blocked', reason, 'choose another mode', { address })];
   }
-  return [
-    makeFinding('warning', `${name}: nothing is stopped cleanly, and file systems are not unmounted`, null, {
-      address,
-    }),
-  ];
+  return warnAbout(address, `${name}: nothing is stopped cleanly, and file systems are not unmounted`, null);
 }
 
 /**
@@ -136,9 +132,7 @@ export function checkRollbackConfig(input: PlanInput, { record, name }: NodeGoin
         key: `kubernetes-version/${kind}`,
       }),
     ),
-    ...(reason === null && getLoadError(configuration)
-      ? [makeFinding('warning', unknown, null, { address: record.address })]
-      : []),
+    ...(reason === null && getLoadError(configuration) ? warnAbout(record.address, unknown, null) : []),
   ];
 }
 

@@ -2,7 +2,7 @@ import { getMinorVersion } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord } from '../node.ts';
 import { getTalosVersion } from '../node-facts.ts';
 import { isBeingRead } from '../preflight/answers.ts';
-import { makeFinding } from '../preflight/finding.ts';
+import { warnAbout } from '../preflight/finding.ts';
 import { findRollbackTarget, getDefaultBootVersion } from '../preflight/next-boot.ts';
 import type { PlanInput } from '../preflight/plan.ts';
 import { type Finding, getNodeSurvey } from '../preflight/survey.ts';
@@ -21,9 +21,7 @@ export function checkRollbackVersion(input: PlanInput, record: NodeRecord, name:
   const { defaultVersion } = getNodeSurvey(input.survey, record.address);
   if (isBeingRead(record, record.facts.version) || isBeingRead(record, defaultVersion)) return [];
   const [running, target] = [getTalosVersion(record), findRollbackTarget(input, record)?.version];
-  const warning = (reason: string, remedy: string) => [
-    makeFinding('warning', reason, remedy, { address: record.address }),
-  ];
+  const warning = (reason: string, remedy: string) => warnAbout(record.address, reason, remedy);
   const isWorker = getNodeRole(record) === 'worker';
   const etcd = 'if it has an older etcd minor, etcd may not start';
   const minors = 'the etcd minor changed from 1.10 to 1.11 and from 1.13 to 1.14';

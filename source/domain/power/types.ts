@@ -1,7 +1,5 @@
-import type { ForecastRequest } from '../forecast/interruptions.ts';
-import type { NodeRole } from '../node.ts';
 import type { PowerCheckId } from '../preflight/check-list.ts';
-import type { BlockerOverride, Check, PlannedCommand } from '../preflight/plan.ts';
+import type { BlockerOverride, Check, NodePlan, PlannedCommand } from '../preflight/plan.ts';
 import type { KubernetesUpgrade } from '../upgrade-k8s/images.ts';
 
 /** `default` boots the new kernel with kexec. `force` skips the clean shutdown and needs talosctl 1.12+. */
@@ -60,22 +58,14 @@ export interface PowerRequest {
   readonly overrides: readonly PowerOverride[];
 }
 
-export interface PowerNodePlan {
-  readonly address: string;
-  /** The host name, or the address if the name is unknown. */
-  readonly name: string;
-  readonly role: NodeRole | null;
+export interface PowerNodePlan
+  extends Pick<NodePlan, 'address' | 'name' | 'role' | 'place' | 'meanwhile' | 'forecastRequest'> {
   /** The running Talos version, or null if it is unknown. */
   readonly version: string | null;
   /** Null if no endpoint reaches the node. */
   readonly command: PlannedCommand | null;
-  /** This explains the node's position in the order, e.g. "etcd leader, goes last of the control planes". */
-  readonly place: string | null;
   /** Each sentence describes one effect: what is wiped, the node's final state, or the impact on etcd. */
   readonly does: readonly string[];
-  /** Each sentence says what stays available while the node is down. */
-  readonly meanwhile: readonly string[];
-  readonly forecastRequest?: ForecastRequest | undefined;
   /** With `cluster`, the user must type the cluster's name, because the task destroys the cluster. */
   readonly confirmation: 'y' | 'name' | 'cluster';
 }

@@ -1,9 +1,11 @@
 import { formatNameList } from '../count-text.ts';
+import type { ReadingValues } from '../freshness.ts';
 import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
-import { createNodeRecord, isUnresponsive, type NodeFacts, type NodeRecord } from '../node.ts';
+import { createNodeRecord, type FactName, isUnresponsive, type NodeFacts, type NodeRecord } from '../node.ts';
 import { makeFinding } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
 import type { Finding } from './survey.ts';
+import { getNodeSurvey, type NodeSurveyKey } from './survey.ts';
 
 export type NodeLabel = Pick<NodePlan, 'address' | 'name'>;
 
@@ -105,6 +107,20 @@ export function groupReadResults<T, N extends NodeLabel = NodePlan>(
     unread: asked.flatMap(({ node, reason }) => (reason === null ? [] : [{ node, reason }])),
   };
 }
+
+/** One of the live view's readings, from these nodes. */
+export function groupFact<K extends FactName, N extends NodeLabel>(nodes: readonly N[], input: PlanInput, name: K) {
+  const getFacts = createFactsLookup(input);
+  return groupReadResults(nodes, input, (address) => getFacts(address)[name] as Loaded<ReadingValues[K]>);
+}
+
+/** One of the survey's readings, from these nodes. */
+export const groupSurvey = <K extends NodeSurveyKey, N extends NodeLabel>(
+  nodes: readonly N[],
+  input: PlanInput,
+  name: K,
+) =>
+  groupReadResults(nodes, input, (address) => getNodeSurvey(input.survey, address)[name] as Loaded<ReadingValues[K]>);
 
 /**
  * Creates one warning for each distinct reason.

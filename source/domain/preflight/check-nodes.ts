@@ -8,7 +8,7 @@ import { getTalosVersion } from '../node-facts.ts';
 import { explainStuckBoot, isTransitionalStage, stuckBootRemedy } from '../transitions.ts';
 import { createGroupFinding, type NodeLabel } from './answers.ts';
 import { getVirtualIps } from './endpoint.ts';
-import { makeFinding } from './finding.ts';
+import { makeFinding, warnAbout } from './finding.ts';
 import type { NodeParticipation, PlanInput } from './plan.ts';
 import type { NodeDownPolicy, RuleResult } from './policy.ts';
 import type { Finding } from './survey.ts';
@@ -148,7 +148,7 @@ export function checkStage(record: NodeRecord, now: number, policy: NodeDownPoli
   // A silent node may stay in its last stage for long, and `checkNodes` reports the silence.
   if (stage === 'running' || isUnresponsive(record)) return [];
   const stuck = explainStuckBoot(record, now);
-  if (stuck !== null) return [makeFinding('warning', `${name} is stuck: ${stuck}`, stuckBootRemedy, { address })];
+  if (stuck !== null) return warnAbout(address, `${name} is stuck: ${stuck}`, stuckBootRemedy);
   if (!isTransitionalStage(stage) && !policy.needsWorkingNode) return [];
   const reason = `${name} is ${isTransitionalStage(stage) ? stage : `in stage ${stage}`}`;
   const about = { address, key: policy.needsWorkingNode ? undefined : `stage/${stage}` };

@@ -134,3 +134,8 @@ export const isWarning = ({ status, isOverridden }: Finding): boolean => status 
 
 export const formatFindingWithRemedy = ({ reason, remedy }: Finding): string =>
   remedy === null ? reason : `${reason}; ${remedy.endsWith('.') ? formatRemedyClause({ next: remedy }) : remedy}`;
+
+/** What a rule returns if it has one warning about one node. */
+export const warnAbout = (address: string, reason: string, remedy: string | null): Finding[] => [
+  makeFinding('warning', reason, remedy, { address }),
+];

@@ -5,7 +5,7 @@ import { getLastValue, type Loaded, loadingState } from '../loaded.ts';
 import type { KubernetesNode } from '../node.ts';
 import { markStaleIfSilent, type NodeLabel } from './answers.ts';
 import { hasOtherOpenNode } from './disruptions.ts';
-import { makeFinding } from './finding.ts';
+import { warnAbout } from './finding.ts';
 import type { NodePlan, PlanInput } from './plan.ts';
 import type { Finding, KubernetesReport } from './survey.ts';
 
@@ -45,12 +45,9 @@ export function checkUnmovablePods(
   const isAlone = report.nodes.length === 1;
   const reason = isAlone ? 'there is no other node' : 'every other node is cordoned or not Ready';
   const remedy = isAlone ? '' : '; if that matters, uncordon a node';
-  return [
-    makeFinding(
-      'warning',
-      `${pluralize(stuck, 'pod')} on ${name} cannot run elsewhere: ${reason}`,
-      `${stuck === 1 ? 'it is' : 'they are'} down until ${name} is back${remedy}`,
-      { address },
-    ),
-  ];
+  return warnAbout(
+    address,
+    `${pluralize(stuck, 'pod')} on ${name} cannot run elsewhere: ${reason}`,
+    `${stuck === 1 ? 'it is' : 'they are'} down until ${name} is back${remedy}`,
+  );
 }

@@ -1,13 +1,9 @@
 import { talosctlLine } from '../command-line.ts';
 import type { PendingConfigKind } from '../drift/node-drift.ts';
 import { getLastValue, getLoadError, type Loaded } from '../loaded.ts';
-import { makeFinding } from './finding.ts';
+import type { NodeLabel } from './answers.ts';
+import { warnAbout } from './finding.ts';
 import { type Finding, getNodeSurvey, type MachineConfigSummary, type PlanSurvey } from './survey.ts';
-
-interface NamedNode {
-  readonly name: string;
-  readonly address: string;
-}
 
 const getPendingWarnings = (
   address: string,
@@ -22,24 +18,24 @@ const getPendingWarnings = (
 export type PendingConfiguration = Loaded<Pick<MachineConfigSummary, 'pending'>>;
 
 /** Warns if a node will boot with a different configuration. Talos before 1.10 does not report this. */
-function checkKnownPending(configuration: PendingConfiguration, { name, address }: NamedNode): readonly Finding[] {
+function checkKnownPending(configuration: PendingConfiguration, { name, address }: NodeLabel): readonly Finding[] {
   const pending = getLastValue(configuration)?.pending;
   if (pending === undefined) return [];
   const [reason, remedy] = getPendingWarnings(address)[pending];
-  return [makeFinding('warning', `${name} ${reason}`, remedy, { address })];
+  return warnAbout(address, `${name} ${reason}`, remedy);
 }
 
 /** Warns if a configuration is staged or on trial, and also if the configuration cannot be read. */
-export function checkPendingConfig(configuration: PendingConfiguration, node: NamedNode): readonly Finding[] {
+export function checkPendingConfig(configuration: PendingConfiguration, node: NodeLabel): readonly Finding[] {
   const { name, address } = node;
   const error = getLoadError(configuration);
   if (!error) return checkKnownPending(configuration, node);
   const reason = `unknown whether ${name} has a configuration staged or on trial: ${error.message}`;
-  return [makeFinding('warning', reason, null, { address })];
+  return warnAbout(address, reason, null);
 }
 
-export const checkSurveyKnownPending = (survey: PlanSurvey, node: NamedNode): readonly Finding[] =>
+export const checkSurveyKnownPending = (survey: PlanSurvey, node: NodeLabel): readonly Finding[] =>
   checkKnownPending(getNodeSurvey(survey, node.address).configuration, node);
 
-export const checkSurveyPendingConfig = (survey: PlanSurvey, node: NamedNode): readonly Finding[] =>
+export const checkSurveyPendingConfig = (survey: PlanSurvey, node: NodeLabel): readonly Finding[] =>
   checkPendingConfig(getNodeSurvey(survey, node.address).configuration, node);

@@ -2,7 +2,7 @@ import { kubectlLine } from '../command-line.ts';
 import { formatNameList } from '../count-text.ts';
 import { forecastDrain } from '../forecast/forecast.ts';
 import { hasOtherOpenNode, type Pod } from './disruptions.ts';
-import { makeFinding } from './finding.ts';
+import { makeFinding, warnAbout } from './finding.ts';
 import type { Finding, KubernetesReport, VirtualMachine } from './survey.ts';
 
 /** This mirrors the KubeVirt resource of the same name. */
@@ -106,7 +106,7 @@ export function checkVirtualMachines(
     ...own
       .filter(({ onEviction }) => onEviction !== 'stops')
       .map((one) => buildMigrationFinding(one, address, mayBlock)),
-    ...(stopped.length > 0 ? [makeFinding('warning', reason, null, { address })] : []),
+    ...(stopped.length > 0 ? warnAbout(address, reason, null) : []),
   ];
 }
 

@@ -21,23 +21,11 @@ const say = (role: Statement['role'], texts: readonly string[]): readonly Statem
   texts.map((text) => ({ role, text }));
 
 /** These choices need a typed confirmation. */
-export type ChoiceToConfirm = Extract<
-  RunUserChoice,
-  | 'skip'
-  | 'abort'
-  | 'uncordon'
-  | 'end talosctl'
-  | 'override'
-  | 'accept'
-  | 'accept all'
-  | 'take over'
-  | 'move back'
-  | 'all workers'
->;
+export type ChoiceToConfirm = keyof typeof promptsByChoice;
 
 type ChoicePrompt = Readonly<Record<'word' | 'purpose', string>>;
 
-const promptsByChoice: Readonly<Record<ChoiceToConfirm, (name: string, state: RunState) => ChoicePrompt>> = {
+const promptsByChoice = {
   skip: (name) => ({ word: 'skip', purpose: `skip ${name}` }),
   abort: () => ({ word: 'abort', purpose: 'end the run' }),
   uncordon: (name) => ({ word: 'uncordon', purpose: `uncordon ${name}` }),
@@ -52,7 +40,7 @@ const promptsByChoice: Readonly<Record<ChoiceToConfirm, (name: string, state: Ru
     word: name,
     purpose: `override the ${phase === 'failed' ? 'failed drain' : 'wait'}`,
   }),
-};
+} satisfies Partial<Record<RunUserChoice, (name: string, state: RunState) => ChoicePrompt>>;
 
 /** A choice needs a typed confirmation if it ends, skips or changes something at once. */
 export const needsTypedConfirmation = (choice: string): choice is ChoiceToConfirm =>

@@ -62,9 +62,10 @@ export function recheckRestart(context: RecheckContext, action: RestartAction): 
   }
   const restart: RebootOrRollbackContext = { ...context, record, role: getNodeRole(record) ?? node.role };
   const etcd = checkEtcdForRestart(restart);
-  const own = [...findSessionBlockers(input), ...findNodeBlockers(restart, action)];
+
   const blocked = [
-    ...own,
+    ...withoutNulls(input.readOnly ? 'this session is read-only' : null, input.accessFailure?.message ?? null),
+    ...findNodeBlockers(restart, action),
     ...withoutNulls(etcd.unknown, etcd.breaks),
     ...findApiServerBlockers(restart),
     ...(action === 'rollback' ? [...findRollbackBlockers(restart), ...findKubeDowngradeBlockers(restart)] : []),
@@ -83,10 +84,6 @@ function findApiServerBlockers({ run, node, input, role }: RebootOrRollbackConte
 
 const withoutNulls = (...reasons: readonly (string | null)[]): readonly string[] =>
   reasons.filter((reason) => reason !== null);
-
-function findSessionBlockers({ readOnly, accessFailure }: PlanInput): readonly string[] {
-  return [...(readOnly ? ['this session is read-only'] : []), ...(accessFailure ? [accessFailure.message] : [])];
-}
 
 const checkStageAndEndpoints = ({ record, node, input }: RebootOrRollbackContext): readonly Finding[] => [
   ...checkStage(record, input.now, repairPolicy),

@@ -37,3 +37,9 @@ export function summarizeRun({ state, journal, alsoLeft, ended, report }: RunPro
 }
 
 export const formatSummaryItem = (item: SummaryItem): string => item.join(': ');
+
+/** In ms. */
+export const listDoneNodeDurations = ({ state, turns }: RunProgress): readonly number[] =>
+  turns.flatMap(({ startedAt, endedAt }, at) =>
+    state.nodes[at]?.state === 'done' && startedAt !== null && endedAt !== null ? endedAt - startedAt : [],
+  );

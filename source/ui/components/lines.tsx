@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from 'node:util';
 import chalk from 'chalk';
 import { Box, Text } from 'ink';
 import { memo, type ReactElement, type ReactNode } from 'react';
@@ -74,6 +73,11 @@ interface LineTextProps {
   readonly isSelected?: boolean;
 }
 
+const isSameLine = (a: LineTextProps, b: LineTextProps): boolean =>
+  a.isSelected === b.isSelected &&
+  a.line.length === b.line.length &&
+  a.line.every(({ text, tone }, index) => text === b.line[index]?.text && tone === b.line[index]?.tone);
+
 /** Pages build their lines anew for each frame, but few of them change. */
 export const LineText = memo(function LineText({ line, isSelected = false }: LineTextProps): ReactElement {
   return (
@@ -82,7 +86,7 @@ export const LineText = memo(function LineText({ line, isSelected = false }: Lin
       <Spans line={line} />
     </ListRow>
   );
-}, isDeepStrictEqual);
+}, isSameLine);
 
 /** Renders the lines of a pane with one column of padding on each side. */
 export function PaneLines({

@@ -1,7 +1,7 @@
 import { pluralize } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
-import type { PowerPlan } from '../../domain/power/types.ts';
-import type { PathStep, TalosUpgradeStep, UpgradePath, UpgradePlan } from '../../domain/preflight/plan.ts';
+import type { PowerNodePlan, PowerPlan } from '../../domain/power/types.ts';
+import type { NodePlan, PathStep, TalosUpgradeStep, UpgradePath, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { Finding } from '../../domain/preflight/survey.ts';
 import { isDowngrade } from '../../domain/upgrade/path.ts';
 import { checkCountsText, countChecks, findingText } from '../../views/check-text.ts';
@@ -26,7 +26,7 @@ export function findingLines(finding: Finding, name: string | null, columns: num
  * Returns the node's own findings and the blockers that it shares with other nodes, blockers first. Shared warnings are
  * left out, because they would be the same on every node.
  */
-export function listNodeFindings({ checks }: UpgradePlan, address: string): readonly Finding[] {
+export function listNodeFindings({ checks }: AnyPlan, address: string): readonly Finding[] {
   const isAbout = (one: Finding): boolean =>
     one.address === address || (one.status === 'blocked' && one.concerns.includes(address));
   const rank = ({ status }: Finding): number => Number(status !== 'blocked');
@@ -110,11 +110,6 @@ interface VerdictLabel {
 
 type AnyPlan = UpgradePlan | PowerPlan;
 
-/** Returns e.g. "step 1 of 10", or null if the path has no other steps. */
-function stepNumberText({ path }: UpgradePlan): string | null {
-  return path.steps.length > 1 ? `step 1 of ${path.steps.length}` : null;
-}
-
 const readyGlyph = statusGlyphs.passed;
 
 export function findVerdictBlocker(verdict: UpgradePlan['verdict']): string | null {
@@ -125,12 +120,11 @@ export function findVerdictBlocker(verdict: UpgradePlan['verdict']): string | nu
 
 function readyText(plan: AnyPlan): string {
   if (!('path' in plan)) return 'ready';
-  const { step, nodes } = plan;
+  const { step, nodes, path } = plan;
   if (isDowngrade(step)) {
     return `ready to downgrade ${pluralize(nodes.filter(({ part }) => part === 'upgrade').length, 'node')}`;
   }
-  const number = stepNumberText(plan);
-  return number === null ? 'ready' : `ready for ${number}`;
+  return path.steps.length > 1 ? `ready for step 1 of ${path.steps.length}` : 'ready';
 }
 
 export function shortVerdictLabel(plan: AnyPlan): VerdictLabel {
@@ -157,3 +151,34 @@ export function longVerdictLabel(plan: AnyPlan): VerdictLabel {
   const by = blocked.join(', ') || '--nodes, --leave-out or --canary';
   return { text: `${statusGlyphs.blocked} blocked by: ${by}`, tone };
 }
+
+export const planPartLabels: Readonly<Record<NodePlan['part'], string>> = {
+  upgrade: 'is upgraded',
+  'at target': 'at the target',
+  newer: 'newer than the target',
+  'left out': 'excluded',
+  'not known': 'version unknown',
+};
+
+const confirmationHints: Readonly<Record<PowerNodePlan['confirmation'], string>> = {
+  y: 'type y',
+  name: 'type the node’s name',
+  cluster: 'type the cluster’s name, because this destroys the cluster',
+};
+
+/** Only the first sentence gets the label. */
+export function labelledListLines(label: string, sentences: readonly string[], columns: number): readonly Line[] {
+  return sentences.flatMap((sentence, index) => labelledLines(index === 0 ? label : '', sentence, columns));
+}
+
+/** What stays up while a node is down, why it has its place in the order, and how it is confirmed. */
+export const nodeTurnLines = ({ meanwhile, place, confirmation }: NodePlan | PowerNodePlan, columns: number) => [
+  ...labelledListLines('while down', meanwhile, columns),
+  ...(place === null ? [] : labelledLines('place', place, columns)),
+  ...labelledLines(
+    'to confirm',
+    confirmationHints[confirmation],
+    columns,
+    confirmation === 'cluster' ? 'warning' : 'dim',
+  ),
+];

@@ -4,7 +4,7 @@ import { getNodeRole, type NodeRecord } from '../../domain/node.ts';
 import { cannotUncordonMessage, isOnlyControlPlane } from '../../domain/power/going-down.ts';
 import type { PowerPlan, PowerRequest } from '../../domain/power/types.ts';
 import { chooseTalosctl } from '../../domain/preflight/planned-commands.ts';
-import type { Finding, PlanSurvey } from '../../domain/preflight/survey.ts';
+import type { PlanSurvey } from '../../domain/preflight/survey.ts';
 import { firstMinorWith } from '../../domain/talos-features.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import type { RunView } from '../../state/run/run-view.ts';
@@ -103,11 +103,4 @@ export function getPowerPageData(screen: Screen): PowerPageData | null {
   const now = { request, capabilities, plan: screen.sources.power.plan(request) };
   pageDataCache.set(screen, { from, now });
   return now;
-}
-
-/** Returns the node's own findings and the blockers that it shares with other nodes. */
-export function listFindingsForNode({ checks }: PowerPlan, address: string): readonly Finding[] {
-  return checks.flatMap(({ findings }) =>
-    findings.filter((one) => one.address === address || (one.status === 'blocked' && one.concerns.includes(address))),
-  );
 }

@@ -8,13 +8,19 @@ import { choiceDetailLines } from '../pages/choice-rows.ts';
 import { combineFieldsByKind, getPageViewState } from '../pages/commands.ts';
 import { checkDetailLines, defineOverrides, listScreenOverrides } from '../pages/override.ts';
 import type { PageContent, PageDefinition } from '../pages/page.ts';
-import { findingLines } from '../pages/plan-lines.ts';
+import {
+  findingLines,
+  labelledListLines,
+  listNodeFindings,
+  nodeTurnLines,
+  shortVerdictLabel,
+} from '../pages/plan-lines.ts';
 import { checkSentenceLines, foldedRowText } from '../text/check-lines.ts';
 import { dimFlagsAndHashes, fullCommandLines } from '../text/command-lines.ts';
 import { forecastRestLines, forecastSummaryLines } from '../text/forecast-lines.ts';
 import { joinParagraphs, type Line, labelledLines, span, statusGlyphs, wrapHanging } from '../text/lines.ts';
 import { findFolderUpgradeTarget, findPowerStartBlocker, handlePowerPageClose, submitPowerOption } from './commands.ts';
-import { getPowerPageData, listFindingsForNode, type PowerPageData } from './plan.ts';
+import { getPowerPageData, type PowerPageData } from './plan.ts';
 import { getPowerRows, getSelectedPowerRow, type PowerRow } from './rows.ts';
 import { explainPowerTask, getPowerTaskTitle } from './tasks.ts';
 
@@ -37,39 +43,21 @@ function taskExplanationLines(
   ]);
 }
 
-const confirmationHints: Readonly<Record<PowerNodePlan['confirmation'], string>> = {
-  y: 'type y',
-  name: 'type the node’s name',
-  cluster: 'type the cluster’s name, because this destroys the cluster',
-};
-
 /** If the node has no description yet, its new configuration is still being generated. */
 const explainMissingCommand = ({ does }: PowerNodePlan): string =>
   does.length === 0 ? 'unknown until the new configuration is ready' : 'unknown, because no endpoint reaches this node';
 
-/** Only the first sentence gets the label. */
-function labelledListLines(label: string, sentences: readonly string[], columns: number): readonly Line[] {
-  return sentences.flatMap((sentence, index) => labelledLines(index === 0 ? label : '', sentence, columns));
-}
-
 function nodeDetailLines(screen: Screen, plan: PowerPlan, node: PowerNodePlan, columns: number): readonly Line[] {
-  const { address, command, does, meanwhile, place, confirmation } = node;
+  const { address, command, does } = node;
   const forecast = forecastInterruptions(node.forecastRequest);
   return [
-    ...listFindingsForNode(plan, address).flatMap((one) => findingLines({ ...one, canOverride: false }, null, columns)),
+    ...listNodeFindings(plan, address).flatMap((one) => findingLines({ ...one, canOverride: false }, null, columns)),
     ...forecastSummaryLines(forecast, node.name, columns),
     ...labelledListLines('does', does, columns),
     ...(command
       ? labelledLines('command', screen.upgrade.shown(command), columns).map(dimFlagsAndHashes)
       : labelledLines('command', explainMissingCommand(node), columns, 'dim')),
-    ...labelledListLines('while down', meanwhile, columns),
-    ...(place === null ? [] : labelledLines('place', place, columns)),
-    ...labelledLines(
-      'to confirm',
-      confirmationHints[confirmation],
-      columns,
-      confirmation === 'cluster' ? 'warning' : 'dim',
-    ),
+    ...nodeTurnLines(node, columns),
     ...forecastRestLines(forecast, node.name, columns),
   ];
 }
@@ -112,22 +100,11 @@ function getRowTitle({ request: { task } }: PowerPageData, row: PowerRow): strin
 function verdictLine({ plan }: PowerPageData): Line {
   const overrides = listOverriddenFindings(plan.checks).length;
   const note = overrides === 0 ? '' : `, ${overrides} overridden`;
-  switch (plan.verdict) {
-    case 'ready': {
-      const ready = span(`${statusGlyphs.passed} ready${note}`, 'passed');
-      const warnings = plan.checks.flatMap(({ findings }) => findings).length - overrides;
-      if (warnings === 0) return [ready];
-      return [ready, span(`  ${statusGlyphs.warning} ${pluralize(warnings, 'warning')}`, 'warning')];
-    }
-    case 'reading':
-      return [span(`${statusGlyphs.reading} reading`, 'reading')];
-    case 'nothing to do':
-      return [span('nothing to apply', 'bold')];
-    case 'blocked': {
-      const { length } = plan.checks.filter(({ status }) => status === 'blocked');
-      return [span(`${statusGlyphs.blocked} ${length} blocked${note}`, 'blocked')];
-    }
-  }
+  if (plan.verdict === 'nothing to do') return [span('nothing to apply', 'bold')];
+  const { text, tone } = shortVerdictLabel(plan);
+  const warnings = plan.verdict === 'ready' ? plan.checks.flatMap(({ findings }) => findings).length - overrides : 0;
+  const count = span(`  ${statusGlyphs.warning} ${pluralize(warnings, 'warning')}`, 'warning');
+  return [span(text + note, tone), ...(warnings > 0 ? [count] : [])];
 }
 
 function describeNextStep(screen: Screen, { plan, request }: PowerPageData): string | null {

@@ -4,11 +4,11 @@ import { displayWidth, fitToWidth, maxWidth } from '../../text/width.ts';
 import type { Screen } from '../core/screen.ts';
 import { fitNodeNames, roleText } from '../format/cells.ts';
 import { getPageViewState } from '../pages/commands.ts';
-import { summarizeNodeFindings } from '../pages/plan-lines.ts';
+import { listNodeFindings, summarizeNodeFindings } from '../pages/plan-lines.ts';
 import { formatCheckRows, formatFoldedRow, isCheckFolded, listUnfoldedChecks } from '../text/check-lines.ts';
 import { type Line, span, statusGlyphs } from '../text/lines.ts';
 import { listPowerOptions, type PowerOption } from './options.ts';
-import { listFindingsForNode, type PowerPageData } from './plan.ts';
+import type { PowerPageData } from './plan.ts';
 import { explainPowerTask } from './tasks.ts';
 
 export type PowerRow = { readonly key: string; readonly line: Line } & (
@@ -44,7 +44,7 @@ function optionRows({ request, capabilities }: PowerPageData): readonly PowerRow
 }
 
 function findingCountLine(plan: PowerPlan, address: string): Line {
-  const { text, tone } = summarizeNodeFindings(listFindingsForNode(plan, address));
+  const { text, tone } = summarizeNodeFindings(listNodeFindings(plan, address));
   return text === '' ? [] : [span(`${text}${columnSeparator}`, tone)];
 }
 
@@ -54,7 +54,7 @@ const joinChanges = (does: readonly string[]): string =>
 
 function describeNodeChanges(plan: PowerPlan, { address, does }: PowerNodePlan): string {
   if (does.length > 0) return joinChanges(does);
-  const isBlocked = listFindingsForNode(plan, address).some(({ status }) => status === 'blocked');
+  const isBlocked = listNodeFindings(plan, address).some(({ status }) => status === 'blocked');
   return isBlocked ? '' : `${statusGlyphs.reading} reading`;
 }
 

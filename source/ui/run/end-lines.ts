@@ -5,7 +5,7 @@ import { describeComparison } from '../../domain/run/comparison.ts';
 import { describeDowngradeOption, describeNextUpgradeStep, type RunReport } from '../../domain/run/report.ts';
 import { describeRunPhase } from '../../domain/run/run-text.ts';
 import { getKubeUpgrade, hasRunSucceeded, isRunComplete } from '../../domain/run/transitions.ts';
-import { type SummaryItem, summarizeRun } from '../../state/run/run-summary.ts';
+import { getOwnStep, type SummaryItem, summarizeRun } from '../../state/run/run-summary.ts';
 import type { RunProgress } from '../../state/run/run-view.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import type { Screen } from '../core/screen.ts';
@@ -70,12 +70,6 @@ function listReportFacts(ended: RunReport, reported: readonly SummaryItem[]): Re
   return facts.flatMap(([label, text]) => (text ? [[label, sanitizeLine(text)] as const] : []));
 }
 
-/** Returns the errors that talosctl reported for the node at which the run ended, if that node failed. */
-function listFailedNodeErrors({ state, step }: RunProgress): readonly string[] {
-  const hasFailed = state.nodes[state.at]?.state === 'failed' && step?.ticket === state.step?.ticket;
-  return hasFailed ? (step?.reported.problems.map(({ message }) => message) ?? []) : [];
-}
-
 const stripInlineMarkdown = (line: string): string => line.replace(/\\(.)|`([^`]*)`/g, '$1$2');
 
 const parseTableCells = (line: string): readonly string[] => line.slice(2, -2).split(' | ').map(stripInlineMarkdown);
@@ -132,6 +126,7 @@ export function endedRunLines({ screen, run, columns, isBrief }: RunLinesInput):
   // The follow-up tasks for the manifests and the config folder are not listed, as this page offers a key for each.
   const coveredByKeys = getKubeUpgrade(state.plan.task) ? state.plan.afterwards.map(({ words }) => words) : [];
   const unlisted = [...undoHints, ...coveredByKeys];
+  const failedStep = state.nodes[state.at]?.state === 'failed' ? getOwnStep(run) : null;
   const summary = {
     isComplete: hasRunSucceeded(state),
     headline: describeRunPhase(state),
@@ -139,7 +134,7 @@ export function endedRunLines({ screen, run, columns, isBrief }: RunLinesInput):
       .filter((text) => !unlisted.includes(text))
       .map(sanitizeLine),
     facts: [
-      ...listFailedNodeErrors(run).map((text) => ['error', text] as const),
+      ...(failedStep?.reported.problems ?? []).map(({ message }) => ['error', message] as const),
       ...describeComparison(state.comparison, null)
         .slice(0, 1)
         .map((text) => ['compared', text] as const),

@@ -12,6 +12,7 @@ import { buildNodeStepRows, getStepDurationKind, type StepRow } from '../../doma
 import { describeRunNode } from '../../domain/run/run-text.ts';
 import { getKubeUpgrade, getTaskAt, isAwaitingStorage } from '../../domain/run/transitions.ts';
 import type { RunNodeState, RunPlanNode, RunState } from '../../domain/run/types.ts';
+import { listDoneNodeDurations } from '../../state/run/run-summary.ts';
 import type { NodeTurnTimes, RunProgress } from '../../state/run/run-view.ts';
 import { displayWidth, padEnd } from '../../text/width.ts';
 import { fitNodeNames } from '../format/cells.ts';
@@ -49,21 +50,11 @@ const typicalImageSwapMs = 90_000;
 
 /** Converts a step to a progress phase, without talosctl's text (its log has that). Typical durations assume a reboot. */
 function toProgressPhase(row: StepRow, { state, turns }: RunProgress): ProgressPhase {
+  const kind = getStepDurationKind(state);
   // Without a reboot, the verification is the only step to wait for.
-  if (
-    row.name === 'verify' &&
-    row.state === 'waiting' &&
-    state.phase === 'working' &&
-    getStepDurationKind(state) !== 'reboot'
-  ) {
+  if (row.name === 'verify' && row.state === 'waiting' && state.phase === 'working' && kind !== 'reboot') {
     const startedAt = turns[state.at]?.startedAt ?? null;
-    return {
-      ...row,
-      text: null,
-      state: 'running',
-      startedAt,
-      usualMs: getStepDurationKind(state) === 'image' ? typicalImageSwapMs : null,
-    };
+    return { ...row, text: null, state: 'running', startedAt, usualMs: kind === 'image' ? typicalImageSwapMs : null };
   }
   const staysDown = row.name === 'down' && isDownAfterTask(getTaskAt(state.plan, state.at));
   const isTimed = infoByAction[state.action].takesDown && !staysDown;
@@ -89,25 +80,19 @@ function listWaitPhases({ state, activity, turns }: RunProgress): readonly Progr
   return [{ name, state: 'running', text: null, startedAt, endedAt: null, usualMs }];
 }
 
-const getTurnDurationMs = ({ startedAt, endedAt }: NodeTurnTimes): number | null =>
-  startedAt === null || endedAt === null ? null : endedAt - startedAt;
-
 /** Returns e.g. "last seen 20 s ago · the last node took 2 min 41 s". */
-function describeWaitTime({ state, milestones, turns }: RunProgress, now: number): string {
+function describeWaitTime(run: RunProgress, now: number): string {
+  const { state, milestones } = run;
   const observation = state.nodes[state.at]?.observation ?? null;
   const isDown = observation !== null && !observation.answers;
   const isBackSoon = !isDownAfterTask(getTaskAt(state.plan, state.at));
-  const done = turns
-    .filter((_, index) => state.nodes[index]?.state === 'done')
-    .flatMap((one) => getTurnDurationMs(one) ?? []);
+  const [done, kind] = [listDoneNodeDurations(run), getStepDurationKind(state)];
   return [
     ...(isDown && milestones ? [describeLastSeen(milestones.answeredAt, now, isBackSoon && done.length === 0)] : []),
     // The typical duration is left out if the "last seen" text or the progress bar of a new image already shows it.
-    ...(done.length === 0 && ((isDown && milestones) || !isBackSoon || getStepDurationKind(state) === 'image')
+    ...(done.length === 0 && ((isDown && milestones) || !isBackSoon || kind === 'image')
       ? []
-      : [
-          `${done.length === 0 && getStepDurationKind(state) === 'reboot' ? 'in all, ' : ''}${describeTypicalDuration(done, getStepDurationKind(state))}`,
-        ]),
+      : [`${done.length === 0 && kind === 'reboot' ? 'in all, ' : ''}${describeTypicalDuration(done, kind)}`]),
   ].join(' · ');
 }
 

@@ -1,5 +1,6 @@
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { withNodeToggled } from '../../domain/preflight/plan.ts';
+import { getUpgradeTargets } from '../../domain/upgrade/checks/check.ts';
 import type { Screen } from '../core/screen.ts';
 import { updatePageView } from '../pages/commands.ts';
 import { getUpgradeView, updateUpgradeChoices } from '../pages/upgrade-view.ts';
@@ -7,10 +8,7 @@ import { getSelectedNodePlan, hasBothRoles } from './nodes-page.ts';
 
 /** Returns the addresses of the nodes to upgrade, in order. */
 const getUpgradeOrder = (screen: Screen): readonly string[] =>
-  screen
-    .plan()
-    .nodes.filter(({ part }) => part === 'upgrade')
-    .map(({ address }) => address);
+  getUpgradeTargets(screen.plan()).map(({ address }) => address);
 
 export function findMoveBlocker(screen: Screen, direction: 1 | -1): string | null {
   const node = getSelectedNodePlan(screen);
@@ -31,8 +29,7 @@ export function moveNodeInOrder(screen: Screen, direction: 1 | -1): void {
   if (!node) return;
   const order = getUpgradeOrder(screen);
   const at = order.indexOf(node.address);
-  const others = order.filter((address) => address !== node.address);
-  const sequence = [...others.slice(0, at + direction), node.address, ...others.slice(at + direction)];
+  const sequence = order.toSpliced(at, 1).toSpliced(at + direction, 0, node.address);
   updateUpgradeChoices(screen, { sequence });
   updatePageView(screen, 'plan', { cursor: node.address });
 }

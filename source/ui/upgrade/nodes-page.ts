@@ -1,7 +1,7 @@
 import { formatAllCount, pluralize } from '../../domain/count-text.ts';
 import { forecastInterruptions } from '../../domain/forecast/interruptions.ts';
 import { parseImage, parseInstallerName } from '../../domain/image-reference.ts';
-import type { ImageChoice, NodeParticipation, NodePlan, UpgradePlan } from '../../domain/preflight/plan.ts';
+import type { ImageChoice, NodePlan, UpgradePlan } from '../../domain/preflight/plan.ts';
 import { describeSchematicEdits } from '../../domain/schematic-change.ts';
 import {
   describeExtensionOutcome,
@@ -15,7 +15,14 @@ import { fitNodeNames, roleText, unknownCellText } from '../format/cells.ts';
 import type { DetailSection } from '../format/layout.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import type { PageContent } from '../pages/page.ts';
-import { findingLines, listNodeFindings, pathSummaryLines, summarizeNodeFindings } from '../pages/plan-lines.ts';
+import {
+  findingLines,
+  listNodeFindings,
+  nodeTurnLines,
+  pathSummaryLines,
+  planPartLabels,
+  summarizeNodeFindings,
+} from '../pages/plan-lines.ts';
 import { type ColumnLayout, columnGap, formatCell, layoutColumns } from '../text/columns.ts';
 import { dimFlagsAndHashes } from '../text/command-lines.ts';
 import { forecastRestLines, forecastSummaryLines } from '../text/forecast-lines.ts';
@@ -64,16 +71,14 @@ function refusalLines({ image }: NodePlan, reportedReasons: readonly string[], c
 function nodeDetailLines(screen: Screen, node: NodePlan, columns: number): readonly Line[] {
   const findings = listNodeFindings(screen.plan(), node.address);
   const reportedReasons = findings.map(({ reason }) => reason);
-  const confirmHint = node.confirmation === 'name' ? 'type the node’s name' : 'type y';
+
   const problems = [
     ...findings.flatMap((one) => findingLines(one, null, columns)),
     ...refusalLines(node, reportedReasons, columns),
   ];
   const facts = [
     ...(node.image ? imageLines(node.image, columns) : []),
-    ...node.meanwhile.flatMap((sentence, index) => labelledLines(index === 0 ? 'while down' : '', sentence, columns)),
-    ...(node.part === 'upgrade' && node.place !== null ? labelledLines('place', node.place, columns) : []),
-    ...(node.part === 'upgrade' ? labelledLines('to confirm', confirmHint, columns, 'dim') : []),
+    ...(node.part === 'upgrade' ? nodeTurnLines(node, columns) : []),
     ...(node.part === 'upgrade' || node.place === null ? [] : wrapHanging(' ', node.place, columns)),
   ];
   const forecast = forecastInterruptions(node.forecastRequest);
@@ -83,14 +88,6 @@ function nodeDetailLines(screen: Screen, node: NodePlan, columns: number): reado
     forecastRestLines(forecast, node.name, columns),
   ]);
 }
-
-const labelByNodePart: Readonly<Record<NodeParticipation, string>> = {
-  upgrade: '',
-  'at target': 'at the target',
-  newer: 'newer than the target',
-  'left out': 'excluded',
-  'not known': 'version unknown',
-};
 
 /** Abbreviates the image to the start of its schematic id and the installer's name. */
 function imageCells({ image }: NodePlan): { readonly image: string; readonly installer: string } {
@@ -112,7 +109,7 @@ function versionsText({ from, to, part }: NodePlan): string {
 
 /** Explains the node's position in the order, or why the node is not upgraded. */
 function orderReasonText({ part, place }: NodePlan): string {
-  return part === 'left out' ? labelByNodePart[part] : (place ?? labelByNodePart[part]);
+  return (part !== 'left out' && place) || (part === 'upgrade' ? '' : planPartLabels[part]);
 }
 
 const maxNameWidth = 20;

@@ -22,9 +22,7 @@ function runChecksContent(screen: Screen, columns: number): PageContent {
   const run = getRunProgress(screen.upgrade.run.getState());
   const details = (run?.checks ?? []).flatMap(({ status, title, summary, findings }): readonly Line[] => [
     ...wrapHanging(` ${statusGlyphs[status]} `, `${title}: ${summary}`, columns, status),
-    ...findings.flatMap((one) =>
-      findingLines(one, one.address === null ? null : screen.nodeName(one.address), columns),
-    ),
+    ...findings.flatMap((one) => findingLines(one, one.address && screen.nodeName(one.address), columns)),
     ...(findings.length > 0 ? [blankLine] : []),
   ]);
   const name = run?.state.plan.nodes[run.state.at]?.name ?? '';
@@ -43,13 +41,8 @@ function runChecksContent(screen: Screen, columns: number): PageContent {
         ]
       : [];
   const title = `${workloads.length > 0 ? `the workloads on ${name}, and ` : ''}the checks of the last preflight`;
-  return {
-    head: [],
-    rows: [],
-    keys: [],
-    title,
-    details: joinParagraphs([workloads, statementLines(said, columns), row, details]),
-  };
+  const parts = [workloads, statementLines(said, columns), row, details];
+  return { head: [], rows: [], keys: [], title, details: joinParagraphs(parts) };
 }
 
 const contentByPage = {

@@ -1,9 +1,9 @@
 import { pluralize } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
-import type { Check, NodePlan, PlannedCommand, UpgradePlan } from '../../domain/preflight/plan.ts';
+import type { Check, CheckStatus, NodePlan, PlannedCommand, UpgradePlan } from '../../domain/preflight/plan.ts';
 import type { ImagePullState, PlanSurvey } from '../../domain/preflight/survey.ts';
 import type { RunCheck } from '../../domain/run/recheck-repair.ts';
-import { checkCountsText } from '../../views/check-text.ts';
+import { checkCountsText, statusGlyphs } from '../../views/check-text.ts';
 import type { Screen } from '../core/screen.ts';
 import { getPageViewState } from '../pages/commands.ts';
 import { checkDetailLines, defineOverrides } from '../pages/override.ts';
@@ -17,7 +17,7 @@ import {
   listUnfoldedChecks,
 } from '../text/check-lines.ts';
 import { plannedStepLines } from '../text/command-lines.ts';
-import { blankLine, type Line, type Tone, toLine, wrapHanging } from '../text/lines.ts';
+import { blankLine, type Line, toLine, wrapHanging } from '../text/lines.ts';
 import { getWizardPlan } from './kubernetes/planned-upgrade.ts';
 
 interface PlannedPull {
@@ -57,23 +57,17 @@ export function listRemainingPulls(plan: UpgradePlan, survey: PlanSurvey): reado
 /** Returns e.g. "images: 1 pulled, 2 pulling, of 3", or null if no pull was requested. */
 function pullSummaryText(plan: UpgradePlan, survey: PlanSurvey): string | null {
   const states = listPlannedPulls(plan).map((one) => getPullProgress(survey, one)?.state ?? null);
-  const count = (state: ImagePullState['state']): number => states.filter((one) => one === state).length;
-  const parts = [
-    [count('pulled'), 'pulled'],
-    [count('pulling'), 'pulling'],
-    [count('failed'), 'failed'],
-  ] as const;
-  const items = parts.filter(([number]) => number > 0).map(([number, word]) => `${number} ${word}`);
+  const items = (['pulled', 'pulling', 'failed'] as const)
+    .filter((state) => states.includes(state))
+    .map((state) => `${states.filter((one) => one === state).length} ${state}`);
   return items.length === 0 ? null : `images: ${items.join(', ')}, of ${states.length}`;
 }
 
-function describePull(pull: ImagePullState): { readonly text: string; readonly tone: Tone } {
+function describePull(pull: ImagePullState): { readonly text: string; readonly tone: CheckStatus } {
   if (pull.state === 'pulled') return { text: 'pulled', tone: 'passed' };
   if (pull.state === 'pulling') return { text: 'pulling; this may take minutes', tone: 'reading' };
   return { text: `pull failed: ${pull.message}`, tone: 'blocked' };
 }
-
-const glyphByPullState: Readonly<Record<ImagePullState['state'], string>> = { pulling: '…', pulled: '✔', failed: '✖' };
 
 function pullProgressLines(screen: Screen, columns: number): readonly Line[] {
   const survey = screen.upgrade.survey.getState();
@@ -81,7 +75,7 @@ function pullProgressLines(screen: Screen, columns: number): readonly Line[] {
     const pull = getPullProgress(survey, one);
     if (!pull) return [];
     const { text, tone } = describePull(pull);
-    return wrapHanging(` ${glyphByPullState[pull.state]} `, `${one.node.name}: ${text}`, columns, tone);
+    return wrapHanging(` ${statusGlyphs[tone]} `, `${one.node.name}: ${text}`, columns, tone);
   });
 }
 

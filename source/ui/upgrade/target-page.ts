@@ -1,6 +1,5 @@
 import { formatAllCount, pluralize } from '../../domain/count-text.ts';
 import type { UpgradeTarget } from '../../domain/image-reference.ts';
-import { getLastValue } from '../../domain/loaded.ts';
 import { failureThreshold, type NodeRecord, nodeName } from '../../domain/node.ts';
 import { getKubernetesVersion, getTalosVersion } from '../../domain/node-facts.ts';
 import { isBeingRead } from '../../domain/preflight/answers.ts';
@@ -36,22 +35,17 @@ function isSameTarget(a: UpgradeTarget, b: UpgradeTarget | null): boolean {
   return b !== null && a.version === b.version && a.image === b.image;
 }
 
-function listTalosVersions(screen: Screen): readonly (string | null)[] {
-  const nodes = selectNodes(screen.cluster().nodes);
-  return nodes.map(({ facts }) => getLastValue(facts.version)?.talosVersion ?? null);
-}
-
 /** Returns true while no node has reported its version yet, but at least one may still respond. */
 export function isReadingVersions(screen: Screen): boolean {
   const nodes = selectNodes(screen.cluster().nodes);
-  const isKnown = listTalosVersions(screen).some((version) => version !== null);
+  const isKnown = nodes.some(getTalosVersion);
   const mayStillRespond = ({ facts, contact }: NodeRecord) =>
     facts.version.status === 'loading' && contact.failures < failureThreshold;
   return !isKnown && nodes.some(mayStillRespond);
 }
 
 const listSuggestions = (screen: Screen): readonly TargetSuggestion[] =>
-  suggestTargets(listTalosVersions(screen), screen.upgrade.releases, screen.cluster().wantedVersions?.Talos);
+  suggestTargets(getNodeVersions(screen).talos, screen.upgrade.releases, screen.cluster().wantedVersions?.Talos);
 
 /** Lists Talos suggestions, the chosen target if not among them, Kubernetes versions, and the input rows. */
 export function listTargetRows(screen: Screen): readonly TargetRow[] {

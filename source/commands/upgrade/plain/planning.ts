@@ -14,10 +14,10 @@ import type { DataSource } from '../../../state/data-source.ts';
 import { selectNodes } from '../../../state/selectors.ts';
 import type { UpgradeSource } from '../../../ui/core/screen.ts';
 import { roleText } from '../../../ui/format/cells.ts';
-import { upgradePathLines, upgradePathText } from '../../../ui/pages/plan-lines.ts';
+import { planPartLabels, upgradePathLines, upgradePathText } from '../../../ui/pages/plan-lines.ts';
 import { lineToText } from '../../../ui/text/lines.ts';
 import type { Dialogue } from '../../shared/dialogue.ts';
-import { createOption, type Question, type QuestionOption } from '../../shared/question.ts';
+import { createOption, createQuestion, type QuestionOption } from '../../shared/question.ts';
 
 export interface PlanningContext {
   readonly dialogue: Dialogue;
@@ -36,8 +36,7 @@ export async function askForOption(
   text: readonly string[],
   options: readonly QuestionOption[],
 ): Promise<number> {
-  const question: Question = { key, text, typed: null, options, other: null, isByLabel: true };
-  const answer = await dialogue.ask(question);
+  const answer = await dialogue.ask(createQuestion(key, text, options));
   return answer.kind === 'option' ? answer.index : -1;
 }
 
@@ -53,12 +52,8 @@ export async function askForTarget(context: PlanningContext, choices: UpgradeCho
   );
   for (;;) {
     const answer = await dialogue.ask({
-      key: 'target',
-      text: ['Upgrade to which version?'],
-      typed: null,
-      options: [...options, createOption('quit', 'change nothing')],
+      ...createQuestion('target', ['Upgrade to which version?'], [...options, createOption('quit', 'change nothing')]),
       other: 'a version, e.g. v1.13.9, or an installer image',
-      isByLabel: true,
     });
     if (answer.kind === 'option') {
       const chosen = suggested[answer.index];
@@ -69,14 +64,6 @@ export async function askForTarget(context: PlanningContext, choices: UpgradeCho
     await dialogue.print([target.problem]);
   }
 }
-
-const planPartLabels: Readonly<Record<NodePlan['part'], string>> = {
-  upgrade: 'is upgraded',
-  'at target': 'is at the target',
-  newer: 'newer than the target',
-  'left out': 'excluded',
-  'not known': 'its version is unknown',
-};
 
 function formatNodePlanLine({ name, address, role, from, to, part, place }: NodePlan, number: string | null): string {
   const label = name === address ? name : `${name} ${address}`;
@@ -143,12 +130,7 @@ async function askForOrder(
   plan: UpgradePlan,
   choices: UpgradeChoices,
 ): Promise<UpgradeChoices> {
-  const orders = [
-    createOption('control planes first'),
-    createOption('workers first'),
-    createOption('move'),
-    createOption('back'),
-  ];
+  const orders = ['control planes first', 'workers first', 'move', 'back'].map((label) => createOption(label));
   const chosen = await askForOption(context, 'order', ['Which order?'], orders);
   if (chosen === 0) return { ...choices, order: 'controlplanes-first', sequence: [] };
   if (chosen === 1) return { ...choices, order: 'workers-first', sequence: [] };

@@ -91,10 +91,6 @@ function nodeVersionLines({ cluster }: PlanningContext): readonly string[] {
 /** At most this many nodes are printed while connecting. The plan later lists all of them. */
 const maxPrintedNodes = 20;
 
-async function printNodeVersions(options: PlainWizardOptions): Promise<void> {
-  await options.dialogue.print(limitLines(nodeVersionLines(options), maxPrintedNodes));
-}
-
 /** This leaves time for two requests to a node that does not respond. */
 const nodeResponseTimeoutMs = 30_000;
 
@@ -130,7 +126,7 @@ async function connectToCluster(options: PlainWizardOptions): Promise<UpgradeCho
   // Only a new run has to wait for the nodes' versions. An existing run resumes even if nodes do not respond.
   if (['looking', 'none'].includes(run.getState().kind)) {
     await versionsRead;
-    await printNodeVersions(options);
+    await dialogue.print(limitLines(nodeVersionLines(options), maxPrintedNodes));
     // During an unfinished run, silence does not prove an outage, because a cluster's only node may be rebooting.
     const isClusterDown = unfinished === null && selectNodes(cluster.getState().nodes).every(isUnresponsive);
     if (isClusterDown) throw new AppError('unavailable', 'no node responds', 'see the lines above');

@@ -1,8 +1,8 @@
 import { isBootedWithUki, isImageOverwritten } from '../../boot-entries.ts';
 import { getLastValue } from '../../loaded.ts';
 import { hasNameOrAddress } from '../../node-facts.ts';
-import { createUnreadWarnings, describePendingRead, groupReadResults } from '../../preflight/answers.ts';
-import { makeFinding } from '../../preflight/finding.ts';
+import { createUnreadWarnings, describePendingRead, groupSurvey } from '../../preflight/answers.ts';
+import { makeFinding, warnAbout } from '../../preflight/finding.ts';
 import { checkNextBoot } from '../../preflight/next-boot.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { type Finding, getNodeSurvey, type NodeSurvey } from '../../preflight/survey.ts';
@@ -53,7 +53,7 @@ function checkGrubKernelArgs(node: NodePlan, survey: NodeSurvey): readonly Findi
   if (extra.length === 0 || isUki === true || hasFeature('clientDrivenUpgrade', from) !== true) return [];
   const boots = isUki === null ? 'may boot with GRUB' : 'boots with GRUB';
   const reason = `${name} ${boots} and has extraKernelArgs (${extra.join(' ')}): ${describeKernelArgsOutcome(node)}`;
-  return [makeFinding('warning', reason, "move them to the image's schematic when you can", { address })];
+  return warnAbout(address, reason, "move them to the image's schematic when you can");
 }
 
 /** Since 1.7, a board's firmware and boot loader come from an overlay in its image (Talos 1.7 release notes). */
@@ -64,14 +64,11 @@ function checkBoardOverlay({ name, address, from, to, image }: NodePlan, survey:
   const isAffected = hasFeature('boardOverlays', from) === false && hasFeature('boardOverlays', to) !== false;
   // Only an image given by the user needs this warning, because the `images` check rejects derived images for a board.
   if (!board || board === 'none' || !isAffected || image?.how !== 'given') return [];
-  return [
-    makeFinding(
-      'warning',
-      `${name} is a board (${board}): since Talos 1.7 it boots only if its image has the board's overlay`,
-      'make sure the image includes that overlay',
-      { address },
-    ),
-  ];
+  return warnAbout(
+    address,
+    `${name} is a board (${board}): since Talos 1.7 it boots only if its image has the board's overlay`,
+    'make sure the image includes that overlay',
+  );
 }
 
 /** From 1.15 on, Talos loads the IPVS modules only if they are configured (Talos 1.15 release notes). */
@@ -83,7 +80,7 @@ function checkIpvsModules({ name, address, from, to }: NodePlan, { survey }: Pla
   if (!isAffected || isLoaded || !configurations.some((one) => one?.usesIpvs)) return [];
   const reason = `kube-proxy uses IPVS, but Talos ${to} does not load its kernel modules on ${name}: Services would fail`;
   const remedy = 'first add ip_vs and its schedulers to the kernel modules in the machine configuration';
-  return [makeFinding('warning', reason, remedy, { address })];
+  return warnAbout(address, reason, remedy);
 }
 
 /**
@@ -99,12 +96,8 @@ function checkContainerdSettings({ name, address, from, to }: NodePlan, input: P
   const old = `${name} has settings for containerd that Talos ${to} no longer supports: ${oldContainerd.join(', ')}`;
   const gone = `${name} has ${toolkit?.name}, but Talos ${to} has no runtime "nvidia": pods with that RuntimeClass would fail`;
   return [
-    ...(oldContainerd.length === 0
-      ? []
-      : [makeFinding('warning', old, 'write them for version 4 of its configuration', { address })]),
-    ...(toolkit === undefined
-      ? []
-      : [makeFinding('warning', gone, 'remove runtimeClassName: nvidia from the pods first', { address })]),
+    ...(oldContainerd.length === 0 ? [] : warnAbout(address, old, 'write them for version 4 of its configuration')),
+    ...(toolkit === undefined ? [] : warnAbout(address, gone, 'remove runtimeClassName: nvidia from the pods first')),
   ];
 }
 
@@ -112,7 +105,7 @@ function checkFallbackImage({ name, address, from, to }: NodePlan, { security }:
   if (!isImageOverwritten(getLastValue(security), from, to)) return [];
   const reason = `${name} will have no image to fall back to: Talos ${to} overwrites the running one and deletes the other`;
   const remedy = 'choose another Talos version for this change, or have boot media ready';
-  return [makeFinding('warning', reason, remedy, { address })];
+  return warnAbout(address, reason, remedy);
 }
 
 function checkNodeBootSettings(node: NodePlan, input: PlanInput): readonly Finding[] {
@@ -157,11 +150,9 @@ const requiredFacts = [
 /** Checks that the boot loader keeps its kernel arguments, and that a board gets its firmware. */
 export const bootLoaderCheck: UpgradeRule = (input, draft) => {
   const targets = getUpgradeTargets(draft);
-  const results = requiredFacts.map(({ fact, isNeeded }) =>
-    groupReadResults<unknown>(targets.filter(isNeeded), input, (address) => getNodeSurvey(input.survey, address)[fact]),
-  );
+  const results = requiredFacts.map(({ fact, isNeeded }) => groupSurvey(targets.filter(isNeeded), input, fact));
   // A default entry that cannot be read does not produce a finding.
-  const defaults = groupReadResults(targets, input, (address) => getNodeSurvey(input.survey, address).defaultVersion);
+  const defaults = groupSurvey(targets, input, 'defaultVersion');
   const reading = targets.filter((node) => [...results, defaults].some((result) => result.reading.includes(node)));
   return {
     passed: 'kernel arguments are kept',

@@ -9,7 +9,7 @@ import {
 } from '../../preflight/answers.ts';
 import { checkForwardedDrain } from '../../preflight/check-endpoints.ts';
 import { checkSlowPods, listRefusedEvictions } from '../../preflight/evictions.ts';
-import { type CheckResult, makeFinding } from '../../preflight/finding.ts';
+import { type CheckResult, makeFinding, warnAbout } from '../../preflight/finding.ts';
 import {
   checkUnmovablePods,
   filterNodesWithFinding,
@@ -32,15 +32,16 @@ function buildCordonedTargetWarning(node: NodePlan, input: PlanInput): Finding {
   const { name, address, command } = node;
   const mode = getDrainMode(node);
   const cordonCommand = kubectlLine('cordon', getKubernetesNodeName(input, node));
-  if (mode === 'node') {
-    const reason = `${name} is cordoned; Talos removes only its own cordons, so this one stays`;
-    return makeFinding('warning', reason, `check afterwards; if it is gone: ${cordonCommand}`, { address });
-  }
+
   if (mode === 'talosctl' && command !== null) {
     const reason = `${name} is cordoned, but talosctl uncordons every node it drains`;
     return makeFinding('warning', reason, `cordon it again afterwards: ${cordonCommand}`, { address });
   }
-  const reason = `${name} is cordoned; it is upgraded with --drain=false, so its cordon stays`;
+  const why =
+    mode === 'node'
+      ? 'Talos removes only its own cordons, so this one'
+      : 'it is upgraded with --drain=false, so its cordon';
+  const reason = `${name} is cordoned; ${why} stays`;
   return makeFinding('warning', reason, `check afterwards; if it is gone: ${cordonCommand}`, { address });
 }
 
@@ -49,14 +50,8 @@ function buildLeftoverCordonWarning(node: NodePlan, input: PlanInput): Finding {
   const { address, name, part } = node;
   const after = part === 'upgrade' ? '; it will be drained again, and uncordoned after its upgrade' : '';
   const reason = `${name} is still cordoned from an interrupted run${after}`;
-  return makeFinding(
-    'warning',
-    reason,
-    `to uncordon it now: ${kubectlLine('uncordon', getKubernetesNodeName(input, node))}`,
-    {
-      address,
-    },
-  );
+  const command = kubectlLine('uncordon', getKubernetesNodeName(input, node));
+  return makeFinding('warning', reason, `to uncordon it now: ${command}`, { address });
 }
 
 /** Checks which nodes are cordoned, and whether they will stay cordoned. */
@@ -144,9 +139,7 @@ function checkNodeDrain(node: NodePlan, input: PlanInput, report: KubernetesRepo
   const isRegistered = !isUnregistered(input, node);
   if (isRegistered && !report.nodes.some(({ name }) => name === kubernetes)) {
     const reason = `could not check the pods of ${node.name}: Kubernetes does not list this node`;
-    return [
-      makeFinding('warning', reason, `check its name: ${kubectlLine('get', 'nodes')}`, { address: node.address }),
-    ];
+    return warnAbout(node.address, reason, `check its name: ${kubectlLine('get', 'nodes')}`);
   }
   if (getDrainMode(node) !== 'nobody') {
     const { name, address } = node;
@@ -158,14 +151,11 @@ function checkNodeDrain(node: NodePlan, input: PlanInput, report: KubernetesRepo
   }
   const pods = report.evictable[kubernetes] ?? 0;
   if (pods === 0) return [];
-  return [
-    makeFinding(
-      'warning',
-      `${node.name} is upgraded with --drain=false, so its ${pluralize(pods, 'pod')} will stop with the node`,
-      `drain it by hand first: ${kubectlLine('drain', kubernetes, '--ignore-daemonsets', '--delete-emptydir-data')}`,
-      { address: node.address },
-    ),
-  ];
+  return warnAbout(
+    node.address,
+    `${node.name} is upgraded with --drain=false, so its ${pluralize(pods, 'pod')} will stop with the node`,
+    `drain it by hand first: ${kubectlLine('drain', kubernetes, '--ignore-daemonsets', '--delete-emptydir-data')}`,
+  );
 }
 
 export function drainCheck(input: PlanInput, draft: PlanDraft): CheckResult {

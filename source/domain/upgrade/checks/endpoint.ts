@@ -3,14 +3,14 @@ import {
   createUnreadWarnings,
   describePendingRead,
   formatNodePlanNames,
-  groupReadResults,
+  groupSurvey,
 } from '../../preflight/answers.ts';
 import { checkClusterEndpoint, checkEndpoints, listClusterEndpoints } from '../../preflight/check-endpoints.ts';
 import { chooseEndpointForNode } from '../../preflight/endpoint.ts';
 import { makeFinding } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
-import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
+import type { Finding } from '../../preflight/survey.ts';
 import { getUpgradeTargets, type UpgradeRule } from './check.ts';
 
 /** Warns about an endpoint behind a tunnel, because only the user knows whether it leads to the node being upgraded. */
@@ -56,11 +56,7 @@ function checkEndpointHost(host: string, targets: readonly NodePlan[], input: Pl
 
 /** Checks that kubectl keeps working during the upgrade. */
 export const clusterEndpointCheck: UpgradeRule = (input, draft) => {
-  const { reading, unread } = groupReadResults(
-    draft.nodes,
-    input,
-    (address) => getNodeSurvey(input.survey, address).configuration,
-  );
+  const { reading, unread } = groupSurvey(draft.nodes, input, 'configuration');
   const known = listClusterEndpoints(input, draft.nodes);
   const targets = getUpgradeTargets(draft);
   const isUnread = known.length === 0 && reading.length === 0 && targets.length > 0;

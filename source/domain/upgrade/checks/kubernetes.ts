@@ -6,11 +6,12 @@ import { getLastValue } from '../../loaded.ts';
 import { compareMinors, getMinorVersion } from '../../minor-versions.ts';
 import { getKubernetesVersion } from '../../node-facts.ts';
 import {
-  createFactsLookup,
   createGroupFinding,
   createUnreadWarnings,
   describePendingRead,
+  groupFact,
   groupReadResults,
+  groupSurvey,
 } from '../../preflight/answers.ts';
 import { findStuckBootReason } from '../../preflight/availability.ts';
 import { makeFinding, makeOverridableBlocker } from '../../preflight/finding.ts';
@@ -20,7 +21,7 @@ import {
   getKubernetesNodeName,
 } from '../../preflight/kubernetes-state.ts';
 import type { KubernetesUpgradeStep, NodePlan, PlanInput, TalosUpgradeStep } from '../../preflight/plan.ts';
-import { type Finding, getNodeSurvey } from '../../preflight/survey.ts';
+import type { Finding } from '../../preflight/survey.ts';
 import { findRelease, type MinorRange } from '../../releases.ts';
 import { findKubeDefaultChanges, formatPinImagesRemedy } from '../../upgrade-k8s/talos-default.ts';
 import { getUpgradeTargets, type PlanDraft, type UpgradeRule } from './check.ts';
@@ -123,12 +124,7 @@ function checkVersionsInRange(input: PlanInput, { from, to }: TalosUpgradeStep, 
 }
 
 function warnUnknownVersions(input: PlanInput, { nodes }: PlanDraft): readonly Finding[] {
-  const getFacts = createFactsLookup(input);
-  const { responses: reported, reading } = groupReadResults(
-    nodes,
-    input,
-    (address) => getFacts(address).kubernetesVersion,
-  );
+  const { responses: reported, reading } = groupFact(nodes, input, 'kubernetesVersion');
   const known = reported.filter(({ value }) => value !== null).map(({ node }) => node);
   const unknown = nodes.filter((node) => !known.includes(node) && !reading.includes(node));
   return createGroupFinding(unknown, (names) =>
@@ -178,11 +174,10 @@ function rangePassedText(input: PlanInput, { step }: PlanDraft): string {
 }
 
 export const kubernetesRangeCheck: UpgradeRule = (input, draft) => {
-  const getFacts = createFactsLookup(input);
-  const { reading } = groupReadResults(draft.nodes, input, (address) => getFacts(address).kubernetesVersion);
+  const { reading } = groupFact(draft.nodes, input, 'kubernetesVersion');
   const { step } = draft;
   const changing = step ? getUpgradeTargets(draft).filter(({ from }) => from !== step.to) : [];
-  const images = groupReadResults(changing, input, (address) => getNodeSurvey(input.survey, address).configuration);
+  const images = groupSurvey(changing, input, 'configuration');
   return {
     passed: rangePassedText(input, draft),
     isNeeded: draft.step !== null,

@@ -2,7 +2,7 @@ import { talosctlLine } from '../../command-line.ts';
 import { pluralize } from '../../count-text.ts';
 import { findLeaderAddress } from '../../node-facts.ts';
 import { checkQuorum } from '../../preflight/check-etcd.ts';
-import { makeFinding } from '../../preflight/finding.ts';
+import { makeFinding, warnAbout } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import { upgradePolicy } from '../../preflight/policy.ts';
 import type { Finding } from '../../preflight/survey.ts';
@@ -28,16 +28,11 @@ function checkLeaderIsLast(input: PlanInput, draft: PlanDraft): readonly Finding
   const leader = controlPlanes.find(({ address }) => address === leaderAddress);
   if (!leader || leader === controlPlanes.at(-1)) return [];
   const remedy = `move it after the other control planes, or give up its leadership: ${talosctlLine('-n', leader.address, 'etcd', 'forfeit-leadership')}`;
-  return [
-    makeFinding(
-      'warning',
-      `${leader.name} is the etcd leader, but is not the last control plane to be upgraded`,
-      remedy,
-      {
-        address: leader.address,
-      },
-    ),
-  ];
+  return warnAbout(
+    leader.address,
+    `${leader.name} is the etcd leader, but is not the last control plane to be upgraded`,
+    remedy,
+  );
 }
 
 function quorumPassedText({ etcd }: PlanInput, draft: PlanDraft): string {

@@ -1,15 +1,18 @@
 import { joinFirst } from '../../count-text.ts';
 import { compareMinors, getMinorDistance, getMinorVersion } from '../../minor-versions.ts';
-import { createFactsLookup, describePendingRead, groupReadResults } from '../../preflight/answers.ts';
+import { describePendingRead, groupFact } from '../../preflight/answers.ts';
 import type { CheckId } from '../../preflight/check-list.ts';
-import { makeFinding } from '../../preflight/finding.ts';
+import { makeFinding, warnAbout } from '../../preflight/finding.ts';
+import { getKubernetesNodeName } from '../../preflight/kubernetes-state.ts';
 import type { PlanInput } from '../../preflight/plan.ts';
+import { checkStorageForPlan, formatStoragePassed } from '../../preflight/storage.ts';
 import { type Finding, findFailedUpgrade } from '../../preflight/survey.ts';
 import { accessCheck, talosctlCheck } from './access.ts';
 import { lastApiServerCheck } from './api-servers.ts';
 import { bootLoaderCheck } from './boot-loader.ts';
 import { certificateCheck } from './certificate.ts';
 import type { PlanDraft, UpgradeRule } from './check.ts';
+import { getDrainMode, getUpgradeTargets } from './check.ts';
 import { cordonsCheck, drainCheck } from './drain.ts';
 import { clusterEndpointCheck, endpointCheck } from './endpoint.ts';
 import { etcdCheck, etcdVersionCheck } from './etcd.ts';
@@ -21,7 +24,6 @@ import { nodesCheck } from './nodes.ts';
 import { quorumCheck } from './quorum.ts';
 import { spaceCheck } from './space.ts';
 import { otherUpgradeCheck, stagesCheck } from './stages.ts';
-import { storageCheck } from './storage.ts';
 
 /** Talos is only tested between adjacent minors, so excluded nodes must not fall further behind. */
 function warnLaggingExcludedNodes({ step, nodes }: PlanDraft): readonly Finding[] {
@@ -32,7 +34,7 @@ function warnLaggingExcludedNodes({ step, nodes }: PlanDraft): readonly Finding[
     if (part !== 'left out' || own === null || compareMinors(own, minor) >= 0) return [];
     if (getMinorDistance(own, minor) <= 1) return [];
     const reason = `${name} is excluded and would lag by more than one minor: ${from} next to ${step.to}`;
-    return [makeFinding('warning', reason, 'include it and upgrade it first', { address })];
+    return warnAbout(address, reason, 'include it and upgrade it first');
   });
 }
 
@@ -58,10 +60,9 @@ function warnOfEarlierFailure({ survey }: PlanInput, { step }: PlanDraft): reado
 }
 
 const pathCheck: UpgradeRule = (input, draft) => {
-  const getFacts = createFactsLookup(input);
   const included = draft.nodes.filter(({ part }) => part !== 'left out');
-  const { reading } = groupReadResults(included, input, (address) => getFacts(address).version);
-  const kubernetes = groupReadResults(draft.nodes, input, (address) => getFacts(address).kubernetesVersion);
+  const { reading } = groupFact(included, input, 'version');
+  const kubernetes = groupFact(draft.nodes, input, 'kubernetesVersion');
   const problems = draft.path.problems.filter(({ status }) => status === 'blocked' || kubernetes.reading.length === 0);
   // While some versions are still being read, the path may still change.
   const findings =
@@ -70,6 +71,17 @@ const pathCheck: UpgradeRule = (input, draft) => {
   const pending =
     describePendingRead('the version', reading) ?? describePendingRead('the Kubernetes version', kubernetes.reading);
   return { passed, findings, reading: pending };
+};
+
+/** Checks that the data stays available while each node is down. */
+const storageCheck: UpgradeRule = (input, draft) => {
+  const outages = getUpgradeTargets(draft).map((node) => ({
+    address: node.address,
+    kubernetes: getKubernetesNodeName(input, node),
+    isDrained: getDrainMode(node) !== 'nobody',
+  }));
+  const findings = checkStorageForPlan(input, outages, false);
+  return { passed: formatStoragePassed(input), findings, isNeeded: outages.length > 0 };
 };
 
 export const upgradeCheckRules: Readonly<Record<CheckId, UpgradeRule>> = {

@@ -1,8 +1,8 @@
 import { formatNameList } from '../../count-text.ts';
 import { getFullness } from '../../file-systems.ts';
 import { getLastValue } from '../../loaded.ts';
-import { createUnreadWarnings, describePendingRead, groupReadResults } from '../../preflight/answers.ts';
-import { makeFinding } from '../../preflight/finding.ts';
+import { createUnreadWarnings, describePendingRead, groupSurvey } from '../../preflight/answers.ts';
+import { makeFinding, warnAbout } from '../../preflight/finding.ts';
 import type { NodePlan, PlanInput } from '../../preflight/plan.ts';
 import {
   type BootVolume,
@@ -65,14 +65,14 @@ function checkVolumeSpace(
       : `free space on the volume ${volume}: remove unneeded files`;
   return isTooSmall
     ? [makeFinding('blocked', `${of}: the installer image may not fit`, remedy, { address })]
-    : [makeFinding('warning', `${of}: ${fullVolumeEffects[volume]}`, remedy, { address })];
+    : warnAbout(address, `${of}: ${fullVolumeEffects[volume]}`, remedy);
 }
 
 function checkEphemeralSpace(node: NodePlan, space: EphemeralSpace | null): readonly Finding[] {
   const { name, address } = node;
   if (space === null) {
     const reason = `could not check the free space of ${name}: EPHEMERAL is not mounted`;
-    return [makeFinding('warning', reason, null, { address })];
+    return warnAbout(address, reason, null);
   }
   const { volumes = [] } = space;
   const hasCri = volumes.some((volume) => volume.name === 'CRI');
@@ -94,7 +94,7 @@ function checkBootVolumeSize(node: NodePlan, volumes: readonly BootVolume[], inp
   const volume = findBootVolume(volumes, isUki);
   if (!volume) {
     const reason = `could not check the boot volume of ${name}: it reports none`;
-    return [makeFinding('warning', reason, null, { address })];
+    return warnAbout(address, reason, null);
   }
   const { extensions = [], edits = [] } = node.image ?? {};
   const large = applyExtensionEdits(extensions, edits).filter((one) => largeExtensionPattern.test(one));
@@ -103,14 +103,14 @@ function checkBootVolumeSize(node: NodePlan, volumes: readonly BootVolume[], inp
     large.length > 0 ? `two installations with ${formatNameList(large)}` : 'kernel and initramfs of two versions';
   const reason = `${volume.label} of ${name} is only ${formatDecimalSize(volume.bytes)}: ${what} may not fit`;
   const remedy = 'if the upgrade fails with "no space left on device", reset and reinstall the node';
-  return [makeFinding('warning', reason, remedy, { address })];
+  return warnAbout(address, reason, remedy);
 }
 
 /** Checks that the image fits on EPHEMERAL. The boot volume is not mounted, so Talos reports only its size. */
 export const spaceCheck: UpgradeRule = (input, draft) => {
   const targets = getUpgradeTargets(draft);
-  const space = groupReadResults(targets, input, (address) => getNodeSurvey(input.survey, address).ephemeral);
-  const boot = groupReadResults(targets, input, (address) => getNodeSurvey(input.survey, address).bootVolumes);
+  const space = groupSurvey(targets, input, 'ephemeral');
+  const boot = groupSurvey(targets, input, 'bootVolumes');
   const isUnreported = ({ node, value }: (typeof boot.responses)[number]) =>
     value.length === 0 && hasFeature('diskResources', node.from) === false;
   const unreported = boot.responses.filter(isUnreported).map(({ node }) => ({ node, reason: talosTooOldText }));

@@ -5,10 +5,10 @@ import { getLastValue } from '../../loaded.ts';
 import { isFullVersion } from '../../minor-versions.ts';
 import type { NodeRecord } from '../../node.ts';
 import {
-  createFactsLookup,
   createUnreadWarnings,
   describePendingRead,
-  groupReadResults,
+  groupFact,
+  groupSurvey,
   withoutSilentNodes,
 } from '../../preflight/answers.ts';
 import { checkStage } from '../../preflight/check-nodes.ts';
@@ -24,15 +24,10 @@ import { compareVersions } from '../../versions.ts';
 import { getUpgradeTargets, type UpgradeRule } from './check.ts';
 
 export const stagesCheck: UpgradeRule = (input, draft) => {
-  const getFacts = createFactsLookup(input);
-  const stages = groupReadResults(draft.nodes, input, (address) => getFacts(address).machineStatus);
-  const services = groupReadResults(draft.nodes, input, (address) => getFacts(address).services);
+  const stages = groupFact(draft.nodes, input, 'machineStatus');
+  const services = groupFact(draft.nodes, input, 'services');
   const targets = withoutSilentNodes(getUpgradeTargets(draft), input);
-  const configurations = groupReadResults(
-    targets,
-    input,
-    (address) => getNodeSurvey(input.survey, address).configuration,
-  );
+  const configurations = groupSurvey(targets, input, 'configuration');
   const records = draft.nodes.flatMap(({ address }) => input.nodes.find((one) => one.address === address) ?? []);
   const findings = [
     ...records.flatMap((node) => checkStage(node, input.now, upgradePolicy)),
@@ -104,8 +99,7 @@ function checkUnplannedInstallers(node: NodePlan, input: PlanInput): readonly Fi
 }
 
 export const otherUpgradeCheck: UpgradeRule = (input, draft) => {
-  const getFacts = createFactsLookup(input);
-  const statuses = groupReadResults(draft.nodes, input, (address) => getFacts(address).machineStatus);
+  const statuses = groupFact(draft.nodes, input, 'machineStatus');
   const responding = new Set(withoutSilentNodes(draft.nodes, input));
   const findings = statuses.responses.flatMap(({ node, value }) => {
     if (!responding.has(node)) return [];

@@ -13,9 +13,8 @@ import { fitNodeNames, roleText } from '../../format/cells.ts';
 import { choiceDetailLines, choiceLines } from '../../pages/choice-rows.ts';
 import { getPageViewState } from '../../pages/commands.ts';
 import type { PageContent } from '../../pages/page.ts';
-import { findingLines, summarizeNodeFindings } from '../../pages/plan-lines.ts';
+import { findingLines, listNodeFindings, summarizeNodeFindings } from '../../pages/plan-lines.ts';
 import { listPowerOptions, type PowerOption } from '../../power/options.ts';
-import { listFindingsForNode } from '../../power/plan.ts';
 import { type ColumnLayout, columnGap, formatCell, layoutColumns } from '../../text/columns.ts';
 import type { PlannedStepText } from '../../text/command-lines.ts';
 import { type Line, labelledLines, lineToText, span, statusGlyphs } from '../../text/lines.ts';
@@ -56,7 +55,7 @@ function nodeRows(screen: Screen, state: KubernetesPlanState, columns: number): 
   const steps = Map.groupBy(getPlannedSteps(screen, state), ({ node }) => node);
   const isReading = checks.some(({ id, status }) => id === 'configuration' && status === 'reading');
   const rows = nodes.map((node, index) => {
-    const { text, tone } = summarizeNodeFindings(listFindingsForNode(state.plan, node.address));
+    const { text, tone } = summarizeNodeFindings(listNodeFindings(state.plan, node.address));
     const parts = (steps.get(node) ?? []).map(({ part }) => kubernetesPartLabels[part]).join(', ');
     const rest = [
       ...(text === '' ? [] : [span(`${text}  `, tone)]),
@@ -89,7 +88,7 @@ function nodeDetailLines(
   });
   const confirmHint = node.confirmation === 'y' ? 'type y' : 'type the node’s name';
   return [
-    ...listFindingsForNode(state.plan, node.address).flatMap((one) =>
+    ...listNodeFindings(state.plan, node.address).flatMap((one) =>
       findingLines({ ...one, canOverride: false }, null, columns),
     ),
     ...images,
