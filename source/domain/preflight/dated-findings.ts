@@ -30,8 +30,6 @@ export function dateFinding(finding: DoctorFinding, nodes: NodesByAddress, now: 
   };
 }
 
-const timeMark = ' (as of ';
-
 type NodesByAddress = Readonly<Record<string, NodeRecord>>;
 
 /** A finding ends with its node's boot, or when its service is well again. Any other is shown with its time. */
@@ -44,11 +42,9 @@ export const listLastingFindings = (
     const node = nodes[finding.node ?? ''];
     if ((boot && boot !== getBootMarker(node)) || (wasFailing && !isServiceFailing(finding, node))) return [];
     if (isReadWithin(2 * minuteMs, readAt, now)) return finding;
-    return { ...finding, text: `${finding.text}${timeMark}${new Date(readAt).toTimeString().slice(0, 5)})` };
+    return { ...finding, text: `${finding.text} (as of ${new Date(readAt).toTimeString().slice(0, 5)})` };
   });
 
-const withoutTime = (warning: string): string => warning.split(timeMark)[0] ?? warning;
-
-/** Journals keep warnings as text. One that differs only in the time added above is not new. */
-export const isSameWarning = (a: string, b: string): boolean => withoutTime(a) === withoutTime(b);
-
+/** A warning that has only gained or lost its time is not a new one. */
+export const isSameWarning = (a: string, b: string): boolean =>
+  a === b || a.startsWith(`${b} (`) || b.startsWith(`${a} (`);
