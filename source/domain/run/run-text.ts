@@ -36,7 +36,6 @@ import type {
 
 /** The screen and `--plain` share these texts about a run. */
 export { describeDrainDelay, describeRunChoice, filterSlowEvictions } from './choice-text.ts';
-export { describeStepCondition } from './condition-text.ts';
 
 /** Returns e.g. "exited with code 143". */
 function describeTalosctlExit(end: TalosctlExit): string {
