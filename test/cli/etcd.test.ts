@@ -150,6 +150,9 @@ describe('talos-tui etcd', () => {
     const restore = await lab.run('etcd', 'restore', path.join('backups', name));
     expect(restore).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('etcd has quorum') });
     writeFileSync(path.join(folder, 'mine.db'), 'mine');
+    // The revision has not changed, so only the time can give the next snapshot another name.
+    const second = () => Math.floor(Date.now() / 1000);
+    await expect.poll(second, { timeout: 5000 }).toBeGreaterThan(second());
     expect(JSON.parse((await save()).stdout).snapshot).toMatchObject({ deleted: [name] });
     expect(readdirSync(folder)).toHaveLength(2);
   });
