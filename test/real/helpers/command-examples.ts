@@ -76,6 +76,7 @@ export const listNodeCommands = (talosctlVersion: string): Lines => [
     'list -l /var',
     'netstat --all --programs',
     'patch mc --patch @patch.yaml',
+    'read /proc/stat',
     ...['', ' start', ' stop', ' restart'].map((verb) => `service kubelet${verb}`),
     'time --check=127.0.0.1',
     `upgrade --image ${image} --reboot-mode powercycle`,
