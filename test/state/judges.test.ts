@@ -25,8 +25,11 @@ import { assessUpgrade } from '../../source/domain/run/kinds/upgrade.ts';
 import { trackProblemPeriods } from '../../source/domain/timeline/observe.ts';
 import { buildUpgradePlan } from '../../source/domain/upgrade/make-plan.ts';
 import type { ClusterState } from '../../source/state/cluster.ts';
-import { publishDoctorProblems } from '../../source/state/doctor/publish.ts';
-import { selectDiagnosedNodes, selectDiagnosis } from '../../source/state/doctor/select-diagnosis.ts';
+import {
+  publishDoctorProblems,
+  selectDiagnosedNodes,
+  selectDiagnosis,
+} from '../../source/state/doctor/select-diagnosis.ts';
 import { selectClusterVerdict, selectLiveProblems, selectProblems } from '../../source/state/findings.ts';
 import { listOtherProblemChecks, selectTalosChecks } from '../../source/state/health/select-checks.ts';
 import { getMemberCondition } from '../../source/state/run/handlers/etcd-members.ts';

@@ -1,8 +1,7 @@
 import { runAllNodeChecks } from '../doctor/diagnose.ts';
 import type { DiagnosedNode } from '../doctor/diagnosed-node.ts';
-import { type DoctorFinding, getFindingLink, toLocalClock } from '../doctor/finding.ts';
+import { type DoctorFinding, getFindingLink, isFindingMuted, toLocalClock } from '../doctor/finding.ts';
 import { parseKernelMessages } from '../doctor/kernel-log.ts';
-import { isFindingMuted } from '../doctor/mute.ts';
 import { findingRulesByName, hasTrait, isProblemFinding } from '../finding-kinds.ts';
 import { hashText } from '../hash.ts';
 import { formatLastEvent, formatServiceState, isServiceDown } from '../health.ts';

@@ -11,14 +11,13 @@ import type { PodWarning } from '../tabs/pods.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import { type ClusterAccessState, checkClientCertificate, checkClusterAccess, findIssuerAddress } from './access.ts';
 import { withApplications } from './applications.ts';
-import { checkBootDefault } from './boot-default.ts';
-import { groupByRootCause, includesProblem } from './causes.ts';
+import { groupByRootCause, includesProblem, markUnseenStarts } from './causes.ts';
 import { checkSettingsAcrossNodes } from './compare-nodes.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { runEtcdClusterChecks } from './etcd-cluster.ts';
 import { foreignEtcdDataKey } from './etcd-data.ts';
+import { checkEtcdSpeed } from './etcd-log.ts';
 import { checkBootstrap, checkEtcdMember, withoutUntimelyBootstrap } from './etcd-member.ts';
-import { checkEtcdSpeed } from './etcd-speed.ts';
 import { withLogEvidence } from './evidence-logs.ts';
 import {
   collectFindings,
@@ -26,12 +25,13 @@ import {
   type DoctorFinding,
   flattenFindings,
   getMainNode,
+  getMuteId,
+  isFindingMuted,
   isPermanentFailure,
   mapFindings,
 } from './finding.ts';
 import { buildFindingGroups, type FindingGroup } from './finding-groups.ts';
-import { withFreshTimeoutsAsNotices } from './fresh-timeouts.ts';
-import { checkRemovedNode, checkUpgradeApplied, explainPlannedShutdown } from './history.ts';
+import { checkBootDefault, checkRemovedNode, checkUpgradeApplied, explainPlannedShutdown } from './history.ts';
 import { withFailingJobs } from './jobs.ts';
 import { checkKernelLog } from './kernel.ts';
 import {
@@ -42,20 +42,16 @@ import {
   type KubernetesRollback,
   withRollbackRemedy,
 } from './kubernetes.ts';
-import { checkLinks } from './links.ts';
 import { findLogStorms } from './log-storm.ts';
 import { checkClock, checkMachineStage, checkMemoryUsage, checkOutOfMemory, checkTalosApiContact } from './machine.ts';
-import { getMuteId, isFindingMuted } from './mute.ts';
-import { checkKubeSpan, checkNameServers, checkRoutes, checkVirtualIp } from './network.ts';
+import { checkKubeSpan, checkLinks, checkNameServers, checkRoutes, checkVirtualIp } from './network.ts';
 import { findLostNodes, findNodeConditionProblems } from './node-objects.ts';
-import { markUnseenStarts } from './onset.ts';
 import { findSuspects, listNodesToCompare, withTellingNotices } from './peer-leads.ts';
 import { withFittingRemedies, withSpecificRemedies } from './remedies.ts';
 import { checkServices } from './services.ts';
-import { withoutTransientFindings } from './starting.ts';
+import { withFreshTimeoutsAsNotices, withoutTransientFindings } from './starting.ts';
 import { checkStaticPods } from './static-pods.ts';
-import { checkDiskHealth, checkFileSystems, checkVolumes } from './storage.ts';
-import { checkStorageData } from './storage-data.ts';
+import { checkDiskHealth, checkFileSystems, checkStorageData, checkVolumes } from './storage.ts';
 import { findFailedJobs, findRepeatedWarnings, findStuckPodProblems } from './stuck-pods.ts';
 import { checkSystemPods } from './system-pods.ts';
 import { checkTalosLog, withTalosLogEvidence } from './talos-log-check.ts';

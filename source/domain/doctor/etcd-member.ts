@@ -8,11 +8,11 @@ import { etcdNotAllowedMessage, isCorruptEverywhere } from '../etcd-text.ts';
 import { hasServiceFailed } from '../health.ts';
 import { getLoadError } from '../loaded.ts';
 import { getNodeRole, isUnresponsive } from '../node.ts';
+import { isEtcdStartBlocker } from './causes.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { buildAlarmProblem, buildUnhealthyProblem, type EtcdMemberProblem, learnerProblem } from './etcd.ts';
 import { findForeignEtcdData } from './etcd-data.ts';
 import { createCheck, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
-import { isEtcdStartBlocker } from './plausible-causes.ts';
 import { getWaitingServiceRemedy } from './service-waits.ts';
 import { tryAgainRemedy } from './unexplained.ts';
 

@@ -1,18 +1,71 @@
+import { toCanonicalHost } from '../address.ts';
 import { formatNameList } from '../count-text.ts';
 import { minuteMs } from '../duration.ts';
 import { isProblemFinding } from '../finding-kinds.ts';
-import { nodeName } from '../node.ts';
+import { getLastList, getLastValue } from '../loaded.ts';
+import { getNodeRole, nodeName } from '../node.ts';
 import type { PodWarning } from '../tabs/pods.ts';
+import { listKnownHosts } from './compare-nodes.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { shortenQuote } from './evidence-line.ts';
 import type { LogToRead } from './evidence-logs.ts';
-import { type DoctorFinding, getEarliestTime } from './finding.ts';
-import { findJobCause } from './job-causes.ts';
-import { withEndpointCause } from './job-endpoint.ts';
-import { type JobLine, type JobLog, listEventLogs, listJobLogs } from './job-logs.ts';
-import { type FailingLog, type Job, jobs, pulledImagePattern } from './job-table.ts';
+import { type DoctorFinding, type FindingPass, getEarliestTime } from './finding.ts';
+import { endpointCauses, findJobCause } from './job-causes.ts';
+import {
+  type FailingLog,
+  type Job,
+  type JobLine,
+  type JobLog,
+  jobs,
+  listEventLogs,
+  listJobLogs,
+  pulledImagePattern,
+} from './job-table.ts';
 import { getControlPlaneSettledAt, isPastStartup, listRunningComponents } from './log-storm.ts';
 import { findRecurrence, getMedianGapMs } from './recurring.ts';
+
+const listOwnHosts = (diagnosed: DiagnosedNode): readonly string[] => [
+  ...listKnownHosts(diagnosed),
+  ...getLastList(diagnosed.getDetail('sharedAddresses')).map(({ address }) => toCanonicalHost(address)),
+];
+
+/** Compares an endpoint that fails with the addresses that the nodes have. */
+function explainEndpoint(finding: DoctorFinding, endpoint: string, nodes: readonly DiagnosedNode[]): DoctorFinding {
+  const [, host = '', port = '443'] = /^(.*?)(?::(\d+))?$/.exec(endpoint) ?? [];
+  const owner = nodes.find((one) => listOwnHosts(one).includes(toCanonicalHost(host)));
+  const error = finding.evidence?.[0]?.text ?? '';
+  if (/^(?:127\.0\.0\.1|localhost)$/.test(host)) return finding;
+  if (owner && getNodeRole(owner.node) === 'worker') {
+    const next = 'Set cluster.controlPlane.endpoint to a control plane, a virtual IP or a load balancer.';
+    return { ...finding, text: `the cluster endpoint ${endpoint} is a worker, which runs no API server`, next };
+  }
+  if (owner && port !== '6443') {
+    return {
+      ...finding,
+      text: `the cluster endpoint ${host} lacks the port 6443: no API server responds on port ${port}`,
+      next: `Set cluster.controlPlane.endpoint to https://${host}:6443 on every node, or to the port in localAPIServerPort. Then get a new kubeconfig.`,
+    };
+  }
+  const cause = findJobCause(endpointCauses, error);
+  if (cause) return { ...finding, next: cause.next };
+  const hints = [
+    port === '443' && 'The endpoint uses port 443. If no load balancer listens there, add :6443.',
+    !owner && /no route to host/.test(error) && /[\d\]]$/.test(host) && `No known node has the address ${host}.`,
+  ];
+  return { ...finding, next: [...hints, finding.next].filter(Boolean).join(' ') };
+}
+
+/** Names why the cluster endpoint fails. If the nodes cannot use it, the same failure on this computer is an effect. */
+const withEndpointCause: FindingPass = (findings, nodes) => {
+  const logged = findings.find(({ endpoint }) => endpoint !== undefined);
+  const [configured] = nodes.flatMap(({ getDetail }) => getLastValue(getDetail('clusterEndpoint')) ?? []);
+  return findings.map((one) => {
+    if (one.endpoint !== undefined) return explainEndpoint(one, one.endpoint, nodes);
+    if (one.name !== 'api-down' || one.severity !== 'warning') return one;
+    if (logged) return { ...one, causeKey: logged.key };
+    return configured?.endsWith(':443') ? { ...one, next: explainEndpoint(one, configured, []).next } : one;
+  });
+};
 
 /** A restarting API server, DNS server or registry is back within this time. */
 const minFailureMs = 4 * minuteMs;

@@ -2,10 +2,10 @@ import { toCanonicalHost } from '../address.ts';
 import { formatNameList, pluralize } from '../count-text.ts';
 import { getLastList, getLastValue, getLoadError } from '../loaded.ts';
 import { getHostname, getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
-import { isLinkUp, type NetworkRoute } from '../tabs/network.ts';
+import { isLinkUp, isVirtualLink, type NetworkLink, type NetworkRoute } from '../tabs/network.ts';
 import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import { findMainLink } from './compare-nodes.ts';
-import type { DiagnosedNode, KubeSpanPeer, NameServer } from './diagnosed-node.ts';
+import type { DiagnosedNode, KubeSpanPeer, LinkSpec, NameServer } from './diagnosed-node.ts';
 import {
   assignToNode,
   buildCheckIfFound,
@@ -161,3 +161,86 @@ export function checkRoutes(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
     assignToNode(diagnosed.node, routes && findRouteProblem(routes, diagnosed)),
   );
 }
+
+const isPhysicalPort = (link: NetworkLink): boolean => !isVirtualLink(link) && link.kind === '';
+
+/** Finds ports that have an address but no signal, and ports at half duplex (a sign of failed auto-negotiation). */
+function findPortProblems(links: readonly NetworkLink[], { getDetail }: DiagnosedNode): Findings {
+  const addresses = getLastList(getDetail('addresses')).filter(({ scope }) => scope === 'global');
+  const common = { name: 'network-card', severity: 'warning', isAlone: true } as const;
+  return links.filter(isPhysicalPort).map((link): Findings => {
+    const { name, duplex, speedMegabits } = link;
+    const own = addresses.find((one) => one.link === name);
+    if (own && isLinkUp(link) === false) {
+      const text = `${name} has the address ${own.address}, but no signal`;
+      const next = 'Check its cable and the port at the other end.';
+      return { ...common, key: `no signal:${name}`, text, next };
+    }
+    // Links above 100 Mbit/s never run at half duplex, whatever their driver reports.
+    if (duplex !== 'Half' || !isLinkUp(link) || (speedMegabits ?? 0) > 100) return [];
+    const text = `${name} runs at half duplex (${speedMegabits} Mbit/s), so packets collide`;
+    const next = 'Check its cable, and that the switch port negotiates speed and duplex automatically.';
+    return { ...common, key: `duplex:${name}`, text, next };
+  });
+}
+
+/** An unplugged port is normal, unless it is a member of a bond. */
+function findDownBondMembers(links: readonly NetworkLink[]): Findings {
+  const bondNameByIndex = new Map(links.filter(({ kind }) => kind === 'bond').map(({ index, name }) => [index, name]));
+  return links
+    .filter((link) => link.masterIndex !== null && isLinkUp(link) === false)
+    .map(({ name, masterIndex }): Findings => {
+      const bond = bondNameByIndex.get(masterIndex);
+      if (bond === undefined) return [];
+      const text = `${name} is down; ${bond} runs without it`;
+      const next = 'Check its cable and the switch port.';
+      return { name: 'bond', key: `link:${name}`, severity: 'warning', text, next };
+    });
+}
+
+const vxlanOverheadBytes = 50;
+
+/** Before Talos 1.14, Flannel takes its MTU from the physical link, even if its packets go through KubeSpan. */
+function findMtuMismatch(links: readonly NetworkLink[]): Findings {
+  const outer = links.find(({ name }) => name === 'kubespan')?.mtu;
+  const overlay = links.find(({ name }) => name === 'flannel.1' || name === 'vxlan.calico');
+  if (!outer || !overlay?.mtu || overlay.mtu + vxlanOverheadBytes <= outer) return [];
+  return {
+    name: 'mtu',
+    key: 'mtu',
+    severity: 'notice',
+    isAlone: true,
+    text: `large pod packets are fragmented in KubeSpan: ${overlay.name} has an MTU of ${overlay.mtu}, and kubespan ${outer}`,
+    next: `If large transfers between pods stall, set the MTU of the pod network to ${outer - vxlanOverheadBytes} or less. Talos 1.14 does that for its own Flannel.`,
+  };
+}
+
+/** Finds configured links that the machine does not have, usually because a new kernel renamed them. */
+function findMissingLinks(links: readonly NetworkLink[], specs: readonly LinkSpec[]): Findings {
+  const known = new Set(links.flatMap(({ name, otherNames = [] }) => [name, ...otherNames]));
+  const physical = links.filter(isPhysicalPort).map(({ name }) => name);
+  return specs
+    .filter(({ name, isPhysical, layer }) => isPhysical && layer === 'configuration' && !known.has(name))
+    .map(({ name }) => ({
+      name: 'link',
+      key: `no link:${name}`,
+      severity: 'warning',
+      text: `has no link ${name}, which its configuration sets up`,
+      next: 'The kernel may have renamed it. Select it by its MAC address or bus path instead of its name.',
+      evidence: [{ label: 'its links', text: formatNameList(physical) }],
+    }));
+}
+
+export const checkLinks = (diagnosed: DiagnosedNode): DoctorCheck =>
+  buildNodeCheck(diagnosed.node, {
+    name: 'links',
+    command: 'get links',
+    loaded: diagnosed.getDetail('links'),
+    findings: (links) => [
+      findMissingLinks(links, getLastList(diagnosed.getDetail('wantedLinks'))),
+      findDownBondMembers(links),
+      findPortProblems(links, diagnosed),
+      findMtuMismatch(links),
+    ],
+    summary: (links) => `${links.filter((link) => !isVirtualLink(link) && isLinkUp(link)).length} up`,
+  });

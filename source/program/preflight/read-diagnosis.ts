@@ -3,7 +3,7 @@ import type { DoctorFinding } from '../../domain/doctor/finding.ts';
 import { getImpliedHealth } from '../../domain/finding-kinds.ts';
 import type { AppWatch } from '../../state/apps/app-watch.ts';
 import { createDoctor, type DoctorController } from '../../state/doctor/doctor.ts';
-import { selectDoctorOnlyProblems } from '../../state/doctor/publish.ts';
+import { selectDoctorOnlyProblems } from '../../state/doctor/select-diagnosis.ts';
 import { stretchDeadline, waitUntilFullyRead } from '../../state/fully-read.ts';
 import { runWithTimeout } from '../../state/pause.ts';
 import { fetchAdminKubeconfig, type SurveyReader, type SurveyReaderOptions } from '../../state/preflight/survey.ts';

@@ -20,13 +20,14 @@ import {
   planFirstPass,
   planPeerComparison,
   planSecondPass,
+  readEvidenceLogs,
   toLogRequest,
+  withoutStaleContainerLogs,
 } from './part-requests.ts';
-import { publishDoctorProblems } from './publish.ts';
-import { readEvidenceLogs, withoutStaleContainerLogs } from './read-evidence-logs.ts';
 import {
   type DoctorState,
   type DoctorStore,
+  publishDoctorProblems,
   selectDiagnosedNodes,
   selectDiagnosis,
   selectLogsToRead,

@@ -1,6 +1,6 @@
 import { findEndpointOutliers } from '../../domain/doctor/compare-nodes.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
-import type { LogToRead } from '../../domain/doctor/evidence-logs.ts';
+import { type LogToRead, maxEvidenceLogs } from '../../domain/doctor/evidence-logs.ts';
 import { hasKernelDiskErrors } from '../../domain/doctor/kernel-disks.ts';
 import { listServicesToInspect } from '../../domain/doctor/service-loop.ts';
 import type { ReadingName } from '../../domain/freshness.ts';
@@ -9,12 +9,12 @@ import { getLastList, getLastValue } from '../../domain/loaded.ts';
 import { isContainerNode, isUnresponsive, type NodeRecord } from '../../domain/node.ts';
 import { isControlPlane } from '../../domain/node-facts.ts';
 import { memoize } from '../selectors.ts';
-import { getPartReading, type TabsState } from '../tabs/tab-store.ts';
+import { getPartKey, getPartReading, type TabsState, withoutParts } from '../tabs/tab-store.ts';
 
 const isNotReadyInKubernetes = ({ facts }: NodeRecord): boolean => getLastValue(facts.kubernetes)?.ready === false;
 
 /** Above this many nodes, some data is read only from the control planes, since every machine lists all the others. */
-export const maxSmallClusterSize = 30;
+const maxSmallClusterSize = 30;
 
 type NodeFilter = (node: NodeRecord, context: { all: readonly NodeRecord[]; read: TabsState }) => boolean;
 
@@ -144,3 +144,32 @@ export const planPeerComparison = (addresses: readonly string[]): readonly Docto
 ];
 
 export const toLogRequest = ({ part, name, addresses }: LogToRead): DoctorPartRequest => [part, only(addresses), name];
+
+const getLogKey = ({ part, name }: LogToRead): string => getPartKey({ part, args: [name] });
+
+/** Reads the logs of failing components in rounds, each log once per node. Returns the keys of the needed logs. */
+export async function readEvidenceLogs(
+  required: (round: number) => readonly LogToRead[],
+  read: (logs: readonly LogToRead[]) => Promise<void>,
+): Promise<ReadonlySet<string>> {
+  const requested = new Map<string, readonly string[]>();
+  for (let round = 0; round < maxEvidenceLogs; round += 1) {
+    const logs = required(round).map((log) => {
+      const before = requested.get(getLogKey(log)) ?? [];
+      requested.set(getLogKey(log), [...before, ...log.addresses]);
+      return { ...log, addresses: log.addresses.filter((one) => !before.includes(one)) };
+    });
+    await read(logs);
+  }
+  return new Set(requested.keys());
+}
+
+/** Each restart of a container creates a new log, so old ones would pile up. */
+export function withoutStaleContainerLogs(
+  nodes: ReadonlyMap<string, TabsState>,
+  required: ReadonlySet<string>,
+): ReadonlyMap<string, TabsState> {
+  const isKept = (key: string): boolean => required.has(key) || JSON.parse(key)[0] !== 'containerLog';
+  const listStale = ({ readings }: TabsState) => Object.keys(readings).filter((key) => !isKept(key));
+  return new Map([...nodes].map(([address, read]) => [address, withoutParts(read, listStale(read))]));
+}

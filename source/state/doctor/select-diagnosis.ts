@@ -1,20 +1,23 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { StoreApi } from 'zustand/vanilla';
 import { listTroubledApps } from '../../domain/apps/summary.ts';
 import { type Diagnosis, diagnoseCluster } from '../../domain/doctor/diagnose.ts';
 import type { DiagnosedNode } from '../../domain/doctor/diagnosed-node.ts';
 import { type LogToRead, planLogReads } from '../../domain/doctor/evidence-logs.ts';
-import { collectFindings } from '../../domain/doctor/finding.ts';
+import { collectFindings, type DoctorFinding } from '../../domain/doctor/finding.ts';
 import { listReplicaLogsToRead } from '../../domain/doctor/jobs.ts';
 import type { KubernetesRollback } from '../../domain/doctor/kubernetes.ts';
 import { listStormLogsToRead } from '../../domain/doctor/log-storm.ts';
+import { isApplicationFinding } from '../../domain/finding-kinds.ts';
 import { mapChangesToNodes, type PastChange } from '../../domain/history.ts';
 import type { Loaded } from '../../domain/loaded.ts';
 import type { InsecureProbeResult } from '../../domain/machine.ts';
 import type { PodWarning } from '../../domain/tabs/pods.ts';
 import type { KnownBoot } from '../../domain/timeline/known-boots.ts';
 import type { ClusterState } from '../cluster.ts';
-import { toDoctorInput } from '../findings.ts';
-import { memoize, selectNodes } from '../selectors.ts';
+import { filterDoctorOnlyProblems, toDoctorInput } from '../findings.ts';
+import { memoize, selectMachinesVerdict, selectNodes } from '../selectors.ts';
+import { type ClusterStore, updateStore } from '../store.ts';
 import { emptyTabsState, forCurrentBoot, getPartReading, type TabsState } from '../tabs/tab-store.ts';
 
 /** Looks up what was read from one machine. The cast is safe, because a part's name determines its value type. */
@@ -105,4 +108,37 @@ export function selectLogsToRead(cluster: ClusterState, read: DoctorState, round
   const running = seemsHealthy && round === 0 ? listStormLogsToRead(diagnosedNodes, shown) : [];
   const replicas = seemsHealthy && round === 1 ? listReplicaLogsToRead(diagnosedNodes, toDoctorInput(cluster).now) : [];
   return [...planLogReads(shown, diagnosedNodes, round), ...running, ...replicas];
+}
+
+export const selectDoctorOnlyProblems = (cluster: ClusterState, read: DoctorState): readonly DoctorFinding[] =>
+  filterDoctorOnlyProblems(
+    cluster,
+    selectDiagnosis(cluster, read).problems.filter((one) => !isApplicationFinding(one)),
+  );
+
+/**
+ * Copies the problems that only the doctor detects into the cluster state, so that the header agrees with the
+ * doctor's page. The returned function stops copying and removes the problems, which would otherwise go stale.
+ */
+export function publishDoctorProblems(cluster: ClusterStore, doctor: DoctorStore): () => void {
+  function publish(): void {
+    const state = cluster.getState();
+    const diagnosed = selectDoctorOnlyProblems(state, doctor.getState());
+    if (!isDeepStrictEqual(diagnosed, state.diagnosed ?? [])) updateStore(cluster, (now) => ({ ...now, diagnosed }));
+  }
+  const stops = [
+    doctor.subscribe((now, before) => {
+      if (now.reading === null || now.muted !== before.muted) publish();
+    }),
+    // Most problems also depend on the live view, and one that has cleared there must not stay in the header.
+    cluster.subscribe((now, before) => {
+      if (!now.diagnosed?.length || now.diagnosed !== before.diagnosed) return;
+      const isSame = isDeepStrictEqual(selectMachinesVerdict(now), selectMachinesVerdict(before));
+      if (!isSame || now.clock !== before.clock) publish();
+    }),
+  ];
+  return () => {
+    for (const stop of stops) stop();
+    if (cluster.getState().diagnosed?.length) updateStore(cluster, (now) => ({ ...now, diagnosed: [] }));
+  };
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { getMuteId } from '../../../source/domain/doctor/mute.ts';
+import { getMuteId } from '../../../source/domain/doctor/finding.ts';
 import type { ReadingValues } from '../../../source/domain/freshness.ts';
 import { parseBoots } from '../../../source/domain/timeline/boots.ts';
 import { selectDiagnosis } from '../../../source/state/doctor/select-diagnosis.ts';

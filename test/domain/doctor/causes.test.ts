@@ -1,9 +1,8 @@
 import { expect, it } from 'vitest';
-import { groupByRootCause } from '../../../source/domain/doctor/causes.ts';
+import { groupByRootCause, markUnseenStarts, withoutRefutedStart } from '../../../source/domain/doctor/causes.ts';
 import type { DiagnosedNode } from '../../../source/domain/doctor/diagnosed-node.ts';
 import { withoutUntimelyBootstrap } from '../../../source/domain/doctor/etcd-member.ts';
 import type { DoctorFinding } from '../../../source/domain/doctor/finding.ts';
-import { markUnseenStarts, withoutRefutedStart } from '../../../source/domain/doctor/onset.ts';
 import { ago, talos } from '../../helpers/doctor-findings.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { getMuteId } from '../../../source/domain/doctor/mute.ts';
+import { getMuteId } from '../../../source/domain/doctor/finding.ts';
 import { loadingState, withError } from '../../../source/domain/loaded.ts';
 import { selectLogsToRead } from '../../../source/state/doctor/select-diagnosis.ts';
 import { clusterOf, homelabNodes } from '../../helpers/cluster.ts';
