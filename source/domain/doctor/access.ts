@@ -5,7 +5,7 @@ import { isClientSideFailure } from '../health.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
 import { formatConfigNewCommand, formatTalosconfigCommand } from '../talosconfig.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { createCheck, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { createCheck, type DoctorCheck, type FindingDraft } from './finding.ts';
 
 export interface ClusterAccessState {
   readonly now: number;
@@ -18,8 +18,6 @@ export interface ClusterAccessState {
 /** An expiry within this time is a warning. A later one is only a notice. */
 const expiryWarningMs = 7 * dayMs;
 
-const clusterFindingFields = { node: null, opens: { tab: 'overview' } } as const;
-
 /** Finds a responding control plane, because talosctl needs exactly one to issue a talosconfig. */
 export const findIssuerAddress = (nodes: readonly NodeRecord[]): string | undefined =>
   nodes.find((node) => node.contact.state === 'answering' && getNodeRole(node) === 'controlplane')?.address;
@@ -31,10 +29,8 @@ export function checkClientCertificate(
 ): DoctorCheck {
   const expiryText = describeCertificateExpiry(notAfter, now);
   const isExpired = notAfter !== null && notAfter <= now;
-  const finding: DoctorFinding = {
-    ...clusterFindingFields,
+  const finding: FindingDraft = {
     name: 'talosconfig',
-    key: 'talosconfig',
     severity: isExpired ? 'bad' : (notAfter ?? 0) - now < expiryWarningMs ? 'warning' : 'notice',
     text: `the talosconfig’s ${expiryText}`,
     ...(isExpired
@@ -86,8 +82,7 @@ export function checkClusterAccess(
   const trouble = access.accessFailure ?? explainTotalOutage(diagnosedNodes);
   // The certificate check already reports an expired certificate.
   const isAlreadyReported = trouble?.kind === 'certificate-expired' && (certificateNotAfter ?? now + 1) <= now;
-  const finding = (failure: Failure): DoctorFinding => ({
-    ...clusterFindingFields,
+  const finding = (failure: Failure): FindingDraft => ({
     name: failure.kind === 'certificate-expired' ? 'talosconfig' : 'access',
     key: 'access',
     severity: 'bad',

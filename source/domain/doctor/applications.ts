@@ -5,6 +5,7 @@ import { minuteMs } from '../duration.ts';
 import { isProblemFinding } from '../finding-kinds.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import type { DoctorFinding } from './finding.ts';
+import { completeFindings, type FindingDraft } from './finding.ts';
 
 const listFailingPods = ({ pods }: Application): readonly AppPod[] => pods.filter(({ problem }) => problem !== null);
 
@@ -25,11 +26,9 @@ const isAbout = (finding: DoctorFinding, app: Application): boolean =>
     ? app.pods.some(({ id }) => finding.pods?.includes(id))
     : app.key.includes(` ${finding.namespace}/`) || finding.key === `pod:${app.key.split('/')[1]}`;
 
-const toFinding = (app: Application): DoctorFinding => ({
+const toFinding = (app: Application): FindingDraft => ({
   name: 'application',
   key: `application:${app.key}`,
-  node: null,
-  severity: 'warning',
   text: `${getAppName(app.key)} is ${app.state === 'down' ? 'down' : 'degraded'}: ${app.reason}`,
   next: 'The cause is unknown. Check its pods and their logs, and what changed just before.',
   isAlone: true,
@@ -45,7 +44,7 @@ export function withApplications(
   nodes: readonly DiagnosedNode[],
 ): readonly DoctorFinding[] {
   const missed = apps.filter((app) => !findings.some((one) => isProblemFinding(one) && isAbout(one, app)));
-  return [...findings, ...missed.map(toFinding)].map((one) => {
+  return [...findings, ...completeFindings(missed.map(toFinding))].map((one) => {
     if (!one.pods) return one;
     const own = apps.filter((app) => isAbout(one, app));
     const down = own.filter(({ state }) => state === 'down').map(({ key }) => getAppName(key));

@@ -6,7 +6,7 @@ import { parseLogLine } from '../logs/line.ts';
 import { isUnresponsive, nodeName } from '../node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { cleanLogLine } from './evidence-line.ts';
-import { buildCheckIfFound, type DoctorCheck, type DoctorFinding, type Findings, toLocalClock } from './finding.ts';
+import { buildCheckIfFound, type DoctorCheck, type Findings, toLocalClock } from './finding.ts';
 
 export const listKnownHosts = ({ node, getDetail }: DiagnosedNode): readonly string[] =>
   [node.address, ...node.announced.addresses, ...getLastList(getDetail('addresses')).map(({ address }) => address)].map(
@@ -33,17 +33,8 @@ function listDifferingEndpoints(diagnosedNodes: readonly DiagnosedNode[]) {
   });
 }
 
-const buildSettingFinding = (
-  { node }: DiagnosedNode,
-  key: string,
-  rest: Pick<DoctorFinding, 'text' | 'next'> & Partial<DoctorFinding>,
-): DoctorFinding => ({
-  name: 'setting',
-  key: `setting:${key}`,
-  node: node.address,
-  severity: 'bad',
-  ...rest,
-});
+const getSettingFields = ({ node }: DiagnosedNode, key: string) =>
+  ({ name: 'setting', key: `setting:${key}`, node: node.address, severity: 'bad' }) as const;
 
 /** A failure that is older than this is over, because Talos retries at least once a minute. */
 const maxFailureAgeMs = 3 * minuteMs;
@@ -63,15 +54,16 @@ export const findEndpointOutliers = (diagnosedNodes: readonly DiagnosedNode[]): 
   listDifferingEndpoints(diagnosedNodes).map(({ diagnosedNode }) => diagnosedNode.node.address);
 
 /** A different endpoint may be intended, e.g. at another site, so it is only reported if it fails. */
-const findWrongEndpoints = (diagnosedNodes: readonly DiagnosedNode[]): Findings<DoctorFinding> =>
+const findWrongEndpoints = (diagnosedNodes: readonly DiagnosedNode[]): Findings =>
   listDifferingEndpoints(diagnosedNodes).flatMap(({ diagnosedNode, own, usual }) => {
     const line = findFailedRequestLine(diagnosedNode, own);
     if (line === undefined) return [];
-    return buildSettingFinding(diagnosedNode, 'endpoint', {
+    return {
+      ...getSettingFields(diagnosedNode, 'endpoint'),
       text: `its cluster endpoint ${own} does not work, and other nodes use ${usual}`,
       next: 'Correct cluster.controlPlane.endpoint in its machine config.',
       evidence: [{ label: 'Talos log', text: cleanLogLine(line) }],
-    });
+    };
   });
 
 /** Finds values that several machines share. A machine listed twice has one identity, so it does not count. */
@@ -88,19 +80,18 @@ function findDuplicateValues(
     .filter(({ same }) => new Set(same.map(identityOf)).size > 1);
 }
 
-const findDuplicateNodeNames = (diagnosedNodes: readonly DiagnosedNode[]): Findings<DoctorFinding> =>
+const findDuplicateNodeNames = (diagnosedNodes: readonly DiagnosedNode[]): Findings =>
   findDuplicateValues(diagnosedNodes, ({ node }) => [getLastValue(node.facts.kubernetes)?.name ?? []].flat()).flatMap(
     ({ value, same }) =>
-      same.map((diagnosed) =>
-        buildSettingFinding(diagnosed, 'name', {
-          text: `several machines register in Kubernetes as ${value}, and overwrite each other’s Node object`,
-          next: 'Give each machine its own host name.',
-        }),
-      ),
+      same.map((diagnosed) => ({
+        ...getSettingFields(diagnosed, 'name'),
+        text: `several machines register in Kubernetes as ${value}, and overwrite each other’s Node object`,
+        next: 'Give each machine its own host name.',
+      })),
   );
 
 /** Only addresses used to contact nodes are compared. Pod networks, virtual IPs and load balancers share theirs. */
-function findDuplicateAddresses(diagnosedNodes: readonly DiagnosedNode[]): Findings<DoctorFinding> {
+function findDuplicateAddresses(diagnosedNodes: readonly DiagnosedNode[]): Findings {
   const virtual = diagnosedNodes
     .flatMap(({ getDetail }) => getLastList(getDetail('sharedAddresses')))
     .map(({ address }) => toCanonicalHost(address));
@@ -111,13 +102,12 @@ function findDuplicateAddresses(diagnosedNodes: readonly DiagnosedNode[]): Findi
       .map(({ address }) => toCanonicalHost(address))
       .filter((host) => contactHosts.has(host) && !virtual.includes(host));
   return findDuplicateValues(diagnosedNodes, listOwnHosts).flatMap(({ value, same }) =>
-    same.map((diagnosed) =>
-      buildSettingFinding(diagnosed, `address:${value}`, {
-        text: `${formatNameList(same.map(({ node }) => nodeName(node)))} have the same address, ${value}`,
-        next: 'Give each machine its own address, in its machine config or on the DHCP server.',
-        opens: { tab: 'network' },
-      }),
-    ),
+    same.map((diagnosed) => ({
+      ...getSettingFields(diagnosed, `address:${value}`),
+      text: `${formatNameList(same.map(({ node }) => nodeName(node)))} have the same address, ${value}`,
+      next: 'Give each machine its own address, in its machine config or on the DHCP server.',
+      opens: { tab: 'network' },
+    })),
   );
 }
 

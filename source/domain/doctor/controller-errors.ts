@@ -5,7 +5,7 @@ import { getLastList, getLastValue } from '../loaded.ts';
 import { getMessageSignature } from '../logs/pattern-key.ts';
 import { isContainerNode, type NodeRecord } from '../node.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
-import type { Findings, NodeFinding } from './finding.ts';
+import type { FindingDraft, Findings } from './finding.ts';
 import { findJobCause, type JobCauses } from './job-causes.ts';
 import { quoteKernelErrorsBefore } from './kernel.ts';
 import { findCurrentStreak, formatTalosMessage, type TalosMessage } from './talos-log.ts';
@@ -63,7 +63,7 @@ const settingCauses: JobCauses = [
 ];
 
 /** Turns the notice about a controller that keeps failing into a problem if a setting depends on that controller. */
-function withFailedSetting(finding: NodeFinding, last: TalosMessage, node: NodeRecord): NodeFinding {
+function withFailedSetting(finding: FindingDraft, last: TalosMessage, node: NodeRecord): FindingDraft {
   const controller = last.controller ?? '';
   const settings = settingsByController.find(([pattern]) => pattern.test(controller))?.[1];
   // A container may not change the kernel or the devices of its host.
@@ -131,7 +131,7 @@ const isWaitingForNetwork = ({ facts }: NodeRecord): boolean =>
 const maxHeadlineErrorLength = 100;
 
 /** Talos gets only an error number if a module does not load. The driver gives its reason in the kernel log. */
-function explainControllerError(last: TalosMessage, diagnosed: DiagnosedNode): Pick<NodeFinding, 'evidence' | 'next'> {
+function explainControllerError(last: TalosMessage, diagnosed: DiagnosedNode): Pick<FindingDraft, 'evidence' | 'next'> {
   const reasons =
     last.controller === 'runtime.KernelModuleSpecController'
       ? quoteKernelErrorsBefore(last.at + secondMs, diagnosed)
@@ -150,7 +150,7 @@ function buildControllerFinding(
   since: number,
   verb: string,
   diagnosed: DiagnosedNode,
-): NodeFinding {
+): FindingDraft {
   const { node } = diagnosed;
   const quote = formatTalosMessage(last);
   const isShort = quote.length <= maxHeadlineErrorLength;
@@ -201,7 +201,6 @@ function findTimeServerProblems(messages: readonly TalosMessage[], { getDetail, 
   return {
     name: 'clock',
     key: 'clock:servers',
-    severity: 'warning',
     isAlone: true,
     text: 'its time servers have stopped responding',
     next: 'Check that it can reach them on UDP port 123, or set others. Do that before you reboot it: etcd and the kubelet wait for the time.',
@@ -231,7 +230,6 @@ function findApiAccessProblems(messages: readonly TalosMessage[], diagnosed: Dia
   const reason = /x509: .*/.exec(quote)?.[0] ?? quote.split(': ').at(-1);
   return {
     name: 'api-access',
-    key: 'api-access',
     severity: host === '' ? 'notice' : 'warning',
     ...(host === ''
       ? {

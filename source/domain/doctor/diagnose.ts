@@ -21,9 +21,9 @@ import { checkBootstrap, checkEtcdMember, withoutUntimelyBootstrap } from './etc
 import { withLogEvidence } from './evidence-logs.ts';
 import {
   collectFindings,
+  completeFindings,
   type DoctorCheck,
   type DoctorFinding,
-  flattenFindings,
   getMainNode,
   getMuteId,
   isFindingMuted,
@@ -94,21 +94,22 @@ export const runAllNodeChecks = (
   diagnosed: DiagnosedNode,
   nodes: readonly NodeRecord[],
   ownChanges: readonly PastChange[],
-): readonly DoctorCheck[] => [
-  ...runBasicNodeChecks({ ...diagnosed, changes: ownChanges }),
-  ...checkStaticPods(diagnosed),
-  ...checkRoutes(diagnosed),
-  checkNameServers(diagnosed),
-  checkKubeSpan(diagnosed, nodes),
-  ...checkKernelLog(diagnosed),
-  checkTalosLog(diagnosed),
-  ...checkDiskHealth(diagnosed),
-  checkOutOfMemory(diagnosed),
-  // A boot loader problem replaces the version check, whose advice to upgrade again would delete the working
-  // installation.
-  checkBootDefault(diagnosed, ownChanges) ?? checkUpgradeApplied(diagnosed, ownChanges),
-  ...(diagnosed.member ? [checkEtcdSpeed(diagnosed)] : []),
-];
+): readonly DoctorCheck[] =>
+  [
+    ...runBasicNodeChecks({ ...diagnosed, changes: ownChanges }),
+    ...checkStaticPods(diagnosed),
+    ...checkRoutes(diagnosed),
+    checkNameServers(diagnosed),
+    checkKubeSpan(diagnosed, nodes),
+    checkKernelLog(diagnosed),
+    checkTalosLog(diagnosed),
+    checkDiskHealth(diagnosed),
+    checkOutOfMemory(diagnosed),
+    // A boot loader problem replaces the version check, whose advice to upgrade again would delete the working
+    // installation.
+    checkBootDefault(diagnosed, ownChanges) ?? checkUpgradeApplied(diagnosed, ownChanges),
+    diagnosed.member && checkEtcdSpeed(diagnosed),
+  ].filter((check) => check != null);
 
 /** Returns what Kubernetes and etcd know about an unresponsive machine. A Ready status may be stale. */
 function getIndirectEvidence({ object, member, etcd }: DiagnosedNode): NonNullable<DoctorFinding['evidence']> {
@@ -209,7 +210,7 @@ function collectCurrentFindings(cluster: DiagnosedCluster, all: readonly DoctorF
   const candidates = all.filter((one) => !isRecoveringData(one) && (!isDuplicate(one) || isPermanentFailure(one)));
   const problems = candidates.filter((one) => isProblemFinding(one) && !isApplicationFinding(one));
   const rest = findUnexplainedProblems({ ...cluster, nodes: cluster.diagnosedNodes.map(({ node }) => node) }, problems);
-  const storms = flattenFindings(findLogStorms(cluster.diagnosedNodes, [...problems, ...rest]));
+  const storms = completeFindings(findLogStorms(cluster.diagnosedNodes, [...problems, ...rest]));
   const { starting, left } = withoutTransientFindings(
     withFailingJobs(
       withApplications(

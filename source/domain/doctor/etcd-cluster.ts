@@ -12,7 +12,14 @@ import { checkClusterAlarms, checkEtcdQuorum, getLostQuorumRemedy, lostQuorumFie
 import { findEtcdDataProblems } from './etcd-data.ts';
 import { getEtcdLogEntries, padMemberId } from './etcd-log.ts';
 import { findEtcdPeerProblems } from './etcd-peers.ts';
-import { buildCheckIfFound, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
+import {
+  buildCheckIfFound,
+  completeFindings,
+  type DoctorCheck,
+  type DoctorFinding,
+  type FindingDraft,
+  type Findings,
+} from './finding.ts';
 
 /** Vote requests older than this are ignored, because a member without a leader sends them every second or two. */
 const maxVoteRequestAgeMs = 60_000;
@@ -48,7 +55,7 @@ function checkQuorumWithLogs(controlPlanes: readonly DiagnosedNode[], etcd: Etcd
   const alive = running.filter(({ member }) => voters.has(member?.id ?? '')).length;
   const { needed, held } = computeQuorum(voters.size, alive);
   const missing = controlPlanes.filter((one) => !running.includes(one));
-  const known: DoctorFinding = check.findings[0] ?? {
+  const known: FindingDraft = check.findings[0] ?? {
     ...lostQuorumFields,
     text: 'etcd has no quorum: no member that responds sees a leader',
     next: getLostQuorumRemedy(
@@ -56,21 +63,18 @@ function checkQuorumWithLogs(controlPlanes: readonly DiagnosedNode[], etcd: Etcd
     ),
   };
   const counts = `${alive} of ${voters.size} running, ${held ? 'but no leader' : `${needed} needed`}`;
-  const finding: DoctorFinding = {
+  const finding: FindingDraft = {
     ...known,
     ...getWipedMembersRemedy(missing),
     ...(alive > 0 && { text: `etcd has no quorum: ${counts}` }),
     // A machine that never responded has no known role, and may be the missing member.
     concerns: (missing.length > 0 ? missing : controlPlanes).map(({ node }) => node.address),
   };
-  return { ...check, state: 'read', error: null, findings: [finding] };
+  return { ...check, state: 'read', error: null, findings: completeFindings(finding) };
 }
 
 /** etcd is split if the nodes report different leaders and only some of those are in the member list. */
-function findSplitClusters(
-  controlPlanes: readonly DiagnosedNode[],
-  members: readonly EtcdMember[],
-): Findings<DoctorFinding> {
+function findSplitClusters(controlPlanes: readonly DiagnosedNode[], members: readonly EtcdMember[]): Findings {
   const withLeader = controlPlanes.filter(({ node }) => seesLeader(node));
   const groups = Map.groupBy(withLeader, ({ node }) => getFreshEtcdStatus(node)?.leaderId);
   const isListed = (id: unknown): boolean => members.some((one) => one.id === id);
@@ -80,7 +84,6 @@ function findSplitClusters(
   return {
     name: 'etcd-split',
     key: 'etcd:split',
-    node: null,
     severity: 'bad',
     text: `the control planes run ${sides.length} separate etcd clusters: more than one was bootstrapped`,
     next: 'Take a snapshot of each, and find out which one has your workloads. Then wipe the etcd data of the other control planes only, so that they join it.',
@@ -96,14 +99,11 @@ function findSplitClusters(
 }
 
 /** Finds members that no machine runs any more, but that still count towards the quorum. */
-function findOrphanedMembers(
-  controlPlanes: readonly DiagnosedNode[],
-  members: readonly EtcdMember[],
-): Findings<DoctorFinding> {
+function findOrphanedMembers(controlPlanes: readonly DiagnosedNode[], members: readonly EtcdMember[]): Findings {
   const healthyNode = controlPlanes.find(({ node }) => seesLeader(node));
   if (healthyNode === undefined) return [];
   const knowsKubernetes = controlPlanes.some(({ object }) => object !== undefined);
-  return members.map(({ id, hostname: name, hosts: peerHosts }): Findings<DoctorFinding> => {
+  return members.map(({ id, hostname: name, hosts: peerHosts }): Findings => {
     const own = controlPlanes.find(({ member }) => member?.id === id);
     if (own && !isUnresponsive(own.node)) return [];
     const successor = controlPlanes.find(

@@ -57,7 +57,7 @@ function findFatalLogEntry(diagnosed: DiagnosedNode, pattern: RegExp): EtcdLogEn
 
 const hasQuorumWithoutMember = ({ etcd }: DiagnosedNode): boolean => etcd.list === 'read' && etcd.quorum?.held === true;
 
-function findRemovedMember(diagnosed: DiagnosedNode): Findings<DoctorFinding> {
+function findRemovedMember(diagnosed: DiagnosedNode): Findings {
   const { node, etcd, member } = diagnosed;
   const entry = findFatalLogEntry(diagnosed, /permanently removed from the cluster/);
   const isListed = etcd.list === 'read' && etcd.members?.some(({ id }) => id === member?.id);
@@ -99,7 +99,7 @@ function getDamagedDataRemedy(diagnosed: DiagnosedNode, isMajorityLeft: boolean)
 }
 
 /** Finds members that cannot run because of their data. `controlPlanes` includes machines of unknown role. */
-export function findEtcdDataProblems(controlPlanes: readonly DiagnosedNode[]): Findings<DoctorFinding> {
+export function findEtcdDataProblems(controlPlanes: readonly DiagnosedNode[]): Findings {
   const damaged = controlPlanes.flatMap((diagnosed) => {
     const entry =
       getFreshEtcdStatus(diagnosed.node) === null ? findFatalLogEntry(diagnosed, damagedDataPattern) : undefined;

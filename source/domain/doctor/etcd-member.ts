@@ -12,7 +12,14 @@ import { isEtcdStartBlocker } from './causes.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { buildAlarmProblem, buildUnhealthyProblem, type EtcdMemberProblem, learnerProblem } from './etcd.ts';
 import { findForeignEtcdData } from './etcd-data.ts';
-import { createCheck, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
+import {
+  completeFindings,
+  createCheck,
+  type DoctorCheck,
+  type DoctorFinding,
+  type FindingDraft,
+  type Findings,
+} from './finding.ts';
 import { getWaitingServiceRemedy } from './service-waits.ts';
 import { tryAgainRemedy } from './unexplained.ts';
 
@@ -39,11 +46,9 @@ export function checkBootstrap(diagnosedNodes: readonly DiagnosedNode[]): Doctor
   if (!first) return createCheck('bootstrap', 'service etcd', null, { state: 'not read' });
   const since = Math.max(...controlPlanes.map((one) => getPreparingSince(one) ?? 0));
   const isDue = isAwaitingBootstrap(controlPlanes.map(({ node }) => node)) && first.now - since > etcdStartTimeoutMs;
-  const finding: DoctorFinding = {
+  const finding: FindingDraft = {
     name: 'bootstrap',
-    key: 'bootstrap',
     concerns: controlPlanes.map(({ node }) => node.address),
-    node: null,
     severity: 'bad',
     text: 'etcd has not started on any control plane: a new cluster waits for its bootstrap',
     next: 'If the cluster is new, run this once, on one control plane. If it had data before, restore a snapshot instead.',
@@ -94,7 +99,7 @@ function getJoinRemedy(diagnosed: DiagnosedNode): Pick<DoctorFinding, 'next'> & 
   };
 }
 
-function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): DoctorFinding {
+function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): FindingDraft {
   const { node, now } = diagnosed;
   // A member is a learner from the moment its etcd starts.
   const startedAt = since ?? getEtcdService(node)?.changedAt ?? null;
@@ -102,7 +107,6 @@ function buildJoinFinding(diagnosed: DiagnosedNode, since: number | null): Docto
   return {
     name: 'etcd-join',
     key: since === null ? 'etcd:learner' : 'etcd:member',
-    node: node.address,
     severity: isLate && since !== null ? 'bad' : 'warning',
     text:
       since === null
@@ -130,17 +134,16 @@ function formatNoSpaceCommands({ members }: EtcdSummary): string {
 function findMemberProblems(
   diagnosed: DiagnosedNode,
   { id, health, reason, alarms, role, silentSince }: EtcdMemberView,
-): Findings<DoctorFinding> {
+): Findings {
   const { node, etcd } = diagnosed;
   const preparing = getPreparingSince(diagnosed);
   const others = etcd.quorum?.held === false ? (etcd.members ?? []).filter(({ healthy }) => !healthy) : [];
   const toFinding = (
     { wording, ...problem }: EtcdMemberProblem,
     rest: Pick<DoctorFinding, 'key' | 'opens'>,
-  ): DoctorFinding => ({
+  ): FindingDraft => ({
     ...problem,
     ...rest,
-    node: node.address,
     severity: 'bad',
     text: problem.name === 'etcd-alarm' ? `etcd ${wording}` : `its etcd member ${wording}`,
   });
@@ -173,10 +176,7 @@ function findMemberProblems(
       { ...unhealthy, name: 'unknown', severity: 'warning', text, next: tryAgainRemedy, evidenceLogs: [] },
     ];
   }
-  const unlistedFields = {
-    text: problem.wording,
-    next: 'Check its disk, and that the other members reach its port 2380.',
-  };
+  const unlistedFields = { text: problem.wording, next: buildUnhealthyProblem(reason, false).next };
   const concerns = others.flatMap(({ address }) => address ?? []);
   return [raised, { ...unhealthy, ...(!isListed && unlistedFields), since: silentSince, concerns }];
 }
@@ -188,7 +188,7 @@ export function checkEtcdMember(diagnosed: DiagnosedNode): readonly DoctorCheck[
   const { health, reason } = member;
   const isRead = health === 'healthy' || health === 'unhealthy';
   return [
-    createCheck('etcd', 'etcd status', findMemberProblems(diagnosed, member), {
+    createCheck('etcd', 'etcd status', completeFindings(findMemberProblems(diagnosed, member), node.address), {
       state: isRead ? 'read' : health === 'reading' ? 'reading' : 'not read',
       summary: isRead ? 'healthy' : health === 'not known' ? reason : null,
       error: health === 'not allowed' ? { kind: 'permission', message: etcdNotAllowedMessage, hint: null } : null,

@@ -85,28 +85,25 @@ function buildPeerFinding(
   key: string,
   failures: readonly PeerFailure[],
   describe: (names: string) => Pick<DoctorFinding, 'text' | 'next'>,
-): Findings<DoctorFinding> {
+): Findings {
   if (failures.length === 0) return [];
   const involved = listInvolved(failures);
   const unhealthy = involved.filter((one) => !isEtcdHealthy(one));
   const quoted = [...new Map(failures.map((one) => [one.from, one])).values()].slice(0, maxQuotedMembers);
-  return [
-    {
-      name: 'etcd-peers',
-      key: `etcd:peers:${key}`,
-      // If exactly one of the members involved is unhealthy, the finding belongs to its node, and otherwise to the
-      // cluster.
-      node: unhealthy.length === 1 ? (unhealthy[0]?.node.address ?? null) : null,
-      concerns: involved.map(({ node }) => node.address),
-      severity: unhealthy.length === 0 ? 'warning' : 'bad',
-      ...(unhealthy.length === 0 && { isAlone: true }),
-      ...describe(new Intl.ListFormat('en-GB').format(involved.map(getName).toSorted())),
-      evidence: quoted.map(({ from, last }) => ({
-        label: `etcd on ${getName(from)}`,
-        text: cleanLogLine(last.line),
-      })),
-    },
-  ];
+  return {
+    name: 'etcd-peers',
+    key: `etcd:peers:${key}`,
+    // If exactly one of the members involved is unhealthy, the finding belongs to its node, and otherwise to the cluster.
+    node: unhealthy.length === 1 ? (unhealthy[0]?.node.address ?? null) : null,
+    concerns: involved.map(({ node }) => node.address),
+    severity: unhealthy.length === 0 ? 'warning' : 'bad',
+    ...(unhealthy.length === 0 && { isAlone: true }),
+    ...describe(new Intl.ListFormat('en-GB').format(involved.map(getName).toSorted())),
+    evidence: quoted.map(({ from, last }) => ({
+      label: `etcd on ${getName(from)}`,
+      text: cleanLogLine(last.line),
+    })),
+  };
 }
 
 /** Returns e.g. "cp3 and the other members" if the same member is involved in every failure, and otherwise null. */
@@ -117,7 +114,7 @@ function describeIsolatedMember(failures: readonly PeerFailure[]): string | null
 }
 
 /** Reports errors that members log about each other. `controlPlanes` includes machines of unknown role. */
-export function findEtcdPeerProblems(controlPlanes: readonly DiagnosedNode[]): Findings<DoctorFinding> {
+export function findEtcdPeerProblems(controlPlanes: readonly DiagnosedNode[]): Findings {
   const failures = controlPlanes
     .filter(({ node }) => !isUnresponsive(node))
     .flatMap((one) => listPeerFailures(one, controlPlanes));

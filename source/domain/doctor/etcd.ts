@@ -13,7 +13,7 @@ import {
 } from '../etcd-text.ts';
 import type { Failure } from '../failure.ts';
 import { createHealthReason, type HealthReason } from '../health.ts';
-import { buildCheckIfFound, createCheck, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { buildCheckIfFound, createCheck, type DoctorCheck, type DoctorFinding, type FindingDraft } from './finding.ts';
 
 /** Returns the reason why etcd cannot be assessed yet, or null if it can. */
 export function explainUnknownEtcdState(etcd: EtcdSummary): Failure | null {
@@ -136,7 +136,6 @@ export function getLostQuorumRemedy(missing: readonly string[], areAllRunning = 
 export const lostQuorumFields = {
   name: 'etcd-quorum',
   key: 'etcd:quorum',
-  node: null,
   severity: 'bad',
 } as const;
 
@@ -146,7 +145,7 @@ export function checkEtcdQuorum(etcd: EtcdSummary): DoctorCheck {
   const missing = unhealthy.filter(({ problem }) => problem === 'silent').map(({ name }) => name);
   const isReading = etcd.isPending || etcd.list === 'loading';
   const error = isReading ? null : explainUnknownEtcdState(etcd);
-  const finding: DoctorFinding = {
+  const finding: FindingDraft = {
     ...lostQuorumFields,
     text: `etcd has ${describeEtcd(etcd).text}`,
     next: getLostQuorumRemedy(missing, missing.length === 0 && (etcd.list === 'read' || unhealthy.length > 2)),
@@ -159,10 +158,9 @@ export function checkEtcdQuorum(etcd: EtcdSummary): DoctorCheck {
   });
 }
 
-const allCorruptFinding = (): DoctorFinding => ({
+const allCorruptFinding = (): FindingDraft => ({
   name: 'etcd-data',
   key: 'etcd:corrupt',
-  node: null,
   severity: 'bad',
   text: 'every etcd member has the alarm CORRUPT, so etcd refuses all requests',
   next: allCorruptRemedy,
@@ -174,10 +172,9 @@ export function checkClusterAlarms(etcd: EtcdSummary): readonly DoctorCheck[] {
   const findings = listEtcdMemberProblems(etcd)
     .filter(({ name, member }) => name === 'etcd-alarm' && member.address === null)
     .map(
-      ({ name, next, sentence, member, wording }): DoctorFinding => ({
+      ({ name, next, sentence, member, wording }): FindingDraft => ({
         name,
         key: `etcd:${wording}:${member.id}`,
-        node: null,
         severity: 'bad',
         text: sentence,
         next,

@@ -107,14 +107,23 @@ export const withRemedy = ({ run: _run, fix: _fix, ...finding }: DoctorFinding, 
 export const findQuote = ({ evidence }: DoctorFinding, pattern: RegExp) =>
   evidence?.find(({ text }) => pattern.test(text));
 
-/** A finding that has not been assigned its node yet. */
-export type NodeFinding = Omit<DoctorFinding, 'node'>;
+/** Unless it says otherwise, a draft is a warning about its check's node, and its key is its name. */
+export type FindingDraft = Pick<DoctorFinding, 'name' | 'text' | 'next'> & Partial<DoctorFinding>;
 
-/** What a rule returns: a finding, nothing, or a list of either, nested to any depth. */
-export type Findings<T = NodeFinding> = T | null | false | readonly Findings<T>[];
+/** What a rule returns: a draft, nothing, or a list of either, nested to any depth. */
+export type Findings = FindingDraft | null | false | readonly Findings[];
 
-export const flattenFindings = <T>(found: Findings<T>): readonly T[] =>
-  Array.isArray(found) ? found.flatMap(flattenFindings<T>) : found ? [found as T] : [];
+export const completeFinding = (draft: FindingDraft, node: string | null = null): DoctorFinding => ({
+  key: draft.name,
+  node,
+  severity: 'warning',
+  ...draft,
+});
+
+export function completeFindings(found: Findings, node?: string): readonly DoctorFinding[] {
+  if (!found) return [];
+  return 'name' in found ? [completeFinding(found, node)] : found.flatMap((one) => completeFindings(one, node));
+}
 
 const kindsByTab: readonly (readonly [Extract<FindingLink, { tab: string }>['tab'], readonly FindingName[]])[] = [
   ['containers', ['application', 'pods', 'api-down', 'static-pods', 'image-damaged']],
@@ -125,7 +134,7 @@ const kindsByTab: readonly (readonly [Extract<FindingLink, { tab: string }>['tab
   ['events', ['stuck', 'stage', 'old-version']],
 ];
 
-export const getFindingLink = ({ name, opens }: NodeFinding): FindingLink =>
+export const getFindingLink = ({ name, opens }: FindingDraft): FindingLink =>
   opens ?? { tab: kindsByTab.find(([, kinds]) => kinds.includes(name))?.[0] ?? 'overview' };
 
 /** Formats the remedy to follow a sentence, as in "…; wait until it catches up", for checks before an action. */
@@ -178,7 +187,7 @@ export interface DoctorCheck {
 export const createCheck = (
   name: string,
   command: string,
-  found: Findings<DoctorFinding>,
+  found: Findings,
   rest?: Partial<DoctorCheck>,
 ): DoctorCheck => ({
   name,
@@ -186,12 +195,12 @@ export const createCheck = (
   state: 'read',
   summary: null,
   error: null,
-  findings: flattenFindings(found),
+  findings: completeFindings(found),
   ...rest,
 });
 
 /** Returns a check only if there are findings, so that it is hidden otherwise. */
-export const buildCheckIfFound = (name: string, command: string, found: Findings<DoctorFinding>): DoctorCheck[] =>
+export const buildCheckIfFound = (name: string, command: string, found: Findings): DoctorCheck[] =>
   [createCheck(name, command, found)].filter(({ findings }) => findings.length > 0);
 
 export const mapFindings = (check: DoctorCheck, change: (finding: DoctorFinding) => DoctorFinding): DoctorCheck =>
@@ -219,18 +228,11 @@ export function buildNodeCheck<T>(node: NodeRecord, spec: NodeCheckSpec<T>): Doc
     return createCheck(name, command, null, { state, error });
   }
   const state = error === null ? 'read' : 'not read';
-  const found = assignToNode(node, findings(loaded.value)).map((one) =>
+  const found = completeFindings(findings(loaded.value), node.address).map((one) =>
     loaded.status === 'stale' ? { ...one, staleSince: loaded.at } : one,
   );
-  return createCheck(name, command, found, {
-    state,
-    summary: summary(loaded.value),
-    error,
-  });
+  return createCheck(name, command, found, { state, summary: summary(loaded.value), error });
 }
-
-export const assignToNode = ({ address }: NodeRecord, found: Findings): readonly DoctorFinding[] =>
-  flattenFindings(found).map((finding) => ({ ...finding, node: address }));
 
 /** Returns null if none of the times is known. */
 export function getEarliestTime(times: readonly (number | null | undefined)[]): number | null {

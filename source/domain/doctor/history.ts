@@ -11,7 +11,7 @@ import { getTalosVersion } from '../node-facts.ts';
 import { getBootTime } from '../transitions.ts';
 import { compareVersions } from '../versions.ts';
 import { type DiagnosedNode, getUnresponsiveSince } from './diagnosed-node.ts';
-import { createCheck, type DoctorCheck, type DoctorFinding } from './finding.ts';
+import { createCheck, type DoctorCheck, type DoctorFinding, type FindingDraft } from './finding.ts';
 import { isGoingDown } from './machine.ts';
 
 /** Evictions can be ignored because every drain also records a cordon. */
@@ -79,11 +79,10 @@ export function checkRemovedNode(
   const isConfigured = node.sources.includes('configuration');
   const isListed = isConfigured || node.sources.some((one) => one === 'talosconfig' || one === 'endpoint');
   const file = isConfigured ? 'config.json' : 'the talosconfig';
-  const finding: DoctorFinding = {
+  const finding: FindingDraft = {
     name: 'not-responding',
     key: 'removed',
     node: node.address,
-    severity: 'warning',
     text: `was removed from ${last.kind === 'delete node' ? 'the cluster' : 'etcd'}, and is still ${isListed ? `in ${file}` : 'listed as a node'}`,
     next: isListed
       ? `If it is permanently gone, remove its address from ${file}: nodes and endpoints.`
@@ -118,9 +117,8 @@ export function checkUpgradeApplied({ node }: DiagnosedNode, own: readonly PastC
     // An upgrade that failed early, e.g. while pulling its image, is unrelated to a much later restart.
     (last.end === 'failed' ? startedAt - last.at < hourMs : isSameMachine || startedAt - last.at < 24 * hourMs) &&
     compareVersions(version, target) < 0;
-  const finding: DoctorFinding = {
+  const finding: FindingDraft = {
     name: 'old-version',
-    key: 'old-version',
     node: node.address,
     severity: 'bad',
     text: `came back with ${version} after its upgrade to ${target}`,
@@ -176,9 +174,8 @@ export function checkBootDefault(
     getLastValue(node.facts.kubernetes)?.cordoned === true ||
     getLastValue(node.facts.machineStatus)?.stage !== 'running';
   if (!isCertain && isBusy) return null;
-  const finding: DoctorFinding = {
+  const finding: FindingDraft = {
     name: 'boot-default',
-    key: 'boot-default',
     node: node.address,
     ...describeBootDefault(next, running),
     run: talosctlLine('-n', node.address, 'rollback'),

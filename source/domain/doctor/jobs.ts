@@ -9,7 +9,13 @@ import { listKnownHosts } from './compare-nodes.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { shortenQuote } from './evidence-line.ts';
 import type { LogToRead } from './evidence-logs.ts';
-import { type DoctorFinding, type FindingPass, getEarliestTime } from './finding.ts';
+import {
+  completeFinding,
+  type DoctorFinding,
+  type FindingDraft,
+  type FindingPass,
+  getEarliestTime,
+} from './finding.ts';
 import { endpointCauses, findJobCause } from './job-causes.ts';
 import {
   type FailingLog,
@@ -133,7 +139,7 @@ function describeExtent(failing: readonly JobLog[], all: readonly JobLog[], node
 const isStartUnseen = ({ errors, lines }: FailingLog, job: Job): boolean =>
   (errors[0]?.at ?? 0) - (lines[0]?.at ?? 0) <= getMaxGapMs(job);
 
-function buildJobFinding(job: Job, target: string, failing: readonly FailingLog[], extent: string): DoctorFinding {
+function buildJobFinding(job: Job, target: string, failing: readonly FailingLog[], extent: string): FindingDraft {
   const getCause = (log: FailingLog) => findJobCause(job.causes ?? [], getLastError(log));
   const ranked = failing.toSorted((a, b) => Number(!getCause(a)) - Number(!getCause(b)));
   const [first] = ranked;
@@ -148,7 +154,6 @@ function buildJobFinding(job: Job, target: string, failing: readonly FailingLog[
     key: `job:${job.id}:${target}`,
     node,
     concerns,
-    severity: 'warning',
     text: `${job.text(target)}${cause ? `: ${cause.reason}` : ''}`,
     next: cause?.next ?? job.next,
     advises: cause?.advises,
@@ -206,7 +211,7 @@ export function withFailingJobs(
         (one) => isProblemFinding(one) && job.explainedBy?.some((id) => id === one.name || id === one.key),
       );
       if (isExplained || job.hasFailed?.(failing, logs) === false) continue;
-      const cause = buildJobFinding(job, target, failing, describeExtent(failing, logs, nodes));
+      const cause = completeFinding(buildJobFinding(job, target, failing, describeExtent(failing, logs, nodes)));
       const related = findings.filter((one) => isEffect(one, job, target, failing));
       const effects = related.filter(({ key }) => !key.startsWith('job:'));
       // An earlier job that quotes the same error is the deeper cause.

@@ -3,7 +3,7 @@ import { minuteMs } from '../duration.ts';
 import { getLastValue } from '../loaded.ts';
 import { hasFeature } from '../talos-features.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import type { NodeFinding, Remedy } from './finding.ts';
+import type { FindingDraft, Remedy } from './finding.ts';
 import {
   buildDiskEvidence,
   createDiskResolver,
@@ -91,7 +91,7 @@ function findPodVolumeProblem(
   volume: IdentifiedDisk,
   all: readonly DiskMessage[],
   diagnosed: DiagnosedNode,
-): NodeFinding | null {
+): FindingDraft | null {
   const open = sliceAfterLastEvent(all, 'mounted', 'unmounted');
   const isAttached = volume.disk !== undefined || volume.isMounted;
   const broken = isAttached ? filterByEvent(open, 'stopped', 'corrupt') : [];
@@ -102,7 +102,6 @@ function findPodVolumeProblem(
   return {
     name: broken.length > 0 ? 'file-system' : 'disk',
     key: `disk:${volume.id}`,
-    severity: 'warning',
     isAlone: true,
     text: volume.id === 'connection' ? 'iSCSI connections keep failing' : `${formatDiskLabel(volume)} ${what}`,
     next: 'Check the storage system that serves the volume, and the network to it. Then restart the pod that uses it, so that it is mounted again.',
@@ -132,7 +131,7 @@ function getRemountRemedy({ use }: IdentifiedDisk, { node }: DiagnosedNode): Rem
     : { next: `A normal reboot may hang. Power-cycle the machine ${rest}` };
 }
 
-interface DiskVerdict extends Remedy, Pick<NodeFinding, 'name' | 'text' | 'damaged'> {
+interface DiskVerdict extends Remedy, Pick<FindingDraft, 'name' | 'text' | 'damaged'> {
   /** These messages support the verdict. */
   readonly proof: readonly DiskMessage[];
   readonly isOver?: true;
@@ -211,7 +210,7 @@ function findLocalDiskProblem(
   disk: IdentifiedDisk,
   all: readonly DiskMessage[],
   diagnosed: DiagnosedNode,
-): NodeFinding | null {
+): FindingDraft | null {
   const verdict = assessLastingFailure(disk, all, diagnosed) ?? assessTransientErrors(disk, all, diagnosed);
   if (verdict === null) return null;
   const { proof, isOver, ...words } = verdict;
@@ -232,7 +231,7 @@ function findLocalDiskProblem(
 export function findKernelDiskProblems(
   messages: readonly KernelMessage[],
   diagnosed: DiagnosedNode,
-): readonly NodeFinding[] {
+): readonly FindingDraft[] {
   const diskMessages = parseDiskMessages(messages);
   if (diskMessages.length === 0) return [];
   const resolveDisk = createDiskResolver(diagnosed, messages);

@@ -5,11 +5,11 @@ export interface KernelErrorRule {
   readonly key: string;
   /** The first capture group that matches is the subject, e.g. a link or a process. */
   readonly pattern: RegExp;
-  /** The message is reported if it occurred this many times within `minutes`. The default is once. */
+  /** The message is reported if it occurred this many times within `minutes`. The default is once in 30. */
   readonly times?: number;
   /** On a healthy machine, the finding is a notice until it occurs this often. The default is `times`. */
   readonly problemTimes?: number;
-  readonly minutes: number;
+  readonly minutes?: number;
   /** The damage may last, so on an unhealthy machine the message stays relevant for a day. */
   readonly lingers?: true;
   /** The message also counts during the boot. */
@@ -29,7 +29,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     key: 'hang',
     pattern: /(\S+): Detected (?:Hardware|Tx) Unit Hang/,
     problemTimes: 2,
-    minutes: 30,
     atBoot: true,
     text: (link) => `network card ${link} hangs`,
     next: 'Turn off its segmentation offloads (TSO and GSO) with an EthernetConfig document. If it still hangs, turn off its power saving (EEE, ASPM).',
@@ -40,7 +39,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     pattern:
       /NETDEV WATCHDOG: (\S+) \(|(\S+): (?:NETDEV WATCHDOG|Reset adapter|PCIe link lost|T[Xx] timeout|tx_timeout)/,
     problemTimes: 2,
-    minutes: 30,
     atBoot: true,
     text: (link) => `network card ${link} stops sending`,
     next: `Turn off its offloads and power saving (EEE, ASPM), and check its firmware. ${kernelRegressionRemedy}`,
@@ -50,7 +48,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     key: 'flapping',
     pattern: /([^\s:]+):? (?:NIC )?Link (?:is )?down/i,
     times: 3,
-    minutes: 30,
     text: (link) => `link ${link} keeps going down`,
     next: 'Check its cable and the switch port. If they are fine, turn off Energy-Efficient Ethernet on the port.',
   },
@@ -80,7 +77,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     pattern: /^DMAR: .*Request device \[(\S+)\]|(?:(\S+): )?AMD-Vi: .*IO_PAGE_FAULT/,
     times: 3,
     problemTimes: Infinity,
-    minutes: 30,
     text: (device) => `the IOMMU keeps blocking ${device === '' ? 'a device' : `the device ${device}`}`,
     next: 'Check whether the device works. If it does not, update the BIOS and its firmware.',
   },
@@ -110,7 +106,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     pattern: /temperature (?:is )?above threshold/,
     times: 3,
     problemTimes: Infinity,
-    minutes: 30,
     isAlone: true,
     text: () => 'its CPU overheats and is throttled',
     next: 'Check its fans and airflow.',
@@ -151,7 +146,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     key: 'lockup',
     pattern: /soft lockup|hard LOCKUP|self-detected stall|detected stalls|workqueue lockup/,
     problemTimes: 3,
-    minutes: 30,
     lingers: true,
     atBoot: true,
     text: () => 'a CPU locked up in the kernel',
@@ -182,7 +176,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     key: 'hung',
     pattern: /^INFO: task .* blocked for more than/,
     problemTimes: 3,
-    minutes: 30,
     lingers: true,
     text: () => 'tasks hang in the kernel',
     next: 'They usually wait for a disk or a network volume (NFS, Ceph, iSCSI). The call trace in the kernel log shows which.',
@@ -219,7 +212,6 @@ export const kernelErrorRules: readonly KernelErrorRule[] = [
     pattern:
       /^(?:traps: )?(machined|apid|trustd|udevd|containerd[\w-]*|runc|kubelet|etcd|kube-[\w-]+)\[\d+\]:? (?:segfault at|trap |general protection)/,
     problemTimes: 3,
-    minutes: 30,
     atBoot: true,
     text: (program) => `${program} crashed`,
     next: `${kernelRegressionRemedy} "invalid opcode" means that the CPU type is too old. If several programs crash, test the memory.`,

@@ -5,7 +5,7 @@ import { parseLogLine } from '../logs/line.ts';
 import { getPatternKey } from '../logs/pattern-key.ts';
 import { isContainerNode } from '../node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { type NodeFinding, toLocalClock } from './finding.ts';
+import { type FindingDraft, toLocalClock } from './finding.ts';
 
 /** A line that the kernel wrote itself. Talos writes to the same log with the facility `user`. */
 export interface KernelMessage {
@@ -96,7 +96,7 @@ export function kernelEvidence(
   messages: readonly KernelMessage[],
   { node }: Pick<DiagnosedNode, 'node'>,
   first: readonly KernelMessage[] = [],
-): Required<Pick<NodeFinding, 'since' | 'evidence' | 'opens' | 'evidenceLogs'>> {
+): Required<Pick<FindingDraft, 'since' | 'evidence' | 'opens' | 'evidenceLogs'>> {
   const patterns = Map.groupBy(new Set([...first, ...messages]), getKernelMessageSignature);
   return {
     since: toLocalClock(node, messages[0]?.at),

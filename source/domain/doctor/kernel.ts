@@ -2,7 +2,7 @@ import { formatNameList } from '../count-text.ts';
 import { listSymptoms } from '../health.ts';
 import { isContainerNode } from '../node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { buildNodeCheck, type DoctorCheck, type Findings, type NodeFinding } from './finding.ts';
+import { buildNodeCheck, type DoctorCheck, type FindingDraft, type Findings } from './finding.ts';
 import { isHarmlessMessage } from './harmless-messages.ts';
 import { findKernelDiskProblems, isDiskMessage } from './kernel-disks.ts';
 import { type KernelErrorRule, kernelErrorRules } from './kernel-error-rules.ts';
@@ -126,7 +126,7 @@ const hasSymptoms = ({ node }: DiagnosedNode): boolean => listSymptoms(node).len
 function evaluateKnownError(key: string, all: readonly MatchedKernelMessage[], diagnosed: DiagnosedNode): Findings {
   const [first] = all;
   if (!first) return [];
-  const { name, times = 1, problemTimes = times, minutes, lingers, isAlone, text, next } = first.rule;
+  const { name, times = 1, problemTimes = times, minutes = 30, lingers, isAlone, text, next } = first.rule;
   const isUnhealthy = hasSymptoms(diagnosed);
   const recent = filterLastMinutes(all, lingers && isUnhealthy ? 24 * 60 : minutes, diagnosed);
   if (countOccurrences(recent) < times) return [];
@@ -209,7 +209,6 @@ const findFailedDrivers = (messages: readonly KernelMessage[], diagnosed: Diagno
       return {
         name: 'driver',
         key: `driver:${driver}`,
-        severity: 'warning',
         isAlone: true,
         text: `the ${driver} driver could not start its device${firmware.length > 0 ? ': firmware is missing' : ''}`,
         next:
@@ -233,7 +232,7 @@ function findKernelProblems(lines: readonly string[], diagnosed: DiagnosedNode):
 }
 
 /** Quotes the kernel's errors just before `at` (by our clock), as they explain a program's bare error number. */
-export function quoteKernelErrorsBefore(at: number, diagnosed: DiagnosedNode): NonNullable<NodeFinding['evidence']> {
+export function quoteKernelErrorsBefore(at: number, diagnosed: DiagnosedNode): NonNullable<FindingDraft['evidence']> {
   const errors = listKernelMessagesBefore(at, 10_000, diagnosed).filter(
     (one) => one.level >= error && !isKernelNoise(one),
   );
@@ -241,15 +240,13 @@ export function quoteKernelErrorsBefore(at: number, diagnosed: DiagnosedNode): N
 }
 
 /** Containers are skipped, because their kernel log belongs to the host. */
-export const checkKernelLog = (diagnosed: DiagnosedNode): readonly DoctorCheck[] =>
+export const checkKernelLog = (diagnosed: DiagnosedNode): DoctorCheck | null =>
   isContainerNode(diagnosed.node)
-    ? []
-    : [
-        buildNodeCheck(diagnosed.node, {
-          name: 'kernel log',
-          command: 'dmesg',
-          loaded: diagnosed.getDetail('kernelLog'),
-          findings: (lines) => findKernelProblems(lines, diagnosed),
-          summary: () => 'no errors',
-        }),
-      ];
+    ? null
+    : buildNodeCheck(diagnosed.node, {
+        name: 'kernel log',
+        command: 'dmesg',
+        loaded: diagnosed.getDetail('kernelLog'),
+        findings: (lines) => findKernelProblems(lines, diagnosed),
+        summary: () => 'no errors',
+      });

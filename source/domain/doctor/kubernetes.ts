@@ -14,13 +14,14 @@ import { type DiagnosedNode, getNotReadySince, type NodeContext } from './diagno
 import { cleanLogLine, cleanMessage } from './evidence-line.ts';
 import {
   buildNodeCheck,
+  completeFinding,
   createCheck,
   type DoctorCheck,
   type DoctorFinding,
+  type FindingDraft,
   type FindingLink,
   type Findings,
   getEarliestTime,
-  type NodeFinding,
   toLocalClock,
 } from './finding.ts';
 
@@ -33,7 +34,7 @@ const reportFailurePattern =
 const hungRequestPattern = /deadline exceeded|Client\.Timeout|use of closed network connection/;
 
 /** A restart only helps if the kubelet is stuck on dead connections while the API server serves other clients. */
-function describeCutOffKubelet(line: string, { object }: NodeContext): Pick<NodeFinding, 'text' | 'next' | 'fix'> {
+function describeCutOffKubelet(line: string, { object }: NodeContext): Pick<FindingDraft, 'text' | 'next' | 'fix'> {
   const text = 'not ready in Kubernetes: the kubelet cannot report to the API server';
   return object !== undefined && hungRequestPattern.test(line)
     ? {
@@ -47,32 +48,27 @@ function describeCutOffKubelet(line: string, { object }: NodeContext): Pick<Node
       };
 }
 
-function buildNotReadyFinding(diagnosed: NodeContext): NodeFinding {
+function buildNotReadyFinding(diagnosed: NodeContext): FindingDraft {
   const changedAt = getNotReadySince(diagnosed);
   // Its causes are all dated within this boot, so an earlier time would rule each of them out.
   const since = (changedAt ?? 0) < (getBootTime(diagnosed.node) ?? 0) ? null : changedAt;
   const log = getLastList(diagnosed.getDetail('kubeletLog'));
   const line = log.findLast((one) => missingCniPattern.test(one) || reportFailurePattern.test(one));
+  const common = { key: 'kubernetes', opens: { log: 'kubelet' }, since };
   if (line === undefined || !missingCniPattern.test(line)) {
     return {
       name: 'kubernetes',
-      key: 'kubernetes',
-      severity: 'warning',
       text: 'not ready in Kubernetes',
       next: 'Check that the node reaches the API server and has free memory and disk space. Then restart the kubelet.',
-      opens: { log: 'kubelet' },
-      since,
+      ...common,
       ...(line !== undefined && describeCutOffKubelet(line, diagnosed)),
     };
   }
   return {
     name: 'cni',
-    key: 'kubernetes',
-    severity: 'warning',
     text: 'not ready in Kubernetes: there is no network for pods (CNI)',
     next: 'Install the CNI, e.g. Cilium, if the configuration says `cni: none`. Otherwise check the Flannel pods.',
-    opens: { log: 'kubelet' },
-    since,
+    ...common,
     evidence: [{ label: 'kubelet', text: cleanLogLine(line) }],
     evidenceLogs: [],
   };
@@ -80,9 +76,8 @@ function buildNotReadyFinding(diagnosed: NodeContext): NodeFinding {
 
 function findNodeStatusProblems(diagnosed: NodeContext, status: KubernetesNode | null): Findings {
   if (status === null) return [];
-  const cordoned: NodeFinding = {
+  const cordoned: FindingDraft = {
     name: 'cordon',
-    key: 'cordon',
     severity: 'notice',
     text: 'cordoned; no new pods are scheduled here',
     next: 'When the work on it is done, uncordon it.',
@@ -140,7 +135,7 @@ const getKnownDiagnostics = (): Readonly<
   },
 });
 
-function diagnosticToFinding(diagnostic: Diagnostic, node: NodeRecord): NodeFinding {
+function diagnosticToFinding(diagnostic: Diagnostic, node: NodeRecord): FindingDraft {
   const { id, message, details, since } = diagnostic;
   const known = getKnownDiagnostics()[id];
   const documentation = getDiagnosticDocsUrl(diagnostic);
@@ -148,7 +143,6 @@ function diagnosticToFinding(diagnostic: Diagnostic, node: NodeRecord): NodeFind
   return {
     name: known?.name ?? 'diagnostic',
     key: `diagnostic:${id}`,
-    severity: 'warning',
     text: message,
     next: [known?.next.replace(/\.$/, ''), more].filter(Boolean).join('. ') || 'Talos gives no further details.',
     opens: known?.opens ?? { type: 'diagnostics.runtime.talos.dev', id },
@@ -185,17 +179,16 @@ export function findStaleNodeObjects(
       .filter(({ addresses = [] }) => addresses.some((address) => own.includes(toCanonicalHost(address))))
       .map((object): readonly [string, DoctorFinding] => [
         object.name,
-        {
+        completeFinding({
           name: 'two-nodes',
           key: `two-nodes:${object.name}`,
           node: node.address,
-          severity: 'warning',
           text: `is in Kubernetes twice: ${object.name} is an earlier name of ${nodeName(node)}`,
           next: 'Set a fixed host name in its configuration. Then delete the old Node.',
           run: kubectlLine('delete', 'node', object.name),
           fix: { action: 'delete node', name: object.name },
           since: object.changedAt ?? null,
-        },
+        }),
       ]);
   });
   return new Map(entries);
@@ -210,7 +203,7 @@ function describeReading<T>(loaded: Loaded<T>, fine: (value: T) => string): Part
 export function checkNodeObjects(
   machines: Loaded<readonly KubernetesMachine[]>,
   nodes: readonly NodeRecord[],
-  more: Findings<DoctorFinding>,
+  more: Findings,
 ): DoctorCheck {
   const stale = [...findStaleNodeObjects(getLastList(machines), nodes).values()];
   const reading = describeReading(machines, ({ length }) => pluralize(length, 'node'));
@@ -256,33 +249,29 @@ const maxEventAgeMs = 20 * minuteMs;
 export function checkPodStartFailures(
   warnings: Loaded<readonly PodWarning[]>,
   now: number,
-  more: Findings<DoctorFinding> = null,
+  more: Findings = null,
 ): DoctorCheck {
   // A pod's events outlive the pod, so they are ignored and only its current status counts.
   const isCurrent = ({ lastAt, object }: PodWarning): boolean =>
     lastAt == null || (now - lastAt < maxEventAgeMs && !object.startsWith('Pod/'));
   const list = getLastValue(warnings)?.filter(isCurrent) ?? [];
-  const findings = podEventRules.flatMap(([pattern, common, text, command]) => {
+  const findings = podEventRules.map(([pattern, common, text, command]): Findings => {
     const byNamespace = Map.groupBy(
       list.filter(({ message }) => pattern.test(message)),
       ({ namespace }) => namespace,
     );
-    return [...byNamespace].map(
-      ([namespace, events]): DoctorFinding => ({
-        ...common,
-        key: `${common.name}:${namespace}`,
-        node: null,
-        namespace,
-        severity: 'warning',
-        text: text(namespace),
-        ...(command && validNamespacePattern.test(namespace) && { run: command(namespace) }),
-        opens: { tab: 'containers' },
-        since: getEarliestTime(events.map(({ at }) => at)),
-        evidence: [...new Set(events.map(({ object, message }) => `${object}: ${message}`))]
-          .slice(0, 3)
-          .map((text) => ({ label: 'event', text: cleanMessage(text) })),
-      }),
-    );
+    return [...byNamespace].map(([namespace, events]) => ({
+      ...common,
+      key: `${common.name}:${namespace}`,
+      namespace,
+      text: text(namespace),
+      ...(command && validNamespacePattern.test(namespace) && { run: command(namespace) }),
+      opens: { tab: 'containers' },
+      since: getEarliestTime(events.map(({ at }) => at)),
+      evidence: [...new Set(events.map(({ object, message }) => `${object}: ${message}`))]
+        .slice(0, 3)
+        .map((text) => ({ label: 'event', text: cleanMessage(text) })),
+    }));
   });
   return createCheck(
     'pods that cannot start',

@@ -10,6 +10,7 @@ import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
 import { parseEvidenceLine } from './evidence-line.ts';
 import type { LogToRead } from './evidence-logs.ts';
 import type { DoctorFinding, Findings } from './finding.ts';
+import { completeFindings, toLocalClock } from './finding.ts';
 import { isHarmlessMessage } from './harmless-messages.ts';
 import { memoizeByLog } from './kernel-log.ts';
 import { findKeyErrorLines, findTrailingError, joinMultilineValues } from './log-errors.ts';
@@ -145,26 +146,18 @@ function findStormInLog(
     if (series.times.filter((at) => at - node.clockDifferenceMs > from).length < 3) return [];
     const errorLines = errors.map(({ line }) => line);
     if (!isErrorStorm(errorLines, series, lines.length, part === 'containerLog')) return [];
-    return findKeyErrorLines(errorLines, { now: nodeNow })
-      .slice(0, 1)
-      .map((quote) => ({
-        ...buildLogNotice({ id, part, name }, node.address, quote),
-        since: series.since - node.clockDifferenceMs,
-      }));
+    const [quote] = findKeyErrorLines(errorLines, { now: nodeNow });
+    const since = toLocalClock(node, series.since);
+    return quote === undefined ? [] : [{ ...buildLogNotice({ id, part, name }, node.address, quote), since }];
   });
   return storms.slice(0, 1);
 }
 
 /** Many extensions log no times, so nothing shows whether their errors go on. */
-function findUntimedErrors(
-  { id }: RunningComponent,
-  lines: readonly string[],
-  { node, now }: DiagnosedNode,
-): readonly DoctorFinding[] {
-  const quote = id.startsWith('ext-') ? findTrailingError(lines, now) : undefined;
-  if (quote === undefined) return [];
-  const text = `${id} is running, but its log ends with many errors`;
-  return [{ ...buildLogNotice({ id, part: 'serviceLog', name: id }, node.address, quote), text }];
+function findUntimedErrors(one: RunningComponent, lines: readonly string[], { node, now }: DiagnosedNode): Findings {
+  const quote = one.id.startsWith('ext-') ? findTrailingError(lines, now) : undefined;
+  const text = `${one.id} is running, but its log ends with many errors`;
+  return quote !== undefined && { ...buildLogNotice(one, node.address, quote), text };
 }
 
 export const coreServices = ['kubelet', 'cri', 'etcd'].map(
@@ -178,10 +171,7 @@ export function getControlPlaneSettledAt(diagnosedNodes: readonly DiagnosedNode[
 }
 
 /** Finds recurring errors on otherwise healthy nodes. During a cluster outage, every node logs errors. */
-export function findLogStorms(
-  diagnosedNodes: readonly DiagnosedNode[],
-  findings: readonly DoctorFinding[],
-): Findings<DoctorFinding> {
+export function findLogStorms(diagnosedNodes: readonly DiagnosedNode[], findings: readonly DoctorFinding[]): Findings {
   if (findings.some(({ severity }) => severity === 'bad')) return [];
   const explaining = findings.filter(({ isAlone }) => !isAlone);
   const unhealthy = new Set(explaining.map(({ node }) => node));
@@ -202,7 +192,8 @@ export function findLogStorms(
     );
     const storms = logs.flatMap((one) => {
       const log = one.id === 'etcd' ? diagnosed.getDetail('etcdLog') : diagnosed.getDetail(one.part, one.name);
-      return [findStormInLog, findUntimedErrors].flatMap((find) => find(one, getLastList(log), diagnosed, from));
+      const found = [findStormInLog, findUntimedErrors].map((find) => find(one, getLastList(log), diagnosed, from));
+      return completeFindings(found);
     });
     return storms.filter(({ key }, index) => storms.findIndex((one) => one.key === key) === index);
   });

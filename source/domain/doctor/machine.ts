@@ -19,15 +19,15 @@ import {
   createCheck,
   type DoctorCheck,
   type DoctorFinding,
+  type FindingDraft,
   type FindingLink,
   type Findings,
-  type NodeFinding,
 } from './finding.ts';
 import { findStuckBoot, findStuckShutdown } from './stuck-tasks.ts';
 
 /** A request without credentials can reveal why a machine rejects the talosconfig or does not respond. */
 const findingsByInsecureProbe: Partial<
-  Record<NonNullable<DiagnosedNode['withoutCredentials']>, Pick<NodeFinding, 'name' | 'text' | 'next'>>
+  Record<NonNullable<DiagnosedNode['withoutCredentials']>, Pick<FindingDraft, 'name' | 'text' | 'next'>>
 > = {
   answers: {
     name: 'maintenance',
@@ -75,7 +75,7 @@ export function checkTalosApiContact(
       ? unlistedAddressFields
       : withoutCredentials && findingsByInsecureProbe[withoutCredentials];
   const advice = contact.error?.hint ?? checkPowerRemedy;
-  const finding: DoctorFinding = {
+  const finding: FindingDraft = {
     name: 'not-responding',
     key: 'contact',
     node: node.address,
@@ -126,7 +126,7 @@ const shutdownStages = ['rebooting', 'shutting down', 'resetting', 'upgrading'];
 export const isGoingDown = ({ facts }: NodeRecord): boolean =>
   shutdownStages.includes(getLastValue(facts.machineStatus)?.stage ?? '');
 
-function buildConditionFinding(name: string, reason: string, { object }: NodeContext): NodeFinding {
+function buildConditionFinding(name: string, reason: string, { object }: NodeContext): FindingDraft {
   const isOnlyTalos = name === 'nodeReady' && object?.ready === true;
   const defaultAdvice =
     reason === 'waiting on: connectivity' ? noRouteAdvice : (remediesByCondition[name] ?? seeEventsAdvice);
@@ -134,7 +134,6 @@ function buildConditionFinding(name: string, reason: string, { object }: NodeCon
   return {
     name: 'condition',
     key: `condition:${name}`,
-    severity: 'warning',
     text: `waiting for ${name}: ${reason}`,
     next,
     opens,
@@ -149,7 +148,7 @@ function findStageProblems(diagnosed: NodeContext): Findings {
     const [next, opens] = seeEventsAdvice;
     const stuck = isGoingDown(diagnosed.node) ? findStuckShutdown(diagnosed) : findStuckBoot(diagnosed);
     const text = symptom.kind === 'stage' ? `stage ${symptom.stage}` : 'not ready; Talos gives no reason';
-    return stuck ?? { name: 'stage', key: 'stage', severity: 'warning', text, next, opens };
+    return stuck ?? { name: 'stage', text, next, opens };
   });
 }
 
@@ -170,7 +169,6 @@ export const checkMemoryUsage = ({ node }: DiagnosedNode): DoctorCheck =>
     findings: ({ usedBytes, totalBytes }) =>
       isMemoryFull(usedBytes, totalBytes) && {
         name: 'memory',
-        key: 'memory',
         severity: 'bad',
         text: `memory is nearly full: ${formatGibibytes(usedBytes)} of ${formatGibibytes(totalBytes)}`,
         next: 'Sort the processes by memory to see what uses it.',
@@ -186,7 +184,6 @@ function findRecentOomActions(actions: readonly OomAction[], now: number): Findi
   if (recent.length === 0) return [];
   return {
     name: 'out-of-memory',
-    key: 'out-of-memory',
     severity: recent.some(({ at }) => now - (at ?? 0) < 30 * minuteMs) ? 'warning' : 'notice',
     text: 'out of memory: Talos killed processes in the last 6 h',
     next: 'Set memory limits for its pods. Talos 1.12 and 1.13 may also do this while the disk is busy: use the latest patch release.',
@@ -209,11 +206,10 @@ export const checkOutOfMemory = ({ node, now, getDetail }: DiagnosedNode): Docto
 const clockFindingFields = {
   name: 'clock',
   key: 'clock:off',
-  severity: 'warning',
   next: 'etcd and certificates need synchronised clocks. Check that it can reach its time servers.',
 } as const;
 
-const unsyncedClockFinding: NodeFinding = {
+const unsyncedClockFinding: FindingDraft = {
   ...clockFindingFields,
   key: 'clock:sync',
   text: 'its clock is not synchronised',

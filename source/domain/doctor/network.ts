@@ -7,14 +7,12 @@ import { getBootTime, maxBootDurationMs } from '../transitions.ts';
 import { findMainLink } from './compare-nodes.ts';
 import type { DiagnosedNode, KubeSpanPeer, LinkSpec, NameServer } from './diagnosed-node.ts';
 import {
-  assignToNode,
   buildCheckIfFound,
   buildNodeCheck,
+  completeFindings,
   createCheck,
   type DoctorCheck,
-  type DoctorFinding,
   type Findings,
-  flattenFindings,
   toLocalClock,
 } from './finding.ts';
 import { formatTalosMessage, listTalosMessages } from './talos-log.ts';
@@ -25,7 +23,6 @@ function findNameServerOutage(servers: readonly NameServer[], node: NodeRecord):
   if (unhealthy.length === 0 || unhealthy.length < servers.length) return [];
   return {
     name: 'dns',
-    key: 'dns',
     severity: 'bad',
     text: 'names do not resolve: no name server responds',
     next: 'Check that it can reach them, or set others in its configuration.',
@@ -68,7 +65,6 @@ export const checkKubeSpan = (diagnosed: DiagnosedNode, others: readonly NodeRec
         .map(({ name, state, handshakeAt }) => ({
           name: 'kubespan',
           key: `kubespan:${name}`,
-          severity: 'warning',
           text: `KubeSpan has no connection to ${name}`,
           next: 'Open UDP port 51820 between them. If only large packets are lost, set a smaller MTU.',
           since: handshakeAt,
@@ -101,18 +97,15 @@ export function checkVirtualIp(diagnosedNodes: readonly DiagnosedNode[]): Doctor
     .findLast(({ text }) => text === 'campaign failure');
   const isUnknown =
     responding.length === 0 || error !== null || (missing.length > 0 && responding.length < controlPlanes.length);
-  const findings = missing.map(
-    ({ address, link }): DoctorFinding => ({
-      name: 'virtual-ip',
-      key: `virtual-ip:${address}`,
-      node: null,
-      severity: 'bad',
-      text: `no control plane has the virtual IP ${address}`,
-      next: `It needs etcd with a quorum, and the link ${link}. Never use it as an endpoint of talosctl.`,
-      concerns: controlPlanes.map(({ node }) => node.address),
-      ...(failure && { evidence: [{ label: 'Talos log', text: formatTalosMessage(failure) }] }),
-    }),
-  );
+  const findings: Findings = missing.map(({ address, link }) => ({
+    name: 'virtual-ip',
+    key: `virtual-ip:${address}`,
+    severity: 'bad',
+    text: `no control plane has the virtual IP ${address}`,
+    next: `It needs etcd with a quorum, and the link ${link}. Never use it as an endpoint of talosctl.`,
+    concerns: controlPlanes.map(({ node }) => node.address),
+    ...(failure && { evidence: [{ label: 'Talos log', text: formatTalosMessage(failure) }] }),
+  }));
   const state = isUnknown ? 'not read' : isRead ? 'read' : 'reading';
   const summary = shared.join(', ') || 'not in use';
   return createCheck('virtual IP', 'get addresses', state === 'read' && findings, { state, summary, error });
@@ -124,12 +117,12 @@ function findRouteProblem(routes: readonly NetworkRoute[], diagnosed: DiagnosedN
   const isAwaited = getLastValue(node.facts.machineStatus)?.unmetConditions.some(({ reason }) =>
     reason.includes('connectivity'),
   );
-  if (!isAwaited && flattenFindings(findNameServerOutage(getLastList(getDetail('nameServers')), node)).length === 0)
+  if (!isAwaited && completeFindings(findNameServerOutage(getLastList(getDetail('nameServers')), node)).length === 0)
     return null;
   const [best, ...others] = routes
     .filter(({ destination, table }) => destination === null && table === 'main')
     .sort((a, b) => a.family.localeCompare(b.family) || Number(a.metric) - Number(b.metric));
-  const common = { name: 'route', key: 'route', severity: 'bad' } as const;
+  const common = { name: 'route', node: node.address, severity: 'bad' } as const;
   if (!best)
     return (
       isAwaited === true && {
@@ -155,11 +148,7 @@ function findRouteProblem(routes: readonly NetworkRoute[], diagnosed: DiagnosedN
 /** Routes are read only from nodes with a problem. */
 export function checkRoutes(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
   const routes = getLastValue(diagnosed.getDetail('routes'));
-  return buildCheckIfFound(
-    'routes',
-    'get routes',
-    assignToNode(diagnosed.node, routes && findRouteProblem(routes, diagnosed)),
-  );
+  return buildCheckIfFound('routes', 'get routes', routes && findRouteProblem(routes, diagnosed));
 }
 
 const isPhysicalPort = (link: NetworkLink): boolean => !isVirtualLink(link) && link.kind === '';
@@ -167,7 +156,7 @@ const isPhysicalPort = (link: NetworkLink): boolean => !isVirtualLink(link) && l
 /** Finds ports that have an address but no signal, and ports at half duplex (a sign of failed auto-negotiation). */
 function findPortProblems(links: readonly NetworkLink[], { getDetail }: DiagnosedNode): Findings {
   const addresses = getLastList(getDetail('addresses')).filter(({ scope }) => scope === 'global');
-  const common = { name: 'network-card', severity: 'warning', isAlone: true } as const;
+  const common = { name: 'network-card', isAlone: true } as const;
   return links.filter(isPhysicalPort).map((link): Findings => {
     const { name, duplex, speedMegabits } = link;
     const own = addresses.find((one) => one.link === name);
@@ -194,7 +183,7 @@ function findDownBondMembers(links: readonly NetworkLink[]): Findings {
       if (bond === undefined) return [];
       const text = `${name} is down; ${bond} runs without it`;
       const next = 'Check its cable and the switch port.';
-      return { name: 'bond', key: `link:${name}`, severity: 'warning', text, next };
+      return { name: 'bond', key: `link:${name}`, text, next };
     });
 }
 
@@ -207,7 +196,6 @@ function findMtuMismatch(links: readonly NetworkLink[]): Findings {
   if (!outer || !overlay?.mtu || overlay.mtu + vxlanOverheadBytes <= outer) return [];
   return {
     name: 'mtu',
-    key: 'mtu',
     severity: 'notice',
     isAlone: true,
     text: `large pod packets are fragmented in KubeSpan: ${overlay.name} has an MTU of ${overlay.mtu}, and kubespan ${outer}`,
@@ -224,7 +212,6 @@ function findMissingLinks(links: readonly NetworkLink[], specs: readonly LinkSpe
     .map(({ name }) => ({
       name: 'link',
       key: `no link:${name}`,
-      severity: 'warning',
       text: `has no link ${name}, which its configuration sets up`,
       next: 'The kernel may have renamed it. Select it by its MAC address or bus path instead of its name.',
       evidence: [{ label: 'its links', text: formatNameList(physical) }],

@@ -3,7 +3,7 @@ import type { FindingName } from '../finding-kinds.ts';
 import { isSameKubernetesNode, type KubernetesMachine } from '../kubernetes-nodes.ts';
 import { isUnresponsive } from '../node.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import type { DoctorFinding, Findings } from './finding.ts';
+import type { Findings } from './finding.ts';
 
 const remediesByCondition: Readonly<Record<string, string>> = {
   DiskPressure: 'The kubelet evicts pods until space is free. The disks tab shows what fills the disk.',
@@ -19,12 +19,11 @@ const causesByCondition: Readonly<Record<string, readonly FindingName[]>> = {
 };
 
 /** A node can be Ready and still evict or refuse pods. */
-export const findNodeConditionProblems = ({ node, object }: DiagnosedNode): Findings<DoctorFinding> =>
+export const findNodeConditionProblems = ({ node, object }: DiagnosedNode): Findings =>
   (isUnresponsive(node) ? [] : (object?.problems ?? [])).map(({ type, message, since }) => ({
     name: 'node-condition',
     key: `node-condition:${type}`,
     node: node.address,
-    severity: 'warning',
     text: `Kubernetes reports ${type}`,
     next: remediesByCondition[type] ?? 'Fix what the condition names. Whatever set it then clears it.',
     opens: { tab: type === 'DiskPressure' ? 'disks' : 'overview' },
@@ -39,7 +38,7 @@ export function findLostNodes(
   machines: readonly KubernetesMachine[],
   diagnosedNodes: readonly DiagnosedNode[],
   now: number,
-): Findings<DoctorFinding> {
+): Findings {
   // With `--nodes`, the other machines are left out on purpose.
   if (diagnosedNodes.some(({ node }) => node.sources.includes('configuration'))) return [];
   return machines
@@ -48,8 +47,6 @@ export function findLostNodes(
     .map(({ name, changedAt = null }) => ({
       name: 'lost-node',
       key: `lost-node:${name}`,
-      node: null,
-      severity: 'warning',
       text: `the Node ${name} is not Ready, and Talos does not list its machine`,
       next: 'Check its power, console and network. If you removed the machine on purpose, delete the Node.',
       since: changedAt,

@@ -10,9 +10,9 @@ import {
   buildNodeCheck,
   type DoctorCheck,
   type EvidenceLog,
+  type FindingDraft,
   type FindingLink,
   type Findings,
-  type NodeFinding,
 } from './finding.ts';
 import { findKeyErrorLines } from './log-errors.ts';
 import type { Recurrence } from './recurring.ts';
@@ -102,7 +102,7 @@ const getLastRunLogs = (name: string, exit: string, wasKilled: boolean): readonl
     : [{ kind: 'service', name, hasExited: true, ...(wasKilled && { wasKilled }) }];
 
 /** Talos already restarts the service every few seconds, so another restart would not help. */
-function buildExitFinding(service: TalosService, loop: RestartLoop | null): NodeFinding {
+function buildExitFinding(service: TalosService, loop: RestartLoop | null): FindingDraft {
   const { id, changedAt } = service;
   const { message } = loop ?? service;
   const exit = describeExit(message);
@@ -134,7 +134,7 @@ function buildExitFinding(service: TalosService, loop: RestartLoop | null): Node
 function getDownServiceRemedy(
   service: TalosService,
   services: readonly TalosService[],
-): Pick<NodeFinding, 'next' | 'fix'> {
+): Pick<FindingDraft, 'next' | 'fix'> {
   const { id, state, message } = service;
   if (state === 'Waiting') return getWaitingServiceRemedy(service, services);
   if (state === 'Stopping') return { next: 'Talos is stopping it. If that takes minutes, check the kernel log.' };
@@ -173,7 +173,7 @@ function getDownServiceRemedy(
       };
 }
 
-function buildDownFinding(service: TalosService, { node, getDetail }: NodeContext): NodeFinding {
+function buildDownFinding(service: TalosService, { node, getDetail }: NodeContext): FindingDraft {
   const { id, state, message, changedAt } = service;
   const known = startErrorRules.find(({ pattern }) => pattern.test(message));
   // After a restart, the last event is the start, and a failing health check adds no new event.
@@ -194,7 +194,7 @@ function buildDownFinding(service: TalosService, { node, getDetail }: NodeContex
   };
 }
 
-function buildStopStartFinding({ id }: TalosService, { times, since }: Recurrence, machine: NodeContext): NodeFinding {
+function buildStopStartFinding({ id }: TalosService, { times, since }: Recurrence, machine: NodeContext): FindingDraft {
   const trigger = findAccompanyingMessage(listTalosMessages(machine), times);
   return {
     name: isExtensionService(id) ? 'extension' : 'service',

@@ -9,11 +9,12 @@ import { apiServerFindingKey, checkApiServer } from './api-server.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import {
   buildNodeCheck,
+  completeFindings,
   type DoctorCheck,
   type DoctorFinding,
+  type FindingDraft,
   type Findings,
   mapFindings,
-  type NodeFinding,
   toLocalClock,
 } from './finding.ts';
 import {
@@ -44,7 +45,7 @@ function buildStaticPodFinding(
   pod: PodFailure & Partial<StaticPod>,
   diagnosed: DiagnosedNode,
   containers: readonly Container[],
-): NodeFinding {
+): FindingDraft {
   const { node, now } = diagnosed;
   const { id, phase, unmet = [], changedAt, lastExit, running, isReady } = pod;
   const container = getControlPlaneComponent(id);
@@ -70,9 +71,8 @@ function buildStaticPodFinding(
   };
 }
 
-const noStaticPodsFinding: NodeFinding = {
+const noStaticPodsFinding: FindingDraft = {
   name: 'static-pods',
-  key: 'static-pods',
   severity: 'bad',
   text: 'runs no control plane components: it has no static pods',
   next: 'Fix the error in the kubelet log or the machined log. If they show none, restart the kubelet, then the machine.',
@@ -87,7 +87,7 @@ const noStaticPodsFinding: NodeFinding = {
 };
 
 /** The kubelet reports no pods while no API server authorises Talos. The list of containers still has them. */
-function findUnreportedPodProblems(diagnosed: DiagnosedNode, containers: readonly Container[]): readonly NodeFinding[] {
+function findUnreportedPodProblems(diagnosed: DiagnosedNode, containers: readonly Container[]): Findings {
   const own = containers.filter(({ id }) => getControlPlaneComponent(id) !== undefined);
   if (own.length > 0) return findExitedPods(own).map((pod) => buildStaticPodFinding(pod, diagnosed, own));
   return diagnosed.getDetail('pods').status === 'failed' ? [] : [noStaticPodsFinding];
@@ -108,7 +108,7 @@ function withApiServerPodDetails(
     const hasNone =
       diagnosed.getDetail('pods').status === 'ok' && !containers.some(({ id }) => getControlPlaneComponent(id));
     // Without static pods, there is no API server log to check.
-    return hasNone ? { ...finding, ...noStaticPodsFinding, key: finding.key } : finding;
+    return hasNone ? { ...finding, ...noStaticPodsFinding } : finding;
   }
   const isUp = containers.some((one) => one.isInPod && isServer(one) && isContainerRunning(one));
   const hasCrashed = diagnosed.node.apiServer?.kind !== 'not serving' || !isUp;
@@ -127,14 +127,16 @@ export function checkStaticPods(diagnosed: DiagnosedNode): readonly DoctorCheck[
   const isServerKnown = server.some(({ findings }) => findings.length > 0);
   function findings(pods: readonly StaticPod[]): Findings {
     const failing = pods.filter((pod) => pod.isReady === false || isInCrashLoop(pod, { node, now }));
-    const podFindings =
+    const podFindings = completeFindings(
       pods.length === 0
         ? findUnreportedPodProblems(diagnosed, containers)
-        : failing.map((pod) => buildStaticPodFinding(pod, diagnosed, containers));
+        : failing.map((pod) => buildStaticPodFinding(pod, diagnosed, containers)),
+      node.address,
+    );
     if (!isServerKnown && !podFindings.some(({ key }) => key === apiServerFindingKey)) return podFindings;
     const next = 'It needs the API server on this node. Fix that first.';
     return podFindings
-      .filter(({ key }) => !isServerKnown || (key !== apiServerFindingKey && key !== noStaticPodsFinding.key))
+      .filter(({ key }) => !isServerKnown || (key !== apiServerFindingKey && key !== noStaticPodsFinding.name))
       .map((one) => (staticPodNames.slice(1).some((name) => one.key.endsWith(name)) ? { ...one, next } : one));
   }
   return [

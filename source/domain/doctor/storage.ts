@@ -15,8 +15,8 @@ import {
   createCheck,
   type DoctorCheck,
   type DoctorFinding,
+  type FindingDraft,
   type Findings,
-  type NodeFinding,
   toLocalClock,
 } from './finding.ts';
 import { isDownForRestart } from './history.ts';
@@ -83,7 +83,7 @@ const volumeRemedies: readonly (readonly [RegExp, string])[] = [
 /** After an I/O error, a repair fails because of the disk. */
 const corruptVolumePattern = /^(?!.*input\/output error).*(?:structure needs cleaning|error repairing)/is;
 
-function buildVolumeFinding({ name, phase, error, changedAt }: VolumeStatus, node: NodeRecord): NodeFinding {
+function buildVolumeFinding({ name, phase, error, changedAt }: VolumeStatus, node: NodeRecord): FindingDraft {
   const hasFailed = phase === 'failed' || error !== null;
   // The boot waits for the partitions in `machine.disks`, which are named after their device.
   const isBlockingBoot = name.startsWith('/dev/') && getLastValue(node.facts.machineStatus)?.stage === 'booting';
@@ -119,11 +119,11 @@ export const checkVolumes = ({ node, getDetail }: DiagnosedNode): DoctorCheck =>
   });
 
 /** Checks the SMART status. A failing disk may still work, so it is not used to explain other findings. */
-export function checkDiskHealth(diagnosed: DiagnosedNode): readonly DoctorCheck[] {
+export function checkDiskHealth(diagnosed: DiagnosedNode): DoctorCheck | null {
   const loaded = diagnosed.getDetail('diskHealth');
   // Talos reports no SMART status before version 1.15.
-  if (getLoadError(loaded)?.kind === 'unimplemented') return [];
-  const toFinding = ({ id, message }: DiskHealth): NodeFinding => {
+  if (getLoadError(loaded)?.kind === 'unimplemented') return null;
+  const toFinding = ({ id, message }: DiskHealth): FindingDraft => {
     const disk = createDiskResolver(diagnosed, [])(id);
     return {
       name: 'disk',
@@ -135,15 +135,13 @@ export function checkDiskHealth(diagnosed: DiagnosedNode): readonly DoctorCheck[
       evidence: buildDiskEvidence(disk),
     };
   };
-  return [
-    buildNodeCheck(diagnosed.node, {
-      name: 'disk health',
-      command: 'get smartstatuses',
-      loaded,
-      findings: (disks) => disks.filter(({ isHealthy }) => !isHealthy).map(toFinding),
-      summary: (disks) => `${pluralize(disks.length, 'disk')} healthy`,
-    }),
-  ];
+  return buildNodeCheck(diagnosed.node, {
+    name: 'disk health',
+    command: 'get smartstatuses',
+    loaded,
+    findings: (disks) => disks.filter(({ isHealthy }) => !isHealthy).map(toFinding),
+    summary: (disks) => `${pluralize(disks.length, 'disk')} healthy`,
+  });
 }
 
 /** A drained node is expected to restart within this time. */
@@ -165,26 +163,20 @@ const maxVolumesListed = 20;
 
 type SharedFindingFields = Pick<DoctorFinding, 'name' | 'severity' | 'concerns'>;
 
-function damagesToFindings(
-  system: string,
-  damages: readonly DataDamage[],
-  kind: SharedFindingFields,
-): Findings<DoctorFinding> {
-  const findings = damages.map(({ key, message, remedy }): DoctorFinding => {
+function damagesToFindings(system: string, damages: readonly DataDamage[], kind: SharedFindingFields): Findings {
+  const findings = damages.map(({ key, message, remedy }): FindingDraft => {
     const next = remedy ?? 'check the log of its operator';
     const sentence = `${next.charAt(0).toUpperCase()}${next.slice(1)}.`;
-    return { ...kind, key, node: null, text: message, next: sentence, opens: { tab: 'containers' } };
+    return { ...kind, key, text: message, next: sentence, opens: { tab: 'containers' } };
   });
   const [first] = findings;
   if (!first || findings.length <= maxSeparateFindings) return findings;
-  return [
-    {
-      ...first,
-      key: `${system}/${kind.name}/${kind.severity}`,
-      text: `${first.text}${andMore(findings.length - 1, ', ')}`,
-      evidence: damages.slice(1, maxVolumesListed).map(({ message }) => ({ label: 'also', text: message })),
-    },
-  ];
+  return {
+    ...first,
+    key: `${system}/${kind.name}/${kind.severity}`,
+    text: `${first.text}${andMore(findings.length - 1, ', ')}`,
+    evidence: damages.slice(1, maxVolumesListed).map(({ message }) => ({ label: 'also', text: message })),
+  };
 }
 
 /** Returns one check per storage system. Missing replicas are only a notice while they are expected back. */
@@ -193,7 +185,7 @@ export function checkStorageData(
   diagnosedNodes: readonly DiagnosedNode[],
   changes: readonly PastChange[],
 ): readonly DoctorCheck[] {
-  const buildSystemCheck = (name: string, error: Failure | null, found: Findings<DoctorFinding> = null) =>
+  const buildSystemCheck = (name: string, error: Failure | null, found: Findings = null) =>
     createCheck(name, '', found, error === null ? { summary: 'no data is missing' } : { state: 'not read', error });
   const [systems, error] = [getLastList(storage), getLoadError(storage)];
   if (systems.length === 0) return error === null ? [] : [buildSystemCheck('storage', error)];

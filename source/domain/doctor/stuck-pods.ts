@@ -72,7 +72,7 @@ function findStuckPods(warnings: readonly PodWarning[], now: number): readonly S
     warnings.filter(({ object }) => object.startsWith('Pod/')),
     getPodId,
   );
-  return [...byPod].flatMap(([id, all]): readonly StuckPod[] => {
+  return [...byPod].flatMap(([id, all]): StuckPod | [] => {
     const event = all
       .filter(({ lastAt, reason }) => lastAt !== undefined && reason !== 'BackOff')
       .toSorted((a, b) => (a.lastAt ?? 0) - (b.lastAt ?? 0))
@@ -87,18 +87,16 @@ function findStuckPods(warnings: readonly PodWarning[], now: number): readonly S
     const lastEvent = state === 'crashing' ? undefined : event;
     const runtime = pod?.runtimeClass ? ` (runtime class ${pod.runtimeClass})` : '';
     const message = cleanMessage(`${lastEvent?.message ?? describePodStatus(own, state)}${runtime}`);
-    return [
-      {
-        id,
-        node: pod?.node ?? held?.node ?? '',
-        state,
-        since: at,
-        reason: lastEvent?.reason ?? '',
-        message,
-        isMachineRelated: isMachineRelated(own, message),
-        isApplication: !own.isDaemon && !isSystemPod(id) && !getControlPlaneComponent(id),
-      },
-    ];
+    return {
+      id,
+      node: pod?.node ?? held?.node ?? '',
+      state,
+      since: at,
+      reason: lastEvent?.reason ?? '',
+      message,
+      isMachineRelated: isMachineRelated(own, message),
+      isApplication: !own.isDaemon && !isSystemPod(id) && !getControlPlaneComponent(id),
+    };
   });
 }
 
@@ -129,7 +127,7 @@ function getRemedy({ state, id }: StuckPod, count: number): Pick<DoctorFinding, 
   };
 }
 
-function buildPodGroupFindings(group: readonly StuckPod[], key: string): Findings<DoctorFinding> {
+function buildPodGroupFindings(group: readonly StuckPod[], key: string): Findings {
   const name = group[0] && isClusterProblem(group, group[0].state) ? 'pods' : 'application';
   const pods = name === 'pods' ? group : group.filter(({ isApplication }) => isApplication);
   const [first] = pods;
@@ -141,8 +139,6 @@ function buildPodGroupFindings(group: readonly StuckPod[], key: string): Finding
     name,
     key: `${name}:${key}`,
     subject: [...new Set(pods.map((one) => getWorkloadName(one.id)))].toSorted().join(),
-    node: null,
-    severity: 'warning',
     text: `${subject} ${state}${reason && `: ${reason}`}`,
     ...(nodeText !== '' && { podHost: node }),
     pods: pods.map((one) => one.id),
@@ -162,7 +158,7 @@ export function findStuckPodProblems(
   warnings: readonly PodWarning[],
   notReadyNodes: ReadonlySet<string>,
   now: number,
-): Findings<DoctorFinding> {
+): Findings {
   const pods = findStuckPods(warnings, now).filter(({ node }) =>
     node === '' ? notReadyNodes.size === 0 : !notReadyNodes.has(node),
   );
@@ -179,7 +175,7 @@ const platformObjectPattern =
 const handledElsewherePattern = /Rebooted|PodSecurity|failed calling webhook/;
 
 /** Reports warning events that Kubernetes has been repeating for minutes. */
-export function findRepeatedWarnings(warnings: readonly PodWarning[], now: number): Findings<DoctorFinding> {
+export function findRepeatedWarnings(warnings: readonly PodWarning[], now: number): Findings {
   const lasting = warnings.filter(
     ({ object, reason, message, at, lastAt }) =>
       !object.startsWith('Pod/') &&
@@ -195,7 +191,6 @@ export function findRepeatedWarnings(warnings: readonly PodWarning[], now: numbe
       .map(({ object }) => object)
       .toSorted()
       .join(),
-    node: null,
     severity:
       /Fail/.test(reason) && group.some(({ object }) => platformObjectPattern.test(object)) ? 'warning' : 'notice',
     text: `Kubernetes keeps warning: ${reason}`,
@@ -213,7 +208,7 @@ export function findRepeatedWarnings(warnings: readonly PodWarning[], now: numbe
 const minFailedRuns = 3;
 
 /** Kubernetes reports only once that it has given up on a job, and keeps that event for an hour. */
-export function findFailedJobs(warnings: readonly PodWarning[]): Findings<DoctorFinding> {
+export function findFailedJobs(warnings: readonly PodWarning[]): Findings {
   const failed = warnings.filter(({ reason }) => reason === 'BackoffLimitExceeded');
   // A CronJob appends the scheduled time to the name of each run.
   const byJob = Map.groupBy(failed, ({ namespace, object }) => object.replace('Job', namespace).replace(/-\d{8}$/, ''));
@@ -221,7 +216,6 @@ export function findFailedJobs(warnings: readonly PodWarning[]): Findings<Doctor
     name: 'application',
     key: 'application:jobs',
     subject: job,
-    node: null,
     severity: runs.length >= minFailedRuns ? 'warning' : 'notice',
     text: `job ${job} has failed${runs.length === 1 ? '' : ` ${runs.length} times`}`,
     next: 'Check the log of its last pod.',

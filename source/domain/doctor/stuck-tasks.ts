@@ -6,7 +6,7 @@ import { hasFeature } from '../talos-features.ts';
 import { maxBootDurationMs } from '../transitions.ts';
 import type { NodeContext } from './diagnosed-node.ts';
 import { cleanLogLine } from './evidence-line.ts';
-import { type NodeFinding, toLocalClock } from './finding.ts';
+import { type FindingDraft, toLocalClock } from './finding.ts';
 import { memoizeByLog } from './kernel-log.ts';
 import { cleanTalosError, listTalosMessages } from './talos-log.ts';
 
@@ -42,7 +42,7 @@ function getLastPhaseTime(log: readonly string[]): number | null {
 function collectEvidence(
   task: OpenTask | null,
   { node, getDetail }: NodeContext,
-): NonNullable<NodeFinding['evidence']> {
+): NonNullable<FindingDraft['evidence']> {
   const log = getLastList(getDetail('kernelLog'));
   const from = toLocalClock(node, task?.startedAt) ?? Number.POSITIVE_INFINITY;
   // The task waits for work that a volume controller does, so that controller's error is relevant.
@@ -75,7 +75,7 @@ const taskHints: readonly (readonly [task: RegExp, hint: string])[] = [
 const getTaskHint = (task: OpenTask | null): string =>
   taskHints.find(([name]) => name.test(task?.name ?? ''))?.[1] ?? 'Check its console for what it is waiting for.';
 
-function getRemedy({ node }: NodeContext, stage: string, task: OpenTask | null): Pick<NodeFinding, 'next' | 'run'> {
+function getRemedy({ node }: NodeContext, stage: string, task: OpenTask | null): Pick<FindingDraft, 'next' | 'run'> {
   if (diskWritingTaskPattern.test(task?.name ?? '')) {
     return {
       next: 'It is writing to its disk, which can take a long time. Watch its kernel log, and keep it powered on.',
@@ -97,7 +97,7 @@ function getRemedy({ node }: NodeContext, stage: string, task: OpenTask | null):
 const shutdownTimeoutMs = 10 * minuteMs;
 
 /** Reports a shutdown that has stopped making progress, usually because a volume cannot be unmounted. */
-export function findStuckShutdown(machine: NodeContext): NodeFinding | null {
+export function findStuckShutdown(machine: NodeContext): FindingDraft | null {
   const { node, now, getDetail } = machine;
   const { stage = '', changedAt } = getLastValue(node.facts.machineStatus) ?? {};
   const log = getLastList(getDetail('kernelLog'));
@@ -124,7 +124,7 @@ export function findStuckShutdown(machine: NodeContext): NodeFinding | null {
 }
 
 /** Reports a boot that is stuck at one task. The cause usually has a finding of its own. */
-export function findStuckBoot(machine: NodeContext): NodeFinding | null {
+export function findStuckBoot(machine: NodeContext): FindingDraft | null {
   const { node, now, getDetail } = machine;
   if (getLastValue(node.facts.machineStatus)?.stage !== 'booting') return null;
   const log = getLastList(getDetail('kernelLog'));
@@ -133,8 +133,6 @@ export function findStuckBoot(machine: NodeContext): NodeFinding | null {
   if (task === null || (since !== null && now - since < maxBootDurationMs)) return null;
   return {
     name: 'stage',
-    key: 'stage',
-    severity: 'warning',
     text: `still booting${formatTaskSuffix(task)}`,
     next: getTaskHint(task),
     since,

@@ -4,7 +4,7 @@ import { getLastList, getLastValue, type Loaded } from '../loaded.ts';
 import type { PodFailure, PodWarning } from '../tabs/pods.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
 import { cleanMessage } from './evidence-line.ts';
-import { buildCheckIfFound, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
+import { buildCheckIfFound, type DoctorCheck, type Findings } from './finding.ts';
 import {
   buildPodFindingFields,
   countCrashesInLog,
@@ -76,7 +76,7 @@ function toFailingPods(
   return [{ pod, hasCrashed, since: isReady ? null : at, event: event?.message }];
 }
 
-function findSystemPodProblems(diagnosed: DiagnosedNode, reported: readonly FailingPod[]): Findings<DoctorFinding> {
+function findSystemPodProblems(diagnosed: DiagnosedNode, reported: readonly FailingPod[]): Findings {
   const { node, getDetail } = diagnosed;
   const containers = getLastList(getDetail('pods'));
   // A node lists containers even while Kubernetes is down. After a drain, they may be stopped on purpose.
@@ -84,20 +84,17 @@ function findSystemPodProblems(diagnosed: DiagnosedNode, reported: readonly Fail
     .filter(({ id }) => isSystemPod(id))
     .map((pod): FailingPod => ({ pod, hasCrashed: true, since: null }));
   return [...Map.groupBy([...reported, ...exited], ({ pod }) => getWorkloadName(pod.id))].flatMap(([workload, group]) =>
-    group.slice(0, 1).map(
-      ({ pod, hasCrashed, since, event }): DoctorFinding => ({
-        ...buildPodFindingFields(pod, containers, hasCrashed),
-        ...(event && { evidence: [{ label: 'event', text: cleanMessage(event) }] }),
-        name: isNetworkWorkload(workload) ? 'network-pod' : 'system-pod',
-        key: `pod:${workload}`,
-        node: node.address,
-        namespace: pod.id.replace(/\/.*/, ''),
-        severity: 'warning',
-        text: `${workload} ${hasCrashed ? describeRestartLoop(pod) : 'is not ready'}`,
-        since,
-        ...(hasCrashed && (isPodCrashLooping(pod) || countCrashesInLog(pod.id, diagnosed) >= 5) && { hasFailed: true }),
-      }),
-    ),
+    group.slice(0, 1).map(({ pod, hasCrashed, since, event }) => ({
+      ...buildPodFindingFields(pod, containers, hasCrashed),
+      ...(event && { evidence: [{ label: 'event', text: cleanMessage(event) }] }),
+      name: isNetworkWorkload(workload) ? 'network-pod' : 'system-pod',
+      key: `pod:${workload}`,
+      node: node.address,
+      namespace: pod.id.replace(/\/.*/, ''),
+      text: `${workload} ${hasCrashed ? describeRestartLoop(pod) : 'is not ready'}`,
+      since,
+      ...(hasCrashed && (isPodCrashLooping(pod) || countCrashesInLog(pod.id, diagnosed) >= 5) && { hasFailed: true }),
+    })),
   );
 }
 

@@ -6,7 +6,7 @@ import { getMessageSignature } from '../logs/pattern-key.ts';
 import { isContainerNode } from '../node.ts';
 import { errorKeywordPattern, findControllerProblems } from './controller-errors.ts';
 import { type DiagnosedNode, hasJustBooted } from './diagnosed-node.ts';
-import { assignToNode, buildNodeCheck, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
+import { buildNodeCheck, completeFindings, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
 import { findJobCause, registryCauses } from './job-causes.ts';
 import { quoteKernelErrorsBefore } from './kernel.ts';
 import { imagePullRemedy } from './services.ts';
@@ -145,11 +145,7 @@ function findInstallerPullFailure(messages: TalosMessages, diagnosed: DiagnosedN
     key: 'image:installer',
     ...(isBlocked
       ? { severity: 'bad', text: 'cannot install Talos: the installer image cannot be pulled' }
-      : {
-          severity: 'warning',
-          text: 'the installer image of an upgrade could not be pulled',
-          isAlone: true,
-        }),
+      : { text: 'the installer image of an upgrade could not be pulled', isAlone: true }),
     next: getPullRemedy(last),
     ...getLogLinkFields(diagnosed),
     since: last.at,
@@ -210,7 +206,7 @@ export function checkTalosLog(diagnosed: DiagnosedNode): DoctorCheck {
     findControllerProblems(all, diagnosed),
     findRepeatedErrors(machinedMessages, diagnosed),
   ];
-  return { ...check, findings: assignToNode(node, findings) };
+  return { ...check, findings: completeFindings(findings, node.address) };
 }
 
 /** Returns a predicate for the Talos messages that explain another check's finding, or null. */

@@ -9,7 +9,7 @@ import type { PodWarning } from '../tabs/pods.ts';
 import { captureKernelLogHint, failedBootHint } from '../timeline/absence-entries.ts';
 import type { KnownBoot } from '../timeline/known-boots.ts';
 import type { DiagnosedNode } from './diagnosed-node.ts';
-import { buildCheckIfFound, type DoctorCheck, type DoctorFinding, type Findings } from './finding.ts';
+import { buildCheckIfFound, type DoctorCheck, type Findings } from './finding.ts';
 import { listKernelMessagesBefore } from './kernel-log.ts';
 
 const stopHistoryDays = 7;
@@ -28,7 +28,7 @@ const singleStopTemplate = {
 /** Talos gives up on a boot after 70 minutes, so a machine in such a loop reboots within this time. */
 const bootTimeoutMs = 75 * minuteMs;
 
-function findFailedBoots({ node, now }: DiagnosedNode, boots: readonly KnownBoot[]): Findings<DoctorFinding> {
+function findFailedBoots({ node, now }: DiagnosedNode, boots: readonly KnownBoot[]): Findings {
   const last = boots.at(-1);
   if (!last || now - last.at > bootTimeoutMs) return [];
   const times = boots.filter(({ at }) => now - at < 24 * hourMs).length;
@@ -55,7 +55,7 @@ export function checkUnexpectedStops(
   return buildCheckIfFound('earlier boots', 'read /var/log/kernel.log', findings);
 }
 
-function findUnexpectedStops({ node, now }: DiagnosedNode, boots: readonly KnownBoot[]): Findings<DoctorFinding> {
+function findUnexpectedStops({ node, now }: DiagnosedNode, boots: readonly KnownBoot[]): Findings {
   const recent = boots.filter(({ at }) => now - at < maxStopAgeMs);
   const [first, last] = [recent[0], recent.at(-1)];
   const isRare = recent.length < minRepeatedStops;
@@ -98,7 +98,7 @@ export function findRebootsInEvents(
   diagnosed: DiagnosedNode,
   warnings: readonly PodWarning[],
   changes: readonly PastChange[],
-): Findings<DoctorFinding> {
+): Findings {
   const { node, now } = diagnosed;
   const name = `Node/${getKubernetesName(node)}`;
   const events = warnings.filter(({ object, reason }) => reason === 'Rebooted' && object === name);

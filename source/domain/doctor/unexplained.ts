@@ -8,7 +8,7 @@ import { getLoadError, type Loaded } from '../loaded.ts';
 import { getNodeRole, isUnresponsive, type NodeRecord } from '../node.ts';
 import { computeQuorum } from '../quorum.ts';
 import { listEtcdMemberProblems, lostQuorumFields } from './etcd.ts';
-import { type DoctorFinding, type Findings, flattenFindings } from './finding.ts';
+import { completeFindings, type DoctorFinding, type Findings } from './finding.ts';
 
 /** The data from which the live view assesses the cluster's health. */
 interface LiveClusterState {
@@ -26,16 +26,13 @@ const listAddresses = (nodes: readonly NodeRecord[]): readonly string[] => nodes
 export const isAwaitingResponse = (node: NodeRecord): boolean =>
   !isUnresponsive(node) && [node.facts.machineStatus, node.facts.services].some(({ status }) => status === 'loading');
 
-function findUnexplainedOnNode(node: NodeRecord): Findings<DoctorFinding> {
+function findUnexplainedOnNode(node: NodeRecord): Findings {
   const { health, reasons } = assessNodeInDetail(node);
   if (health === 'healthy' || (health === 'unknown' && isAwaitingResponse(node))) return [];
   const isUnknown = health === 'unknown';
-  const name = isUnknown ? 'unknown' : 'unexplained';
   return {
-    name,
-    key: name,
+    name: isUnknown ? 'unknown' : 'unexplained',
     node: node.address,
-    severity: 'warning',
     text: reasons.map(({ key, short, text }) => (key === 'contact' ? `${short}: ${text}` : text)).join('; '),
     next: isUnknown ? tryAgainRemedy : 'The cause is unknown. Check the events of the node.',
     opens: isUnknown ? { log: 'machined' } : { tab: 'events' },
@@ -43,10 +40,7 @@ function findUnexplainedOnNode(node: NodeRecord): Findings<DoctorFinding> {
 }
 
 /** Even if no member reports a status, the service lists may show that too few members are left. */
-function explainMissingEtcdStatus(
-  { nodes, etcd }: LiveClusterState,
-  controlPlanes: readonly NodeRecord[],
-): Findings<DoctorFinding> {
+function explainMissingEtcdStatus({ nodes, etcd }: LiveClusterState, controlPlanes: readonly NodeRecord[]): Findings {
   // With `--nodes`, the other members are left out on purpose.
   const isPart = nodes.some(({ sources }) => sources.includes('configuration'));
   if (controlPlanes.every(isUnresponsive) || etcd.notAllowed || etcd.isPending || (isPart && etcd.error === null))
@@ -79,7 +73,7 @@ function findUnexplainedInEtcd(
   view: LiveClusterState,
   controlPlanes: readonly NodeRecord[],
   findings: readonly DoctorFinding[],
-): Findings<DoctorFinding> {
+): Findings {
   const isReported = findings.some(({ name }) => name === 'bootstrap' || name === 'etcd-quorum');
   if (view.etcd.members === null) return isReported ? [] : explainMissingEtcdStatus(view, controlPlanes);
   const unhealthy = new Set(findings.map(({ node }) => node));
@@ -90,8 +84,6 @@ function findUnexplainedInEtcd(
   return {
     name: 'unexplained',
     key: 'etcd:unexplained',
-    node: null,
-    severity: 'warning',
     text: unreported.map(({ sentence }) => sentence).join('; '),
     next: 'The cause is unknown. Check the members, their disks and the network between them.',
     opens: { tab: 'etcd' },
@@ -101,11 +93,9 @@ function findUnexplainedInEtcd(
 function findApiOutage(
   { nodes, etcd, machines, warnings }: LiveClusterState,
   controlPlanes: readonly NodeRecord[],
-): Findings<DoctorFinding> {
+): Findings {
   const common = {
     name: 'api-down',
-    key: 'api-down',
-    node: null,
     concerns: listAddresses(controlPlanes),
   } as const;
   if (controlPlanes.length > 0 && isKubernetesApiDown(nodes, etcd)) {
@@ -117,15 +107,12 @@ function findApiOutage(
   const isSuspect = error?.kind === 'refused' || error?.kind === 'unavailable';
   const hasFailed = hasApiEndpointFailed(machines) || (isSuspect && warnings.status !== 'loading');
   if (!error || !hasFailed || controlPlanes.every(isUnresponsive)) return [];
-  return [
-    {
-      ...common,
-      severity: 'warning',
-      text: 'the Kubernetes API is not available at the cluster’s endpoint',
-      next: 'Check the load balancer, virtual IP or DNS name of the endpoint, then the API servers.',
-      evidence: [{ label: 'error', text: error.message }],
-    },
-  ];
+  return {
+    ...common,
+    text: 'the Kubernetes API is not available at the cluster’s endpoint',
+    next: 'Check the load balancer, virtual IP or DNS name of the endpoint, then the API servers.',
+    evidence: [{ label: 'error', text: error.message }],
+  };
 }
 
 /** Reports the problems that the live view shows but no check found, so that the doctor never misses them. */
@@ -135,9 +122,9 @@ export function findUnexplainedProblems(
 ): readonly DoctorFinding[] {
   const controlPlanes = view.nodes.filter((node) => getNodeRole(node) === 'controlplane');
   const unhealthy = new Set(findings.map(({ node }) => node));
-  const ofNodes = flattenFindings(
+  const ofNodes = completeFindings(
     view.nodes.map((node) => !unhealthy.has(node.address) && findUnexplainedOnNode(node)),
   );
   const ofEtcd = findUnexplainedInEtcd(view, controlPlanes, [...findings, ...ofNodes]);
-  return flattenFindings([ofNodes, ofEtcd, findApiOutage(view, controlPlanes)]);
+  return completeFindings([ofNodes, ofEtcd, findApiOutage(view, controlPlanes)]);
 }
