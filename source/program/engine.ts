@@ -255,6 +255,7 @@ export function startEngine(options: EngineOptions): Engine {
     fixedNodes: settings.nodesFrom === 'configuration',
     isSnapshot: !keepUpdated && options.showsHealth === true,
   });
+  if (!keepUpdated) client.pace.expectBurst();
   feed.start();
   if (keepUpdated) feed.keepUpdated();
   const silence = keepUpdated ? null : feed.failSilentNodesEarly(getMaxCpuWaitMs);

@@ -18,6 +18,8 @@ export interface ReadPace {
   /** Whether the last response or timeout of each of these nodes was a response. */
   isResponding(nodes: readonly string[]): boolean;
   maxCalls(): number;
+  /** Announces a command that asks for everything at once. Slow nodes then get fewer calls at a time. */
+  expectBurst(): void;
   /** Whether a typical `get` takes long, be it for the machines or for the link. */
   isSlow(): boolean;
   countCall(endpoint: string | null, isStream?: boolean): void;
@@ -47,7 +49,7 @@ const backOffSteps = [
   { ms: 2000, calls: 4 },
 ] as const;
 /** Calls to a large, distant cluster mostly wait for the network, and its nodes share the load. */
-const usualCalls = { small: 6, smallAndSlow: 3, large: 8, largeAndDistant: 20 };
+const usualCalls = { small: 6, smallAndSlow: 3, slowInBurst: 2, large: 8, largeAndDistant: 20 };
 const maxSmallClusterNodes = 30;
 const minDistantNodeMs = 100;
 
@@ -97,6 +99,7 @@ export function createReadPace(minTimeoutMs: number): ReadPace {
   /** Consecutive timeouts of the reads of single nodes. */
   const misses = new Map<string, number>();
   const responding = new Set<string>();
+  let callsIfSlow = usualCalls.smallAndSlow;
 
   function latencyMs(nodes?: readonly string[]): number | null {
     if (latencies.size === 0) return null;
@@ -152,10 +155,13 @@ export function createReadPace(minTimeoutMs: number): ReadPace {
     timeoutMs: (call) => Math.max(call.timeoutMs, patienceMs(call.nodes), getRetryTimeoutMs(call)),
     hasTimedOut: (call) => misses.has(getKey(call)),
     isResponding: (nodes) => nodes.every((node) => responding.has(node)),
+    expectBurst() {
+      callsIfSlow = usualCalls.slowInBurst;
+    },
     maxCalls() {
       const step = backOffSteps.find(({ ms }) => typical.value() > ms);
       if (latencies.size <= maxSmallClusterNodes)
-        return Math.min(step?.calls ?? usualCalls.small, isSlow() ? usualCalls.smallAndSlow : usualCalls.small);
+        return Math.min(step?.calls ?? usualCalls.small, isSlow() ? callsIfSlow : usualCalls.small);
       if (step) return 2 * step.calls;
       return perNode.value() >= minDistantNodeMs ? usualCalls.largeAndDistant : usualCalls.large;
     },

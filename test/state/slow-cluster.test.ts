@@ -59,3 +59,31 @@ describe('the live view', () => {
     expect(warn(addresses[0])).toContain('is ryzen');
   });
 });
+
+describe('a command that asks for everything at once', () => {
+  afterEach(() => vi.useRealTimers());
+
+  it.each([
+    { cluster: 'slow', faults: ['overloaded'] as const, atOnce: 2 },
+    { cluster: 'quick', faults: [], atOnce: 6 },
+  ])('sends a $cluster cluster $atOnce calls at a time', async ({ faults, atOnce }) => {
+    let [running, most] = [0, 0];
+    const lab = await readCluster({
+      faults: faults.map((name) => ({ name, node: null })),
+      intercept(_, answer) {
+        most = Math.max(most, ++running);
+        return answer().finally(() => running--);
+      },
+    });
+    lab.client.pace.expectBurst();
+    await vi.advanceTimersByTimeAsync(60_000);
+    await lab.feed.stop();
+    const via = { endpoint: addresses[0], timeoutMs: 5000, signal: new AbortController().signal };
+    const parts = ['links', 'addresses', 'routes', 'volumes', 'timeStatus'] as const;
+    const reads = parts.flatMap((part) => addresses.map((address) => lab.client.read(part, [address], via)));
+    most = 0;
+    await vi.advanceTimersByTimeAsync(120_000);
+    expect((await Promise.all(reads)).map(({ values }) => values.size)).toEqual(Array(15).fill(1));
+    expect(most).toBe(atOnce);
+  });
+});
