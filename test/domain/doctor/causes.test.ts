@@ -1,8 +1,9 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { groupByRootCause, markUnseenStarts, withoutRefutedStart } from '../../../source/domain/doctor/causes.ts';
 import type { DiagnosedNode } from '../../../source/domain/doctor/diagnosed-node.ts';
 import { withoutUntimelyBootstrap } from '../../../source/domain/doctor/etcd-member.ts';
 import type { DoctorFinding } from '../../../source/domain/doctor/finding.ts';
+import { completeFinding } from '../../../source/domain/doctor/finding.ts';
 import { ago, talos } from '../../helpers/doctor-findings.ts';
 import { homelabNode, ok } from '../../helpers/nodes.ts';
 
@@ -50,4 +51,17 @@ it.each([
   const waiting = found('bootstrap', 10, { node: null, concerns: [node.address], run: 'talosctl bootstrap' });
   const findings = withoutUntimelyBootstrap([waiting, found('dns', 10), found('image-pull', 10, { key })]);
   expect([findings[0]?.run, group(findings)]).toEqual([run, groups]);
+});
+
+describe('the age of a cause', () => {
+  const cause = completeFinding({ name: 'stuck', text: 'hangs', next: 'Reboot.', since: 3_600_000 });
+  const earlier = completeFinding({ name: 'application', text: 'is down', next: 'Check it.', since: 1 });
+
+  it('is dropped if an effect on the node began earlier', () => {
+    expect(withoutRefutedStart(cause, [{ ...earlier, name: 'service' }]).since).toBeNull();
+  });
+
+  it('stays if only pods failed earlier', () => {
+    expect(withoutRefutedStart(cause, [{ ...earlier, pods: ['default/web-1'] }]).since).toBe(cause.since);
+  });
 });
