@@ -269,8 +269,7 @@ export type WantedVersions = Readonly<Partial<Record<'Talos' | 'Kubernetes', str
 /** The versions in the folder that are newer than a node's. Of several, the oldest comes first. */
 export function findWantedVersions({ nodes }: Pick<DriftState, 'nodes'>): WantedVersions {
   const newer = Object.values(nodes)
-    .flatMap((one) => (one.kind === 'compared' && one.drift.isThisCluster ? one.drift.differences : []))
-    .filter(({ kind }) => kind === 'running')
+    .flatMap((one) => (one.kind === 'compared' ? (one.drift.versions ?? []) : []))
     .map(({ path, folder, node }) => ({
       product: path[0],
       wanted: String(folder).replace(/-(fat|slim)$/, ''),

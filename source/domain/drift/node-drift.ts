@@ -72,6 +72,8 @@ export type PendingConfigKind = 'staged' | 'trial';
 
 export interface NodeDrift {
   readonly differences: readonly ConfigDifference[];
+  /** The running versions that differ, even if `differences` shows one only as its image. */
+  readonly versions?: readonly ConfigDifference[];
   readonly pending: PendingConfigKind | null;
   /** False if the folder is for another cluster, whose hundreds of differences are then left out. */
   readonly isThisCluster: boolean;
@@ -151,8 +153,7 @@ export function computeNodeDrift(
   const written = compareConfigurations(folder, persisted, publicKeyOf);
   // The kubelet image would appear in both lists, but should be reported only once.
   const isKubeletReported = written.some(({ path }) => path.at(-1) === 'image' && path.includes('kubelet'));
-  const runs = diffRunningVersions(desired, running).filter(
-    ({ path }) => !(isKubeletReported && path[0] === 'Kubernetes'),
-  );
-  return { differences: [...written, ...runs], pending, isThisCluster: true };
+  const versions = diffRunningVersions(desired, running);
+  const runs = versions.filter(({ path }) => !(isKubeletReported && path[0] === 'Kubernetes'));
+  return { differences: [...written, ...runs], ...(versions.length > 0 && { versions }), pending, isThisCluster: true };
 }
