@@ -119,6 +119,12 @@ function getRowsForHiddenNodes(table: number, log: number, needs: ScreenLayoutIn
   return Math.max(0, Math.min(getFullTableHeight(needs.nodes) - table, log - smallCardHeight));
 }
 
+/** A card without graphs or pods would stay half blank while nodes are left out. */
+function withoutBlankRows(card: number, table: number, needs: ScreenLayoutInput): number {
+  const isBlank = needs.hasOnlyGauges === true && needs.pane !== 'services' && card < minCardRowsForPods;
+  return isBlank && getRowsForHiddenNodes(table, card, needs) > 0 ? smallCardHeight : card;
+}
+
 function getMaxTableHeight(page: number, tableShare: number): number {
   return Math.min(page - minPanesHeight, Math.max(minTableHeight, Math.round((page * tableShare) / 100)));
 }
@@ -152,7 +158,7 @@ export function layoutScreen(needs: ScreenLayoutInput): ScreenLayout {
   }
   const table = getTableHeight(lines, needs) + Math.max(0, notice - 1);
   const graphs = getGraphStripHeight(lines - table, needs);
-  const card = getGrownCardHeight(lines - table - graphs, graphs > 0, needs);
+  const card = withoutBlankRows(getGrownCardHeight(lines - table - graphs, graphs > 0, needs), table, needs);
   const side = card > 0 && columns >= minColumnsForSidePane ? Math.round(columns * sidePaneWidthRatio) : 0;
   const spare = getRowsForHiddenNodes(table, lines - table - graphs - card, needs);
   const log = lines - table - spare - graphs - card;

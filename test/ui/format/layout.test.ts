@@ -143,6 +143,8 @@ it('gives the rows of an unused log to nodes that are left out, and + still grow
   } as const;
   const layout = layoutScreen(needs);
   expect([layout.table, layout.log]).toEqual([28, 5]);
+  const large = { ...needs, columns: 200, rows: 50 };
+  expect(layoutScreen({ ...large, hasOnlyGauges: true }).table).toBe(layoutScreen(large).table + 6);
   expect(layoutScreen({ ...needs, isLogInBackground: false }).log).toBe(12);
   expect(layoutScreen({ ...needs, tableShare: stepTableShare({ ...layout, needs }, 1) }).table).toBeGreaterThan(28);
 });
