@@ -109,7 +109,8 @@ function recommendChoice(state: RunState, offered: readonly RunUserChoice[]): Ru
   const byCondition: Partial<Record<NodeCondition, RunUserChoice>> = {
     'left cordoned': 'uncordon',
     'not as planned': 'rollback',
-    'rolled back': 'rollback',
+    // A retry would install what the user has just rejected.
+    'rolled back': state.action === 'rollback' ? 'abort' : 'rollback',
     untouched: 'retry',
   };
   const own = byCondition[getCurrentStep(state)?.nodeState.condition ?? 'on its way'];

@@ -97,6 +97,11 @@ it('rolls the blamed node back from the stop, after a question of its own', asyn
     ['rollback', end.plan.nodes[0]?.address],
   ]);
   expect([end.phase, hasRunSucceeded(end)]).toEqual(['failed', false]);
+  const recommend = () => listOffers(stateIn(program), null).find((one) => one.isRecommended)?.choice;
+  expect(recommend()).toBe('uncordon');
+  program.runner.choose('uncordon');
+  await runToEnd(lab, program);
+  expect(recommend()).toBe('abort');
 });
 
 it('remembers what broke, even after the pods have moved back', async () => {
