@@ -32,7 +32,8 @@ const toFinding = (app: Application): FindingDraft => ({
   text: `${getAppName(app.key)} is ${app.state === 'down' ? 'down' : 'degraded'}: ${app.reason}`,
   next: 'The cause is unknown. Check its pods and their logs, and what changed just before.',
   isAlone: true,
-  since: app.since,
+  // The creation of a running pod says nothing about when it failed.
+  since: app.pods.some((one) => one.phase === 'Running' && one.changedAt === null) ? null : app.since,
   podHost: app.node,
   pods: listFailingPods(app).map(({ id }) => id),
 });

@@ -104,6 +104,11 @@ it('reports an application that is down without any event, and what its pods sha
     evidence: expect.arrayContaining([{ label: 'they share', text: 'the node intel; the image web:2' }]),
   });
   expect(diagnose({ cluster: { ...cluster, muted: [getAppMuteId(app.key)] } })).toEqual([]);
+  const getStart = (changedAt: number | null) => {
+    const dated = { ...app, pods: app.pods.map((pod) => ({ ...pod, changedAt })) };
+    return diagnose({ cluster: { ...cluster, apps: ok(new Map([[app.key, dated]])) } })[0]?.cause.since;
+  };
+  expect([getStart(readAt), getStart(null)]).toEqual([readAt, null]);
 });
 
 it('keeps the kubelet under its dead disk, even if an application has failed for longer', () => {
