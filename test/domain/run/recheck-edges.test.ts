@@ -5,6 +5,7 @@ import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts'
 import { formatFindingWithRemedy, makeFinding } from '../../../source/domain/preflight/finding.ts';
 import type { UpgradeOverride } from '../../../source/domain/preflight/plan.ts';
 import { getOverrideObsoleteFlags, recheckStep } from '../../../source/domain/run/recheck.ts';
+import { isMovingOverride } from '../../../source/domain/run/recheck-input.ts';
 import type { RunAction, RunNodeState, RunPlan, RunPlanNode, RunState } from '../../../source/domain/run/types.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
 import { denied, type FactOverrides, failingContact, ok, readAt } from '../../helpers/nodes.ts';
@@ -281,3 +282,50 @@ it.each([true, false])(
     expect(recheckStep(run, 'reboot', input, 'boot-1').found?.command.command.includes('--drain')).toBe(!isForwarded);
   },
 );
+
+it.each([
+  ['drain', 'budget/shop/db', true],
+  ['drain', 'pod/shop/db', false],
+  ['drain', undefined, false],
+  ['storage', 'budget/shop/db', false],
+] as const)('an override of %s (%s) follows its pod to another node: %s', (check, key, follows) => {
+  expect(isMovingOverride({ check, address: own, ...(key && { key }) })).toBe(follows);
+});
+
+describe('the question before the remaining workers', () => {
+  const nodes = [...planes(), ...workers(4)];
+  const plan = planFrom({ nodes });
+  const names = plan.nodes.map(({ name }) => name);
+  /** Asks about the node at this place in the run, while the one at `cordonedAt` is cordoned. */
+  function askAt(at: number, cordonedAt: number | null) {
+    const done = Array.from({ length: at }, () => ({ state: 'done' }) as const);
+    const now = nodes.map((node) => {
+      const kubernetes = ok({
+        name: nodeName(node),
+        ready: true,
+        cordoned: nodeName(node) === names[cordonedAt ?? -1],
+      });
+      return { ...node, facts: { ...node.facts, kubernetes } };
+    });
+    return recheck(runWith(plan, [...done, {}]), { nodes: now }).found;
+  }
+
+  it.each([4, 5])('shows the warning of the last worker at step %i', (at) => {
+    expect(askAt(at, 6)?.laterWarnings).toMatchObject([
+      { addresses: [plan.nodes[6]?.address], text: expect.stringContaining('cordoned') },
+    ]);
+  });
+
+  it('leaves out a warning about a worker that is done', () => {
+    expect(askAt(4, 3)?.laterWarnings).toEqual([]);
+  });
+
+  it.each([3, 6])('looks no further at step %i, where there is no row to confirm', (at) => {
+    expect(askAt(at, 6)).not.toHaveProperty('laterWarnings');
+  });
+
+  it('keeps the nodes of its own warnings, if it has any', () => {
+    expect(askAt(4, 4)?.folded).toMatchObject([{ addresses: [plan.nodes[4]?.address] }]);
+    expect(askAt(4, null)).not.toHaveProperty('folded');
+  });
+});
