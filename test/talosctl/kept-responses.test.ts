@@ -1,6 +1,8 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createTalosClient } from '../../source/talosctl/client.ts';
+import { createKeptResponses, isResponseKept } from '../../source/talosctl/kept-responses.ts';
 import type { RequestOptions } from '../../source/talosctl/reading.ts';
+import { readingsByName } from '../../source/talosctl/readings/table.ts';
 import type { RunnerCall } from '../../source/talosctl/runner.ts';
 import { answer } from '../helpers/fake-runner.ts';
 
@@ -76,4 +78,32 @@ it.each([
   await read([first], { maxAgeMs: 0 });
   await read();
   expect(asked()).toHaveLength(3);
+});
+
+it('drops what depends on the configuration when its version changes, and nothing else', () => {
+  const kept = createKeptResponses();
+  const readers = [readingsByName.routes.reader([]), readingsByName.kernelArguments.reader([])] as const;
+  const via = { endpoint: first, timeoutMs: 1000, maxAgeMs: 60_000 };
+  function see(version: number, node = first, type = 'machineconfig') {
+    for (const { command } of readers) kept.expect(command, [first], first)(answer({ stdout: '' }));
+    const stdout = `node: ${node}\nmetadata:\n    namespace: config\n    type: MachineConfigs.config.talos.dev\n    id: v1alpha1\n    version: ${version}\n`;
+    kept.expect(['get', type], [node], first)(answer({ stdout }));
+    return readers.map((reader) => kept.find<unknown>(reader, [first], via) !== null);
+  }
+  kept.setBoot(first, 'one');
+  see(1);
+  for (const result of [see(1), see(2, second), see(2, first, 'other')]) expect(result).toEqual([true, true]);
+  expect(see(2)).toEqual([false, true]);
+});
+
+it('shares a response that does not last for the boot only on request', () => {
+  const [kept, reader] = [createKeptResponses(), readingsByName.routes.reader([])];
+  kept.setBoot(first, 'one');
+  kept.expect(reader.command, [first], first)(answer({ stdout: '' }));
+  expect(kept.find(reader, [first], { endpoint: first, timeoutMs: 1000 })).toBeNull();
+});
+
+it('never keeps a configuration, or what changes all the time', () => {
+  for (const name of ['settings', 'machineStatus'] as const)
+    expect(isResponseKept(readingsByName[name].reader([]).command)).toBe(false);
 });

@@ -49,3 +49,18 @@ it('a drain does not evict the successor of a pod', () => {
 it('a drain can keep the pods without an owner', () => {
   expect(selectEachPodOnce(true)([owned, bare])).toEqual([owned]);
 });
+
+it.each([
+  ['stays', ['files', 'db', 'other']],
+  ['moves', ['web', 'files', 'db']],
+] as const)('tries an unknown pod without data early only if no other is sure to move: one %s', (fate, last) => {
+  const workload = (kind: string, name: string, own: PodFate = 'unknown') =>
+    ({ key: `${kind} ${name}`, outcome: 'unknown', reason: null, pods: [{ name, fate: own }] }) as const;
+  const forecast = [
+    workload('Deployment', 'web'),
+    workload('Deployment', 'files'),
+    workload('StatefulSet', 'db'),
+    workload('Deployment', 'other', fate),
+  ];
+  expect(planDrainOrder(forecast, { held: [], withClaims: ['files'] }).last).toEqual(last);
+});

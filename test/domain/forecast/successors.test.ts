@@ -1,5 +1,6 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { forecastDrain } from '../../../source/domain/forecast/forecast.ts';
+import type { PlacementPod } from '../../../source/domain/forecast/placement.ts';
 import { listPodsToKeep } from '../../../source/domain/run/move-back.ts';
 import {
   type CoreObject,
@@ -107,4 +108,45 @@ it('moving back keeps only what is ready and can run nowhere else', async () => 
   const tied = { nodeSelector: { [hostKey]: 'a' } };
   const pods = [podObject('db', 'a', tied), { ...podObject('broken', 'a', tied), status: {} }, podObject('web', 'a')];
   expect(listPodsToKeep(await readPlacementOf([...nodes, ...pods]), 'a')).toEqual(['default/db']);
+});
+
+describe('a pod that depends on others', () => {
+  const onA = { nodeSelector: { [hostKey]: 'a' } };
+  const unready = (name: string) => ({ ...podObject(name, 'b'), status: {} });
+  const key = (name: string) => `ReplicaSet default/${name}`;
+  async function getReason(own: Partial<PlacementPod>, ...others: CoreObject[]) {
+    const placement = await readPlacementOf([...nodes, podObject('web-1', 'a'), ...others]);
+    const pods = placement.pods.map((pod) => (pod.name === 'default/web-1' ? { ...pod, ...own } : pod));
+    return forecastDrain({ ...placement, pods }, 'a').find((one) => one.key === key('web'))?.reason;
+  }
+
+  it.each([
+    ['is ready', null, podObject('web-0', 'b')],
+    ['moves too', null, podObject('web-0', 'a')],
+    ['cannot move', 'waits for web-0', podObject('web-0', 'a', onA)],
+    ['is unready, but comes later', null, unready('web-2')],
+  ])('in an ordered set whose other pod %s: %s', async (_, reason, other) => {
+    expect(await getReason({ isOrdered: true }, other)).toBe(reason);
+  });
+
+  it.each<[string, boolean, PlacementPod['webhooks'], ...CoreObject[]]>([
+    ['one of two webhooks is down', true, [[key('x')], [key('y')]], podObject('x', 'b'), unready('y')],
+    ['one of two servers is down', false, [[key('x'), key('y')]], podObject('x', 'b'), unready('y')],
+    ['one of two replicas is down', false, [[key('x')]], podObject('x-0', 'b'), unready('x-1')],
+    ['the server is unknown, and everything moves', false, [null], podObject('x', 'a')],
+    ['the server is unknown, and a workload goes down', true, [null], podObject('x', 'a', onA)],
+    [
+      'the server is unknown, and only a replica does',
+      false,
+      [null],
+      podObject('x-0', 'a', onA),
+      podObject('x-1', 'b'),
+    ],
+  ])('is in doubt if %s: %s', async (_, isInDoubt, webhooks, ...others) => {
+    expect(await getReason({ webhooks: webhooks ?? [] }, ...others)).toBe(isInDoubt ? 'its webhook may be down' : null);
+  });
+
+  it('keeps its own reason if it cannot move anyway', async () => {
+    expect(await getReason({ hasOwner: false, isOrdered: true }, unready('web-0'))).toBe('no owner');
+  });
 });

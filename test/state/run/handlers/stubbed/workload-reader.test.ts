@@ -1,9 +1,11 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { AppPod } from '../../../../../source/domain/apps/types.ts';
+import type { ReturnedNode } from '../../../../../source/domain/run/comparison.ts';
 import { WorkloadReader } from '../../../../../source/state/run/handlers/workload-reader.ts';
 import { appPod, openLedger } from '../../../../helpers/apps.ts';
+import { homelabNode, ok, readAt } from '../../../../helpers/nodes.ts';
 import { placementWithPending, workloadReading } from '../../../../helpers/workloads.ts';
-import { runOf, signal, stubHandlers } from './handler-stubs.ts';
+import { intel, runOf, signal, stubHandlers } from './handler-stubs.ts';
 
 async function openAfterList() {
   const { options, readWorkloads } = stubHandlers();
@@ -32,4 +34,47 @@ it.each([
   ['if a new pod is pending', appPod('web-2', ''), {}],
 ])('lists the pods %s', async (_, pod, options) => {
   expect(await (await openAfterList())(pod, options)).toBeUndefined();
+});
+
+it.each([
+  ['nothing has changed', 1, {}],
+  ['a pod changed just before the first', 2, { quietMs: 3000 }],
+  ['the first is old', 2, { laterMs: 20_000 }],
+  ['the second must be fresh', 2, { isFresh: true }],
+  ['the step is new', 2, { ticket: 99 }],
+])('of two readings, if %s, %i reach Kubernetes', async (_, count, more) => {
+  const own = { quietMs: 3001, laterMs: 1000, isFresh: false, ticket: runOf().ticket, ...more };
+  const { options, readWorkloads, cluster } = stubHandlers();
+  cluster.setState({ apps: { status: 'ok', value: new Map(), at: Date.now() - own.quietMs } });
+  const reader = new WorkloadReader(options);
+  await reader.read(runOf(), [], false, signal);
+  vi.advanceTimersByTime(own.laterMs);
+  await reader.read({ ...runOf(), ticket: own.ticket }, [], own.isFresh, signal);
+  expect(readWorkloads).toHaveBeenCalledTimes(count);
+});
+
+it('counts a node as back since it was first seen so in this boot', () => {
+  const reader = new WorkloadReader(stubHandlers({}, { apps: ok(new Map()) }).options);
+  function see(boot: string, isBack: boolean) {
+    vi.advanceTimersByTime(1);
+    reader.noteNode(boot, isBack);
+    return reader.getHistory([])?.backAt;
+  }
+  expect([see('one', true), see('one', true), see('two', true), see('two', false)]).toEqual([
+    readAt + 1,
+    readAt + 1,
+    readAt + 3,
+    null,
+  ]);
+});
+
+it('begins the history with the boot of a returned node, and has none without a record', () => {
+  const { options, cluster, setNode } = stubHandlers();
+  const reader = new WorkloadReader(options);
+  const nodes = [intel, { ...intel, address: 'gone' }].map((node) => ({ node }) as ReturnedNode);
+  expect(reader.getHistory(nodes)).toBeUndefined();
+  cluster.setState({ apps: ok(new Map()) });
+  const bootMarker = new Date(readAt - 60_000).toISOString();
+  setNode(homelabNode('intel', { machineStatus: { stage: 'running', ready: true, unmetConditions: [], bootMarker } }));
+  expect(reader.getHistory(nodes)?.begunAt).toBe(readAt - 60_000);
 });

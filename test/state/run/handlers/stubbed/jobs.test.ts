@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import { createClusterChecker } from '../../../../../source/state/run/handlers/cluster-checker.ts';
+import { Comparer } from '../../../../../source/state/run/handlers/comparer.ts';
+import { foundAt } from '../../../../domain/run/run-lab.ts';
+import { homelabNodes } from '../../../../helpers/cluster.ts';
+import { denied, ok } from '../../../../helpers/nodes.ts';
+import { quietKubernetes } from '../../../../helpers/plans.ts';
+import { placementWithPending, workloadReading } from '../../../../helpers/workloads.ts';
+import { kubeconfigRefusal, m1mac, runOf, signal, stubHandlers } from './handler-stubs.ts';
+
+function placeBackup(hasClaims: boolean) {
+  const { nodes, pods } = placementWithPending('Job shop/backup', ['m1mac', 'intel']);
+  return { nodes, pods: [...pods, ...pods.map((pod) => ({ ...pod, node: 'm1mac', hasClaims }))] };
+}
+const reportWith = (more: object) => ok({ ...quietKubernetes(homelabNodes), ...more });
+const withBackup = { placement: placeBackup(true) };
+const node = { ...m1mac, name: 'mac' };
+
+it.each([
+  ['cannot be read', denied],
+  ['has no known pods', reportWith({})],
+  ['uses no volumes', reportWith({ placement: placeBackup(false) })],
+])('lists no Jobs in a cluster that %s', async (_, kubernetes) => {
+  const { handlers, readWorkloads } = stubHandlers({ cluster: { kubernetes } });
+  expect([await handlers.listJobs(node, signal), readWorkloads.mock.calls]).toEqual([[], []]);
+});
+
+it('lists the Jobs afresh, and does not take a failed read for none', async () => {
+  const { handlers, readWorkloads, survey } = stubHandlers({ cluster: { kubernetes: reportWith(withBackup) } });
+  expect(await handlers.listJobs(node, signal)).toBeNull();
+  readWorkloads.mockResolvedValue(workloadReading({}, withBackup));
+  expect(await handlers.listJobs(node, signal)).toEqual(['shop/backup']);
+  survey.readKubeconfig.mockResolvedValue(kubeconfigRefusal);
+  expect(await handlers.listJobs(node, signal)).toBeNull();
+});
+
+it.each([
+  [0, 60_000, [expect.stringContaining('shop/backup')]],
+  [1, 60_000, []],
+  [0, 0, []],
+])('announces the wait only before a first attempt: %i attempts, a limit of %i ms', async (starts, jobWaitMs, does) => {
+  const { options, planes } = stubHandlers({ cluster: { kubernetes: reportWith(withBackup) } });
+  const checker = createClusterChecker({ ...options, jobWaitMs }, planes, new Comparer(options, planes));
+  const passed = { blocked: [], checks: [], found: foundAt(node.address) };
+  const { found } = await checker.completeCheck(runOf([{ starts }]), node, passed, signal);
+  expect(found?.does).toEqual(does);
+  expect(found).not.toHaveProperty('ahead');
+});
