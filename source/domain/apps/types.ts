@@ -43,6 +43,15 @@ export interface AppOwner {
   readonly problem: string | null;
 }
 
+/** One EndpointSlice. A Service may have several. */
+export interface ServiceSlice {
+  /** "NAMESPACE/NAME" */
+  readonly id: string;
+  /** "NAMESPACE/NAME", or null if it belongs to no Service. */
+  readonly service: string | null;
+  readonly endpoints: readonly { readonly pod: string; readonly node: string; readonly isReady: boolean }[];
+}
+
 /** A pod that was ready has crashed or failed its probe. */
 export interface Setback {
   readonly at: number;

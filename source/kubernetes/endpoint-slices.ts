@@ -1,0 +1,44 @@
+import * as z from 'zod';
+import type { ServiceSlice } from '../domain/apps/types.ts';
+import { listSchema, oneLineSchema, optionalLineSchema } from './schemas.ts';
+
+export const endpointSlicesPath = '/apis/discovery.k8s.io/v1/endpointslices';
+
+const sliceSchema = z.object({
+  metadata: z.object({
+    namespace: oneLineSchema,
+    name: oneLineSchema,
+    labels: z.object({ 'kubernetes.io/service-name': optionalLineSchema }).nullish(),
+  }),
+  endpoints: listSchema(
+    z.object({
+      conditions: z.object({ ready: z.boolean().nullish() }).nullish(),
+      nodeName: optionalLineSchema,
+      targetRef: z
+        .object({ kind: optionalLineSchema, namespace: optionalLineSchema, name: optionalLineSchema })
+        .nullish(),
+    }),
+  ),
+});
+
+/** Null if it is no EndpointSlice. Endpoints that are not pods are left out. */
+export function parseEndpointSlice(item: unknown): ServiceSlice | null {
+  const { data } = sliceSchema.safeParse(item);
+  if (!data) return null;
+  const { namespace, name, labels } = data.metadata;
+  const service = labels?.['kubernetes.io/service-name'];
+  return {
+    id: `${namespace}/${name}`,
+    service: service ? `${namespace}/${service}` : null,
+    endpoints: data.endpoints.flatMap(({ conditions, nodeName, targetRef }) =>
+      targetRef?.kind === 'Pod'
+        ? // The API says that a missing condition means "ready".
+          {
+            pod: `${targetRef.namespace || namespace}/${targetRef.name}`,
+            node: nodeName,
+            isReady: conditions?.ready ?? true,
+          }
+        : [],
+    ),
+  };
+}
