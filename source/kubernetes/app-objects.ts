@@ -14,8 +14,16 @@ import {
 } from './pod-object.ts';
 import { getReadyTransitionTime, listSchema, oneLineSchema, optionalLineSchema } from './schemas.ts';
 
+/** A pod with a negative priority gives way to any other, so a full cluster keeps it waiting by design. */
+const isFiller = ({ spec, status }: PodObject): boolean =>
+  Number(spec?.priority) < 0 &&
+  !spec?.nodeName &&
+  Boolean(status?.conditions.some(({ type, message }) => type === 'PodScheduled' && message?.includes('Insufficient')));
+
 /** Reports containers that are waiting, not ready or restarted. Events are not enough, as they expire in an hour. */
-function listWarnings({ metadata, spec, status }: PodObject): readonly PodWarning[] {
+function listWarnings(object: PodObject): readonly PodWarning[] {
+  if (isFiller(object)) return [];
+  const { metadata, spec, status } = object;
   const { namespace, name, ownerReferences } = metadata;
   const deletionTimestamp = parseTimestamp(metadata.deletionTimestamp);
   const isDaemon = ownerReferences.some(({ kind }) => kind === 'DaemonSet');
@@ -75,11 +83,29 @@ function reportContainers({ spec, status }: PodObject): readonly ContainerReport
 /** Talos shows this much of a container's ID. */
 const hashLength = 12;
 
+type ContainerStatus = ReturnType<typeof listContainerStatuses>[number];
+
+const isInCrashLoop = ({ state, restartCount }: ContainerStatus): boolean =>
+  state?.waiting?.reason === 'CrashLoopBackOff' && restartCount > 1;
+
+/** The kubelet gives these to a container that it has lost, as in a reboot (pkg/kubelet/kubelet_pods.go). */
+const lostContainerReasons = ['Unknown', 'ContainerStatusUnknown'];
+
+/** A node's shutdown ends the pod's sandbox with its containers. A crash leaves it. */
+function hasEndedWithSandbox({ status }: PodObject, finishedAt: string): boolean {
+  const sandbox = status?.conditions.find(({ type }) => type === 'PodReadyToStartContainers');
+  if (!sandbox || status?.phase !== 'Running') return false;
+  return sandbox.status === 'False' || Date.parse(sandbox.lastTransitionTime ?? '') > Date.parse(finishedAt);
+}
+
 function findLastCrash(pod: PodObject, aheadMs: number): PodCrash | null {
-  const crashes = listContainerStatuses(pod).flatMap(({ name, state, lastState }) => {
+  const crashes = listContainerStatuses(pod).flatMap((container) => {
+    const { name, state, lastState } = container;
     const exit = state?.terminated?.exitCode ? state.terminated : lastState?.terminated;
-    // "Unknown" is a reboot of its node.
-    if (!exit || exit.reason === 'Unknown') return [];
+    if (!exit || lostContainerReasons.includes(exit.reason)) return [];
+    // A demoted primary exits with 0, once. What cannot start may do so again and again.
+    const isClean = exit.exitCode === 0 && exit.reason !== 'OOMKilled';
+    if (!isInCrashLoop(container) && (isClean || hasEndedWithSandbox(pod, exit.finishedAt))) return [];
     const hash = exit.containerID.replace(/^.*\//, '').slice(0, hashLength);
     return {
       at: (parseTimestamp(exit.finishedAt) ?? aheadMs) - aheadMs,
@@ -91,10 +117,14 @@ function findLastCrash(pod: PodObject, aheadMs: number): PodCrash | null {
 }
 
 function describeProblem(pod: PodObject): string | null {
-  const { phase, reason, message, containerStatuses = [] } = pod.status ?? {};
+  const { phase, reason, message, containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
   if (phase === 'Failed') return [reason, message].filter(Boolean).join(', ');
   if (isPodObjectReady(pod)) return null;
-  const isRunning = containerStatuses.length > 0 && containerStatuses.every(({ state }) => state?.running);
+  const isRunning =
+    containerStatuses.length > 0 &&
+    containerStatuses.every(({ state }) => state?.running) &&
+    // Sidecars are listed with the init containers.
+    !initContainerStatuses.some(({ state }) => state?.waiting ?? state?.terminated?.exitCode);
   return isRunning ? 'running, but not ready' : describeUnreadyPod(pod);
 }
 
@@ -126,9 +156,8 @@ export function toAppPod(pod: PodObject, aheadMs: number): AppPod {
     changedAt: toOurTime(getReadyTransitionTime(status?.conditions ?? [])),
     problem: describeProblem(pod),
     isLeaving: Boolean(metadata.deletionTimestamp),
-    isInCrashLoop: statuses.some(
-      ({ state, restartCount }) => state?.waiting?.reason === 'CrashLoopBackOff' && restartCount > 1,
-    ),
+    isInCrashLoop: statuses.some(isInCrashLoop),
+    ...(isFiller(pod) && { isFiller: true }),
     restarts: statuses.reduce((sum, { restartCount }) => sum + restartCount, 0),
     crash: findLastCrash(pod, aheadMs),
     warnings: listWarnings(pod),
@@ -151,6 +180,7 @@ const ownerSchema = z.object({
       desiredNumberScheduled: countSchema,
       currentNumberScheduled: countSchema,
       updatedNumberScheduled: countSchema,
+      numberMisscheduled: countSchema,
       currentRevision: z.string().nullish(),
       updateRevision: z.string().nullish(),
       conditions: listSchema(z.object({ type: z.string(), reason: optionalLineSchema, message: optionalLineSchema })),
@@ -182,5 +212,7 @@ export function parseAppOwner(kind: string, item: unknown): AppOwner | null {
     isRollingOut: isRollingOut(data),
     ...(status?.readyReplicas ? { hasReadyPods: true } : {}),
     problem: status?.conditions.find(({ type }) => type === 'ReplicaFailure')?.message ?? null,
+    ...(status?.conditions.some(({ reason }) => reason === 'ProgressDeadlineExceeded') && { isPastDeadline: true }),
+    ...(status?.numberMisscheduled ? { misscheduled: status.numberMisscheduled } : {}),
   };
 }

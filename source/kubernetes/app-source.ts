@@ -1,15 +1,26 @@
-import type { AppLedger } from '../domain/apps/ledger.ts';
+import { type AppLedger, watchedOwnerKinds } from '../domain/apps/ledger.ts';
 import { AppError } from '../text/errors.ts';
 import { type KubernetesClient, withKubernetesClient } from './api.ts';
 import { parseAppOwner, parseAppPod } from './app-objects.ts';
+import { endpointSlicesPath, parseEndpointSlice } from './endpoint-slices.ts';
 import { toConnectionError } from './failures.ts';
+import { createOwnerReader } from './owners.ts';
 import { Reflector, type ReflectorEvents } from './reflector.ts';
 import type { ApiRequestOptions } from './requests.ts';
 
 /** The longest delay that a timer can hold. */
 const foreverMs = 2 ** 31 - 1;
 
-/** Feeds a ledger with the pods and their owners. */
+/** Reads the owners that are not watched. Returns false if none was due. One that cannot be read keeps its last count. */
+async function readCustomOwners(api: KubernetesClient, ledger: AppLedger): Promise<boolean> {
+  const due = ledger.takeOwnersToRead(Date.now());
+  const readOwner = createOwnerReader(api);
+  // One at a time leaves the other connections to the watches.
+  for (const { key, api: version } of due) ledger.setCustomOwner(key, await readOwner(key, version));
+  return due.length > 0;
+}
+
+/** Feeds a ledger with the pods, their owners and the EndpointSlices. */
 export function createAppSource(ledger: AppLedger) {
   const reflectors = [
     new Reflector({
@@ -20,7 +31,13 @@ export function createAppSource(ledger: AppLedger) {
       put: (pod) => ledger.putPod(pod, Date.now()),
       remove: (id) => ledger.removePod(id),
     }),
-    ...['Deployment', 'StatefulSet', 'DaemonSet'].map(
+    new Reflector({
+      path: endpointSlicesPath,
+      parse: parseEndpointSlice,
+      put: (slice) => ledger.putSlice(slice),
+      remove: (id) => ledger.removeSlice(id),
+    }),
+    ...watchedOwnerKinds.map(
       (kind) =>
         new Reflector({
           path: `/apis/apps/v1/${kind.toLowerCase()}s`,
@@ -33,9 +50,9 @@ export function createAppSource(ledger: AppLedger) {
   const connect = (
     kubeconfig: string,
     limits: ApiRequestOptions,
-    work: (api: KubernetesClient) => readonly Promise<void>[],
+    work: (api: KubernetesClient) => readonly Promise<unknown>[],
   ) =>
-    withKubernetesClient(kubeconfig, { ...limits, maxConnections: reflectors.length }, async (api) => {
+    withKubernetesClient(kubeconfig, { ...limits, maxConnections: reflectors.length + 1 }, async (api) => {
       await Promise.all(work(api)).catch((error: unknown) => {
         throw error instanceof AppError ? error : toConnectionError(api.connection, error);
       });
@@ -47,15 +64,29 @@ export function createAppSource(ledger: AppLedger) {
     },
     /** @throws AppError */
     list: (kubeconfig: string, limits: ApiRequestOptions): Promise<void> =>
-      connect(kubeconfig, limits, (api) => reflectors.map((one) => one.list(api))),
+      connect(kubeconfig, limits, (api) => [
+        Promise.all(reflectors.map((one) => one.list(api))).then(() => readCustomOwners(api, ledger)),
+      ]),
 
     /** Watches until the connection fails. `timeoutMs` is for the start of each watch. @throws AppError */
     watch(kubeconfig: string, limits: ApiRequestOptions, { onCurrent, onExpired }: ReflectorEvents): Promise<void> {
       const behind = new Set<unknown>(reflectors);
-      const getEvents = (reflector: unknown): ReflectorEvents => ({
+      let isOpen = true;
+      let isReadingOwners = false;
+
+      async function followOwners(api: KubernetesClient): Promise<void> {
+        if (isReadingOwners) return;
+        isReadingOwners = true;
+        while (isOpen && (await readCustomOwners(api, ledger))) if (isOpen && behind.size === 0) onCurrent();
+        isReadingOwners = false;
+      }
+
+      const getEvents = (api: KubernetesClient, reflector: unknown): ReflectorEvents => ({
         onCurrent() {
           behind.delete(reflector);
-          if (behind.size === 0) onCurrent();
+          if (behind.size > 0) return;
+          onCurrent();
+          void followOwners(api);
         },
         onExpired() {
           behind.add(reflector);
@@ -63,8 +94,10 @@ export function createAppSource(ledger: AppLedger) {
         },
       });
       return connect(kubeconfig, { ...limits, timeoutMs: foreverMs }, (api) =>
-        reflectors.map((one) => one.follow(api, getEvents(one), limits)),
-      );
+        reflectors.map((one) => one.follow(api, getEvents(api, one), limits)),
+      ).finally(() => {
+        isOpen = false;
+      });
     },
   };
 }

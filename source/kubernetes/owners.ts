@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { CustomOwner } from '../domain/apps/types.ts';
 import type { Workload } from '../domain/compare/types.ts';
 import { asAppErrorOrRethrow } from '../text/errors.ts';
 import type { KubernetesClient } from './api.ts';
@@ -9,9 +10,9 @@ import { discoverApiGroups } from './storage-systems.ts';
 
 export const countSchema = z.number().optional().catch(undefined);
 const ownerSchema = z.object({
-  metadata: z.object({ deletionTimestamp: z.string().nullish() }).nullish(),
+  metadata: z.object({ deletionTimestamp: z.string().nullish(), generation: countSchema }).nullish(),
   spec: z
-    .object({
+    .looseObject({
       replicas: countSchema,
       instances: countSchema,
       // Strimzi lists the pods themselves.
@@ -22,15 +23,33 @@ const ownerSchema = z.object({
         .catch(null),
     })
     .nullish(),
-  status: z.object({ desiredNumberScheduled: countSchema, conditions: conditionsSchema.catch([]) }).nullish(),
+  status: z
+    .object({
+      desiredNumberScheduled: countSchema,
+      readyReplicas: countSchema,
+      readyInstances: countSchema,
+      phase: z.string().optional().catch(undefined),
+      state: z.string().optional().catch(undefined),
+      conditions: conditionsSchema.catch([]),
+    })
+    .nullish(),
 });
+
+/** Kubernetes has no convention for this. Operators use one of these words, in the spec or in the status. */
+const suspendedPattern = /(?:^|\/)(?:suspend(?:ed)?|paused?|stop(?:ped)?|shutdown|hibernat\w+)$/i;
+
+function isSuspended({ spec, status }: z.output<typeof ownerSchema>): boolean {
+  const switches = Object.entries(spec ?? {}).flatMap(([name, value]) => (value === true ? name : []));
+  const conditions = status?.conditions.flatMap((one) => (one.status === 'True' ? one.type : [])) ?? [];
+  return [...switches, ...conditions, status?.phase, status?.state].some((word) => suspendedPattern.test(word ?? ''));
+}
 
 const resourcesSchema = z.object({
   resources: listSchema(z.object({ name: z.string(), kind: z.string(), namespaced: z.boolean().default(true) })),
 });
 
 type ApiResource = z.output<typeof resourcesSchema>['resources'][number];
-type OwnerState = Omit<Workload, 'pods'>;
+type OwnerState = Omit<Workload, 'pods'> & CustomOwner;
 
 export const builtInOwnerApi = 'apps/v1';
 
@@ -72,9 +91,13 @@ async function readOwnerFrom(
   const stated = spec?.replicas ?? spec?.instances ?? spec?.pods?.length ?? status?.desiredNumberScheduled;
   const canScale = stated === undefined && resources.some((one) => one.name === `${resource.name}/scale`);
   const scale = canScale ? await readObject(api, `${path}/scale`, key, ownerSchema) : null;
+  // A Scale leaves out a count of 0.
+  const wanted = scale ? (scale.spec?.replicas ?? 0) : stated;
   return {
-    // A Scale leaves out a count of 0.
-    wanted: scale ? (scale.spec?.replicas ?? 0) : stated,
+    wanted,
+    generation: owner.metadata?.generation,
+    ...(isSuspended(owner) && { isSuspended: true }),
+    ...(Number(status?.readyReplicas ?? status?.readyInstances) >= Number(wanted) && { isComplete: true }),
     nodeSelector: spec?.template?.spec?.nodeSelector ?? {},
     problem: status?.conditions.find(({ type }) => type === 'ReplicaFailure')?.message ?? undefined,
   };

@@ -59,6 +59,7 @@ export const podObjectSchema = z.object({
     .object({
       nodeName: optionalLineSchema,
       restartPolicy: z.string().nullish(),
+      priority: z.number().nullish(),
       runtimeClassName: optionalLineSchema,
       containers: listSchema(
         z.object({

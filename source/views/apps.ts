@@ -51,12 +51,14 @@ function getSortValue(app: Application, list: AppListState): number {
     : (sumUsage(app.pods, list, list.sort === 'cpu' ? 'cpuPercent' : 'memoryBytes') ?? -1);
 }
 
+const matchesName = (key: string, name: string): boolean => getAppName(key).includes(name.toLowerCase());
+
 const sortRows = memoize((record: AppRecord) =>
   memoize((list: AppListState): readonly AppRow[] => {
     const { sort, opened, names = [] } = list;
     return [...record.values()]
       .map((app) => ({ app, name: getAppName(app.key), value: getSortValue(app, list) }))
-      .filter(({ name }) => names.length === 0 || names.some((one) => name.includes(one.toLowerCase())))
+      .filter(({ app }) => names.length === 0 || names.some((name) => matchesName(app.key, name)))
       .sort((a, b) =>
         sort === 'name' ? (a.name < b.name ? -1 : 1) : b.value - a.value || compareByTrouble(a.app, b.app),
       )
@@ -85,8 +87,8 @@ function describeStatus({ app, pod }: AppRow, { cluster, now }: Input): readonly
   if (!getCurrentApps(cluster)) return ['? not seen', 'dim'];
   if (pod) return pod.problem === null ? ['● ready', 'good'] : [`✖ ${pod.problem}`, 'bad'];
   if (cluster.muted?.includes(getAppMuteId(app.key))) return [`– muted, ${describeAppState(app, now)}`, 'dim'];
-  if (app.state === 'up') return ['● up', 'good'];
-  if (!app.isTroubled) return [`… ${app.isRollingOut ? 'rolling out' : app.reason}`, 'plain'];
+  if (app.state === 'up') return app.isTroubled ? [`${appGlyphs.up} ${app.reason}`, 'warning'] : ['● up', 'good'];
+  if (!app.isTroubled) return [`… ${app.isRollingOut && !app.isFiller ? 'rolling out' : app.reason}`, 'plain'];
   const lasted = now - app.since < minuteMs ? '' : `${formatWholeUnit(now - app.since)}: `;
   return [`${appGlyphs[app.state]} ${lasted}${app.reason}`, app.state === 'down' ? 'bad' : 'warning'];
 }
@@ -108,7 +110,7 @@ function listDetails(row: AppRow, now: number): readonly DetailLine[] {
       })),
   ].sort((a, b) => b.at - a.at);
   const facts = [
-    ['problem', pod ? pod.problem : app.state !== 'up' && describeAppTrouble(app, now)],
+    ['problem', pod ? pod.problem : app.reason !== '' && describeAppTrouble(app, now)],
     ['nodes', joinFirst(listAppNodes({ pods: listRowPods(row) }), 8)],
     ['image', [...new Set(listRowPods(row).map(({ image }) => image))].join(', ')],
     ...events
@@ -159,6 +161,12 @@ function describeUnseen({ cluster }: Input): readonly string[] {
   return error ? [`Applications are not seen: ${error.message}`] : [];
 }
 
+/** A deleted application must not pass a script's check. */
+function listUnmatchedNames({ cluster, viewState: { names = [] } }: Input): readonly string[] {
+  const record = getCurrentApps(cluster);
+  return record ? names.filter((name) => ![...record.keys()].some((key) => matchesName(key, name))) : [];
+}
+
 export const appsView: ViewDefinition<AppRow, AppListState> & CommandReport<AppListState> = {
   title: 'Apps',
   key: 'p',
@@ -187,7 +195,10 @@ export const appsView: ViewDefinition<AppRow, AppListState> & CommandReport<AppL
   actions: [],
   head: ({ cluster }) => [summarizeApps(cluster)?.text ?? []].flat(),
   sections: (input) => (getCurrentApps(input.cluster) ? [appsView.table(input)] : []),
-  warnings: describeUnseen,
+  warnings: (input) => [
+    ...describeUnseen(input),
+    ...listUnmatchedNames(input).map((name) => `No application matches "${name}".`),
+  ],
   json: (input) => ({
     applications:
       getCurrentApps(input.cluster) &&
@@ -200,6 +211,7 @@ export const appsView: ViewDefinition<AppRow, AppListState> & CommandReport<AppL
   }),
   exitCode(input) {
     if (!getCurrentApps(input.cluster)) return exitCodes.nothingRead;
+    if (listUnmatchedNames(input).length > 0) return exitCodes.notHealthy;
     const troubled = new Set(listTroubledApps(input.cluster));
     return listRows(input).some(({ app }) => troubled.has(app)) ? exitCodes.notHealthy : exitCodes.healthy;
   },

@@ -75,7 +75,7 @@ export const appsCommand = defineReportCommand({
     return { apps: { sort, names } };
   },
   details:
-    'NAME is any part of NAMESPACE/NAME. Needs os:admin, and changes nothing.\nExit codes: 0 none is in trouble; 1 some are; 2 Kubernetes could not be read.',
+    'NAME is any part of NAMESPACE/NAME. Needs os:admin, and changes nothing.\nExit codes: 0 none is in trouble; 1 some are, or a NAME matches none; 2 Kubernetes could not be read.',
 });
 
 export const servicesCommand = defineReportCommand({

@@ -1,3 +1,4 @@
+import { formatNameList } from '../count-text.ts';
 import { minuteMs } from '../duration.ts';
 import type { Application, AppOwner, AppPeriod, AppPod, Setback } from './types.ts';
 
@@ -6,6 +7,8 @@ export interface AppEvidence {
   readonly key: string;
   readonly pods: readonly AppPod[];
   readonly owner: AppOwner | undefined;
+  readonly wanted: number;
+  readonly emptyServices: readonly string[];
   readonly refusal: string | null;
   readonly setbacks: readonly Setback[];
   readonly downNodes: ReadonlySet<string>;
@@ -17,6 +20,7 @@ const graceMs = minuteMs;
 /** A Deployment's default `progressDeadlineSeconds`. */
 const rolloutGraceMs = 10 * minuteMs;
 const minSetbacksOfTrouble = 3;
+const nodeDownProblem = 'its node is down';
 
 /** Returns the workload's setbacks after this change of a pod. A failed probe and the crash that follows it count once. */
 export function noteSetback(
@@ -43,29 +47,35 @@ export function noteSetback(
   return all.map((one) => (one === last ? { ...one, crash: reason } : one));
 }
 
-/** An operator's own kind is not watched, so it wants the pods that it has. A DaemonSet wants none on a node that is down. */
-function countWanted({ key, pods, owner, downNodes }: AppEvidence): number {
-  const wanted = owner?.wanted ?? pods.length;
-  return key.startsWith('DaemonSet ')
-    ? Math.max(0, wanted - pods.filter(({ node }) => downNodes.has(node)).length)
-    : wanted;
-}
-
 /** What began before we looked is dated by its pods. */
 function estimateStart(pods: readonly AppPod[], now: number): number {
   const times = pods.flatMap(({ changedAt, createdAt }) => changedAt ?? createdAt ?? []);
   return times.length === 0 ? now : Math.min(now, Math.max(...times));
 }
 
-function isAppTroubled(
-  { state, since, pods, setbacks, isRollingOut }: Omit<Application, 'isTroubled'>,
-  now: number,
-): boolean {
-  if (state === 'up') return false;
+function isAppTroubled(app: Omit<Application, 'isTroubled'>, owner: AppOwner | undefined, now: number): boolean {
+  const { state, since, pods, setbacks, isRollingOut } = app;
+  if (state === 'up') return app.reason !== '';
+  if (app.isFiller) return false;
   const keepsFailing =
     pods.some(({ isInCrashLoop }) => isInCrashLoop) ||
     setbacks.filter(({ at }) => now - at < rolloutGraceMs).length >= minSetbacksOfTrouble;
-  return keepsFailing || now - since >= (isRollingOut ? rolloutGraceMs : graceMs);
+  return keepsFailing || Boolean(owner?.problem) || now - since >= (isRollingOut ? rolloutGraceMs : graceMs);
+}
+
+const areFillers = (pods: readonly AppPod[]): boolean => pods.length > 0 && pods.every(({ isFiller }) => isFiller);
+
+/** Enough old pods are ready, but the new ones do not come up. */
+function isRolloutStuck({ owner, downNodes }: AppEvidence, failing: readonly AppPod[], now: number): boolean {
+  const isLate = ({ isInCrashLoop, changedAt, createdAt }: AppPod): boolean =>
+    isInCrashLoop || (Boolean(owner?.isRollingOut) && now - (changedAt ?? createdAt ?? now) >= rolloutGraceMs);
+  if (areFillers(failing)) return false;
+  return Boolean(owner?.isPastDeadline) || failing.some((pod) => !downNodes.has(pod.node) && isLate(pod));
+}
+
+function describeEmptyServices(names: readonly string[]): string {
+  const list = formatNameList(names.map((name) => name.slice(name.indexOf('/') + 1)));
+  return names.length === 1 ? `Service ${list} has no ready endpoint` : `Services ${list} have no ready endpoint`;
 }
 
 function extendPeriods(
@@ -85,30 +95,53 @@ function extendPeriods(
   ].slice(-maxKeptPerApp);
 }
 
+function getState(ready: number, { wanted, emptyServices }: AppEvidence): Application['state'] {
+  if (emptyServices.length > 0) return 'down';
+  return ready >= wanted ? 'up' : ready > 0 ? 'short' : 'down';
+}
+
+/** Why an application is not up. @param cause - what its pods or its owner say */
+function describeShortage({ pods, emptyServices, downNodes }: AppEvidence, ready: number, cause: string): string {
+  if (emptyServices.length > 0 && ready > 0) return describeEmptyServices(emptyServices);
+  const leaving = pods.find(({ isLeaving }) => isLeaving);
+  if (cause || !leaving) return cause || 'a pod is missing';
+  return downNodes.has(leaving.node) ? nodeDownProblem : 'its pod is terminating';
+}
+
 export function assessApp(evidence: AppEvidence, before: Application | undefined, now: number): Application {
-  const { key, owner, downNodes, setbacks, refusal } = evidence;
+  const { key, owner, wanted, emptyServices, downNodes, setbacks, refusal } = evidence;
   const pods = evidence.pods
     .filter(({ isLeaving }) => !isLeaving)
-    .map((pod) => (downNodes.has(pod.node) ? { ...pod, problem: 'its node is down' } : pod));
+    .map((pod) => (downNodes.has(pod.node) ? { ...pod, problem: nodeDownProblem } : pod));
   const failing = pods.filter(({ problem }) => problem !== null);
-  const [ready, wanted] = [pods.length - failing.length, countWanted({ ...evidence, pods })];
-  const state = ready >= wanted ? 'up' : ready > 0 ? 'short' : 'down';
+  const ready = pods.length - failing.length;
+  const state = getState(ready, evidence);
   const periods = extendPeriods(before, state, evidence, now);
-  const telling = failing.find(({ isInCrashLoop }) => isInCrashLoop) ?? failing[0];
-  const reason = [refusal, telling?.problem, owner?.problem].find(Boolean) ?? 'a pod is missing';
+  const worst = failing.find(({ isInCrashLoop }) => isInCrashLoop) ?? failing[0];
+  const cause = refusal || worst?.problem || owner?.problem || '';
+  const isFiller = state !== 'up' && pods.length >= wanted && areFillers(failing);
+
+  function describeReason(): string {
+    if (isFiller) return 'waits for spare room';
+    if (state !== 'up') return describeShortage(evidence, ready, cause);
+    return isRolloutStuck(evidence, failing, now) ? `rollout is stuck: ${cause || 'ProgressDeadlineExceeded'}` : '';
+  }
+
   const app = {
     key,
     state,
     since: before?.state === state ? before.since : (periods.at(-1)?.since ?? now),
     ready,
     wanted,
-    reason: state === 'up' ? '' : reason,
-    node: (telling ?? pods[0])?.node || before?.node || '',
+    reason: describeReason(),
+    node: (worst ?? pods[0] ?? evidence.pods[0])?.node || before?.node || '',
     isRollingOut: owner?.isRollingOut ?? false,
+    isFiller,
+    emptyServices,
     refusal: state === 'up' ? null : refusal,
     pods,
     periods,
     setbacks,
   } as const;
-  return { ...app, isTroubled: isAppTroubled(app, now) || (state !== 'up' && Boolean(owner?.problem)) };
+  return { ...app, isTroubled: isAppTroubled(app, owner, now) };
 }

@@ -36,7 +36,11 @@ export function listTroubledApps(sources: AppSources): readonly Application[] {
   return all.filter(({ key }) => !sources.muted?.includes(getAppMuteId(key)));
 }
 
-export const appGlyphs = { up: '●', short: '▲', down: '✖' } as const;
+/** For an application in trouble. */
+export const appGlyphs = { up: '▲', short: '▲', down: '✖' } as const;
+
+/** For an application in trouble. */
+export const appTroubleLabels = { up: 'stuck in a rollout', short: 'short of replicas', down: 'down' } as const;
 
 /** E.g. "down for 12 min", or "1 of 2 ready" in its first minute. */
 export function describeAppState({ state, ready, wanted, since }: Application, now: number): string {
@@ -58,14 +62,16 @@ export function summarizeApps(
   if (!record?.size) return null;
   const troubled = listTroubledApps(sources);
   const [worst] = troubled;
-  const total = pluralize(record.size, 'app');
+  const counted = [...record.values()].filter(({ isFiller }) => !isFiller);
+  const total = pluralize(counted.length, 'app');
   if (!worst) {
-    const up = [...record.values()].filter(({ state }) => state !== 'down').length;
-    const text = `${up < record.size ? `${up} of ` : ''}${total} up`;
+    const up = counted.filter(({ state }) => state !== 'down').length;
+    const text = `${up < counted.length ? `${up} of ` : ''}${total} up`;
     return { text, short: text, isTrouble: false };
   }
-  const count = troubled.filter(({ state }) => state === worst.state).length;
-  const [glyph, word] = [appGlyphs[worst.state], worst.state === 'down' ? 'down' : 'degraded'];
+  const count = troubled.filter(({ state }) => (state === 'down') === (worst.state === 'down')).length;
+  const glyph = appGlyphs[worst.state];
+  const word = worst.state === 'down' ? 'down' : 'degraded';
   return {
     text: `${glyph} ${count} of ${total} ${word}`,
     short: `${glyph} ${pluralize(count, 'app')} ${word}`,
@@ -82,6 +88,7 @@ export const appToJson = (app: Application) => ({
   wanted: app.wanted,
   since: app.state === 'up' ? null : new Date(app.since).toISOString(),
   reason: app.reason || null,
+  emptyServices: app.emptyServices,
   restarts: countAppRestarts(app),
   nodes: listAppNodes(app),
 });

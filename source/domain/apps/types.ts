@@ -25,8 +25,10 @@ export interface AppPod extends PodReport {
   readonly problem: string | null;
   readonly isLeaving: boolean;
   readonly isInCrashLoop: boolean;
+  /** It has a negative priority and waits for room, which it only gets if no other pod needs it. */
+  readonly isFiller?: true;
   readonly restarts: number;
-  /** Its latest. A reboot of its node is none. */
+  /** Its latest. A clean exit is none, and neither is the shutdown of its node. */
   readonly crash: PodCrash | null;
   readonly warnings: readonly PodWarning[];
 }
@@ -41,6 +43,22 @@ export interface AppOwner {
   readonly hasReadyPods?: true;
   /** Why it cannot create a pod. */
   readonly problem: string | null;
+  /** The controller has given up on its rollout. */
+  readonly isPastDeadline?: true;
+  /** Of a DaemonSet: how many of its pods are on nodes that `wanted` does not count. */
+  readonly misscheduled?: number;
+}
+
+/** Any other owner of pods, such as an operator's custom resource. These are read, not watched. */
+export interface CustomOwner {
+  /** Undefined if it does not say. */
+  readonly wanted?: number | undefined;
+  readonly generation?: number | undefined;
+  readonly isRemoved?: boolean;
+  /** It is paused, stopped or hibernated. */
+  readonly isSuspended?: boolean;
+  /** By its own status, as many replicas are ready as it wants. */
+  readonly isComplete?: boolean;
 }
 
 /** One EndpointSlice. A Service may have several. */
@@ -82,13 +100,17 @@ export interface Application {
   readonly since: number;
   readonly ready: number;
   readonly wanted: number;
-  /** Empty while it is up. */
+  /** Empty while it is up, unless its rollout is stuck. */
   readonly reason: string;
   /** Where it fails, or else where it last ran. */
   readonly node: string;
-  /** Its state is worth telling: not a rollout, a move or a single restart. */
+  /** Worth reporting: more than a rollout, a move or a single restart. If it is `up`, its rollout is stuck. */
   readonly isTroubled: boolean;
   readonly isRollingOut: boolean;
+  /** All that it lacks are pods that wait for spare room, by design. */
+  readonly isFiller: boolean;
+  /** "NAMESPACE/NAME" of its Services that had a ready endpoint and have none. Any of them makes it `down`. */
+  readonly emptyServices: readonly string[];
   /** Why a kubelet has refused one of its pods since it was last up. */
   readonly refusal: string | null;
   /** A pod on a node that is down has that as its problem. */

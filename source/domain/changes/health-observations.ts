@@ -1,4 +1,4 @@
-import { getAppName } from '../apps/summary.ts';
+import { appTroubleLabels, getAppName } from '../apps/summary.ts';
 import type { Application } from '../apps/types.ts';
 import { formatNameList, joinFirst, limitLines } from '../count-text.ts';
 import type { EtcdSummary } from '../etcd.ts';
@@ -64,8 +64,9 @@ export function observeEtcdHealth(etcd: EtcdSummary): HealthObservation | null {
 
 /** @param troubled - the worst first */
 export function observeAppHealth(troubled: readonly Application[]): HealthObservation {
-  const health = ({ up: 'healthy', short: 'degraded', down: 'unhealthy' } as const)[troubled[0]?.state ?? 'up'];
-  const apps = troubled.map(({ key, state }) => `${getAppName(key)} ${state === 'down' ? state : 'short of replicas'}`);
+  const [worst] = troubled;
+  const health = worst ? (worst.state === 'down' ? 'unhealthy' : 'degraded') : 'healthy';
+  const apps = troubled.map(({ key, state }) => `${getAppName(key)} ${appTroubleLabels[state]}`);
   const key = [health, ...apps].join('; ');
   return {
     ...{ name: 'applications', version: null, isCordoned: null },

@@ -33,7 +33,8 @@ const toFinding = (app: Application): FindingDraft => ({
   next: 'The cause is unknown. Check its pods and their logs, and what changed just before.',
   isAlone: true,
   // The creation of a running pod says nothing about when it failed.
-  since: app.pods.some((one) => one.phase === 'Running' && one.changedAt === null) ? null : app.since,
+  since:
+    app.state === 'up' || app.pods.some((one) => one.phase === 'Running' && one.changedAt === null) ? null : app.since,
   podHost: app.node,
   pods: listFailingPods(app).map(({ id }) => id),
 });

@@ -1,0 +1,100 @@
+import type { AppPod, ServiceSlice } from './types.ts';
+
+/** A Service that had a ready endpoint and has none. */
+export interface EmptyService {
+  /** "NAMESPACE/NAME" */
+  readonly name: string;
+  readonly since: number;
+  /** The pods that served it last. */
+  readonly pods: readonly string[];
+}
+
+interface Service {
+  slices: readonly ServiceSlice[];
+  /** The pods that serve it, or did last, and their workloads. */
+  pods: readonly string[];
+  workloads: readonly string[];
+  emptySince: number | null;
+}
+
+/** Brokers often have a Service each, named after the pod. It says no more than the pod does. */
+const isPodsOwnService = (name: string, pods: readonly string[]): boolean =>
+  pods.length === 1 && `${name}-`.startsWith(`${pods[0]}-`);
+
+/** Follows EndpointSlices, and remembers which workloads served each Service. */
+export class ServiceLedger {
+  readonly #services = new Map<string, Service>();
+  readonly #serviceBySlice = new Map<string, string>();
+  readonly #changed = new Set<string>();
+  readonly #emptyByWorkload = new Map<string, Set<string>>();
+  #isFirstList = true;
+
+  putSlice(slice: ServiceSlice): void {
+    this.removeSlice(slice.id);
+    if (slice.service === null) return;
+    const service = this.#services.get(slice.service) ?? { slices: [], pods: [], workloads: [], emptySince: null };
+    service.slices = [...service.slices, slice];
+    this.#services.set(slice.service, service);
+    this.#serviceBySlice.set(slice.id, slice.service);
+    this.#changed.add(slice.service);
+  }
+
+  removeSlice(id: string): void {
+    const name = this.#serviceBySlice.get(id) ?? '';
+    const service = this.#services.get(name);
+    if (!service) return;
+    service.slices = service.slices.filter((one) => one.id !== id);
+    this.#serviceBySlice.delete(id);
+    this.#changed.add(name);
+  }
+
+  /** The next `settle` looks again at the Services with an endpoint on these nodes. */
+  recheckNodes(isChanged: (node: string) => boolean): void {
+    for (const [name, { slices }] of this.#services)
+      if (slices.some(({ endpoints }) => endpoints.some(({ node }) => isChanged(node)))) this.#changed.add(name);
+  }
+
+  /** Returns the workloads whose empty Services have changed. */
+  settle(pods: ReadonlyMap<string, AppPod>, downNodes: ReadonlySet<string>, now: number): readonly string[] {
+    const affected = [...this.#changed].flatMap((name) => this.#settleService(name, pods, downNodes, now));
+    this.#changed.clear();
+    this.#isFirstList = false;
+    return affected;
+  }
+
+  #settleService(name: string, pods: ReadonlyMap<string, AppPod>, downNodes: ReadonlySet<string>, now: number) {
+    const service = this.#services.get(name) as Service;
+    const endpoints = service.slices.flatMap((slice) => slice.endpoints);
+    const ready = endpoints.filter(({ isReady, node }) => isReady && !downNodes.has(node));
+    const isGone = service.slices.length === 0;
+    const isEmpty = !isGone && ready.length === 0;
+    const recovered = service.emptySince !== null && !isEmpty ? service.workloads : [];
+    for (const key of recovered) this.forget(key, name);
+    if (isGone) this.#services.delete(name);
+    // The first list has no history, but an endpoint that is not ready shows who should serve.
+    if (!isEmpty || this.#isFirstList) {
+      service.pods = [...new Set((isEmpty ? endpoints : ready).map(({ pod }) => pod))];
+      service.workloads = [...new Set(service.pods.flatMap((id) => pods.get(id)?.workload ?? []))];
+      service.emptySince = null;
+    }
+    if (!isEmpty || service.emptySince !== null || isPodsOwnService(name, service.pods)) return recovered;
+    service.emptySince = now;
+    for (const key of service.workloads)
+      this.#emptyByWorkload.set(key, (this.#emptyByWorkload.get(key) ?? new Set()).add(name));
+    return service.workloads;
+  }
+
+  listEmpty(workload: string): readonly EmptyService[] {
+    return [...(this.#emptyByWorkload.get(workload) ?? [])].sort().map((name) => {
+      const { emptySince, pods } = this.#services.get(name) as Service;
+      return { name, since: Number(emptySince), pods };
+    });
+  }
+
+  /** The Service no longer counts against this workload, until it has been served again. */
+  forget(workload: string, name: string): void {
+    const names = this.#emptyByWorkload.get(workload);
+    names?.delete(name);
+    if (names?.size === 0) this.#emptyByWorkload.delete(workload);
+  }
+}
