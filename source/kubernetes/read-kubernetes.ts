@@ -4,6 +4,7 @@ import type { CoreObjects } from '../domain/storage/systems/system.ts';
 import type { StorageReading } from '../domain/storage/types.ts';
 import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
 import { responseTooLargeError, unreadableResponseError } from './failures.ts';
+import { getFromPods } from './pod-proxy.ts';
 import { budgetSchema, machineSchema, nodeSchema, podSchema } from './schemas.ts';
 import { discoverApiGroups, readKnownStorageSystems } from './storage-systems.ts';
 
@@ -110,6 +111,7 @@ export function readStorageSystems(kubeconfig: string, limits: ApiRequestOptions
     };
     return readKnownStorageSystems(await discoverApiGroups(api), {
       list: (list) => readResourceList(api, list),
+      getFromPods: (requests) => getFromPods(kubeconfig, requests, limits),
       async core(labelSelector) {
         shared ??= readShared();
         const selected = labelSelector === null ? [] : readResourceList(api, { ...podsListRequest, labelSelector });

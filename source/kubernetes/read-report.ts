@@ -5,6 +5,7 @@ import { findUncheckedStorage } from '../domain/storage/drivers.ts';
 import { readAddOns } from './add-ons.ts';
 import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
 import { readPodsAndNodes } from './placement.ts';
+import { getFromPods } from './pod-proxy.ts';
 import { budgetsListRequest, readResourceList } from './read-kubernetes.ts';
 import { nodeSchema, podSchema } from './schemas.ts';
 import { discoverApiGroups, readKnownStorageSystems, toDiscoveryFailure } from './storage-systems.ts';
@@ -24,7 +25,11 @@ export function readKubernetesReport(kubeconfig: string, limits: ApiRequestOptio
     ]);
     const core = { nodes, pods, budgets: budgetItems, now: api.now() };
     const [storage, { drivers, instances, upgraders, unread }] = await Promise.all([
-      readKnownStorageSystems(discovery, { list: (list) => readResourceList(api, list), core: async () => core }),
+      readKnownStorageSystems(discovery, {
+        list: (list) => readResourceList(api, list),
+        core: async () => core,
+        getFromPods: (requests) => getFromPods(kubeconfig, requests, limits),
+      }),
       readAddOns('groups' in discovery ? discovery.groups : null, (list) => readResourceList(api, list)),
     ]);
     const unchecked = findUncheckedStorage(

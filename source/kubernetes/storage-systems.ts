@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { FailureKind } from '../domain/failure.ts';
 import { isPlainObject } from '../domain/plain-object.ts';
+import type { PodRequest, PodResponse } from '../domain/pod-request.ts';
 import { evaluateStorageSystem, supportedStorageSystems } from '../domain/storage/systems/all.ts';
 import { ObjectField, ObjectShapeError } from '../domain/storage/systems/field.ts';
 import type { CoreObjects, ObjectListSpec, StorageSystem } from '../domain/storage/systems/system.ts';
@@ -25,6 +26,7 @@ interface ObjectReaders {
   }) => Promise<readonly unknown[]>;
   /** @param pods - a label selector; null if no pods are needed */
   readonly core: (pods: string | null) => Promise<CoreObjects>;
+  readonly getFromPods: (requests: readonly PodRequest[]) => Promise<readonly PodResponse[]>;
 }
 
 const apiGroupsSchema = z.object({
@@ -95,7 +97,11 @@ async function readStorageSystem(system: StorageSystem, sources: ObjectReaders):
   const first = await read(true);
   if (first.every(([, objects]) => objects.length === 0)) return null;
   const [core, rest] = await Promise.all([sources.core(system.pods), read(false)]);
-  return evaluateStorageSystem(system, Object.fromEntries([...first, ...rest]), core);
+  const objects = Object.fromEntries([...first, ...rest]);
+  const requests = system.listPodRequests?.(objects, core) ?? [];
+  const pods = requests.map(({ namespace, name }) => `${namespace}/${name}`);
+  const responses = (await sources.getFromPods(requests)).map((one, index) => [pods[index] ?? '', one] as const);
+  return evaluateStorageSystem(system, objects, core, new Map(responses));
 }
 
 /** Every string in a reading is sanitised here, so that no storage system declaration can forget one. */

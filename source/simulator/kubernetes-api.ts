@@ -9,7 +9,7 @@ import { buildNodeObject, listEvictablePods, objectListersByPath } from './kuber
 import { serveWatch } from './kubernetes-watch.ts';
 import { appendAction, createActionReader, getPracticePaths, readScenario } from './practice-folder.ts';
 import { isApiServerServing } from './static-pods.ts';
-import { listCustomObjects, listStorageApis } from './storage/objects.ts';
+import { findInstanceStatus, listCustomObjects, listStorageApis } from './storage/objects.ts';
 import { getWorldAt } from './world.ts';
 import type { NodeState, World } from './world-state.ts';
 
@@ -233,8 +233,8 @@ function buildApiGroupList(world: World): object {
 }
 
 function readGroupResource({ pathname, searchParams }: URL, world: World): ApiResponse {
-  const owner = findApplicationOwner(world, pathname);
-  if (owner) return { code: 200, value: owner };
+  const value = findApplicationOwner(world, pathname) ?? findInstanceStatus(world, pathname);
+  if (value) return { code: 200, value };
   const [, group, version, resource = ''] = /^\/apis\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(pathname) ?? [];
   const api = `${group}/${version}`;
   if (!listStorageApis(world).includes(api))

@@ -22,6 +22,8 @@ export const longhornWith = (...damages: readonly DataDamage[]): StorageReading 
     copies: [],
     liftedBudgets: [],
     healingBudgets: [],
+    primaries: [],
+    quickPods: [],
     busy: [],
     absentNodes: [],
     checkedAt: null,

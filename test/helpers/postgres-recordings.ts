@@ -60,3 +60,7 @@ export function* replayPostgresRecording(name: 'drain-and-switchover' | 'failove
     yield { seconds, objects: [...objects.values()] as RecordedObject[], seen };
   }
 }
+
+/** What an instance sent for /pg/status in the state of "replica-not-streaming". shop-3 is the primary. */
+export const loadInstanceStatus = (pod: string): Readonly<Record<string, unknown>> =>
+  JSON.parse(readFixture('instance-status.json'))[pod];

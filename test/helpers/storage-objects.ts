@@ -1,3 +1,4 @@
+import type { PodResponse } from '../../source/domain/pod-request.ts';
 import { evaluateStorageSystem, supportedStorageSystems } from '../../source/domain/storage/systems/all.ts';
 import { ObjectField } from '../../source/domain/storage/systems/field.ts';
 import type { StorageReading } from '../../source/domain/storage/types.ts';
@@ -194,7 +195,7 @@ export function postgresCluster({
       kubePod(
         `data/${name}`,
         nodes[index] ?? '',
-        labels(index === 0 ? 'primary' : 'replica'),
+        labels(name === status.currentPrimary ? 'primary' : 'replica'),
         !notReady.includes(name),
       ),
     ),
@@ -213,8 +214,19 @@ function listsOf(objects: readonly ApiObject[]): (path: string) => readonly ApiO
   return (path) => lists.get(path) ?? [];
 }
 
-/** What the declarations say about these objects, without a server. */
-export function storageOf(objects: readonly ApiObject[]): readonly StorageReading[] {
+/** The /pg/status of a primary from which all these pods stream. */
+const statusWithAllStreaming = (objects: readonly ApiObject[]) => ({
+  isPrimary: true,
+  replicationInfo: objects
+    .filter(({ kind }) => kind === 'Pod')
+    .map(({ metadata }) => ({ applicationName: metadata.name, state: 'streaming' })),
+});
+
+/** What the declarations say about these objects, without a server. Each pod that is asked sends `response`. */
+export function storageOf(
+  objects: readonly ApiObject[],
+  response: PodResponse = { text: JSON.stringify(statusWithAllStreaming(objects)) },
+): readonly StorageReading[] {
   const at = listsOf(objects);
   const core = {
     nodes: at('/api/v1/nodes').map((one) => nodeSchema.parse(one)),
@@ -229,7 +241,14 @@ export function storageOf(objects: readonly ApiObject[]): readonly StorageReadin
         const own = at(`${api ?? `/apis/${system.group}/${system.version}`}/${resource}`);
         return [resource, own.map((one) => parse(new ObjectField(one)))] as const;
       });
-      return evaluateStorageSystem(system, Object.fromEntries(parsed), core);
+      const lists = Object.fromEntries(parsed);
+      const asked = system.listPodRequests?.(lists, core) ?? [];
+      return evaluateStorageSystem(
+        system,
+        lists,
+        core,
+        new Map(asked.map(({ namespace, name }) => [`${namespace}/${name}`, response])),
+      );
     });
 }
 
@@ -242,6 +261,7 @@ export function serveObjects(objects: readonly ApiObject[]): Answer {
   return (request, response) => {
     const { pathname } = new URL(request.url ?? '', 'http://api');
     response.writeHead(200, { 'content-type': 'application/json' });
-    response.end(JSON.stringify(pathname === '/apis' ? { groups } : { items: at(pathname) }));
+    if (pathname.endsWith('/proxy/pg/status')) response.end(JSON.stringify(statusWithAllStreaming(objects)));
+    else response.end(JSON.stringify(pathname === '/apis' ? { groups } : { items: at(pathname) }));
   };
 }

@@ -222,7 +222,10 @@ describe.skipIf(lacksKubernetes)('the drain of a node with storage', () => {
     await addGuardedPod('db', 'pg-1', as('primary'), 'pg-primary');
 
     const { wording, ended } = await startDrain();
-    await wording('waiting for CloudNativePG to allow the eviction of db/pg-1');
+    await wording('waiting for a new primary: db/pg');
+    await cluster.must('PATCH', '/apis/postgresql.cnpg.io/v1/namespaces/db/clusters/pg', {
+      status: { currentPrimary: 'pg-2', targetPrimary: 'pg-2' },
+    });
     await cluster.must('PATCH', `${podsPath('db')}/pg-2`, { metadata: { labels: as('primary') } });
     await cluster.must('PATCH', `${podsPath('db')}/pg-1`, { metadata: { labels: as('replica') } });
     expect([await ended, await podNames()]).toEqual([null, []]);

@@ -204,8 +204,8 @@ export function checkStorageData(
       degraded = [],
       expected = [],
       notice = [],
-    } = Object.groupBy(known, ({ gravity, isRebuilding }) =>
-      gravity === 'degraded' && (isPlanned || isRebuilding) ? 'expected' : gravity,
+    } = Object.groupBy(known, ({ gravity, isRebuilding, needsUser }) =>
+      gravity === 'degraded' && !needsUser && (isPlanned || isRebuilding) ? 'expected' : gravity,
     );
     return buildSystemCheck(system.title, failure, [
       damagesToFindings(system.id, unavailable, { name: 'data-unavailable', severity: 'bad' }),
@@ -213,8 +213,13 @@ export function checkStorageData(
       damagesToFindings(system.id, expected, { name: 'data-degraded', severity: 'notice' }),
       damagesToFindings(
         system.id,
-        notice.filter(({ isUrgent }) => isUrgent && !isPlanned),
+        notice.filter(({ isUrgent, needsUser }) => needsUser || (isUrgent && !isPlanned)),
         { name: 'storage', severity: 'warning' },
+      ),
+      damagesToFindings(
+        system.id,
+        notice.filter(({ isUnchecked }) => isUnchecked),
+        { name: 'storage', severity: 'notice' },
       ),
     ]);
   });

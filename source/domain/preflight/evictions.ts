@@ -61,14 +61,15 @@ export function checkSlowPods(
   timeout: number,
   downAtOnce = 1,
 ): readonly Finding[] {
-  const { slow = [] } = report;
+  const { slow = [], storage = [] } = report;
+  const quickPods = new Set(storage.flatMap((one) => ('state' in one ? one.state.quickPods : [])));
   const isLeftToTalos = ({ kubernetes, drainsItself }: DrainedNode): boolean =>
     drainsItself && !isDrainedByRun(report, kubernetes, downAtOnce);
   return [...Map.groupBy(nodes, isLeftToTalos)].flatMap(([byTalos, same]) => {
     const limit = byTalos ? talosDrainGraceSeconds : timeout;
     const names = new Set(same.map(({ kubernetes }) => kubernetes));
     const pods = slow
-      .filter(({ node, seconds }) => names.has(node) && seconds > limit)
+      .filter(({ node, pod, seconds }) => names.has(node) && seconds > limit && !quickPods.has(pod))
       .toSorted((one, other) => other.seconds - one.seconds);
     const [slowest] = pods;
     if (!slowest) return [];

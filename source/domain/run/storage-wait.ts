@@ -179,6 +179,11 @@ export function findFinalStorageBlockers(run: RunState, result: StorageReadResul
   };
 }
 
+const listDormantKeys = (damages: readonly DataDamage[]): readonly string[] =>
+  damages.flatMap((one) =>
+    one.dormantKey === undefined ? [] : damageToBlocker({ ...one, key: one.dormantKey, gravity: 'degraded' }).key,
+  );
+
 /** Lists the accepted blockers that have gone or shrunk. Those of an unreadable system are left as they are. */
 export function listHealedBlockers(run: RunState, result: StorageReadResult): readonly HealedStorageBlocker[] {
   if ('problem' in result) return [];
@@ -186,9 +191,7 @@ export function listHealedBlockers(run: RunState, result: StorageReadResult): re
   const unread = readings.filter((one) => getStorageReadProblem(one) !== null).map(({ id }) => id);
   const present = listStorageBlockers(readings, { hazards: () => true, damages: true, absentNodes: true });
   const extents = new Map(present.map(({ key, extent }) => [key, extent]));
-  const dormant = listDamages(result).flatMap((one) =>
-    one.dormantKey === undefined ? [] : damageToBlocker({ ...one, key: one.dormantKey, gravity: 'degraded' }).key,
-  );
+  const dormant = listDormantKeys(listDamages(result));
   return listAcceptedBlockers(run)
     .filter(({ key }) => !dormant.includes(key))
     .flatMap(({ key, extent }) => {
@@ -198,13 +201,19 @@ export function listHealedBlockers(run: RunState, result: StorageReadResult): re
     });
 }
 
+/** A blocker that the run is waiting for has not gone just because its check fails now. */
+function listUncheckedBlockers(run: RunState, result: StorageReadResult): readonly StorageBlocker[] {
+  const keys = listDormantKeys(listDamages(result).filter(({ isUnchecked }) => isUnchecked));
+  return filterUnaccepted(run, getAwaitedBlockers(run)).filter(({ key }) => keys.includes(key));
+}
+
 /** Runs one round of the storage wait. A status that predates the last node's return also counts as a blocker. */
 export function evaluateStorageWait(
   run: RunState,
   result: StorageReadResult,
   before: StatusTimesAfterReturn,
 ): { readonly awaited: readonly StorageBlocker[]; readonly marks: StatusTimesAfterReturn } {
-  const awaited = findNodeBlockers(run, result);
+  const awaited = [...findNodeBlockers(run, result), ...listUncheckedBlockers(run, result)];
   if ('problem' in result || !run.storage?.wasNodeDown || run.storage.isRepair) return { awaited, marks: before };
   const { blockers, marks } = findOutdatedStatuses(result.readings, before);
   return {

@@ -10,7 +10,7 @@ interface StorageIssue {
 }
 
 export interface DataDamage extends StorageIssue {
-  /** The key that this damage has while its volume is in use. It has not healed meanwhile. */
+  /** The key of a damage that this one may hide, e.g. while a volume is not in use. It has not healed meanwhile. */
   readonly dormantKey?: string;
   /**
    * `degraded` means that copies are missing, and `unavailable` that the data cannot be read. A `notice` is shown but
@@ -29,6 +29,10 @@ export interface DataDamage extends StorageIssue {
   /** Lists the node of each failed copy, if known, to tell the effects of a drain from other failures. */
   readonly lostCopyNodes?: readonly string[];
   readonly isRebuilding?: true;
+  /** Waiting will not end this damage, e.g. because somebody has fenced an instance. */
+  readonly needsUser?: true;
+  /** This notice says that a check was not possible. */
+  readonly isUnchecked?: true;
 }
 
 /** A hazard is a reason not to take a particular node down. */
@@ -51,6 +55,16 @@ export interface DataCopy {
   readonly elsewhere: number | null;
 }
 
+export interface DatabasePrimary {
+  readonly subject: string;
+  /** The node's name in Kubernetes, or null if the primary has no pod. */
+  readonly node: string | null;
+  /** Whether clients can reach a primary. They cannot during a switchover or failover. */
+  readonly isServing: boolean;
+  /** A cordon starts a `switchover`, and an eviction a `failover`. It is null if no instance can take over. */
+  readonly leavesBy: 'switchover' | 'failover' | null;
+}
+
 export interface StorageState {
   readonly damages: readonly DataDamage[];
   readonly hazards: readonly NodeHazard[];
@@ -62,6 +76,9 @@ export interface StorageState {
   readonly liftedBudgets: readonly string[];
   /** These budgets block a drain only until the data is healthy again. */
   readonly healingBudgets: readonly string[];
+  readonly primaries: readonly DatabasePrimary[];
+  /** These pods (NAMESPACE/NAME) have a long grace period, but will not need it when they are evicted. */
+  readonly quickPods: readonly string[];
   /** A reboot would interrupt these jobs, e.g. backups, so they are worth a short wait. `node` is null if unknown. */
   readonly busy: readonly (StorageIssue & { readonly node: string | null })[];
   /** The operator does not consider these nodes to be back yet, so its status predates their return. */

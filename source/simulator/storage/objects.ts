@@ -1,7 +1,7 @@
 import type { World } from '../world-state.ts';
 import { buildCephResources, cephClaimId, listCephBudgets } from './ceph.ts';
 import { buildLonghornResources, listLonghornBudgets } from './longhorn.ts';
-import { buildPostgresResources, listPostgresBudgets } from './postgres.ts';
+import { buildInstanceStatus, buildPostgresResources, listPostgresBudgets } from './postgres.ts';
 import { getOperatorTickMs, hasStorage, listStorageWorkloads, type OperatorState, replayOperators } from './replay.ts';
 import {
   getClaimVolumeName,
@@ -41,6 +41,15 @@ export const listStorageApis = (world: World): readonly string[] =>
 
 export const listCustomObjects = (world: World, api: string, resource: string): readonly object[] =>
   new Map(Object.entries(customResourcesByApi[api]?.(world) ?? {})).get(resource) ?? [];
+
+/** Returns null unless the path is that of a database instance's status, behind the pod proxy. */
+export function findInstanceStatus(world: World, path: string): object | null {
+  const [, namespace, name] =
+    /^\/api\/v1\/namespaces\/([^/]+)\/pods\/https:([^/]+):8000\/proxy\/pg\/status$/.exec(path) ?? [];
+  if (name === undefined || !hasStorage(world)) return null;
+  const { primary, pods, conditions } = replayOperators(world, world.now);
+  return buildInstanceStatus(`${namespace}/${name}`, primary, pods, conditions);
+}
 
 /** Wraps `list` so that it returns an empty array for a cluster without storage. */
 const createStorageLister =

@@ -104,3 +104,24 @@ export function buildPostgresResources(primary: PostgresPrimary, pods: Placement
   });
   return { clusters };
 }
+
+/** Returns the instance's /pg/status, or null if the pod is no running instance. Every running replica streams. */
+export function buildInstanceStatus(
+  podId: string,
+  primary: PostgresPrimary,
+  pods: PlacementsByPod,
+  conditions: ClusterConditions,
+): object | null {
+  for (const database of listDatabases(primary, conditions)) {
+    const instances = listInstancePods(database);
+    const running = instances.filter((pod) => isWorkloadRunning(pods, pod)).map(({ id }) => id);
+    if (!running.includes(podId)) continue;
+    if (instances[database.current]?.id !== podId) return { isPrimary: false };
+    const replicas = running.filter((id) => id !== podId).map((id) => parseNamespacedName(id).name);
+    return {
+      isPrimary: true,
+      replicationInfo: replicas.map((name) => ({ applicationName: name, state: 'streaming' })),
+    };
+  }
+  return null;
+}

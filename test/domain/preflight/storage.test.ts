@@ -25,6 +25,8 @@ const healthy: StorageState = {
   copies: [],
   liftedBudgets: ['storage/manager'],
   healingBudgets: ['storage/osd'],
+  primaries: [],
+  quickPods: [],
   busy: [],
   absentNodes: [],
   checkedAt: null,

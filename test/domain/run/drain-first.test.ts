@@ -61,6 +61,8 @@ it('explains that the drain waits for backups, volumes and storage operators', (
       hazards: [],
       copies: [],
       healingBudgets: [],
+      primaries: [],
+      quickPods: [],
       busy: [],
       absentNodes: [],
       checkedAt: null,

@@ -8,7 +8,7 @@ export const vault = (state: Partial<StorageState> = {}): StorageReading => ({
   title: 'Vault',
   state: {
     ...{ damages: [], hazards: [], copies: [], liftedBudgets: [], healingBudgets: [], busy: [] },
-    ...{ absentNodes: [], checkedAt: null },
+    ...{ primaries: [], quickPods: [], absentNodes: [], checkedAt: null },
     ...state,
   },
 });

@@ -2,7 +2,7 @@ import type { StorageReading } from '../types.ts';
 import { cephSystem } from './ceph.ts';
 import { longhornSystem } from './longhorn.ts';
 import { postgresSystem } from './postgres.ts';
-import { type CoreObjects, emptyStorageState, type StorageSystem } from './system.ts';
+import { type CoreObjects, emptyStorageState, type ResponsesByPod, type StorageSystem } from './system.ts';
 
 /** To support another system, declare it in a file of its own and add it here. */
 export const supportedStorageSystems: readonly StorageSystem[] = [longhornSystem, cephSystem, postgresSystem];
@@ -12,7 +12,8 @@ export function evaluateStorageSystem(
   system: StorageSystem,
   objects: Readonly<Record<string, readonly unknown[]>>,
   core: CoreObjects,
+  responses: ResponsesByPod,
 ): StorageReading {
   const { id, title } = system;
-  return { id, title, state: { ...emptyStorageState, ...system.judge(objects, core) } };
+  return { id, title, state: { ...emptyStorageState, ...system.judge(objects, core, responses) } };
 }

@@ -88,6 +88,8 @@ export function buildPostgresDatabases({ clusters, persistentvolumes }: Postgres
         name,
         node,
         isReady: pod !== undefined && isPodServing(pod),
+        /** The Service for writes selects its pod by this label. */
+        role: pod?.labels['cnpg.io/instanceRole'] ?? pod?.labels.role,
         isFenced: cluster.fenced.includes(name) || cluster.fenced.includes('*'),
         /** The node that holds the data, or null for network storage. An unknown volume counts as local. */
         dataNode: volume?.node === null ? null : (node ?? volume?.node ?? null),
@@ -95,8 +97,12 @@ export function buildPostgresDatabases({ clusters, persistentvolumes }: Postgres
     });
     // The ready pods are counted too, because the status is stale while the operator itself is being moved.
     const ready = Math.min(cluster.ready, instances.filter(({ isReady }) => isReady).length);
-    return { ...cluster, instances, ready };
+    const hasPrimary =
+      cluster.primary === cluster.nextPrimary &&
+      instances.some(({ name, isReady, role }) => name === cluster.primary && isReady && role === 'primary');
+    return { ...cluster, instances, ready, hasPrimary };
   });
 }
 
 export type PostgresDatabase = ReturnType<typeof buildPostgresDatabases>[number];
+export type PostgresInstance = PostgresDatabase['instances'][number];

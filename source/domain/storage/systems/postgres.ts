@@ -1,53 +1,32 @@
 import { kubectlLine } from '../../command-line.ts';
-import type { DataCopy, DataDamage, NodeHazard, StorageState } from '../types.ts';
+import { formatNameList } from '../../count-text.ts';
+import type { DatabasePrimary, DataCopy, NodeHazard, StorageState } from '../types.ts';
+import { liftFenceRemedy, listDatabaseDamages, listFencedNames } from './postgres-damages.ts';
 import {
   buildPostgresDatabases,
   type PostgresDatabase,
+  type PostgresInstance,
   type PostgresObjects,
   postgresObjectLists,
 } from './postgres-objects.ts';
-import type { CoreObjects, StorageSystem } from './system.ts';
+import { assessReplication, buildStatusRequest, type Replication } from './postgres-replication.ts';
+import type { CoreObjects, ResponsesByPod, StorageSystem } from './system.ts';
 
-const healthyPhase = 'Cluster in healthy state';
-/**
- * In these phases all instances run, and an update waits for its turn or for a user (`primaryUpdateStrategy:
- * supervised`).
- */
-const pendingUpdatePhases = ['Waiting for user action', 'Cluster upgrade delayed'];
+type AssessedDatabase = PostgresDatabase & { readonly replication: Replication };
 
-function findDatabaseDamage(database: PostgresDatabase): DataDamage | null {
-  const { id, namespace, name, wanted, ready, instances, phase, primary, nextPrimary } = database;
-  if (database.isHibernated) return null;
-  const damage = (kind: string, gravity: DataDamage['gravity'], problem: string): DataDamage => ({
-    key: `postgres/${kind}/${id}`,
-    subject: id,
-    gravity,
-    message: `the database ${id} ${problem}`,
-    remedy: `run: ${kubectlLine('describe', 'clusters.postgresql.cnpg.io', name, '-n', namespace)}`,
-  });
-  const fenced = instances.filter(({ isFenced }) => isFenced).length;
-  const missing = wanted - fenced - ready;
-  if (missing > 0) {
-    // A database that has never had a primary has no data yet, so it does not count as unavailable.
-    if (ready === 0 && primary !== '') return damage('down', 'unavailable', 'has no ready instance');
-    return {
-      ...damage('degraded', 'degraded', `has ${ready} of ${wanted} instances ready`),
-      extent: missing,
-    };
-  }
-  if (fenced > 0) return damage('fenced', 'notice', `has ${fenced} of ${wanted} instances fenced`);
-  if (primary !== nextPrimary) return damage('switchover', 'degraded', 'is switching to another primary');
-  if (phase === healthyPhase) return null;
-  const problem = `reports "${phase || 'no phase'}"`;
-  return pendingUpdatePhases.includes(phase)
-    ? damage('resting', 'notice', problem)
-    : damage('phase', 'degraded', problem);
-}
+/** A replica that does not stream has old data, so it is no substitute for the primary. */
+const listGoodInstances = ({ instances, replication }: AssessedDatabase): readonly PostgresInstance[] =>
+  instances.filter(({ name, isReady }) => isReady && !replication.stalled.some((one) => one.name === name));
 
 type DrainBlocker = readonly [kind: string, why: string, remedy: string];
 
 const disableBudgetsRemedy = 'set spec.enablePDB to false';
 const moveInstanceRemedy = `move an instance to another node, or ${disableBudgetsRemedy}`;
+
+function findFenceBlocker(database: PostgresDatabase): DrainBlocker | null {
+  const names = listFencedNames(database);
+  return names.length === 0 ? null : ['fenced', `has a fence on ${formatNameList(names)}`, liftFenceRemedy];
+}
 
 /**
  * Explains why the operator will not move the primary off this node after the cordon. This follows the operator's
@@ -64,9 +43,8 @@ function findPrimaryBlocker(
   if (database.isPaused) {
     return ['paused', 'is not being reconciled', 'remove its annotation cnpg.io/reconciliationLoop'];
   }
-  if (instances.some(({ isFenced }) => isFenced)) {
-    return ['fenced', 'has a fenced instance', 'remove its annotation cnpg.io/fencedInstances'];
-  }
+  const fence = findFenceBlocker(database);
+  if (fence) return fence;
   if (ready < wanted) {
     return [
       'not-ready',
@@ -86,11 +64,14 @@ function findPrimaryBlocker(
 }
 
 /** The budget allows one replica to be evicted, but a replica with a local volume cannot start elsewhere. */
-function findReplicaBlocker(
-  { instances, primary, recreatesInstances }: PostgresDatabase,
-  node: string,
-): DrainBlocker | null {
-  const tied = instances.filter(({ name, dataNode }) => name !== primary && dataNode === node);
+function findReplicaBlocker(database: PostgresDatabase, node: string): DrainBlocker | null {
+  const { instances, primary, recreatesInstances, wanted } = database;
+  const replicas = instances.filter(({ name }) => name !== primary);
+  const staying = replicas.filter((one) => one.isReady && one.node !== node);
+  // A fenced replica is the one that the budget can spare.
+  const isBudgetSpent = staying.length < wanted - 2 && replicas.some(({ isFenced }) => isFenced);
+  if (isBudgetSpent && replicas.some((one) => one.node === node)) return findFenceBlocker(database);
+  const tied = replicas.filter(({ dataNode }) => dataNode === node);
   if (tied.length < 2 || recreatesInstances) return null;
   return ['same-node', `has ${tied.length} replicas on local volumes of this node`, moveInstanceRemedy];
 }
@@ -114,20 +95,22 @@ function findDrainHazard(database: PostgresDatabase, node: string, cordoned: Rea
   };
 }
 
-function findOutageHazard({ id, instances, wanted }: PostgresDatabase, node: string): NodeHazard | null {
-  const ready = instances.filter(({ isReady }) => isReady);
+function findOutageHazard(database: AssessedDatabase, node: string): NodeHazard | null {
+  const { id, instances, wanted, replication } = database;
+  const ready = listGoodInstances(database);
   if (ready.length === 0 || ready.some((one) => one.node !== node)) return null;
   const about = { subject: id, node, when: 'down', budget: null } as const;
   if (instances.filter((one) => one.node === node).length >= wanted) {
     const message = `the database ${id} stops with ${node}: it has no instance on another node`;
     return { ...about, key: `postgres/single/${id}/${node}`, status: 'warning', message, remedy: null };
   }
-  const message = `${node} runs the only ready instance of the database ${id}`;
-  const remedy = 'wait until an instance on another node is ready';
+  const hasStalled = replication.stalled.length > 0;
+  const message = `${node} runs the only ${hasStalled ? 'up-to-date' : 'ready'} instance of the database ${id}`;
+  const remedy = `wait until an instance on another node ${hasStalled ? 'streams' : 'is ready'}`;
   return { ...about, key: `postgres/last-instance/${id}/${node}`, status: 'blocked', message, remedy };
 }
 
-function findDatabaseHazards(database: PostgresDatabase, cordoned: ReadonlySet<string>): readonly NodeHazard[] {
+function findDatabaseHazards(database: AssessedDatabase, cordoned: ReadonlySet<string>): readonly NodeHazard[] {
   if (database.isHibernated) return [];
   const nodes = new Set(database.instances.flatMap(({ node }) => node ?? []));
   return [...nodes].flatMap((node) =>
@@ -135,24 +118,44 @@ function findDatabaseHazards(database: PostgresDatabase, cordoned: ReadonlySet<s
   );
 }
 
-function listDataCopies({ id, instances, isHibernated }: PostgresDatabase): readonly DataCopy[] {
+function listDataCopies(database: AssessedDatabase): readonly DataCopy[] {
+  const { id, instances, isHibernated } = database;
   return [...new Set(instances.flatMap(({ dataNode }) => dataNode ?? []))].map((node) => ({
     node,
     subject: id,
-    elsewhere: isHibernated ? null : instances.filter((one) => one.isReady && one.dataNode !== node).length,
+    elsewhere: isHibernated ? null : listGoodInstances(database).filter((one) => one.dataNode !== node).length,
   }));
 }
 
-function assessPostgres(objects: PostgresObjects, core: CoreObjects): Partial<StorageState> {
-  const databases = buildPostgresDatabases(objects, core);
+function describePrimary(database: PostgresDatabase, cordoned: ReadonlySet<string>): DatabasePrimary {
+  const { id, instances, primary, hasPrimary, isPaused } = database;
+  const own = instances.find(({ name }) => name === primary);
+  const node = own?.node ?? null;
+  const state = { subject: id, node, isServing: hasPrimary };
+  const hasSuccessor = instances.some((one) => one.isReady && one.node !== node);
+  if (node === null || !hasSuccessor || isPaused || own?.isFenced) return { ...state, leavesBy: null };
+  return { ...state, leavesBy: findPrimaryBlocker(database, node, cordoned) ? 'failover' : 'switchover' };
+}
+
+/** An evicted primary waits for its clients to leave. One with a budget is a replica by the time it is evicted. */
+const listQuickPods = ({ namespace, instances, primary, guardsPrimary }: PostgresDatabase): readonly string[] =>
+  instances.filter(({ name }) => guardsPrimary || name !== primary).map(({ name }) => `${namespace}/${name}`);
+
+function assessPostgres(objects: PostgresObjects, core: CoreObjects, responses: ResponsesByPod): Partial<StorageState> {
+  const databases = buildPostgresDatabases(objects, core).map((database) => ({
+    ...database,
+    replication: assessReplication(database, responses.get(`${database.namespace}/${database.primary}`)),
+  }));
   const cordoned = new Set(core.nodes.filter((node) => node.cordoned).map(({ name }) => name));
   const nodeByPod = new Map(core.pods.map(({ namespace, name, node }) => [`${namespace}/${name}`, node]));
   return {
-    damages: databases.flatMap((database) => findDatabaseDamage(database) ?? []),
+    damages: databases.flatMap((database) => listDatabaseDamages(database, database.replication)),
     hazards: databases.flatMap((database) => findDatabaseHazards(database, cordoned)),
     copies: databases.flatMap(listDataCopies),
     liftedBudgets: databases.filter(({ guardsPrimary }) => guardsPrimary).map(({ id }) => `${id}-primary`),
     healingBudgets: databases.filter(({ guardsReplicas }) => guardsReplicas).map(({ id }) => id),
+    primaries: databases.filter(({ isHibernated }) => !isHibernated).map((one) => describePrimary(one, cordoned)),
+    quickPods: databases.flatMap(listQuickPods),
     busy: objects.backups
       .filter(({ isRunning }) => isRunning)
       .map(({ id, namespace, cluster, pod }) => ({
@@ -173,5 +176,7 @@ export const postgresSystem: StorageSystem<typeof postgresObjectLists> = {
   lists: postgresObjectLists,
   detectedBy: ['clusters'],
   pods: 'cnpg.io/cluster',
+  listPodRequests: (objects, core) =>
+    buildPostgresDatabases(objects, core).flatMap((one) => buildStatusRequest(one) ?? []),
   judge: assessPostgres,
 };

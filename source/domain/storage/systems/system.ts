@@ -1,4 +1,5 @@
 import type { LabelSelector } from '../../label-selector.ts';
+import type { PodRequest, PodResponse } from '../../pod-request.ts';
 import type { StorageState } from '../types.ts';
 import type { ObjectField } from './field.ts';
 
@@ -39,6 +40,9 @@ export type ParsedObjects<L extends ObjectListSpecs> = {
   readonly [K in keyof L]: readonly ReturnType<L[K]['parse']>[];
 };
 
+/** The keys have the form NAMESPACE/NAME. */
+export type ResponsesByPod = ReadonlyMap<string, PodResponse>;
+
 /** Declares how to read and evaluate a storage system or database operator. */
 export interface StorageSystem<L extends ObjectListSpecs = ObjectListSpecs> {
   readonly id: string;
@@ -55,8 +59,10 @@ export interface StorageSystem<L extends ObjectListSpecs = ObjectListSpecs> {
   readonly detectedBy: readonly string[];
   /** This label selector matches the pods that the rules need. It is null if they need none. */
   readonly pods: string | null;
+  /** Asks pods for what the objects do not show, with at most one request for each pod. */
+  listPodRequests?(objects: ParsedObjects<L>, core: CoreObjects): readonly PodRequest[];
   /** Any part of the state that the result omits counts as empty. */
-  judge(objects: ParsedObjects<L>, core: CoreObjects): Partial<StorageState>;
+  judge(objects: ParsedObjects<L>, core: CoreObjects, responses: ResponsesByPod): Partial<StorageState>;
 }
 
 export const emptyStorageState: StorageState = {
@@ -65,6 +71,8 @@ export const emptyStorageState: StorageState = {
   copies: [],
   liftedBudgets: [],
   healingBudgets: [],
+  primaries: [],
+  quickPods: [],
   busy: [],
   absentNodes: [],
   checkedAt: null,

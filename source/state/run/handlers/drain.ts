@@ -5,11 +5,20 @@ import { getLastValue } from '../../../domain/loaded.ts';
 import { describeDrainWaits, listOperatorHeldPods, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
 import { isDrainedAfterInstall, isDrainedByTalos } from '../../../domain/run/drain-first.ts';
 import { listAwaitedJobs } from '../../../domain/run/job-wait.ts';
+import {
+  hasDatabasePrimaries,
+  type LeavingPrimary,
+  listAwaitedSwitchovers,
+  listLeavingPrimaries,
+  listMissingPrimaries,
+} from '../../../domain/run/primary-wait.ts';
 import { getCurrentStep, shouldDrainForKubelet } from '../../../domain/run/transitions.ts';
 import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import type { StorageReading } from '../../../domain/storage/types.ts';
 import { explainError } from '../../../text/file-text.ts';
 import { evictUntilEmpty } from '../../actions/node-objects.ts';
 import { defaultActionTimings } from '../../actions/options.ts';
+import type { ApiCallLimits } from '../../call-limits.ts';
 import { abortableDelay } from '../../pause.ts';
 import type { DrainCallbacks, HandlerOptions } from '../effect-handlers.ts';
 import { findKubernetesNodeName, setCordon } from './cordon.ts';
@@ -32,15 +41,13 @@ function warnAndContinue({ options, node, name, warn }: DrainJob, problem: strin
   options.note({ node: node.address, what: ['drain', name], outcome: `continued: ${problem}` });
 }
 
+type RemainingReader = (kubeconfig: string, limits: ApiCallLimits) => Promise<readonly string[]>;
+
 /**
- * Polls until `read` returns nothing or the time is up. A failed read counts as a remaining item. `goal` completes
- * "waiting for", as in "volumes to detach".
+ * Polls until `read` returns nothing, or returns what was left when the time was up. A failed read counts as a
+ * remaining item. `goal` completes "waiting for", as in "volumes to detach".
  */
-async function waitUntilNoneLeft(
-  job: DrainJob,
-  goal: string,
-  read: (kubeconfig: string, limits: { signal: AbortSignal; timeoutMs: number }) => Promise<readonly string[]>,
-): Promise<void> {
+async function pollUntilNoneLeft(job: DrainJob, goal: string, read: RemainingReader): Promise<string | null> {
   const { options, notify, signal } = job;
   const until = options.now() + volumeWaitTimeoutMs;
   async function listRemaining(): Promise<readonly string[]> {
@@ -49,14 +56,20 @@ async function waitUntilNoneLeft(
   }
   while (!signal.aborted) {
     const remaining = await listRemaining().catch((error: unknown) => [explainError(error)]);
-    if (remaining.length === 0 || signal.aborted) return;
+    if (remaining.length === 0 || signal.aborted) return null;
     const names = joinFirst(remaining, maxListedNames);
     if (options.now() >= until) {
-      return warnAndContinue(job, `gave up waiting for ${goal} after ${formatDuration(volumeWaitTimeoutMs)}: ${names}`);
+      return `gave up waiting for ${goal} after ${formatDuration(volumeWaitTimeoutMs)}: ${names}`;
     }
     notify(`waiting for ${goal}: ${names}`, until);
     await abortableDelay(defaultActionTimings.evict, signal);
   }
+  return null;
+}
+
+async function waitUntilNoneLeft(job: DrainJob, goal: string, read: RemainingReader): Promise<void> {
+  const problem = await pollUntilNoneLeft(job, goal, read);
+  if (problem !== null) warnAndContinue(job, problem);
 }
 
 /** Backups are awaited before the evictions, which would stop the pods that make them. */
@@ -73,6 +86,28 @@ const waitForVolumeDetach = (job: DrainJob): Promise<void> =>
   waitUntilNoneLeft(job, 'volumes to detach', (kubeconfig, limits) =>
     job.options.listDetaching(kubeconfig, job.name, limits),
   );
+
+/** A primary may have moved since the check, which counts only if the storage cannot be read now. */
+async function readLeavingPrimaries(job: DrainJob, checked: readonly StorageReading[]) {
+  if (!hasDatabasePrimaries(checked)) return [];
+  const read = await createKubernetesReader(job.options)(job.options.readStorage, job.signal);
+  return listLeavingPrimaries('problem' in read || !hasDatabasePrimaries(read) ? checked : read, job.name);
+}
+
+/** Evicts the pods between the two waits for new primaries. Returns the reason to stop, or null. */
+async function evictAfterSwitchovers(job: DrainJob, state: RunState, leaving: readonly LeavingPrimary[]) {
+  if (leaving.length === 0) return evictInOrder(job, state);
+  const { readStorage } = job.options;
+  await waitUntilNoneLeft(job, 'a new primary', async (kubeconfig, limits) =>
+    listAwaitedSwitchovers(leaving, await readStorage(kubeconfig, limits)),
+  );
+  return (
+    (await evictInOrder(job, state)) ??
+    pollUntilNoneLeft(job, 'a new primary', async (kubeconfig, limits) =>
+      listMissingPrimaries(leaving, await readStorage(kubeconfig, limits)),
+    )
+  );
+}
 
 /** Evicts the pods in the order of least harm, and checks them in between. Returns the reason to stop, or null. */
 async function evictInOrder(job: DrainJob, state: RunState): Promise<string | null> {
@@ -120,8 +155,9 @@ export async function drainRunNode(
     const reason = await progress.blocker();
     if (reason !== null) return reason;
   }
+  const leaving = await readLeavingPrimaries(job, (hasStorage && report?.storage) || []);
   const refused = await setCordon(options, node, true, signal);
-  const problem = refused ?? (await evictInOrder(job, state));
+  const problem = refused ?? (await evictAfterSwitchovers(job, state, leaving));
   if (problem !== null) return problem;
   if (hasStorage) await waitForVolumeDetach(job);
   return signal.aborted ? abortedMessage : null;

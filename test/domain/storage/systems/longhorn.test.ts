@@ -42,7 +42,7 @@ it('the drain of a single node also lifts the budgets of the CSI sidecars', () =
     { namespace: 'other', name: 'csi-attacher', selector: null },
   ];
   const nodes = [{ name: 'ryzen', ready: true, cordoned: false }];
-  expect(longhornSystem.judge(none, { nodes, pods: [], budgets, now: 0 })).toMatchObject({
+  expect(longhornSystem.judge(none, { nodes, pods: [], budgets, now: 0 }, new Map())).toMatchObject({
     liftedBudgets: ['lh/manager', 'lh/csi-attacher'],
   });
 });

@@ -56,7 +56,7 @@ it.each<[string, DatabaseParts, string[], string[]]>([
     'a fenced replica',
     { notReady: ['shop-2'], annotations: fenced },
     ['fenced notice'],
-    ['ryzen fenced blocked drain'],
+    ['ryzen fenced blocked drain', 'm1mac fenced blocked drain'],
   ],
   [
     'a paused operator',

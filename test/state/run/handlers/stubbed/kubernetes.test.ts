@@ -12,6 +12,7 @@ import { homelabNodes } from '../../../../helpers/cluster.ts';
 import { permit } from '../../../../helpers/gate.ts';
 import { denied, failingContact, homelabNode, ok, readAt } from '../../../../helpers/nodes.ts';
 import { type InputOptions, quietKubernetes, talosctl } from '../../../../helpers/plans.ts';
+import { postgresCluster, storageOf } from '../../../../helpers/storage-objects.ts';
 import { placementWithPending, workloadReading } from '../../../../helpers/workloads.ts';
 import {
   aborted,
@@ -34,7 +35,7 @@ const withReport = (more: object, hasVolumes = false): InputOptions => {
 };
 const storageWith = (busy: readonly object[]) =>
   [
-    { title: 'Longhorn', state: { busy, liftedBudgets: [], hazards: [], copies: [] } },
+    { title: 'Longhorn', state: { busy, liftedBudgets: [], hazards: [], copies: [], primaries: [] } },
     { problem: 'forbidden' },
   ] as unknown as StorageReading[];
 const refused = new AppError('other', 'refused');
@@ -124,6 +125,29 @@ describe('a drain', () => {
     const abort = new AbortController();
     listDetaching.mockImplementation(async () => [String(abort.abort())]);
     expect([await drain(undefined, abort.signal), notify.mock.calls]).toEqual([abortedMessage, []]);
+  });
+
+  const database = (currentPrimary: string, targetPrimary: string) =>
+    storageOf(postgresCluster({ nodes: ['m1mac', 'intel'], status: { currentPrimary, targetPrimary } }));
+
+  it('evicts nothing until the primary has moved to another node', async () => {
+    const storage = database('shop-1', 'shop-1');
+    const { drain, readStorage, setCordon, evictPods, warn } = open(withReport({ storage }));
+    const stages = [storage, database('shop-1', 'shop-2')];
+    const evictionsByStage: number[] = [];
+    readStorage.mockImplementation(async () => {
+      if (setCordon.mock.calls.length === 0) return storage;
+      evictionsByStage.push(evictPods.mock.calls.length);
+      return stages.shift() ?? database('shop-2', 'shop-2');
+    });
+    expect([await drain(), evictionsByStage, warn.mock.calls]).toEqual([null, [0, 0, 0, 1], []]);
+  });
+
+  it('keeps the node up if its database gets no new primary', async () => {
+    const storage = database('shop-1', 'shop-2');
+    const { drain, readStorage } = open(withReport({ storage }));
+    readStorage.mockResolvedValue(storage);
+    expect(await drain()).toBe('gave up waiting for a new primary after 2 min: data/shop');
   });
 
   it('evicts nothing if the cordon fails', async () => {
