@@ -3,6 +3,7 @@ import {
   getAllocatableDevices,
   listApplicationOwners,
   listApplicationPodObjects,
+  listApplicationSlices,
   listDrainedApplicationPods,
   listLocalClaims,
   listLocalVolumes,
@@ -41,6 +42,7 @@ export const objectListersByPath: Readonly<Record<string, (world: World) => read
   ),
   '/api/v1/persistentvolumeclaims': (world) => [...listLocalClaims(world), ...listVolumeClaims(world)],
   '/api/v1/persistentvolumes': (world) => [...listLocalVolumes(world), ...listPersistentVolumes(world)],
+  '/apis/discovery.k8s.io/v1/endpointslices': (world) => listApplicationSlices(world, isNodeReady),
   '/apis/policy/v1/poddisruptionbudgets': (world) => [...listDisruptionBudgets(world), ...listStorageBudgets(world)],
   '/apis/storage.k8s.io/v1/volumeattachments': listVolumeAttachments,
 };

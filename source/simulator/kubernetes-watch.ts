@@ -5,6 +5,8 @@ interface NamedObject {
   readonly metadata: { readonly namespace?: string; readonly name: string };
 }
 
+/** The other lists that are watched never change. */
+const changingPathPattern = /\/(?:pods|endpointslices)$/;
 const minIntervalMs = 2000;
 /** A large cluster is compared less often, so that this takes a hundredth of the time. */
 const pauseFactor = 100;
@@ -42,8 +44,9 @@ export function serveWatch(
     const at = Date.now();
     const objects = listAt(at);
     if (objects) sendChanges(objects, at);
-    // Only pods change.
-    const pauseMs = pathname.endsWith('/pods') ? Math.max(minIntervalMs, pauseFactor * (Date.now() - at)) : Infinity;
+    const pauseMs = changingPathPattern.test(pathname)
+      ? Math.max(minIntervalMs, pauseFactor * (Date.now() - at))
+      : Infinity;
     if (!objects || at >= endsAt) response.end();
     else timer = setTimeout(compare, Math.min(pauseMs, endsAt - at)).unref();
   }

@@ -14,7 +14,13 @@ export function getAllocatableDevices({ node, applicationPods }: NodeState): Rea
   return hasPlugin && node.extensions.some(({ name }) => name === 'i915') ? { [gpuResource]: '1' } : {};
 }
 
-export const buildCrashLoopStatus = (name: string, restartCount = 6): object => ({
+interface PodStatus {
+  readonly phase: string;
+  readonly conditions: readonly Readonly<Record<string, string>>[];
+  readonly containerStatuses?: readonly object[];
+}
+
+export const buildCrashLoopStatus = (name: string, restartCount = 6): PodStatus => ({
   phase: 'Running',
   conditions: [{ type: 'Ready', status: 'False' }],
   containerStatuses: [
@@ -34,7 +40,7 @@ function buildStatus(
   pod: ApplicationPod,
   state: NodeState | undefined,
   isNodeReady: ReadinessCheck,
-): object {
+): PodStatus {
   if (!state) {
     const message = `0/${world.nodes.length} nodes are available`;
     return {
@@ -83,6 +89,39 @@ export function listApplicationPodObjects(world: World, isNodeReady: ReadinessCh
       status: buildStatus(world, pod, state, isNodeReady),
     };
   });
+}
+
+/** Each application but a DaemonSet has a Service of its own name. A pending pod has no address, so it is no endpoint. */
+export function listApplicationSlices(world: World, isNodeReady: ReadinessCheck): readonly object[] {
+  const podsByApplication = Map.groupBy(world.applicationPods.filter(isCurrentPod), (pod) => pod.application.id);
+  function listEndpoints(pod: ApplicationPod): readonly object[] {
+    const state = world.nodes.find(({ applicationPods }) => applicationPods.includes(pod));
+    if (!state || state.nodeDeleted) return [];
+    const { conditions } = buildStatus(world, pod, state, isNodeReady);
+    const ready = conditions.some(({ type, status }) => type === 'Ready' && status === 'True');
+    return [
+      {
+        conditions: { ready, serving: ready, terminating: false },
+        nodeName: state.hostname,
+        targetRef: { kind: 'Pod', ...parseNamespacedName(pod.id) },
+      },
+    ];
+  }
+  return (world.scenario.applications ?? [])
+    .filter(({ kind }) => kind !== 'DaemonSet')
+    .map((application) => {
+      const { namespace, name } = parseNamespacedName(application.id);
+      const endpoints = podsByApplication.get(application.id)?.flatMap(listEndpoints) ?? [];
+      return {
+        metadata: {
+          namespace,
+          name: `${name}-${getTemplateHash(application).slice(0, 5)}`,
+          labels: { 'kubernetes.io/service-name': name },
+        },
+        addressType: 'IPv4',
+        endpoints: endpoints.length > 0 ? endpoints : null,
+      };
+    });
 }
 
 /** @param resource - e.g. "deployments" */
