@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { Placement } from '../domain/forecast/placement.ts';
 import type { KubernetesClient } from './api.ts';
+import { endpointSlicesPath, parseEndpointSlice } from './endpoint-slices.ts';
 import { listClaimNames, needsNamespaceLabels, type PodSurroundings, toPlacementPod } from './placement-pod.ts';
 import {
   type ListedPlacementPod,
@@ -70,10 +71,21 @@ async function readSurroundings(api: KubernetesClient, pods: readonly ListedPlac
   };
 }
 
+const readSlices = (api: KubernetesClient) =>
+  readResourceList(api, {
+    path: endpointSlicesPath,
+    resource: 'endpointslices',
+    fieldSelector: null,
+    item: z.unknown().transform(parseEndpointSlice),
+  }).then(
+    (slices) => slices.filter((slice) => slice !== null),
+    () => null,
+  );
+
 /**
  * Lists pods and nodes once, for both the caller's schemas and the forecast. Volumes and namespaces are read only if a
  * pod depends on them, and if that fails, its forecast is unknown.
- * @param isForForecast - also reads what may keep a pod from being replaced
+ * @param isForForecast - also reads what may keep a pod from being replaced, and which pods serve each Service
  * @throws AppError if the pods or nodes cannot be read
  */
 export async function readPodsAndNodes<P extends z.ZodType, N extends z.ZodType>(
@@ -91,13 +103,14 @@ export async function readPodsAndNodes<P extends z.ZodType, N extends z.ZodType>
     .filter(({ status }) => !['Succeeded', 'Failed'].includes(status?.phase ?? ''));
   const around = await readSurroundings(api, unfinished);
   const placed = new Map(unfinished.map((pod) => [toPlacementPod(pod, getOwnerKey(pod.metadata), around), pod]));
-  const addRules = isForForecast ? await readSuccessorRules(api, placed) : null;
+  const [addRules, slices] = isForForecast ? await Promise.all([readSuccessorRules(api, placed), readSlices(api)]) : [];
   return {
     pods: pods.map(([pod]) => pod),
     nodes: nodes.map(([node]) => node),
     placement: {
       nodes: nodes.map(([, node]) => node),
       pods: [...placed].map(([pod, listed]) => addRules?.(pod, listed) ?? pod),
+      ...(slices && { slices }),
     },
   };
 }

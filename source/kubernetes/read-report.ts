@@ -37,7 +37,11 @@ export function readKubernetesReport(kubeconfig: string, limits: ApiRequestOptio
       storage.map(({ id }) => id),
     );
     return {
-      ...withVirtualMachines({ ...buildDisruptionReport(core), placement }, instances, pods),
+      ...withVirtualMachines(
+        { ...buildDisruptionReport(core), placement: { ...placement, budgets: budgetItems } },
+        instances,
+        pods,
+      ),
       ...(storage.length > 0 && { storage }),
       ...(unchecked.length > 0 && { uncheckedStorage: unchecked }),
       ...(drivers.length > 0 && { drivers: drivers.map(({ name }) => name) }),

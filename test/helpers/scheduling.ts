@@ -101,13 +101,13 @@ export const getResourceName = ({ kind }: CoreObject): string => `${kind.toLower
 export async function readPlacementOf(
   objects: readonly CoreObject[],
   onList?: (resource: string) => void,
+  isForForecast = onList === undefined,
 ): Promise<Placement> {
   async function get(path: string) {
     const resource = /\/(\w+)\?/.exec(path)?.[1] ?? path;
     onList?.(resource);
     return { items: objects.filter((one) => getResourceName(one) === resource) };
   }
-  return (
-    await readPodsAndNodes({ get } as unknown as KubernetesClient, z.unknown(), z.unknown(), onList === undefined)
-  ).placement;
+  return (await readPodsAndNodes({ get } as unknown as KubernetesClient, z.unknown(), z.unknown(), isForForecast))
+    .placement;
 }

@@ -4,6 +4,7 @@ import { stopSharedKubernetes } from './shared/server.ts';
 import './shared/practice-api.ts';
 import './shared/lease.ts';
 import './shared/eviction.ts';
+import './shared/services.ts';
 import './shared/storage-systems.ts';
 
 afterAll(stopSharedKubernetes);

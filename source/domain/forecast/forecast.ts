@@ -4,6 +4,7 @@ import { listNodeFilters, type NodeFilter, passesFilters } from './node-rules.ts
 import type { Placement, PlacementNode, PlacementPod } from './placement.ts';
 import { buildSceneWithVictims, findContenders, listPreemptors } from './preemption.ts';
 import { buildDrainScene, type DrainScene, type SceneChanges } from './scene.ts';
+import { isKeptByBudget, listInterruptedServices } from './services.ts';
 import { findSuccessorDoubt } from './successors.ts';
 import { compareByHarm, type DrainForecast, type DrainOutcome, type PodFate } from './types.ts';
 
@@ -81,9 +82,14 @@ function forecastWorkloads(scene: DrainScene, node: string, areVictimsKnown: boo
     );
     const weight = pods[0]?.[0].weight;
     const telling = verdicts.find(({ fate }) => fate === 'unknown') ?? verdicts.find(({ fate }) => fate !== 'moves');
+    const own = pods.map(([pod]) => pod);
+    const services = outcome === 'keeps running' && listInterruptedServices(scene, own);
+    const isKept = outcome === 'restarts elsewhere' && !telling && isKeptByBudget(scene, own);
     return {
       key,
       outcome,
+      ...(services && { services }),
+      ...(isKept && { isKeptByBudget: true }),
       ...(weight && { weight }),
       reason: telling?.reason ?? (outcome === 'unknown' ? 'preemption' : null),
       pods: verdicts.map(({ name, fate }) => ({ name, fate })),

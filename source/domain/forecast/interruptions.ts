@@ -3,26 +3,35 @@ import type { Placement } from './placement.ts';
 import type { DrainForecast, DrainOutcome, WorkloadForecast } from './types.ts';
 
 /** What a step does to a workload. If its pods are not evicted, it `stops` with the node. */
-export interface Interruption extends Omit<WorkloadForecast, 'outcome'> {
-  readonly outcome: DrainOutcome | 'stops';
+export interface Interruption extends Omit<WorkloadForecast, 'outcome' | 'isKeptByBudget'> {
+  readonly outcome: DrainOutcome | 'interrupted briefly' | 'stops';
 }
 
 /** A node that drains itself skips the pods without an owner. */
 export type EvictedPods = 'all' | 'owned' | 'none';
+
+/** A budget only counts in a full drain, because a node that drains itself does not wait for long. */
+function applyBudget(one: WorkloadForecast, evicted: EvictedPods): WorkloadForecast {
+  const { isKeptByBudget, ...rest } = one;
+  if (!isKeptByBudget) return one;
+  return evicted === 'all' ? { ...rest, outcome: 'keeps running' } : rest;
+}
 
 /** Corrects the forecast of a full drain for a step that evicts fewer pods. */
 export function listInterruptions(forecast: DrainForecast, evicted: EvictedPods): readonly Interruption[] {
   // Without an eviction, nothing is preempted.
   return forecast
     .filter(({ pods, outcome }) => evicted !== 'none' || outcome !== 'unknown' || pods.length > 0)
-    .map((one) => {
+    .map((one) => applyBudget(one, evicted))
+    .map((one): Interruption => {
       const isLost = one.outcome === 'lost';
       if (evicted === 'all' || (evicted === 'owned' && !isLost) || one.outcome === 'down') return one;
       // Whether such a pod is replaced elsewhere depends on how the kubelet stops, and how long the node is away.
       const pods = one.pods.map((pod) => (pod.fate === 'stays' ? pod : { ...pod, fate: 'unknown' as const }));
       if (one.outcome === 'keeps running') return { ...one, pods };
       return { ...one, outcome: 'stops', reason: isLost ? 'may be lost' : null, pods };
-    });
+    })
+    .map((one) => (one.services ? { ...one, outcome: 'interrupted briefly' } : one));
 }
 
 /** Plans are rebuilt often, so they hold only what a forecast needs. The names are those in Kubernetes. */

@@ -1,6 +1,7 @@
+import type { ServiceSlice } from '../apps/types.ts';
 import { matchesLabelSelector } from '../label-selector.ts';
 import { listNodeFilters, passesFilters } from './node-rules.ts';
-import type { Placement, PlacementNode, PlacementPod, PodTerm } from './placement.ts';
+import type { Placement, PlacementBudget, PlacementNode, PlacementPod, PodTerm } from './placement.ts';
 
 /** Computes once for each input, or for each key if inputs that look alike share a result. */
 export function cacheResults<I, T>(compute: (input: I) => T, getKey?: (input: I) => unknown): (input: I) => T {
@@ -61,7 +62,40 @@ function mapAvoidedPods(pods: readonly PlacementPod[], select: (term: PodTerm) =
   return getAvoided;
 }
 
-function buildLookup({ nodes, pods }: Placement) {
+/** A Service and the pods that are its ready endpoints. */
+interface ServedBy {
+  /** "NAMESPACE/NAME" */
+  readonly service: string;
+  readonly pods: readonly PlacementPod[];
+}
+
+function mapServices(pods: readonly PlacementPod[], slices: readonly ServiceSlice[]) {
+  const podsByName = new Map(pods.map((pod) => [pod.name, pod]));
+  const getServices = cacheResults((_: PlacementPod): ServedBy[] => []);
+  for (const [service, own] of Map.groupBy(slices, (slice) => slice.service)) {
+    if (service === null) continue;
+    // With two address families, a pod is in two slices.
+    const names = new Set(
+      own.flatMap(({ endpoints }) => endpoints.flatMap(({ pod, isReady }) => (isReady ? pod : []))),
+    );
+    const served = { service, pods: [...names].flatMap((name) => podsByName.get(name) ?? []) };
+    for (const pod of served.pods) getServices(pod).push(served);
+  }
+  return getServices;
+}
+
+function mapBudgets(budgets: readonly PlacementBudget[], select: (term: PodTerm) => ReadonlySet<PlacementPod>) {
+  const getBudgets = cacheResults((_: PlacementPod): (readonly PlacementPod[])[] => []);
+  for (const { namespace, selector } of budgets.filter(({ desiredHealthy }) => desiredHealthy > 0)) {
+    const ready = [...select({ selector, namespaces: [namespace], topologyKey: '' })].filter(
+      ({ isReady, isTerminating }) => isReady && !isTerminating,
+    );
+    for (const pod of ready) getBudgets(pod).push(ready);
+  }
+  return getBudgets;
+}
+
+function buildLookup({ nodes, pods, slices = [], budgets = [] }: Placement) {
   const nodesByName = new Map<string | null, PlacementNode>(nodes.map((node) => [node.name, node]));
   const podsByNode = Map.groupBy(pods, ({ node }) => node);
   const listPodsOn = (node: string | null): readonly PlacementPod[] => podsByNode.get(node) ?? [];
@@ -92,6 +126,9 @@ function buildLookup({ nodes, pods }: Placement) {
     terminating: pods.filter(({ isTerminating }) => isTerminating),
     minPriority: pods.reduce((min, { priority }) => Math.min(min, priority), Infinity),
     listAvoided: mapAvoidedPods(pods, select),
+    listServices: mapServices(pods, slices),
+    /** The ready pods of each disruption budget that selects this ready pod and needs at least one. */
+    listBudgets: mapBudgets(budgets, select),
     groupByDomain: cacheResults((key: string) =>
       cacheResults((some: ReadonlySet<PlacementPod>) =>
         Map.groupBy(some, ({ node }) => nodesByName.get(node)?.labels[key]),

@@ -1,3 +1,4 @@
+import type { ServiceSlice } from '../apps/types.ts';
 import type { LabelRequirement, LabelSelector } from '../label-selector.ts';
 import type { NodeTaint, NodeTraits } from './types.ts';
 
@@ -71,8 +72,17 @@ export interface PlacementPod {
   readonly spread: readonly SpreadRule[];
 }
 
+export interface PlacementBudget {
+  readonly namespace: string;
+  readonly selector: LabelSelector | null;
+  readonly desiredHealthy: number;
+}
+
 /** What the scheduler decides on. Finished pods are left out. */
 export interface Placement {
   readonly nodes: readonly PlacementNode[];
   readonly pods: readonly PlacementPod[];
+  /** Missing if they were not read. */
+  readonly slices?: readonly ServiceSlice[];
+  readonly budgets?: readonly PlacementBudget[];
 }

@@ -6,7 +6,7 @@ import { harmWeights } from './types.ts';
 type Outcome = Interruption['outcome'];
 
 const harmfulOutcomes: readonly Outcome[] = ['lost', 'down', 'stops', 'unknown'];
-const mildOutcomes: readonly Outcome[] = ['restarts elsewhere', 'keeps running'];
+const mildOutcomes: readonly Outcome[] = ['interrupted briefly', 'restarts elsewhere', 'keeps running'];
 
 export interface InterruptionGroup {
   readonly label: string;
@@ -49,8 +49,10 @@ export function formatInterruptionGroup(
 ): string {
   if (maxNames === 0 && workloads.length > 1) return `${label}: ${workloads.length}`;
   const byName = Map.groupBy(all, ({ key }) => getBareName(key));
-  const names = workloads.map(({ key, reason }) => {
-    const name = byName.get(getBareName(key))?.length === 1 ? getBareName(key) : getAppName(key);
+  const names = workloads.flatMap(({ key, reason, services = [] }) => {
+    const isAmbiguous = byName.get(getBareName(key))?.length !== 1;
+    if (services.length > 0) return isAmbiguous ? services : services.map(getBareName);
+    const name = isAmbiguous ? getAppName(key) : getBareName(key);
     return isHarmful && reason !== null ? `${name} (${reason})` : name;
   });
   return `${label}: ${joinFirst(names, Math.max(1, maxNames))}`;

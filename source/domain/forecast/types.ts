@@ -16,6 +16,13 @@ export interface WorkloadForecast {
   readonly weight?: number | undefined;
   /** A few words, such as "local volume". Null if all its pods move and the outcome is known. */
   readonly reason: string | null;
+  /**
+   * Set if it keeps running, but its leader is on the node: the Services ("NAMESPACE/NAME") that lose their last ready
+   * endpoint, as far as they are known.
+   */
+  readonly services?: readonly string[] | undefined;
+  /** Set if it restarts elsewhere one pod after another, as long as the drain respects its disruption budget. */
+  readonly isKeptByBudget?: boolean | undefined;
   /** Its pods on the node, named "NAMESPACE/NAME". */
   readonly pods: readonly { readonly name: string; readonly fate: PodFate }[];
 }

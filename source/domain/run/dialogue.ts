@@ -1,5 +1,6 @@
 import { formatDifference, listDecisiveDifferences } from '../compare/patience.ts';
 import { limitLines } from '../count-text.ts';
+import { listInterruptions } from '../forecast/interruptions.ts';
 import { describeInterruptions } from '../forecast/text.ts';
 import type { PlannedCommand, UpgradePlan } from '../preflight/plan.ts';
 import { describeRunChoice } from './choice-text.ts';
@@ -71,7 +72,7 @@ export function describeChoiceEffects(
       listDecisiveDifferences(comparison).map((one) => formatDifference(one)),
     );
   if (choice !== 'all workers' || !pending) return [];
-  const lines = describeInterruptions(getRowForecast(pending), 'its node', maxNames);
+  const lines = describeInterruptions(listInterruptions(getRowForecast(pending), 'all'), 'its node', maxNames);
   return [
     ...say('warning', listRowWarnings(pending)),
     ...say(

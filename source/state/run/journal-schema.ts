@@ -170,6 +170,8 @@ const forecastSchema = z.array(
     key: textSchema,
     outcome: z.enum(drainOutcomes),
     weight: z.number().optional(),
+    services: z.array(textSchema).optional(),
+    isKeptByBudget: z.boolean().optional(),
     reason: nullableSchemas.text,
     pods: z.array(z.object({ name: textSchema, fate: z.enum(podFates) })),
   }),

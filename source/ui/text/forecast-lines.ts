@@ -41,9 +41,10 @@ export const forecastListLines = (
 ): readonly Line[] =>
   groupInterruptions(all, node).flatMap(({ label, isHarmful, workloads }) => [
     ...wrapHanging(' ', `${label}:`, columns, isHarmful ? 'warning' : 'bold'),
-    ...workloads.flatMap(({ key, reason }) =>
-      wrapHanging('   ', isHarmful && reason !== null ? `${key} (${reason})` : key, columns),
-    ),
+    ...workloads.flatMap(({ key, reason, services = [] }) => {
+      const details = isHarmful && reason !== null ? [reason] : services.map((one) => `Service ${one}`);
+      return wrapHanging('   ', details.length > 0 ? `${key} (${details.join(', ')})` : key, columns);
+    }),
   ]);
 
 /** The list for the end of a pane that has the summary. It is empty if there is only one workload to name. */

@@ -4,7 +4,7 @@ import type { NodeRole } from '../../../source/domain/node.ts';
 import { makeFinding } from '../../../source/domain/preflight/finding.ts';
 import { foldWarnings } from '../../../source/domain/preflight/fold-warnings.ts';
 import type { RunState } from '../../../source/domain/run/types.ts';
-import { isCoveredByRow, listRowWorkers } from '../../../source/domain/run/worker-row.ts';
+import { isCoveredByRow, listRowWorkers, mergeForecasts } from '../../../source/domain/run/worker-row.ts';
 import { workloadWith } from '../../helpers/interruptions.ts';
 import { drive, foundAt, runNode, runPlan } from './run-lab.ts';
 
@@ -27,6 +27,8 @@ it.each([
   ['no outage', [], ['old'], true],
   ['another outage', [workloadWith('web', 'down')], [], false],
   ['a worse outage', [workloadWith('db', 'lost')], [], false],
+  ['a new brief interruption', [{ ...workloadWith('web', 'keeps running'), services: ['apps/web-rw'] }], [], false],
+  ['a milder outage', [{ ...workloadWith('db', 'keeps running'), services: ['apps/db-rw'] }], [], true],
   ['a new warning', [], ['new'], false],
   ['no forecast', undefined, [], false],
 ])('decides whether a question with %s needs no answer', (_, forecast, warnings, isCovered) => {
@@ -44,4 +46,10 @@ it.each([
   const row = { ...foundAt('10.0.0.0'), laterWarnings: fold(shown) };
   const pendingConfirmation = { ...foundAt('10.0.0.1'), folded: fold(['10.0.0.1']), warnings: ['10.0.0.1: unsigned'] };
   expect(isCoveredByRow({ ...atSecondNode(['worker', 'worker']), row, pendingConfirmation })).toBe(isCovered);
+});
+
+it('keeps the interrupted Services of every worker of a row', () => {
+  const calm = workloadWith('db', 'keeps running');
+  const merged = mergeForecasts([{ ...calm, services: ['apps/db-a'] }, calm, { ...calm, services: ['apps/db-b'] }]);
+  expect(merged).toEqual([{ ...calm, services: ['apps/db-a', 'apps/db-b'] }]);
 });

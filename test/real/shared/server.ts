@@ -4,7 +4,7 @@ let shared: RealKubernetes | undefined;
 
 /** Starts the server, or removes the nodes, pods and budgets that the last tests have left on it. */
 export async function takeSharedKubernetes(): Promise<RealKubernetes> {
-  shared ??= await startKubernetes({ controllers: ['disruption', 'replicaset'] });
+  shared ??= await startKubernetes({ controllers: ['disruption', 'replicaset', 'endpointslice'] });
   const { must } = shared;
   for (const [api, kind] of [
     ['/apis/apps/v1', 'replicasets'],
