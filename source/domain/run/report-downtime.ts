@@ -1,15 +1,25 @@
 import { formatNameList } from '../count-text.ts';
 import { formatDuration, secondMs } from '../duration.ts';
-import { harmWeights } from '../forecast/types.ts';
+import { harmWeights, type WorkloadForecast } from '../forecast/types.ts';
 import type { TimedEvent } from './report-history.ts';
 
-/** A workload is up while it has a ready pod. */
+/** A workload is up while it has a ready pod, and a Service while it has a ready endpoint. */
 export type Availability = 'up' | 'down' | 'unknown';
+
+/** A Service is watched and reported like a workload of that kind. @param name - "NAMESPACE/NAME" */
+export const toServiceKey = (name: string): string => `Service ${name}`;
+
+export const isServiceKey = (key: string): boolean => key.startsWith(toServiceKey(''));
+
+export const listForecastKeys = ({ key, services = [] }: WorkloadForecast): readonly string[] => [
+  key,
+  ...services.map(toServiceKey),
+];
 
 export interface Downtime {
   /** "KIND NAMESPACE/NAME" */
   readonly workload: string;
-  /** How long it was seen without a ready pod, over all its outages. */
+  /** How long it was seen without a ready pod or endpoint, over all its outages. */
   readonly seconds: number;
   /** How long nobody could tell, e.g. because Kubernetes did not respond or talos-tui was closed. */
   readonly unknownSeconds: number;
@@ -38,7 +48,7 @@ export function listAvailabilityChanges(entries: readonly TimedEvent[]): readonl
     if (event.type === 'availability') {
       for (const status of ['up', 'down', 'unknown'] as const) record(event[status] ?? [], status, at);
     } else if (event.type === 'checked') {
-      onNode = event.found?.before.forecast?.map(({ key }) => key) ?? [];
+      onNode = event.found?.before.forecast?.flatMap(listForecastKeys) ?? [];
       isInStep = false;
     } else if (event.type === 'confirmed') isInStep = true;
     else if (event.type === 'resumed') {
@@ -77,10 +87,8 @@ function describeOutage({ workload, seconds, unknownSeconds, last }: Downtime): 
     ...(unknownSeconds > 0 ? [`unknown for another ${formatDuration(unknownSeconds * secondMs)}`] : []),
     ...(last === 'up' ? [] : ['not seen back']),
   ];
-  return [
-    `${workload}: ${doubts.length > 0 ? 'at least' : 'about'} ${formatDuration(seconds * secondMs)}`,
-    ...doubts,
-  ].join(', ');
+  const time = `${doubts.length > 0 ? 'at least' : 'about'} ${formatDuration(seconds * secondMs)}`;
+  return [`${workload}: ${time}${isServiceKey(workload) ? ' without a ready endpoint' : ''}`, ...doubts].join(', ');
 }
 
 /** Returns a line for each workload that was seen down, and one for all that may have been. */

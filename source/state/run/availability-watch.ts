@@ -1,4 +1,9 @@
-import { type Availability, listAvailabilityChanges } from '../../domain/run/report-downtime.ts';
+import {
+  type Availability,
+  isServiceKey,
+  listAvailabilityChanges,
+  listForecastKeys,
+} from '../../domain/run/report-downtime.ts';
 import type { TimedEvent } from '../../domain/run/report-history.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
 import type { RunState } from '../../domain/run/types.ts';
@@ -9,7 +14,7 @@ import type { EffectContext } from './effect-context.ts';
 function listWorkloadsAtRisk(run: RunState): readonly string[] {
   if (run.phase !== 'working' && run.phase !== 'failed') return [];
   const forecast = getCurrentStep(run)?.nodeState.before?.forecast ?? [];
-  return forecast.map(({ key }) => key).filter((key) => (run.workloadBaseline?.[key] ?? 0) > 0);
+  return forecast.filter(({ key }) => (run.workloadBaseline?.[key] ?? 0) > 0).flatMap(listForecastKeys);
 }
 
 /**
@@ -29,10 +34,16 @@ export function createAvailabilityWatch(
   async function watch(known: Map<string, Availability>, signal: AbortSignal): Promise<void> {
     // The event that has started this is still being handled.
     await Promise.resolve();
+    // The baseline has no Services, so those that are empty from the start are left out until they recover.
+    let emptyBefore: readonly string[] | undefined;
     while (!signal.aborted) {
       const watched = listWatched(known);
       const sample = tools.handlers.sampleAvailability(state(), watched);
-      const keys = [...new Set([...watched, ...sample.keys()])];
+      emptyBefore = (emptyBefore ?? [...sample.keys()].filter(isServiceKey)).filter(
+        (key) => (sample.size === 0 && watched.length > 0) || sample.get(key) === 'down',
+      );
+      const others = [...sample.keys()].filter((key) => !emptyBefore?.includes(key));
+      const keys = [...new Set([...watched, ...others])];
       const getStatus = (key: string): Availability => sample.get(key) ?? 'unknown';
       const changed = keys.filter((key) => getStatus(key) !== known.get(key));
       for (const key of changed) known.set(key, getStatus(key));

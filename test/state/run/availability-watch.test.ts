@@ -1,11 +1,11 @@
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { DrainForecast } from '../../../source/domain/forecast/types.ts';
 import { type Availability, describeDowntimes } from '../../../source/domain/run/report-downtime.ts';
 import type { RunDriver } from '../../../source/state/run/run-driver.ts';
 import { foundAt } from '../../domain/run/run-lab.ts';
 import { workloadWith } from '../../helpers/interruptions.ts';
 import { attend, attendToEnd, clusterId, type Lab, openLab, plan, runOf, until } from './runner-lab.ts';
 
-const forecast = [workloadWith('db', 'down'), workloadWith('broken-before', 'down')];
 const db = 'Deployment apps/db';
 let lab: Lab;
 let runner: RunDriver;
@@ -22,7 +22,7 @@ async function finish(last: Availability = 'up'): Promise<readonly string[]> {
   return describeDowntimes(runOf(runner).ended?.downtime);
 }
 
-beforeEach(async () => {
+async function start(forecast: DrainForecast, sample?: Lab['handlers']['sampleAvailability']): Promise<void> {
   lab = openLab();
   status = 'up';
   lab.handlers.check = async (_, { address }) => ({
@@ -31,48 +31,86 @@ beforeEach(async () => {
     found: foundAt(address, { forecast }),
     baseline: { [db]: 1 },
   });
-  lab.handlers.sampleAvailability = vi.fn(
-    (_, keys: readonly string[]) => new Map(status === 'unknown' ? [] : keys.map((key) => [key, status])),
-  );
+  lab.handlers.sampleAvailability =
+    sample ??
+    vi.fn((_, keys: readonly string[]) => new Map(status === 'unknown' ? [] : keys.map((key) => [key, status])));
   runner = lab.open();
   runner.open(clusterId);
   runner.begin(plan);
   await until(runner, 'confirming');
   attend(runner);
-});
+}
+
 afterEach(() => lab.remove());
 
-it('follows a workload until it is back, and reports how long it was down', async () => {
-  await pass('down', 120);
-  expect(await finish()).toEqual([`${db}: about 2 min`]);
-  expect(runOf(runner).report).toContain(`- ${db}: about 2 min`);
+describe('a workload', () => {
+  beforeEach(() => start([workloadWith('db', 'down'), workloadWith('broken-before', 'down')]));
+
+  it('follows a workload until it is back, and reports how long it was down', async () => {
+    await pass('down', 120);
+    expect(await finish()).toEqual([`${db}: about 2 min`]);
+    expect(runOf(runner).report).toContain(`- ${db}: about 2 min`);
+  });
+
+  it('counts the time without Kubernetes apart', async () => {
+    await pass('down', 10);
+    await pass('unknown', 30);
+    expect(await finish()).toEqual([`${db}: at least 10 s, unknown for another 30 s`]);
+  });
+
+  it.each(['up', 'down'] as const)(
+    'knows nothing about the time in which it was closed (%s before)',
+    async (before) => {
+      await pass(before, 2.6);
+      await Promise.all([runner.close(), pass('up', 600)]);
+      runner = lab.open();
+      runner.open(clusterId);
+      await finish();
+      const [one] = runOf(runner).ended?.downtime ?? [];
+      expect(one?.seconds).toBeLessThan(2);
+      expect(one?.unknownSeconds).toBeGreaterThanOrEqual(600);
+    },
+  );
+
+  it('says if a workload was not seen back', async () => {
+    expect((await finish('down'))[0]).toMatch(/at least .*, not seen back$/);
+  });
+
+  it('reports an outage on a node that the run has not touched', async () => {
+    const client = 'Deployment apps/client';
+    lab.handlers.sampleAvailability = (_, keys) =>
+      new Map(status === 'down' ? [[client, status]] : keys.map((key) => [key, status]));
+    await pass('down', 60);
+    expect((await finish())[0]).toMatch(/^Deployment apps\/client: about/);
+  });
 });
 
-it('counts the time without Kubernetes apart', async () => {
-  await pass('down', 10);
-  await pass('unknown', 30);
-  expect(await finish()).toEqual([`${db}: at least 10 s, unknown for another 30 s`]);
-});
+describe('a Service', () => {
+  const service = 'Service apps/db-rw';
 
-it.each(['up', 'down'] as const)('knows nothing about the time in which it was closed (%s before)', async (before) => {
-  await pass(before, 2.6);
-  await Promise.all([runner.close(), pass('up', 600)]);
-  runner = lab.open();
-  runner.open(clusterId);
-  await finish();
-  const [one] = runOf(runner).ended?.downtime ?? [];
-  expect(one?.seconds).toBeLessThan(2);
-  expect(one?.unknownSeconds).toBeGreaterThanOrEqual(600);
-});
+  it('that was forecast is reported with its time, also after a restart', async () => {
+    await start(
+      [{ ...workloadWith('db', 'keeps running'), services: ['apps/db-rw'] }],
+      (_, keys) => new Map(keys.map((key) => [key, key === service ? status : 'up'])),
+    );
+    await pass('up', 2.6);
+    await runner.close();
+    runner = lab.open();
+    runner.open(clusterId);
+    expect(runOf(runner).state.nodes[0]?.before?.forecast?.[0]?.services).toEqual(['apps/db-rw']);
+    await pass('down', 30);
+    expect((await finish())[0]).toMatch(/^Service apps\/db-rw: (about|at least) \d+ s without a ready endpoint/);
+  });
 
-it('says if a workload was not seen back', async () => {
-  expect((await finish('down'))[0]).toMatch(/at least .*, not seen back$/);
-});
-
-it('reports an outage on a node that the run has not touched', async () => {
-  const client = 'Deployment apps/client';
-  lab.handlers.sampleAvailability = (_, keys) =>
-    new Map(status === 'down' ? [[client, status]] : keys.map((key) => [key, status]));
-  await pass('down', 60);
-  expect((await finish())[0]).toMatch(/^Deployment apps\/client: about/);
+  it('that is empty from the start counts only once it has recovered', async () => {
+    let isEmpty = true;
+    await start([], (_, keys) => new Map(isEmpty ? [[service, 'down']] : keys.map((key) => [key, 'up'])));
+    await pass('up', 60);
+    isEmpty = false;
+    await pass('up', 10);
+    isEmpty = true;
+    await pass('up', 20);
+    isEmpty = false;
+    expect(await finish()).toEqual([`${service}: about 20 s without a ready endpoint`]);
+  });
 });
