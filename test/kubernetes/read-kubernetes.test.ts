@@ -15,7 +15,7 @@ describe('reading the Kubernetes report', () => {
       healthy(request, response);
     });
     expect(await read(kubeconfigOf({ server: `https://127.0.0.1:${port}` }))).toEqual(report);
-    expect(subjects).toEqual(Array(12).fill('admin'));
+    expect(subjects).toEqual(Array(13).fill('admin'));
     expect(requests.toSorted()).toEqual([
       '/api/v1/namespaces?limit=250',
       '/api/v1/nodes?limit=250',
@@ -27,6 +27,7 @@ describe('reading the Kubernetes report', () => {
       '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?limit=250',
       '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations?limit=250',
       '/apis/apps/v1/statefulsets?limit=250',
+      '/apis/discovery.k8s.io/v1/endpointslices?limit=250',
       '/apis/policy/v1/poddisruptionbudgets?limit=250',
       '/apis/storage.k8s.io/v1/csidrivers?limit=250',
     ]);
@@ -82,7 +83,12 @@ describe('reading the Kubernetes report', () => {
 
   it('treats null items as an empty list', async () => {
     const { port } = await openApiServer((_, response) => json(response, { items: null, groups: null }));
-    const empty = { nodes: [], evictable: {}, blocked: [], placement: { nodes: [], pods: [] } };
+    const empty = {
+      nodes: [],
+      evictable: {},
+      blocked: [],
+      placement: { nodes: [], pods: [], slices: [], budgets: [] },
+    };
     expect(await read(kubeconfigOf({ server: `https://127.0.0.1:${port}` }))).toEqual(empty);
   });
 
@@ -102,6 +108,8 @@ describe('reading the Kubernetes report', () => {
       placement: {
         nodes: [expect.objectContaining({ name: 'ryzen' })],
         pods: [expect.objectContaining({ name: expect.stringMatching(/^[\w-]+.ryzen$/), node: 'ryzen' })],
+        slices: [{ id: 'ryzen/ryzen', service: null, endpoints: [] }],
+        budgets: [expect.objectContaining({ namespace: 'ryzen' })],
       },
       evictable: { ryzen: 1 },
       blocked: [],
