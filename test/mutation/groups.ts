@@ -34,8 +34,12 @@ export const mutationGroups = [
   group('guards', ['state/run/{guards,question-expiry}'], ['state/run/guards']),
   group(
     'last replicas',
-    ['domain/preflight/replicas', 'domain/storage/blockers', 'domain/run/storage-wait'],
-    ['domain/preflight/{replicas,storage}', 'domain/run/storage-*'],
+    ['domain/preflight/replicas', 'domain/storage/blockers', 'domain/run/{storage,primary}-wait'],
+    [
+      'domain/preflight/{replicas,storage}',
+      'domain/run/{storage,primary}-*',
+      'domain/storage/systems/postgres-recordings',
+    ],
   ),
   group(
     'choice of repairs',
