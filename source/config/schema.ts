@@ -171,7 +171,7 @@ const upgradeSchema = z.strictObject({
     0,
     86_400,
     900,
-    'Seconds to wait for Jobs with a volume, such as backups, before a node goes down.',
+    'Seconds to wait for backups and Jobs with a volume before a node goes down.',
   ),
   patience: buildSecondsSchema(
     1,

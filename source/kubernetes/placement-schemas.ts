@@ -137,6 +137,7 @@ const specSchema = z.object({
       persistentVolumeClaim: z.object({ claimName: z.string() }).nullish(),
       hostPath: z.object({ path: z.string() }).nullish(),
       ephemeral: z.object({}).nullish(),
+      nfs: z.object({}).nullish(),
     }),
   ),
 });

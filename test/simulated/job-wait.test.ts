@@ -51,7 +51,10 @@ it.each(['ends', 'is skipped'])('goes on at once when the Job %s', async (what) 
   expect(await countMinutes()).toBe(0);
 });
 
-it.each([{ hasClaims: false }, { node: 'ryzen' }, { createdAt: 0 }])('does not wait for a Job with %j', async (job) => {
-  const { said, countMinutes } = await upgradeBeside(job);
-  expect([said, await countMinutes()]).toEqual(['', 0]);
-});
+it.each([{ hasClaims: false, workload: 'Job apps/report' }, { node: 'ryzen' }, { createdAt: 0 }])(
+  'does not wait for a Job with %j',
+  async (job) => {
+    const { said, countMinutes } = await upgradeBeside(job);
+    expect([said, await countMinutes()]).toEqual(['', 0]);
+  },
+);

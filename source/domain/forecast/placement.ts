@@ -47,6 +47,8 @@ export interface PlacementPod {
   readonly isPinned: boolean;
   readonly hasOtherScheduler: boolean;
   readonly hasClaims: boolean;
+  /** It mounts an NFS export without a claim. */
+  readonly hasNfsVolume?: boolean;
   /** Why its successor may not run even if a node fits. */
   readonly doubt: string | null;
   /** Its StatefulSet creates its successor only while all lower ordinals are ready. */

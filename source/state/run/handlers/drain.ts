@@ -4,7 +4,7 @@ import { type PodSelector, planDrainOrder, selectEachPodOnce } from '../../../do
 import { getLastValue } from '../../../domain/loaded.ts';
 import { describeDrainWaits, listOperatorHeldPods, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
 import { isDrainedAfterInstall, isDrainedByTalos } from '../../../domain/run/drain-first.ts';
-import { listAwaitedJobs } from '../../../domain/run/job-wait.ts';
+import { listAwaitedJobs, mayBeBackup } from '../../../domain/run/job-wait.ts';
 import {
   hasDatabasePrimaries,
   type LeavingPrimary,
@@ -163,14 +163,15 @@ export async function drainRunNode(
   return signal.aborted ? abortedMessage : null;
 }
 
-/** A Job may have begun since the check, unless the cluster uses no volumes. */
+/** A Job may have begun since the check, unless the cluster has neither volumes nor backups. */
 export async function readAwaitedJobs(
   options: HandlerOptions,
   node: RunPlanNode,
   signal: AbortSignal,
 ): Promise<readonly string[] | null> {
   const { kubernetes } = options.surveyStore.getState().cluster;
-  if (kubernetes.status !== 'ok' || !kubernetes.value.placement?.pods.some(({ hasClaims }) => hasClaims)) return [];
+  const pods = kubernetes.status === 'ok' ? kubernetes.value.placement?.pods : [];
+  if (!pods?.some((pod) => pod.hasClaims || mayBeBackup(pod))) return [];
   const found = await readCurrentPods(options, signal);
   if ('problem' in found || !found.placement) return null;
   return listAwaitedJobs(found.placement, findKubernetesNodeName(options, node) ?? node.name, options.now());

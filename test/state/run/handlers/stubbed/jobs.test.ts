@@ -8,8 +8,8 @@ import { quietKubernetes } from '../../../../helpers/plans.ts';
 import { placementWithPending, workloadReading } from '../../../../helpers/workloads.ts';
 import { kubeconfigRefusal, m1mac, runOf, signal, stubHandlers } from './handler-stubs.ts';
 
-function placeBackup(hasClaims: boolean) {
-  const { nodes, pods } = placementWithPending('Job shop/backup', ['m1mac', 'intel']);
+function placeBackup(hasClaims: boolean, job = 'backup') {
+  const { nodes, pods } = placementWithPending(`Job shop/${job}`, ['m1mac', 'intel']);
   return { nodes, pods: [...pods, ...pods.map((pod) => ({ ...pod, node: 'm1mac', hasClaims }))] };
 }
 const reportWith = (more: object) => ok({ ...quietKubernetes(homelabNodes), ...more });
@@ -19,10 +19,17 @@ const node = { ...m1mac, name: 'mac' };
 it.each([
   ['cannot be read', denied],
   ['has no known pods', reportWith({})],
-  ['uses no volumes', reportWith({ placement: placeBackup(false) })],
+  ['has neither volumes nor backups', reportWith({ placement: placeBackup(false, 'report') })],
 ])('lists no Jobs in a cluster that %s', async (_, kubernetes) => {
   const { handlers, readWorkloads } = stubHandlers({ cluster: { kubernetes } });
   expect([await handlers.listJobs(node, signal), readWorkloads.mock.calls]).toEqual([[], []]);
+});
+
+it('lists a database dump in a cluster without volumes', async () => {
+  const withDump = { placement: placeBackup(false) };
+  const { handlers, readWorkloads } = stubHandlers({ cluster: { kubernetes: reportWith(withDump) } });
+  readWorkloads.mockResolvedValue(workloadReading({}, withDump));
+  expect(await handlers.listJobs(node, signal)).toEqual(['shop/backup']);
 });
 
 it('lists the Jobs afresh, and does not take a failed read for none', async () => {

@@ -1,0 +1,55 @@
+import { expect, it } from 'vitest';
+import { hourMs } from '../../../source/domain/duration.ts';
+import { listAwaitedJobs } from '../../../source/domain/run/job-wait.ts';
+import { nodeObject, podObject, readPlacementOf } from '../../helpers/scheduling.ts';
+
+const creationTimestamp = '2026-11-23T04:20:00Z';
+const claim = { persistentVolumeClaim: { claimName: 'data' } };
+const nfs = { nfs: { server: 'nas', path: '/data' } };
+const scratch = { emptyDir: {} };
+const podVolume = { hostPath: { path: '/var/lib/kubelet/pods/1/volumes/x' } };
+const kopiur = { 'app.kubernetes.io/managed-by': 'kopiur' };
+const k8up = { k8upjob: 'true' };
+const volsync = (name: string) => ({ 'app.kubernetes.io/part-of': 'volsync', 'app.kubernetes.io/name': name });
+
+async function listAwaited(owner: string, volume: object, labels: object, ageMs = 0) {
+  const [kind, name] = owner.split(' ');
+  const ownerReferences = [{ kind, name, controller: true }];
+  const metadata = { namespace: 'my-backup-tools', labels, creationTimestamp, ownerReferences };
+  const pod = podObject('one', 'intel', { volumes: [volume] }, metadata);
+  return listAwaitedJobs(
+    await readPlacementOf([nodeObject('intel'), pod]),
+    'intel',
+    Date.parse(creationTimestamp) + ageMs,
+  );
+}
+
+it.each([
+  ['DataUpload daily-x7k2p', claim, {}],
+  ['DataDownload daily-x7k2p', claim, {}],
+  ['PodVolumeBackup daily-x7k2p', podVolume, {}],
+  ['PodVolumeRestore daily-x7k2p', podVolume, {}],
+  ['Job backup-daily-prebackup', scratch, k8up],
+  ['Job postgres-backup-29000000', scratch, {}],
+  ['Job photos', nfs, kopiur],
+  ['Job volsync-rsync-tls-src-wiki', claim, volsync('src-wiki')],
+  ['Job volsync-dst-wiki', claim, { 'app.kubernetes.io/created-by': 'volsync' }],
+])('waits for %s until it is six hours old', async (owner, volume, labels) => {
+  expect(await listAwaited(owner, volume, labels)).toEqual([`my-backup-tools/${owner.split(' ')[1]}`]);
+  expect(await listAwaited(owner, volume, labels, 6 * hourMs)).toEqual([]);
+});
+
+it.each([
+  ['EphemeralRunner backup-runner', claim, {}],
+  ['Workflow build', claim, {}],
+  ['VirtualMachineInstance windows', claim, {}],
+  ['DaemonSet node-agent', podVolume, {}],
+  ['StatefulSet backup', claim, {}],
+  ['Job prune-daily', scratch, k8up],
+  ['Job transcode', nfs, {}],
+  ['Job maintenance', scratch, kopiur],
+  ['Job browse', nfs, { ...kopiur, 'kopiur.home-operations.com/session': 'browse' }],
+  ['Job volsync-rsync-tls-dst-backup', claim, volsync('dst-backup')],
+])('does not wait for %s', async (owner, volume, labels) => {
+  expect(await listAwaited(owner, volume, labels)).toEqual([]);
+});
