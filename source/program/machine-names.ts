@@ -3,6 +3,7 @@ import type { Settings } from '../config/settings.ts';
 import { isIpAddress, toCanonicalHost } from '../domain/address.ts';
 import { mergeInventory, type NodeInventory } from '../domain/inventory.ts';
 import type { KubernetesMachine, MembershipLists } from '../domain/kubernetes-nodes.ts';
+import type { ContainerHistory } from '../domain/logs/exited.ts';
 import { createNodeRecord, type NodeRecord, nodeName } from '../domain/node.ts';
 import { hasNameOrAddress } from '../domain/node-facts.ts';
 import { withSharedNames } from '../domain/shared-hostnames.ts';
@@ -18,6 +19,7 @@ import { type Transport, withDialer } from './transport.ts';
 const nextEndpointDelayMs = 700;
 /** This is short because names are resolved before anything else is read. */
 const requestTimeoutMs = 5000;
+const podListTimeoutMs = 15_000;
 const dnsTimeoutMs = 1000;
 const maxNodesToQuery = 3;
 
@@ -60,17 +62,32 @@ async function readFromAnyNode<T>(
   return first;
 }
 
+const readAnyKubeconfig = async (client: TalosClient, context: NameLookupContext): Promise<string | null> =>
+  context.settings.roles?.includes('os:admin') === false
+    ? null
+    : readFromAnyNode(context, (node, via) => client.readKubeconfig(node, 'file', via));
+
 async function readKubernetesMachines(
   client: TalosClient,
   context: NameLookupContext,
 ): Promise<readonly KubernetesMachine[] | null> {
-  const { settings, transport } = context;
-  if (settings.roles?.includes('os:admin') === false) return null;
-  const kubeconfig = await readFromAnyNode(context, (node, via) => client.readKubeconfig(node, 'file', via));
+  const kubeconfig = await readAnyKubeconfig(client, context);
   if (kubeconfig === null) return null;
   const { listKubernetesMachines } = await import('../kubernetes/read-kubernetes.ts');
   const limits = { signal: AbortSignal.timeout(requestTimeoutMs), timeoutMs: requestTimeoutMs };
-  return listKubernetesMachines(kubeconfig, withDialer(transport, limits)).catch(() => null);
+  return listKubernetesMachines(kubeconfig, withDialer(context.transport, limits)).catch(() => null);
+}
+
+/** Returns null if Kubernetes cannot be read. */
+export async function readKubernetesContainers(
+  client: TalosClient,
+  context: NameLookupContext,
+): Promise<readonly ContainerHistory[] | null> {
+  const kubeconfig = await readAnyKubeconfig(client, context);
+  if (kubeconfig === null) return null;
+  const { readContainerHistories } = await import('../kubernetes/container-history.ts');
+  const limits = { signal: AbortSignal.timeout(podListTimeoutMs), timeoutMs: podListTimeoutMs };
+  return readContainerHistories(kubeconfig, withDialer(context.transport, limits)).catch(() => null);
 }
 
 /** A machine's name in this computer's DNS may differ from its own host name. */

@@ -1,7 +1,9 @@
 import type { Settings } from '../../config/settings.ts';
 import { explainEndpointFailure, type Route } from '../../domain/endpoint-failure.ts';
+import type { ContainerHistory } from '../../domain/logs/exited.ts';
 import type { NodeRecord } from '../../domain/node.ts';
 import { openTalosClient } from '../../program/client.ts';
+import { readKubernetesContainers } from '../../program/machine-names.ts';
 import type { Transport } from '../../program/transport.ts';
 import { createFailoverChannel, type FailoverChannel } from '../../state/feed/channel.ts';
 import { createEndpointSelector } from '../../state/feed/endpoints.ts';
@@ -38,6 +40,8 @@ export interface LogsConnection {
   readonly client: TalosClient;
   /** The channel reads through whichever endpoint works. */
   readonly channel: FailoverChannel;
+  /** Returns null if Kubernetes cannot be read. */
+  readContainerHistories(): Promise<readonly ContainerHistory[] | null>;
   /** Ends all child processes. */
   stop(): Promise<void>;
 }
@@ -62,6 +66,7 @@ export function openLogsConnection(settings: Settings, transport: Transport, nam
       [{ sources: [isNamed ? 'configuration' : 'endpoint'] }],
       transport.route,
     ),
+    readContainerHistories: () => readKubernetesContainers(client, { settings, transport, remembered: {} }),
     stop() {
       stopped ??= stop();
       return stopped;

@@ -1,5 +1,11 @@
 import { joinFirst } from '../../domain/count-text.ts';
 import {
+  type ContainerHistory,
+  classifyExit,
+  listFinishedContainers,
+  mayBeInitContainer,
+} from '../../domain/logs/exited.ts';
+import {
   createContainerLogSource,
   createEarlierBootLogSource,
   createEventLogSource,
@@ -8,7 +14,7 @@ import {
   getLogSourceKey,
   type LogSource,
 } from '../../domain/logs/source.ts';
-import type { ContainerLogSource } from '../../talosctl/parse/containers.ts';
+import type { ListedContainer } from '../../domain/logs/successor.ts';
 import { AppError } from '../../text/errors.ts';
 import { sanitizeLine } from '../../text/sanitize.ts';
 import { usageError } from '../usage.ts';
@@ -22,8 +28,9 @@ const maxListedMatches = 20;
 
 interface NodeContainerList {
   readonly address: string;
+  readonly name: string;
   /** Null if the containers could not be read. */
-  readonly containers: readonly ContainerLogSource[] | null;
+  readonly containers: readonly ListedContainer[] | null;
 }
 
 type IdMatcher = (id: string) => boolean;
@@ -35,10 +42,10 @@ function buildIdMatchers(requested: string): readonly IdMatcher[] {
 
 /** Returns the matching containers of one node, and only the running ones if any are running. */
 function findMatchingContainers(
-  containers: readonly ContainerLogSource[],
+  containers: readonly ListedContainer[],
   test: IdMatcher,
   isExited: boolean,
-): readonly ContainerLogSource[] {
+): readonly ListedContainer[] {
   const all = containers.filter(({ id }) => test(id));
   if (isExited) return all.filter(({ isRunning }) => !isRunning);
   const running = all.filter(({ isRunning }) => isRunning);
@@ -89,7 +96,7 @@ async function readContainerLists(
       const { values, errors } = await channel.request(address, client.readOne('containers'));
       const error = errors.get(address);
       if (error) warn(`${name}: its containers could not be read: ${error.message}`);
-      return { address, containers: values.get(address) ?? null };
+      return { address, name, containers: values.get(address) ?? null };
     }),
   );
 }
@@ -98,6 +105,64 @@ function formatMatchNames(matches: readonly LogSource[]): string {
   const names = [...new Set(matches.map(getShortLogName))];
   return joinFirst(names, maxListedMatches);
 }
+
+const listIds = (lists: readonly NodeContainerList[]): readonly string[] =>
+  lists.flatMap(({ containers }) => (containers ?? []).map(({ id }) => id));
+
+const findIdMatcher = (requested: string, ids: readonly string[]): IdMatcher | undefined =>
+  buildIdMatchers(requested).find((candidate) => ids.some(candidate));
+
+/** Only Kubernetes knows the finished pods, and which containers are init containers. */
+function needsKubernetes(requested: string, lists: readonly NodeContainerList[], isExited: boolean): boolean {
+  const test = findIdMatcher(requested, listIds(lists));
+  if (!test) return true;
+  return (
+    isExited &&
+    lists.some(({ containers }) => containers?.some((one) => test(one.id) && mayBeInitContainer(one, containers)))
+  );
+}
+
+function withFinishedPods(list: NodeContainerList, histories: readonly ContainerHistory[]): NodeContainerList {
+  const { address, name, containers } = list;
+  if (containers === null) return list;
+  const own = histories.filter(({ node, nodeAddress }) => node === name || nodeAddress === address);
+  const unlisted = own.filter(({ id }) => !containers.some((one) => `${one.id}:`.startsWith(`${id}:`)));
+  return { ...list, containers: [...containers, ...listFinishedContainers(unlisted)] };
+}
+
+/** @throws AppError `configuration` if there is none */
+function findPreviousLogs(
+  requested: string,
+  test: IdMatcher,
+  lists: readonly NodeContainerList[],
+  histories: readonly ContainerHistory[] | null,
+  warn: (text: string) => void,
+): readonly LogSource[] {
+  const found = lists.flatMap(({ address, containers }) =>
+    findMatchingContainers(containers ?? [], test, true).map((container) => ({
+      source: createContainerLogSource(address, container.id),
+      kind: classifyExit(container, containers ?? [], histories),
+    })),
+  );
+  const unknown = found.filter(({ kind }) => kind === 'unknown').map(({ source }) => source);
+  const matches = found.filter(({ kind }) => kind === 'previous').map(({ source }) => source);
+  if (unknown.length > 0) {
+    const doubt = `without Kubernetes, it is unknown whether ${formatMatchNames(unknown)} crashed; to read it, name it without --previous`;
+    if (matches.length === 0) throw new AppError('configuration', doubt);
+    warn(doubt);
+  }
+  if (matches.length > 0) return matches;
+  const name = JSON.stringify(sanitizeLine(requested));
+  throw new AppError(
+    'configuration',
+    found.length > 0
+      ? `only init containers of ${name} have exited, and they succeeded`
+      : `no container of ${name} has exited, or the kubelet has removed it`,
+  );
+}
+
+/** "NAMESPACE/POD:CONTAINER", perhaps with a hash. */
+const fullNamePattern = /^[a-z0-9][a-z0-9-]*\/[a-z0-9.-]+:[a-z0-9-]+(?::[0-9a-f]+)?$/;
 
 /**
  * Finds the logs of the requested containers on any of the nodes.
@@ -111,24 +176,24 @@ async function resolveContainerLogs(
   warn: (text: string) => void,
 ): Promise<readonly LogSource[]> {
   if (requested.length === 0) return [];
-  const lists = await readContainerLists(cluster, nodes, warn);
-  const ids = lists.flatMap(({ containers }) => (containers ?? []).map(({ id }) => id));
-  const isRead = lists.some(({ containers }) => containers !== null);
+  const listed = await readContainerLists(cluster, nodes, warn);
+  if (listed.every(({ containers }) => containers === null)) return [];
+  const isNeeded = requested.some((one) => needsKubernetes(one, listed, isExited));
+  const histories = isNeeded ? await cluster.readContainerHistories() : null;
+  const lists = listed.map((list) => withFinishedPods(list, histories ?? []));
+  const ids = listIds(lists);
   return requested.flatMap((one) => {
-    const test = buildIdMatchers(one).find((candidate) => ids.some(candidate));
-    if (test === undefined && isRead) throw buildUnknownContainerError(one, ids);
-    const matches = lists.flatMap(({ address, containers }) =>
-      test
-        ? findMatchingContainers(containers ?? [], test, isExited).map(({ id }) =>
-            createContainerLogSource(address, id),
-          )
-        : [],
-    );
-    if (isExited && isRead && matches.length === 0)
-      throw new AppError(
-        'configuration',
-        `no container of ${JSON.stringify(sanitizeLine(one))} has exited, or the kubelet has removed it`,
-      );
+    // A finished pod does not take the place of a container that Talos lists.
+    const test = findIdMatcher(one, listIds(listed)) ?? findIdMatcher(one, ids);
+    // Talos may still have the log, if the user says where.
+    if (!test && nodes.length === 1 && fullNamePattern.test(one))
+      return nodes.map(({ address }) => createContainerLogSource(address, one));
+    if (!test) throw buildUnknownContainerError(one, ids);
+    const matches = isExited
+      ? findPreviousLogs(one, test, lists, histories, warn)
+      : lists.flatMap(({ address, containers }) =>
+          findMatchingContainers(containers ?? [], test, false).map(({ id }) => createContainerLogSource(address, id)),
+        );
     if (matches.length > 1) warn(`-k ${one}: ${formatMatchNames(matches)}`);
     return matches;
   });

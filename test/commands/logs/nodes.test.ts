@@ -51,7 +51,7 @@ function open(answer: (call: RunnerCall) => Partial<CallResult>) {
   const client = createTalosClient(runner);
   const events = { onAnswer: () => {}, onFailure: () => {} };
   const channel = createFailoverChannel(client, createEndpointSelector(settings.endpoints), events);
-  const cluster: LogsConnection = { client, channel, stop: runner.stop };
+  const cluster: LogsConnection = { client, channel, stop: runner.stop, readContainerHistories: async () => null };
   const warnings: string[] = [];
   return {
     calls,

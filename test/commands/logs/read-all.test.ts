@@ -49,7 +49,7 @@ async function read(
   const channel = createFailoverChannel(client, createEndpointSelector(endpoints), events);
   const archive = createLogArchive(1_000_000);
   const { signal } = new AbortController();
-  const cluster = { client, channel, stop: runner.stop };
+  const cluster = { client, channel, readContainerHistories: async () => null, stop: runner.stop };
   const readings = await readAllLogs(sources, { cluster, archive, tail: 20, signal });
   expect(readings.map(({ source }) => source)).toEqual(sources);
   return {

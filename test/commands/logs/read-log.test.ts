@@ -34,7 +34,7 @@ function openCluster(say: (call: StreamCall) => Said): { cluster: LogsConnection
   const client = createTalosClient(runner);
   const events = { onAnswer: () => {}, onFailure: () => {} };
   const channel = createFailoverChannel(client, createEndpointSelector([first, second]), events);
-  return { cluster: { client, channel, stop: runner.stop }, calls };
+  return { cluster: { client, channel, readContainerHistories: async () => null, stop: runner.stop }, calls };
 }
 
 async function read(say: (call: StreamCall) => Said, source = etcd, tail: number | null = null) {

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { readArguments } from '../../../source/commands/arguments.ts';
 import type { LogsConnection } from '../../../source/commands/logs/cluster.ts';
 import type { LogsRequest } from '../../../source/commands/logs/command.ts';
@@ -6,6 +6,7 @@ import { parseLogsQuery } from '../../../source/commands/logs/query.ts';
 import { resolveLogSources } from '../../../source/commands/logs/sources.ts';
 import { getLogSourceKey } from '../../../source/domain/logs/source.ts';
 import type { NodeRecord } from '../../../source/domain/node.ts';
+import { parseContainerHistories } from '../../../source/kubernetes/container-history.ts';
 import { formatGoTable } from '../../../source/simulator/go-format.ts';
 import { createFailoverChannel } from '../../../source/state/feed/channel.ts';
 import { createEndpointSelector } from '../../../source/state/feed/endpoints.ts';
@@ -16,14 +17,19 @@ type Role = NodeRecord['announced']['role'];
 
 const podsOf: Readonly<Record<string, readonly string[]>> = {
   a: ['kube-system/kube-apiserver-a:kube-apiserver:11', 'kube-system/kube-proxy-x1:kube-proxy:22'],
+  d: ['shop/notes:main:10', 'shop/wiki:proxy:20'],
   c: ['shop/cart:main:77'],
   b: ['kube-system/kube-proxy-x2:kube-proxy:33', 'default/apiserver-test:web:44', 'default/kube-system:web:55'],
 };
+
+const exited = ['shop/notes:setup:11', 'shop/wiki:setup:21', 'shop/wiki:setup:22', 'shop/wiki:main:23'];
 
 /** As `containers -k` prints it. */
 function listing(node: string): string {
   const rows = (podsOf[node] ?? []).map((id) => [node, 'k8s.io', `└─ ${id}`, 'image', '12', 'CONTAINER_RUNNING']);
   if (node === 'c') rows.push([node, 'k8s.io', '└─ shop/cart:main:66', 'image', '0', 'CONTAINER_EXITED']);
+  for (const id of node === 'd' ? exited : [])
+    rows.push([node, 'k8s.io', `└─ ${id}`, 'image', '0', 'CONTAINER_EXITED']);
   return formatGoTable([['NODE', 'NAMESPACE', 'ID', 'IMAGE', 'PID', 'STATUS'], ...rows]);
 }
 
@@ -39,7 +45,9 @@ const channel = createFailoverChannel(client, createEndpointSelector(['a']), {
   onAnswer: () => {},
   onFailure: () => {},
 });
-const cluster: LogsConnection = { client, channel, stop: runner.stop };
+const readContainerHistories = vi.fn<LogsConnection['readContainerHistories']>();
+const cluster: LogsConnection = { client, channel, stop: runner.stop, readContainerHistories };
+beforeEach(() => void readContainerHistories.mockReset().mockResolvedValue(null));
 
 async function chosen(roles: Readonly<Record<string, Role>>, ...argv: readonly string[]) {
   const logs = readArguments(['logs', ...argv]).request as LogsRequest;
@@ -104,5 +112,53 @@ describe('containers', () => {
     await expect(chosen(both, '-k', 'kube-proxi')).rejects.toThrow(
       'no container matches "kube-proxi"; the closest matches are kube-system/kube-proxy-x1:kube-proxy, kube-system/kube-proxy-x2:kube-proxy, ',
     );
+  });
+});
+
+describe('containers that have ended', () => {
+  const ended = (hash: string, exitCode: number) => ({ terminated: { containerID: `containerd://${hash}`, exitCode } });
+  const pod = (name: string, phase: string, initContainerStatuses: object[], containerStatuses: object[]) => ({
+    metadata: { namespace: 'shop', name },
+    spec: { nodeName: 'd' },
+    status: { phase, initContainerStatuses, containerStatuses },
+  });
+  const histories = [
+    pod('notes', 'Running', [{ name: 'setup', state: ended('11', 0) }], [{ name: 'main' }]),
+    pod(
+      'wiki',
+      'Running',
+      [{ name: 'setup', state: ended('22', 0), lastState: ended('21', 1) }],
+      [{ name: 'main', lastState: ended('23', 1) }],
+    ),
+    pod('backup-x', 'Failed', [{ name: 'setup', state: ended('31', 0) }], [{ name: 'main', state: ended('32', 1) }]),
+  ].flatMap(parseContainerHistories);
+  const nodes = { a: null, d: null };
+
+  it.each([
+    [['backup'], ['backup-x:setup', 'backup-x:main']],
+    [['backup', '--previous'], ['backup-x:main']],
+    [
+      ['wiki', '--previous'],
+      ['wiki:setup:21', 'wiki:main:23'],
+    ],
+  ])('are found through Kubernetes for -k %j', async (args, ids) => {
+    readContainerHistories.mockResolvedValue(histories);
+    expect((await chosen(nodes, '-k', ...args)).keys).toEqual(ids.map((id) => `container d shop/${id}`));
+  });
+
+  it('are no previous container if they are init containers that succeeded, or may be', async () => {
+    await expect(chosen(nodes, '-k', 'notes', '--previous')).rejects.toThrow('unknown whether shop/notes:setup');
+    readContainerHistories.mockResolvedValue(histories);
+    await expect(chosen(nodes, '-k', 'notes', '--previous')).rejects.toThrow('only init containers');
+  });
+
+  it('are read by their full name on one node, without Kubernetes', async () => {
+    expect((await chosen({ d: null }, '-k', 'shop/backup-x:main')).keys).toEqual(['container d shop/backup-x:main']);
+    await expect(chosen(nodes, '-k', 'shop/backup-x:main')).rejects.toThrow('no container matches');
+  });
+
+  it('need no Kubernetes if they run again', async () => {
+    await chosen({ c: null }, '-k', 'cart', '--previous');
+    expect(readContainerHistories).not.toHaveBeenCalled();
   });
 });

@@ -1,0 +1,41 @@
+import * as z from 'zod';
+import type { ContainerHistory } from '../domain/logs/exited.ts';
+import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
+import { listContainerStatuses, podObjectSchema } from './pod-object.ts';
+import { podsListRequest, readResourceList } from './read-kubernetes.ts';
+import { optionalLineSchema } from './schemas.ts';
+
+/** Talos shows this much of a container's ID. */
+const hashLength = 12;
+
+const hostSchema = z.object({ status: z.object({ hostIP: optionalLineSchema }).nullish() });
+
+/** Empty if it is no pod. */
+export function parseContainerHistories(item: unknown): readonly ContainerHistory[] {
+  const { data: pod } = podObjectSchema.safeParse(item);
+  if (!pod) return [];
+  const { metadata, spec, status } = pod;
+  const nodeAddress = hostSchema.safeParse(item).data?.status?.hostIP ?? '';
+  return listContainerStatuses(pod).map((one) => ({
+    id: `${metadata.namespace}/${metadata.name}:${one.name}`,
+    node: spec?.nodeName ?? '',
+    nodeAddress,
+    isPodFinished: ['Succeeded', 'Failed'].includes(status?.phase ?? ''),
+    isCompletedInit: one.state?.terminated?.exitCode === 0 && status?.initContainerStatuses.includes(one) === true,
+    exits: [one.lastState?.terminated, one.state?.terminated].flatMap((exit) =>
+      exit?.containerID
+        ? { hash: exit.containerID.replace(/^.*\//, '').slice(0, hashLength), isFailed: exit.exitCode !== 0 }
+        : [],
+    ),
+  }));
+}
+
+/** Lists the containers of all pods, finished ones too. @throws AppError */
+export const readContainerHistories = (
+  kubeconfig: string,
+  limits: ApiRequestOptions,
+): Promise<readonly ContainerHistory[]> =>
+  withKubernetesClient(kubeconfig, limits, async (api) => {
+    const item = z.unknown().transform(parseContainerHistories);
+    return (await readResourceList(api, { ...podsListRequest, fieldSelector: null, item })).flat();
+  });
