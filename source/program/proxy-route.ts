@@ -48,3 +48,18 @@ export function findProxyRoute(
     dial: (to) => openProxyTunnel(proxy, toUrl(to), toError),
   };
 }
+
+/**
+ * talosctl applies `proxy-url` only to the Talos API. Its drain reads the environment (kubeclient.go in Talos 1.14), so
+ * these variables lead it the way that our own Kubernetes client takes.
+ */
+export function getDrainEnvironment(
+  proxyUrl: string,
+  endpoints: readonly string[],
+  environment: NodeJS.ProcessEnv,
+): Readonly<Record<string, string>> {
+  if (proxyUrl === 'direct') return { NO_PROXY: '*', no_proxy: '*' };
+  // A talosctl before 1.14 reads them for the Talos API too. If it went there directly, it still does.
+  const direct = findProxyInEnvironment(endpoints, environment).route ? '' : endpoints.map(toDialAddress).join(',');
+  return { HTTPS_PROXY: proxyUrl, https_proxy: proxyUrl, NO_PROXY: direct, no_proxy: direct };
+}

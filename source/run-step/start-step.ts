@@ -44,12 +44,14 @@ function startSupervisor(
   folder: string,
   files: StepFiles,
   input: number | null,
+  secrets: StepCommand['secretEnvironment'],
   onEnd: (reason: string) => void,
 ): void {
   const logDescriptor = openSync(files.supervisorErrors, 'ax', 0o600);
   try {
     const supervisor = spawn(process.execPath, [getSupervisorPath(), folder], {
       detached: true,
+      env: { ...process.env, ...secrets },
       stdio: ['ignore', 'ignore', logDescriptor, ...(input === null ? [] : [input])],
     });
     supervisor.on('error', ({ message }) => onEnd(message));
@@ -76,7 +78,8 @@ function hasStartResult(files: StepFiles): boolean {
  * @throws file system errors, in which case nothing was or will be started
  */
 export async function startStep(folder: string, command: StepCommand, input: number | null = null): Promise<StepState> {
-  const files = createStepFolder(folder, command);
+  const { secretEnvironment, ...stored } = command;
+  const files = createStepFolder(folder, stored);
   const { promise, resolve } = Promise.withResolvers<StepState>();
   const timer = setInterval(() => {
     if (hasStartResult(files)) settle(readStepState(folder));
@@ -86,7 +89,7 @@ export async function startStep(folder: string, command: StepCommand, input: num
     resolve(state);
   };
   try {
-    startSupervisor(folder, files, input, (reason) => {
+    startSupervisor(folder, files, input, secretEnvironment, (reason) => {
       const isWithdrawn = moveFile(files.step, files.withdrawn);
       settle(isWithdrawn ? { kind: 'not started', reason } : readStepState(folder));
     });

@@ -10,6 +10,8 @@ export interface StepCommand {
   readonly arguments: readonly string[];
   /** The supervisor adds these variables to our environment, which is itself never stored. */
   readonly environment: Readonly<Record<string, string>>;
+  /** These may hold a password, so they are not stored: the supervisor inherits them. */
+  readonly secretEnvironment?: Readonly<Record<string, string>>;
   /** If true, the command reads an unnamed file on descriptor 3, whose content must not be saved in a folder. */
   readonly hasInput?: boolean;
   /** If true, the command only relays a program on another machine. Killing the relay would leave that one running. */

@@ -2,11 +2,13 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { parse } from 'yaml';
+import { resolveSettings } from '../../source/config/resolve.ts';
 import { explainEndpointFailure, type Route } from '../../source/domain/endpoint-failure.ts';
 import { withoutProxyUrl } from '../../source/jump/session.ts';
 import { findProxyRoute } from '../../source/program/proxy-route.ts';
+import { openLocalTransport } from '../../source/program/transport.ts';
 import { listen } from '../helpers/api-server.ts';
 import { openHttpProxy, openSocksProxy } from '../helpers/proxy-server.ts';
 
@@ -60,4 +62,39 @@ it.each([
     { 'proxy-url': '', ca: 'x' },
     0o600,
   ]);
+});
+
+async function openTransport(proxyUrl: string, httpsProxy = '') {
+  const folder = mkdtempSync(`${tmpdir()}/proxy-`);
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    rmSync(folder, { recursive: true });
+  });
+  for (const name of ['https_proxy', 'NO_PROXY', 'no_proxy']) vi.stubEnv(name, '');
+  vi.stubEnv('HTTPS_PROXY', httpsProxy);
+  const contexts = { lab: { endpoints: ['192.0.2.1'], 'proxy-url': proxyUrl } };
+  writeFileSync(`${folder}/config`, JSON.stringify({ context: 'lab', contexts }));
+  const flags = { talosconfig: `${folder}/config` };
+  const settings = await resolveSettings({ environment: {}, workingDirectory: folder, homeDirectory: folder, flags });
+  const transport = await openLocalTransport(settings, { file: 'talosctl', leadingArguments: [], environment: {} });
+  const step = transport.step('talosctl', ['reboot'], { endpoint: '192.0.2.1', nodes: ['192.0.2.2'] });
+  return { transport, step };
+}
+
+it('leads our Kubernetes client and the drain of talosctl through proxy-url', async () => {
+  const { transport, step } = await openTransport('http://kim:sesame@file:2');
+  expect(transport).toMatchObject({ route: { setIn: 'talosconfig' }, dial: expect.any(Function) });
+  expect(step.secretEnvironment).toMatchObject({
+    HTTPS_PROXY: 'http://kim:sesame@file:2',
+    NO_PROXY: '192.0.2.1:50000',
+  });
+  expect(JSON.stringify([step.arguments, step.environment])).not.toContain('sesame');
+});
+
+it.each([
+  ['http://file:2', expect.objectContaining({ HTTPS_PROXY: 'http://file:2', NO_PROXY: '' })],
+  ['direct', { NO_PROXY: '*', no_proxy: '*' }],
+  ['', undefined],
+])('lets proxy-url "%s" outrank HTTPS_PROXY in a drain, unless it is empty', async (proxyUrl, variables) => {
+  expect((await openTransport(proxyUrl, 'http://env:1')).step.secretEnvironment).toEqual(variables);
 });

@@ -1,4 +1,4 @@
-import { existsSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { startStep } from '../../source/run-step/start-step.ts';
@@ -26,6 +26,15 @@ describe('a step', () => {
       extra: 'given',
     });
     expect(lab.starts()).toBe(1);
+  });
+
+  it('gets its secret variables, which are not stored', async () => {
+    const { EXTRA: _, ...environment } = lab.command.environment;
+    await startStep(lab.folder, { ...lab.command, environment, secretEnvironment: { EXTRA: 'sesame' } });
+    lab.letGo();
+    await lab.toTheEnd();
+    expect(JSON.parse(lab.read('stdout')).extra).toBe('sesame');
+    expect(readFileSync(getStepFiles(lab.folder).begun, 'utf8')).not.toContain('sesame');
   });
 
   it('has a folder and files that only the owner can access', async () => {

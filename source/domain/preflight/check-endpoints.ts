@@ -168,7 +168,14 @@ const loopbackHostPattern = /^(localhost|::1|127(\.\d+){3})$/;
  */
 export function checkForwardedDrain(input: PlanInput, drained: readonly NodeLabel[]): readonly Finding[] {
   const host = listClusterEndpoints(input, drained).find((one) => loopbackHostPattern.test(one));
-  if (!input.isForwarded || host === undefined) return [];
+  if (host === undefined) return [];
+  if (input.hasProxyUrl) {
+    const reason = `the Kubernetes API is at ${host}, so talosctl's drain connects to this computer, not to the proxy`;
+    return [
+      makeFinding('blocked', reason, 'use --jump HOST, or forward the ports and remove proxy-url from the talosconfig'),
+    ];
+  }
+  if (!input.isForwarded) return [];
   const reason = `the Kubernetes API is at ${host}, so talosctl's drain connects to this computer, not to the jump host`;
   return [makeFinding('warning', reason, 'use --jump-mode remote, or forward its port with ssh -L')];
 }

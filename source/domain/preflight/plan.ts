@@ -62,6 +62,8 @@ export interface PlanInput {
   readonly endpoint: string | null;
   /** If true, talosctl runs here and connects through a jump host. */
   readonly isForwarded?: boolean | undefined;
+  /** The cluster is reached through the talosconfig's `proxy-url`. */
+  readonly hasProxyUrl?: boolean | undefined;
   /** Each entry holds all addresses of one machine in discovery. The list is empty until discovery is read. */
   readonly memberAddresses: readonly (readonly string[])[];
   readonly roles: readonly string[] | null;

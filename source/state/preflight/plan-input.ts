@@ -46,6 +46,7 @@ export function buildPlanInput(
     endpoints: cluster.endpoints,
     endpoint: cluster.endpoint,
     isForwarded: cluster.isForwarded,
+    hasProxyUrl: cluster.route?.kind === 'proxy' && cluster.route.setIn === 'talosconfig',
     memberAddresses: getLastList(cluster.members).map(({ addresses }) => addresses),
     roles: cluster.roles,
     certificateNotAfter: cluster.certificateNotAfter,

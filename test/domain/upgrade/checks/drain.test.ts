@@ -37,6 +37,17 @@ it.each([
   expect(runUpgradeCheck('drain', input, makeDraft(input)).status).toBe(status);
 });
 
+it.each([
+  ['127.0.0.1', 'blocked'],
+  ['192.168.1.100', 'passed'],
+])('rates a drain through %s behind proxy-url as %s', (host, status) => {
+  const clusterEndpoint = `https://${host}:6443`;
+  const configuration = ok({ installImage: null, extraKernelArguments: [], clusterEndpoint, virtualAddresses: [] });
+  const survey = surveyWith({ configuration }, { kubernetes: ok(report) });
+  const input = { ...makeInput(), hasProxyUrl: true, survey };
+  expect(runUpgradeCheck('drain', input, makeDraft(input)).status).toBe(status);
+});
+
 it('warns for pods that no other node can take', () => {
   const nodes = report.nodes.map((node) => ({ ...node, cordoned: node.name !== 'intel' }));
   expect(said(check({ kubernetes: ok({ ...report, nodes }) })).join()).toContain(
