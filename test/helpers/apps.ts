@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { AppLedger } from '../../source/domain/apps/ledger.ts';
-import type { AppOwner, AppPod } from '../../source/domain/apps/types.ts';
+import type { AppOwner, AppPod, ServiceSlice } from '../../source/domain/apps/types.ts';
 
 export const appKey = (name: string): string => `Deployment apps/${name}`;
 
@@ -53,3 +53,10 @@ export function openLedger(...pods: readonly AppPod[]) {
     },
   };
 }
+
+/** The only slice of a Service, with these pods. */
+export const serviceSlice = (name: string, ...pods: readonly AppPod[]): ServiceSlice => ({
+  id: `apps/${name}-abcde`,
+  service: `apps/${name}`,
+  endpoints: pods.map(({ id, node, problem }) => ({ pod: id, node, isReady: problem === null })),
+});

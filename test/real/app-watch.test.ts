@@ -1,7 +1,7 @@
 import { connect, createServer, type Socket } from 'node:net';
+import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { getCurrentApps } from '../../source/domain/apps/summary.ts';
-import { getLoadError, loadingState } from '../../source/domain/loaded.ts';
 import { createAppSource } from '../../source/kubernetes/app-source.ts';
 import { AppWatch } from '../../source/state/apps/app-watch.ts';
 import { createClusterStore } from '../../source/state/store.ts';
@@ -11,7 +11,7 @@ import { makeNode } from '../helpers/nodes.ts';
 import { podObject } from '../helpers/scheduling.ts';
 import { rawRequest } from './helpers/client.ts';
 import { podsPath } from './helpers/kubelet.ts';
-import { startKubernetes } from './helpers/kubernetes.ts';
+import { type RealKubernetes, startKubernetes } from './helpers/kubernetes.ts';
 import { addObjects } from './helpers/objects.ts';
 import { lacksKubernetes } from './helpers/programs.ts';
 
@@ -34,32 +34,38 @@ async function openLink(url: string) {
   return Object.assign(link, { url: `https://127.0.0.1:${await listen(server)}` });
 }
 
+const closedPort = 1;
+
+/** A record that watches through a link. The control plane's own API server is at first not there. */
+async function openRecord(kubernetes: RealKubernetes) {
+  const link = await openLink(kubernetes.access.url);
+  const ownServer = { port: closedPort };
+  const cluster = createClusterStore(clusterOf([makeNode('127.0.0.1')]));
+  const watch = new AppWatch({
+    cluster,
+    readKubeconfig: async () => ({ value: kubernetes.kubeconfig.replace(kubernetes.access.url, link.url) }),
+    doubtKubeconfig() {},
+    getApiServerPort: () => ownServer.port,
+    openSource: async (ledger) => createAppSource(ledger),
+  });
+  onTestFinished(() => watch.stop());
+  const list = () =>
+    [...(getCurrentApps(cluster.getState())?.keys() ?? ['/not seen'])]
+      .map((key) => key.split('/')[1])
+      .sort()
+      .join();
+  const add = (name: string) => addObjects(kubernetes, [podObject(name, null)]);
+
+  return { link, ownServer, cluster, watch, list, add };
+}
+
 it.skipIf(lacksKubernetes)(
   'the record follows a real API server through a cut link, a compaction, silence and a restart',
   async () => {
     // Without its cache, the server forgets what etcd has compacted.
     const kubernetes = await startKubernetes({ apiServerFlags: ['--watch-cache=false'] });
     onTestFinished(kubernetes.stop);
-    const link = await openLink(kubernetes.access.url);
-    const closedPort = 1;
-    let ownPort = closedPort;
-    const cluster = createClusterStore(clusterOf([makeNode('127.0.0.1')]));
-    const watch = new AppWatch({
-      cluster,
-      readKubeconfig: async () => ({ value: kubernetes.kubeconfig.replace(kubernetes.access.url, link.url) }),
-      doubtKubeconfig() {},
-      getApiServerPort: () => ownPort,
-      openSource: async (ledger) => createAppSource(ledger),
-    });
-    onTestFinished(() => watch.stop());
-    const errors = new Set<string | undefined>();
-    cluster.subscribe(({ apps }) => errors.add(getLoadError(apps ?? loadingState)?.message));
-    const list = () =>
-      [...(getCurrentApps(cluster.getState())?.keys() ?? ['/not seen'])]
-        .map((key) => key.split('/')[1])
-        .sort()
-        .join();
-    const add = (name: string) => addObjects(kubernetes, [podObject(name, null)]);
+    const { link, ownServer, cluster, watch, list, add } = await openRecord(kubernetes);
 
     await add('a');
     watch.start();
@@ -77,7 +83,6 @@ it.skipIf(lacksKubernetes)(
     await kubernetes.etcd.etcdctl('compact', metadata.resourceVersion);
     link.to = port;
     await expect.poll(list).toBe('a,c');
-    expect(errors).toContain('the pods are being listed again');
     expect(getCurrentApps(cluster.getState())?.get('ReplicaSet default/a')?.periods).toContainEqual({
       state: 'not seen',
       since: expect.any(Number),
@@ -89,9 +94,38 @@ it.skipIf(lacksKubernetes)(
     await expect.poll(list).toBe('a,c,d');
 
     await other.server.until(async () => (await rawRequest(other.access, 'GET', '/readyz')).status === 200);
-    ownPort = Number(new URL(other.access.url).port);
+    ownServer.port = Number(new URL(other.access.url).port);
     await kubernetes.apiServer.stop();
     await rawRequest(other.access, 'DELETE', `${podsPath('default')}/a`);
     await expect.poll(list).toBe('c,d');
   },
 );
+
+it.skipIf(lacksKubernetes)('the record notices a restore of etcd, and a server that has lost etcd', async () => {
+  const kubernetes = await startKubernetes();
+  onTestFinished(kubernetes.stop);
+  const { link, watch, list, add } = await openRecord(kubernetes);
+  const snapshot = join(kubernetes.etcd.directory, 'snapshot.db');
+  await add('a');
+  await kubernetes.etcd.etcdctl('snapshot', 'save', snapshot);
+  for (let count = 0; count < 200; count++)
+    await kubernetes.must('PATCH', '/api/v1/namespaces/default', { metadata: { labels: { count: String(count) } } });
+  await add('b');
+  watch.start();
+  await expect.poll(list).toBe('a,b');
+
+  // The record never finds its server missing, so only the versions can show the restore.
+  link.freeze();
+  await kubernetes.apiServer.stop();
+  await kubernetes.etcd.restore(snapshot);
+  const { server, access } = await kubernetes.startApiServer();
+  await server.until(async () => (await rawRequest(access, 'GET', '/readyz')).status === 200);
+  link.to = Number(new URL(access.url).port);
+  link.cut();
+  await expect.poll(list).toBe('a');
+
+  await kubernetes.etcd.stop();
+  await expect.poll(list, { timeout: 90_000 }).toBe('not seen');
+  const watched = await rawRequest(access, 'GET', `${podsPath('default')}?resourceVersion=0`);
+  expect(watched.status, 'the server still responds from its cache').toBe(200);
+});

@@ -15,7 +15,10 @@ import { clusterOf } from '../../helpers/cluster.ts';
 import { podObject, readyConditions, requesting } from '../../helpers/scheduling.ts';
 import { type Figure, figure } from '../report.ts';
 
-const [podCount, changesPerSecond, seconds] = [15_000, 50, 20];
+const podCount = 15_000;
+const serviceCount = 3000;
+const changesPerSecond = 50;
+const seconds = 20;
 
 /** About 6 kB, with three replicas for each application. */
 function buildPod(index: number, isReady: boolean): object {
@@ -36,19 +39,45 @@ function buildPod(index: number, isReady: boolean): object {
   };
 }
 
+/** The Service of one application, with its three pods. */
+function buildSlice(app: number, unreadyPod = -1): object {
+  const endpoints = [3 * app, 3 * app + 1, 3 * app + 2].map((index) => ({
+    addresses: ['10.244.0.1'],
+    conditions: { ready: index !== unreadyPod },
+    nodeName: `worker-${index % 500}`,
+    targetRef: { kind: 'Pod', namespace: 'default', name: `app${app}-${index}` },
+  }));
+  const labels = { 'kubernetes.io/service-name': `app${app}` };
+  return { metadata: { namespace: 'default', name: `app${app}-abcde`, labels }, endpoints };
+}
+
+/** Each change of a pod also changes its slice. */
+const resources = {
+  pods: {
+    count: podCount,
+    build: (index: number) => buildPod(index, true),
+    change: (count: number) => buildPod(count >> 1, count % 2 === 1),
+  },
+  endpointslices: {
+    count: serviceCount,
+    build: buildSlice,
+    change: (count: number) => buildSlice(Math.floor(count / 6), count % 2 === 1 ? -1 : count >> 1),
+  },
+};
+
 function serve(): void {
-  let changes = 0;
   const server = createServer((request, response) => {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://127.0.0.1');
-    if (!pathname.endsWith('/pods')) return response.end('{"items":[]}');
-    const getEvent = () =>
-      `${JSON.stringify({ type: 'MODIFIED', object: buildPod(changes >> 1, changes++ % 2 === 1) })}\n`;
+    const resource = Object.entries(resources).find(([name]) => pathname.endsWith(name))?.[1];
+    if (!resource) return response.end('{"items":[]}');
+    let changes = 0;
+    const getEvent = () => `${JSON.stringify({ type: 'MODIFIED', object: resource.change(changes++) })}\n`;
     if (searchParams.has('watch')) return setInterval(() => response.write(getEvent()), 1000 / changesPerSecond);
-    const [from, length] = [Number(searchParams.get('continue')), Number(searchParams.get('limit'))];
-    const metadata = { resourceVersion: '1', continue: from + length < podCount ? String(from + length) : '' };
-    return response.end(
-      JSON.stringify({ metadata, items: Array.from({ length }, (_, at) => buildPod(from + at, true)) }),
-    );
+    const from = Number(searchParams.get('continue'));
+    const length = Number(searchParams.get('limit'));
+    const metadata = { resourceVersion: '1', continue: from + length < resource.count ? String(from + length) : '' };
+    const items = Array.from({ length }, (_, at) => resource.build(from + at));
+    return response.end(JSON.stringify({ metadata, items }));
   }).listen(0, '127.0.0.1', () => process.send?.((server.address() as AddressInfo).port));
 }
 
@@ -84,7 +113,7 @@ export async function apps(): Promise<readonly Figure[]> {
     delay.disable();
     const { user, system } = process.cpuUsage(before);
     return [
-      figure(`first list of ${watch.listPods().length} pods`, listSeconds, 's'),
+      figure(`first list of ${watch.listPods().length} pods and ${serviceCount} Services`, listSeconds, 's'),
       figure(`CPU at ${changesPerSecond} changes a second`, (user + system) / seconds / 10_000, '%', 'goal: 10'),
       figure('longest wait that it adds to a key', delay.max / 1e6, 'ms', 'goal: 50'),
       figure('heap', measureHeapMb() - emptyMb, 'MiB', 'goal: 40'),

@@ -148,3 +148,66 @@ it.each([
   ledger.setOwner(id, { id, wanted: 2, isRollingOut: false, problem: null, ...status });
   expect(ledger.settle(0).get(id)?.state).toBe(state);
 });
+
+it('calls an application up again when its node is back', () => {
+  const { ledger, app } = openLedger(web);
+  ledger.setDownNodes(new Set(['intel']));
+  expect(app('web', 5)?.state).toBe('down');
+  ledger.setDownNodes(new Set());
+  expect(app('web', 10)?.state).toBe('up');
+});
+
+describe('a rollout behind a ready old pod', () => {
+  it.each([
+    ['is routine while the new pod starts', { problem: 'starting' }, {}, 500, ''],
+    ['is stuck after ten minutes', { problem: 'starting' }, {}, 700, 'rollout is stuck: starting'],
+    ['is stuck at once in a crash loop', crashLoop, {}, 1, `rollout is stuck: ${crashLoop.problem}`],
+    [
+      'is stuck at its own deadline',
+      { problem: 'starting' },
+      { isPastDeadline: true },
+      30,
+      'rollout is stuck: starting',
+    ],
+    ['names a quota', null, { isPastDeadline: true, problem: 'exceeded quota' }, 1, 'rollout is stuck: exceeded quota'],
+    [
+      'names the deadline if nothing else',
+      null,
+      { isPastDeadline: true },
+      1,
+      'rollout is stuck: ProgressDeadlineExceeded',
+    ],
+    ['is fine if the new pod is a filler', { problem: 'no room', isFiller: true }, { isPastDeadline: true }, 700, ''],
+  ] as const)('%s', (_, pod, owner, seconds, reason) => {
+    const { ledger, own, app } = openLedger(web);
+    own('web', { isRollingOut: true, ...owner });
+    if (pod) ledger.putPod(appPod('web-2', 'ryzen', pod), 0);
+    app('web', 0);
+    expect(app('web', seconds)).toMatchObject({ state: 'up', reason, isTroubled: reason !== '' });
+  });
+
+  it('is in the header and the list', () => {
+    const { own, at } = openLedger(web, appPod('web-2', 'ryzen', crashLoop));
+    own('web');
+    const cluster = { ...clusterOf(homelabNodes), apps: ok(at(1)) };
+    expect(headerTexts(cluster)).toContain('▲ 1 of 1 app degraded');
+    expect(buildReportText(appsView, { cluster, viewState: initialAppList, nodes: [], now: 0 })).toEqual({
+      exitCode: 1,
+      text: expect.stringMatching(/web +1\/1 +▲ rollout is stuck: CrashLoopBackOff/),
+    });
+  });
+});
+
+it.each([
+  [{ isFiller: true } as const, '1 app up'],
+  [{}, '✖ 1 of 2 apps down'],
+])('with a pending pod %j, the header says "%s"', (more, text) => {
+  const value = openLedger(web, appPod('filler-1', '', { problem: 'no room', ...more })).at(3000);
+  expect(headerTexts({ ...clusterOf(homelabNodes), apps: ok(value) })).toContain(text);
+});
+
+it('fails the command if a name matches no application', () => {
+  const cluster = { ...clusterOf(homelabNodes), apps: ok(openLedger(web).at(0)) };
+  const input = { cluster, viewState: { ...initialAppList, names: ['web', 'jelyfin'] }, nodes: [], now: 0 };
+  expect([appsView.exitCode(input), appsView.warnings?.(input)]).toEqual([1, ['No application matches "jelyfin".']]);
+});

@@ -1,0 +1,145 @@
+import { describe, expect, it } from 'vitest';
+import { AppLedger } from '../../../source/domain/apps/ledger.ts';
+import { appKey, appPod, openLedger, serviceSlice } from '../../helpers/apps.ts';
+
+const leader = appPod('db-1', 'intel');
+const follower = appPod('db-2', 'ryzen');
+
+function openDatabase() {
+  const record = openLedger(leader, follower);
+  record.own('db', { wanted: 2 });
+  record.ledger.putSlice(serviceSlice('db-rw', leader));
+  record.ledger.putSlice(serviceSlice('db-ro', follower));
+  record.at(1);
+  return record;
+}
+
+describe('a Service that loses its last ready endpoint', () => {
+  it('makes its application down although every pod is ready, until another pod serves it', () => {
+    const { ledger, app } = openDatabase();
+    ledger.putSlice(serviceSlice('db-rw'));
+    expect(app('db', 10)).toMatchObject({
+      state: 'down',
+      ready: 2,
+      emptyServices: ['apps/db-rw'],
+      reason: 'Service db-rw has no ready endpoint',
+      isTroubled: false,
+    });
+    expect(app('db', 70)?.isTroubled).toBe(true);
+    ledger.putSlice(serviceSlice('db-rw', follower));
+    expect(app('db', 80)).toMatchObject({ state: 'up', emptyServices: [] });
+    ledger.putSlice(serviceSlice('db-rw'));
+    expect(app('db', 90)).toMatchObject({ state: 'down', since: 90_000 });
+  });
+
+  it('is named with the others that are empty', () => {
+    const { ledger, app } = openDatabase();
+    for (const name of ['db-rw', 'db-ro']) ledger.putSlice(serviceSlice(name));
+    expect(app('db', 10)?.reason).toBe('Services db-ro, db-rw have no ready endpoint');
+  });
+
+  it('leaves the reason to the pods if none is ready', () => {
+    const { ledger, change, app } = openDatabase();
+    for (const name of ['db-1', 'db-2']) change(5, name, { problem: 'OOMKilled' });
+    ledger.putSlice(serviceSlice('db-rw'));
+    expect(app('db', 10)?.reason).toBe('OOMKilled');
+  });
+
+  it('counts at once when the node of that endpoint is down, and ends when it is back', () => {
+    const { ledger, app } = openDatabase();
+    ledger.setDownNodes(new Set(['intel']));
+    expect(app('db', 10)).toMatchObject({ state: 'down', emptyServices: ['apps/db-rw'] });
+    ledger.setDownNodes(new Set());
+    expect(app('db', 20)?.state).toBe('up');
+  });
+
+  it('is served while any of its slices has a ready endpoint', () => {
+    const { ledger, app } = openDatabase();
+    ledger.putSlice({ ...serviceSlice('db-rw'), id: 'apps/db-rw-ipv6' });
+    expect(app('db', 10)?.state).toBe('up');
+    ledger.removeSlice(serviceSlice('db-rw').id);
+    expect(app('db', 20)?.state).toBe('down');
+  });
+
+  it('counts against the workload that served it last, not an earlier one', () => {
+    const green = appPod('green-1', 'ryzen');
+    const { ledger, app } = openDatabase();
+    ledger.putPod(green, 0);
+    ledger.putSlice(serviceSlice('db-rw', green, { ...leader, problem: 'not ready' }));
+    app('db', 5);
+    ledger.putSlice(serviceSlice('db-rw'));
+    expect([app('db', 10)?.state, app('green', 10)?.state]).toEqual(['up', 'down']);
+  });
+
+  it('shows in the first list by its endpoints that are not ready', () => {
+    const ledger = new AppLedger();
+    const unready = { ...leader, problem: 'not ready' };
+    for (const pod of [unready, follower]) ledger.putPod(pod, 0);
+    ledger.putSlice(serviceSlice('db-rw', unready));
+    expect(ledger.settle(0).get(appKey('db'))).toMatchObject({ state: 'down', emptyServices: ['apps/db-rw'] });
+  });
+});
+
+describe('an empty Service is fine', () => {
+  it('if it has never had a ready endpoint', () => {
+    const { ledger, app } = openDatabase();
+    ledger.putSlice(serviceSlice('db-preview'));
+    ledger.putSlice(serviceSlice('db-new', { ...follower, problem: 'starting' }));
+    ledger.putSlice({ ...serviceSlice('orphan'), service: null });
+    expect(app('db', 10)?.state).toBe('up');
+  });
+
+  it('once it is deleted, also if it is created again', () => {
+    const { ledger, app } = openDatabase();
+    ledger.putSlice(serviceSlice('db-rw'));
+    app('db', 5);
+    ledger.removeSlice(serviceSlice('db-rw').id);
+    expect(app('db', 10)?.state).toBe('up');
+    ledger.putSlice(serviceSlice('db-rw'));
+    expect(app('db', 20)?.state).toBe('up');
+  });
+
+  it.each([
+    ['db-2', 'short'],
+    ['db-2-external', 'short'],
+    ['db-20', 'down'],
+  ])("if it is one pod's own: without db-2, %s leaves the application %s", (name, state) => {
+    const { ledger, change, app } = openLedger(leader, follower);
+    ledger.putSlice(serviceSlice(name, follower));
+    app('db', 1);
+    change(5, 'db-2', { problem: 'not ready' });
+    ledger.putSlice(serviceSlice(name));
+    expect(app('db', 10)?.state).toBe(state);
+  });
+
+  it.each([
+    ['its pod was scaled away', 10, 'db-ro', 'up'],
+    ['not if its pod is still wanted', 10, 'db-rw', 'down'],
+    ['not long after the scale-down', 700, 'db-ro', 'down'],
+  ])('if %s', (_, seconds, name, state) => {
+    const { ledger, own, change, app } = openDatabase();
+    own('db', { wanted: 1 });
+    change(5, 'db-2', { isLeaving: true });
+    ledger.putSlice(serviceSlice(name));
+    expect(app('db', seconds)?.state).toBe(state);
+  });
+
+  it('but not if its pod was evicted', () => {
+    const { ledger, app } = openDatabase();
+    ledger.removePod(follower.id);
+    ledger.putSlice(serviceSlice('db-ro'));
+    expect(app('db', 10)?.emptyServices).toEqual(['apps/db-ro']);
+  });
+
+  it('if its application was scaled to 0, also after that is back', () => {
+    const { ledger, own, app } = openDatabase();
+    own('db', { wanted: 0 });
+    ledger.putSlice(serviceSlice('db-rw'));
+    expect(app('db', 5)?.state).toBe('up');
+    for (const { id } of [leader, follower]) ledger.removePod(id);
+    expect(app('db', 10)).toBeUndefined();
+    own('db', { wanted: 1 });
+    ledger.putPod(leader, 0);
+    expect(app('db', 20)?.state).toBe('up');
+  });
+});

@@ -1,0 +1,152 @@
+import { PassThrough } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import type { KubernetesClient } from '../../source/kubernetes/api.ts';
+import { Reflector } from '../../source/kubernetes/reflector.ts';
+
+type Item = { metadata: { name: string; resourceVersion: string } };
+
+/** An API server with a watch cache. Each watch ends after 20 s with a bookmark, as the real one does. */
+async function openReflector(...names: readonly string[]) {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date', 'performance'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const server = {
+    revision: 10,
+    items: names.map((name): Item => ({ metadata: { name, resourceVersion: '5' } })),
+    /** The version at which its cache is stuck. */
+    cachedRevision: null as number | null,
+    hasBookmarks: true,
+    hasEtcd: true,
+    watchStatus: 200,
+    stream: new PassThrough(),
+    send: (type: string, object: object) => server.stream.write(`${JSON.stringify({ type, object })}\n`),
+  };
+  const log: string[] = [];
+  const api = {
+    connection: { url: new URL('https://127.0.0.1:6443'), name: 'test' },
+    now: Date.now,
+    async text(path: string) {
+      const query = new URL(path, 'http://localhost').searchParams;
+      const from = Number(query.get('continue'));
+      const to = from + Number(query.get('limit'));
+      log.push(to === 1 ? 'read' : 'list');
+      if (!server.hasEtcd) return new Promise(() => {});
+      const metadata = {
+        resourceVersion: String(server.revision),
+        continue: to < server.items.length ? String(to) : '',
+      };
+      return JSON.stringify({ metadata, items: server.items.slice(from, to) });
+    },
+    async stream() {
+      const stream = new PassThrough();
+      server.stream = stream;
+      setTimeout(() => {
+        const resourceVersion = String(server.cachedRevision ?? server.revision);
+        if (server.hasBookmarks && !stream.destroyed) server.send('BOOKMARK', { metadata: { resourceVersion } });
+        stream.end();
+      }, 20_000);
+      return Object.assign(stream, { statusCode: server.watchStatus });
+    },
+  } as unknown as KubernetesClient;
+  const copy = new Set<string>();
+  const reflector = new Reflector({
+    path: '/api/v1/pods',
+    parse: (item) => ({ id: (item as Item).metadata.name }),
+    put: ({ id }) => copy.add(id),
+    remove: (id) => copy.delete(id),
+  });
+  const events = { onCurrent() {}, onExpired: () => log.push('expired') };
+  async function pass(seconds: number) {
+    for (let passed = 0; passed <= seconds; passed++) {
+      if (passed > 0) await vi.advanceTimersByTimeAsync(1000);
+      for (let turn = 0; turn < 10; turn++) await nextTurn();
+    }
+    return log.splice(0);
+  }
+  function follow() {
+    const limits = { signal: new AbortController().signal, timeoutMs: 10_000 };
+    reflector.follow(api, events, limits).catch(({ kind }) => log.push(`failed: ${kind}`));
+    return pass(0);
+  }
+  async function cut() {
+    server.stream.destroy(new Error('cut'));
+    await pass(0);
+    server.stream = new PassThrough();
+  }
+  const first = await follow();
+  return { server, copy, first, pass, follow, cut };
+}
+
+it('lists in pages, applies changes, and proves itself every 40 s without another list', async () => {
+  const { server, copy, first, pass } = await openReflector(...Array.from({ length: 251 }, (_, at) => `pod-${at}`));
+  server.send('ADDED', { metadata: { name: 'new' } });
+  server.send('DELETED', { metadata: { name: 'pod-0' } });
+  server.revision = 20;
+  expect([first, await pass(125)]).toEqual([
+    ['list', 'list'],
+    ['read', 'read', 'read'],
+  ]);
+  expect([copy.size, copy.has('new'), copy.has('pod-0')]).toEqual([251, true, false]);
+});
+
+it('drops what was deleted meanwhile when it must list again', async () => {
+  const { server, copy, pass } = await openReflector('a', 'b');
+  await pass(5);
+  server.items.pop();
+  server.send('ERROR', { code: 410 });
+  expect([await pass(1), [...copy]]).toEqual([['expired', 'list'], ['a']]);
+});
+
+it('fails within a minute if the server has lost etcd, although its watches go on', async () => {
+  const { server, pass } = await openReflector('a');
+  server.hasEtcd = false;
+  expect(await pass(60)).toEqual(['read', 'failed: timeout']);
+});
+
+it('lists again if etcd was restored to an older version', async () => {
+  const { server, copy, pass } = await openReflector('a', 'b');
+  Object.assign(server, { revision: 7, cachedRevision: 10, items: [] });
+  expect([await pass(41), copy.size]).toEqual([['read', 'expired', 'list'], 0]);
+});
+
+it.each([
+  [30, ['read']],
+  [61, ['expired', 'list']],
+])('after a gap of %i s, goes on with %j', async (seconds, requests) => {
+  const { cut, follow } = await openReflector('a');
+  await cut();
+  vi.setSystemTime(Date.now() + seconds * 1000);
+  expect(await follow()).toEqual(requests);
+});
+
+it('gives up on a server whose cache has missed a change', async () => {
+  const { server, pass } = await openReflector('a');
+  Object.assign(server, {
+    revision: 12,
+    cachedRevision: 10,
+    items: [{ metadata: { name: 'a', resourceVersion: '12' } }],
+  });
+  expect(await pass(61)).toEqual(['read', 'list', 'expired', 'failed: unavailable']);
+});
+
+it.each([
+  ['bookmarks lag', true, 1],
+  ['server sends no bookmarks', false, 0],
+])('raises no alarm if nothing was missed and the %s', async (_, hasBookmarks, lists) => {
+  const { server, pass } = await openReflector('a');
+  Object.assign(server, { revision: 12, cachedRevision: 10, hasBookmarks });
+  const log = await pass(61);
+  server.revision = 14;
+  expect([...log, ...(await pass(120))].filter((one) => one !== 'read')).toEqual(Array(lists).fill('list'));
+});
+
+it.each([
+  [429, ['read']],
+  [500, ['list']],
+])('after a watch was refused with %i, goes on with %j', async (watchStatus, requests) => {
+  const { server, pass, follow } = await openReflector('a');
+  server.watchStatus = watchStatus;
+  expect(await pass(21)).toEqual([expect.stringMatching(/^failed/)]);
+  server.watchStatus = 200;
+  expect(await follow()).toEqual(requests);
+});
