@@ -73,7 +73,7 @@ async function readObject<T extends z.ZodType>(api: KubernetesClient, path: stri
   return data;
 }
 
-/** Returns null if this API has no such owner. */
+/** Returns null if this API has no such kind. */
 async function readOwnerFrom(
   api: KubernetesClient,
   key: string,
@@ -86,7 +86,7 @@ async function readOwnerFrom(
   const scope = resource.namespaced ? `/namespaces/${namespace}` : '';
   const path = `${getApiPath(version)}${scope}/${encodeURIComponent(resource.name)}/${name}`;
   const owner = await readObject(api, path, key, ownerSchema);
-  if (!owner || owner.metadata?.deletionTimestamp) return null;
+  if (!owner || owner.metadata?.deletionTimestamp) return { isRemoved: true };
   const { spec, status } = owner;
   const stated = spec?.replicas ?? spec?.instances ?? spec?.pods?.length ?? status?.desiredNumberScheduled;
   const canScale = stated === undefined && resources.some((one) => one.name === `${resource.name}/scale`);
@@ -132,14 +132,14 @@ export function createOwnerReader(
   async function find(key: string, known: string | undefined): Promise<OwnerState | null> {
     if (!known && builtInResources.some(({ kind }) => key.startsWith(`${kind} `))) return read(key, builtInOwnerApi);
     const owner = await read(key, known ?? 'v1');
-    if (owner) return owner;
+    if (owner && !owner.isRemoved) return owner;
     const others = await Promise.all((await listOtherApis(known)).map((version) => read(key, version)));
-    return others.find(Boolean) ?? null;
+    return others.find((one) => one && !one.isRemoved) ?? owner ?? others.find(Boolean) ?? null;
   }
 
   return (key, version) =>
     find(key, version).then(
-      (owner) => owner ?? { isRemoved: true },
+      (owner) => owner ?? { isRemoved: true, isKindUnknown: true },
       (error: unknown) => ({
         nodeSelector: {},
         problem: `its owner cannot be read: ${asAppErrorOrRethrow(error).message}`,

@@ -17,9 +17,18 @@ interface Service {
   emptySince: number | null;
 }
 
-/** Brokers often have a Service each, named after the pod. It says no more than the pod does. */
-const isPodsOwnService = (name: string, pods: readonly string[]): boolean =>
-  pods.length === 1 && `${name}-`.startsWith(`${pods[0]}-`);
+const listWords = (name: string): readonly string[] => name.slice(name.indexOf('/') + 1).split('-');
+
+/**
+ * Whether the Service is named after its pod, as "kafka-0" and "kafka-external-0" are after kafka-0. The selector cannot
+ * show this, because some operators also select their leader by its name.
+ */
+export function isNamedAfterPod(service: string, pod: string): boolean {
+  const serviceWords = listWords(service);
+  const podWords = listWords(pod);
+  const firstDifference = podWords.findIndex((word, index) => word !== serviceWords[index]);
+  return firstDifference === -1 || serviceWords.slice(firstDifference).includes(podWords.at(-1) ?? '');
+}
 
 /** Follows EndpointSlices, and remembers which workloads served each Service. */
 export class ServiceLedger {
@@ -77,7 +86,9 @@ export class ServiceLedger {
       service.workloads = [...new Set(service.pods.flatMap((id) => pods.get(id)?.workload ?? []))];
       service.emptySince = null;
     }
-    if (!isEmpty || service.emptySince !== null || isPodsOwnService(name, service.pods)) return recovered;
+    if (!isEmpty || service.emptySince !== null) return recovered;
+    // A pod's own Service says no more than the pod does.
+    if (service.pods.every((pod) => isNamedAfterPod(name, pod))) return [];
     service.emptySince = now;
     for (const key of service.workloads)
       this.#emptyByWorkload.set(key, (this.#emptyByWorkload.get(key) ?? new Set()).add(name));

@@ -55,6 +55,8 @@ export interface CustomOwner {
   readonly wanted?: number | undefined;
   readonly generation?: number | undefined;
   readonly isRemoved?: boolean;
+  /** With `isRemoved`: no API serves its kind, so that is only certain once its pods are gone. */
+  readonly isKindUnknown?: boolean;
   /** It is paused, stopped or hibernated. */
   readonly isSuspended?: boolean;
   /** By its own status, as many replicas are ready as it wants. */

@@ -38,6 +38,7 @@ export function keepCount(
 /** @param owner - undefined until it has been read */
 export function countWantedOfCustom(pods: readonly AppPod[], owner: CustomOwner | undefined, kept: KeptCount): number {
   const staying = countStaying(pods);
+  if (owner?.isKindUnknown) return staying || pods.length;
   if (owner?.isRemoved || owner?.isSuspended) return staying;
   // An owner that has all its replicas ready, and never had that many pods, counts something else.
   const isOtherCount = Boolean(owner?.isComplete) && Number(owner?.wanted) > Math.max(kept.count, staying);

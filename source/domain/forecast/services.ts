@@ -1,18 +1,6 @@
+import { isNamedAfterPod } from '../apps/services.ts';
 import type { PlacementPod } from './placement.ts';
 import type { DrainScene } from './scene.ts';
-
-const listWords = (name: string): readonly string[] => name.slice(name.indexOf('/') + 1).split('-');
-
-/**
- * Whether the Service is named after its pod, as "kafka-0" and "kafka-external-0" are after kafka-0. The selector cannot
- * show this, because some operators also select their leader by its name.
- */
-function isNamedAfterPod(service: string, pod: string): boolean {
-  const serviceWords = listWords(service);
-  const podWords = listWords(pod);
-  const firstDifference = podWords.findIndex((word, index) => word !== serviceWords[index]);
-  return firstDifference === -1 || serviceWords.slice(firstDifference).includes(podWords.at(-1) ?? '');
-}
 
 /** With two instances, only its name tells the Service of the followers from that of the leader. */
 const followerServicePattern = /-(?:ro|read|read-?only|repl|replicas?|secondary|standby|followers?|slaves?)$/;

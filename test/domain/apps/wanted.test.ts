@@ -57,6 +57,7 @@ describe("an operator's workload", () => {
     [{ wanted: 1, isSuspended: true }, '0/0 up'],
     [{ generation: 2 }, '0/0 up'],
     [{ isRemoved: true }, 'not listed'],
+    [{ isRemoved: true, isKindUnknown: true }, '0/1 down'],
   ])('ends with its pod if its owner becomes %j', (owner, whileLeaving) => {
     const { ledger, change, count } = openDatabase({ generation: 1 }, dbPod('db-1'));
     change(10, 'db-1', { isLeaving: true });
