@@ -145,12 +145,9 @@ function findPreviousLogs(
     })),
   );
   const unknown = found.filter(({ kind }) => kind === 'unknown').map(({ source }) => source);
-  const matches = found.filter(({ kind }) => kind === 'previous').map(({ source }) => source);
-  if (unknown.length > 0) {
-    const doubt = `without Kubernetes, it is unknown whether ${formatMatchNames(unknown)} crashed; to read it, name it without --previous`;
-    if (matches.length === 0) throw new AppError('configuration', doubt);
-    warn(doubt);
-  }
+  const matches = found.filter(({ kind }) => kind !== 'completed init').map(({ source }) => source);
+  if (unknown.length > 0)
+    warn(`${formatMatchNames(unknown)} may be an init container that succeeded; only Kubernetes can tell`);
   if (matches.length > 0) return matches;
   const name = JSON.stringify(sanitizeLine(requested));
   throw new AppError(

@@ -146,10 +146,15 @@ describe('containers that have ended', () => {
     expect((await chosen(nodes, '-k', ...args)).keys).toEqual(ids.map((id) => `container d shop/${id}`));
   });
 
-  it('are no previous container if they are init containers that succeeded, or may be', async () => {
-    await expect(chosen(nodes, '-k', 'notes', '--previous')).rejects.toThrow('unknown whether shop/notes:setup');
+  it('are no previous container if they are init containers that succeeded', async () => {
     readContainerHistories.mockResolvedValue(histories);
     await expect(chosen(nodes, '-k', 'notes', '--previous')).rejects.toThrow('only init containers');
+  });
+
+  it('are read without Kubernetes too, with a warning that they may be init containers', async () => {
+    const { keys, notes } = await chosen(nodes, '-k', 'wiki:main', '--previous');
+    expect(keys).toEqual(['container d shop/wiki:main:23']);
+    expect(notes).toEqual([expect.stringMatching(/^shop\/wiki:main\S* may be an init container/)]);
   });
 
   it('are read by their full name on one node, without Kubernetes', async () => {
@@ -158,7 +163,7 @@ describe('containers that have ended', () => {
   });
 
   it('need no Kubernetes if they run again', async () => {
-    await chosen({ c: null }, '-k', 'cart', '--previous');
+    expect((await chosen({ c: null }, '-k', 'cart', '--previous')).notes).toEqual([]);
     expect(readContainerHistories).not.toHaveBeenCalled();
   });
 });
