@@ -30,12 +30,18 @@ export function parseContainerHistories(item: unknown): readonly ContainerHistor
   }));
 }
 
-/** Lists the containers of all pods, finished ones too. @throws AppError */
+/**
+ * Lists the containers of all pods, finished ones too.
+ * @param pod - "NAMESPACE/NAME", to read only that one
+ * @throws AppError
+ */
 export const readContainerHistories = (
   kubeconfig: string,
   limits: ApiRequestOptions,
+  pod?: string,
 ): Promise<readonly ContainerHistory[]> =>
   withKubernetesClient(kubeconfig, limits, async (api) => {
     const item = z.unknown().transform(parseContainerHistories);
-    return (await readResourceList(api, { ...podsListRequest, fieldSelector: null, item })).flat();
+    const fieldSelector = pod ? `metadata.namespace=${pod.replace('/', ',metadata.name=')}` : null;
+    return (await readResourceList(api, { ...podsListRequest, fieldSelector, item })).flat();
   });

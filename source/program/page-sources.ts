@@ -16,6 +16,7 @@ import type { RunSource } from '../ui/core/screen.ts';
 import { openActions } from './actions/actions.ts';
 import { createConfigurationEditor } from './apply/edit-configuration.ts';
 import { openAppsSource } from './apps/apps-source.ts';
+import { createPodHistoryReader } from './apps/pod-history.ts';
 import { openCertificateSource } from './certificate/certificate.ts';
 import type { ClusterSetup } from './cluster-setup.ts';
 import { openContextsSource } from './contexts/contexts.ts';
@@ -195,7 +196,9 @@ export function openPageSources(
     },
     ...openFileSources(engine, setup, opened),
     tabs: openTabsSource(engine, setup),
-    apps: openAppsSource(engine, (id, isMuted) => updateMutedFindings(doctor, engine, setup, id, isMuted)),
+    apps: openAppsSource(engine, createPodHistoryReader(engine, setup.transport), (id, isMuted) =>
+      updateMutedFindings(doctor, engine, setup, id, isMuted),
+    ),
     meters: openMeters(engine, setup),
     drift,
     conversion: openConversionSource(engine, setup, reader),

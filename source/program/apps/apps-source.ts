@@ -1,5 +1,6 @@
 import type { AppPod } from '../../domain/apps/types.ts';
 import { getKubernetesName } from '../../domain/kubernetes-nodes.ts';
+import { listLastExits } from '../../domain/logs/exited.ts';
 import { createContainerLogSource, type LogSource, parseContainerId } from '../../domain/logs/source.ts';
 import { type AppListState, createAppListStore, createUsageReader } from '../../state/apps/app-list.ts';
 import { stretchInterval } from '../../state/fully-read.ts';
@@ -8,6 +9,7 @@ import { selectNodes } from '../../state/selectors.ts';
 import { minRateSampleGapMs } from '../../state/tabs/tab-reader.ts';
 import type { AppsSource } from '../../ui/core/data-sources.ts';
 import type { Engine } from '../engine.ts';
+import type { PodHistoryReader } from './pod-history.ts';
 
 const usageIntervalsMs = { min: 10_000, perNode: 200 };
 /** Each log is a talosctl. */
@@ -26,6 +28,7 @@ export async function readAppUsages(engine: Engine): Promise<AppListState['usage
 /** Returns the logs of a pod's containers, or why there are none. */
 async function findPodLogs(
   { store, readContainers }: Engine,
+  readPodHistory: PodHistoryReader,
   pod: AppPod,
   isCrash: boolean,
 ): Promise<readonly LogSource[] | string> {
@@ -40,13 +43,15 @@ async function findPodLogs(
   );
   const exact = crashed.filter(({ id }) => id === `${pod.id}:${pod.crash?.container}`);
   const choices = isCrash ? [exact, crashed] : [own.filter(({ isRunning }) => isRunning), own];
-  return (
-    choices.find((some) => some.length > 0)?.map(({ id }) => createContainerLogSource(node.address, id)) ??
-    `${pod.node} has no such log of ${pod.id}`
-  );
+  let ids: readonly string[] = choices.find((some) => some.length > 0)?.map(({ id }) => id) ?? [];
+  // Talos lists no container of a pod whose sandbox is gone, but reads its log by name.
+  if (own.length === 0 && !isCrash) ids = listLastExits(pod.id, await readPodHistory(pod.id));
+  if (own.length === 0 && isCrash && pod.crash) ids = [`${pod.id}:${pod.crash.container}`];
+  if (ids.length === 0) return `${pod.node} has no such log of ${pod.id}`;
+  return ids.map((id) => createContainerLogSource(node.address, id));
 }
 
-export function openAppsSource(engine: Engine, mute: AppsSource['mute']): AppsSource {
+export function openAppsSource(engine: Engine, readPodHistory: PodHistoryReader, mute: AppsSource['mute']): AppsSource {
   const store = createAppListStore();
   let reading = new AbortController();
   engine.beforeStop(async () => reading.abort());
@@ -74,7 +79,9 @@ export function openAppsSource(engine: Engine, mute: AppsSource['mute']): AppsSo
       else store.setState({ usages: new Map() });
     },
     async findLogs(pods, isCrash) {
-      const found = await Promise.all(pods.slice(0, maxLoggedPods).map((pod) => findPodLogs(engine, pod, isCrash)));
+      const found = await Promise.all(
+        pods.slice(0, maxLoggedPods).map((pod) => findPodLogs(engine, readPodHistory, pod, isCrash)),
+      );
       const logs = found.filter((one) => typeof one !== 'string').flat();
       return logs.length > 0 ? logs : (found[0] ?? 'it has no pod');
     },

@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import type { AppPod } from '../../source/domain/apps/types.ts';
+import { getKubernetesName } from '../../source/domain/kubernetes-nodes.ts';
+import { parseContainerHistories } from '../../source/kubernetes/container-history.ts';
+import { openAppsSource } from '../../source/program/apps/apps-source.ts';
+import type { Engine } from '../../source/program/engine.ts';
+import { createClusterStore } from '../../source/state/store.ts';
+import { appPod, crashLoop } from '../helpers/apps.ts';
+import { clusterOf } from '../helpers/cluster.ts';
+import { workers } from '../helpers/plans.ts';
+
+const node = workers(1).map(getKubernetesName).join();
+const ended = (hash: string) => ({ terminated: { containerID: `containerd://${hash}`, exitCode: 137 } });
+const histories = ['web-1', 'web-10'].flatMap((name) =>
+  parseContainerHistories({
+    metadata: { namespace: 'apps', name },
+    status: { phase: 'Running', containerStatuses: [{ name: 'main', state: ended('b2'), lastState: ended('a1') }] },
+  }),
+);
+
+async function findLogs(pod: AppPod, isCrash: boolean, running: readonly string[] = []) {
+  const engine = {
+    store: createClusterStore(clusterOf(workers(1))),
+    beforeStop() {},
+    readContainers: async () => running.map((id) => ({ id, isRunning: true })),
+  } as unknown as Engine;
+  const source = openAppsSource(
+    engine,
+    async () => histories,
+    async () => {},
+  );
+  const found = await source.findLogs([pod], isCrash);
+  return typeof found === 'string' ? found : found.map(({ name }) => name);
+}
+
+it('prefers the containers that Talos lists', async () => {
+  expect(await findLogs(appPod('web-1', node), false, ['apps/web-1:main:c3'])).toEqual(['apps/web-1:main:c3']);
+});
+
+it('finds the last run, and the crash, of a pod whose sandbox is gone', async () => {
+  expect(await findLogs(appPod('web-1', node), false)).toEqual(['apps/web-1:main:b2']);
+  expect(await findLogs(appPod('web-1', node, crashLoop), true)).toEqual(['apps/web-1:main:7']);
+});
+
+it('says that there is no log if no container has run, or none has crashed', async () => {
+  expect(await findLogs(appPod('web-2', node), false)).toContain('has no such log');
+  expect(await findLogs(appPod('web-1', node), true)).toContain('has no such log');
+});
