@@ -53,7 +53,8 @@ export const mutationGroups = [
   group('comparison', ['domain/compare/*', 'domain/run/comparison'], ['domain/compare/*', 'domain/run/comparison']),
   glue('record', ['domain/apps/{assess,ledger,services,wanted}'], ['domain/apps/*', 'kubernetes/app-objects']),
   glue('watch', ['kubernetes/reflector'], ['kubernetes/reflector']),
-  glue('watch', ['state/apps/app-watch'], ['state/app-watch']),
+  glue('watch', ['state/apps/app-watch'], ['state/app-watch*']),
+  glue('wait for Jobs', ['domain/run/job-wait'], ['domain/run/job-wait']),
   // A simulated cluster is slow, so only the tests of the handler itself use one.
   ...['await-flaps', 'old-snapshots', 'prepare'].map((name) => handlers(name, name)),
   handlers('{cordon,create-handlers,gate}', '{small-handlers,stubbed/*}'),

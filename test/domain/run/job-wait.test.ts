@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { hourMs } from '../../../source/domain/duration.ts';
-import { listAwaitedJobs } from '../../../source/domain/run/job-wait.ts';
+import { describeJobWait, listAwaitedJobs, mayAwaitJobs } from '../../../source/domain/run/job-wait.ts';
 import { nodeObject, podObject, readPlacementOf } from '../../helpers/scheduling.ts';
+import { runOf } from '../../state/run/handlers/stubbed/handler-stubs.ts';
 
 const creationTimestamp = '2026-11-23T04:20:00Z';
 const claim = { persistentVolumeClaim: { claimName: 'data' } };
@@ -33,6 +34,8 @@ it.each([
   ['Job postgres-backup-29000000', scratch, {}],
   ['Job photos', nfs, kopiur],
   ['Job volsync-rsync-tls-src-wiki', claim, volsync('src-wiki')],
+  ['Job copy', claim, { 'app.kubernetes.io/name': 'dst-copy' }],
+  ['Job unnamed', claim, { 'app.kubernetes.io/part-of': 'volsync' }],
   ['Job volsync-dst-wiki', claim, { 'app.kubernetes.io/created-by': 'volsync' }],
 ])('waits for %s until it is six hours old', async (owner, volume, labels) => {
   expect(await listAwaited(owner, volume, labels)).toEqual([`my-backup-tools/${owner.split(' ')[1]}`]);
@@ -52,4 +55,29 @@ it.each([
   ['Job volsync-rsync-tls-dst-backup', claim, volsync('dst-backup')],
 ])('does not wait for %s', async (owner, volume, labels) => {
   expect(await listAwaited(owner, volume, labels)).toEqual([]);
+});
+
+it('waits for a Job that is almost six hours old', async () => {
+  expect(await listAwaited('Job copy', claim, {}, 6 * hourMs - 1)).toHaveLength(1);
+});
+
+it.each([
+  ['intel', true, 1],
+  ['intel', false, 0],
+  ['ryzen', true, 0],
+])('waits only for Jobs on the node, while it is ready: %s, %s', async (node, isReady, count) => {
+  const ownerReferences = [{ kind: 'Job', name: 'copy', controller: true }];
+  const pod = podObject('one', 'intel', { volumes: [claim] }, { ownerReferences });
+  const placement = await readPlacementOf([nodeObject('intel', { isReady }), nodeObject('ryzen'), pod]);
+  expect(listAwaitedJobs(placement, node, 0)).toHaveLength(count);
+});
+
+it('waits before the first attempt on a node, but not before a repair', () => {
+  expect(mayAwaitJobs(runOf([{ starts: 1 }]), 1)).toBe(true);
+  expect(mayAwaitJobs(runOf([{ starts: 2 }]), 1)).toBe(false);
+});
+
+it('announces the wait only if there are Jobs', () => {
+  expect(describeJobWait([], hourMs)).toEqual([]);
+  expect(describeJobWait(['shop/backup'], hourMs)).toEqual([expect.stringContaining('shop/backup')]);
 });
