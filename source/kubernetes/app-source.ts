@@ -14,10 +14,11 @@ const foreverMs = 2 ** 31 - 1;
 /** Reads the owners that are not watched. Returns false if none was due. One that cannot be read keeps its last count. */
 async function readCustomOwners(api: KubernetesClient, ledger: AppLedger): Promise<boolean> {
   const due = ledger.takeOwnersToRead(Date.now());
+  if (due.length === 0) return false;
   const readOwner = createOwnerReader(api);
   // One at a time leaves the other connections to the watches.
   for (const { key, api: version } of due) ledger.setCustomOwner(key, await readOwner(key, version));
-  return due.length > 0;
+  return true;
 }
 
 /** Feeds a ledger with the pods, their owners and the EndpointSlices. */

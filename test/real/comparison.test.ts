@@ -201,6 +201,7 @@ describe.skipIf(lacksKubernetes)('the before/after workload comparison, with rea
     await expect.poll(readBoth).toEqual([
       {
         wanted: 1,
+        generation: 1,
         nodeSelector,
         pods: [expect.objectContaining({ problem: 'CrashLoopBackOff, exit code 3', restarts: 6 })],
       },

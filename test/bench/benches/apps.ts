@@ -12,7 +12,7 @@ import { AppWatch } from '../../../source/state/apps/app-watch.ts';
 import { createClusterStore } from '../../../source/state/store.ts';
 import { headerTexts } from '../../../source/ui/format/header.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
-import { podObject, readyConditions, requesting } from '../../helpers/scheduling.ts';
+import { controlledBy, podObject, readyConditions, requesting } from '../../helpers/scheduling.ts';
 import { type Figure, figure } from '../report.ts';
 
 const podCount = 15_000;
@@ -27,7 +27,11 @@ function buildPod(index: number, isReady: boolean): object {
     `app${Math.floor(index / 3)}-${index}`,
     `worker-${index % 500}`,
     requesting({ memory: '128Mi' }, { env, image: `registry.test/team/app:${index}` }),
-    { uid: `00000000-0000-0000-0000-${index}` },
+    {
+      uid: `00000000-0000-0000-0000-${index}`,
+      labels: { 'pod-template-hash': 'abcde' },
+      ...controlledBy('ReplicaSet', `app${Math.floor(index / 3)}-abcde`),
+    },
   );
   return {
     ...pod,
