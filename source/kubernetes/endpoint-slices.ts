@@ -12,7 +12,7 @@ const sliceSchema = z.object({
   }),
   endpoints: listSchema(
     z.object({
-      conditions: z.object({ ready: z.boolean().nullish() }).nullish(),
+      conditions: z.object({ ready: z.boolean().nullish(), serving: z.boolean().nullish() }).nullish(),
       nodeName: optionalLineSchema,
       targetRef: z
         .object({ kind: optionalLineSchema, namespace: optionalLineSchema, name: optionalLineSchema })
@@ -36,7 +36,8 @@ export function parseEndpointSlice(item: unknown): ServiceSlice | null {
           {
             pod: `${targetRef.namespace || namespace}/${targetRef.name}`,
             node: nodeName,
-            isReady: conditions?.ready ?? true,
+            // With `publishNotReadyAddresses`, `ready` is always true, and only `serving` follows the pod.
+            isReady: (conditions?.ready ?? true) && (conditions?.serving ?? true),
           }
         : [],
     ),
