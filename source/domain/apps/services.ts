@@ -30,6 +30,20 @@ export function isNamedAfterPod(service: string, pod: string): boolean {
   return firstDifference === -1 || serviceWords.slice(firstDifference).includes(podWords.at(-1) ?? '');
 }
 
+/** Whether the Service has left its pods, which are still ready, for those of another workload, as in a blue-green release. */
+function isRedirected(service: Service, selected: readonly string[], pods: ReadonlyMap<string, AppPod>): boolean {
+  const isReady = (id: string): boolean => pods.get(id)?.problem === null && !pods.get(id)?.isLeaving;
+  function isOfOtherWorkload(id: string): boolean {
+    const workload = pods.get(id)?.workload;
+    return Boolean(workload && !service.workloads.includes(workload));
+  }
+  return (
+    [service.pods, selected].every(({ length }) => length > 0) &&
+    service.pods.every(isReady) &&
+    selected.every(isOfOtherWorkload)
+  );
+}
+
 /** Follows EndpointSlices, and remembers which workloads served each Service. */
 export class ServiceLedger {
   readonly #services = new Map<string, Service>();
@@ -77,22 +91,24 @@ export class ServiceLedger {
     const ready = endpoints.filter(({ isReady, node }) => isReady && !downNodes.has(node));
     const isGone = service.slices.length === 0;
     const isEmpty = !isGone && ready.length === 0;
-    const recovered = service.emptySince !== null && !isEmpty ? service.workloads : [];
+    const selected = (isEmpty ? endpoints : ready).map(({ pod }) => pod);
+    const hasNewPods = !isEmpty || isRedirected(service, selected, pods);
+    const recovered = service.emptySince !== null && hasNewPods ? service.workloads : [];
     for (const key of recovered) this.forget(key, name);
     if (isGone) this.#services.delete(name);
     // The first list has no history, but an endpoint that is not ready shows who should serve.
-    if (!isEmpty || this.#isFirstList) {
-      service.pods = [...new Set((isEmpty ? endpoints : ready).map(({ pod }) => pod))];
+    if (hasNewPods || this.#isFirstList) {
+      service.pods = [...new Set(selected)];
       service.workloads = [...new Set(service.pods.flatMap((id) => pods.get(id)?.workload ?? []))];
       service.emptySince = null;
     }
     if (!isEmpty || service.emptySince !== null) return recovered;
     // A pod's own Service says no more than the pod does.
-    if (service.pods.every((pod) => isNamedAfterPod(name, pod))) return [];
+    if (service.pods.every((pod) => isNamedAfterPod(name, pod))) return recovered;
     service.emptySince = now;
     for (const key of service.workloads)
       this.#emptyByWorkload.set(key, (this.#emptyByWorkload.get(key) ?? new Set()).add(name));
-    return service.workloads;
+    return [...recovered, ...service.workloads];
   }
 
   listEmpty(workload: string): readonly EmptyService[] {

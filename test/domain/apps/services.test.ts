@@ -80,6 +80,42 @@ describe('a Service that loses its last ready endpoint', () => {
   });
 });
 
+describe('a Service that selects only the starting pod of another workload', () => {
+  const green = appPod('green-1', 'ryzen', { problem: 'starting' });
+
+  it.each([
+    ['at once', false],
+    ['after it was empty', true],
+  ])('counts against that workload, %s, until it is scaled to 0', (_, wasEmpty) => {
+    const { ledger, own, app } = openDatabase();
+    if (wasEmpty) ledger.putSlice(serviceSlice('db-rw'));
+    app('db', 5);
+    own('green');
+    ledger.putPod(green, 0);
+    ledger.putSlice(serviceSlice('db-rw', green));
+    expect([app('db', 10)?.state, app('green', 10)?.emptyServices]).toEqual(['up', ['apps/db-rw']]);
+    own('green', { wanted: 0 });
+    ledger.removePod(green.id);
+    ledger.putSlice(serviceSlice('db-rw'));
+    expect([app('db', 20)?.state, app('green', 20)]).toEqual(['up', undefined]);
+  });
+
+  it('counts against the workload that served it, if its pod was evicted', () => {
+    const { ledger, change, app } = openDatabase();
+    ledger.putPod(green, 0);
+    change(5, 'db-1', { isLeaving: true });
+    ledger.putSlice(serviceSlice('db-rw', green));
+    expect(app('db', 10)?.emptyServices).toEqual(['apps/db-rw']);
+  });
+
+  it('still counts if that pod is of the same workload', () => {
+    const { ledger, change, app } = openDatabase();
+    change(5, 'db-2', { problem: 'starting' });
+    ledger.putSlice(serviceSlice('db-rw', { ...follower, problem: 'starting' }));
+    expect(app('db', 10)?.emptyServices).toEqual(['apps/db-rw']);
+  });
+});
+
 describe('an empty Service is fine', () => {
   it('if it has never had a ready endpoint', () => {
     const { ledger, app } = openDatabase();
