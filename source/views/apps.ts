@@ -83,6 +83,9 @@ const columns: readonly SheetColumn[] = [
   { title: 'RESTARTS', align: 'right', dropOrder: 3 },
 ];
 
+/** On a narrow screen, the reason for trouble matters more than the usage. */
+const columnsForTrouble = columns.map((one) => (one.grows ? { ...one, min: 36 } : one));
+
 function describeStatus({ app, pod }: AppRow, { cluster, now }: Input): readonly [string, SheetTone] {
   if (!getCurrentApps(cluster)) return ['? not seen', 'dim'];
   if (pod) return pod.problem === null ? ['● ready', 'good'] : [`✖ ${pod.problem}`, 'bad'];
@@ -149,7 +152,7 @@ const buildTable = memoize((cluster: ClusterState) =>
     const input = { cluster, viewState, nodes: [], now: cluster.clock };
     return {
       key: 'apps',
-      columns,
+      columns: viewState.sort === 'trouble' && listTroubledApps(cluster).length > 0 ? columnsForTrouble : columns,
       rows: listRows(input).map((row) => toSheetRow(row, input)),
       none: 'no applications',
     };

@@ -101,10 +101,15 @@ function getState(ready: number, { wanted, emptyServices }: AppEvidence): Applic
 }
 
 /** Why an application is not up. @param cause - what its pods or its owner say */
-function describeShortage({ pods, emptyServices, downNodes }: AppEvidence, ready: number, cause: string): string {
+function describeShortage(
+  { pods, wanted, emptyServices, downNodes }: AppEvidence,
+  ready: number,
+  cause: string,
+): string {
   if (emptyServices.length > 0 && ready > 0) return describeEmptyServices(emptyServices);
   const leaving = pods.find(({ isLeaving }) => isLeaving);
-  if (cause || !leaving) return cause || 'a pod is missing';
+  const missing = wanted - pods.length;
+  if (cause || !leaving) return cause || (missing > 1 ? `${missing} pods are missing` : 'a pod is missing');
   return downNodes.has(leaving.node) ? nodeDownProblem : 'its pod is terminating';
 }
 

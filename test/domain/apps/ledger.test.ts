@@ -109,6 +109,14 @@ describe('an application that is down', () => {
     expect(print({ names: ['WEB'] }).exitCode).toBe(0);
   });
 
+  it('gets more room for its reason, unless it is muted or the list is sorted by usage', () => {
+    function getRoom(list: Partial<AppListState>, muted: readonly string[] = []) {
+      const input = { cluster: { ...cluster, muted }, viewState: { ...initialAppList, ...list }, nodes: [], now: 0 };
+      return appsView.table(input).columns.find(({ grows }) => grows)?.min;
+    }
+    expect([getRoom({}), getRoom({}, [getAppMuteId(appKey('db'))]), getRoom({ sort: 'cpu' })]).toEqual([36, 14, 14]);
+  });
+
   it('enters the timeline', () => {
     const apps = listTroubledApps(cluster).map((one) => ({ ...one, since: readAt - 300_000 }));
     const { watching } = trackProblemPeriods(null, {

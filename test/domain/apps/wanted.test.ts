@@ -32,6 +32,12 @@ describe("an operator's workload", () => {
     expect([count(900), at(900).get(key)?.reason]).toEqual(['0/1 down', 'a pod is missing']);
   });
 
+  it('says how many pods are missing', () => {
+    const { ledger, at } = openDatabase({ wanted: 3 }, dbPod('db-1'), dbPod('db-2'), dbPod('db-3'));
+    for (const id of ['apps/db-1', 'apps/db-2']) ledger.removePod(id);
+    expect(at(5).get(key)?.reason).toBe('2 pods are missing');
+  });
+
   it('is down if its pod is already leaving at the first look', () => {
     expect(openDatabase(null, dbPod('db-1', { isLeaving: true })).count(0)).toBe('0/1 down');
   });
