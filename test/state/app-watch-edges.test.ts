@@ -167,6 +167,17 @@ describe('the watch', () => {
     expect(cluster.getState()).toBe(before);
   });
 
+  it('calls an outage trouble after a minute, even if nothing else changes', async () => {
+    const { cluster, server, app } = await startWatch();
+    cluster.setState({ nodes: clusterOf([...homelabNodes, { ...worker, isTakenDown: true }]).nodes });
+    await pass(30);
+    server.events.onCurrent();
+    await pass(1);
+    expect(app()).toMatchObject({ state: 'down', isTroubled: false });
+    await pass(40);
+    expect(app()?.isTroubled).toBe(true);
+  });
+
   it('keeps its connection when a worker follows a control plane that is down already', async () => {
     const { cluster, server } = await startWatch();
     for (const down of [[0], [0, 3]]) {

@@ -67,6 +67,13 @@ describe('the record', () => {
     ]);
   });
 
+  it('lists an application whose pods are there, even if its owner already calls them ready', () => {
+    const { ledger, own, app } = openLedger();
+    own('web', { hasReadyPods: true });
+    ledger.putPod(first, 0);
+    expect(app('web', 1)?.state).toBe('up');
+  });
+
   it("reads the owner of an operator's kind that is named like a built-in one", () => {
     const { ledger } = openLedger(first, appPod('db-1', 'intel', { ownerApi: 'db.example/v1' }));
     expect(ledger.takeOwnersToRead(1)).toEqual([{ key: appKey('db'), api: 'db.example/v1' }]);
@@ -81,6 +88,14 @@ describe('a Service', () => {
     at(1);
     ledger.setDownNodes(new Set(['intel']));
     expect(app('web', 2)?.emptyServices).toEqual(['apps/leader']);
+  });
+
+  it('is empty if only some of its pods share its name', () => {
+    const { ledger, at, app } = openWeb(first, second);
+    ledger.putSlice(serviceSlice('web-1', first, second));
+    at(1);
+    ledger.putSlice(serviceSlice('web-1'));
+    expect(app('web', 2)?.emptyServices).toEqual(['apps/web-1']);
   });
 
   it('stays empty when another Service of the workload recovers', () => {
