@@ -9,9 +9,6 @@ export interface RecordedChange {
   readonly object: { readonly kind: string; readonly metadata: { readonly name: string } };
 }
 
-/** @param time - e.g. "14:05" or "14:05:30", in UTC on the day of the recording */
-export const atRecordedTime = (time: string): number => Date.parse(`2026-12-30T${time}Z`);
-
 let changes: readonly RecordedChange[] | undefined;
 
 export function loadKubeletRecording(): readonly RecordedChange[] {
