@@ -10,7 +10,16 @@ import type { Comparison, Difference, NodeBaseline } from '../compare/types.ts';
 import { limitLines } from '../count-text.ts';
 import { infoByAction, isDownAfterTask } from './kinds.ts';
 import { getCurrentStep, getTaskAt, goToNextPhase, resumeWatchingNode } from './transitions.ts';
-import type { ExcusedItem, RunPlanNode, RunState, RunTransition, WorkloadReport } from './types.ts';
+import type {
+  ExcusedItem,
+  RunNodeRef,
+  RunPlanNode,
+  RunState,
+  RunTransition,
+  UpgradedNode,
+  WorkloadReport,
+} from './types.ts';
+import { canTryFromStart } from './upgraded-before.ts';
 
 /** When a run compares, apart from the verification of a node. At `drained`, all pods that can move have left. */
 export type ComparisonMoment = 'check' | 'start' | 'draining' | 'drained' | 'end';
@@ -19,10 +28,26 @@ export const isDuringDrain = (moment: ComparisonMoment | 'verify'): boolean =>
   moment === 'draining' || moment === 'drained';
 
 export interface ReturnedNode {
-  readonly node: RunPlanNode;
+  readonly node: RunNodeRef;
   readonly baseline: NodeBaseline;
   readonly isReconfigured: boolean;
+  /** It ran the target before the run began, so its baseline is empty. */
+  readonly isUpgradedBefore?: boolean;
 }
+
+const toReturnedNode = (node: UpgradedNode): ReturnedNode => ({
+  node,
+  baseline: {
+    kubernetesName: node.kubernetesName,
+    kernel: null,
+    extensions: null,
+    items: [],
+    sources: [],
+    kernelPatterns: null,
+  },
+  isReconfigured: false,
+  isUpgradedBefore: true,
+});
 
 /** The nodes that are done and have a baseline, oldest first. With `withCurrent`, the node in progress comes last. */
 export function listReturnedNodes({ plan, nodes, at }: RunState, withCurrent: boolean): readonly ReturnedNode[] {
@@ -37,6 +62,16 @@ export function listReturnedNodes({ plan, nodes, at }: RunState, withCurrent: bo
   }
   return [...latest.values()];
 }
+
+/** The nodes that were upgraded before the run, and then those that it has brought back. */
+export const listNewNodes = (run: RunState, withCurrent: boolean): readonly ReturnedNode[] => [
+  ...(run.plan.upgradedBefore ?? []).map(toReturnedNode),
+  ...listReturnedNodes(run, withCurrent),
+];
+
+/** Whether the pods that leave the current node can land on one that is done, or was upgraded before. */
+export const hasNodeToTry = (run: RunState): boolean =>
+  canTryFromStart(run.plan) || listReturnedNodes(run, false).length > 0;
 
 /** The nodes that the run has emptied, and that take no pods again: shut down, still cordoned, or skipped after a failure. */
 const listNodesKeptAway = ({ plan, nodes }: RunState): readonly RunPlanNode[] =>
@@ -53,8 +88,8 @@ export function isComparisonDue(run: RunState, moment: ComparisonMoment): boolea
   const earlierStarts = (getCurrentStep(run)?.nodeState.starts ?? 0) - (moment === 'check' ? 0 : 1);
   const isRepair = earlierStarts > 0 && getCurrentStep(run)?.task.kind !== 'apply';
   const hasHistory = isDuringDrain(moment)
-    ? listReturnedNodes(run, false).length > 0
-    : run.nodes.slice(0, run.at).some(({ starts }) => starts > 0);
+    ? hasNodeToTry(run)
+    : run.nodes.slice(0, run.at).some(({ starts }) => starts > 0) || isPodWatchDue(run, moment);
   const isEndingCluster = run.plan.baseline === undefined && isDownAfterTask(getTaskAt(run.plan, run.at));
   return (
     infoByAction[run.action].takesDown &&
@@ -66,13 +101,14 @@ export function isComparisonDue(run: RunState, moment: ComparisonMoment): boolea
 
 /**
  * The watch comes once in an upgrade, before the second node or, as control planes may take no pods, the second of its role.
+ * If pods can move to a node that was upgraded before, it comes before the first.
  * It follows the drain, or precedes the start if the run does not drain the node.
  */
 export function isPodWatchDue(run: RunState, moment: ComparisonMoment): boolean {
   const lastMoment = getCurrentStep(run)?.nodeState.before?.isDrainedFirst ? 'drained' : 'start';
   const returned = listReturnedNodes(run, false);
   const alike = returned.filter(({ node }) => node.role === getCurrentStep(run)?.node.role);
-  const isSecond = returned.length === 1 || alike.length === 1;
+  const isSecond = returned.length === 0 ? canTryFromStart(run.plan) : returned.length === 1 || alike.length === 1;
   return isSecond && run.action === 'upgrade' && run.podWatch !== 'done' && moment === lastMoment;
 }
 

@@ -1,7 +1,7 @@
 import { describeDrainWaits } from '../preflight/drain-waits.ts';
 import type { KubernetesReport } from '../preflight/survey.ts';
 import { shouldDrainForStep } from '../upgrade-k8s/images.ts';
-import { listReturnedNodes } from './comparison.ts';
+import { hasNodeToTry } from './comparison.ts';
 import { isDownAfterTask } from './kinds.ts';
 import { getCommandTraits } from './progress.ts';
 import { getKubeUpgrade, getTaskAt } from './transitions.ts';
@@ -58,7 +58,7 @@ function describeMoveWait(
   node: string | null,
 ): readonly string[] {
   const hasPods = nodes.some(({ name, ready }) => name === node && ready && (evictable[name] ?? 0) > 0);
-  return hasPods && listReturnedNodes(run, false).length > 0
+  return hasPods && hasNodeToTry(run)
     ? [
         'Before talosctl starts, talos-tui evicts the pods that can move, and checks that they start on the nodes that are done.',
       ]

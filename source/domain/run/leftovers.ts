@@ -35,7 +35,8 @@ export function describeRunLeftovers(state: RunState): readonly string[] {
 
 const describeEmptiedNodes = ({ plan, emptied = [] }: RunState): readonly string[] =>
   emptied.map((address) => {
-    const name = plan.nodes.find((node) => node.address === address)?.name ?? address;
+    const name =
+      [...plan.nodes, ...(plan.upgradedBefore ?? [])].find((node) => node.address === address)?.name ?? address;
     return `${name} was cordoned to move its pods back; once it is fixed or rolled back: ${kubectlLine('uncordon', name)}`;
   });
 

@@ -6,28 +6,30 @@ import {
   findEarlierRollback,
   hasFailingPods,
   isEmptied,
+  listBlamedNodes,
   listBlamedSteps,
+  listBlamedUpgradedBefore,
   type PlacedStep,
   planMoveBack,
 } from './move-back.ts';
-import type { RunPlanNode, RunState } from './types.ts';
+import type { RunNodeRef, RunState } from './types.ts';
 
 const maxNames = 3;
 
-const formatNodes = (nodes: readonly RunPlanNode[]): string => formatNameList(nodes.map(({ name }) => name));
+const formatNodes = (nodes: readonly RunNodeRef[]): string => formatNameList(nodes.map(({ name }) => name));
 
-export const formatBlamedNodes = (state: RunState): string =>
-  formatNodes(listBlamedSteps(state).map(({ node }) => node));
+export const formatBlamedNodes = (state: RunState): string => formatNodes(listBlamedNodes(state));
 
-export const describeUncordonFirst = ({ name }: RunPlanNode): string =>
+export const describeUncordonFirst = ({ name }: RunNodeRef): string =>
   `no further node goes down while ${name} is cordoned`;
 
-function describeBlamedStep(state: RunState, step: PlacedStep): readonly string[] {
-  const { task, node, at } = step;
-  const canRollBack =
-    at !== state.at &&
-    findEarlierRollback(state)?.at !== at &&
-    stepDefinitionByKind[task.kind].canRollBack?.({ ...state, at }, step);
+/** Whether the node can be rolled back, but not with a choice of this run. */
+const needsRollbackAdvice = (state: RunState, step: PlacedStep): boolean =>
+  step.at !== state.at &&
+  findEarlierRollback(state)?.at !== step.at &&
+  stepDefinitionByKind[step.task.kind].canRollBack?.({ ...state, at: step.at }, step) === true;
+
+function describeBlamedNode(state: RunState, node: RunNodeRef, canRollBack: boolean): readonly string[] {
   const rollback = canRollBack
     ? [
         `To roll ${node.name} back, abort; then choose it and press ${keyLabel('rollback', 'Z')}, or run without checks: ${talosctlLine('-n', node.address, 'rollback')}`,
@@ -40,18 +42,23 @@ function describeBlamedStep(state: RunState, step: PlacedStep): readonly string[
     ];
   if (node.address === state.plan.nodes[state.at]?.address) return [];
   return [
-    [`${hasFailingPods(state, step) ? 'The pods fail' : 'The problem is'} on ${node.name}.`, ...rollback].join(' '),
+    [`${hasFailingPods(state, { node }) ? 'The pods fail' : 'The problem is'} on ${node.name}.`, ...rollback].join(' '),
   ];
 }
 
 /** Says which nodes have stopped the run, and what the run's own choices cannot do about them. */
 export const describeBlame = (state: RunState): readonly string[] =>
-  listBlamedSteps(state)
+  [
+    ...listBlamedUpgradedBefore(state).map((node) =>
+      describeBlamedNode(state, node, node.role === 'worker' || state.plan.etcdMinor === 'same'),
+    ),
+    ...listBlamedSteps(state).map((step) => describeBlamedNode(state, step.node, needsRollbackAdvice(state, step))),
+  ]
     .slice(0, maxNames)
-    .flatMap((step) => describeBlamedStep(state, step));
+    .flat();
 
 export function describeMoveBack(state: RunState): string {
-  const from = planMoveBack(state)?.from.map(({ node }) => node);
+  const from = planMoveBack(state)?.from;
   return `Drains ${from ? formatNodes(from) : 'the upgraded node'}, so that old nodes take the pods.`;
 }
 
@@ -60,12 +67,13 @@ export function listMoveBackEffects(state: RunState): readonly string[] {
   const move = planMoveBack(state);
   if (!move) return [];
   const { from, uncordon, others } = move;
-  const pinned = from
+  const pinned = listBlamedSteps(state)
+    .filter(({ node }) => from.includes(node))
     .flatMap(({ nodeState }) => nodeState.before?.forecast ?? [])
     .filter(({ outcome }) => outcome === 'down');
   return [
     ...(uncordon.length > 0 ? [`Uncordons ${formatNodes(uncordon)}, if still cordoned.`] : []),
-    `Cordons and drains ${formatNodes(from.map(({ node }) => node))}. The cordon stays, and nothing reboots.`,
+    `Cordons and drains ${formatNodes(from)}. The cordon stays, and nothing reboots.`,
     'Disruption budgets hold, and pods without an owner stay.',
     `Pods that can run nowhere else stay if they work, or are down until you uncordon${
       pinned.length > 0

@@ -8,7 +8,7 @@ import type { CurrentStep } from './kinds/kind.ts';
 import { stepDefinitionByKind } from './kinds.ts';
 import { getLeftoverCordons } from './leftovers.ts';
 import { getCurrentStep, goToNextPhase, haltForUser, withNodeState } from './transitions.ts';
-import type { RunPlanNode, RunState, RunTransition } from './types.ts';
+import type { RunNodeRef, RunPlanNode, RunState, RunTransition } from './types.ts';
 
 export interface PlacedStep extends CurrentStep {
   readonly at: number;
@@ -31,13 +31,13 @@ function listStoppingDifferences({ phase, comparison }: RunState): readonly Diff
   return isStopped ? listDecisiveDifferences(comparison) : [];
 }
 
-export const hasFailingPods = (state: RunState, { node }: CurrentStep): boolean =>
+export const hasFailingPods = (state: RunState, { node }: { readonly node: RunNodeRef }): boolean =>
   listStoppingDifferences(state).some(({ failsOn }) => failsOn?.includes(node.name));
 
-const hasDifference = (state: RunState, step: CurrentStep): boolean =>
+const hasDifference = (state: RunState, step: { readonly node: RunNodeRef }): boolean =>
   hasFailingPods(state, step) || listStoppingDifferences(state).some(({ node }) => node === step.node.name);
 
-export const isEmptied = ({ emptied = [] }: RunState, { address }: RunPlanNode): boolean => emptied.includes(address);
+export const isEmptied = ({ emptied = [] }: RunState, { address }: RunNodeRef): boolean => emptied.includes(address);
 
 /** The nodes because of which the run has stopped. A node stays blamed after its pods were moved back. */
 export const listBlamedSteps = (state: RunState): readonly PlacedStep[] =>
@@ -45,10 +45,20 @@ export const listBlamedSteps = (state: RunState): readonly PlacedStep[] =>
     (step) => step.nodeState.starts > 0 && (isEmptied(state, step.node) || hasDifference(state, step)),
   );
 
+/** The same for the nodes that were upgraded before the run. */
+export const listBlamedUpgradedBefore = (state: RunState): readonly RunNodeRef[] =>
+  (state.plan.upgradedBefore ?? []).filter((node) => isEmptied(state, node) || hasDifference(state, { node }));
+
+export const listBlamedNodes = (state: RunState): readonly RunNodeRef[] => [
+  ...listBlamedUpgradedBefore(state),
+  ...listBlamedSteps(state).map(({ node }) => node),
+];
+
 /** Whether the run has stopped because of other nodes, and nothing is wrong with the current one. */
 export function isBlameElsewhere(state: RunState): boolean {
-  const [turn, blamed] = [getCurrentStep(state), listBlamedSteps(state)];
-  if (!turn || blamed.length === 0 || blamed.some(({ node }) => node.address === turn.node.address)) return false;
+  const turn = getCurrentStep(state);
+  const blamed = listBlamedNodes(state);
+  if (!turn || blamed.length === 0 || blamed.some(({ address }) => address === turn.node.address)) return false;
   const { starts, condition, before, observation } = turn.nodeState;
   if (starts === 0) return true;
   if (condition !== 'not well' || !before || observation?.version !== turn.node.toVersion) return false;
@@ -62,11 +72,11 @@ function isOldAndUsable({ nodeState: { starts, condition, before, observation } 
 
 export interface PodMove {
   /** The nodes to cordon and drain. */
-  readonly from: readonly PlacedStep[];
+  readonly from: readonly RunNodeRef[];
   /** The old nodes that the run has cordoned. */
   readonly uncordon: readonly RunPlanNode[];
   /** The other upgraded nodes, on which the pods might fail as well. */
-  readonly others: readonly RunPlanNode[];
+  readonly others: readonly RunNodeRef[];
 }
 
 /** Returns null unless an upgraded node is to blame, and an old one can take its pods. */
@@ -75,9 +85,11 @@ export function planMoveBack(state: RunState): PodMove | null {
   const steps = listNodeSteps(state).filter(({ task }) => task.kind === 'upgrade');
   const upgraded = steps.filter((step) => !isOldAndUsable(step));
   // The node that is being verified came back empty, unless pods fail on it.
-  const from = upgraded.filter((step) => (step.at === state.at ? hasFailingPods : hasDifference)(state, step));
+  const blamed = upgraded.filter((step) => (step.at === state.at ? hasFailingPods : hasDifference)(state, step));
+  const { upgradedBefore = [] } = state.plan;
+  const from = [...upgradedBefore.filter((node) => hasDifference(state, { node })), ...blamed.map(({ node }) => node)];
   // Control planes often take no pods, so one counts only if pods have run on it or on its like.
-  const isFromControlPlane = from.some(({ node }) => node.role !== 'worker');
+  const isFromControlPlane = from.some(({ role }) => role !== 'worker');
   const old = steps
     .filter((step) => isOldAndUsable(step) && !isEmptied(state, step.node))
     .filter(({ node, nodeState }) => node.role === 'worker' || isFromControlPlane || nodeState.wasDrained);
@@ -86,7 +98,9 @@ export function planMoveBack(state: RunState): PodMove | null {
   return {
     from,
     uncordon: old.flatMap(({ node, nodeState }) => (nodeState.wasDrained || cordons.get(node.address) ? node : [])),
-    others: upgraded.flatMap((step) => (from.includes(step) ? [] : step.node)),
+    others: [...upgradedBefore.filter(({ takesPods }) => takesPods), ...upgraded.map(({ node }) => node)].filter(
+      (node) => !from.includes(node),
+    ),
   };
 }
 
@@ -115,7 +129,7 @@ export function listPodsToKeep(placement: Placement, node: string): readonly str
 /** The cordons count as set from here on, because the program may be killed at any moment. */
 export function beginMoveBack(state: RunState): RunTransition {
   const ticket = state.ticket + 1;
-  const from = planMoveBack(state)?.from.map(({ node }) => node.address) ?? [];
+  const from = planMoveBack(state)?.from.map(({ address }) => address) ?? [];
   const emptied = [...new Set([...(state.emptied ?? []), ...from])];
   return {
     state: { ...state, phase: 'between', ticket, reasons: [], isMovingBack: true, emptied },
@@ -132,7 +146,7 @@ export function endMoveBack(state: RunState, problem: string | null): RunTransit
   const next = { ...state, isMovingBack: false, ...(problem === null && { comparison: undefined }) };
   const reason =
     problem === null
-      ? `the run stays stopped; the pods have left ${formatNameList(listBlamedSteps(state).map(({ node }) => node.name))}, so check that they start on the old nodes`
+      ? `the run stays stopped; the pods have left ${formatNameList(listBlamedNodes(state).map(({ name }) => name))}, so check that they start on the old nodes`
       : `moving the pods back did not finish: ${problem}`;
   const halted = haltForUser(next, [reason], []).state;
   const isWatched = turn && step && halted.phase === 'failed';
@@ -146,11 +160,11 @@ export function endMoveBack(state: RunState, problem: string | null): RunTransit
  * No further node goes down while one of these is cordoned. Its pods would crowd onto the last old nodes, and nothing
  * would show that they fail on the new version.
  */
-export function listNodesToUncordonFirst(state: RunState): readonly RunPlanNode[] {
+export function listNodesToUncordonFirst(state: RunState): readonly RunNodeRef[] {
   const turn = getCurrentStep(state);
   if (!state.emptied || state.action === 'rollback' || state.action === 'keep') return [];
-  return listNodeSteps(state).flatMap(({ node }) =>
-    isEmptied(state, node) && node.address !== turn?.node.address ? node : [],
+  return [...(state.plan.upgradedBefore ?? []), ...listNodeSteps(state).map(({ node }) => node)].filter(
+    (node) => isEmptied(state, node) && node.address !== turn?.node.address,
   );
 }
 

@@ -15,7 +15,8 @@ import { buildProblemBaseline } from './final-check.ts';
 import { hasOldEtcd } from './kinds/upgrade.ts';
 import { isDownAfterTask, isPowerTask } from './kinds.ts';
 import { buildStoragePlan } from './storage-wait.ts';
-import type { PowerStepTask, RunPlan, RunPlanNode, RunState, RunTask } from './types.ts';
+import type { PowerStepTask, RunNodeRef, RunPlan, RunPlanNode, RunState, RunTask } from './types.ts';
+import { listUpgradedBefore } from './upgraded-before.ts';
 
 /** These settings of a `RunPlan` do not come from the preflight plan. */
 type RunPlanOptions = Pick<RunPlan, 'soak' | 'gateCommand' | 'gateRetries' | 'gateAtEnds'>;
@@ -29,6 +30,7 @@ export function buildUpgradeRunPlan(plan: UpgradePlan, input: PlanInput, options
   const nodes = upgraded.map((node) => toRunNode(node, input)).filter((node) => node !== null);
   if (nodes.length < upgraded.length) return null;
   const { soak, gateCommand, gateRetries } = options;
+  const upgradedBefore = listUpgradedBefore(plan, input);
   return {
     clusterId,
     clusterName: input.clusterName,
@@ -36,6 +38,7 @@ export function buildUpgradeRunPlan(plan: UpgradePlan, input: PlanInput, options
     step,
     choices: input.choices,
     nodes,
+    ...(upgradedBefore.length > 0 && { upgradedBefore }),
     soak,
     gateCommand,
     gateRetries,
@@ -186,14 +189,14 @@ export function buildPowerRunPlan(plan: PowerPlan, input: PlanInput, options: Ru
 }
 
 /** The machine may have come back with another address from DHCP. */
-function findCurrentAddress({ address, identity }: RunPlanNode, nodes: readonly NodeRecord[]): string {
+function findCurrentAddress({ address, identity }: RunNodeRef, nodes: readonly NodeRecord[]): string {
   const isIt = (node: NodeRecord): boolean => getNodeIdentity(node) === identity;
   const relocate = nodes.find((node) => node.address === address);
   if (identity === null || (relocate && isIt(relocate))) return address;
   return nodes.find(isIt)?.address ?? address;
 }
 
-export function withCurrentAddress(node: RunPlanNode, nodes: readonly NodeRecord[]): RunPlanNode {
+export function withCurrentAddress<Node extends RunNodeRef>(node: Node, nodes: readonly NodeRecord[]): Node {
   const address = findCurrentAddress(node, nodes);
   return address === node.address ? node : { ...node, address };
 }

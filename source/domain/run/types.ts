@@ -47,6 +47,18 @@ export interface RunPlanNode {
   readonly task?: RunTask | undefined;
 }
 
+/** A node that a run reads, cordons or names, whether or not it has a step. */
+export type RunNodeRef = Pick<RunPlanNode, 'address' | 'name' | 'identity' | 'role'>;
+
+/** A node that ran the target before the run began. */
+export interface UpgradedNode extends RunNodeRef {
+  readonly kubernetesName: string | null;
+  /** In ms since the epoch, or null if it is unknown. */
+  readonly bootedAt: number | null;
+  /** False for a control plane whose taint keeps ordinary pods out. */
+  readonly takesPods: boolean;
+}
+
 /** This holds everything that was decided before the first node. It is the first line of the journal. */
 export interface RunPlan {
   readonly clusterId: string;
@@ -59,6 +71,8 @@ export interface RunPlan {
   readonly choices: UpgradeChoices;
   /** The steps, in order. A node may appear several times. */
   readonly nodes: readonly RunPlanNode[];
+  /** Only in a Talos upgrade, and not in journals before version 9. */
+  readonly upgradedBefore?: readonly UpgradedNode[] | undefined;
   /** The run waits this many seconds between two nodes. */
   readonly soak: number;
   /** If set, this command must exit with 0 between two nodes. */

@@ -21,6 +21,7 @@ import type { StorageReadResult } from '../../domain/run/storage-wait.ts';
 import type {
   NodeObservation,
   RunAction,
+  RunNodeRef,
   RunOverride,
   RunPlan,
   RunPlanNode,
@@ -140,18 +141,18 @@ export interface EffectHandlers {
    */
   drain(state: RunState, node: RunPlanNode, progress: DrainCallbacks, signal: AbortSignal): Promise<string | null>;
   /** Returns the reason the Kubernetes API refused the change, or null on success. */
-  setCordon(node: RunPlanNode, cordoned: boolean, signal: AbortSignal): Promise<string | null>;
+  setCordon(node: RunNodeRef, cordoned: boolean, signal: AbortSignal): Promise<string | null>;
   /** Reads Kubernetes. Returns why the pods cannot move back now, or null. */
   findMoveBlocker(move: PodMove, signal: AbortSignal): Promise<string | null>;
   /** Evicts the pods of a cordoned node, except those without an owner. Returns why some remain, or null. */
   evict(
     plan: RunPlan,
-    node: RunPlanNode,
+    node: RunNodeRef,
     progress: Pick<DrainCallbacks, 'permit' | 'notify'>,
     signal: AbortSignal,
   ): Promise<string | null>;
   /** Asks Kubernetes whether each node is cordoned. Null is unknown. */
-  readCordons(nodes: readonly RunPlanNode[], signal: AbortSignal): Promise<readonly (boolean | null)[]>;
+  readCordons(nodes: readonly RunNodeRef[], signal: AbortSignal): Promise<readonly (boolean | null)[]>;
   /** Waits for the soak time, then runs the gate command until it exits 0. Returns the failure, or null. */
   gate(plan: RunPlan, next: RunPlanNode | null, report: StatusReporter, signal: AbortSignal): Promise<string | null>;
   /** Returns true if Kubernetes had a storage system when it was last read for a check. */

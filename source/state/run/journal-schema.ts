@@ -6,10 +6,10 @@ import type { RunEvent, RunPlan } from '../../domain/run/types.ts';
 import { kubernetesParts } from '../../domain/upgrade-k8s/pods.ts';
 
 /** Increase this if an older talos-tui would resume a run wrongly. It will then refuse the unknown version. */
-export const journalVersion = 8;
+export const journalVersion = 9;
 /** Each version only adds to the one before: 3 steps, 4 storage, 5 the final check, 6 the comparison and the lease, 7 the forecast,
- * 8 workers in a row, the wait for Jobs and the rollback of an earlier node. */
-export const supportedJournalVersions = [2, 3, 4, 5, 6, 7, journalVersion];
+ * 8 workers in a row, the wait for Jobs and the rollback of an earlier node, 9 the nodes that were upgraded before. */
+export const supportedJournalVersions = [2, 3, 4, 5, 6, 7, 8, journalVersion];
 
 const textsSchema = z.array(z.string());
 const textSchema = z.string();
@@ -32,6 +32,10 @@ const runNodeSchema = z.object({
   command: commandSchema,
   confirmation: z.enum(['y', 'name', 'cluster']),
 });
+
+const upgradedNodeSchema = runNodeSchema
+  .pick({ address: true, name: true, identity: true, role: true })
+  .extend({ kubernetesName: nullableSchemas.text, bootedAt: z.number().nullable(), takesPods: z.boolean() });
 
 const upgradeStepSchema = z.object({
   kind: z.literal('talos'),
@@ -119,6 +123,7 @@ const planSchema: z.ZodType<RunPlan> = z.object({
   step: upgradeStepSchema.nullable(),
   choices: choicesSchema,
   nodes: planNodesSchema,
+  upgradedBefore: z.array(upgradedNodeSchema).optional(),
   soak: z.number(),
   gateCommand: textsSchema.nullable(),
   gateRetries: z.int(),

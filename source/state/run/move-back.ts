@@ -1,7 +1,7 @@
 import type { ChangePermit } from '../../domain/change-permit.ts';
 import { isEmptied, listNodesToUncordonFirst, planMoveBack } from '../../domain/run/move-back.ts';
 import { describeUncordonFirst } from '../../domain/run/move-back-text.ts';
-import type { RunPlanNode, RunState } from '../../domain/run/types.ts';
+import type { RunNodeRef, RunState } from '../../domain/run/types.ts';
 import { explainError } from '../../text/file-text.ts';
 import { passGate } from '../change-gate.ts';
 import type { EffectContext, EffectOfType } from './effect-context.ts';
@@ -14,17 +14,17 @@ export function movePodsBack(
 ): void {
   const move = planMoveBack(stopped);
   if (!move) return;
-  const from = move.from.map(({ node }) => node);
+  const { from } = move;
   const isNeeded = (now: RunState): boolean => now.phase === 'between' && now.ticket === ticket;
   tasks.begin('question', isNeeded, async (signal) => {
     const { notify, done } = reporter(signal);
     const untouched = new Set(from.filter((node) => !isEmptied(stopped, node)).map(({ address }) => address));
     // A request that fails may still have set the cordon.
-    function cordon(node: RunPlanNode): Promise<string | null> {
+    function cordon(node: RunNodeRef): Promise<string | null> {
       untouched.delete(node.address);
       return handlers.setCordon(node, true, signal);
     }
-    async function forEach(nodes: readonly RunPlanNode[], change: (node: RunPlanNode) => Promise<string | null>) {
+    async function forEach(nodes: readonly RunNodeRef[], change: (node: RunNodeRef) => Promise<string | null>) {
       let problem: string | null = null;
       for (const node of nodes) if (!signal.aborted) problem ??= await change(node).catch(explainError);
       return problem;

@@ -155,11 +155,11 @@ describe('a journal is refused', () => {
   };
 
   it('if it has another version, with both versions in the error', () => {
-    withFirstLine((header) => ({ ...header, version: 9, plan: { of: 'the future' } }));
+    withFirstLine((header) => ({ ...header, version: 10, plan: { of: 'the future' } }));
     expect(() => readJournal(journal.path)).toThrow(
-      `${journal.path} has journal version 9, but this talos-tui reads version 8`,
+      `${journal.path} has journal version 10, but this talos-tui reads version 9`,
     );
-    expect(() => reopenJournal(journal.path)).toThrow('version 8');
+    expect(() => reopenJournal(journal.path)).toThrow('version 9');
   });
 
   it('if it has an unknown event, with the line number in the error', () => {

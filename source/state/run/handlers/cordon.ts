@@ -3,7 +3,7 @@ import { buildCordonPatch } from '../../../domain/kubernetes-nodes.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
 import { nodeName } from '../../../domain/node.ts';
 import type { CordonedNode } from '../../../domain/run/leftovers.ts';
-import type { RunPlanNode } from '../../../domain/run/types.ts';
+import type { RunNodeRef } from '../../../domain/run/types.ts';
 import { AppError, asAppErrorOrRethrow } from '../../../text/errors.ts';
 import { splitIntoChunks } from '../../batches.ts';
 import { runWithTimeout, waitForState } from '../../pause.ts';
@@ -17,7 +17,7 @@ const talosctlVersionTimeoutMs = 30_000;
 
 export function findKubernetesNodeName(
   { cluster, surveyStore }: HandlerOptions,
-  { address }: RunPlanNode,
+  { address }: RunNodeRef,
 ): string | null {
   const record = cluster.getState().nodes.byId[address];
   if (!record) return null;
@@ -27,7 +27,7 @@ export function findKubernetesNodeName(
 }
 
 /** Lists the control planes that can provide the kubeconfig, with the node itself last. */
-function listKubeconfigSources({ cluster }: HandlerOptions, { address }: RunPlanNode): readonly string[] {
+function listKubeconfigSources({ cluster }: HandlerOptions, { address }: RunNodeRef): readonly string[] {
   const sources = selectControlPlanesToTry(cluster.getState()) ?? [];
   return [...sources.filter((one) => one !== address), ...sources.filter((one) => one === address)];
 }
@@ -47,7 +47,7 @@ async function waitForTalosctlVersion(
 async function patchCordon(
   options: HandlerOptions,
   name: string,
-  node: RunPlanNode,
+  node: RunNodeRef,
   cordoned: boolean,
   signal: AbortSignal,
 ): Promise<void> {
@@ -71,7 +71,7 @@ async function patchCordon(
 /** Returns null on success, or an error message that includes the equivalent kubectl command. */
 export async function setCordon(
   options: HandlerOptions,
-  node: RunPlanNode,
+  node: RunNodeRef,
   cordoned: boolean,
   signal: AbortSignal,
 ): Promise<string | null> {

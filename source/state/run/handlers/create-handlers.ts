@@ -6,7 +6,7 @@ import type { InstallImage } from '../../../domain/run/report.ts';
 import { assessPeers } from '../../../domain/run/settling.ts';
 import { getFreshStorageReadings } from '../../../domain/run/storage-wait.ts';
 import { findConfigChangeBlocker, isTrialEndedExternally } from '../../../domain/run/trial.ts';
-import type { RunAction, RunPlan, RunPlanNode, RunState } from '../../../domain/run/types.ts';
+import type { RunAction, RunNodeRef, RunPlan, RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { sharingWarningText } from '../../../domain/support/bundle-texts.ts';
 import { manifestsReminderLines } from '../../../domain/upgrade-k8s/manifests.ts';
 import { runGateCommand } from '../../../run-step/run-gate.ts';
@@ -96,7 +96,7 @@ export function createEffectHandlers(
   // These helpers follow a machine that has come back with a new address.
   const nodes = () => selectNodes(options.cluster.getState().nodes);
   const now = (run: RunState): RunState => withCurrentAddresses(run, nodes());
-  const currentNode = (node: RunPlanNode): RunPlanNode => withCurrentAddress(node, nodes());
+  const currentNode = <Node extends RunNodeRef>(node: Node): Node => withCurrentAddress(node, nodes());
   /** Reads from the command's target, because the address in the plan may lead to another machine by now. */
   async function readDigests({ nodes: own, at: index, step }: RunState, node: RunPlanNode, signal: AbortSignal) {
     const replacement = own[index]?.before?.configuration;

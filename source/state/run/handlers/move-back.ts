@@ -1,6 +1,6 @@
 import { type PodSelector, selectEachPodOnce } from '../../../domain/forecast/drain-order.ts';
 import { canAnyPodMove, listPodsToKeep } from '../../../domain/run/move-back.ts';
-import type { RunPlanNode } from '../../../domain/run/types.ts';
+import type { RunNodeRef } from '../../../domain/run/types.ts';
 import { evictUntilEmpty } from '../../actions/node-objects.ts';
 import { defaultActionTimings } from '../../actions/options.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
@@ -10,13 +10,13 @@ import { createKubernetesReader, readCurrentPods } from './kubernetes-reader.ts'
 export function createMoveBackHandlers(
   options: HandlerOptions,
 ): Pick<EffectHandlers, 'findMoveBlocker' | 'evict' | 'readCordons'> {
-  const getName = (node: RunPlanNode): string => findKubernetesNodeName(options, node) ?? node.name;
+  const getName = (node: RunNodeRef): string => findKubernetesNodeName(options, node) ?? node.name;
   const readKubernetes = createKubernetesReader(options);
   return {
     async findMoveBlocker({ from, others }, signal) {
       const found = await readCurrentPods(options, signal);
       if ('problem' in found) return found.problem;
-      const names = from.map(({ node }) => getName(node));
+      const names = from.map(getName);
       return !found.placement || canAnyPodMove(found.placement, names, others.map(getName))
         ? null
         : 'no node with the old version can take them, so none was evicted';

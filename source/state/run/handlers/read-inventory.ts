@@ -5,7 +5,7 @@ import type { ReadingName } from '../../../domain/freshness.ts';
 import { getLastList, getLastValue, getLoadError } from '../../../domain/loaded.ts';
 import type { NodeRecord } from '../../../domain/node.ts';
 import { getNodeSurvey } from '../../../domain/preflight/survey.ts';
-import type { RunPlanNode } from '../../../domain/run/types.ts';
+import type { RunNodeRef } from '../../../domain/run/types.ts';
 import type { ApiServerState } from '../../../domain/upgrade-k8s/serving.ts';
 import { createDetailsLookup } from '../../doctor/select-diagnosis.ts';
 import { selectEtcd } from '../../selectors.ts';
@@ -17,7 +17,7 @@ import { findKubernetesNodeName } from './cordon.ts';
 
 /** A node to read. It has no baseline while that is being recorded. */
 export interface InventoryTarget {
-  readonly node: RunPlanNode;
+  readonly node: RunNodeRef;
   readonly baseline?: NodeBaseline;
 }
 

@@ -29,6 +29,7 @@ export class WorkloadReader {
   #backAt: number | null = 0;
   #bootKey = '';
   #listedAt = 0;
+  #firstComparedAt: number | undefined;
 
   constructor(options: HandlerOptions) {
     this.#options = options;
@@ -80,9 +81,14 @@ export class WorkloadReader {
   getHistory(nodes: readonly ReturnedNode[]): AppHistory | undefined {
     const state = this.#options.cluster.getState();
     const [apps, now] = [getCurrentApps(state), this.#options.now()];
+    // What failed before this run shows what is usual, however long ago a node was upgraded.
+    if (nodes.some(({ isUpgradedBefore }) => isUpgradedBefore)) this.#firstComparedAt ??= now;
     const boots = nodes
+      .filter(({ isUpgradedBefore }) => !isUpgradedBefore)
       .flatMap(({ node }) => state.nodes.byId[node.address] ?? [])
       .flatMap((one) => getBootTime(one) ?? []);
-    return apps ? { apps, now, begunAt: Math.min(now, ...boots), backAt: this.#backAt } : undefined;
+    return apps
+      ? { apps, now, begunAt: Math.min(this.#firstComparedAt ?? now, ...boots), backAt: this.#backAt }
+      : undefined;
   }
 }

@@ -193,7 +193,7 @@ describe('a cordon', () => {
 });
 
 describe('moving pods back', () => {
-  const move = { from: [{ node: { ...m1mac, name: 'mac' } }], others: [] } as never;
+  const move = { from: [{ ...m1mac, name: 'mac' }], others: [] } as never;
 
   it.each([
     [undefined, false],

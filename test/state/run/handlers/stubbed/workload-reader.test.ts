@@ -71,7 +71,7 @@ it('counts a node as back since it was first seen so in this boot', () => {
 it('begins the history with the boot of a returned node, and has none without a record', () => {
   const { options, cluster, setNode } = stubHandlers();
   const reader = new WorkloadReader(options);
-  const nodes = [intel, { ...intel, address: 'gone' }].map((node) => ({ node }) as ReturnedNode);
+  const nodes = [intel, { ...intel, address: 'gone' }].map((node) => ({ node }) as unknown as ReturnedNode);
   expect(reader.getHistory(nodes)).toBeUndefined();
   cluster.setState({ apps: ok(new Map()) });
   const bootMarker = new Date(readAt - 60_000).toISOString();
