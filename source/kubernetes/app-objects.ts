@@ -111,6 +111,7 @@ function findLastCrash(pod: PodObject, aheadMs: number): PodCrash | null {
       at: (parseTimestamp(exit.finishedAt) ?? aheadMs) - aheadMs,
       reason: `${['', 'Error'].includes(exit.reason) ? '' : `${exit.reason}, `}exit code ${exit.exitCode}`,
       container: hash ? `${name}:${hash}` : name,
+      exitCode: exit.exitCode,
     };
   });
   return crashes.sort((a, b) => b.at - a.at)[0] ?? null;
@@ -137,12 +138,16 @@ export function parseAppPod(item: unknown, aheadMs = 0): AppPod | null {
 export function toAppPod(pod: PodObject, aheadMs: number): AppPod {
   const { metadata, spec, status } = pod;
   const statuses = listContainerStatuses(pod);
-  const ownerApi = metadata.ownerReferences.find(({ controller }) => controller)?.apiVersion;
+  const owner = metadata.ownerReferences.find(({ controller }) => controller);
+  const ownerApi = owner?.apiVersion;
+  const workload = getWorkloadKey(pod);
+  const leavesAt = parseTimestamp(metadata.deletionTimestamp);
   const toOurTime = (at: number | null): number | null => at && at - aheadMs;
   return {
     id: `${metadata.namespace}/${metadata.name}`,
     uid: metadata.uid ?? '',
-    workload: getWorkloadKey(pod),
+    workload,
+    ...(owner?.kind === 'Node' ? { isStatic: true } : owner && workload === null && { owner: owner.name }),
     ownerApi: ownerApi === builtInOwnerApi ? undefined : ownerApi,
     started: statuses.filter(
       ({ state }) => state?.running ?? state?.terminated ?? state?.waiting?.reason === 'CrashLoopBackOff',
@@ -156,6 +161,7 @@ export function toAppPod(pod: PodObject, aheadMs: number): AppPod {
     changedAt: toOurTime(getReadyTransitionTime(status?.conditions ?? [])),
     problem: describeProblem(pod),
     isLeaving: Boolean(metadata.deletionTimestamp),
+    ...(leavesAt !== null && { leavesAt: leavesAt - aheadMs }),
     isInCrashLoop: statuses.some(isInCrashLoop),
     ...(isFiller(pod) && { isFiller: true }),
     restarts: statuses.reduce((sum, { restartCount }) => sum + restartCount, 0),

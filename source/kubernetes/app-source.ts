@@ -1,4 +1,5 @@
 import { type AppLedger, watchedOwnerKinds } from '../domain/apps/ledger.ts';
+import type { ClusterListener } from '../domain/apps/types.ts';
 import { AppError } from '../text/errors.ts';
 import { type KubernetesClient, withKubernetesClient } from './api.ts';
 import { parseAppOwner, parseAppPod } from './app-objects.ts';
@@ -7,9 +8,11 @@ import { toConnectionError } from './failures.ts';
 import { createOwnerReader } from './owners.ts';
 import { Reflector, type ReflectorEvents } from './reflector.ts';
 import type { ApiRequestOptions } from './requests.ts';
+import { parseNodeConditions, parseWarningEvent } from './signal-objects.ts';
 
 /** The longest delay that a timer can hold. */
 const foreverMs = 2 ** 31 - 1;
+const maxListedEvents = 20_000;
 
 /** Reads the owners that are not watched. Returns false if none was due. One that cannot be read keeps its last count. */
 async function readCustomOwners(api: KubernetesClient, ledger: AppLedger): Promise<boolean> {
@@ -21,16 +24,40 @@ async function readCustomOwners(api: KubernetesClient, ledger: AppLedger): Promi
   return true;
 }
 
+const createListenerReflectors = (listener: ClusterListener) => [
+  new Reflector({
+    path: '/api/v1/events',
+    fieldSelector: 'type=Warning',
+    maxItems: maxListedEvents,
+    parse: parseWarningEvent,
+    put: (event) => listener.onEvent(event),
+  }),
+  new Reflector({
+    path: '/api/v1/nodes',
+    parse: parseNodeConditions,
+    put: (node) => listener.onNode(node, Date.now()),
+    remove: (name) => listener.onNodeRemoved(name),
+  }),
+];
+
 /** Feeds a ledger with the pods, their owners and the EndpointSlices. */
 export function createAppSource(ledger: AppLedger) {
-  const reflectors = [
+  let listener: ClusterListener | undefined;
+  const ownReflectors = [
     new Reflector({
       path: '/api/v1/pods',
       // A pod that its kubelet refuses is `Failed`, and says why.
       fieldSelector: 'status.phase!=Succeeded',
       parse: parseAppPod,
-      put: (pod) => ledger.putPod(pod, Date.now()),
-      remove: (id) => ledger.removePod(id),
+      put(pod) {
+        const before = ledger.findPod(pod.id);
+        ledger.putPod(pod, Date.now());
+        listener?.onPod(before, pod, Date.now());
+      },
+      remove(id) {
+        ledger.removePod(id);
+        listener?.onPodRemoved(id);
+      },
     }),
     new Reflector({
       path: endpointSlicesPath,
@@ -48,6 +75,19 @@ export function createAppSource(ledger: AppLedger) {
         }),
     ),
   ];
+  let reflectors: readonly Pick<Reflector<never>, 'list' | 'follow' | 'forgetVersion'>[] = ownReflectors;
+
+  function forgetVersions(): void {
+    for (const one of reflectors) one.forgetVersion();
+  }
+
+  function setListener(next: ClusterListener | undefined): void {
+    if (next === listener) return;
+    listener = next;
+    reflectors = [...ownReflectors, ...(next ? createListenerReflectors(next) : [])];
+    if (next) forgetVersions();
+  }
+
   const connect = (
     kubeconfig: string,
     limits: ApiRequestOptions,
@@ -60,9 +100,7 @@ export function createAppSource(ledger: AppLedger) {
     });
 
   return {
-    forgetVersions(): void {
-      for (const one of reflectors) one.forgetVersion();
-    },
+    forgetVersions,
     /** @throws AppError */
     list: (kubeconfig: string, limits: ApiRequestOptions): Promise<void> =>
       connect(kubeconfig, limits, (api) => [
@@ -70,7 +108,13 @@ export function createAppSource(ledger: AppLedger) {
       ]),
 
     /** Watches until the connection fails. `timeoutMs` is for the start of each watch. @throws AppError */
-    watch(kubeconfig: string, limits: ApiRequestOptions, { onCurrent, onExpired }: ReflectorEvents): Promise<void> {
+    watch(
+      kubeconfig: string,
+      limits: ApiRequestOptions,
+      events: ReflectorEvents & { readonly listener?: ClusterListener | undefined },
+    ): Promise<void> {
+      const { onCurrent, onExpired } = events;
+      setListener(events.listener);
       const behind = new Set<unknown>(reflectors);
       let isOpen = true;
       let isReadingOwners = false;
@@ -86,6 +130,7 @@ export function createAppSource(ledger: AppLedger) {
         onCurrent() {
           behind.delete(reflector);
           if (behind.size > 0) return;
+          events.listener?.onCurrent(Date.now());
           onCurrent();
           void followOwners(api);
         },

@@ -78,6 +78,15 @@ const report: KubernetesReport = {
   blocked: [],
 };
 
+/** A cluster in which Kubernetes reports nothing. */
+const quietApps: HandlerOptions['apps'] = {
+  findPod: () => undefined,
+  listen(listener) {
+    listener.onCurrent(Date.now());
+    return () => {};
+  },
+};
+
 export function nodeNamed({ plan }: RunState, name: string): RunPlanNode {
   const node = plan.nodes.find((one) => one.name === name);
   if (!node) throw new Error(`no ${name}`);
@@ -137,6 +146,7 @@ export function openHandlers(
   const handlers = createEffectHandlers({
     configurations,
     cluster: store,
+    apps: quietApps,
     feed,
     client,
     survey,

@@ -29,11 +29,10 @@ export function noteSetback(
   pod: AppPod,
   now: number,
 ): readonly Setback[] {
-  const { id, node, crash, restarts, createdAt } = pod;
+  const { id, node, crash, restarts } = pod;
   const add = (one: Omit<Setback, 'pod' | 'node'>) => [...all, { ...one, pod: id, node }].slice(-maxKeptPerApp);
   if (before?.uid !== pod.uid) {
-    if (!crash || createdAt === null) return all;
-    return add({ at: crash.at, crash: crash.reason, readyMs: 0, meanGapMs: (now - createdAt) / Math.max(1, restarts) });
+    return crash ? add({ at: crash.at, crash: crash.reason, readyMs: 0 }) : all;
   }
   // The kubelet reports one exit twice: as the state, and after the restart as the last state.
   const isNewCrash =

@@ -7,12 +7,16 @@ export interface PodCrash {
   readonly reason: string;
   /** "CONTAINER:HASH", as the ID of its log ends. The hash may be missing. */
   readonly container: string;
+  readonly exitCode?: number;
 }
 
 export interface AppPod extends PodReport {
   readonly uid: string;
   /** "KIND NAMESPACE/NAME", or null if nobody keeps it running. */
   readonly workload: string | null;
+  /** The name of its owner, if that is no workload but e.g. a Job. */
+  readonly owner?: string;
+  readonly isStatic?: true;
   /** The API version of its owner, unless that is `apps/v1`. */
   readonly ownerApi?: string | undefined;
   /** How many of its containers have begun to run. */
@@ -24,6 +28,8 @@ export interface AppPod extends PodReport {
   /** Null if Kubernetes calls it ready. */
   readonly problem: string | null;
   readonly isLeaving: boolean;
+  /** When its grace period ends. */
+  readonly leavesAt?: number;
   readonly isInCrashLoop: boolean;
   /** It has a negative priority and waits for room, which it only gets if no other pod needs it. */
   readonly isFiller?: true;
@@ -81,8 +87,6 @@ export interface Setback {
   readonly crash: string | null;
   /** How long it had been ready. */
   readonly readyMs: number;
-  /** For a crash that only a pod's status tells of: the mean time between that pod's restarts. */
-  readonly meanGapMs?: number;
 }
 
 /** From best to worst. */
@@ -123,5 +127,39 @@ export interface Application {
 }
 
 export type AppRecord = ReadonlyMap<string, Application>;
+
+/** A Kubernetes event of the type Warning. */
+export interface WarningEvent {
+  readonly id: string;
+  /** The kind and "NAMESPACE/NAME" of the object that it is about. */
+  readonly kind: string;
+  readonly object: string;
+  /** Who reported it. For a kubelet, that is the name of its node. */
+  readonly host: string;
+  readonly reason: string;
+  readonly message: string;
+  readonly count: number;
+  readonly firstAt: number;
+  readonly lastAt: number;
+}
+
+export interface NodeConditions {
+  /** The node's name. */
+  readonly id: string;
+  readonly bootId: string;
+  readonly conditions: readonly { readonly type: string; readonly status: string; readonly message: string }[];
+}
+
+/** Gets every change that the watch delivers, beginning with fresh lists. Events and nodes are watched only for it. */
+export interface ClusterListener {
+  /** @param before - undefined if the pod is new, or had finished */
+  onPod(before: AppPod | undefined, pod: AppPod, now: number): void;
+  onPodRemoved(id: string): void;
+  onEvent(event: WarningEvent): void;
+  onNode(node: NodeConditions, now: number): void;
+  onNodeRemoved(name: string): void;
+  /** Everything up to now has been delivered. */
+  onCurrent(now: number): void;
+}
 
 export const appSortKeys = ['trouble', 'cpu', 'memory', 'restarts', 'name'] as const;

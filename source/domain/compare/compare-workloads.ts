@@ -4,7 +4,7 @@ import { listLostAbilities } from '../forecast/abilities.ts';
 import { isWaitingForNode } from '../forecast/forecast.ts';
 import type { DrainForecast, NodeTraits } from '../forecast/types.ts';
 import type { ComparedNode } from './compare-node.ts';
-import { type AppHistory, describeMovesBefore } from './relapses.ts';
+import { type AppHistory, describeMovesBefore } from './moves.ts';
 import type { Difference, Workload, WorkloadBaseline, WorkloadPod, WorkloadReading } from './types.ts';
 
 // - A missing replica is fine if its pending pod needs a node that is away, if it was forecast to stay, or if its
@@ -78,7 +78,7 @@ const getProblem = (key: string, failing: readonly WorkloadPod[], { history, ret
   history?.apps.get(key)?.refusal ?? failing.find(({ node }) => returned.has(node))?.problem;
 
 /** Null unless a failing pod was seen ready during the run. The text says what moved before it failed, if anything. */
-function explainRelapse({ key, failing }: Shortfall, { history, returned, isRetry }: Scope): string | null {
+function explainLateFailure({ key, failing }: Shortfall, { history, returned, isRetry }: Scope): string | null {
   const app = history?.apps.get(key);
   if (!history || !app || app.isRollingOut || isRetry) return null;
   const setback = app.setbacks.find(
@@ -101,13 +101,13 @@ function judgeShortfall(shortfall: Shortfall, down: string | undefined, scope: S
   const isElsewhere = areAll(({ node }) => node !== null && !returned.has(node));
   if (down && (isElsewhere || isRetry) && areAll(({ hasStarted }) => hasStarted))
     return fine(`may need ${down}, which is down`);
-  const relapse = isElsewhere ? explainRelapse(shortfall, scope) : null;
+  const lateFailure = isElsewhere ? explainLateFailure(shortfall, scope) : null;
   const failsOn = [...new Set(failing.flatMap(({ node }) => returned.get(node) ?? []))];
   return {
     ...about,
-    verdict: isElsewhere && isDrained && relapse === null ? 'fine' : 'settling',
-    text: describeFailure(shortfall, scope) + (relapse ?? ''),
-    ...(relapse !== null && { hasRelapsed: true }),
+    verdict: isElsewhere && isDrained && lateFailure === null ? 'fine' : 'settling',
+    text: describeFailure(shortfall, scope) + (lateFailure ?? ''),
+    ...(lateFailure !== null && { wasReady: true }),
     progress: [ready, ...new Set(failing.map(({ stage }) => stage).sort())].join(),
     ...(isElsewhere && { isElsewhere }),
     ...(failsOn.length > 0 && { failsOn, cause: `on ${formatNameList(failsOn)}: ${getProblem(key, failing, scope)}` }),

@@ -1,7 +1,5 @@
-import { getAppMuteId } from '../apps/summary.ts';
 import { compareNode, getItemKey, getItemLabel, pairItems } from './compare-node.ts';
 import { compareWorkloads, hasReplicas, isPodWell, type WorkloadComparisonInput } from './compare-workloads.ts';
-import { findRelapses } from './relapses.ts';
 import {
   type AcceptedDifference,
   type Comparison,
@@ -23,6 +21,8 @@ export interface ComparisonInput extends WorkloadComparisonInput {
   readonly kubernetes: WorkloadReading | { readonly problem: string };
   readonly accepted: readonly AcceptedDifference[];
   readonly muted: readonly string[];
+  /** What the judge of signals has found (see domain/canary). */
+  readonly signals?: readonly Difference[];
 }
 
 /** What must not restart while a node is verified, or its new pods are watched. */
@@ -74,27 +74,15 @@ const isAccepted = (
 export const sortDifferences = (all: readonly Difference[]): readonly Difference[] =>
   all.toSorted((a, b) => differenceVerdicts.indexOf(b.verdict) - differenceVerdicts.indexOf(a.verdict));
 
-/** A failed attempt, or a new configuration, restarts pods for reasons of its own. */
-function compareOverTime({
-  history,
-  nodes,
-  baseline,
-  accepted,
-  muted,
-  isRetry,
-}: ComparisonInput): readonly Difference[] {
-  if (!history || isRetry || nodes.every(({ isReconfigured }) => isReconfigured)) return [];
-  const isKnown = (key: string): boolean =>
-    muted.includes(getAppMuteId(key)) ||
-    accepted.some((one) => [key, key.replace('DaemonSet ', 'DaemonSet pod ')].includes(one.key));
-  const wasWell = (key: string): boolean =>
-    Boolean(baseline?.[key]) ||
-    nodes.some((node) =>
-      node.baseline.items.some(({ id, problem }) => key === `DaemonSet ${id}` && problem === undefined),
-    );
-  const returned = new Map(nodes.map(({ name, now }) => [now.kubernetesName ?? name, name]));
-  return findRelapses(history, returned, (key) => wasWell(key) && !isKnown(key));
-}
+export const withAccepted = (
+  all: readonly Difference[],
+  accepted: readonly AcceptedDifference[],
+): readonly Difference[] =>
+  all.map((one) =>
+    one.verdict !== 'fine' && isAccepted(one, accepted)
+      ? { ...one, verdict: 'fine', text: `${one.text} (accepted)` }
+      : one,
+  );
 
 /** Compares the cluster with its baseline. Whatever time can heal is `settling` here; `trackPatience` ends that. */
 export function compareWithBaseline(input: ComparisonInput): Comparison {
@@ -115,7 +103,7 @@ export function compareWithBaseline(input: ComparisonInput): Comparison {
   const found = [
     ...nodes.flatMap((node) => compareNode(node, reading, muted)),
     ...(reading ? compareWorkloads(input, reading) : unread),
-    ...compareOverTime(input),
+    ...(input.signals ?? []),
   ];
   const counted = new Set([
     ...Object.entries(baseline ?? {}).flatMap(([key, count]) => (count > 0 && hasReplicas(key) ? key : [])),
@@ -127,14 +115,9 @@ export function compareWithBaseline(input: ComparisonInput): Comparison {
   ]);
   const missing = new Set(found.filter(({ key, extent }) => extent > 0 && counted.has(key)).map(({ key }) => key));
   const latest = nodes.find(({ isLatest }) => isLatest)?.name;
-  const differences = found
-    .map(
-      (one): Difference =>
-        one.verdict !== 'fine' && isAccepted(one, accepted)
-          ? { ...one, verdict: 'fine', text: `${one.text} (accepted)` }
-          : one,
-    )
-    .filter(({ verdict, node }) => verdict !== 'fine' || node === null || node === latest);
+  const differences = withAccepted(found, accepted).filter(
+    ({ verdict, node }) => verdict !== 'fine' || node === null || node === latest,
+  );
   return {
     workloads: reading && baseline ? { back: counted.size - missing.size, total: counted.size } : null,
     differences: sortDifferences(differences),

@@ -89,7 +89,7 @@ const getFindingId = ({ key, subject = '' }: DoctorFinding): string => `${key} $
 const stopsRun = ({ name }: DoctorFinding): boolean => findingRulesByName[name].afterStep === 'stop';
 
 /** Keeps the journal small, and the kernel's text out of it. */
-const digest = (text: string): string => hashText(text).toString(36);
+export const getKernelDigest = (text: string): string => hashText(getPatternKey(text)).toString(36);
 
 const maxKernelPatterns = 300;
 
@@ -132,7 +132,7 @@ function readKernelAndFindings(diagnosed: DiagnosedNode, muted: readonly string[
     findings,
     sources: [...new Set(checks.filter(({ state }) => state === 'read').map(({ command }) => command))],
     kernelMessages: new Map(
-      [...new Map(warnings.map(({ text }) => [digest(getPatternKey(text)), text]))].slice(0, maxKernelPatterns),
+      [...new Map(warnings.map(({ text }) => [getKernelDigest(text), text]))].slice(0, maxKernelPatterns),
     ),
     hasBootLog: bootEnd != null,
   };

@@ -34,7 +34,7 @@ const maxPullMs = 30 * minuteMs;
 /** With the kubelet's back-off, this many restarts take at least 70 s. */
 const maxCrashes = 4;
 
-/** For this long, a wait takes up pods that begin to fail on other nodes. */
+/** For this long, a wait takes up new signals, and pods that begin to fail on other nodes. */
 const maxBystanderWaitMs = 10 * minuteMs;
 
 const getId = ({ key, node }: Pick<Difference, 'key' | 'node'>): string => `${node} ${key}`;
@@ -68,10 +68,10 @@ function listOpenDifferences(
     );
   // In a large cluster something is always restarting, and the wait would never end. The next wait takes it up.
   const isLateBystander = (one: Difference): boolean =>
-    one.isElsewhere === true &&
+    (one.isElsewhere === true || (one.endsByItself === true && one.verdict === 'settling')) &&
     last !== null &&
     !last.seen.has(getId(one)) &&
-    !(one.hasRelapsed && last.waitedMs < maxBystanderWaitMs);
+    !((one.wasReady || one.endsByItself) && last.waitedMs < maxBystanderWaitMs);
   return [...differences.filter((one) => !isLateBystander(one)), ...restarted];
 }
 
@@ -111,8 +111,8 @@ export function trackPatience(
       progress: _progress,
       isElsewhere: _isElsewhere,
       isPulling: _isPulling,
-      hasRelapsed: _hasRelapsed,
-      isOnProbation,
+      wasReady: _wasReady,
+      endsByItself,
       crashes: count = 0,
       ...one
     }): Difference => {
@@ -121,7 +121,7 @@ export function trackPatience(
       const isOver =
         waitedMs - Math.max(first.atMs, progressAtMs) >= patienceMs ||
         count - (crashes.get(one.key) ?? count) >= maxCrashes;
-      return { ...one, since: first.date, verdict: isOver && !isOnProbation ? 'worse' : 'settling' };
+      return { ...one, since: first.date, verdict: isOver && !endsByItself ? 'worse' : 'settling' };
     },
   );
   const steadyMs = last?.steadyMs == null ? 0 : last.steadyMs + gapMs;

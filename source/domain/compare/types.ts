@@ -165,9 +165,9 @@ export interface Difference {
   /** Where and how its pod fails. Workloads that share this are named together. */
   readonly cause?: string | undefined;
   /** A pod that was ready has failed, so it is not just slow to start. */
-  readonly hasRelapsed?: boolean | undefined;
-  /** It ends by itself unless the workload fails again, so it needs no patience. */
-  readonly isOnProbation?: boolean | undefined;
+  readonly wasReady?: boolean | undefined;
+  /** Its own rule ends the wait for it, so it needs no patience. */
+  readonly endsByItself?: boolean | undefined;
   /** The names of the returned nodes on which a workload's pods fail. */
   readonly failsOn?: readonly string[] | undefined;
   /** How often its pod has restarted, if crashes are all that is wrong. */

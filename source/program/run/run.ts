@@ -120,6 +120,7 @@ export function openRun(options: OpenRunOptions): RunServices {
   const handlers = createEffectHandlers({
     configurations: configurations.all,
     cluster: store,
+    apps: engine.apps,
     feed,
     client,
     survey,

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { type RestartCount, sortDifferences } from '../../domain/compare/compare.ts';
 import { formatDifference, getOverallVerdict, type Patience, trackPatience } from '../../domain/compare/patience.ts';
 import type { Comparison, Difference } from '../../domain/compare/types.ts';
+import { areOnlySignalsDue } from '../../domain/run/canary.ts';
 import {
   type ComparisonMoment,
   describeDecisiveDifferences,
@@ -122,7 +123,7 @@ export async function awaitSettled(
 ): Promise<readonly string[]> {
   const { tools, state } = context;
   if (moment === 'start') await awaitJobs(context, signal);
-  if (!isComparisonDue(state(), moment)) return [];
+  if (!isComparisonDue(state(), moment) && !(moment === 'check' && areOnlySignalsDue(state()))) return [];
   // The controllers need a moment to create and schedule the new pods.
   if (isDuringDrain(moment)) await abortableDelay(pollIntervalMs, signal);
   const read = (isFirst: boolean) => tools.handlers.compare(state(), moment, isFirst && moment === 'start', signal);

@@ -33,6 +33,7 @@ import type { runGateCommand } from '../../run-step/run-gate.ts';
 import type { TalosClient } from '../../talosctl/client.ts';
 import type { ActionDependencies } from '../actions/options.ts';
 import type { ConfigPreparer } from '../apply/new-configurations.ts';
+import type { AppWatch } from '../apps/app-watch.ts';
 import type { AuditEntry } from '../audit.ts';
 import type { ApiCallLimits } from '../call-limits.ts';
 import type { ChangeGate } from '../change-gate.ts';
@@ -66,6 +67,20 @@ export interface StepCheckResult extends RecheckResult {
 
 export interface ComparisonReading extends Comparison {
   readonly restarts?: readonly RestartCount[];
+}
+
+export interface WatchedRun {
+  readonly getState: () => RunState;
+  /** The path of its journal. */
+  readonly journal: string;
+  readonly begunAt: number;
+}
+
+export interface SignalWatch {
+  /** Call it after every event. */
+  readonly noteRun: () => void;
+  /** Keeps the signals for a resume, unless the run has ended. */
+  readonly stop: () => void;
 }
 
 export interface QuorumCheckResult {
@@ -170,6 +185,8 @@ export interface EffectHandlers {
   sampleAvailability(state: RunState, workloads: readonly string[]): AvailabilitySample;
   /** Names the Jobs to wait for before the node goes down. Null if Kubernetes cannot be read. */
   listJobs(node: RunPlanNode, signal: AbortSignal): Promise<readonly string[] | null>;
+  /** Collects the signals that every comparison of this run judges. */
+  watchSignals(run: WatchedRun): SignalWatch;
   /** Lists all nodes that are cordoned now, no matter who cordoned them. */
   listCordons(signal: AbortSignal): Promise<readonly CordonedNode[]>;
   /** Returns one sentence per remaining task if Talos has newer manifests than Kubernetes is running. */
@@ -195,6 +212,7 @@ export interface HandlerOptions {
   /** `upgrade.jobWaitTime` */
   readonly jobWaitMs?: number;
   readonly cluster: ClusterStore;
+  readonly apps: Pick<AppWatch, 'listen' | 'findPod'>;
   readonly feed: Pick<ClusterFeed, 'request' | 'readFromNodes' | 'readNow' | 'note' | 'seek'>;
   readonly client: TalosClient;
   /** The survey is started if necessary. Stopping it in the middle of a run blocks the run's checks. */

@@ -9,6 +9,7 @@ import { abortableDelay } from '../pause.ts';
 import { createAvailabilityWatch } from './availability-watch.ts';
 import { createDispatcher, type Dispatcher } from './dispatcher.ts';
 import { createBackgroundTasks, type EffectContext } from './effect-context.ts';
+import type { SignalWatch } from './effect-handlers.ts';
 import { createEffectRunner, type EffectRunner } from './effects.ts';
 import type { Journal } from './journal.ts';
 import { finishRunReport } from './report-files.ts';
@@ -110,6 +111,23 @@ interface SessionInternals {
   readonly startEffects: (first: RunTransition) => void;
 }
 
+/** Watches for what pauses the run, and for the signals that its comparisons judge. */
+function watchCluster(
+  { tools: { handlers }, journal, begunAt }: RunSessionOptions,
+  { state, dispatch }: Pick<EffectContext, 'state' | 'dispatch'>,
+): SignalWatch {
+  const stopDisturbances = handlers.watchCluster(state, (reasons) => dispatch({ type: 'disturbed', reasons }));
+  const signals = handlers.watchSignals({ getState: state, journal: journal.path, begunAt });
+  function stop(): void {
+    stopDisturbances();
+    signals.stop();
+  }
+  return {
+    noteRun: () => (state().phase === 'ended' ? stop() : signals.noteRun()),
+    stop,
+  };
+}
+
 function createSession(options: RunSessionOptions, entries: readonly TimedEvent[]): SessionInternals {
   const { tools, journal, plan, onAdvance, onChange } = options;
   const live = createLiveRun(journal.path, { plan, begunAt: options.begunAt, entries });
@@ -164,7 +182,7 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
   const context = { tools, tasks, state, dispatch: dispatcher.dispatch };
   const followTrial = createTrialTimer(context, tools.now);
   const followAvailability = createAvailabilityWatch(context, () => live.entries);
-  const endWatch = tools.handlers.watchCluster(state, (reasons) => dispatcher.dispatch({ type: 'disturbed', reasons }));
+  const watch = watchCluster(options, context);
 
   function applyAdvance(entry: TimedEvent, next: RunTransition): void {
     const before = state();
@@ -175,7 +193,7 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
     tasks.abortStale(next.state);
     followTrial(live.track);
     followAvailability();
-    if (next.state.phase === 'ended') endWatch();
+    watch.noteRun();
     updateResumeSummary(live, stepHandler.isRunning);
     const confirmed = getAutoConfirmation(next.state, isPresent);
     if (confirmed) dispatcher.dispatch(confirmed);
@@ -197,7 +215,7 @@ function createSession(options: RunSessionOptions, entries: readonly TimedEvent[
     isFinished: finish.isDone,
     async close() {
       dispatcher.stop();
-      endWatch();
+      watch.stop();
       stepHandler.close();
       await tasks.stop();
       finish.now();

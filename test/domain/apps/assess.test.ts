@@ -19,12 +19,10 @@ function assess(pods: readonly AppPod[], more: Partial<AppEvidence> = {}, before
 }
 
 describe('setbacks', () => {
-  it("take a crash before the first look from the pod's status, with the mean time between restarts", () => {
+  it("take a crash before the first look from the pod's status", () => {
     const pod = web({ crash, restarts: 4, createdAt: 20 * minuteMs });
-    expect(noteSetback([], undefined, pod, now)).toEqual([
-      setback({ at: crash.at, crash: crash.reason, meanGapMs: 10 * minuteMs }),
-    ]);
-    expect(noteSetback([], undefined, { ...pod, createdAt: null }, now)).toEqual([]);
+    expect(noteSetback([], undefined, pod, now)).toEqual([setback({ at: crash.at, crash: crash.reason })]);
+    expect(noteSetback([], undefined, { ...pod, crash: null }, now)).toEqual([]);
   });
 
   it('count a restart of a ready pod with how long it was ready, and no other update', () => {

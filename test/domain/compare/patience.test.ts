@@ -37,7 +37,7 @@ it.each([
   ['keeps what has become fine', [[a], [fine('a')]], ['a fine']],
   ['lets the progress of one count for all', [[a, b], [a], [a]], ['a settling']],
   ['waits for a pod elsewhere that failed from the start', [[elsewhere], [elsewhere]], ['a settling']],
-  ['waits for a pod elsewhere that was ready before', [[], [{ ...elsewhere, hasRelapsed: true }]], ['a settling']],
+  ['waits for a pod elsewhere that was ready before', [[], [{ ...elsewhere, wasReady: true }]], ['a settling']],
   ['leaves a later failure elsewhere to the next wait', [[], [elsewhere, b]], ['b settling']],
   [
     'counts crashes beside a note and a budget',

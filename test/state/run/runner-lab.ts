@@ -120,6 +120,7 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
     listJobs: async () => [],
     sampleAvailability: () => new Map(),
     manifestsLeft: async () => [],
+    watchSignals: () => ({ noteRun() {}, stop() {} }),
     watchCluster(_current, onDisturbed) {
       watches.add(onDisturbed);
       return () => watches.delete(onDisturbed);

@@ -161,6 +161,7 @@ export function createEffectHandlers(
     installImages: (...rest) => readInstallImages(options, ...rest),
     listJobs: (node, signal) => readAwaitedJobs(options, currentNode(node), signal),
     sampleAvailability: createAvailabilitySampler(options),
+    watchSignals: (run) => comparer.canary.watch(run),
     listCordons: (signal) => listCordons(options, signal),
     async manifestsLeft(signal) {
       const { older } = await readDeployedImages(options.cluster, {

@@ -1,10 +1,9 @@
 import { getCurrentApps } from '../../../domain/apps/summary.ts';
-import type { AppHistory } from '../../../domain/compare/relapses.ts';
+import type { AppHistory } from '../../../domain/compare/moves.ts';
 import type { RecordedPods, WorkloadReading } from '../../../domain/compare/types.ts';
 import { isReadWithin } from '../../../domain/freshness.ts';
 import type { ReturnedNode } from '../../../domain/run/comparison.ts';
 import type { RunState } from '../../../domain/run/types.ts';
-import { getBootTime } from '../../../domain/transitions.ts';
 import { waitSpeed } from '../../pause.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
 import { createKubernetesReader } from './kubernetes-reader.ts';
@@ -29,7 +28,6 @@ export class WorkloadReader {
   #backAt: number | null = 0;
   #bootKey = '';
   #listedAt = 0;
-  #firstComparedAt: number | undefined;
 
   constructor(options: HandlerOptions) {
     this.#options = options;
@@ -78,17 +76,8 @@ export class WorkloadReader {
     this.#backAt = isBack ? (this.#backAt ?? this.#options.now()) : null;
   }
 
-  getHistory(nodes: readonly ReturnedNode[]): AppHistory | undefined {
-    const state = this.#options.cluster.getState();
-    const [apps, now] = [getCurrentApps(state), this.#options.now()];
-    // What failed before this run shows what is usual, however long ago a node was upgraded.
-    if (nodes.some(({ isUpgradedBefore }) => isUpgradedBefore)) this.#firstComparedAt ??= now;
-    const boots = nodes
-      .filter(({ isUpgradedBefore }) => !isUpgradedBefore)
-      .flatMap(({ node }) => state.nodes.byId[node.address] ?? [])
-      .flatMap((one) => getBootTime(one) ?? []);
-    return apps
-      ? { apps, now, begunAt: Math.min(this.#firstComparedAt ?? now, ...boots), backAt: this.#backAt }
-      : undefined;
+  getHistory(): AppHistory | undefined {
+    const apps = getCurrentApps(this.#options.cluster.getState());
+    return apps ? { apps, backAt: this.#backAt } : undefined;
   }
 }

@@ -1,11 +1,10 @@
 import { expect, it, vi } from 'vitest';
 import type { AppPod } from '../../../../../source/domain/apps/types.ts';
-import type { ReturnedNode } from '../../../../../source/domain/run/comparison.ts';
 import { WorkloadReader } from '../../../../../source/state/run/handlers/workload-reader.ts';
 import { appPod, openLedger } from '../../../../helpers/apps.ts';
-import { homelabNode, ok, readAt } from '../../../../helpers/nodes.ts';
+import { ok, readAt } from '../../../../helpers/nodes.ts';
 import { placementWithPending, workloadReading } from '../../../../helpers/workloads.ts';
-import { intel, runOf, signal, stubHandlers } from './handler-stubs.ts';
+import { runOf, signal, stubHandlers } from './handler-stubs.ts';
 
 async function openAfterList() {
   const { options, readWorkloads } = stubHandlers();
@@ -58,7 +57,7 @@ it('counts a node as back since it was first seen so in this boot', () => {
   function see(boot: string, isBack: boolean) {
     vi.advanceTimersByTime(1);
     reader.noteNode(boot, isBack);
-    return reader.getHistory([])?.backAt;
+    return reader.getHistory()?.backAt;
   }
   expect([see('one', true), see('one', true), see('two', true), see('two', false)]).toEqual([
     readAt + 1,
@@ -68,13 +67,6 @@ it('counts a node as back since it was first seen so in this boot', () => {
   ]);
 });
 
-it('begins the history with the boot of a returned node, and has none without a record', () => {
-  const { options, cluster, setNode } = stubHandlers();
-  const reader = new WorkloadReader(options);
-  const nodes = [intel, { ...intel, address: 'gone' }].map((node) => ({ node }) as unknown as ReturnedNode);
-  expect(reader.getHistory(nodes)).toBeUndefined();
-  cluster.setState({ apps: ok(new Map()) });
-  const bootMarker = new Date(readAt - 60_000).toISOString();
-  setNode(homelabNode('intel', { machineStatus: { stage: 'running', ready: true, unmetConditions: [], bootMarker } }));
-  expect(reader.getHistory(nodes)?.begunAt).toBe(readAt - 60_000);
+it('has no history without a record', () => {
+  expect(new WorkloadReader(stubHandlers().options).getHistory()).toBeUndefined();
 });
