@@ -6,6 +6,7 @@ import type { PlannedCommand, UpgradePlan } from '../preflight/plan.ts';
 import { describeRunChoice } from './choice-text.ts';
 import { listAvailableChoices } from './choices.ts';
 import { listFailureReasons } from './comparison.ts';
+import { listBlamedSteps } from './move-back.ts';
 import { describeBlame, listMoveBackEffects } from './move-back-text.ts';
 import type { ReportedProgress } from './progress.ts';
 import { getCurrentStep } from './transitions.ts';
@@ -105,6 +106,18 @@ export function describeStop(state: RunState, errors: readonly string[], maxLine
   ];
 }
 
+/** Whether the blamed nodes have failing workloads, and none of them can run on another node. */
+function areFailingPodsTied(state: RunState): boolean {
+  const forecast = listBlamedSteps(state).flatMap(({ nodeState }) => nodeState.before?.forecast ?? []);
+  const listPods = (key: string) => forecast.flatMap((one) => (one.key === key ? one.pods : []));
+  const failing = (state.comparison?.differences ?? [])
+    .filter(({ verdict, failsOn }) => verdict !== 'fine' && failsOn)
+    // A difference may also be about something else than a workload.
+    .filter(({ key }) => state.workloadBaseline?.[key] !== undefined || listPods(key).length > 0)
+    .map(({ key }) => listPods(key));
+  return failing.length > 0 && failing.every((pods) => pods.length > 0 && pods.every(({ fate }) => fate === 'stays'));
+}
+
 /** Accepting, overriding and skipping are never recommended. */
 function recommendChoice(state: RunState, offered: readonly RunUserChoice[]): RunUserChoice | undefined {
   const byCondition: Partial<Record<NodeCondition, RunUserChoice>> = {
@@ -115,9 +128,10 @@ function recommendChoice(state: RunState, offered: readonly RunUserChoice[]): Ru
     untouched: 'retry',
   };
   const own = byCondition[getCurrentStep(state)?.nodeState.condition ?? 'on its way'];
-  return (['move back', 'rollback earlier', own, 'reboot', 'watch', 'retry'] as const).find(
-    (one) => one && offered.includes(one),
-  );
+  const waysBack = areFailingPodsTied(state)
+    ? (['rollback earlier', own, 'rollback'] as const)
+    : (['move back', 'rollback earlier', own] as const);
+  return ([...waysBack, 'reboot', 'watch', 'retry'] as const).find((one) => one && offered.includes(one));
 }
 
 /** The choices that are open now, with their texts. At a stop, one is recommended. */

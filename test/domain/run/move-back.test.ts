@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Comparison } from '../../../source/domain/compare/types.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { listFailureReasons } from '../../../source/domain/run/comparison.ts';
+import { listOffers } from '../../../source/domain/run/dialogue.ts';
 import { canAnyPodMove, planMoveBack } from '../../../source/domain/run/move-back.ts';
 import { describeBlame } from '../../../source/domain/run/move-back-text.ts';
 import { describeRunPhase } from '../../../source/domain/run/run-text.ts';
@@ -92,4 +93,19 @@ it('lists the differences of a refused start one by one, and keeps any other rea
   const comparison = { workloads: null, differences: ['a', 'b'].flatMap((name) => failingOn(name).differences) };
   const state = { ...afterFirstNode().state(), comparison, reasons: ['crashes; crashes', 'other; whole'] };
   expect(listFailureReasons(state)).toEqual(['crashes', 'crashes', 'other; whole']);
+});
+
+it.each([
+  [['stays'], 'rollback'],
+  [['stays', 'moves'], 'move back'],
+  [[], 'move back'],
+] as const)('if the failing pods were forecast as %j, it recommends: %s', (fates, choice) => {
+  const run = afterFirstNode();
+  const pods = fates.map((fate) => ({ name: 'shop/web', fate }));
+  const forecast = [{ key: 'Deployment shop/web', outcome: 'keeps running', reason: null, pods }] as const;
+  run.toQuestion({ workloads: { broken: [] }, forecast });
+  run.confirm();
+  run.end(exit(0), 'yes');
+  run.see({ ...upgraded, workloads: { state: 'broken', problems: ['crashes'], comparison: failingOn('intel') } });
+  expect(listOffers(run.state(), null).find((one) => one.isRecommended)?.choice).toBe(choice);
 });
