@@ -49,6 +49,7 @@ export const mutationGroups = [
       'domain/run/{state-machine,apply-machine,power-machine,kubernetes-upgrade,final-check,move-back,steps}',
     ],
   ),
+  group('row of workers', ['domain/run/worker-row'], ['domain/run/worker-row']),
   group('forecast', ['domain/forecast/*'], ['domain/forecast/*']),
   group('comparison', ['domain/compare/*', 'domain/run/comparison'], ['domain/compare/*', 'domain/run/comparison']),
   glue('record', ['domain/apps/{assess,ledger,services,wanted}'], ['domain/apps/*', 'kubernetes/app-objects']),

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { listAvailableChoices } from '../../source/domain/run/choices.ts';
 import { getChoicePrompt } from '../../source/domain/run/dialogue.ts';
 import { hasRunSucceeded } from '../../source/domain/run/transitions.ts';
+import { describeRowEnd } from '../../source/domain/run/worker-row.ts';
 import { createFleetScenario } from '../../source/simulator/clusters.ts';
 import { describeWorkingRun } from '../../source/state/run/find-run.ts';
 import { passUntil } from '../helpers/handler-lab.ts';
@@ -46,7 +47,7 @@ it('stops at a worker that breaks, and forgets the consent', async () => {
   expect(lab.steps.started).toHaveLength(3);
 });
 
-it('asks again after a restart', async () => {
+it('says why it asks again after a restart, and renews the row there', async () => {
   const { lab, program, plan, halt } = await startRow();
   await lab.until(() => lab.steps.started.length === 2, 'started');
   await passUntil(program.close());
@@ -54,6 +55,9 @@ it('asks again after a restart', async () => {
   again.runner.open(plan.clusterId);
   expect(await halt(again)).toMatchObject({ phase: 'confirming', at: 2 });
   expect(lab.steps.started).toHaveLength(2);
+  expect(describeRowEnd(stateIn(again))).toEqual(['Asking again, because talos-tui was restarted.']);
+  again.runner.choose('all workers');
+  expect(hasRunSucceeded(await halt(again))).toBe(true);
 });
 
 it('stands in the way of our own commands only while it works', async () => {

@@ -17,6 +17,7 @@ import { describeRunChoice, getRunConfirmationText } from '../../domain/run/run-
 import { getAwaitedBlockers } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunState, RunUserChoice } from '../../domain/run/types.ts';
+import { describeRowEnd } from '../../domain/run/worker-row.ts';
 import { getOwnStep } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import { checkCountsText } from '../../views/check-text.ts';
@@ -99,6 +100,7 @@ function buildStepConfirmation({ state, checks }: RunProgress, formatCommand: Co
   ];
   const change = infoByAction[state.action].takesDown ? 'goes down' : 'is changed';
   const text = [
+    ...describeRowEnd(state),
     ...(checks.length === 0 ? [] : [`Before ${name} ${change}: checks: ${checkCountsText(checks, 'unknown')}.`]),
     ...describeStepQuestion(state).map(formatStatement),
     `Will run: ${formatCommand(pendingConfirmation.command)}`,

@@ -32,16 +32,18 @@ export function mayBeBackup(pod: PlacementPod): boolean {
   );
 }
 
-/** Names the backups on the node, and the Jobs that use a claim, as backups do. */
-export function listAwaitedJobs({ nodes, pods }: Placement, node: string, now: number): readonly string[] {
+/** Returns the keys of the backups on the node, and of the Jobs that use a claim, as backups do. */
+export function listAwaitedWorkloads({ nodes, pods }: Placement, node: string, now: number): readonly string[] {
   if (!nodes.some(({ name, isReady }) => name === node && isReady)) return [];
   const own = pods.filter((pod) => pod.node === node && mayBeBackup(pod) && !pod.isTerminating);
   return [
-    ...new Set(
-      own.filter(({ createdAt }) => now - (createdAt ?? now) < maxJobAgeMs).map(({ workload }) => getAppName(workload)),
-    ),
+    ...new Set(own.filter(({ createdAt }) => now - (createdAt ?? now) < maxJobAgeMs).map(({ workload }) => workload)),
   ];
 }
+
+export const listAwaitedJobs = (placement: Placement, node: string, now: number): readonly string[] => [
+  ...new Set(listAwaitedWorkloads(placement, node, now).map(getAppName)),
+];
 
 /** A repair does not wait. @param starts - the node's attempts if this is its first: 0 before the confirmation, 1 after it */
 export const mayAwaitJobs = (run: RunState, starts: number): boolean =>

@@ -72,9 +72,10 @@ export function getOverrideObsoleteFlags(run: RunState, input: PlanInput): reado
 }
 
 /** What the user must see before confirming the remaining workers together. */
-function findLaterWarnings(run: RunState, input: PlanInput): Pick<PendingConfirmation, 'laterWarnings'> {
+export function findLaterWarnings(run: RunState, cluster: PlanInput): Pick<PendingConfirmation, 'laterWarnings'> {
   const rest = listRowWorkers(run).map(({ address }) => address);
-  if (run.row || rest.length < 2) return {};
+  if (rest.length < 2) return {};
+  const input = withoutStorageBlockers(run, cluster);
   // What concerns the other nodes is in the question itself.
   const findings = checkRemainingNodes(run, input)
     .flatMap((check) => check.findings)
@@ -99,7 +100,7 @@ interface Replanned {
   readonly optional?: RunCheck['id'];
 }
 
-function concludeRecheck({ run, node, input, bootId }: StepContext, own: Replanned): RecheckResult {
+function concludeRecheck({ node, input, bootId }: StepContext, own: Replanned): RecheckResult {
   const { checks, planned, does = [] } = own;
   const findings = checks.flatMap((check) => check.findings);
   const reading = checks.filter(({ id, status }) => status === 'reading' && id !== own.optional);
@@ -115,8 +116,11 @@ function concludeRecheck({ run, node, input, bootId }: StepContext, own: Replann
   const folded = foldWarnings(findings.filter(isWarning), input.nodes, [node.address]);
   // Two checks may report the same unresponsive node.
   const warnings = [...new Set([...folded.map(({ text }) => text), ...own.warnings])];
-  const forRow = { ...(folded.length > 0 && { folded }), ...findLaterWarnings(run, input) };
-  return { blocked, found: { before, command, does, meanwhile, warnings, ...forRow }, checks };
+  return {
+    blocked,
+    found: { before, command, does, meanwhile, warnings, ...(folded.length > 0 && { folded }) },
+    checks,
+  };
 }
 
 function findCordon({ node, input }: StepContext): boolean | null | undefined {

@@ -387,6 +387,8 @@ export interface RunNodeState {
 export interface RunState {
   /** What the user saw when they confirmed the remaining workers together. */
   readonly row?: PendingConfirmation | undefined;
+  /** Why that row has ended early, until the next step is confirmed. */
+  readonly rowEnd?: string | undefined;
   readonly isAwaitingJobs?: boolean | undefined;
   readonly plan: RunPlan;
   readonly phase: RunPhase;
@@ -435,6 +437,13 @@ export interface RunState {
   readonly reasons: readonly string[];
   /** Null until the run has ended. */
   readonly outcome: 'complete' | 'aborted' | null;
+}
+
+/** What the pods tell of an outage while talos-tui was closed. The times are in ms since the epoch. */
+export interface MissedOutage {
+  readonly workload: string;
+  readonly from: number;
+  readonly to: number;
 }
 
 /** A response belongs to the effect with the same ticket. */
@@ -528,6 +537,7 @@ export type RunEvent =
       readonly down: readonly string[];
       readonly up: readonly string[];
       readonly unknown?: readonly string[] | undefined;
+      readonly missed?: readonly MissedOutage[] | undefined;
     }
   /** One round of the final check. Unless `isFinal` is set, it keeps waiting for the problems to clear. */
   | ({

@@ -15,7 +15,7 @@ import {
 import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunPhase, RunUserChoice } from '../../domain/run/types.ts';
-import { canConfirmRow } from '../../domain/run/worker-row.ts';
+import { canConfirmRow, describeRowEnd } from '../../domain/run/worker-row.ts';
 import { summarizeBlockers } from '../../domain/storage/blockers.ts';
 import { splitIntoChunks } from '../../state/batches.ts';
 import { describeFailedStep, getOwnStep } from '../../state/run/run-summary.ts';
@@ -150,7 +150,10 @@ function confirmingLines(input: RunBodyInput): readonly Line[] {
     ...fullCommandLines(screen.upgrade.shown(pendingConfirmation.command), columns),
   ];
   const offer = canConfirmRow(run.state) ? [toLine(' Type all to confirm the remaining workers together.')] : [];
+  const rowEnd = describeRowEnd(run.state);
+  const rowEndLines = (texts: readonly string[]) => texts.flatMap((text) => wrapHanging(' ', text, columns, 'bold'));
   const parts = [
+    rowEndLines(rowEnd),
     comparisonLines(run.state, input.now, columns, hasSpaceForGaps(screen) ? 8 : 1),
     statementLines(statements, columns),
     command,
@@ -160,8 +163,15 @@ function confirmingLines(input: RunBodyInput): readonly Line[] {
   const whole = hasSpaceForGaps(screen) ? joinParagraphs(parts) : parts.flat();
   if (run.state.action !== 'upgrade') return whole;
   // What is fine gives way first, and then the ends of sentences. The command never does.
-  const cut = statements.map((one) => ({ ...one, text: truncate(one.text, columns - 4) }));
-  const brief = [statements, cut].map((some) => [...statementLines(some, columns), ...command, ...offer]);
+  const brief = [(text: string) => text, (text: string) => truncate(text, columns - 4)].map((cut) => [
+    ...rowEndLines(rowEnd.map(cut)),
+    ...statementLines(
+      statements.map((one) => ({ ...one, text: cut(one.text) })),
+      columns,
+    ),
+    ...command,
+    ...offer,
+  ]);
   return [whole, ...brief].find(({ length }) => length <= (input.questionRows ?? Infinity)) ?? whole;
 }
 

@@ -4,7 +4,7 @@ import { type NodeRecord, nodeName } from '../../../source/domain/node.ts';
 import { buildPowerPlan } from '../../../source/domain/power/make-power-plan.ts';
 import { formatFindingWithRemedy, makeFinding } from '../../../source/domain/preflight/finding.ts';
 import type { UpgradeOverride } from '../../../source/domain/preflight/plan.ts';
-import { getOverrideObsoleteFlags, recheckStep } from '../../../source/domain/run/recheck.ts';
+import { findLaterWarnings, getOverrideObsoleteFlags, recheckStep } from '../../../source/domain/run/recheck.ts';
 import { isMovingOverride } from '../../../source/domain/run/recheck-input.ts';
 import type { RunAction, RunNodeState, RunPlan, RunPlanNode, RunState } from '../../../source/domain/run/types.ts';
 import { homelabNodes } from '../../helpers/cluster.ts';
@@ -307,7 +307,8 @@ describe('the question before the remaining workers', () => {
       });
       return { ...node, facts: { ...node.facts, kubernetes } };
     });
-    return recheck(runWith(plan, [...done, {}]), { nodes: now }).found;
+    const run = runWith(plan, [...done, {}]);
+    return { ...recheck(run, { nodes: now }).found, ...findLaterWarnings(run, makeInput({ nodes: now })) };
   }
 
   it.each([4, 5])('shows the warning of the last worker at step %i', (at) => {

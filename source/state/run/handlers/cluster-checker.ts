@@ -1,19 +1,21 @@
 import { sortDifferences } from '../../../domain/compare/compare.ts';
 import type { Difference } from '../../../domain/compare/types.ts';
 import { forecastDrain } from '../../../domain/forecast/forecast.ts';
+import type { Placement } from '../../../domain/forecast/placement.ts';
+import type { DrainForecast } from '../../../domain/forecast/types.ts';
 import { getAbsences } from '../../../domain/run/comparison.ts';
 import { withDrainFirst } from '../../../domain/run/drain-first.ts';
 import { findApiServerBlocker, isStepStoppingApiServer } from '../../../domain/run/etcd.ts';
 import { listNewProblems } from '../../../domain/run/final-check.ts';
-import { describeJobWait, listAwaitedJobs, mayAwaitJobs } from '../../../domain/run/job-wait.ts';
+import { describeJobWait, listAwaitedJobs, listAwaitedWorkloads, mayAwaitJobs } from '../../../domain/run/job-wait.ts';
 import { infoByAction } from '../../../domain/run/kinds.ts';
 import { getActiveOverrides } from '../../../domain/run/overrides.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
-import { getOverrideObsoleteFlags } from '../../../domain/run/recheck.ts';
+import { findLaterWarnings, getOverrideObsoleteFlags } from '../../../domain/run/recheck.ts';
 import { getFreshStorageReadings, listSoleCopiesOnNode } from '../../../domain/run/storage-wait.ts';
 import { getKubeUpgrade, getTaskAt } from '../../../domain/run/transitions.ts';
 import type { PendingConfirmation, RunPlanNode, RunState } from '../../../domain/run/types.ts';
-import { listRowWorkers, mergeForecasts } from '../../../domain/run/worker-row.ts';
+import { isCoveredByRow, listRowWorkers, mergeForecasts } from '../../../domain/run/worker-row.ts';
 import { findApiRestartBlocker } from '../../../domain/upgrade-k8s/step-blockers.ts';
 import { refreshLiveData } from '../../preflight/read-live.ts';
 import { selectEtcd, selectNodes } from '../../selectors.ts';
@@ -54,15 +56,38 @@ export function createClusterChecker(
     return onlyCopies.length === 0 ? drained : { ...drained, before: { ...drained.before, onlyCopies } };
   }
 
-  function withForecast(run: RunState, node: RunPlanNode, found: PendingConfirmation): PendingConfirmation {
+  function getPlacement(): Placement | undefined {
     const { kubernetes } = surveyStore.getState().cluster;
-    const placement = kubernetes.status === 'ok' ? kubernetes.value.placement : undefined;
-    const getName = (one: RunPlanNode): string => findKubernetesNodeName(options, one) ?? one.name;
-    if (!placement) return found;
+    return kubernetes.status === 'ok' ? kubernetes.value.placement : undefined;
+  }
+
+  const getName = (node: RunPlanNode): string => findKubernetesNodeName(options, node) ?? node.name;
+
+  /** A Job that is awaited ends before the drain, so it is no outage. */
+  function forecastNode(run: RunState, placement: Placement, node: RunPlanNode, isWaiting: boolean): DrainForecast {
     const away = getAbsences(currentRun(run), 'end').away.map(getName);
-    const forecast = forecastDrain(placement, getName(node), away);
-    const rest = run.row ? [] : listRowWorkers(currentRun(run)).slice(1);
-    const ahead = mergeForecasts(rest.flatMap((one) => forecastDrain(placement, getName(one), away)));
+    const awaited = isWaiting && options.jobWaitMs ? listAwaitedWorkloads(placement, getName(node), options.now()) : [];
+    return forecastDrain(placement, getName(node), away).filter(({ key }) => !awaited.includes(key));
+  }
+
+  /** Adds what the user must see to confirm a row. That takes time, so a row that goes on does without. */
+  function withLaterWorkers(planned: RunState, found: PendingConfirmation): PendingConfirmation {
+    const run = currentRun(planned);
+    const later = listRowWorkers(run).slice(1);
+    if (later.length === 0 || isCoveredByRow(planned, found)) return found;
+    const placement = getPlacement();
+    const ahead = placement && mergeForecasts(later.flatMap((one) => forecastNode(run, placement, one, true)));
+    return {
+      ...found,
+      ...findLaterWarnings(run, getCurrentPlanInput(options, run.plan.choices)),
+      ...(ahead && { ahead }),
+    };
+  }
+
+  function withForecast(run: RunState, node: RunPlanNode, found: PendingConfirmation): PendingConfirmation {
+    const placement = getPlacement();
+    if (!placement) return found;
+    const forecast = forecastNode(run, placement, node, mayAwaitJobs(run, 0));
     const jobs =
       mayAwaitJobs(run, 0) && options.jobWaitMs
         ? describeJobWait(listAwaitedJobs(placement, getName(node), options.now()), options.jobWaitMs)
@@ -74,7 +99,6 @@ export function createClusterChecker(
     return {
       ...found,
       does: [...jobs, ...found.does],
-      ...(rest.length > 0 && { ahead }),
       before: { ...found.before, forecast: [...evicted, ...forecast] },
     };
   }
@@ -93,7 +117,8 @@ export function createClusterChecker(
       if (!result.found) return result;
       const found = withStorage(run, node, result.found);
       if (!infoByAction[run.action].takesDown || result.blocked.length > 0) return { ...result, found };
-      return { ...result, ...(await comparer.record(run, node, withForecast(run, node, found), signal)) };
+      const recorded = await comparer.record(run, node, withForecast(run, node, found), signal);
+      return { ...result, ...recorded, found: recorded.found && withLaterWorkers(run, recorded.found) };
     },
     async findRestartBlocker(run, node, action, signal) {
       const upgrade = getKubeUpgrade(getTaskAt(run.plan, run.at));

@@ -6,7 +6,7 @@ import { homelabNodes } from '../../../../helpers/cluster.ts';
 import { denied, ok } from '../../../../helpers/nodes.ts';
 import { quietKubernetes } from '../../../../helpers/plans.ts';
 import { placementWithPending, workloadReading } from '../../../../helpers/workloads.ts';
-import { kubeconfigRefusal, m1mac, runOf, signal, stubHandlers } from './handler-stubs.ts';
+import { intel, kubeconfigRefusal, m1mac, runOf, ryzen, signal, stubHandlers } from './handler-stubs.ts';
 
 function placeBackup(hasClaims: boolean, job = 'backup') {
   const { nodes, pods } = placementWithPending(`Job shop/${job}`, ['m1mac', 'intel']);
@@ -52,4 +52,34 @@ it.each([
   const { found } = await checker.completeCheck(runOf([{ starts }]), node, passed, signal);
   expect(found?.does).toEqual(does);
   expect(found).not.toHaveProperty('ahead');
+});
+
+it.each([
+  [0, 60_000, false],
+  [1, 60_000, true],
+  [0, 0, true],
+])(
+  'forecasts an outage for a backup unless it is awaited: %i attempts, a limit of %i ms',
+  async (starts, jobWaitMs, isListed) => {
+    const { options, planes } = stubHandlers({ cluster: { kubernetes: reportWith(withBackup) } });
+    const checker = createClusterChecker({ ...options, jobWaitMs }, planes, new Comparer(options, planes));
+    const passed = { blocked: [], checks: [], found: foundAt(node.address) };
+    const { found } = await checker.completeCheck(runOf([{ starts }]), node, passed, signal);
+    expect(found?.before.forecast?.some(({ key }) => key === 'Job shop/backup')).toBe(isListed);
+  },
+);
+
+it.each([
+  ['goes on', [], false],
+  ['ends at a new warning', ['new'], true],
+])('looks at the later workers only if the row must be renewed: it %s', async (_, warnings, isOffered) => {
+  const { options, planes } = stubHandlers({ cluster: { kubernetes: reportWith(withBackup) } });
+  const checker = createClusterChecker({ ...options, jobWaitMs: 60_000 }, planes, new Comparer(options, planes));
+  const nodes = [ryzen, m1mac, intel].map((one) => ({ ...one, role: 'worker' as const }));
+  const run = runOf([{ state: 'done' }, {}], {}, { nodes });
+  const check = async (state: typeof run, found: ReturnType<typeof foundAt>) =>
+    (await checker.completeCheck(state, m1mac, { blocked: [], checks: [], found }, signal)).found ?? undefined;
+  const row = await check(run, foundAt(m1mac.address));
+  const found = await check({ ...run, row }, { ...foundAt(m1mac.address), warnings });
+  expect([found?.ahead !== undefined, found?.laterWarnings !== undefined]).toEqual([isOffered, isOffered]);
 });
