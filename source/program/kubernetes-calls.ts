@@ -5,7 +5,14 @@ import { type Transport, withDialer } from './transport.ts';
 export type KubernetesCalls = Pick<ActionDependencies, 'listNodes' | 'deleteNode' | 'readKubernetes'> &
   Pick<
     HandlerOptions,
-    'setCordon' | 'evictPods' | 'listDetaching' | 'readStorage' | 'readWorkloads' | 'requestReadyz' | 'readCordons'
+    | 'setCordon'
+    | 'evictPods'
+    | 'listDetaching'
+    | 'listNamespaces'
+    | 'readStorage'
+    | 'readWorkloads'
+    | 'requestReadyz'
+    | 'readCordons'
   >;
 
 // These modules are imported lazily, because TLS and HTTP are not needed before the first call.
@@ -32,6 +39,8 @@ export function createKubernetesCalls(transport: Transport): KubernetesCalls {
     readStorage: async (kubeconfig, limits) => (await importReader()).readStorageSystems(kubeconfig, dialed(limits)),
     listDetaching: async (kubeconfig, name, limits) =>
       (await importVolumes()).listDetachingVolumes(kubeconfig, name, dialed(limits)),
+    listNamespaces: async (kubeconfig, limits) =>
+      (await import('../kubernetes/namespaces.ts')).listActiveNamespaces(kubeconfig, dialed(limits)),
     readWorkloads: async (kubeconfig, baseline, daemonNodes, limits, ...rest) =>
       (await importWorkloads()).readWorkloads(kubeconfig, baseline, daemonNodes, dialed(limits), ...rest),
     readCordons: async (kubeconfig, nodes, limits) =>

@@ -157,6 +157,7 @@ export function openHandlers(
     talosconfig: '/home/me/.talos/config',
     setCordon: async () => {},
     evictPods: async () => [],
+    listNamespaces: async () => [],
     listDetaching: async () => [],
     readStorage: async () => (await readKubernetes()).storage ?? [],
     readWorkloads: async () => workloadReading(),

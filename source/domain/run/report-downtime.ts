@@ -1,7 +1,9 @@
+import type { Application } from '../apps/types.ts';
 import { formatNameList } from '../count-text.ts';
-import { formatDuration, secondMs } from '../duration.ts';
+import { formatDuration, minuteMs, secondMs } from '../duration.ts';
 import { harmWeights, type WorkloadForecast } from '../forecast/types.ts';
 import type { TimedEvent } from './report-history.ts';
+import type { MissedOutage, RunEventOfType } from './types.ts';
 
 /** A workload is up while it has a ready pod, and a Service while it has a ready endpoint. */
 export type Availability = 'up' | 'down' | 'unknown';
@@ -42,11 +44,18 @@ export function listAvailabilityChanges(entries: readonly TimedEvent[]): readonl
       statuses.set(workload, status);
     }
   };
+  const recordSample = (event: RunEventOfType<'availability'>, at: number): void => {
+    for (const { workload, from, to } of event.missed ?? []) {
+      record([workload], 'down', from);
+      record([workload], 'up', to);
+    }
+    for (const status of ['up', 'down', 'unknown'] as const) record(event[status] ?? [], status, at);
+  };
   let onNode: readonly string[] = [];
   let isInStep = false;
   for (const [index, { at, event }] of entries.entries()) {
     if (event.type === 'availability') {
-      for (const status of ['up', 'down', 'unknown'] as const) record(event[status] ?? [], status, at);
+      recordSample(event, at);
     } else if (event.type === 'checked') {
       onNode = event.found?.before.forecast?.flatMap(listForecastKeys) ?? [];
       isInStep = false;
@@ -59,6 +68,52 @@ export function listAvailabilityChanges(entries: readonly TimedEvent[]): readonl
     }
   }
   return changes;
+}
+
+/** Nothing is known about a workload since talos-tui was closed. */
+export interface AvailabilityGap {
+  readonly workload: string;
+  readonly since: number;
+  readonly wasDown: boolean;
+}
+
+/** Lists the workloads that were down when last seen, or that the step in progress was going to take down. */
+export function listOpenGaps(
+  entries: readonly TimedEvent[],
+  forecast: readonly WorkloadForecast[],
+): readonly AvailabilityGap[] {
+  const interrupted = forecast
+    .filter(({ outcome, isKeptByBudget }) => outcome !== 'keeps running' && !isKeptByBudget)
+    .map(({ key }) => key);
+  const changesByWorkload = Map.groupBy(listAvailabilityChanges(entries), ({ workload }) => workload);
+  return [...changesByWorkload].flatMap(([workload, changes]) => {
+    const lastKnown = changes.findLastIndex(({ status }) => status !== 'unknown');
+    const since = changes[lastKnown + 1]?.at;
+    const wasDown = changes[lastKnown]?.status === 'down';
+    return since !== undefined && (wasDown || interrupted.includes(workload)) ? { workload, since, wasDown } : [];
+  });
+}
+
+/** In a longer gap, a workload may well have come back and gone down again. */
+const maxGapMs = 15 * minuteMs;
+
+/** An eviction just before the gap may not have been noted. */
+const sampleLagMs = 10 * secondMs;
+
+/**
+ * Reads from the pods how long a workload was down in a gap: until the first became ready. If it was up before, the
+ * outage counts from the creation of the evicted pods' first successor.
+ */
+export function findMissedOutage(
+  { workload, since, wasDown }: AvailabilityGap,
+  { pods }: Pick<Application, 'pods'>,
+  now: number,
+): MissedOutage | null {
+  const firstCreatedAt = Math.min(...pods.map(({ createdAt }) => createdAt ?? 0));
+  if (!wasDown && firstCreatedAt < since - sampleLagMs) return null;
+  const from = wasDown ? since : Math.max(since, firstCreatedAt);
+  const to = Math.min(now, ...pods.flatMap(({ problem, changedAt }) => (problem === null ? (changedAt ?? 0) : [])));
+  return from < to && to - since <= maxGapMs ? { workload, from, to } : null;
 }
 
 /** Lists every workload that was watched, longest outage first, and storage daemons last. */
@@ -74,7 +129,8 @@ export function measureDowntime(entries: readonly TimedEvent[], endedAt: number)
       }
       return {
         workload,
-        seconds: Math.ceil(totalMs.down / secondMs),
+        // It counts even if talos-tui was closed the moment that it began.
+        seconds: Math.max(Math.ceil(totalMs.down / secondMs), Number(changes.some(({ status }) => status === 'down'))),
         unknownSeconds: Math.ceil(totalMs.unknown / secondMs),
         last: changes.at(-1)?.status ?? 'unknown',
       };

@@ -3,6 +3,7 @@ import {
   isServiceKey,
   listAvailabilityChanges,
   listForecastKeys,
+  listOpenGaps,
 } from '../../domain/run/report-downtime.ts';
 import type { TimedEvent } from '../../domain/run/report-history.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';
@@ -36,6 +37,7 @@ export function createAvailabilityWatch(
     await Promise.resolve();
     // The baseline has no Services, so those that are empty from the start are left out until they recover.
     let emptyBefore: readonly string[] | undefined;
+    let gaps = listOpenGaps(getEntries(), getCurrentStep(state())?.nodeState.before?.forecast ?? []);
     while (!signal.aborted) {
       const watched = listWatched(known);
       const sample = tools.handlers.sampleAvailability(state(), watched);
@@ -44,11 +46,23 @@ export function createAvailabilityWatch(
       );
       const others = [...sample.keys()].filter((key) => !emptyBefore?.includes(key));
       const keys = [...new Set([...watched, ...others])];
-      const getStatus = (key: string): Availability => sample.get(key) ?? 'unknown';
+      const troubled = keys.filter((key) => sample.get(key) !== 'up');
+      const deleted = await tools.handlers.listDeletedWorkloads(troubled, signal);
+      if (signal.aborted) return;
+      const getStatus = (key: string): Availability => (deleted.includes(key) ? 'up' : (sample.get(key) ?? 'unknown'));
+      const ended = gaps.filter(({ workload }) => getStatus(workload) !== 'unknown');
+      gaps = gaps.filter((gap) => !ended.includes(gap));
+      const missed = tools.handlers.listMissedOutages(ended.filter(({ workload }) => !deleted.includes(workload)));
       const changed = keys.filter((key) => getStatus(key) !== known.get(key));
       for (const key of changed) known.set(key, getStatus(key));
       if (changed.length > 0)
-        dispatch({ type: 'availability', down: [], up: [], ...Object.groupBy(changed, getStatus) });
+        dispatch({
+          type: 'availability',
+          down: [],
+          up: [],
+          ...Object.groupBy(changed, getStatus),
+          ...(missed.length > 0 && { missed }),
+        });
       await abortableDelay(tools.limits.observe, signal);
     }
   }

@@ -15,10 +15,11 @@ import type { CordonedNode } from '../../domain/run/leftovers.ts';
 import type { PodMove } from '../../domain/run/move-back.ts';
 import type { RecheckResult } from '../../domain/run/recheck-repair.ts';
 import type { InstallImage } from '../../domain/run/report.ts';
-import type { AvailabilitySample } from '../../domain/run/report-downtime.ts';
+import type { AvailabilityGap, AvailabilitySample } from '../../domain/run/report-downtime.ts';
 import type { PeerAssessment } from '../../domain/run/settling.ts';
 import type { StorageReadResult } from '../../domain/run/storage-wait.ts';
 import type {
+  MissedOutage,
   NodeObservation,
   RunAction,
   RunNodeRef,
@@ -183,6 +184,10 @@ export interface EffectHandlers {
   installImages(plan: RunPlan, signal: AbortSignal): Promise<Readonly<Record<string, InstallImage | null>>>;
   /** Says which of these workloads have a ready pod, and which others are down. It is empty while they are not seen. */
   sampleAvailability(state: RunState, workloads: readonly string[]): AvailabilitySample;
+  /** Says which of these workloads are going or gone with their namespace. None if that cannot be read. */
+  listDeletedWorkloads(workloads: readonly string[], signal: AbortSignal): Promise<readonly string[]>;
+  /** Says what the pods tell of outages while talos-tui was closed. */
+  listMissedOutages(gaps: readonly AvailabilityGap[]): readonly MissedOutage[];
   /** Names the Jobs to wait for before the node goes down. Null if Kubernetes cannot be read. */
   listJobs(node: RunPlanNode, signal: AbortSignal): Promise<readonly string[] | null>;
   /** Collects the signals that every comparison of this run judges. */
@@ -228,6 +233,8 @@ export interface HandlerOptions {
   readonly setCordon: CordonSetter;
   readonly requestReadyz: ControlPlaneReaderOptions['requestReadyz'];
   readonly evictPods: ActionDependencies['evictPods'];
+  /** Names the namespaces that nobody is deleting. @throws AppError (free of secrets) */
+  readonly listNamespaces: (kubeconfig: string, limits: ApiCallLimits) => Promise<readonly string[]>;
   /** Lists the volumes attached to a node that no pod there uses. @throws AppError (free of secrets) */
   readonly listDetaching: (kubeconfig: string, name: string, limits: ApiCallLimits) => Promise<readonly string[]>;
   /** @throws AppError (free of secrets) if the Kubernetes API cannot be reached */

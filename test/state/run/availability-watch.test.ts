@@ -72,6 +72,21 @@ describe('a workload', () => {
     },
   );
 
+  it('counts an outage that was open at a quit until its pod became ready', async () => {
+    await pass('down', 2.6);
+    await Promise.all([runner.close(), pass('up', 40)]);
+    lab.handlers.listMissedOutages = (gaps) =>
+      gaps.flatMap(({ workload, since, wasDown }) => (wasDown ? { workload, from: since, to: since + 29_000 } : []));
+    runner = lab.open();
+    runner.open(clusterId);
+    expect((await finish())[0]).toMatch(/^Deployment apps\/db: about (29|3\d) s$/);
+  });
+
+  it('does not count what goes with its namespace', async () => {
+    lab.handlers.listDeletedWorkloads = async (keys) => keys;
+    expect(await finish('down')).toEqual(['none seen']);
+  });
+
   it('says if a workload was not seen back', async () => {
     expect((await finish('down'))[0]).toMatch(/at least .*, not seen back$/);
   });

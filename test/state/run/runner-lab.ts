@@ -118,6 +118,8 @@ export function createHandlers(world: World, watches: Set<(reasons: readonly str
       return [];
     },
     listJobs: async () => [],
+    listDeletedWorkloads: async () => [],
+    listMissedOutages: () => [],
     sampleAvailability: () => new Map(),
     manifestsLeft: async () => [],
     watchSignals: () => ({ noteRun() {}, stop() {} }),

@@ -31,7 +31,7 @@ import { type ObserverMemory, observeRunNode } from './observe.ts';
 import { createOtherRunHandlers } from './other-runs.ts';
 import { createPodWatch } from './pod-watch.ts';
 import { prepareRun } from './prepare.ts';
-import { createAvailabilitySampler } from './sample-availability.ts';
+import { createAvailabilitySampler, listDeletedWorkloads, listMissedOutages } from './sample-availability.ts';
 import { watchForDisturbances } from './watch-cluster.ts';
 
 /** Batches are small because a machine configuration is long. */
@@ -162,6 +162,8 @@ export function createEffectHandlers(
     listJobs: (node, signal) => readAwaitedJobs(options, currentNode(node), signal),
     sampleAvailability: createAvailabilitySampler(options),
     watchSignals: (run) => comparer.canary.watch(run),
+    listDeletedWorkloads: (...rest) => listDeletedWorkloads(options, ...rest),
+    listMissedOutages: (gaps) => listMissedOutages(options, gaps),
     listCordons: (signal) => listCordons(options, signal),
     async manifestsLeft(signal) {
       const { older } = await readDeployedImages(options.cluster, {

@@ -1,8 +1,17 @@
-import { getCurrentApps } from '../../../domain/apps/summary.ts';
+import { getAppName, getCurrentApps } from '../../../domain/apps/summary.ts';
 import type { Application } from '../../../domain/apps/types.ts';
 import { secondMs } from '../../../domain/duration.ts';
-import { type Availability, isServiceKey, toServiceKey } from '../../../domain/run/report-downtime.ts';
+import {
+  type Availability,
+  type AvailabilityGap,
+  findMissedOutage,
+  isServiceKey,
+  toServiceKey,
+} from '../../../domain/run/report-downtime.ts';
 import { getCurrentStep } from '../../../domain/run/transitions.ts';
+import type { MissedOutage } from '../../../domain/run/types.ts';
+import { asAppErrorOrRethrow } from '../../../text/errors.ts';
+import { selectControlPlanesToTry } from '../../preflight/cluster-sources.ts';
 import type { EffectHandlers, HandlerOptions } from '../effect-handlers.ts';
 import { findKubernetesNodeName } from './cordon.ts';
 
@@ -39,4 +48,42 @@ export function createAvailabilitySampler(options: HandlerOptions): EffectHandle
     const keys = [...workloads, ...others, ...services];
     return new Map(keys.map((key) => [key, isServiceKey(key) ? getServiceStatus(key) : getStatus(key)]));
   };
+}
+
+export function listMissedOutages(
+  { cluster, now }: HandlerOptions,
+  gaps: readonly AvailabilityGap[],
+): readonly MissedOutage[] {
+  const apps = getCurrentApps(cluster.getState());
+  return gaps.flatMap((gap) => {
+    const app = apps?.get(gap.workload);
+    return (app?.wanted && findMissedOutage(gap, app, now())) || [];
+  });
+}
+
+/** The next sample waits for this read. */
+const namespacesTimeoutMs = 2 * secondMs;
+
+/** Kubernetes deletes a namespace's pods before their owners, so for a while these look as if they were down. */
+export async function listDeletedWorkloads(
+  { cluster, survey, listNamespaces }: HandlerOptions,
+  workloads: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const apps = getCurrentApps(cluster.getState());
+  // A deleted namespace takes no new pod, so a workload that has one needs no read.
+  const suspects = workloads.filter((key) => apps && !apps.get(key)?.pods.some(({ isLeaving }) => !isLeaving));
+  if (suspects.length === 0) return [];
+  const kubeconfig = await survey.readKubeconfig(selectControlPlanesToTry(cluster.getState()) ?? [], signal);
+  if ('problem' in kubeconfig) return [];
+  try {
+    const active = await listNamespaces(kubeconfig.value, { signal, timeoutMs: namespacesTimeoutMs });
+    // Every cluster has namespaces, so an empty list says nothing.
+    return suspects.filter(
+      (key) => active.length > 0 && !active.some((name) => getAppName(key).startsWith(`${name}/`)),
+    );
+  } catch (error) {
+    asAppErrorOrRethrow(error);
+    return [];
+  }
 }

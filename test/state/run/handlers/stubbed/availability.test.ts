@@ -1,8 +1,9 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import { AppError } from '../../../../../source/text/errors.ts';
 import { unchanged } from '../../../../domain/run/run-lab.ts';
 import { appKey, appPod, crashLoop, openLedger } from '../../../../helpers/apps.ts';
 import { ok } from '../../../../helpers/nodes.ts';
-import { runOf, stubHandlers } from './handler-stubs.ts';
+import { runOf, signal, stubHandlers } from './handler-stubs.ts';
 
 /** Returns the states by name. It is the turn of m1mac. */
 function sample(names: readonly string[], run = runOf()) {
@@ -44,4 +45,31 @@ it('adds the workloads that were well before and are down now, also after the la
 
 it('says nothing without a record', () => {
   expect(stubHandlers().handlers.sampleAvailability(runOf(), [appKey('web')]).size).toBe(0);
+});
+
+it.each([
+  ['is being deleted', ['default', 'apps-2'], [appKey('web')]],
+  ['is active', ['default', 'apps'], []],
+  ['cannot be read', null, []],
+])('decides whether a workload that loses its pods was deleted, if its namespace %s', async (_, active, deleted) => {
+  const record = openLedger(appPod('web-1', 'intel', { isLeaving: true }), appPod('db-1', 'intel', crashLoop));
+  const { handlers, listNamespaces } = stubHandlers({}, { apps: ok(record.at(0)) });
+  if (active) listNamespaces.mockResolvedValue(active);
+  else listNamespaces.mockRejectedValue(new AppError('other', 'forbidden'));
+  expect(await handlers.listDeletedWorkloads([appKey('db')], signal)).toEqual([]);
+  expect(listNamespaces).not.toHaveBeenCalled();
+  expect(await handlers.listDeletedWorkloads([appKey('web'), appKey('db')], signal)).toEqual(deleted);
+});
+
+it.each([
+  ['was down, and became ready', true, { createdAt: 90_000, changedAt: 129_000 }, [[100_000, 129_000]]],
+  ['was down, and is down again or still', true, { createdAt: 90_000, ...crashLoop }, []],
+  ['was evicted meanwhile', false, { createdAt: 105_000, changedAt: 129_000 }, [[105_000, 129_000]]],
+  ['kept its pod', false, { createdAt: 0, changedAt: 129_000 }, []],
+  ['was ready all along', true, { createdAt: 0, changedAt: 0 }, []],
+])('reads from the pods what a workload did in half an hour without talos-tui: it %s', (_, wasDown, pod, times) => {
+  const { handlers } = stubHandlers({}, { apps: ok(openLedger(appPod('db-1', 'intel', pod)).at(0)) });
+  vi.setSystemTime(2_000_000);
+  const missed = handlers.listMissedOutages([{ workload: appKey('db'), since: 100_000, wasDown }]);
+  expect(missed.map(({ from, to }) => [from, to])).toEqual(times);
 });

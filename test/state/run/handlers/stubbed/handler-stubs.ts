@@ -131,6 +131,7 @@ function createCollaborators() {
     note: vi.fn(),
     setCordon: mock('setCordon', undefined),
     evictPods: mock('evictPods', []),
+    listNamespaces: mock('listNamespaces', []),
     listDetaching: mock('listDetaching', []),
     readStorage: mock('readStorage', []),
     readCordons: mock('readCordons', []),
