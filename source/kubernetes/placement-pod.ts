@@ -137,6 +137,19 @@ const isPinned = ({ metadata }: ListedPlacementPod, kind: string): boolean =>
       (manager === 'kube-controller-manager' || !replicatingKinds.includes(kind)),
   );
 
+/** Keeping pods apart by host name does not count, because it favours no node over an empty one. */
+function hasPreferences({ affinity, topologySpreadConstraints }: Spec): boolean {
+  const apartBy = [
+    ...(affinity?.podAntiAffinity.preferredKeys ?? []),
+    ...topologySpreadConstraints.flatMap((one) => (one.whenUnsatisfiable === 'ScheduleAnyway' ? one.topologyKey : [])),
+  ];
+  return (
+    Boolean(affinity?.nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution.length) ||
+    Boolean(affinity?.podAffinity.preferredKeys.length) ||
+    apartBy.some((key) => key !== 'kubernetes.io/hostname')
+  );
+}
+
 export function toPlacementPod(pod: ListedPlacementPod, owner: string | null, around: PodSurroundings): PlacementPod {
   const { metadata, spec, status } = pod;
   const { namespace, labels } = metadata;
@@ -164,6 +177,7 @@ export function toPlacementPod(pod: ListedPlacementPod, owner: string | null, ar
       ['DaemonSet', 'Node'].includes(kind) || metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined,
     isPinned: isPinned(pod, kind),
     hasOtherScheduler: (spec.schedulerName ?? 'default-scheduler') !== 'default-scheduler',
+    ...(hasPreferences(spec) && { hasPreferences: true }),
     hasClaims: claims.length > 0 || spec.volumes.some(({ ephemeral }) => ephemeral),
     ...(spec.volumes.some(({ nfs }) => nfs) && { hasNfsVolume: true }),
     doubt: findDoubt(pod, kind, around),
@@ -178,8 +192,8 @@ export function toPlacementPod(pod: ListedPlacementPod, owner: string | null, ar
     ],
     volumeRules: claims.flatMap((claim) => around.volumes.get(claim) ?? []).flatMap(listVolumeRules),
     hostPorts: listHostPorts(spec),
-    affinity: toPodTerms(spec.affinity?.podAffinity),
-    antiAffinity: toPodTerms(spec.affinity?.podAntiAffinity),
+    affinity: toPodTerms(spec.affinity?.podAffinity.required),
+    antiAffinity: toPodTerms(spec.affinity?.podAntiAffinity.required),
     spread: listSpreadRules(pod),
   };
 }

@@ -69,11 +69,18 @@ const podTermsSchema = z
         topologyKey: optionalLineSchema,
       }),
     ),
+    preferredDuringSchedulingIgnoredDuringExecution: listSchema(
+      z.object({ podAffinityTerm: z.object({ topologyKey: optionalLineSchema }) }),
+    ),
   })
   .nullish()
-  .transform((rules) => rules?.requiredDuringSchedulingIgnoredDuringExecution ?? []);
+  .transform((rules) => ({
+    required: rules?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
+    preferredKeys:
+      rules?.preferredDuringSchedulingIgnoredDuringExecution.map((one) => one.podAffinityTerm.topologyKey) ?? [],
+  }));
 
-export type ListedPodTerm = z.output<typeof podTermsSchema>[number];
+export type ListedPodTerm = z.output<typeof podTermsSchema>['required'][number];
 
 const resourcesSchema = z.object({ requests: amountsSchema }).nullish();
 const flagSchema = z.boolean().nullish();
@@ -115,7 +122,12 @@ const specSchema = z.object({
   nodeSelector: labelsSchema,
   affinity: z
     .object({
-      nodeAffinity: z.object({ requiredDuringSchedulingIgnoredDuringExecution: nodeRulesSchema }).nullish(),
+      nodeAffinity: z
+        .object({
+          requiredDuringSchedulingIgnoredDuringExecution: nodeRulesSchema,
+          preferredDuringSchedulingIgnoredDuringExecution: listSchema(z.object({})),
+        })
+        .nullish(),
       podAffinity: podTermsSchema,
       podAntiAffinity: podTermsSchema,
     })

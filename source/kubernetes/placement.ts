@@ -51,7 +51,7 @@ async function readSurroundings(api: KubernetesClient, pods: readonly ListedPlac
       : [];
   const used = pods.filter(({ metadata }) => !metadata.deletionTimestamp).flatMap(listClaimNames);
   const terms = pods.flatMap(({ spec: { affinity } }) =>
-    affinity ? [...affinity.podAffinity, ...affinity.podAntiAffinity] : [],
+    affinity ? [...affinity.podAffinity.required, ...affinity.podAntiAffinity.required] : [],
   );
   const [claims, volumes, namespaces] = await Promise.all([
     listIf(used.length > 0, 'persistentvolumeclaims', placementClaimSchema),

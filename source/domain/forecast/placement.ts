@@ -46,6 +46,8 @@ export interface PlacementPod {
   /** Its owner chose the node, not a scheduler. */
   readonly isPinned: boolean;
   readonly hasOtherScheduler: boolean;
+  /** It prefers some nodes or zones, so the scheduler may pass over a node that has room. */
+  readonly hasPreferences?: boolean;
   readonly hasClaims: boolean;
   /** It mounts an NFS export without a claim. */
   readonly hasNfsVolume?: boolean;

@@ -13,6 +13,7 @@ import { findEarlierRollback } from './move-back.ts';
 import { describeMoveBack } from './move-back-text.ts';
 import type { PendingEviction, ProgressStepName, ReportedProgress } from './progress.ts';
 import { getCurrentStep, isInFinalCheck } from './transitions.ts';
+import { isStoppedAsUntried } from './tried.ts';
 import type { RunState, RunUserChoice } from './types.ts';
 import { listRowWorkers } from './worker-row.ts';
 
@@ -199,8 +200,10 @@ const describerByChoice: Readonly<Record<RunUserChoice, ChoiceDescriber>> = {
     phase === 'failed'
       ? `Leaves the drain to Talos, which ignores disruption budgets and stops the pods that are left. ${node.name} is checked next, and asks for confirmation.`
       : `Stops waiting, although the storage is not ready: ${summarizeBlockers(storage?.awaited ?? [])}. If ${node.name} goes down now, data may become unavailable or be lost. ${node.name} is checked next, and asks for confirmation.`,
-  accept: (_turn, { comparison }) =>
-    `Goes on despite ${pluralize(listDecisiveDifferences(comparison).length, 'difference')}, which the report will list.`,
+  accept: (_turn, state) =>
+    isStoppedAsUntried(state)
+      ? 'Goes on untried, and does not ask again. The report will say so.'
+      : `Goes on despite ${pluralize(listDecisiveDifferences(state.comparison).length, 'difference')}, which the report will list.`,
   'accept all': () => 'Goes on, and does not stop for the same on another node.',
   'take over': ({ node }, { awaitedLease }) =>
     `${awaitedLease ? `${describeLeaseHolder(awaitedLease)}. ` : ''}Take over only if that run has ended and its talosctl has exited, or two nodes may go down together. ${node.name} is checked next, and asks for confirmation.`,

@@ -99,17 +99,20 @@ export function isComparisonDue(run: RunState, moment: ComparisonMoment): boolea
   );
 }
 
+/** The last comparison before talosctl starts. */
+export const getLastMoment = (run: RunState): ComparisonMoment =>
+  getCurrentStep(run)?.nodeState.before?.isDrainedFirst ? 'drained' : 'start';
+
 /**
  * The watch comes once in an upgrade, before the second node or, as control planes may take no pods, the second of its role.
  * If pods can move to a node that was upgraded before, it comes before the first.
  * It follows the drain, or precedes the start if the run does not drain the node.
  */
 export function isPodWatchDue(run: RunState, moment: ComparisonMoment): boolean {
-  const lastMoment = getCurrentStep(run)?.nodeState.before?.isDrainedFirst ? 'drained' : 'start';
   const returned = listReturnedNodes(run, false);
   const alike = returned.filter(({ node }) => node.role === getCurrentStep(run)?.node.role);
   const isSecond = returned.length === 0 ? canTryFromStart(run.plan) : returned.length === 1 || alike.length === 1;
-  return isSecond && run.action === 'upgrade' && run.podWatch !== 'done' && moment === lastMoment;
+  return isSecond && run.action === 'upgrade' && run.podWatch !== 'done' && moment === getLastMoment(run);
 }
 
 /** The nodes whose pods may have nowhere to go at this moment, and what was forecast for them. */

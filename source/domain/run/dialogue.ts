@@ -10,6 +10,7 @@ import { listBlamedSteps } from './move-back.ts';
 import { describeBlame, listMoveBackEffects } from './move-back-text.ts';
 import type { ReportedProgress } from './progress.ts';
 import { getCurrentStep } from './transitions.ts';
+import { adviseOnUntried, describeTried } from './tried.ts';
 import type { NodeCondition, RunState, RunUserChoice } from './types.ts';
 import { getRowForecast, listRowWarnings, listRowWorkers } from './worker-row.ts';
 
@@ -56,7 +57,10 @@ export function describeStepQuestion(state: RunState, maxWarnings = Infinity): r
   const { warnings = [], does = [], meanwhile = [] } = state.pendingConfirmation ?? {};
   const whileDown =
     meanwhile.length > 0 ? [`While ${getCurrentStep(state)?.node.name} is down: ${meanwhile.join('; ')}`] : [];
-  return [...say('warning', limitLines(warnings, maxWarnings)), ...say('fact', [...does, ...whileDown])];
+  return [
+    ...say('warning', limitLines(warnings, maxWarnings)),
+    ...say('fact', [...describeTried(state), ...does, ...whileDown]),
+  ];
 }
 
 /** What the user must see before typing the word for a choice. */
@@ -102,7 +106,7 @@ export function describeStop(state: RunState, errors: readonly string[], maxLine
         maxLines,
       ),
     ),
-    ...say('advice', describeBlame(state)),
+    ...say('advice', [...describeBlame(state), ...adviseOnUntried(state)]),
   ];
 }
 

@@ -25,6 +25,7 @@ import {
   withReportEffect,
   withStorageWait,
 } from './transitions.ts';
+import { noteUntried } from './tried.ts';
 import type {
   RunEvent,
   RunEventOfType,
@@ -195,7 +196,7 @@ function handleEvent(state: RunState, event: RunEvent): RunTransition {
     case 'lease awaited':
       return withoutEffects({ ...state, awaitedLease: event.holder ?? undefined });
     case 'compared':
-      return withoutEffects({ ...state, comparison: event.comparison });
+      return withoutEffects({ ...noteUntried(state, event.comparison), comparison: event.comparison });
     case 'jobs awaited':
       return withoutEffects({ ...state, isAwaitingJobs: event.isWaiting });
     case 'pod watch':

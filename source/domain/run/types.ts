@@ -150,6 +150,20 @@ export interface WorkloadReport {
   readonly excused?: readonly ExcusedItem[] | undefined;
 }
 
+/** The applications that are ready on new nodes, and for how long they have been. */
+export interface TriedApplications {
+  readonly count: number;
+  readonly shortestMs: number;
+  readonly longestMs: number;
+}
+
+/** The workloads on a node that a new node could take. The names of nodes are those in Kubernetes. */
+export interface TriableApplications {
+  readonly from: string;
+  readonly workloads: readonly string[];
+  readonly nodes: readonly { readonly name: string; readonly readySince?: number | undefined }[];
+}
+
 export interface StateBeforeStep {
   readonly version: string;
   readonly bootId: string | null;
@@ -167,6 +181,8 @@ export interface StateBeforeStep {
   readonly workloads?: RecordedWorkloads | undefined;
   /** Set if the node goes down and Kubernetes was read. */
   readonly forecast?: DrainForecast | undefined;
+  /** Set only while no new node runs an application. */
+  readonly triable?: TriableApplications | undefined;
   /** This data has no good copy on another node, so the confirmation names it. */
   readonly onlyCopies?: readonly string[] | undefined;
   /** The version of the default boot entry. It is set only if it is known and not the running version. */
@@ -189,6 +205,8 @@ export interface PendingConfirmation {
   /** What the workers after this one will interrupt. Absent unless they may be confirmed together. */
   readonly ahead?: DrainForecast | undefined;
   readonly laterWarnings?: readonly FoldedWarning[] | undefined;
+  /** Set in an upgrade, if there is a new node and Kubernetes was read. */
+  readonly tried?: TriedApplications | undefined;
   readonly before: StateBeforeStep;
   /** Exactly this command runs, and nothing else. */
   readonly command: PlannedCommand;
@@ -420,6 +438,8 @@ export interface RunState {
   readonly podWatch?: 'running' | 'done' | null | undefined;
   /** The latest one. It is dropped when talosctl starts on the next node. */
   readonly comparison?: Comparison | undefined;
+  /** Why the run has stopped for a version that no application has run on, if it ever has. */
+  readonly untried?: string | undefined;
   readonly isMovingBack?: boolean | undefined;
   /** The addresses of the nodes that were cordoned to move their pods back, until they are seen uncordoned. */
   readonly emptied?: readonly string[] | undefined;

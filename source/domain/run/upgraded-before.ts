@@ -1,3 +1,4 @@
+import type { NodeTaint } from '../forecast/types.ts';
 import { getLastValue } from '../loaded.ts';
 import { getNodeIdentity } from '../machine.ts';
 import type { NodeRecord } from '../node.ts';
@@ -7,7 +8,8 @@ import type { RunPlan, UpgradedNode } from './types.ts';
 
 // A new node is one that runs the target, whichever run put it there.
 
-const controlPlaneTaint = 'node-role.kubernetes.io/control-plane';
+export const isControlPlaneTaint = ({ key, effect }: NodeTaint): boolean =>
+  key === 'node-role.kubernetes.io/control-plane' && effect !== 'PreferNoSchedule';
 
 /** If only the image changes, the version proves nothing. */
 function isRunningTarget({ part, from }: NodePlan, record: NodeRecord, { step, nodes, target }: UpgradePlan): boolean {
@@ -37,7 +39,7 @@ export function listUpgradedBefore(plan: UpgradePlan, input: PlanInput): readonl
       role,
       kubernetesName,
       bootedAt: getBootTime(record),
-      takesPods: !taints.some(({ key, effect }) => key === controlPlaneTaint && effect !== 'PreferNoSchedule'),
+      takesPods: !taints.some(isControlPlaneTaint),
     };
   });
 }

@@ -55,9 +55,7 @@ class MovedPodWatch {
 
   /** Call it while everything is fine. Returns when the watch ends, or null if it has, or there is nothing to watch. */
   advance(): number | null {
-    const { tools, state, dispatch, showMessage } = this.#context;
-    if (this.#restarts.size === 0)
-      showMessage('no application could be tried on the new version: none runs on an upgraded node');
+    const { tools, state, dispatch } = this.#context;
     if (this.#restarts.size === 0 || state().podWatch === 'done') return null;
     this.#until ??= tools.now() + tools.limits.podWatch;
     const status = tools.now() < this.#until ? 'running' : 'done';

@@ -209,6 +209,13 @@ const nodeBeforeStepSchema = z.object({
   // Version 5 has more fields here.
   workloads: z.looseObject({ broken: z.array(itemIdSchema), baseline: nodeBaselineSchema.optional() }).optional(),
   forecast: forecastSchema.optional(),
+  triable: z
+    .object({
+      from: textSchema,
+      workloads: textsSchema,
+      nodes: z.array(z.object({ name: textSchema, readySince: z.number().optional() })),
+    })
+    .optional(),
   onlyCopies: textsSchema.optional(),
   defaultVersion: textSchema.optional(),
   configuration: z
@@ -228,6 +235,7 @@ const confirmationSchema = z.object({
   does: textsSchema.default([]),
   meanwhile: textsSchema,
   folded: foldedWarningsSchema.optional(),
+  tried: z.object({ count: z.int(), shortestMs: z.number(), longestMs: z.number() }).optional(),
   ahead: forecastSchema.optional(),
   laterWarnings: foldedWarningsSchema.optional(),
   warnings: textsSchema,
