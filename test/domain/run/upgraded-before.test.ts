@@ -1,9 +1,16 @@
 import { describe, expect, it } from 'vitest';
+import type { UpgradeChoices } from '../../../source/domain/preflight/plan.ts';
 import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { isComparisonDue, isPodWatchDue, listNewNodes } from '../../../source/domain/run/comparison.ts';
 import { beginMoveBack, listNodesToUncordonFirst, planMoveBack } from '../../../source/domain/run/move-back.ts';
 import { describeBlame } from '../../../source/domain/run/move-back-text.ts';
 import type { UpgradedNode } from '../../../source/domain/run/types.ts';
+import { listUpgradedBefore } from '../../../source/domain/run/upgraded-before.ts';
+import { buildUpgradePlan } from '../../../source/domain/upgrade/make-plan.ts';
+import { addExtension } from '../../helpers/extensions.ts';
+import { type FactOverrides, homelabNode, schematic } from '../../helpers/nodes.ts';
+import { makeChoices } from '../../helpers/plans.ts';
+import { makeInput } from '../upgrade/checks/homelab.ts';
 import { drive, runPlan } from './run-lab.ts';
 
 const canary: UpgradedNode = {
@@ -22,6 +29,30 @@ function drainFirstNode(node: UpgradedNode) {
   run.confirm();
   return run;
 }
+
+describe('the nodes that were upgraded before', () => {
+  function list(facts: FactOverrides, choices: Partial<UpgradeChoices> = {}) {
+    const nodes = [homelabNode('ryzen'), homelabNode('intel', facts), homelabNode('m1mac')];
+    const input = makeInput({ nodes, choices: makeChoices(choices) });
+    return listUpgradedBefore(buildUpgradePlan(input), input);
+  }
+  const intel = { name: 'intel', identity: 'identity-intel', kubernetesName: 'intel', takesPods: true };
+
+  it('are those that run the target, even if they are left out', () => {
+    const facts: FactOverrides = { version: { talosVersion: 'v1.13.9', architecture: 'amd64', platform: 'metal' } };
+    expect(list(facts)).toMatchObject([intel]);
+    expect(list(facts, { leftOut: ['192.168.1.102'] })).toMatchObject([intel]);
+    expect(list({}, { leftOut: ['192.168.1.102'] })).toEqual([]);
+  });
+
+  it('are only those with the new schematic, if just the extensions change', () => {
+    const next = 'ab'.repeat(32);
+    const schematics = [{ from: schematic, to: next, edits: [addExtension('iscsi-tools')] }];
+    const target = { version: 'v1.13.1', image: null, schematics };
+    expect(list({ extensions: { list: [], schematic: next } }, { target })).toMatchObject([intel]);
+    expect(list({}, { target, leftOut: ['192.168.1.102'] })).toEqual([]);
+  });
+});
 
 describe('the drain of the first node', () => {
   it.each([true, false])('is compared and watched if a node that was upgraded before takes pods: %s', (takesPods) => {
