@@ -10,6 +10,7 @@ import { forecast } from './benches/forecast.ts';
 import { keys } from './benches/keys.ts';
 import { link } from './benches/link.ts';
 import { logs } from './benches/logs.ts';
+import { signals } from './benches/signals.ts';
 import { stall } from './benches/stall.ts';
 import { type Bench, type Figure, table } from './report.ts';
 
@@ -23,6 +24,7 @@ const benches: Readonly<Record<string, Bench>> = {
   logs,
   forecast,
   apps,
+  signals,
 };
 
 /** No bench takes longer, in ms: what it waits for then fails, and it tidies up. */

@@ -20,3 +20,6 @@ export function loadKubeletRecording(): readonly RecordedChange[] {
     .map((change) => ({ ...change, at: Math.round(change.at * 1000) }));
   return changes;
 }
+
+/** @param time - e.g. "14:05:30", in UTC on the day of the recording */
+export const atRecordedTime = (time: string): number => Date.parse(`2026-12-30T${time}Z`);

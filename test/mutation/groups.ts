@@ -56,6 +56,12 @@ export const mutationGroups = [
   glue('watch', ['kubernetes/reflector'], ['kubernetes/reflector']),
   glue('watch', ['state/apps/app-watch'], ['state/app-watch*']),
   glue('wait for Jobs', ['domain/run/job-wait'], ['domain/run/job-wait']),
+  group(
+    'canary',
+    ['domain/canary/*', 'domain/run/canary'],
+    ['domain/canary/{judge,collector,disruptions}', 'domain/run/canary'],
+    85,
+  ),
   // A simulated cluster is slow, so only the tests of the handler itself use one.
   ...['await-flaps', 'old-snapshots', 'prepare'].map((name) => handlers(name, name)),
   handlers('{cordon,create-handlers,gate}', '{small-handlers,stubbed/*}'),

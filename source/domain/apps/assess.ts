@@ -1,6 +1,6 @@
 import { formatNameList } from '../count-text.ts';
 import { minuteMs } from '../duration.ts';
-import type { Application, AppOwner, AppPeriod, AppPod, Setback } from './types.ts';
+import type { Application, AppOwner, AppPeriod, AppPod, PodCrash, Setback } from './types.ts';
 
 /** Everything that is known of one workload at this moment. */
 export interface AppEvidence {
@@ -19,8 +19,16 @@ const maxKeptPerApp = 50;
 const graceMs = minuteMs;
 /** A Deployment's default `progressDeadlineSeconds`. */
 const rolloutGraceMs = 10 * minuteMs;
+/** An exit's time moves a little with our estimate of the cluster's clock. */
+const sameExitMs = 5000;
 const minSetbacksOfTrouble = 3;
 const nodeDownProblem = 'its node is down';
+
+/** The kubelet reports one exit twice: as the state, and after the restart as the last state. */
+function isNewCrash(before: AppPod, crash: PodCrash, restarts: number): boolean {
+  if (crash.container !== before.crash?.container || crash.at - before.crash.at > sameExitMs) return true;
+  return before.problem === null && restarts > before.restarts;
+}
 
 /** Returns the workload's setbacks after this change of a pod. A failed probe and the crash that follows it count once. */
 export function noteSetback(
@@ -34,10 +42,7 @@ export function noteSetback(
   if (before?.uid !== pod.uid) {
     return crash ? add({ at: crash.at, crash: crash.reason, readyMs: 0 }) : all;
   }
-  // The kubelet reports one exit twice: as the state, and after the restart as the last state.
-  const isNewCrash =
-    crash && (crash.container !== before.crash?.container || (before.problem === null && restarts > before.restarts));
-  const reason = isNewCrash ? crash.reason : null;
+  const reason = crash && isNewCrash(before, crash, restarts) ? crash.reason : null;
   if (before.problem === null)
     return reason || pod.problem ? add({ at: now, crash: reason, readyMs: now - (before.changedAt ?? now) }) : all;
   if (reason === null) return all;

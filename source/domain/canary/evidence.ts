@@ -1,12 +1,12 @@
 import { minuteMs, secondMs } from '../duration.ts';
-import type { Disruptions, NodeStep } from './disruptions.ts';
+import type { Disruptions, NodeStep, Outage } from './disruptions.ts';
 import { listOccurrences, type SignalKind, type SignalSeries } from './signals.ts';
 
 export interface CanaryContext extends Disruptions {
   readonly now: number;
   /** When the run began. */
   readonly begunAt: number;
-  /** The nodes that have the change, by their names in Kubernetes. `since` is set if an earlier run made it. */
+  /** The nodes that have the change, by their names in Kubernetes. `since` is set if no step shows when they got it. */
   readonly newNodes: ReadonlyMap<string, { readonly name: string; readonly since?: number | undefined }>;
 }
 
@@ -45,33 +45,32 @@ interface Excuse {
 
 const getEnd = ({ to }: { readonly to: number | null }): number => to ?? Number.POSITIVE_INFINITY;
 
-function listExcuses({ kind, subject, node }: SignalSeries, { steps, outages }: CanaryContext): readonly Excuse[] {
-  const isWarning = kind === 'warning' || kind === 'starting';
-  const own = steps
-    .filter((step) => step.node === node)
-    .map((step) => ({ name: 'reboot', from: step.from, to: getEnd(step) }) as const);
-  if (kind === 'boot') return own;
+const isWarning = (kind: SignalKind): boolean => kind === 'warning' || kind === 'starting';
+
+const toOutageExcuse = (outage: Outage): Excuse => ({
+  name: outage.subject === '' ? 'control plane' : 'outage',
+  from: outage.from,
+  to: Math.min(getEnd(outage), outage.from + maxOutageMs),
+});
+
+/** What happened on other nodes, or to other applications. */
+function listOtherExcuses({ kind, subject, node }: SignalSeries, { steps, outages }: CanaryContext): readonly Excuse[] {
+  if (kind === 'boot') return [];
   // Peers warn of any node that is away. But only an API server's absence makes other things fail.
-  const others = steps.flatMap((step) =>
-    step.downAt !== null && (isWarning || step.isControlPlane)
-      ? ({ name: 'control plane', from: step.downAt, to: getEnd(step) } as const)
+  const away = steps.flatMap((step): Excuse | [] =>
+    step.downAt !== null && (isWarning(kind) || step.isControlPlane)
+      ? { name: 'control plane', from: step.downAt, to: getEnd(step) }
       : [],
   );
   const relevant = outages.filter((one) => {
     if (subject === '' && node !== null) return one.subject === '';
-    if (one.subject === subject) return isWarning;
-    return one.isDown || node === null;
+    return (one.isDown || node === null) && (isWarning(kind) || one.subject !== subject);
   });
-  const lacking = relevant.map(
-    ({ subject: other, from, to }) =>
-      ({
-        name: other === '' ? 'control plane' : 'outage',
-        from,
-        to: Math.min(getEnd({ to }), from + maxOutageMs),
-      }) as const,
-  );
-  return [...own, ...others, ...lacking];
+  return [...away, ...relevant.map(toOutageExcuse)];
 }
+
+const listNear = (all: readonly Excuse[], kind: SignalKind, at: number): readonly Excuse[] =>
+  all.filter(({ from, to }) => at >= from - leadMs && at <= to + soonMsByKind[kind]);
 
 /** Null for what counts for neither side: a node's own step, and a node that had the change and lost it. */
 function getGroup(
@@ -88,19 +87,38 @@ function getGroup(
   return at < context.begunAt ? 'before' : 'old';
 }
 
-/** Places each occurrence of a series in the run. */
-export function listSightings(series: SignalSeries, context: CanaryContext): readonly Sighting[] {
-  const { node, kind } = series;
-  const steps = node === null ? context.steps : context.steps.filter((step) => step.node === node);
-  let excuses: readonly Excuse[] | undefined;
-  return listOccurrences(series).flatMap(([at, count]) => {
-    const group = getGroup(node, at, steps, context);
-    if (group === null) return [];
-    if (at < context.begunAt) return { series, at, count, group, excuse: null, isDuring: false };
-    excuses ??= listExcuses(series, context);
-    const near = excuses.filter(({ from, to }) => at >= from - leadMs && at <= to + soonMsByKind[kind]);
-    return { series, at, count, group, excuse: near[0]?.name ?? null, isDuring: near.some(({ to }) => at <= to) };
-  });
+/** Returns a function that places each occurrence of a series in the run. */
+export function createSightingLister(context: CanaryContext): (series: SignalSeries) => readonly Sighting[] {
+  const stepsByNode = Map.groupBy(context.steps, ({ node }) => node);
+  const outagesBySubject = Map.groupBy(context.outages, ({ subject }) => subject);
+  // A storm has thousands of warnings, which share their excuses.
+  const otherExcuses = new Map<string, { all: readonly Excuse[]; bySecond: Map<number, readonly Excuse[]> }>();
+
+  function listOthersNear(series: SignalSeries, at: number): readonly Excuse[] {
+    const { kind, subject, node } = series;
+    const id = `${kind} ${node === null} ${isWarning(kind) ? subject === '' : subject}`;
+    const known = otherExcuses.get(id) ?? { all: listOtherExcuses(series, context), bySecond: new Map() };
+    otherExcuses.set(id, known);
+    const second = Math.round(at / secondMs) * secondMs;
+    const near = known.bySecond.get(second) ?? listNear(known.all, kind, second);
+    known.bySecond.set(second, near);
+    return near;
+  }
+
+  return (series) => {
+    const { node, kind, subject } = series;
+    const steps = stepsByNode.get(node ?? '') ?? [];
+    const own = [
+      ...steps.map((step): Excuse => ({ name: 'reboot', from: step.from, to: getEnd(step) })),
+      ...(isWarning(kind) ? (outagesBySubject.get(subject) ?? []).map(toOutageExcuse) : []),
+    ];
+    return listOccurrences(series).flatMap(([at, count]) => {
+      const group = getGroup(node, at, node === null ? context.steps : steps, context);
+      if (group === null) return [];
+      const near = at < context.begunAt ? [] : [...listNear(own, kind, at), ...listOthersNear(series, at)];
+      return { series, at, count, group, excuse: near[0]?.name ?? null, isDuring: near.some(({ to }) => at <= to) };
+    });
+  };
 }
 
 export const countSightings = (all: readonly Sighting[]): number => all.reduce((sum, { count }) => sum + count, 0);
@@ -112,25 +130,34 @@ const chanceFactor = 3;
 /** So are a few more than that, if it usually happens within this time. */
 const slack = { count: 3, ms: 30 * minuteMs };
 
-/** Occurrences a millisecond, from the first of them until `end`. */
-const getRate = (all: readonly Sighting[], end: number): number =>
-  all.length === 0 ? 0 : countSightings(all) / Math.max(minuteMs, end - Math.min(...all.map(({ at }) => at)));
+/** From the first of them until `end`. */
+const getSpanUntil = (all: readonly Sighting[], end: number): number =>
+  Math.max(minuteMs, end - all.reduce((first, { at }) => Math.min(first, at), end));
 
-/**
- * Whether the time before or the old nodes show these signals about as often.
- * @param usual - sightings of any group, of which those on new nodes are left out
- */
-export function isUsual(
-  found: readonly Sighting[],
-  usual: readonly Sighting[],
-  { now, begunAt }: CanaryContext,
-): boolean {
-  const before = usual.filter(({ group }) => group === 'before');
+/** How often something happens without the change, in occurrences a millisecond. */
+export interface UsualRates {
+  readonly before: number;
+  readonly old: number;
+  readonly oldNodes: number;
+}
+
+/** @param all - sightings of any group, of which those on new nodes are left out */
+export function getUsualRates(all: readonly Sighting[], { now, begunAt }: CanaryContext): UsualRates {
+  const before = all.filter(({ group }) => group === 'before');
   // What old nodes report only because of a reboot or an outage shows what is usual for just as long.
   const isCurrent = ({ at, series }: Sighting): boolean => series.kind === 'warning' && now - at < minuteMs;
-  const old = usual.filter((one) => one.group === 'old' && (one.excuse === null || isCurrent(one)));
-  const oldRate = getRate(old, now) * Math.max(1, countNodes(found) / Math.max(1, countNodes(old)));
-  const rate = Math.max(getRate(before, Math.max(begunAt, ...before.map(({ at }) => at))), oldRate);
-  const spanMs = Math.max(minuteMs, now - Math.min(...found.map(({ at }) => at)));
-  return countSightings(found) <= Math.ceil(chanceFactor * rate * spanMs + Math.min(slack.count, rate * slack.ms));
+  const old = all.filter((one) => one.group === 'old' && (one.excuse === null || isCurrent(one)));
+  const beforeEnd = before.reduce((last, { at }) => Math.max(last, at), begunAt);
+  return {
+    before: countSightings(before) / getSpanUntil(before, beforeEnd),
+    old: countSightings(old) / getSpanUntil(old, now),
+    oldNodes: countNodes(old),
+  };
+}
+
+/** Whether the time before or the old nodes show these signals about as often. */
+export function isUsual(found: readonly Sighting[], { before, old, oldNodes }: UsualRates, now: number): boolean {
+  const rate = Math.max(before, old * Math.max(1, countNodes(found) / Math.max(1, oldNodes)));
+  const expected = rate * getSpanUntil(found, now);
+  return countSightings(found) <= Math.ceil(chanceFactor * expected + Math.min(slack.count, rate * slack.ms));
 }

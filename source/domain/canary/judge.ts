@@ -1,9 +1,17 @@
+import { sortDifferences } from '../compare/compare.ts';
 import type { Difference } from '../compare/types.ts';
 import { formatNameList, joinFirst } from '../count-text.ts';
 import { hourMs, minuteMs, secondMs } from '../duration.ts';
 import { getNamespacePrefix } from './disruptions.ts';
-import { type CanaryContext, countSightings, isUsual, listSightings, type Sighting } from './evidence.ts';
-import type { SignalKind, SignalSeries } from './signals.ts';
+import {
+  type CanaryContext,
+  countSightings,
+  createSightingLister,
+  getUsualRates,
+  isUsual,
+  type Sighting,
+} from './evidence.ts';
+import { type SignalKind, type SignalSeries, signalKinds } from './signals.ts';
 
 // One rule for all signals: what is new or much more frequent on the new nodes, and goes on, is worse. While it may
 // still stop, the run waits. docs/dev/canary.md has the reasons.
@@ -175,28 +183,25 @@ function toDifference(
 
 const countSubjects = (all: readonly Sighting[]): number => new Set(all.map(({ series }) => series.subject)).size;
 
-/** Lists the sightings of other subjects which show that a warning has nothing to do with the change. */
-function listSharedWarnings(
-  all: readonly Sighting[],
-  { newNodes }: JudgeInput,
-): (found: readonly Sighting[]) => readonly Sighting[] {
-  const before = all.filter(({ group }) => group === 'before');
-  const chronic = new Set(before.map(({ series }) => series.subject));
+/** Returns a function that says whether other subjects show that a warning has nothing to do with the change. */
+function createSharedCheck(all: readonly Sighting[], input: JudgeInput): (found: readonly Sighting[]) => boolean {
+  const chronic = new Set(all.flatMap(({ group, series }) => (group === 'before' ? series.subject : [])));
   const warnings = all.filter(({ series }) => series.kind === 'warning');
-  const begunElsewhere = warnings.filter(({ group, series }) => group === 'old' && !chronic.has(series.subject));
-  const beforeByNode = Map.groupBy(
-    warnings.filter(({ group }) => group === 'before'),
-    ({ series }) => series.node,
+  const begun = warnings.filter(({ group, series }) => group === 'old' && !chronic.has(series.subject));
+  const onOldNodes = getUsualRates(listIncidents(begun).length > 1 ? begun : [], input);
+  const anywhere = getUsualRates(all, input);
+  const before = warnings.filter(({ group, series }) => group === 'before' && series.node !== null);
+  const beforeByNode = new Map(
+    [...Map.groupBy(before, ({ series }) => series.node)]
+      .filter(([, own]) => countSubjects(own) > 1)
+      .map(([node, own]) => [node, getUsualRates(own, input)]),
   );
   return (found) => {
     const { node } = getLast(found).series;
     // Nobody knows what a node reported before an earlier run upgraded it.
-    if (newNodes.get(node ?? '')?.since !== undefined) return all;
-    const ofNode = node === null ? [] : (beforeByNode.get(node) ?? []);
-    return [
-      ...(listIncidents(begunElsewhere).length > 1 ? begunElsewhere : []),
-      ...(countSubjects(ofNode) > 1 ? ofNode : []),
-    ];
+    const hasNoBefore = input.newNodes.get(node ?? '')?.since !== undefined;
+    const candidates = [hasNoBefore ? anywhere : onOldNodes, beforeByNode.get(node)];
+    return candidates.some((rates) => rates && isUsual(found, rates, input.now));
   };
 }
 
@@ -212,23 +217,25 @@ function judgeSignature(
     group === 'new' && series.kind !== 'starting' && input.now - at < memoryMs && !isIgnored(series.subject);
   if (!all.some(isFound)) return [];
   const isNovel = all.every(({ group, excuse }) => group === 'new' || excuse !== null);
-  const listShared = listSharedWarnings(all, input);
+  const isShared = createSharedCheck(all, input);
   const unusual = [...Map.groupBy(all, ({ series }) => series.subject)].flatMap(([subject, own]) =>
     [...Map.groupBy(own.filter(isFound), ({ series }) => series.kind)].flatMap(([kind, found]) => {
       const usual = kind === 'unready' ? [...own, ...getProbeFailures(subject)] : own;
-      const isShared = kind === 'warning' && isUsual(found, listShared(found), input);
-      return isShared || isUsual(found, usual, input) ? [] : { subject, kind, found, usual: own };
+      const isFine = (kind === 'warning' && isShared(found)) || isUsual(found, getUsualRates(usual, input), input.now);
+      return isFine ? [] : { subject, kind, found, usual: own };
     }),
   );
   const each = unusual.flatMap(({ subject, kind, found, usual }) => {
     const verdict = decide(found, patternSizeByKind[kind], isNovel, input);
-    return verdict ? toDifference(`signal ${signature} ${subject}`.trim(), verdict, found, usual, input) : [];
+    return verdict ? toDifference(`signal ${subject || signature}`, verdict, found, usual, input) : [];
   });
   if (each.some(({ verdict }) => verdict === 'worse')) return each;
   const together = [...Map.groupBy(unusual, ({ kind }) => kind).values()]
     .filter((same) => same.length >= minSubjects)
     .map((same) => same.flatMap(({ found }) => found).sort((a, b) => a.at - b.at))
-    .filter((found) => listIncidents(found).length >= minSubjects && !isUsual(found, all, input))
+    .filter(
+      (found) => listIncidents(found).length >= minSubjects && !isUsual(found, getUsualRates(all, input), input.now),
+    )
     .flatMap((found) => {
       const verdict = decide(found, minSubjects, false, input);
       const isNews = verdict === 'worse' || (verdict === 'settling' && each.every((one) => one.verdict === 'fine'));
@@ -243,14 +250,18 @@ export function judgeSignals(input: JudgeInput): readonly Difference[] {
   const ignored = new Set([...input.ignored, ...input.changed]);
   const isIgnored = (subject: string): boolean => ignored.has(subject) || ignored.has(getNamespacePrefix(subject));
   const bySubject = Map.groupBy(input.signals, ({ subject }) => subject);
+  const listSightings = createSightingLister(input);
   const toSightings = (all: readonly SignalSeries[]): readonly Sighting[] =>
-    all.flatMap((series) => listSightings(series, input)).sort((a, b) => a.at - b.at);
+    all.flatMap(listSightings).sort((a, b) => a.at - b.at);
   // Kubernetes does not keep when a pod was unready, but it keeps the events that came with it.
   const getProbeFailures = (subject: string) =>
     toSightings(bySubject.get(subject) ?? []).filter(({ group }) => group === 'before');
   const mayCount = ({ kind, node }: SignalSeries): boolean =>
     kind !== 'starting' && (node === null || input.newNodes.has(node));
-  return [...Map.groupBy(input.signals, ({ signature }) => signature)].flatMap(([signature, all]) =>
+  const weightiestFirst = input.signals.toSorted((a, b) => signalKinds.indexOf(b.kind) - signalKinds.indexOf(a.kind));
+  const found = [...Map.groupBy(weightiestFirst, ({ signature }) => signature)].flatMap(([signature, all]) =>
     all.some(mayCount) ? judgeSignature(signature, toSightings(all), isIgnored, getProbeFailures, input) : [],
   );
+  // A crash comes with warnings and a failed probe, but the user reads and accepts one line for each subject.
+  return [...Map.groupBy(sortDifferences(found), ({ key }) => key).values()].flatMap(([worst]) => worst ?? []);
 }

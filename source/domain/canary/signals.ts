@@ -1,10 +1,10 @@
 import { hourMs } from '../duration.ts';
 
 /**
- * The kind says how much one signal weighs (see judge.ts). `starting` comes from a pod that is not ready: the comparison
+ * From light to heavy (see judge.ts). `starting` comes from a pod that is not ready: the comparison
  * waits for such pods, so these signals only show what is usual.
  */
-export const signalKinds = ['warning', 'unready', 'failed', 'crash', 'boot', 'starting'] as const;
+export const signalKinds = ['starting', 'warning', 'unready', 'failed', 'crash', 'boot'] as const;
 
 export type SignalKind = (typeof signalKinds)[number];
 

@@ -87,7 +87,7 @@ function serve(): void {
 
 if (process.argv[1] === import.meta.filename) serve();
 
-function measureHeapMb(): number {
+export function measureHeapMb(): number {
   setFlagsFromString('--expose-gc');
   runInNewContext('gc')();
   return process.memoryUsage().heapUsed / 2 ** 20;

@@ -110,3 +110,13 @@ describe('trouble', () => {
     expect(assess([web(), unready()]).reason).toBe('not ready');
   });
 });
+
+it.each([
+  [4000, null],
+  [110_000, 'exit code 1'],
+])('without a container id, takes an exit %i ms after the last one for the crash %s', (ms, reason) => {
+  const first = { at: 0, reason: 'exit code 1', container: 'main' };
+  const before = web({ crash: first, restarts: 1 });
+  const pod = { ...before, problem: 'not ready', crash: { ...first, at: ms } };
+  expect(noteSetback([], before, pod, ms)[0]?.crash).toBe(reason);
+});

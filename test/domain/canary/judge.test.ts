@@ -103,7 +103,7 @@ describe('a crash', () => {
     const newNodes = new Map([...withNewNodes('m1mac').newNodes, ['intel', { name: 'nuc' }]]);
     expect(judgeAt(1310, signals, { ...twoNodes, newNodes })).toEqual([
       {
-        key: 'signal crash apps/web',
+        key: 'signal apps/web',
         node: null,
         verdict: 'worse',
         text: 'apps/web: crashed with OOMKilled, exit code 137 (4 times on nuc, m1mac; never on other nodes, once before)',
@@ -111,6 +111,15 @@ describe('a crash', () => {
         endsByItself: true,
         failsOn: ['nuc', 'm1mac'],
       },
+    ]);
+  });
+
+  it('is the one line for its subject, unless another signal of it is worse', () => {
+    const listTexts = (now: number) =>
+      judgeAt(now, [warning(every(10, 1010, 1800)), crash([1200])]).map(({ text }) => text);
+    expect([listTexts(1250), listTexts(1320)]).toEqual([
+      [expect.stringContaining('crashed')],
+      [expect.stringContaining('Odd')],
     ]);
   });
 
