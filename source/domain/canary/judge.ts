@@ -178,7 +178,9 @@ function toDifference(
       ? `${describeCount(found)} on ${formatNameList(failsOn)}; ${count('old')} on other nodes, ${count('before')} before`
       : `${describeCount(found)} since the first node; ${count('before')} before`;
   const text = `${subjects.length > 0 ? `${joinFirst(subjects, 3)}: ` : ''}${getLast(found).series.text} (${counts})`;
-  return { key, node: null, verdict, text, extent: 1, endsByItself: true, ...(failsOn.length > 0 && { failsOn }) };
+  const difference = { key, node: null, verdict, text, extent: 1, endsByItself: true };
+  if (subjects.length === 0 && failsOn.length === 1) return { ...difference, node: String(failsOn[0]) };
+  return failsOn.length > 0 ? { ...difference, failsOn } : difference;
 }
 
 const countSubjects = (all: readonly Sighting[]): number => new Set(all.map(({ series }) => series.subject)).size;

@@ -100,7 +100,9 @@ describe('the runs in test/fixtures/canary', () => {
   it.each(listRecordedRuns().filter((name) => name.startsWith('broken')))('%s blames only upgraded nodes', (name) => {
     const run = loadRecordedRun(name);
     const upgraded = [...Object.keys(run.upgradedBefore ?? {}), ...run.moments.flatMap(({ newNodes }) => newNodes)];
-    const blamed = replayRun(run).flatMap(({ differences }) => differences.flatMap(({ failsOn = [] }) => failsOn));
+    const blamed = replayRun(run).flatMap(({ differences }) =>
+      differences.flatMap(({ node, failsOn = [] }) => node ?? failsOn),
+    );
     expect(upgraded).toEqual(expect.arrayContaining([...new Set(blamed)]));
   });
 });

@@ -263,6 +263,11 @@ describe('other signals', () => {
   ])('%s', check);
 });
 
+it('blames a node itself for a signal that is about no application', () => {
+  const [found] = judgeAt(1300, [crash([1100, 1200], { signature: 'condition Ready', subject: '' })]);
+  expect([found?.key, found?.node, found?.failsOn]).toEqual(['signal condition Ready', 'intel', undefined]);
+});
+
 describe('a node that an earlier run upgraded', () => {
   const earlier = { steps: [], newNodes: new Map([['intel', { name: 'intel', since: 0 }]]) };
 

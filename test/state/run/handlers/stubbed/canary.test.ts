@@ -75,7 +75,7 @@ function openRun(task: object = { kind: 'upgrade' }) {
     step: null,
     phase: 'checking',
     nodes: [{ state: 'done', starts: 1 }, waiting],
-  } as RunState;
+  } as unknown as RunState;
   session.noteRun();
   return { ...lab, ...session, run, start, file: path.join(folder, 'run.signals') };
 }
