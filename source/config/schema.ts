@@ -45,19 +45,16 @@ const talosctlSchema = z.strictObject({
 const pollSchema = z.strictObject({
   machineStatus: buildIntervalSchema(
     90,
-    'Seconds between refreshes of stage and readiness. A Talos event triggers a refresh at once. While events cannot be received, this interval is a third as long.',
+    'Seconds between refreshes of stage and readiness. A Talos event triggers one at once. Without events, the interval is a third.',
   ),
-  services: buildIntervalSchema(
-    90,
-    'Seconds between refreshes of the services. Talos events affect it in the same way.',
-  ),
+  services: buildIntervalSchema(90, 'Seconds between refreshes of the services. Talos events affect it likewise.'),
   kubernetes: buildIntervalSchema(
     30,
-    'Seconds between refreshes of the Ready and cordoned state in Kubernetes. Talos sends no events for these.',
+    'Seconds between refreshes of the Ready and cordoned state, which has no Talos events.',
   ),
   etcd: buildIntervalSchema(
     30,
-    'Seconds between refreshes of etcd status and alarms. The member list is refreshed every tenth time, and when these change.',
+    'Seconds between refreshes of etcd status and alarms. Members are refreshed every tenth time, and on changes.',
   ),
   resources: buildIntervalSchema(
     90,
@@ -82,7 +79,7 @@ const logsSchema = z.strictObject({
     .max(1024)
     .default(16)
     .describe('Memory for the lines of all open logs, in megabytes (10^6 bytes). The oldest lines are dropped first.'),
-  tailLines: z.int().min(1).max(100_000).default(500).describe('Number of earlier lines shown when a log is opened.'),
+  tailLines: z.int().min(1).max(100_000).default(500).describe('Earlier lines shown when a log opens.'),
 });
 
 const minorVersionSchema = buildPatternSchema(/^[1-9]\d*\.(0|[1-9]\d*)$/, 'a minor version, e.g. "1.13"');
@@ -148,18 +145,18 @@ const upgradeSchema = z.strictObject({
     .min(0)
     .max(1000)
     .default(20)
-    .describe('How many times to retry a failed `gateCommand` before the run is paused.'),
+    .describe('Retries of a failed `gateCommand` before the run pauses.'),
   soak: buildSecondsSchema(
     0,
     secondsPerDay,
     0,
-    'Seconds to wait between nodes during upgrades, reboots and rollbacks, before `gateCommand` is run and the next node is checked.',
+    'Seconds to wait between nodes in upgrades, reboots and rollbacks, before `gateCommand` and the next check.',
   ),
   steadyTime: buildSecondsSchema(
     0,
     600,
     30,
-    'Seconds that the pods and extension services of a rebooted node must stay ready before the node counts as verified.',
+    'Seconds that pods and extension services must stay ready before a rebooted node is verified.',
   ),
   podWatchTime: buildSecondsSchema(
     0,
@@ -167,6 +164,7 @@ const upgradeSchema = z.strictObject({
     120,
     'Seconds to watch the first pods that move to an upgraded node, before the next node reboots.',
   ),
+  testPodNetwork: z.boolean().default(true).describe('Test the pod network during runs, by calling HTTP probes.'),
   jobWaitTime: buildSecondsSchema(
     0,
     86_400,
@@ -241,7 +239,7 @@ const notifySchema = z.strictObject({
     .default(true)
     .describe('Notify when the health of a node or of etcd has changed for more than a few seconds.'),
   questions: z.boolean().default(true).describe('Notify when an upgrade or another run waits for your answer.'),
-  pause: buildSecondsSchema(0, secondsPerDay, 60, 'The minimum number of seconds between health notifications.'),
+  pause: buildSecondsSchema(0, secondsPerDay, 60, 'Minimum seconds between health notifications.'),
 });
 
 const doctorSchema = z.strictObject({
@@ -294,7 +292,7 @@ export const configSchema = z
     $schema: z
       .string()
       .optional()
-      .describe('The schema of this file, for your editor. It also marks the file as a config.json for talos-tui.'),
+      .describe('The schema for your editor. It also marks the file as belonging to talos-tui.'),
     nodes: z
       .array(addressSchema)
       .min(1)
@@ -341,7 +339,7 @@ export const configSchema = z
           'Its file `talosconfig` is used when no other talosconfig is found.',
       ),
     configCommand: commandLineSchema.describe(
-      'A program and its arguments that print the machine configuration of one node, for folders that a tool generates. ' +
+      'A program and its arguments that print the machine configuration of one node, for generated folders. ' +
         '`{node}` is replaced by its host name, e.g. ["just", "talos", "render-config", "{node}"]. It runs in ' +
         '`configDirectory`, after you have allowed it there, without a shell.',
     ),

@@ -89,6 +89,7 @@ export interface Settings {
     /** The time that a rebooted node's workloads must stay ready, in seconds. */
     readonly steadyTime: number;
     readonly podWatchTime: number;
+    readonly testPodNetwork: boolean;
     readonly jobWaitTime: number;
     readonly gateAtEnds: boolean;
     /** The time without progress after which a difference from the baseline stops a run, in seconds. */

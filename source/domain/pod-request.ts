@@ -10,3 +10,6 @@ export interface PodRequest {
 
 /** `text` is not sanitised yet. */
 export type PodResponse = { readonly text: string } | { readonly problem: string };
+
+/** Where a pod's own `httpGet` probe goes. */
+export type HttpProbe = Pick<PodRequest, 'scheme' | 'port' | 'path'>;

@@ -3,6 +3,7 @@ import { parseTimestamp } from '../domain/age.ts';
 import type { AppOwner, AppPod, PodCrash } from '../domain/apps/types.ts';
 import { summarizeContainerStates } from '../domain/tabs/container-status.ts';
 import type { ContainerReport, PodWarning } from '../domain/tabs/pods.ts';
+import { findHttpProbe } from './http-probe.ts';
 import { builtInOwnerApi, countSchema } from './owners.ts';
 import {
   describeUnreadyPod,
@@ -142,6 +143,7 @@ export function toAppPod(pod: PodObject, aheadMs: number): AppPod {
   const ownerApi = owner?.apiVersion;
   const workload = getWorkloadKey(pod);
   const leavesAt = parseTimestamp(metadata.deletionTimestamp);
+  const probe = findHttpProbe(spec);
   const toOurTime = (at: number | null): number | null => at && at - aheadMs;
   return {
     id: `${metadata.namespace}/${metadata.name}`,
@@ -164,6 +166,7 @@ export function toAppPod(pod: PodObject, aheadMs: number): AppPod {
     ...(leavesAt !== null && { leavesAt: leavesAt - aheadMs }),
     isInCrashLoop: statuses.some(isInCrashLoop),
     ...(isFiller(pod) && { isFiller: true }),
+    ...(probe && { probe }),
     restarts: statuses.reduce((sum, { restartCount }) => sum + restartCount, 0),
     crash: findLastCrash(pod, aheadMs),
     warnings: listWarnings(pod),

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { sanitizeMessage } from '../text/sanitize.ts';
+import { probeFields } from './http-probe.ts';
 import { getOwnerKey } from './placement.ts';
 import { conditionsSchema, listSchema, oneLineSchema, optionalLineSchema, quantitySchema } from './schemas.ts';
 
@@ -61,11 +62,13 @@ export const podObjectSchema = z.object({
       restartPolicy: z.string().nullish(),
       priority: z.number().nullish(),
       runtimeClassName: optionalLineSchema,
+      hostNetwork: z.boolean().nullish(),
       containers: listSchema(
         z.object({
           name: optionalLineSchema,
           image: optionalLineSchema,
           resources: z.object({ limits: limitsSchema }).nullish(),
+          ...probeFields,
         }),
       ),
     })

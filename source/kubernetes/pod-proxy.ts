@@ -7,12 +7,14 @@ const podTimeoutMs = 5000;
 /** A silent pod keeps its connection until the time is up. */
 const maxConnections = 8;
 
+export const toProxyPath = ({ namespace, name, scheme, port, path }: PodRequest): string =>
+  `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${scheme}:${encodeURIComponent(name)}:${port}/proxy${path}`;
+
 async function getFromPod(api: KubernetesClient, request: PodRequest): Promise<PodResponse> {
-  const { namespace, name, scheme, port, path } = request;
-  const target = `${scheme}:${encodeURIComponent(name)}:${port}`;
+  const { namespace, name, port, path } = request;
   const pod = `the pod ${namespace}/${name}`;
   try {
-    const text = await api.text(`/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${target}/proxy${path}`, pod);
+    const text = await api.text(toProxyPath(request), pod);
     return text === null ? { problem: `${path} of ${pod} was not found` } : { text };
   } catch (error) {
     if (!(error instanceof AppError) || error.kind === 'cancelled') throw error;

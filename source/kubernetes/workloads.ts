@@ -50,6 +50,7 @@ function toWorkloadPod(pod: AppPod, aheadMs: number, event?: PodEvent): Workload
     isCrashing: crash !== null && restarts > 0,
     readySince: problem === null && changedAt ? changedAt + aheadMs : undefined,
     restarts,
+    ...(pod.probe && { probe: pod.probe }),
     isUnstable: restarts >= minCrashLoopRestarts && crash !== null && Date.now() - crash.at < stableRunMs,
   };
 }

@@ -13,6 +13,7 @@ export type KubernetesCalls = Pick<ActionDependencies, 'listNodes' | 'deleteNode
     | 'readWorkloads'
     | 'requestReadyz'
     | 'readCordons'
+    | 'reachPods'
   >;
 
 // These modules are imported lazily, because TLS and HTTP are not needed before the first call.
@@ -43,6 +44,8 @@ export function createKubernetesCalls(transport: Transport): KubernetesCalls {
       (await import('../kubernetes/namespaces.ts')).listActiveNamespaces(kubeconfig, dialed(limits)),
     readWorkloads: async (kubeconfig, baseline, daemonNodes, limits, ...rest) =>
       (await importWorkloads()).readWorkloads(kubeconfig, baseline, daemonNodes, dialed(limits), ...rest),
+    reachPods: async (kubeconfig, pods, limits) =>
+      (await import('../kubernetes/reach-pods.ts')).reachPods(kubeconfig, pods, dialed(limits)),
     readCordons: async (kubeconfig, nodes, limits) =>
       (await importLease()).readCordons(kubeconfig, nodes, dialed(limits)),
 

@@ -123,6 +123,7 @@ describe('resolveSettings', () => {
           "releases": [],
           "soak": 0,
           "steadyTime": 30,
+          "testPodNetwork": true,
           "to": null,
           "updateReleases": false,
         },

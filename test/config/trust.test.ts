@@ -51,6 +51,7 @@ describe('a config.json in the working directory', () => {
       drainTimeout: 300,
       steadyTime: 30,
       podWatchTime: 120,
+      testPodNetwork: true,
       patience: 300,
       gateAtEnds: false,
       jobWaitTime: 900,

@@ -52,6 +52,7 @@ export const mutationGroups = [
   group('row of workers', ['domain/run/worker-row'], ['domain/run/worker-row']),
   group('forecast', ['domain/forecast/*'], ['domain/forecast/*']),
   group('comparison', ['domain/compare/*', 'domain/run/comparison'], ['domain/compare/*', 'domain/run/comparison']),
+  group('pod network', ['domain/pod-network/*'], ['domain/pod-network/*']),
   glue('record', ['domain/apps/{assess,ledger,services,wanted}'], ['domain/apps/*', 'kubernetes/app-objects']),
   glue('watch', ['kubernetes/reflector'], ['kubernetes/reflector']),
   glue('watch', ['state/apps/app-watch'], ['state/app-watch*']),

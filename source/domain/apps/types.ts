@@ -1,3 +1,4 @@
+import type { HttpProbe } from '../pod-request.ts';
 import type { PodReport, PodWarning } from '../tabs/pods.ts';
 
 /** Times in the record are by this computer's clock, in ms since the epoch. */
@@ -33,6 +34,8 @@ export interface AppPod extends PodReport {
   readonly isInCrashLoop: boolean;
   /** It has a negative priority and waits for room, which it only gets if no other pod needs it. */
   readonly isFiller?: true;
+  /** Absent for a pod in the host's network. */
+  readonly probe?: HttpProbe;
   readonly restarts: number;
   /** Its latest. A clean exit is none, and neither is the shutdown of its node. */
   readonly crash: PodCrash | null;

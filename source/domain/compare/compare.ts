@@ -5,6 +5,7 @@ import {
   type Comparison,
   type Difference,
   differenceVerdicts,
+  type NetworkReport,
   type WorkloadBaseline,
   type WorkloadOwners,
   type WorkloadReading,
@@ -23,6 +24,7 @@ export interface ComparisonInput extends WorkloadComparisonInput {
   readonly muted: readonly string[];
   /** What the judge of signals has found (see domain/canary). */
   readonly signals?: readonly Difference[];
+  readonly network?: NetworkReport | undefined;
 }
 
 /** What must not restart while a node is verified, or its new pods are watched. */
@@ -104,6 +106,7 @@ export function compareWithBaseline(input: ComparisonInput): Comparison {
     ...nodes.flatMap((node) => compareNode(node, reading, muted)),
     ...(reading ? compareWorkloads(input, reading) : unread),
     ...(input.signals ?? []),
+    ...(input.network?.differences ?? []),
   ];
   const counted = new Set([
     ...Object.entries(baseline ?? {}).flatMap(([key, count]) => (count > 0 && hasReplicas(key) ? key : [])),
@@ -121,6 +124,7 @@ export function compareWithBaseline(input: ComparisonInput): Comparison {
   return {
     workloads: reading && baseline ? { back: counted.size - missing.size, total: counted.size } : null,
     differences: sortDifferences(differences),
+    ...(input.network && { network: input.network.counts }),
   };
 }
 
@@ -156,8 +160,8 @@ export function listRestartCounts({
 }
 
 /** A node is not blamed for pods on nodes that the run has not touched. The comparison before the next node waits for them. */
-export const excuseOtherNodes = ({ workloads, differences }: Comparison): Comparison => ({
-  workloads,
+export const excuseOtherNodes = ({ differences, ...rest }: Comparison): Comparison => ({
+  ...rest,
   differences: sortDifferences(
     differences.map(({ isElsewhere, ...one }) => (isElsewhere ? { ...one, verdict: 'fine' } : one)),
   ),

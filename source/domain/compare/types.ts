@@ -1,6 +1,7 @@
 import type { AppPod } from '../apps/types.ts';
 import type { Placement } from '../forecast/placement.ts';
 import type { NodeTraits } from '../forecast/types.ts';
+import type { HttpProbe } from '../pod-request.ts';
 
 export const itemKinds = [
   'disk',
@@ -95,6 +96,7 @@ export interface WorkloadPod {
   readonly restarts: number;
   /** It keeps crashing, even if it is ready at this moment. */
   readonly isUnstable?: boolean;
+  readonly probe?: HttpProbe;
 }
 
 export interface Workload {
@@ -183,7 +185,25 @@ export interface AcceptedDifference extends Pick<Difference, 'key' | 'node' | 't
   readonly extent: number | null;
 }
 
+interface NodeCount {
+  readonly reachable: number;
+  readonly tested: number;
+}
+
+/** The nodes on which the pod network was tested: those that have changed, and the others. */
+export interface NetworkCounts {
+  readonly new: NodeCount;
+  readonly old: NodeCount;
+}
+
+export interface NetworkReport {
+  readonly differences: readonly Difference[];
+  readonly counts: NetworkCounts;
+}
+
 export interface Comparison {
+  /** Absent if the test is turned off, or no pod has an HTTP probe. */
+  readonly network?: NetworkCounts | undefined;
   /** Null if Kubernetes was not read. */
   readonly workloads: { readonly back: number; readonly total: number } | null;
   /** The worst come first. */

@@ -268,6 +268,7 @@ function handleCheckResult(before: RunState, event: RunEventOfType<'checked'>): 
     plan: withoutOverrides(before.plan, event.endedOverrides ?? []),
     ...(event.baseline && { workloadBaseline: { ...before.workloadBaseline, ...event.baseline } }),
     ...(event.owners && { workloadOwners: { ...before.workloadOwners, ...event.owners } }),
+    ...(event.network && { networkBaseline: { ...before.networkBaseline, ...event.network } }),
   };
   if (!event.isStorageFound || state.storage) return handleChecked(state, event);
   const wasNodeDown = state.nodes.some(({ starts }) => starts > 0);

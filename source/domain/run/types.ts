@@ -10,6 +10,7 @@ import type {
 } from '../compare/types.ts';
 import type { DrainForecast } from '../forecast/types.ts';
 import type { NodeRole } from '../node.ts';
+import type { NetworkBaseline } from '../pod-network/types.ts';
 import type { FollowUpStep, PowerOverride, PowerTask } from '../power/types.ts';
 import type { CheckId, PowerCheckId } from '../preflight/check-list.ts';
 import type { FoldedWarning } from '../preflight/fold-warnings.ts';
@@ -434,6 +435,7 @@ export interface RunState {
   /** Missing until Kubernetes has been read before a node. */
   readonly workloadBaseline?: WorkloadBaseline | undefined;
   readonly workloadOwners?: WorkloadOwners | undefined;
+  readonly networkBaseline?: NetworkBaseline | undefined;
   /** Once in a run, the pods that have moved to an upgraded node are watched before the next one goes down. */
   readonly podWatch?: 'running' | 'done' | null | undefined;
   /** The latest one. It is dropped when talosctl starts on the next node. */
@@ -494,6 +496,7 @@ export type RunEvent =
       /** Only the entries that have changed. */
       readonly baseline?: WorkloadBaseline | undefined;
       readonly owners?: WorkloadOwners | undefined;
+      readonly network?: NetworkBaseline | undefined;
       /** The addresses of emptied nodes that take pods again. */
       readonly uncordoned?: readonly string[] | undefined;
       /** The blockers of these overrides are gone. */

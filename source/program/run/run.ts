@@ -130,6 +130,7 @@ export function openRun(options: OpenRunOptions): RunServices {
     supportFolder: path.join(stateFolder, 'support'),
     talosconfig: talosconfig.path,
     ...createKubernetesCalls(transport),
+    ...(!upgrade.testPodNetwork && { reachPods: undefined }),
     changeGate: engine.changeGate,
     patienceMs,
     jobWaitMs: upgrade.jobWaitTime * 1000,

@@ -7,6 +7,7 @@ import type {
   WorkloadOwners,
   WorkloadReading,
 } from '../../domain/compare/types.ts';
+import type { CallOutcome, NetworkBaseline, ProbedPod } from '../../domain/pod-network/types.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
 import type { ReleaseTable } from '../../domain/releases.ts';
 import type { ComparisonMoment } from '../../domain/run/comparison.ts';
@@ -64,6 +65,7 @@ export interface StepCheckResult extends RecheckResult {
   /** The entries of the cluster's baseline that have changed. */
   readonly baseline?: WorkloadBaseline;
   readonly owners?: WorkloadOwners;
+  readonly network?: NetworkBaseline;
 }
 
 export interface ComparisonReading extends Comparison {
@@ -248,6 +250,18 @@ export interface HandlerOptions {
     owners?: WorkloadOwners,
     recorded?: RecordedPods,
   ) => Promise<WorkloadReading>;
+  /** Absent if `upgrade.testPodNetwork` is off. @throws AppError (free of secrets) */
+  readonly reachPods?:
+    | ((
+        kubeconfig: string,
+        pods: readonly ProbedPod[],
+        limits: ApiCallLimits & {
+          readonly server: { readonly host: string; readonly port: number } | undefined;
+          readonly silenceMs: number;
+          readonly afterReachedMs?: number;
+        },
+      ) => Promise<readonly CallOutcome[]>)
+    | undefined;
   /** `upgrade.patience` */
   readonly patienceMs: number;
   /** The workloads of a rebooted node must stay ready for this long. */

@@ -152,7 +152,7 @@ async function runCheckEffect(
       ? { blocked: worse, found: null, checks: [] }
       : await handlers.check(run, getCurrentRunNode(run, address), action, report, signal).catch(toFailedCheck);
   if (!signal.aborted) onChecks(result.checks);
-  const { blocked, found, endedOverrides, baseline, owners } = result;
+  const { blocked, found, endedOverrides, baseline, owners, network } = result;
   const isStorageFound = run.storage === undefined && handlers.hasStorage();
   return {
     type: 'checked',
@@ -164,6 +164,7 @@ async function runCheckEffect(
     ...(isStorageFound && { isStorageFound }),
     ...(baseline && { baseline }),
     ...(owners && { owners }),
+    ...(network && { network }),
     ...(endedOverrides && { endedOverrides }),
   };
 }

@@ -182,7 +182,10 @@ const forecastSchema = z.array(
   }),
 );
 
+const nodeCountSchema = z.object({ reachable: z.int(), tested: z.int() });
+
 const comparisonSchema = z.object({
+  network: z.object({ new: nodeCountSchema, old: nodeCountSchema }).optional(),
   workloads: z.object({ back: z.int(), total: z.int() }).nullable(),
   differences: z.array(
     z.object({
@@ -317,6 +320,7 @@ const eventSchema: z.ZodType<RunEvent> = z.discriminatedUnion('type', [
     found: confirmationSchema.nullable(),
     baseline: z.record(textSchema, z.int()).optional(),
     owners: z.record(textSchema, textSchema).optional(),
+    network: z.record(textSchema, z.object({ isReached: z.boolean(), onlyOn: textSchema.optional() })).optional(),
     uncordoned: textsSchema.optional(),
     isStorageFound: z.boolean().optional(),
     endedOverrides: z

@@ -1,0 +1,62 @@
+import type { NetworkBaseline, NetworkPath, PathVerdict, PodCallResult, PodNetwork, WorkloadReach } from './types.ts';
+
+const isReached = ({ outcome }: PodCallResult): boolean => outcome === 'reached';
+
+const isKnown = ({ outcome }: PodCallResult): boolean => outcome !== 'unknown';
+
+/** What these calls say about the workloads. A changed node says nothing, since it may be the cause. */
+export function toNetworkBaseline(
+  { changed, controlPlanes }: PodNetwork,
+  results: readonly PodCallResult[],
+): NetworkBaseline {
+  const telling = results.filter((one) => isKnown(one) && !changed.has(one.pod.node));
+  const entries = [...Map.groupBy(telling, ({ pod }) => pod.workload)].map(([key, own]): [string, WorkloadReach] => {
+    const reached = own.filter(isReached);
+    const [onlyOn, second] = new Set(reached.map(({ pod }) => pod.node));
+    const isDoubtful = !second && reached.every(({ pod, from }) => from === null && controlPlanes.includes(pod.node));
+    return [key, { isReached: reached.length > 0, ...(onlyOn && isDoubtful && { onlyOn }) }];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** The calls whose pods should have responded. Of two nodes, at most one is the API server's own. */
+function listMissed(baseline: NetworkBaseline, lost: readonly PodCallResult[]): readonly PodCallResult[] {
+  const missed = lost.filter(({ pod }) => baseline[pod.workload]?.isReached);
+  const places = new Set(missed.map(({ pod }) => baseline[pod.workload]?.onlyOn));
+  return places.has(undefined) || places.size > 1 ? missed : [];
+}
+
+function judgeLoss(missed: readonly PodCallResult[], isExcused: boolean): PathVerdict {
+  if (isExcused || missed.length === 0) return { kind: 'untested' };
+  return { kind: 'lost', pods: [...new Set(missed.map(({ pod }) => pod.name))] };
+}
+
+/**
+ * A path is lost if none of its calls arrived, although they did before or do on unchanged nodes. It is not if
+ * unchanged nodes fail in the same way. Where none is left to compare with, the time before decides alone.
+ */
+export function judgePath(
+  network: PodNetwork,
+  { node, direction }: NetworkPath,
+  results: readonly PodCallResult[],
+): PathVerdict {
+  const known = results.filter(isKnown);
+  const caller = network.servers.length > 0 ? node : null;
+  const isOwn = ({ pod, from }: PodCallResult): boolean =>
+    direction === 'in' ? pod.node === node : from === caller && pod.node !== node;
+  const own = known.filter(isOwn);
+  if (own.length === 0) return { kind: 'unknown' };
+  if (own.some(isReached)) return { kind: 'reached' };
+  const others = known.filter((one) => !isOwn(one));
+  if (direction === 'out') {
+    const same = others.filter(({ pod }) => own.some((one) => one.pod.name === pod.name));
+    return judgeLoss(listMissed(network.baseline, own), same.length > 0 && !same.some(isReached));
+  }
+  const now = Object.entries(toNetworkBaseline(network, others));
+  // Being reached on a single control plane takes nothing from a surer baseline.
+  const news = now.filter(([key, { onlyOn }]) => !onlyOn || !network.baseline[key]);
+  const isEverywhere =
+    !others.some(isReached) &&
+    others.some(({ pod }) => !network.changed.has(pod.node) && network.baseline[pod.workload]?.isReached);
+  return judgeLoss(listMissed({ ...network.baseline, ...Object.fromEntries(news) }, own), isEverywhere);
+}

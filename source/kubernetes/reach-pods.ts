@@ -1,0 +1,73 @@
+import type { IncomingMessage } from 'node:http';
+import * as z from 'zod';
+import type { CallOutcome, ProbedPod } from '../domain/pod-network/types.ts';
+import { type ApiRequestOptions, type KubernetesClient, withKubernetesClient } from './api.ts';
+import { toProxyPath } from './pod-proxy.ts';
+import { parseJsonOrUndefined } from './status.ts';
+
+export interface ReachOptions extends ApiRequestOptions {
+  /** A pod that is silent for this long is lost. The API server itself would wait for 30 s. */
+  readonly silenceMs: number;
+  /** Replaces `silenceMs` each time that a pod is reached. */
+  readonly afterReachedMs?: number | undefined;
+}
+
+const statusSchema = z.object({ kind: z.literal('Status'), message: z.string().default('') });
+const maxStatusBytes = 4096;
+
+/** The API server's proxy puts this before the error of its connection. */
+const proxyErrorPrefix = 'error trying to reach service: ';
+const lostPattern = /i\/o timeout|timed out|no route to host|network is unreachable/;
+/** Only the pod's side of the connection causes these. */
+const reachedPattern = /connection refused|connection reset|tls: |malformed HTTP|HTTP response to HTTPS client|EOF/;
+
+/** Reads only as much of a failure as it takes to tell the API server's own from the pod's. */
+async function toOutcome(response: IncomingMessage): Promise<CallOutcome> {
+  const { statusCode = 0, headers } = response;
+  if (statusCode < 400) return 'reached';
+  // A load balancer sets no audit ID, and a busy API server refuses in plain text.
+  if (!headers['audit-id'] || statusCode === 429) return 'unknown';
+  let text = '';
+  for await (const chunk of response) {
+    text += chunk;
+    if (text.length > maxStatusBytes) break;
+  }
+  const { data: status } = statusSchema.safeParse(parseJsonOrUndefined(text));
+  if (!status) return 'reached';
+  if (!status.message.startsWith(proxyErrorPrefix)) return 'unknown';
+  if (lostPattern.test(status.message)) return 'lost';
+  return reachedPattern.test(status.message) ? 'reached' : 'unknown';
+}
+
+async function callPod(api: KubernetesClient, { name: id, probe }: ProbedPod): Promise<CallOutcome> {
+  const [namespace = '', name = ''] = id.split('/');
+  const response = await api.stream(toProxyPath({ namespace, name, ...probe }));
+  return toOutcome(response).finally(() => response.destroy());
+}
+
+/**
+ * Has the API server send each pod the GET of its own probe, and says in the same order whether it arrived. No response is kept.
+ * @throws AppError if the API server does not respond, so that its silence is not taken for that of the pods
+ */
+export function reachPods(
+  kubeconfig: string,
+  pods: readonly ProbedPod[],
+  { silenceMs, afterReachedMs, ...limits }: ReachOptions,
+): Promise<readonly CallOutcome[]> {
+  const options = { ...limits, timeoutMs: limits.timeoutMs + silenceMs, maxConnections: pods.length + 1 };
+  return withKubernetesClient(kubeconfig, options, async (api) => {
+    const outcomes: (CallOutcome | null)[] = pods.map(() => null);
+    const { promise: silence, resolve: giveUp } = Promise.withResolvers<void>();
+    let timer = setTimeout(giveUp, silenceMs);
+    const calls = pods.map(async (pod, index) => {
+      outcomes[index] = await callPod(api, pod).catch(() => 'unknown' as const);
+      if (outcomes[index] !== 'reached' || afterReachedMs === undefined) return;
+      clearTimeout(timer);
+      timer = setTimeout(giveUp, afterReachedMs);
+    });
+    await Promise.race([Promise.all(calls), silence]);
+    clearTimeout(timer);
+    if (outcomes.includes(null) && !outcomes.includes('reached')) await api.get('/version', 'its version');
+    return outcomes.map((outcome) => outcome ?? 'lost');
+  });
+}

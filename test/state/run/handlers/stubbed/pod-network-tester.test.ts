@@ -1,0 +1,65 @@
+import { expect, it, vi } from 'vitest';
+import type { NetworkBaseline } from '../../../../../source/domain/pod-network/types.ts';
+import { listReturnedNodes } from '../../../../../source/domain/run/comparison.ts';
+import type { HandlerOptions } from '../../../../../source/state/run/effect-handlers.ts';
+import { PodNetworkTester } from '../../../../../source/state/run/handlers/pod-network-tester.ts';
+import { comparedNode } from '../../../../domain/compare/compare-lab.ts';
+import { probe, reached } from '../../../../domain/pod-network/network-lab.ts';
+import { before } from '../../../../domain/run/run-lab.ts';
+import { podOn, workloadReading } from '../../../../helpers/workloads.ts';
+import { m1mac, runOf, signal, stubHandlers } from './handler-stubs.ts';
+
+const names = ['m1mac', 'old'];
+const reading = workloadReading(
+  { web: { pods: names.map((node) => podOn(node, null, { name: `shop/${node}`, probe })) } },
+  { nodes: new Map(names.map((name) => [name, { kernel: null, labels: {}, devices: {}, readySince: 1 }])) },
+);
+const workloads = { broken: [], baseline: comparedNode({ kubernetesName: 'm1mac' }).baseline };
+const afterFirst = runOf([{ state: 'done', starts: 1, before: { ...before, workloads } }, {}]);
+
+function open(lostOn: string | null) {
+  const lab = stubHandlers();
+  const reachPods = vi.fn<NonNullable<HandlerOptions['reachPods']>>(async (_, pods) =>
+    pods.map(({ node }) => (node === lostOn ? 'lost' : 'reached')),
+  );
+  const tester = new PodNetworkTester({ ...lab.options, reachPods });
+  const changed = listReturnedNodes(afterFirst, false);
+  const test = (networkBaseline: NetworkBaseline = { web: reached }, isLatestBack = true) =>
+    tester.test({ ...afterFirst, networkBaseline }, reading, { changed, isLatestBack }, signal);
+  return { ...lab, reachPods, tester, test };
+}
+
+it('tests a healthy node once, without talosctl', async () => {
+  const { test, reachPods, takeReads } = open(null);
+  const counts = { new: { reachable: 1, tested: 1 }, old: { reachable: 1, tested: 1 } };
+  expect([await test(), await test()]).toEqual([1, 2].map(() => ({ differences: [], counts })));
+  expect([reachPods.mock.calls.length, takeReads()]).toEqual([2, []]);
+});
+
+it('calls a node worse if its pods stay silent for two minutes', async () => {
+  const { test } = open('m1mac');
+  expect((await test())?.differences).toMatchObject([{ verdict: 'settling', failsOn: ['m1mac'] }]);
+  vi.advanceTimersByTime(120_000);
+  expect(await test()).toMatchObject({
+    differences: [{ verdict: 'worse' }],
+    counts: { new: { reachable: 0, tested: 1 } },
+  });
+});
+
+it('sends nothing if nothing was ever reached, or before the kubelet has reported', async () => {
+  const { test, reachPods } = open('m1mac');
+  await test({ web: { isReached: false } });
+  await test({ web: reached }, false);
+  expect(reachPods).not.toHaveBeenCalled();
+});
+
+it('uses the cluster endpoint if no API server responds at its own address', async () => {
+  const { tester, reachPods, requestReadyz } = open(null);
+  requestReadyz.mockResolvedValue({ kind: 'silent', problem: 'timed out' });
+  expect(await tester.record(runOf(), reading, m1mac, signal)).toEqual({ network: { web: reached } });
+  expect(reachPods.mock.calls.map(([, , { server }]) => server)).toEqual([undefined]);
+});
+
+it('records nothing if the test is turned off', async () => {
+  expect(await new PodNetworkTester(stubHandlers().options).record(runOf(), reading, m1mac, signal)).toEqual({});
+});
