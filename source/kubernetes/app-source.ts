@@ -6,7 +6,7 @@ import { parseAppOwner, parseAppPod } from './app-objects.ts';
 import { endpointSlicesPath, parseEndpointSlice } from './endpoint-slices.ts';
 import { toConnectionError } from './failures.ts';
 import { createOwnerReader } from './owners.ts';
-import { Reflector, type ReflectorEvents } from './reflector.ts';
+import { getClockLead, Reflector, type ReflectorEvents } from './reflector.ts';
 import type { ApiRequestOptions } from './requests.ts';
 import { parseNodeConditions, parseWarningEvent } from './signal-objects.ts';
 
@@ -22,6 +22,16 @@ async function readCustomOwners(api: KubernetesClient, ledger: AppLedger): Promi
   // One at a time leaves the other connections to the watches.
   for (const { key, api: version } of due) ledger.setCustomOwner(key, await readOwner(key, version));
   return true;
+}
+
+async function readChangeTimes(api: KubernetesClient, listener: ClusterListener | undefined): Promise<void> {
+  const due = listener?.takeObjectsToRead(Date.now()) ?? [];
+  if (due.length === 0) return;
+  const readObject = createOwnerReader(api);
+  for (const { key, api: version } of due) {
+    const { changedAt = 0 } = await readObject(key, version || undefined);
+    listener?.onObjectRead(key, changedAt - getClockLead(api));
+  }
 }
 
 const createListenerReflectors = (listener: ClusterListener) => [
@@ -123,6 +133,7 @@ export function createAppSource(ledger: AppLedger) {
         if (isReadingOwners) return;
         isReadingOwners = true;
         while (isOpen && (await readCustomOwners(api, ledger))) if (isOpen && behind.size === 0) onCurrent();
+        await readChangeTimes(api, events.listener);
         isReadingOwners = false;
       }
 

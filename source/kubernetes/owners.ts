@@ -10,7 +10,20 @@ import { discoverApiGroups } from './storage-systems.ts';
 
 export const countSchema = z.number().optional().catch(undefined);
 const ownerSchema = z.object({
-  metadata: z.object({ deletionTimestamp: z.string().nullish(), generation: countSchema }).nullish(),
+  metadata: z
+    .object({
+      deletionTimestamp: z.string().nullish(),
+      generation: countSchema,
+      creationTimestamp: z.string().nullish(),
+      managedFields: listSchema(
+        z.object({
+          time: z.string().nullish(),
+          subresource: z.string().nullish(),
+          fieldsV1: z.object({ 'f:spec': z.unknown() }).partial().nullish(),
+        }),
+      ),
+    })
+    .nullish(),
   spec: z
     .looseObject({
       replicas: countSchema,
@@ -42,6 +55,15 @@ function isSuspended({ spec, status }: z.output<typeof ownerSchema>): boolean {
   const switches = Object.entries(spec ?? {}).flatMap(([name, value]) => (value === true ? name : []));
   const conditions = status?.conditions.flatMap((one) => (one.status === 'True' ? one.type : [])) ?? [];
   return [...switches, ...conditions, status?.phase, status?.state].some((word) => suspendedPattern.test(word ?? ''));
+}
+
+/** Controllers write the status and annotations all the time, and autoscalers the scale. */
+function getChangeTime({ metadata }: z.output<typeof ownerSchema>): number {
+  const edits =
+    metadata?.managedFields.filter(({ subresource, fieldsV1 }) => !subresource && fieldsV1?.['f:spec']) ?? [];
+  return Math.max(
+    ...[metadata?.creationTimestamp, ...edits.map(({ time }) => time)].map((time) => Date.parse(time ?? '') || 0),
+  );
 }
 
 const resourcesSchema = z.object({
@@ -96,6 +118,7 @@ async function readOwnerFrom(
   return {
     wanted,
     generation: owner.metadata?.generation,
+    changedAt: getChangeTime(owner),
     ...(isSuspended(owner) && { isSuspended: true }),
     ...(Number(status?.readyReplicas ?? status?.readyInstances) >= Number(wanted) && { isComplete: true }),
     nodeSelector: spec?.template?.spec?.nodeSelector ?? {},

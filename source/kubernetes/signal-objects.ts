@@ -11,7 +11,12 @@ const eventSchema = z.object({
   metadata: z
     .object({ uid: optionalLineSchema, name: optionalLineSchema, creationTimestamp: timestampSchema })
     .nullish(),
-  involvedObject: z.object({ kind: optionalLineSchema, namespace: optionalLineSchema, name: optionalLineSchema }),
+  involvedObject: z.object({
+    apiVersion: optionalLineSchema,
+    kind: optionalLineSchema,
+    namespace: optionalLineSchema,
+    name: optionalLineSchema,
+  }),
   type: optionalLineSchema,
   reason: optionalLineSchema,
   message: z
@@ -49,6 +54,7 @@ export function parseWarningEvent(item: unknown, aheadMs = 0): WarningEvent | nu
   return {
     id: metadata?.uid || metadata?.name || `${involvedObject.name} ${reason}`,
     kind: involvedObject.kind,
+    apiVersion: involvedObject.apiVersion,
     object: `${involvedObject.namespace}/${involvedObject.name}`,
     host: data.source?.host || data.reportingInstance,
     reason,

@@ -35,9 +35,9 @@ export const loadRecordedRun = (name: string): RecordedRun =>
   JSON.parse(gunzipSync(readFileSync(join(folder, `${name}.json.gz`))).toString());
 
 /** Does what `createAppSource` does with a change. */
-function openCluster() {
+function openCluster(begunAt: number) {
   const ledger = new AppLedger();
-  const record = new CanaryRecord((id) => ledger.findPod(id));
+  const record = new CanaryRecord((id) => ledger.findPod(id), begunAt);
   const { collector } = record;
   const down = new Set<string>();
 
@@ -97,7 +97,7 @@ export function replayRun({
   moments,
   changes,
 }: RecordedRun): readonly Judgement[] {
-  const { ledger, record, apply } = openCluster();
+  const { ledger, record, apply } = openCluster(begunAt);
   for (const change of listObjectsAt(changes, begunAt)) apply(change, begunAt);
   const bySecond = Map.groupBy(changes, ({ at }) => Math.ceil((at - begunAt) / 1000));
   const earlier = Object.entries(upgradedBefore).map(([name, since]) => [name, { name, since }] as const);

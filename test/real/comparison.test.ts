@@ -202,6 +202,7 @@ describe.skipIf(lacksKubernetes)('the before/after workload comparison, with rea
       {
         wanted: 1,
         generation: 1,
+        changedAt: expect.closeTo(Date.now(), -6),
         nodeSelector,
         pods: [expect.objectContaining({ problem: 'CrashLoopBackOff, exit code 3', restarts: 6 })],
       },

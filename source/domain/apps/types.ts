@@ -63,6 +63,8 @@ export interface CustomOwner {
   /** Undefined if it does not say. */
   readonly wanted?: number | undefined;
   readonly generation?: number | undefined;
+  /** When it was created, or its spec was last edited, by the cluster's clock. */
+  readonly changedAt?: number;
   readonly isRemoved?: boolean;
   /** With `isRemoved`: no API serves its kind, so that is only certain once its pods are gone. */
   readonly isKindUnknown?: boolean;
@@ -137,6 +139,7 @@ export interface WarningEvent {
   /** The kind and "NAMESPACE/NAME" of the object that it is about. */
   readonly kind: string;
   readonly object: string;
+  readonly apiVersion: string;
   /** Who reported it. For a kubelet, that is the name of its node. */
   readonly host: string;
   readonly reason: string;
@@ -144,6 +147,13 @@ export interface WarningEvent {
   readonly count: number;
   readonly firstAt: number;
   readonly lastAt: number;
+}
+
+export interface ObjectReference {
+  /** "KIND NAMESPACE/NAME" */
+  readonly key: string;
+  /** Its API version, if that is known. */
+  readonly api: string | undefined;
 }
 
 export interface NodeConditions {
@@ -161,6 +171,9 @@ export interface ClusterListener {
   onEvent(event: WarningEvent): void;
   onNode(node: NodeConditions, now: number): void;
   onNodeRemoved(name: string): void;
+  /** The objects of which it wants to know when they were last created or edited. */
+  takeObjectsToRead(now: number): readonly ObjectReference[];
+  onObjectRead(key: string, changedAt: number): void;
   /** Everything up to now has been delivered. */
   onCurrent(now: number): void;
 }

@@ -1,5 +1,5 @@
 import { noteSetback } from '../apps/assess.ts';
-import type { AppPod, ClusterListener, NodeConditions, Setback, WarningEvent } from '../apps/types.ts';
+import type { AppPod, ClusterListener, NodeConditions, ObjectReference, Setback, WarningEvent } from '../apps/types.ts';
 import { minuteMs, secondMs } from '../duration.ts';
 import { type Occurrence, type Signal, type SignalLog, spreadOccurrences, toSubject } from './signals.ts';
 
@@ -12,6 +12,11 @@ const lateLeaveMs = 30 * secondMs;
 /** A state that lasts is a signal this often. */
 const repeatMs = 30 * secondMs;
 const maxCountedEvents = 20_000;
+/** A CronJob names each Job after its scheduled time, in minutes. */
+const cronJobRunPattern = /-\d{8}$/;
+/** An object that keeps warning is read this often, to see whether somebody has changed it. */
+const objectReadIntervalMs = minuteMs;
+const maxReadObjects = 50;
 
 /** 128 plus a signal's number. 143 is SIGTERM, which a program may also choose. */
 const isKilledBySignal = (exitCode = 0): boolean => exitCode > 128 && exitCode < 160 && exitCode !== 143;
@@ -29,6 +34,9 @@ interface CollectorOptions {
   readonly findPod: (id: string) => AppPod | undefined;
   /** The log has everything up to this time, from before a resume. */
   readonly knownUntil: number;
+  readonly begunAt: number;
+  /** Somebody has created or edited an object of this subject during the run. */
+  readonly onChanged: (subject: string) => void;
 }
 
 /** Turns what Kubernetes reports into signals. What the first lists tell of the past gives the time before the run. */
@@ -36,6 +44,9 @@ export class SignalCollector implements ClusterListener {
   readonly #log: SignalLog;
   readonly #findPod: CollectorOptions['findPod'];
   readonly #knownUntil: number;
+  readonly #begunAt: number;
+  readonly #onChanged: CollectorOptions['onChanged'];
+  readonly #warningObjects = new Map<string, { api: string; subject: string; dueAt: number; hasWarned: boolean }>();
   readonly #nodes = new Map<string, NodeConditions>();
   readonly #eventCounts = new Map<string, number>();
   /** The latest time of any event whose count was forgotten. */
@@ -51,7 +62,9 @@ export class SignalCollector implements ClusterListener {
   /** The log has everything up to this time. */
   heardAt: number;
 
-  constructor({ log, findPod, knownUntil }: CollectorOptions) {
+  constructor({ log, findPod, knownUntil, begunAt, onChanged }: CollectorOptions) {
+    this.#begunAt = begunAt;
+    this.#onChanged = onChanged;
     this.#log = log;
     this.#findPod = findPod;
     this.#knownUntil = knownUntil;
@@ -95,7 +108,7 @@ export class SignalCollector implements ClusterListener {
 
   /** A Job that somebody has started during the run has no time before to compare with. Its second run has. */
   #isOneOff(subject: string, { id, workload, owner = id, isStatic }: AppPod): boolean {
-    if (workload !== null || isStatic) return false;
+    if (workload !== null || isStatic || cronJobRunPattern.test(owner)) return false;
     const only = this.#onlyOwners.get(subject);
     const isOnly = this.hasListed && (only === undefined || only === owner);
     this.#onlyOwners.set(subject, isOnly ? owner : null);
@@ -137,8 +150,34 @@ export class SignalCollector implements ClusterListener {
     const kind = objectKind === 'Pod' ? getPodEventKind(pod, event.lastAt) : 'warning';
     const node = pod?.node || this.#findNode(event);
     const subject = objectKind === 'Node' ? '' : toSubject(object, node);
-    const text = `${objectKind === 'Pod' || objectKind === 'Node' ? '' : `${objectKind}: `}${reason}: ${message}`;
-    if (kind) this.#add({ signature: `event ${reason}`, kind, subject, node, text }, occurrences);
+    const isOfNode = objectKind === 'Pod' || objectKind === 'Node';
+    const text = `${isOfNode ? '' : `${objectKind}: `}${reason}: ${message}`;
+    if (!kind || (pod && this.#isOneOff(subject, pod))) return;
+    this.#add({ signature: `event ${reason}`, kind, subject, node, text }, occurrences);
+    if (!isOfNode && event.count > 1 && event.lastAt > this.#begunAt) this.#planRead(event, subject);
+  }
+
+  #planRead({ kind, object, apiVersion }: WarningEvent, subject: string): void {
+    const key = `${kind} ${object}`;
+    const known = this.#warningObjects.get(key);
+    if (known) known.hasWarned = true;
+    else if (this.#warningObjects.size < maxReadObjects)
+      this.#warningObjects.set(key, { api: apiVersion, subject, dueAt: 0, hasWarned: true });
+  }
+
+  takeObjectsToRead(now: number): readonly ObjectReference[] {
+    return [...this.#warningObjects].flatMap(([key, one]) => {
+      if (one.dueAt > now) return [];
+      if (!one.hasWarned) this.#warningObjects.delete(key);
+      const due = one.hasWarned ? { key, api: one.api } : [];
+      Object.assign(one, { dueAt: now + objectReadIntervalMs, hasWarned: false });
+      return due;
+    });
+  }
+
+  onObjectRead(key: string, changedAt: number): void {
+    const subject = this.#warningObjects.get(key)?.subject;
+    if (subject && changedAt > this.#begunAt) this.#onChanged(subject);
   }
 
   #takeNewOccurrences({ id, count, firstAt, lastAt }: WarningEvent): readonly Occurrence[] {
@@ -225,7 +264,7 @@ function getPodEventKind(pod: AppPod | undefined, at: number): Signal['kind'] | 
   if (!pod) return 'starting';
   if (pod.isLeaving) return at > Number(pod.leavesAt) ? 'warning' : null;
   if (pod.problem === null && at > Number(pod.changedAt)) return 'warning';
-  if (at - Number(pod.createdAt) < startMs) return null;
   // Nothing else waits for the pod of a Job.
-  return pod.workload === null && !pod.isStatic && pod.node !== '' ? 'warning' : 'starting';
+  if (pod.workload === null && !pod.isStatic && pod.node !== '') return 'warning';
+  return at - Number(pod.createdAt) < startMs ? null : 'starting';
 }

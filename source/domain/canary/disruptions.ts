@@ -100,6 +100,10 @@ export class DisruptionLog {
     this.#apps = apps;
   }
 
+  noteChanged(subject: string): void {
+    this.#changed.add(subject);
+  }
+
   #openOutages(all: readonly Pick<Outage, 'subject' | 'isDown'>[], now: number): void {
     const open = new Set(this.#outages.filter(({ to }) => to === null).map(getOutageId));
     const added = all.filter((one) => !open.has(getOutageId(one))).map((one) => ({ ...one, from: now, to: null }));

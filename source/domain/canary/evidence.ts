@@ -6,6 +6,8 @@ export interface CanaryContext extends Disruptions {
   readonly now: number;
   /** When the run began. */
   readonly begunAt: number;
+  /** `upgrade.patience`: for how long something may keep happening after a reboot or a move. */
+  readonly patienceMs: number;
   /** The nodes that have the change, by their names in Kubernetes. `since` is set if no step shows when they got it. */
   readonly newNodes: ReadonlyMap<string, { readonly name: string; readonly since?: number | undefined }>;
 }

@@ -18,11 +18,17 @@ export class CanaryRecord {
   /** Up to this time, the signals come from before a resume. It is 0 for a new run. */
   readonly resumedFrom: number;
 
-  constructor(findPod: (id: string) => AppPod | undefined, saved?: SavedCanary) {
+  constructor(findPod: (id: string) => AppPod | undefined, begunAt: number, saved?: SavedCanary) {
     this.signals = new SignalLog(saved?.signals);
     this.disruptions = new DisruptionLog(saved);
     this.resumedFrom = saved?.knownUntil ?? 0;
-    this.collector = new SignalCollector({ log: this.signals, findPod, knownUntil: this.resumedFrom });
+    this.collector = new SignalCollector({
+      log: this.signals,
+      findPod,
+      knownUntil: this.resumedFrom,
+      begunAt,
+      onChanged: (subject) => this.disruptions.noteChanged(subject),
+    });
   }
 
   get current(): SavedCanary {

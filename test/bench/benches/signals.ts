@@ -41,7 +41,7 @@ export async function signals(): Promise<readonly Figure[]> {
   }
   const apps = ledger.settle(begunAt);
   const emptyMb = measureHeapMb();
-  const record = new CanaryRecord((id) => ledger.findPod(id));
+  const record = new CanaryRecord((id) => ledger.findPod(id), begunAt);
   for (const pod of ledger.listPods()) record.collector.onPod(undefined, pod, begunAt);
   record.collector.onCurrent(begunAt);
   record.disruptions.noteApps(apps, begunAt);

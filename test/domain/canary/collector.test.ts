@@ -28,7 +28,7 @@ const nodeWith = (bootId: string, ...bad: string[]) => ({
 /** Times are in seconds. The first lists arrive at 1000. */
 function open(pods: readonly AppPod[] = [web], saved?: SavedCanary) {
   const ledger = new AppLedger();
-  const record = new CanaryRecord((id) => ledger.findPod(id), saved);
+  const record = new CanaryRecord((id) => ledger.findPod(id), 900_000, saved);
   const { collector } = record;
   function put(seconds: number, pod: AppPod): void {
     const before = ledger.findPod(pod.id);
@@ -44,7 +44,16 @@ function open(pods: readonly AppPod[] = [web], saved?: SavedCanary) {
     put,
     warn: (seconds: number, more: Partial<WarningEvent> = {}) =>
       collector.onEvent({
-        ...{ id: 'one', kind: 'Pod', object: web.id, host: '', reason: 'Odd', message: 'it is odd', count: 1 },
+        ...{
+          id: 'one',
+          kind: 'Pod',
+          apiVersion: 'v1',
+          object: web.id,
+          host: '',
+          reason: 'Odd',
+          message: 'it is odd',
+          count: 1,
+        },
         ...{ firstAt: seconds * 1000, lastAt: seconds * 1000, ...more },
       }),
     list: () =>
@@ -204,6 +213,7 @@ describe('an event', () => {
     ['has become ready since', { changedAt: 1_105_000, createdAt: 1_000_000 }, undefined],
     ['has been unready for long', { problem: 'not ready' }, 'starting'],
     ['belongs to a Job and cannot start', { problem: 'starting', workload: null }, 'warning'],
+    ['belongs to a Job and is just starting', { problem: 'starting', workload: null, createdAt: 1_099_000 }, 'warning'],
     ['belongs to a Job and waits for a node', { problem: 'not scheduled', workload: null, node: '' }, 'starting'],
     ['is gone', { id: 'apps/other' }, 'starting'],
   ])('about a pod that %s has the kind %s', (_, more, kind) => {
@@ -211,6 +221,39 @@ describe('an event', () => {
     warn(1100);
     expect(record.signals.list()[0]?.kind).toBe(kind);
   });
+
+  it('about the pod of a new Job counts only if a CronJob has started that', () => {
+    const { put, warn, list } = open();
+    for (const owner of ['debug', 'sync-29000001']) {
+      put(1100, { ...job, owner, id: `apps/${owner}` });
+      warn(1110, { id: owner, object: `apps/${owner}` });
+    }
+    expect(list()).toEqual(['warning | event Odd | apps/sync | intel | 1110']);
+  });
+
+  it.each([
+    [950_000, ['apps/web']],
+    [850_000, []],
+  ])(
+    'that repeats has its object read once a minute; if that was edited at %i, %j counts as changed',
+    (changedAt, changed) => {
+      const { warn, collector, record } = open();
+      const takeAt = (seconds: number) =>
+        collector
+          .takeObjectsToRead(seconds * 1000)
+          .map(({ key }) => key)
+          .join();
+      warn(1100, { kind: 'HelmRelease' });
+      warn(1100, { id: 'pod', count: 2 });
+      expect(takeAt(1100)).toBe('');
+      warn(1110, { kind: 'HelmRelease', count: 2 });
+      expect(takeAt(1110)).toBe('HelmRelease apps/web-1');
+      collector.onObjectRead('HelmRelease apps/web-1', changedAt);
+      warn(1120, { kind: 'HelmRelease', count: 3 });
+      expect([takeAt(1160), takeAt(1170), takeAt(1300)]).toEqual(['', 'HelmRelease apps/web-1', '']);
+      expect(record.current.changed).toEqual(changed);
+    },
+  );
 
   it('is not counted again after a resume', () => {
     const first = open();

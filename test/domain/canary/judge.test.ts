@@ -27,7 +27,24 @@ const old = { node: 'ryzen' };
 describe('a crash', () => {
   it.each<Case>([
     ['is waited for as long as a second would take', [crash([1100])], '1100 settling, 1310 fine'],
-    ['after a short life is waited for less', [crash([1100], { uptimeMs: 20_000 })], '1100 settling, 1190 fine'],
+    ['after a short life is waited for less', [crash([1200], { uptimeMs: 20_000 })], '1200 settling, 1290 fine'],
+    [
+      'after short lives may repeat soon after the reboot',
+      [crash([1040, 1080, 1140], { uptimeMs: 30_000 })],
+      '1040 settling, 1245 nothing',
+    ],
+    [
+      'but not for longer than the patience',
+      [crash(every(60, 1060, 1800), { uptimeMs: 30_000 })],
+      '1060 settling, 1300 worse',
+    ],
+    ['nor if it begins later', [crash([1125, 1165], { uptimeMs: 30_000 })], '1125 settling, 1165 worse'],
+    [
+      'unless its pods have just moved',
+      [crash([1425, 1465], { uptimeMs: 30_000 })],
+      '1425 settling, 1570 nothing',
+      { outages: [outage('apps/web', 1390, 1400)] },
+    ],
     ['is waited for five minutes at most', [crash([1400])], '1400 settling, 1700 fine'],
     ['stops the run when it repeats', [crash([1100, 1200])], '1100 settling, 1200 worse'],
     [
