@@ -241,6 +241,10 @@ describe('a warning', () => {
     ],
   ])('%s', check);
 
+  it('that outlives the time in which a node was down is waited for at once', () => {
+    expect(trace([warning(every(60, 1130, 1250), nodeless)], twoNodes)).toBe('1250 settling, 1375 nothing');
+  });
+
   it('without a node blames none', () => {
     const [found] = judgeAt(1400, [warning(every(15, 1010, 1400), nodeless)]);
     expect([found?.text, found?.failsOn]).toEqual([

@@ -76,6 +76,14 @@ async function collectSupportBundle(
   return `the support bundle of ${name}, which may hold secrets, is in ${file}${caveat}. ${sharingWarningText}`;
 }
 
+async function describeManifestsLeft(
+  { cluster, client, feed, now }: HandlerOptions,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const { older } = await readDeployedImages(cluster, { client, readFromNodes: feed.readFromNodes, signal, now });
+  return manifestsReminderLines(older, selectNodes(cluster.getState().nodes).map(getKubernetesVersion));
+}
+
 /** Creates the handlers that act through talosctl, the Kubernetes API and the gate command. */
 export function createEffectHandlers(
   overrides: Omit<HandlerOptions, 'runGate'> & Partial<Pick<HandlerOptions, 'runGate'>>,
@@ -165,13 +173,7 @@ export function createEffectHandlers(
     listDeletedWorkloads: (...rest) => listDeletedWorkloads(options, ...rest),
     listMissedOutages: (gaps) => listMissedOutages(options, gaps),
     listCordons: (signal) => listCordons(options, signal),
-    async manifestsLeft(signal) {
-      const { older } = await readDeployedImages(options.cluster, {
-        ...{ client: options.client, readFromNodes: options.feed.readFromNodes },
-        ...{ signal, now: options.now },
-      });
-      return manifestsReminderLines(older, nodes().map(getKubernetesVersion));
-    },
+    manifestsLeft: (signal) => describeManifestsLeft(options, signal),
     watchCluster: (current, ...rest) => watchForDisturbances(options, () => now(current()), ...rest),
   };
 }
