@@ -2,6 +2,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { getCurrentApps } from '../../source/domain/apps/summary.ts';
+import { CanaryRecord } from '../../source/domain/canary/record.ts';
 import { createAppSource } from '../../source/kubernetes/app-source.ts';
 import { AppWatch } from '../../source/state/apps/app-watch.ts';
 import { createClusterStore } from '../../source/state/store.ts';
@@ -129,3 +130,44 @@ it.skipIf(lacksKubernetes)('the record notices a restore of etcd, and a server t
   const watched = await rawRequest(access, 'GET', `${podsPath('default')}?resourceVersion=0`);
   expect(watched.status, 'the server still responds from its cache').toBe(200);
 });
+
+it.skipIf(lacksKubernetes)(
+  'a run gets the warnings of a real API server, and learns which objects were edited',
+  async () => {
+    const kubernetes = await startKubernetes();
+    onTestFinished(kubernetes.stop);
+    const { watch, list, add } = await openRecord(kubernetes);
+    const servicesPath = '/api/v1/namespaces/default/services';
+    const warn = (name: string, type = 'Warning') =>
+      kubernetes.must('POST', '/apis/events.k8s.io/v1/namespaces/default/events', {
+        ...{ metadata: { generateName: 'odd-' }, type, reason: 'Odd', action: 'Sync', note: 'it is odd' },
+        ...{ reportingController: 'test', reportingInstance: 'test', eventTime: '2020-01-01T00:00:00.000000Z' },
+        series: { count: 2, lastObservedTime: new Date().toISOString().replace('Z', '000Z') },
+        regarding: { apiVersion: 'v1', kind: 'Service', namespace: 'default', name },
+      });
+    for (const name of ['edited', 'annotated'])
+      await kubernetes.must('POST', servicesPath, { metadata: { name }, spec: { ports: [{ port: 80 }] } });
+    await add('a');
+    await warn('earlier');
+    watch.start();
+    await expect.poll(list).toBe('a');
+
+    const begunAt = Date.now();
+    const record = new CanaryRecord((id) => watch.findPod(id), begunAt);
+    const listSubjects = () => record.signals.list().map(({ subject }) => subject);
+    watch.listen(record.collector);
+    // Kubernetes dates an edit in whole seconds.
+    await expect.poll(() => Date.now() - begunAt).toBeGreaterThan(1000);
+    await expect.poll(listSubjects).toEqual(['default/earlier']);
+    await kubernetes.must('PATCH', `${servicesPath}/edited?fieldManager=user`, {
+      spec: { sessionAffinity: 'ClientIP' },
+    });
+    await kubernetes.must('PATCH', `${servicesPath}/annotated?fieldManager=operator`, {
+      metadata: { annotations: { a: 'b' } },
+    });
+    await warn('calm', 'Normal');
+    for (const name of ['annotated', 'edited']) await warn(name);
+    await expect.poll(() => record.current.changed).toEqual(['default/edited']);
+    expect(listSubjects()).toEqual(['default/earlier', 'default/annotated', 'default/edited']);
+  },
+);
