@@ -93,7 +93,9 @@ const isInCrashLoop = ({ state, restartCount }: ContainerStatus): boolean =>
 const lostContainerReasons = ['Unknown', 'ContainerStatusUnknown'];
 
 /** A node's shutdown ends the pod's sandbox with its containers. A crash leaves it. */
-function hasEndedWithSandbox({ status }: PodObject, finishedAt: string): boolean {
+function hasEndedWithSandbox({ metadata, status }: PodObject, finishedAt: string): boolean {
+  // The node's clock is off, so its times prove nothing.
+  if (Date.parse(finishedAt) < Date.parse(metadata.creationTimestamp ?? '')) return false;
   const sandbox = status?.conditions.find(({ type }) => type === 'PodReadyToStartContainers');
   if (!sandbox || status?.phase !== 'Running') return false;
   return sandbox.status === 'False' || Date.parse(sandbox.lastTransitionTime ?? '') > Date.parse(finishedAt);

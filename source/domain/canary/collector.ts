@@ -10,7 +10,7 @@ const startMs = 3 * minuteMs;
 /** A kubelet kills what is left at the deadline, and needs a moment to report that. */
 const lateLeaveMs = 30 * secondMs;
 /** A state that lasts is a signal this often. */
-const repeatMs = 30 * secondMs;
+export const signalRepeatMs = 10 * secondMs;
 const maxCountedEvents = 20_000;
 /** A CronJob names each Job after its scheduled time, in minutes. */
 const cronJobRunPattern = /-\d{8}$/;
@@ -81,7 +81,7 @@ export class SignalCollector implements ClusterListener {
     this.#firstEvents = null;
     this.heardAt = now;
     for (const event of events) this.onEvent(event);
-    if (now - this.#repeatedAt >= repeatMs) this.#repeatStates(now);
+    if (now - this.#repeatedAt >= signalRepeatMs) this.#repeatStates(now);
   }
 
   #add(signal: Signal, occurrences: readonly Occurrence[]): void {

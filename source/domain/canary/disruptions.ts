@@ -38,6 +38,13 @@ const maxOutages = 2000;
 
 const getAppSubject = ({ key }: Application): string => toSubject(getAppName(key));
 
+/** Applications whose new pods fail must not excuse each other. */
+const isDisplaced = ({ state, periods, refusal, pods }: Application): boolean =>
+  state !== 'up' &&
+  refusal === null &&
+  !pods.some(({ isInCrashLoop }) => isInCrashLoop) &&
+  periods.findLast((one) => one.isDisplaced !== undefined)?.isDisplaced === true;
+
 export const getNamespacePrefix = (subject: string): string => subject.slice(0, subject.indexOf('/') + 1);
 
 /** Follows a run's steps and the record of applications. */
@@ -85,10 +92,7 @@ export class DisruptionLog {
       return;
     }
     const displaced = [...apps.values()]
-      .filter(
-        ({ state, periods }) =>
-          state !== 'up' && periods.findLast(({ isDisplaced }) => isDisplaced !== undefined)?.isDisplaced,
-      )
+      .filter(isDisplaced)
       .map((app) => ({ subject: getAppSubject(app), isDown: app.state === 'down' }));
     const lasting = new Set(displaced.map(getOutageId));
     this.#outages = this.#outages.map((one) =>

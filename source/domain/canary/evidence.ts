@@ -143,13 +143,15 @@ export interface UsualRates {
   readonly oldNodes: number;
 }
 
-/** @param all - sightings of any group, of which those on new nodes are left out */
+/** @param all - sightings of any group, oldest first, of which those on new nodes are left out */
 export function getUsualRates(all: readonly Sighting[], { now, begunAt }: CanaryContext): UsualRates {
   const before = all.filter(({ group }) => group === 'before');
   // What old nodes report only because of a reboot or an outage shows what is usual for just as long.
   const isCurrent = ({ at, series }: Sighting): boolean => series.kind === 'warning' && now - at < minuteMs;
   const old = all.filter((one) => one.group === 'old' && (one.excuse === null || isCurrent(one)));
-  const beforeEnd = before.reduce((last, { at }) => Math.max(last, at), begunAt);
+  // A signal without a node could have come at any time since, so the quiet until its return counts too.
+  const returnedAt = all.find(({ group, series }) => group === 'new' && series.node === null)?.at ?? begunAt;
+  const beforeEnd = before.reduce((last, { at }) => Math.max(last, at), Math.max(begunAt, returnedAt));
   return {
     before: countSightings(before) / getSpanUntil(before, beforeEnd),
     old: countSightings(old) / getSpanUntil(old, now),
@@ -158,8 +160,9 @@ export function getUsualRates(all: readonly Sighting[], { now, begunAt }: Canary
 }
 
 /** Whether the time before or the old nodes show these signals about as often. */
-export function isUsual(found: readonly Sighting[], { before, old, oldNodes }: UsualRates, now: number): boolean {
+export function isUsual(found: readonly Sighting[], { before, old, oldNodes }: UsualRates): boolean {
   const rate = Math.max(before, old * Math.max(1, countNodes(found) / Math.max(1, oldNodes)));
-  const expected = rate * getSpanUntil(found, now);
+  // Counting until now would make a signal usual again between two of its occurrences.
+  const expected = rate * getSpanUntil(found, found.at(-1)?.at ?? 0);
   return countSightings(found) <= Math.ceil(chanceFactor * expected + Math.min(slack.count, rate * slack.ms));
 }

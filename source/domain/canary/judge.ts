@@ -73,7 +73,7 @@ function createSharedCheck(all: readonly Sighting[], input: JudgeInput): (found:
     // Nobody knows what a node reported before an earlier run upgraded it.
     const hasNoBefore = input.newNodes.get(node ?? '')?.since !== undefined;
     const candidates = [hasNoBefore ? anywhere : onOldNodes, beforeByNode.get(node)];
-    return candidates.some((rates) => rates && isUsual(found, rates, input.now));
+    return candidates.some((rates) => rates && isUsual(found, rates));
   };
 }
 
@@ -93,7 +93,7 @@ function judgeSignature(
   const unusual = [...Map.groupBy(all, ({ series }) => series.subject)].flatMap(([subject, own]) =>
     [...Map.groupBy(own.filter(isFound), ({ series }) => series.kind)].flatMap(([kind, found]) => {
       const usual = kind === 'unready' ? [...own, ...getProbeFailures(subject)] : own;
-      const isFine = (kind === 'warning' && isShared(found)) || isUsual(found, getUsualRates(usual, input), input.now);
+      const isFine = (kind === 'warning' && isShared(found)) || isUsual(found, getUsualRates(usual, input));
       return isFine ? [] : { subject, kind, found, usual: own };
     }),
   );
@@ -105,9 +105,7 @@ function judgeSignature(
   const together = [...Map.groupBy(unusual, ({ kind }) => kind).values()]
     .filter((same) => same.length >= minSubjects)
     .map((same) => sortSightings(same.flatMap(({ found }) => found)))
-    .filter(
-      (found) => listIncidents(found).length >= minSubjects && !isUsual(found, getUsualRates(all, input), input.now),
-    )
+    .filter((found) => listIncidents(found).length >= minSubjects && !isUsual(found, getUsualRates(all, input)))
     .flatMap((found) => {
       const verdict = judgePattern(found, { minSize: minSubjects, isNovel: false }, input);
       const isNews = verdict === 'worse' || (verdict === 'settling' && each.every((one) => one.verdict === 'fine'));

@@ -4,21 +4,28 @@ import { levelNames } from '../logs/level.ts';
 import type { TalosService } from '../node.ts';
 import type { Signal } from './signals.ts';
 
-/** A service that has exited counts as a crash. A failed health check may only mean that the machine is busy. */
-export function listServiceSignals(
+const describeService = (node: string, service: TalosService) => ({
+  subject: '',
+  node,
+  text: `the service ${service.id} failed: ${formatLastEvent(service)}`,
+});
+
+/** The services that have exited since the last reading. */
+export const listServiceExits = (
   node: string,
   before: readonly TalosService[],
   now: readonly TalosService[],
-): readonly Signal[] {
-  return now.filter(isServiceDown).flatMap((service): Signal | [] => {
-    const last = before.find(({ id }) => id === service.id);
-    if (!last || isServiceDown(last)) return [];
-    const about = { subject: '', node, text: `the service ${service.id} failed: ${formatLastEvent(service)}` };
-    return service.state === 'Running'
-      ? { ...about, signature: `unhealthy ${service.id}`, kind: 'warning' }
-      : { ...about, signature: `service ${service.id}`, kind: 'crash' };
-  });
-}
+): readonly Signal[] =>
+  now
+    .filter((service) => isServiceDown(service) && service.state !== 'Running')
+    .filter((service) => before.some(({ id, state }) => id === service.id && state === 'Running'))
+    .map((service) => ({ ...describeService(node, service), signature: `service ${service.id}`, kind: 'crash' }));
+
+/** A service that is down is a warning for as long as that lasts. A health check may also fail because the machine is busy. */
+export const listServiceWarnings = (node: string, services: readonly TalosService[]): readonly Signal[] =>
+  services
+    .filter(isServiceDown)
+    .map((service) => ({ ...describeService(node, service), signature: `service ${service.id}`, kind: 'warning' }));
 
 /**
  * Returns the errors that the kernel did not log before the node's reboot, with their times by the machine's clock.

@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { AppLedger } from '../../../source/domain/apps/ledger.ts';
 import type { AppPod, WarningEvent } from '../../../source/domain/apps/types.ts';
-import { listKernelSignals, listServiceSignals } from '../../../source/domain/canary/machine-signals.ts';
+import {
+  listKernelSignals,
+  listServiceExits,
+  listServiceWarnings,
+} from '../../../source/domain/canary/machine-signals.ts';
 import { CanaryRecord, type SavedCanary } from '../../../source/domain/canary/record.ts';
 import { listOccurrences, SignalLog, spreadOccurrences, toSubject } from '../../../source/domain/canary/signals.ts';
 import type { TalosService } from '../../../source/domain/node.ts';
@@ -134,7 +138,7 @@ describe('a pod', () => {
     const { put, warn, collector, list } = open();
     put(1100, { ...web, isLeaving: true, leavesAt: 1_130_000, problem: 'not ready', crash: crashAt(1100) });
     warn(1110);
-    for (const at of [1150, 1180, 1200, 1210]) collector.onCurrent(at * 1000);
+    for (const at of [1150, 1180, 1185, 1210]) collector.onCurrent(at * 1000);
     warn(1215, { id: 'two' });
     expect(list()).toEqual([
       'warning | late | apps/web | intel | 1180,1210',
@@ -270,7 +274,7 @@ it('notes a boot, a condition that turns bad, and one that stays so', () => {
   collector.onNode(nodeWith('b', 'Ready'), 1_100_000);
   collector.onNode(nodeWith('b', 'Ready', 'DiskPressure'), 1_110_000);
   collector.onNode(nodeWith('b', 'DiskPressure'), 1_120_000);
-  for (const at of [1125, 1135, 1160]) collector.onCurrent(at * 1000);
+  for (const at of [1125, 1130, 1160]) collector.onCurrent(at * 1000);
   collector.onNodeRemoved('intel');
   collector.onCurrent(1_300_000);
   expect(list()).toEqual([
@@ -281,15 +285,21 @@ it('notes a boot, a condition that turns bad, and one that stays so', () => {
   ]);
 });
 
-it.each<[Partial<TalosService>, Partial<TalosService>, string | undefined]>([
-  [{}, { state: 'Waiting' }, 'crash'],
+it.each<[Partial<TalosService>, Partial<TalosService>, string]>([
+  [{}, { state: 'Waiting' }, 'crash,warning'],
   [{}, { health: 'Fail' }, 'warning'],
-  [{ state: 'Waiting' }, { state: 'Failed' }, undefined],
-  [{ id: 'other' }, { state: 'Waiting' }, undefined],
-  [{}, { state: 'Finished' }, undefined],
-])('a Talos service that goes from %j to %j is a signal of the kind %s', (before, now, kind) => {
+  [{ state: 'Waiting' }, { state: 'Failed' }, 'warning'],
+  [{ id: 'other' }, { state: 'Waiting' }, 'warning'],
+  [{}, { state: 'Finished' }, ''],
+  [{ health: 'Fail' }, {}, ''],
+])('a Talos service that goes from %j to %j gives the signals "%s"', (before, now, kinds) => {
   const cri: TalosService = { id: 'cri', state: 'Running', health: 'OK', message: '', changedAt: null };
-  expect(listServiceSignals('intel', [{ ...cri, ...before }], [{ ...cri, ...now }])[0]?.kind).toBe(kind);
+  const services = [{ ...cri, ...now }];
+  const signals = [
+    ...listServiceExits('intel', [{ ...cri, ...before }], services),
+    ...listServiceWarnings('intel', services),
+  ];
+  expect(signals.map(({ kind }) => kind).join()).toBe(kinds);
 });
 
 it("takes the kernel's errors that the last boot did not have", () => {

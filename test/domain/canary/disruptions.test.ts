@@ -50,6 +50,20 @@ it.each([
   expect(log.current.outages).toEqual([]);
 });
 
+it.each([
+  ['is refused', { phase: 'Failed' }],
+  ['keeps crashing', { isInCrashLoop: true }],
+])('ends an outage once the new pod %s', (_, more) => {
+  const { log, see, change, ledger } = open();
+  log.noteStep(step, 5);
+  change(10, 'web-1', { isLeaving: true });
+  ledger.putPod(appPod('web-3', 'm1mac', { phase: 'Pending', problem: 'starting' }), 10_000);
+  see(10);
+  change(20, 'web-3', more);
+  see(20);
+  expect(log.current.outages).toMatchObject([{ from: 10, to: 20 }]);
+});
+
 it('keeps the time in which Kubernetes was not seen, but not the wait for the first list', () => {
   const { log, see } = open();
   for (const at of [10, 11]) log.noteApps(null, at);

@@ -245,6 +245,13 @@ describe('a warning', () => {
     expect(trace([warning(every(60, 1130, 1250), nodeless)], twoNodes)).toBe('1250 settling, 1375 nothing');
   });
 
+  it.each([
+    ['came once just before the run still stops it', [780, ...every(15, 1200, 1800)], '1260 settling, 1500 worse'],
+    ['comes every minute, and did so once before the run, is fine', every(60, 780, 1800), ''],
+  ])('without a node that %s', (_, times, expected) => {
+    expect(trace([warning(times, nodeless)])).toBe(expected);
+  });
+
   it('without a node blames none', () => {
     const [found] = judgeAt(1400, [warning(every(15, 1010, 1400), nodeless)]);
     expect([found?.text, found?.failsOn]).toEqual([

@@ -150,6 +150,18 @@ it('takes a failing Talos service from the live view', () => {
   expect(judge()).toEqual([expect.stringMatching(/^worse: the service kubelet failed.*2 times on intel/)]);
 });
 
+it('holds the run while a service stays unhealthy, and stops it after the patience', () => {
+  const { judge, setNode } = openRun();
+  const services = getLastList(homelabNode('intel').facts.services).map((one) =>
+    one.id === 'kubelet' ? { ...one, health: 'Fail' as const } : one,
+  );
+  setNode(homelabNode('intel', { services }));
+  vi.advanceTimersByTime(20_000);
+  expect(judge()).toEqual([expect.stringMatching(/^settling: the service kubelet failed/)]);
+  vi.advanceTimersByTime(300_000);
+  expect(judge()).toEqual([expect.stringMatching(/^worse: the service kubelet failed/)]);
+});
+
 it.each([
   [[], 1],
   [[getKernelDigest('eth0: Detected Hardware Unit Hang')], 0],
