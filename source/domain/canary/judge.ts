@@ -43,10 +43,13 @@ function toDifference(
   const subjects = [...new Set(found.map(({ series }) => series.subject))].filter(Boolean);
   const failsOn = [...new Set(found.flatMap(({ series }) => newNodes.get(series.node ?? '')?.name ?? []))];
   const count = (group: Sighting['group']): string => describeCount(usual.filter((one) => one.group === group));
+  const where = failsOn.length > 0 ? `on ${formatNameList(failsOn)}` : 'since the first node';
+  const usually = `${failsOn.length > 0 ? `${count('old')} on other nodes, ` : ''}${count('before')} before`;
+  // While the run waits, a rising count would print a new line each time.
   const counts =
-    failsOn.length > 0
-      ? `${describeCount(found)} on ${formatNameList(failsOn)}; ${count('old')} on other nodes, ${count('before')} before`
-      : `${describeCount(found)} since the first node; ${count('before')} before`;
+    verdict === 'settling'
+      ? `${found.length > 1 ? 'repeatedly' : 'once'} ${where}`
+      : `${describeCount(found)} ${where}; ${usually}`;
   const text = `${subjects.length > 0 ? `${joinFirst(subjects, 3)}: ` : ''}${getLastSighting(found).series.text} (${counts})`;
   const difference = { key, node: null, verdict, text, extent: 1, endsByItself: true };
   if (subjects.length === 0 && failsOn.length === 1) return { ...difference, node: String(failsOn[0]) };
@@ -127,8 +130,10 @@ export function judgeSignals(input: JudgeInput): readonly Difference[] {
     toSightings(bySubject.get(subject) ?? []).filter(({ group }) => group === 'before');
   const mayCount = ({ kind, node }: SignalSeries): boolean =>
     kind !== 'starting' && (node === null || input.newNodes.has(node));
-  const weightiestFirst = input.signals.toSorted((a, b) => signalKinds.indexOf(b.kind) - signalKinds.indexOf(a.kind));
-  const found = [...Map.groupBy(weightiestFirst, ({ signature }) => signature)].flatMap(([signature, all]) =>
+  const heaviestFirst = input.signals.toSorted(
+    (a, b) => signalKinds.indexOf(b.kind) - signalKinds.indexOf(a.kind) || Number(a.times[0]) - Number(b.times[0]),
+  );
+  const found = [...Map.groupBy(heaviestFirst, ({ signature }) => signature)].flatMap(([signature, all]) =>
     all.some(mayCount) ? judgeSignature(signature, toSightings(all), isIgnored, getProbeFailures, input) : [],
   );
   // A crash comes with warnings and a failed probe, but the user reads and accepts one line for each subject.

@@ -71,10 +71,13 @@ it("does not stop for the real CloudNativePG's switchover, although the demoted 
   expect(judgements.flatMap(({ differences }) => differences)).toEqual([]);
 });
 
-/** The comparison stops the other broken runs, whose pods or nodes stay unready. */
+/** The comparison stops the other broken runs, whose pods stay unready or unreachable. */
 const stopsByRun: Readonly<Record<string, RegExp>> = {
   'broken-agent-killed': /apps\/network-agent: crashed with exit code 132 \(2 times on intel; never/,
   'broken-ci-runners': /apps\/runner: a pod failed/,
+  'broken-disk-pressure': /EvictionThresholdMet: .* times on intel/,
+  'broken-jobs-fail': /apps\/backup: a pod failed/,
+  'broken-pods-refused': /apps\/wiki: a pod failed: AppArmor/,
   'broken-java-oom': /apps\/orders: crashed with OOMKilled/,
   'broken-runtime-flaps': /NotReady: PLEG is not healthy \(2 times on intel/,
 };
@@ -95,6 +98,11 @@ describe('the runs in test/fixtures/canary', () => {
 
   it.each(Object.entries(stopsByRun))('%s is stopped', (name, pattern) => {
     expect(listTexts(replayRun(loadRecordedRun(name)), 'worse')).toContainEqual(expect.stringMatching(pattern));
+  });
+
+  it('broken-no-metrics, in which autoscalers warn that also did so once before the run, is held before the second node', () => {
+    const judgements = replayRun(loadRecordedRun('broken-no-metrics')).slice(-12);
+    expect(judgements.map(({ differences }) => differences[0]?.verdict)).toEqual(Array(12).fill('settling'));
   });
 
   it.each(listRecordedRuns().filter((name) => name.startsWith('broken')))('%s blames only upgraded nodes', (name) => {

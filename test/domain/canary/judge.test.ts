@@ -131,6 +131,16 @@ describe('a crash', () => {
     ]);
   });
 
+  it('has no count while the run waits, so that its line stays the same', () => {
+    const getText = (now: number) =>
+      judgeAt(now, [crash([1040, 1080, 1120], { uptimeMs: 30_000 })])[0]?.text.replace(/.*\(/, '(');
+    expect([1050, 1090, 1130].map(getText)).toEqual([
+      '(once on intel)',
+      '(repeatedly on intel)',
+      '(repeatedly on intel)',
+    ]);
+  });
+
   it('is the one line for its subject, unless another signal of it is worse', () => {
     const listTexts = (now: number) =>
       judgeAt(now, [warning(every(10, 1010, 1800)), crash([1200])]).map(({ text }) => text);
