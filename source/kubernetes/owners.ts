@@ -19,7 +19,7 @@ const ownerSchema = z.object({
         z.object({
           time: z.string().nullish(),
           subresource: z.string().nullish(),
-          fieldsV1: z.object({ 'f:spec': z.unknown() }).partial().nullish(),
+          fieldsV1: z.object({ 'f:spec': z.unknown(), 'f:status': z.unknown() }).partial().nullish(),
         }),
       ),
     })
@@ -57,10 +57,15 @@ function isSuspended({ spec, status }: z.output<typeof ownerSchema>): boolean {
   return [...switches, ...conditions, status?.phase, status?.state].some((word) => suspendedPattern.test(word ?? ''));
 }
 
-/** Controllers write the status and annotations all the time, and autoscalers the scale. */
+/**
+ * Controllers write the status and annotations all the time, and autoscalers the scale. A manager has one time for all its
+ * fields, so that of one which also writes the status says nothing about the spec.
+ */
 function getChangeTime({ metadata }: z.output<typeof ownerSchema>): number {
   const edits =
-    metadata?.managedFields.filter(({ subresource, fieldsV1 }) => !subresource && fieldsV1?.['f:spec']) ?? [];
+    metadata?.managedFields.filter(
+      ({ subresource, fieldsV1 }) => !subresource && fieldsV1?.['f:spec'] && !fieldsV1['f:status'],
+    ) ?? [];
   return Math.max(
     ...[metadata?.creationTimestamp, ...edits.map(({ time }) => time)].map((time) => Date.parse(time ?? '') || 0),
   );

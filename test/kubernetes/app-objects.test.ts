@@ -68,6 +68,21 @@ it('reads a missed deadline and misscheduled pods from an owner', () => {
   expect(Object.keys(parse({}) ?? {})).toEqual(['id', 'wanted', 'isRollingOut', 'problem']);
 });
 
+it.each([
+  ['an edit of its spec', { fieldsV1: { 'f:spec': {} } }, '12:00'],
+  ['not an annotation', { fieldsV1: { 'f:metadata': {} } }, '10:00'],
+  ['not an autoscaler', { fieldsV1: { 'f:spec': {} }, subresource: 'scale' }, '10:00'],
+  ['not a manager that also writes the status', { fieldsV1: { 'f:spec': {}, 'f:status': {} } }, '10:00'],
+])("dates an object's last change by its creation or %s", async (_, entry, time) => {
+  const metadata = {
+    creationTimestamp: '2026-12-30T10:00:00Z',
+    managedFields: [{ ...entry, time: '2026-12-30T12:00:00Z' }],
+  };
+  const api = { text: async () => JSON.stringify({ metadata }) } as unknown as KubernetesClient;
+  const { changedAt } = await createOwnerReader(api)('Deployment apps/web', undefined);
+  expect(changedAt).toBe(Date.parse(`2026-12-30T${time}:00Z`));
+});
+
 describe('the recordings of CloudNativePG', () => {
   function readOwner(objects: readonly RecordedObject[], name: string) {
     const cluster = objects.find(({ kind, metadata }) => kind === 'Cluster' && metadata.name === name);
