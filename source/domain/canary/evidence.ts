@@ -143,18 +143,31 @@ export interface UsualRates {
   readonly oldNodes: number;
 }
 
+/**
+ * A pod that keeps failing is replaced, and the scheduler prefers the node that was just emptied. From then on, the
+ * quiet on old nodes proves nothing. Returns that time, or null if no pod kept failing on them.
+ */
+function findMoveTime(all: readonly Sighting[], onOldNodes: readonly Sighting[]): number | null {
+  const failures = onOldNodes.filter(({ series }) => series.kind === 'failed');
+  const [first, last] = [failures[0], failures.at(-1)];
+  if (!first || !last || last.at - first.at < minuteMs || failures.every(({ excuse }) => excuse !== null)) return null;
+  return all.find(({ group, at }) => group === 'new' && at > last.at)?.at ?? null;
+}
+
 /** @param all - sightings of any group, oldest first, of which those on new nodes are left out */
 export function getUsualRates(all: readonly Sighting[], { now, begunAt }: CanaryContext): UsualRates {
   const before = all.filter(({ group }) => group === 'before');
   // What old nodes report only because of a reboot or an outage shows what is usual for just as long.
   const isCurrent = ({ at, series }: Sighting): boolean => series.kind === 'warning' && now - at < minuteMs;
-  const old = all.filter((one) => one.group === 'old' && (one.excuse === null || isCurrent(one)));
+  const onOldNodes = all.filter(({ group }) => group === 'old');
+  const movedAt = findMoveTime(all, onOldNodes);
+  const old = onOldNodes.filter((one) => one.excuse === null || movedAt !== null || isCurrent(one));
   // A signal without a node could have come at any time since, so the quiet until its return counts too.
   const returnedAt = all.find(({ group, series }) => group === 'new' && series.node === null)?.at ?? begunAt;
   const beforeEnd = before.reduce((last, { at }) => Math.max(last, at), Math.max(begunAt, returnedAt));
   return {
     before: countSightings(before) / getSpanUntil(before, beforeEnd),
-    old: countSightings(old) / getSpanUntil(old, now),
+    old: countSightings(old) / getSpanUntil(old, movedAt ?? now),
     oldNodes: countNodes(old),
   };
 }

@@ -293,6 +293,28 @@ describe('other signals', () => {
     ],
     ['but not go on', [failure(every(20, 1010, 1800))], '1030 settling, 1310 worse'],
     [
+      'a pod that kept failing on old nodes may go on doing so on a new one',
+      [failure([885, 950], old), failure(every(43, 1010, 1800))],
+      '',
+      { steps: [step('intel', 900, 1000, { isControlPlane: true })] },
+    ],
+    [
+      'but not one that failed there only once',
+      [failure([885], old), failure(every(43, 1010, 1800))],
+      '1225 settling, 1315 worse',
+    ],
+    [
+      'nor one that failed there only while a control plane was down',
+      [failure([920, 990], old), failure(every(43, 1010, 1800))],
+      '1055 settling, 1315 worse',
+      { steps: [step('intel', 900, 1000, { isControlPlane: true })] },
+    ],
+    [
+      'nor one that now fails much more often',
+      [failure([810, 885], old), failure(every(10, 1010, 1800))],
+      '1060 settling, 1310 worse',
+    ],
+    [
       'one unplanned boot stops the run',
       [crash([1200], { kind: 'boot', signature: 'boot', subject: '' })],
       '1200 worse',
