@@ -60,7 +60,7 @@ export const mutationGroups = [
   group(
     'canary',
     ['domain/canary/*', 'domain/run/canary'],
-    ['domain/canary/{judge,collector,disruptions}', 'domain/run/canary'],
+    ['domain/canary/{judge,evidence,patterns,collector,disruptions}', 'domain/run/canary'],
     85,
   ),
   // A simulated cluster is slow, so only the tests of the handler itself use one.

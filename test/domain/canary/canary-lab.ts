@@ -40,15 +40,17 @@ export const failure = signal('failed', 'failed', 'a pod failed: exit code 1');
 export const withNewNodes = (...names: string[]) => ({ newNodes: new Map(names.map((name) => [name, { name }])) });
 
 /** The run began at 800 s, and intel has been back with the change since 1000 s. Later signals are left out. */
-export function judgeAt(now: number, signals: readonly TimedSignal[], more: Partial<JudgeInput> = {}) {
+export function inputAt(now: number, signals: readonly TimedSignal[], more: Partial<JudgeInput> = {}): JudgeInput {
   const log = new SignalLog();
   for (const { at, ...one } of signals) for (const time of at) if (time <= now) log.add(one, [[time * 1000, 1]]);
-  return judgeSignals({
+  return {
     ...{ now: now * 1000, begunAt: 800_000, patienceMs: 300_000, ignored: [], changed: [], outages: [] },
     ...{ signals: log.list(), steps: [step('intel', 900, 1000)], ...withNewNodes('intel') },
     ...more,
-  });
+  };
 }
+
+export const judgeAt = (...args: Parameters<typeof inputAt>) => judgeSignals(inputAt(...args));
 
 /** The worst verdict, or "nothing". */
 export function verdictAt(...args: Parameters<typeof judgeAt>): string {

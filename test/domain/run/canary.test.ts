@@ -41,6 +41,12 @@ it.each<[string, RunState, string | undefined, string]>([
   ['is back from a reboot', runWith({ ...back, version: 'v1' }, withTask('reboot')), undefined, 'intel,ryzen'],
   ['is being shut down', runWith(null, withTask('shutdown')), 'ryzen', ''],
   ['has not been confirmed', runWith(null, { step: null }, { starts: 0 }), undefined, 'intel'],
+  ['is silent when the run ends', runWith(null, { phase: 'ended' }), undefined, 'intel'],
+  ['was skipped', runWith(null, { at: 2, step: null }, { state: 'skipped' }), undefined, 'intel'],
+  ['was skipped when it was back', runWith(back, { at: 2, step: null }, { state: 'skipped' }), undefined, 'intel'],
+  ['was done before the run', runWith(back, { step: null }, { state: 'done', starts: 0 }), undefined, 'intel'],
+  ['has yet to go down for a reboot', runWith(before, withTask('reboot')), 'ryzen', 'intel'],
+  ['is silent in a reboot', runWith(null, withTask('reboot')), 'ryzen', 'intel'],
   ['was the last', runWith(null, {}, { state: 'done' }), undefined, 'intel,ryzen'],
 ])(
   'while the second node %s, knows which node is in progress and which have the change',
