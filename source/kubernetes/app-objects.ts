@@ -12,6 +12,7 @@ import {
   listContainerStatuses,
   type PodObject,
   podObjectSchema,
+  toContainerHash,
 } from './pod-object.ts';
 import { getReadyTransitionTime, listSchema, oneLineSchema, optionalLineSchema } from './schemas.ts';
 
@@ -81,9 +82,6 @@ function reportContainers({ spec, status }: PodObject): readonly ContainerReport
   });
 }
 
-/** Talos shows this much of a container's ID. */
-const hashLength = 12;
-
 type ContainerStatus = ReturnType<typeof listContainerStatuses>[number];
 
 const isInCrashLoop = ({ state, restartCount }: ContainerStatus): boolean =>
@@ -109,7 +107,7 @@ function findLastCrash(pod: PodObject, aheadMs: number): PodCrash | null {
     // A demoted primary exits with 0, once. What cannot start may do so again and again.
     const isClean = exit.exitCode === 0 && exit.reason !== 'OOMKilled';
     if (!isInCrashLoop(container) && (isClean || hasEndedWithSandbox(pod, exit.finishedAt))) return [];
-    const hash = exit.containerID.replace(/^.*\//, '').slice(0, hashLength);
+    const hash = toContainerHash(exit.containerID);
     return {
       at: (parseTimestamp(exit.finishedAt) ?? aheadMs) - aheadMs,
       reason: `${['', 'Error'].includes(exit.reason) ? '' : `${exit.reason}, `}exit code ${exit.exitCode}`,

@@ -1,12 +1,9 @@
 import * as z from 'zod';
 import type { ContainerHistory } from '../domain/logs/exited.ts';
 import { type ApiRequestOptions, withKubernetesClient } from './api.ts';
-import { listContainerStatuses, podObjectSchema } from './pod-object.ts';
+import { listContainerStatuses, podObjectSchema, toContainerHash } from './pod-object.ts';
 import { podsListRequest, readResourceList } from './read-kubernetes.ts';
 import { optionalLineSchema } from './schemas.ts';
-
-/** Talos shows this much of a container's ID. */
-const hashLength = 12;
 
 const hostSchema = z.object({ status: z.object({ hostIP: optionalLineSchema }).nullish() });
 
@@ -23,9 +20,7 @@ export function parseContainerHistories(item: unknown): readonly ContainerHistor
     isPodFinished: ['Succeeded', 'Failed'].includes(status?.phase ?? ''),
     isCompletedInit: one.state?.terminated?.exitCode === 0 && status?.initContainerStatuses.includes(one) === true,
     exits: [one.lastState?.terminated, one.state?.terminated].flatMap((exit) =>
-      exit?.containerID
-        ? { hash: exit.containerID.replace(/^.*\//, '').slice(0, hashLength), isFailed: exit.exitCode !== 0 }
-        : [],
+      exit?.containerID ? { hash: toContainerHash(exit.containerID), isFailed: exit.exitCode !== 0 } : [],
     ),
   }));
 }

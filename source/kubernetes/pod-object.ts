@@ -117,3 +117,8 @@ export function describeUnreadyPod(pod: PodObject): string {
 
 export const isPodObjectReady = ({ status }: PodObject): boolean =>
   status?.conditions.some((one) => one.type === 'Ready' && one.status === 'True') ?? false;
+
+/** Talos shows this much of a container's ID. */
+const hashLength = 12;
+
+export const toContainerHash = (containerId: string): string => containerId.replace(/^.*\//, '').slice(0, hashLength);
