@@ -56,7 +56,7 @@ export const mutationGroups = [
   glue('record', ['domain/apps/{assess,ledger,services,wanted}'], ['domain/apps/*', 'kubernetes/app-objects']),
   glue('watch', ['kubernetes/reflector'], ['kubernetes/reflector']),
   glue('watch', ['state/apps/app-watch'], ['state/app-watch*']),
-  glue('wait for Jobs', ['domain/run/job-wait'], ['domain/run/job-wait']),
+  glue('wait for Jobs', ['domain/run/job-wait', 'domain/forecast/backups'], ['domain/run/job-wait']),
   group(
     'canary',
     ['domain/canary/*', 'domain/run/canary'],

@@ -10,6 +10,7 @@ import {
   getUsualRates,
   isUsual,
   type Sighting,
+  type UsualRates,
 } from './evidence.ts';
 import { getLastSighting, judgePattern, listIncidents, patternSizeByKind, sortSightings } from './patterns.ts';
 import { type SignalSeries, signalKinds } from './signals.ts';
@@ -59,12 +60,15 @@ function toDifference(
 const countSubjects = (all: readonly Sighting[]): number => new Set(all.map(({ series }) => series.subject)).size;
 
 /** Returns a function that says whether other subjects show that a warning has nothing to do with the change. */
-function createSharedCheck(all: readonly Sighting[], input: JudgeInput): (found: readonly Sighting[]) => boolean {
+function createSharedCheck(
+  all: readonly Sighting[],
+  anywhere: UsualRates,
+  input: JudgeInput,
+): (found: readonly Sighting[]) => boolean {
   const chronic = new Set(all.flatMap(({ group, series }) => (group === 'before' ? series.subject : [])));
   const warnings = all.filter(({ series }) => series.kind === 'warning');
   const begun = warnings.filter(({ group, series }) => group === 'old' && !chronic.has(series.subject));
   const onOldNodes = getUsualRates(listIncidents(begun).length > 1 ? begun : [], input);
-  const anywhere = getUsualRates(all, input);
   const before = warnings.filter(({ group, series }) => group === 'before' && series.node !== null);
   const beforeByNode = new Map(
     [...Map.groupBy(before, ({ series }) => series.node)]
@@ -92,7 +96,8 @@ function judgeSignature(
     group === 'new' && series.kind !== 'starting' && input.now - at < memoryMs && !isIgnored(series.subject);
   if (!all.some(isFound)) return [];
   const isNovel = all.every(({ group, excuse }) => group === 'new' || excuse !== null);
-  const isShared = createSharedCheck(all, input);
+  const anywhere = getUsualRates(all, input);
+  const isShared = createSharedCheck(all, anywhere, input);
   const unusual = [...Map.groupBy(all, ({ series }) => series.subject)].flatMap(([subject, own]) =>
     [...Map.groupBy(own.filter(isFound), ({ series }) => series.kind)].flatMap(([kind, found]) => {
       const usual = kind === 'unready' ? [...own, ...getProbeFailures(subject)] : own;
@@ -108,7 +113,7 @@ function judgeSignature(
   const together = [...Map.groupBy(unusual, ({ kind }) => kind).values()]
     .filter((same) => same.length >= minSubjects)
     .map((same) => sortSightings(same.flatMap(({ found }) => found)))
-    .filter((found) => listIncidents(found).length >= minSubjects && !isUsual(found, getUsualRates(all, input)))
+    .filter((found) => listIncidents(found).length >= minSubjects && !isUsual(found, anywhere))
     .flatMap((found) => {
       const verdict = judgePattern(found, { minSize: minSubjects, isNovel: false }, input);
       const isNews = verdict === 'worse' || (verdict === 'settling' && each.every((one) => one.verdict === 'fine'));

@@ -1,3 +1,4 @@
+import { listAwaitedWorkloads } from './backups.ts';
 import { forecastDrain } from './forecast.ts';
 import type { Placement } from './placement.ts';
 import type { DrainForecast, DrainOutcome, WorkloadForecast } from './types.ts';
@@ -40,6 +41,8 @@ export interface ForecastRequest {
   readonly node: string;
   readonly away: readonly string[];
   readonly evicted: EvictedPods;
+  /** Set for a run, to the time of its plan. A run waits for the backups of that time, so they are no outage. */
+  readonly plannedAt?: number;
 }
 
 const forecastsByPlacement = new WeakMap<Placement, Map<string, DrainForecast>>();
@@ -47,10 +50,11 @@ const forecastsByPlacement = new WeakMap<Placement, Map<string, DrainForecast>>(
 /** Returns null if the node's pods are unknown. */
 export function forecastInterruptions(request: ForecastRequest | undefined): readonly Interruption[] | null {
   if (!request?.placement.nodes.some(({ name }) => name === request.node)) return null;
-  const { placement, node, away, evicted } = request;
+  const { placement, node, away, evicted, plannedAt } = request;
   const known = forecastsByPlacement.get(placement) ?? new Map<string, DrainForecast>();
   const key = [node, ...away].join(' ');
   const forecast = known.get(key) ?? forecastDrain(placement, node, away);
   forecastsByPlacement.set(placement, known.set(key, forecast));
-  return listInterruptions(forecast, evicted);
+  const awaited = plannedAt === undefined ? [] : listAwaitedWorkloads(placement, node, plannedAt);
+  return listInterruptions(forecast, evicted).filter((one) => !awaited.includes(one.key));
 }

@@ -4,7 +4,7 @@ import { getLastValue } from '../loaded.ts';
 import { getNodeRole, type NodeRecord } from '../node.ts';
 import { findLeaderAddress, getTalosVersion } from '../node-facts.ts';
 import { findSoleServingAddress } from '../preflight/api-servers.ts';
-import { describeAvailability, requestForecast } from '../preflight/availability.ts';
+import { describeAvailability, requestRunForecast } from '../preflight/availability.ts';
 import { orderNodes } from '../preflight/order.ts';
 import type { CheckStatus, PlanInput } from '../preflight/plan.ts';
 import { chooseTalosctl, planCommandOnNode, shouldPowercycle } from '../preflight/planned-commands.ts';
@@ -136,7 +136,7 @@ function requestPowerForecast(input: PlanInput, task: PowerTask, going: NodeGoin
   const staysAway = task.kind === 'shutdown' || (task.kind === 'reset' && !isRejoiningAfterReset(task));
   const drained = isSelfDraining(task) ? 'owned' : 'all';
   const evicted = decideDrain(input, task, going).isDrained ? drained : 'none';
-  return requestForecast(input, going.record, evicted, staysAway ? earlier : []);
+  return requestRunForecast(input, going.record, evicted, staysAway ? earlier : []);
 }
 
 function getPlanVerdict(

@@ -71,6 +71,11 @@ export function requestForecast(
   return placement && { placement, node: getNameInKubernetes(node), away: away.map(getNameInKubernetes), evicted };
 }
 
+export function requestRunForecast(...args: Parameters<typeof requestForecast>): ForecastRequest | undefined {
+  const request = requestForecast(...args);
+  return request && { ...request, plannedAt: args[0].now };
+}
+
 export function findStuckBootReason({ nodes, now }: Pick<PlanInput, 'nodes' | 'now'>, address: string): string | null {
   const node = nodes.find((one) => one.address === address);
   return node ? explainStuckBoot(node, now) : null;

@@ -35,6 +35,8 @@ export interface ReturnedNode {
   readonly isUpgradedBefore?: boolean;
 }
 
+export const getReturnedName = ({ node, baseline }: ReturnedNode): string => baseline.kubernetesName ?? node.name;
+
 const toReturnedNode = (node: UpgradedNode): ReturnedNode => ({
   node,
   baseline: {

@@ -1,45 +1,11 @@
 import { getAppName } from '../apps/summary.ts';
 import { joinFirst } from '../count-text.ts';
-import { formatDuration, hourMs } from '../duration.ts';
-import type { Placement, PlacementPod } from '../forecast/placement.ts';
+import { formatDuration } from '../duration.ts';
+import { listAwaitedWorkloads } from '../forecast/backups.ts';
+import type { Placement } from '../forecast/placement.ts';
 import { infoByAction } from './kinds.ts';
 import { getCurrentStep } from './transitions.ts';
 import type { RunState } from './types.ts';
-
-/** A Job that has run for longer is no backup that is about to end. */
-const maxJobAgeMs = 6 * hourMs;
-
-/** Such an owner stands for one copy of data. Velero's movers belong to these, not to a Job (its pkg/exposer). */
-const moverOwnerPattern = /^(?:\w*(?:Backup|Restore)|DataUpload|DataDownload) /;
-
-/** A database dump needs no volume. K8up names its Job "backup-NAME-prebackup". */
-const backupNamePattern = /[/-]backups?(?:-|$)/;
-
-/** These wait for a client, which may be hours away: VolSync's rsync destinations, and kopiur's browse sessions. */
-const isListener = ({ labels }: PlacementPod): boolean =>
-  (labels['app.kubernetes.io/part-of'] === 'volsync' && labels['app.kubernetes.io/name']?.startsWith('dst-')) ||
-  labels['kopiur.home-operations.com/session'] !== undefined;
-
-/** NFS alone is no sign of a backup, because batch Jobs mount it too. */
-const isNfsMover = ({ labels, hasNfsVolume }: PlacementPod): boolean =>
-  hasNfsVolume === true && labels['app.kubernetes.io/managed-by'] === 'kopiur';
-
-export function mayBeBackup(pod: PlacementPod): boolean {
-  if (!pod.workload.startsWith('Job ')) return moverOwnerPattern.test(pod.workload);
-  return (
-    !isListener(pod) &&
-    (pod.hasClaims || isNfsMover(pod) || backupNamePattern.test(pod.workload.slice(pod.workload.indexOf('/'))))
-  );
-}
-
-/** Returns the keys of the backups on the node, and of the Jobs that use a claim, as backups do. */
-export function listAwaitedWorkloads({ nodes, pods }: Placement, node: string, now: number): readonly string[] {
-  if (!nodes.some(({ name, isReady }) => name === node && isReady)) return [];
-  const own = pods.filter((pod) => pod.node === node && mayBeBackup(pod) && !pod.isTerminating);
-  return [
-    ...new Set(own.filter(({ createdAt }) => now - (createdAt ?? now) < maxJobAgeMs).map(({ workload }) => workload)),
-  ];
-}
 
 export const listAwaitedJobs = (placement: Placement, node: string, now: number): readonly string[] => [
   ...new Set(listAwaitedWorkloads(placement, node, now).map(getAppName)),

@@ -7,7 +7,7 @@ import { listPlacementLimits } from '../forecast/fit.ts';
 import { getPlacementLookup } from '../forecast/lookup.ts';
 import type { Placement, PlacementNode, PlacementPod } from '../forecast/placement.ts';
 import { buildDrainScene } from '../forecast/scene.ts';
-import { type ComparisonMoment, getLastMoment, listNewNodes } from './comparison.ts';
+import { type ComparisonMoment, getLastMoment, getReturnedName, listNewNodes } from './comparison.ts';
 import { getCurrentStep } from './transitions.ts';
 import type {
   PendingConfirmation,
@@ -24,8 +24,7 @@ import { isControlPlaneTaint } from './upgraded-before.ts';
 
 const untriedKey = 'untried';
 
-const listNewNames = (run: RunState): readonly string[] =>
-  listNewNodes(run, false).map(({ node, baseline }) => baseline.kubernetesName ?? node.name);
+const listNewNames = (run: RunState): readonly string[] => listNewNodes(run, false).map(getReturnedName);
 
 /** The pods of each application that are on these nodes. */
 const listApplicationsOn = ({ workloads }: WorkloadReading, nodes: ReadonlySet<string | null>) =>

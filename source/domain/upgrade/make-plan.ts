@@ -2,7 +2,7 @@ import { isFullVersion } from '../minor-versions.ts';
 import { getNodeRole, type NodeRecord, nodeName } from '../node.ts';
 import { findLeaderAddress, findNodeMemberId, getTalosVersion } from '../node-facts.ts';
 import { findSoleServingAddress } from '../preflight/api-servers.ts';
-import { describeAvailability, requestForecast } from '../preflight/availability.ts';
+import { describeAvailability, requestRunForecast } from '../preflight/availability.ts';
 import { orderNodes } from '../preflight/order.ts';
 import type {
   Check,
@@ -105,7 +105,7 @@ function planNodeUpgrade(input: PlanInput, step: TalosUpgradeStep, node: NodeRec
     place,
     meanwhile: describeAvailability(etcd, { ...member, address: node.address }, nodes),
   };
-  return { ...plan, forecastRequest: requestForecast(input, node, evictedByDrainMode[getDrainMode(plan)]) };
+  return { ...plan, forecastRequest: requestRunForecast(input, node, evictedByDrainMode[getDrainMode(plan)]) };
 }
 
 /**

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { hourMs } from '../../../source/domain/duration.ts';
+import { forecastInterruptions } from '../../../source/domain/forecast/interruptions.ts';
 import { describeJobWait, listAwaitedJobs, mayAwaitJobs } from '../../../source/domain/run/job-wait.ts';
 import { nodeObject, podObject, readPlacementOf } from '../../helpers/scheduling.ts';
 import { runOf } from '../../state/run/handlers/stubbed/handler-stubs.ts';
@@ -70,6 +71,15 @@ it.each([
   const pod = podObject('one', 'intel', { volumes: [claim] }, { ownerReferences });
   const placement = await readPlacementOf([nodeObject('intel', { isReady }), nodeObject('ryzen'), pod]);
   expect(listAwaitedJobs(placement, node, 0)).toHaveLength(count);
+});
+
+it('does not forecast a backup as an outage in the plan of a run, but does for a drain', async () => {
+  const ownerReferences = [{ kind: 'Job', name: 'copy', controller: true }];
+  const pod = podObject('one', 'intel', { volumes: [claim] }, { ownerReferences });
+  const placement = await readPlacementOf([nodeObject('intel'), pod]);
+  const request = { placement, node: 'intel', away: [], evicted: 'all' } as const;
+  expect(forecastInterruptions(request)).toHaveLength(1);
+  expect(forecastInterruptions({ ...request, plannedAt: 0 })).toEqual([]);
 });
 
 it('waits before the first attempt on a node, but not before a repair', () => {

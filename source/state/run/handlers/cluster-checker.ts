@@ -1,5 +1,6 @@
 import { sortDifferences } from '../../../domain/compare/compare.ts';
 import type { Difference } from '../../../domain/compare/types.ts';
+import { listAwaitedWorkloads } from '../../../domain/forecast/backups.ts';
 import { forecastDrain } from '../../../domain/forecast/forecast.ts';
 import type { Placement } from '../../../domain/forecast/placement.ts';
 import type { DrainForecast } from '../../../domain/forecast/types.ts';
@@ -7,7 +8,7 @@ import { getAbsences } from '../../../domain/run/comparison.ts';
 import { withDrainFirst } from '../../../domain/run/drain-first.ts';
 import { findApiServerBlocker, isStepStoppingApiServer } from '../../../domain/run/etcd.ts';
 import { listNewProblems } from '../../../domain/run/final-check.ts';
-import { describeJobWait, listAwaitedJobs, listAwaitedWorkloads, mayAwaitJobs } from '../../../domain/run/job-wait.ts';
+import { describeJobWait, listAwaitedJobs, mayAwaitJobs } from '../../../domain/run/job-wait.ts';
 import { infoByAction } from '../../../domain/run/kinds.ts';
 import { getActiveOverrides } from '../../../domain/run/overrides.ts';
 import { withCurrentAddress, withCurrentAddresses } from '../../../domain/run/plan-run.ts';
@@ -22,7 +23,7 @@ import { selectEtcd, selectNodes } from '../../selectors.ts';
 import type { ControlPlaneReader } from '../../upgrade-k8s/control-plane-reader.ts';
 import type { EffectHandlers, HandlerOptions, StepCheckResult } from '../effect-handlers.ts';
 import type { Comparer } from './comparer.ts';
-import { findKubernetesNodeName } from './cordon.ts';
+import { findKubernetesNodeName, getKubernetesNodeName } from './cordon.ts';
 import { getCurrentPlanInput, refreshClusterFacts } from './read.ts';
 
 /** Checks the rest of the cluster before a node goes down, and after the last node. */
@@ -61,7 +62,7 @@ export function createClusterChecker(
     return kubernetes.status === 'ok' ? kubernetes.value.placement : undefined;
   }
 
-  const getName = (node: RunPlanNode): string => findKubernetesNodeName(options, node) ?? node.name;
+  const getName = (node: RunPlanNode): string => getKubernetesNodeName(options, node);
 
   /** A Job that is awaited ends before the drain, so it is no outage. */
   function forecastNode(run: RunState, placement: Placement, node: RunPlanNode, isWaiting: boolean): DrainForecast {

@@ -26,6 +26,10 @@ export function findKubernetesNodeName(
   return own ?? report?.nodes.find(({ name }) => name === nodeName(record))?.name ?? null;
 }
 
+/** Most nodes have the same name in Kubernetes, so that stands in while the real one is unknown. */
+export const getKubernetesNodeName = (options: HandlerOptions, node: RunNodeRef): string =>
+  findKubernetesNodeName(options, node) ?? node.name;
+
 /** Lists the control planes that can provide the kubeconfig, with the node itself last. */
 function listKubeconfigSources({ cluster }: HandlerOptions, { address }: RunNodeRef): readonly string[] {
   const sources = selectControlPlanesToTry(cluster.getState()) ?? [];

@@ -1,10 +1,11 @@
 import { joinFirst } from '../../../domain/count-text.ts';
 import { formatDuration, minuteMs } from '../../../domain/duration.ts';
+import { mayBeBackup } from '../../../domain/forecast/backups.ts';
 import { type PodSelector, planDrainOrder, selectEachPodOnce } from '../../../domain/forecast/drain-order.ts';
 import { getLastValue } from '../../../domain/loaded.ts';
 import { describeDrainWaits, listOperatorHeldPods, volumeWaitMinutes } from '../../../domain/preflight/drain-waits.ts';
 import { isDrainedAfterInstall, isDrainedByTalos } from '../../../domain/run/drain-first.ts';
-import { listAwaitedJobs, mayBeBackup } from '../../../domain/run/job-wait.ts';
+import { listAwaitedJobs } from '../../../domain/run/job-wait.ts';
 import {
   hasDatabasePrimaries,
   type LeavingPrimary,
@@ -21,7 +22,7 @@ import { defaultActionTimings } from '../../actions/options.ts';
 import type { ApiCallLimits } from '../../call-limits.ts';
 import { abortableDelay } from '../../pause.ts';
 import type { DrainCallbacks, HandlerOptions } from '../effect-handlers.ts';
-import { findKubernetesNodeName, setCordon } from './cordon.ts';
+import { getKubernetesNodeName, setCordon } from './cordon.ts';
 import { createKubernetesReader, readCurrentPods } from './kubernetes-reader.ts';
 import { abortedMessage } from './read.ts';
 
@@ -147,7 +148,7 @@ export async function drainRunNode(
 ): Promise<string | null> {
   const isDrainedFirst = getCurrentStep(state)?.nodeState.before?.isDrainedFirst === true;
   if (!isDrainedFirst && !shouldDrainForKubelet(state)) return null;
-  const job = { ...progress, options, node, name: findKubernetesNodeName(options, node) ?? node.name, signal };
+  const job = { ...progress, options, node, name: getKubernetesNodeName(options, node), signal };
   const report = getLastValue(options.surveyStore.getState().cluster.kubernetes);
   const hasStorage = isDrainedFirst && describeDrainWaits(report, job.name).length > 0;
   if (hasStorage && report?.storage) {
@@ -174,5 +175,5 @@ export async function readAwaitedJobs(
   if (!pods?.some((pod) => pod.hasClaims || mayBeBackup(pod))) return [];
   const found = await readCurrentPods(options, signal);
   if ('problem' in found || !found.placement) return null;
-  return listAwaitedJobs(found.placement, findKubernetesNodeName(options, node) ?? node.name, options.now());
+  return listAwaitedJobs(found.placement, getKubernetesNodeName(options, node), options.now());
 }

@@ -29,12 +29,12 @@ import type {
   PodCallResult,
   PodNetwork,
 } from '../../../domain/pod-network/types.ts';
-import { listNewNodes, type ReturnedNode } from '../../../domain/run/comparison.ts';
+import { getReturnedName, listNewNodes, type ReturnedNode } from '../../../domain/run/comparison.ts';
 import type { RunPlanNode, RunState } from '../../../domain/run/types.ts';
 import { defaultApiServerPort } from '../../../talosctl/run-client.ts';
 import { selectNodes } from '../../selectors.ts';
 import type { HandlerOptions } from '../effect-handlers.ts';
-import { findKubernetesNodeName } from './cordon.ts';
+import { getKubernetesNodeName } from './cordon.ts';
 import { createKubernetesReader } from './kubernetes-reader.ts';
 
 const silenceMs = 5000;
@@ -42,8 +42,6 @@ const silenceMs = 5000;
 const afterReachedMs = 1000;
 const connectMs = 1000;
 const serversMaxAgeMs = 20_000;
-
-const getName = ({ node, baseline }: ReturnedNode): string => baseline.kubernetesName ?? node.name;
 
 /** Tests the pod network for a run. Only the baseline is in the journal, so a resumed run tests its nodes again. */
 export class PodNetworkTester {
@@ -114,7 +112,7 @@ export class PodNetworkTester {
     if (pods.length === 0) return null;
     const controlPlanes = this.#listControlPlanes().map(({ name }) => name);
     const baseline = run.networkBaseline ?? {};
-    return { pods, controlPlanes, servers: controlPlanes, changed: new Set(changed.map(getName)), baseline };
+    return { pods, controlPlanes, servers: controlPlanes, changed: new Set(changed.map(getReturnedName)), baseline };
   }
 
   #noteOldNodes({ changed, baseline }: PodNetwork, results: readonly PodCallResult[]): void {
@@ -137,7 +135,7 @@ export class PodNetworkTester {
     signal: AbortSignal,
   ): Promise<{ readonly network?: NetworkBaseline }> {
     const known = this.#describe(run, reading, listNewNodes(run, false));
-    const next = findKubernetesNodeName(this.#options, node) ?? node.name;
+    const next = getKubernetesNodeName(this.#options, node);
     if (!known || chooseBaselineCalls(known, next).length === 0) return {};
     const network = { ...known, servers: await this.#findServers(signal) };
     const results = await this.#call(chooseBaselineCalls(network, next), true, signal);
@@ -181,7 +179,7 @@ export class PodNetworkTester {
   ): Promise<NetworkReport | undefined> {
     const known = this.#describe(run, reading, changed);
     const nodes = isLatestBack ? changed : changed.slice(0, -1);
-    const names = new Set(nodes.map(getName));
+    const names = new Set(nodes.map(getReturnedName));
     for (const [key, { node }] of this.#records) if (!names.has(node)) this.#records.delete(key);
     if (!known) return undefined;
     if (!isAnyReached(known.baseline)) {
@@ -192,11 +190,11 @@ export class PodNetworkTester {
       (run.acceptedDifferences ?? []).some(
         (one) => one.key === podNetworkKey && (one.extent === null || one.node === node.name),
       );
-    const due = listDuePaths(known, nodes.filter((one) => !isAccepted(one)).map(getName), this.#records);
+    const due = listDuePaths(known, nodes.filter((one) => !isAccepted(one)).map(getReturnedName), this.#records);
     if (due.length > 0) await this.#testPaths({ ...known, servers: await this.#findServers(signal) }, due, signal);
     const byNode = Map.groupBy(this.#records.values(), ({ node }) => node);
     return {
-      differences: nodes.flatMap((one) => toNetworkDifferences(one.node.name, byNode.get(getName(one)) ?? [])),
+      differences: nodes.flatMap((one) => toNetworkDifferences(one.node.name, byNode.get(getReturnedName(one)) ?? [])),
       counts: countTestedNodes([...this.#records.values()], this.#oldNodes),
     };
   }
