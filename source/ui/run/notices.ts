@@ -1,15 +1,7 @@
 import { talosTuiLine } from '../../domain/command-line.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { getNodeRole, nodeName } from '../../domain/node.ts';
-import {
-  formatRunTitle,
-  getActionNoun,
-  getRunUnit,
-  getStepLabel,
-  infoByAction,
-  isDownAfterTask,
-} from '../../domain/run/kinds.ts';
+import { formatRunTitle, getActionNoun, getRunUnit, getStepLabel, infoByAction } from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
 import { isBlameElsewhere } from '../../domain/run/move-back.ts';
 import { formatBlamedNodes } from '../../domain/run/move-back-text.ts';
@@ -19,7 +11,6 @@ import type { RunPhase, RunState } from '../../domain/run/types.ts';
 import type { ClusterState } from '../../state/cluster.ts';
 import { formatSummaryItem, summarizeRun } from '../../state/run/run-summary.ts';
 import type { RunProgress, RunView } from '../../state/run/run-view.ts';
-import { selectNodes } from '../../state/selectors.ts';
 import type { RunSource } from '../core/screen.ts';
 import { getActiveRunNode, getRunProgress } from '../pages/run-view.ts';
 
@@ -57,21 +48,6 @@ export function describeRunForHeader(view: RunView): string | null {
   if (isInFinalCheck(state)) return `${noun}: final check`;
   const name = getActiveRunNode(view)?.name ?? '';
   return `${noun} ${Math.min(state.at + 1, state.plan.nodes.length)}/${state.plan.nodes.length}: ${name} · ${describeStatus(state)}`;
-}
-
-/**
- * Returns a notice while this program's run is rebooting the only control plane, when read errors are expected. At
- * other times, returns null.
- */
-export function getSoleControlPlaneNotice(view: RunView, { nodes }: ClusterState): string | null {
-  if (view.kind !== 'ours' || view.run.state.phase !== 'working') return null;
-  const { plan, at } = view.run.state;
-  if (isDownAfterTask(getTaskAt(plan, at))) return null;
-  const node = nodes.byId[getActiveRunNode(view)?.address ?? ''];
-  if (node?.contact.state !== 'failing') return null;
-  const isOnly = selectNodes(nodes).every((one) => one === node || getNodeRole(one) === 'worker');
-  if (!isOnly || getNodeRole(node) === 'worker') return null;
-  return `${nodeName(node)} is rebooting: nothing can be read until it is back`;
 }
 
 interface RunNoticeGetterOptions {
