@@ -56,27 +56,27 @@ filter-patterns | / | patterns | yields
 - | left | rehearsal
 - | escape q | rehearsal
 confirm | c enter | run
+pause | p | run
+run-move-back | m | run
+run-rollback-earlier | Z | run | yields
 run-retry | r | run
 run-watch | w | run
+run-end-talosctl | E | run
 run-stop-waiting | W | run
-run-reboot | b | run
-run-rollback | B | run
-run-keep | K | run
-run-revert | V | run
-run-uncordon | U | run
-run-override | o | run
-run-move-back | m | run
-run-skip-watch | n | run
-run-skip-jobs | J | run | yields
 run-all-workers | Y | run | yields
-run-rollback-earlier | Z | run | yields
 run-accept | a | run
 run-accept-all | A | run
+run-override | o | run
 run-take-over | O | run
+run-revert | V | run
+run-keep | K | run
+run-reboot | R b | run | yields
+run-uncordon | U | run
+run-rollback | Z | run | yields
 run-skip | s | run
-pause | p | run
 run-abort | x | run
-run-end-talosctl | E | run
+run-skip-watch | n | run
+run-skip-jobs | J | run | yields
 - | enter | report | yields
 compare | c | report | yields
 uncordon | U | report
@@ -85,7 +85,7 @@ copy | y | report
 new-plan | n | report
 run-log | l | run
 details | d | run report
-run-support | S | run
+run-support | B S | run | yields
 - | enter | target
 - | space | target
 upgrade-k8s | K | target | yields
@@ -98,8 +98,8 @@ canary | c | plan
 order | o | plan
 - | space | plan
 pull | P | preflight
-override-blocker | ! | preflight
-undo-blocker | x | preflight
+override-blocker | o ! | preflight | yields
+undo-blocker | O x | preflight | yields
 uncordon | U | preflight
 next-finding | n | preflight
 refresh | r | preflight

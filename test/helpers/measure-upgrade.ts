@@ -1,4 +1,4 @@
-import { getConfirmationWord } from '../../source/domain/run/choices.ts';
+import { getConfirmationWord } from '../../source/domain/run/confirmation.ts';
 import type { RunPhase } from '../../source/domain/run/types.ts';
 import type { Fault } from '../../source/simulator/practice.ts';
 import type { RunProgress } from '../../source/state/run/run-view.ts';

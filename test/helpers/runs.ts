@@ -1,5 +1,5 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
-import { getConfirmationWord } from '../../source/domain/run/choices.ts';
+import { getConfirmationWord } from '../../source/domain/run/confirmation.ts';
 import { describeRunLeftovers } from '../../source/domain/run/leftovers.ts';
 import { advanceRun, initRunState } from '../../source/domain/run/state-machine.ts';
 import type { PendingConfirmation, RunEvent, RunState } from '../../source/domain/run/types.ts';

@@ -8,7 +8,7 @@ import type { PowerRequest, PowerTask } from '../../source/domain/power/types.ts
 import { defaultUpgradeChoices } from '../../source/domain/preflight/plan.ts';
 import type { KubernetesReport } from '../../source/domain/preflight/survey.ts';
 import { builtInReleases } from '../../source/domain/releases.ts';
-import { getConfirmationWord } from '../../source/domain/run/choices.ts';
+import { getConfirmationWord } from '../../source/domain/run/confirmation.ts';
 import { buildPowerRunPlan, buildUpgradeRunPlan } from '../../source/domain/run/plan-run.ts';
 import { getCurrentStep } from '../../source/domain/run/transitions.ts';
 import type { RunPlan, RunState } from '../../source/domain/run/types.ts';

@@ -43,7 +43,7 @@ export const mutationGroups = [
   ),
   group(
     'choice of repairs',
-    ['domain/run/{choices,installation,kinds/upgrade}'],
+    ['domain/run/{choices,choice-rules,confirmation,installation,kinds/upgrade}'],
     [
       'domain/run/{choices,*-edges,installation,kinds/upgrade*,real-rollbacks,run-text,trial}',
       'domain/run/{state-machine,apply-machine,power-machine,kubernetes-upgrade,final-check,move-back,steps}',

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import { listAvailableChoices } from '../../source/domain/run/choices.ts';
-import { getChoicePrompt } from '../../source/domain/run/dialogue.ts';
+import { getChoicePrompt, listAvailableChoices } from '../../source/domain/run/choices.ts';
 import { hasRunSucceeded } from '../../source/domain/run/transitions.ts';
 import { describeRowEnd } from '../../source/domain/run/worker-row.ts';
 import { createFleetScenario } from '../../source/simulator/clusters.ts';
@@ -30,7 +29,7 @@ async function startRow() {
   const first = await halt();
   expect(listAvailableChoices(first)).not.toContain('all workers');
   program.runner.confirm(first.ticket, 'y');
-  expect(getChoicePrompt('all workers', await halt()).word).toBe('all 3');
+  expect(getChoicePrompt('all workers', await halt())?.word).toBe('all 3');
   program.runner.choose('all workers');
   return { lab, program, plan, halt };
 }

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ActionRequest } from '../../source/domain/actions/types.ts';
 import type { PowerTask } from '../../source/domain/power/types.ts';
-import { getConfirmationWord } from '../../source/domain/run/choices.ts';
+import { getConfirmationWord } from '../../source/domain/run/confirmation.ts';
 import { isAwaitingLease, leaseDurationMs } from '../../source/domain/run/lease.ts';
 import { hasRunSucceeded } from '../../source/domain/run/transitions.ts';
 import { passGate } from '../../source/state/change-gate.ts';

@@ -1,19 +1,16 @@
 import { listDecisiveDifferences } from '../../domain/compare/patience.ts';
 import { describeInterruptions } from '../../domain/forecast/text.ts';
 import type { PlannedCommand } from '../../domain/preflight/plan.ts';
-import { listAvailableChoices } from '../../domain/run/choices.ts';
 import {
-  type ChoiceToConfirm,
-  describeChoiceEffects,
-  describeStepQuestion,
+  describeRunChoice,
   getChoicePrompt,
-  listOffers,
+  listAvailableChoices,
   needsTypedConfirmation,
-  type Statement,
-} from '../../domain/run/dialogue.ts';
+} from '../../domain/run/choices.ts';
+import { describeChoiceEffects, describeStepQuestion, listOffers, type Statement } from '../../domain/run/dialogue.ts';
 import { infoByAction } from '../../domain/run/kinds.ts';
 import { listPendingInterruptions } from '../../domain/run/pending-forecast.ts';
-import { describeRunChoice, getRunConfirmationText } from '../../domain/run/run-text.ts';
+import { getRunConfirmationText } from '../../domain/run/run-text.ts';
 import { getAwaitedBlockers } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunState, RunUserChoice } from '../../domain/run/types.ts';
@@ -26,7 +23,7 @@ import { createOption, type Question, type QuestionOption } from '../shared/ques
 export type AnswerIntent =
   | { readonly kind: 'confirm'; readonly ticket: number; readonly word: string }
   /** The user must first confirm this choice by typing its word. */
-  | { readonly kind: 'want'; readonly choice: ChoiceToConfirm }
+  | { readonly kind: 'want'; readonly choice: RunUserChoice }
   | { readonly kind: 'choose'; readonly choice: RunUserChoice }
   | { readonly kind: 'pause' | 'resume' | 'support' | 'back' | 'quit' };
 
@@ -38,7 +35,7 @@ export interface RunQuestion {
 
 /** A choice that awaits confirmation. It is valid only while the run's state key is unchanged. */
 export interface PendingRunChoice {
-  readonly choice: ChoiceToConfirm;
+  readonly choice: RunUserChoice;
   readonly stateKey: string;
 }
 
@@ -154,8 +151,10 @@ function inProgressMenu({ state }: RunProgress): RunQuestion {
 }
 
 /** Asks the user to confirm a choice that ends, skips or changes something. */
-function buildChoiceConfirmation({ state, step }: RunProgress, choice: ChoiceToConfirm): RunQuestion {
-  const { word, purpose } = getChoicePrompt(choice, state);
+function buildChoiceConfirmation({ state, step }: RunProgress, choice: RunUserChoice): RunQuestion | null {
+  const prompt = getChoicePrompt(choice, state);
+  if (!prompt) return null;
+  const { word, purpose } = prompt;
   const { does } = describeRunChoice(choice, state, step?.reported ?? null);
   const text = [does, ...describeChoiceEffects(choice, state).map(formatStatement)];
   const asked = buildQuestion(`${word} ${getRunStateKey(state)}`, text, [[createOption('back'), { kind: 'back' }]]);

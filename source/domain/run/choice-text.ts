@@ -1,21 +1,14 @@
-import { listDecisiveDifferences } from '../compare/patience.ts';
-import { formatCountOfTotal, formatNameList, pluralize } from '../count-text.ts';
+import { formatCountOfTotal } from '../count-text.ts';
 import { formatCoarseDuration } from '../duration.ts';
 import { getEvictionRemedy } from '../preflight/disruptions.ts';
 import type { BlockedEviction } from '../preflight/survey.ts';
-import { summarizeBlockers } from '../storage/blockers.ts';
 import { getConditionLabel } from './condition-text.ts';
 import type { CurrentStep } from './kinds/kind.ts';
-import { getRunUnit, infoByAction, stepDefinitionByKind } from './kinds.ts';
-import { describeLeaseHolder } from './lease.ts';
+import { getActionNoun, getRunUnit, infoByAction, stepDefinitionByKind } from './kinds.ts';
 import { describeRunLeftovers, describeStepLeftovers, isRunDrainingNode } from './leftovers.ts';
-import { findEarlierRollback } from './move-back.ts';
-import { describeMoveBack } from './move-back-text.ts';
 import type { PendingEviction, ProgressStepName, ReportedProgress } from './progress.ts';
-import { getCurrentStep, isInFinalCheck } from './transitions.ts';
-import { isStoppedAsUntried } from './tried.ts';
-import type { RunState, RunUserChoice } from './types.ts';
-import { listRowWorkers } from './worker-row.ts';
+import { getCurrentStep } from './transitions.ts';
+import type { RunState } from './types.ts';
 
 const hasStepStarted = (progress: ReportedProgress, name: ProgressStepName): boolean =>
   progress.steps.some((step) => step.name === name && step.state !== 'waiting');
@@ -111,38 +104,7 @@ export function describeDrainDelay(
   return { pods, options: pods.length > 0 ? [first, ...others] : [] };
 }
 
-interface ChoiceText {
-  /** Shown in the list of choices, e.g. "retry". */
-  readonly label: string;
-  /** This explains what the choice does and what it leaves behind. */
-  readonly does: string;
-}
-
-type ChoiceDescriber = (turn: CurrentStep, state: RunState, progress: ReportedProgress | null) => string;
-
-const choiceLabels: Readonly<Record<Exclude<RunUserChoice, 'skip'>, string>> = {
-  retry: 'retry',
-  watch: 'check again',
-  'stop waiting': 'stop waiting',
-  reboot: 'reboot',
-  uncordon: 'uncordon',
-  rollback: 'roll back',
-  'end talosctl': 'stop talosctl',
-  keep: 'keep it',
-  revert: 'let it revert',
-  override: 'override the wait',
-  'take over': 'take over the lease',
-  'move back': 'move the pods back',
-  'skip watch': 'skip the watch',
-  'skip jobs': 'stop waiting for the Jobs',
-  'all workers': 'upgrade the remaining workers in a row',
-  'rollback earlier': 'roll back',
-  accept: 'accept',
-  'accept all': 'accept on all nodes',
-  abort: 'abort the run',
-};
-
-function describeSkip({ node, nodeState }: CurrentStep, state: RunState): string {
+export function describeSkip(state: RunState, { node, nodeState }: CurrentStep): string {
   const { plan, at, phase } = state;
   const left = describeStepLeftovers(state, at).join('; ');
   const leaves =
@@ -156,7 +118,7 @@ function describeSkip({ node, nodeState }: CurrentStep, state: RunState): string
   return `${leaves}; ${next.name} is checked next, and asks for confirmation.`;
 }
 
-function describeAbort(state: RunState): string {
+export function describeAbort(state: RunState): string {
   const left = describeRunLeftovers(state).map((sentence) => ` ${sentence}.`);
   const { task, step, nodes } = state.plan;
   const [isOne, unit] = [nodes.length === 1, getRunUnit(nodes)];
@@ -168,72 +130,23 @@ function describeAbort(state: RunState): string {
       ? `${isOne ? 'is' : 'are'} ${unit === 'step' ? 'done' : infoByAction[task.kind].participle}`
       : `run${isOne ? 's' : ''} ${to}`;
   const count = formatCountOfTotal(done.length, nodes.length, unit);
-  return `Ends the run permanently, without rolling back: ${count} ${are}.${left.join('')}`;
+  return `Ends the run for good: ${count} ${are}.${left.join('')}`;
 }
 
-const createRepairDescriber =
-  (action: 'reboot' | 'rollback'): ChoiceDescriber =>
-  (turn) =>
-    `Checks ${turn.node.name} and asks for confirmation; then ${stepDefinitionByKind[turn.task.kind].repairs?.[action]?.does(turn) ?? `starts a ${action}.`}`;
+export const describeRepair = (action: 'reboot' | 'rollback', turn: CurrentStep): string =>
+  `Checks ${turn.node.name} and asks for confirmation; then ${stepDefinitionByKind[turn.task.kind].repairs?.[action]?.does(turn) ?? `starts a ${action}.`}`;
 
-const describerByChoice: Readonly<Record<RunUserChoice, ChoiceDescriber>> = {
-  retry: ({ task, node }) =>
-    `Checks ${node.name} again and asks for confirmation; then starts the ${infoByAction[task.kind].noun} again from the beginning.`,
-  watch: ({ node }, { step }) => {
-    const suffix = step !== null && step.end === null ? '; talosctl continues' : '';
-    return `Checks ${node.name} until its state is known. Nothing is started${suffix}.`;
-  },
-  'stop waiting': ({ node }, state) =>
-    isInFinalCheck(state)
-      ? 'Ends the run now. Its summary names what is still wrong.'
-      : `Assesses ${node.name} from what was seen so far, and shows what you can do. Nothing is started or stopped.`,
-  reboot: createRepairDescriber('reboot'),
-  uncordon: ({ node }) =>
-    `Lets Kubernetes schedule pods on ${node.name} again, then checks it. Nothing else on it changes.`,
-  rollback: createRepairDescriber('rollback'),
-  'end talosctl': (_turn, state, progress) =>
-    `Stops the running talosctl. ${describeStoppingTalosctl(state, progress)}`,
-  keep: ({ node }) => `Checks ${node.name} and asks for confirmation; then makes its new configuration permanent.`,
-  revert: ({ node }) =>
-    `Stops asking, and watches ${node.name} until its previous configuration is back. Nothing is started.`,
-  override: ({ node }, { storage, phase }) =>
-    phase === 'failed'
-      ? `Leaves the drain to Talos, which ignores disruption budgets and stops the pods that are left. ${node.name} is checked next, and asks for confirmation.`
-      : `Stops waiting, although the storage is not ready: ${summarizeBlockers(storage?.awaited ?? [])}. If ${node.name} goes down now, data may become unavailable or be lost. ${node.name} is checked next, and asks for confirmation.`,
-  accept: (_turn, state) =>
-    isStoppedAsUntried(state)
-      ? 'Goes on untried, and does not ask again. The report will say so.'
-      : `Goes on despite ${pluralize(listDecisiveDifferences(state.comparison).length, 'difference')}, which the report will list.`,
-  'accept all': () => 'Goes on, and does not stop for the same on another node.',
-  'take over': ({ node }, { awaitedLease }) =>
-    `${awaitedLease ? `${describeLeaseHolder(awaitedLease)}. ` : ''}Take over only if that run has ended and its talosctl has exited, or two nodes may go down together. ${node.name} is checked next, and asks for confirmation.`,
-  'move back': (_turn, state) => describeMoveBack(state),
-  'skip watch': ({ node }) => `Goes on with ${node.name} without watching the moved pods any longer.`,
-  'skip jobs': ({ node }) => `Stops waiting. The Jobs on ${node.name} will be interrupted.`,
-  'all workers': (_turn, state) =>
-    `Upgrades ${formatNameList(listRowWorkers(state).map(({ name }) => name))}, one at a time and with every check. It stops at any difference, and asks before a warning or an outage that is not shown here.`,
-  'rollback earlier': (turn, state) =>
-    createRepairDescriber('rollback')(findEarlierRollback(state) ?? turn, state, null),
-  skip: describeSkip,
-  abort: (_turn, state) => describeAbort(state),
-};
+export const describeRetry = ({ task, node }: CurrentStep): string =>
+  `Checks ${node.name} again and asks for confirmation; then starts the ${infoByAction[task.kind].noun} again from the beginning.`;
 
-function getChoiceLabel(choice: RunUserChoice, state: RunState): string {
-  const { plan, phase } = state;
-  if (choice === 'rollback earlier') return `roll ${findEarlierRollback(state)?.node.name} back`;
-  if (choice === 'skip') return `skip this ${getRunUnit(plan.nodes)}`;
-  return choice === 'override' && phase === 'failed' ? 'override the failed drain' : choiceLabels[choice];
+export function formatRetryLabel(state: RunState, turn: CurrentStep): string {
+  const { node, nodeState, task } = turn;
+  if (nodeState.starts === 0) return `check again, and go on with ${node.name}`;
+  const isNewVersion = nodeState.condition === 'rolled back' && node.fromVersion !== node.toVersion;
+  return isNewVersion
+    ? `try ${node.toVersion} on ${node.name} again`
+    : `retry the ${getActionNoun(task.kind, state.plan)} of ${node.name}`;
 }
 
-/** `progress` is that of the running talosctl, if known. It is used to explain what stopping it leaves behind. */
-export function describeRunChoice(
-  choice: RunUserChoice,
-  state: RunState,
-  progress: ReportedProgress | null = null,
-): ChoiceText {
-  const turn = getCurrentStep(state);
-  return {
-    label: getChoiceLabel(choice, state),
-    does: turn ? describerByChoice[choice](turn, state, progress) : 'The run is over.',
-  };
-}
+export const formatRollbackLabel = ({ node }: CurrentStep): string =>
+  `roll ${node.name} back${node.fromVersion === node.toVersion ? '' : ` to ${node.fromVersion}`}`;

@@ -1,289 +1,326 @@
-import { isSameWarning } from '../preflight/dated-findings.ts';
-import { shouldDrainForStep } from '../upgrade-k8s/images.ts';
-import { canAcceptDifferences } from './comparison.ts';
-import { isLeftCordoned } from './health.ts';
-import { mayAwaitFirstBoot } from './installation.ts';
-import { isAppliedExternally, isTrialWaitingForPods } from './kinds/apply.ts';
-import type { CurrentStep } from './kinds/kind.ts';
-import { stepDefinitionByKind } from './kinds.ts';
-import { isAwaitingLease } from './lease.ts';
-import { getLeftoverCordons } from './leftovers.ts';
-import { findEarlierRollback, isBackAtVerifiedNode, isBlameElsewhere, isEmptied, planMoveBack } from './move-back.ts';
+import { listDecisiveDifferences } from '../compare/patience.ts';
+import { formatNameList, pluralize } from '../count-text.ts';
+import { summarizeBlockers } from '../storage/blockers.ts';
 import {
-  getCurrentStep,
-  getKubeUpgrade,
-  getTaskAt,
-  haltForUser,
-  isAwaitingStorage,
-  isInFinalCheck,
-  resumeWatchingNode,
-  shouldAwaitStorage,
-  withNodeState,
-  withoutEffects,
-  withStorageWait,
-} from './transitions.ts';
-import type {
-  NodeCondition,
-  PendingConfirmation,
-  RunEffect,
-  RunEventOfType,
-  RunNodeState,
-  RunPlan,
-  RunPlanNode,
-  RunState,
-  RunTransition,
-  RunUserChoice,
-  StateBeforeStep,
-  StepAttempt,
-} from './types.ts';
-import { canConfirmRow, isCoveredByRow } from './worker-row.ts';
+  canKeep,
+  canRetry,
+  canSkipFailedNode,
+  canSkipWaitingNode,
+  getRunSituation,
+  isCordonLeft,
+  isWorthCheckingAgain,
+  isWorthRebooting,
+  isWorthRollingBack,
+  type RunSituation,
+} from './choice-rules.ts';
+import {
+  describeAbort,
+  describeRepair,
+  describeRetry,
+  describeSkip,
+  describeStoppingTalosctl,
+  formatRetryLabel,
+  formatRollbackLabel,
+} from './choice-text.ts';
+import { canAcceptDifferences } from './comparison.ts';
+import type { CurrentStep } from './kinds/kind.ts';
+import { getRunUnit } from './kinds.ts';
+import { describeLeaseHolder } from './lease.ts';
+import { findEarlierRollback, planMoveBack } from './move-back.ts';
+import { describeMoveBack } from './move-back-text.ts';
+import type { ReportedProgress } from './progress.ts';
+import { getCurrentStep, isInFinalCheck } from './transitions.ts';
+import { isStoppedAsUntried } from './tried.ts';
+import { type RunState, type RunUserChoice, runUserChoices } from './types.ts';
+import { canConfirmRow, listRowWorkers } from './worker-row.ts';
 
-/** Returns the choices that make sense now, in display order. Any other choice is ignored. */
+// A new choice needs its word in `runUserChoices`, a record here, and a case in the state machine. Then run `npm run docs`.
+
+type FromStep<T> = (state: RunState, turn: CurrentStep) => T;
+
+export interface ChoicePrompt {
+  readonly word: string;
+  /** Continues "Type WORD to". */
+  readonly purpose: string;
+}
+
+export interface RunChoice {
+  /** The first is the one that other pages use for the same act. */
+  readonly keys: readonly string[];
+  /** The key is newer than some users' own keys, and gives way to them. */
+  readonly yields?: true;
+  readonly footer: string;
+  readonly help: string;
+  readonly offered: Partial<Readonly<Record<RunSituation, true | FromStep<boolean>>>>;
+  /** Why its key does nothing at other times. */
+  readonly unavailable: string;
+  /** A few words for a list of choices. */
+  readonly label: FromStep<string>;
+  /** What it does, and what it leaves behind. `progress` is that of the running talosctl, if known. */
+  readonly does: (state: RunState, turn: CurrentStep, progress: ReportedProgress | null) => string;
+  /** Set if it ends, skips or changes something at once, so that the user must type a word first. */
+  readonly prompt?: FromStep<ChoicePrompt>;
+}
+
+const canMoveBack = (state: RunState): boolean => planMoveBack(state) !== null;
+const canRollBackEarlier = (state: RunState): boolean => findEarlierRollback(state) !== undefined;
+const getOverridden = ({ phase }: RunState): string => (phase === 'failed' ? 'failed drain' : 'wait');
+
+export const runChoices: Readonly<Record<RunUserChoice, RunChoice>> = {
+  'move back': {
+    keys: ['m'],
+    footer: 'move back',
+    help: 'drain the upgraded node on which pods fail',
+    offered: { waiting: canMoveBack, stopped: canMoveBack },
+    unavailable: 'no pods can move back to an old node',
+    label: () => 'move the pods back to the old nodes',
+    does: describeMoveBack,
+    prompt: () => ({ word: 'move', purpose: 'move the pods back' }),
+  },
+  'rollback earlier': {
+    keys: ['Z'],
+    yields: true,
+    footer: 'roll back',
+    help: 'roll an earlier node back; checks and asks first',
+    offered: { waiting: canRollBackEarlier, stopped: canRollBackEarlier },
+    unavailable: 'no node can be rolled back now',
+    label: (state, turn) => formatRollbackLabel(findEarlierRollback(state) ?? turn),
+    does: (state, turn) => describeRepair('rollback', findEarlierRollback(state) ?? turn),
+  },
+  retry: {
+    keys: ['r'],
+    footer: 'retry',
+    help: 'retry this node; checks and asks first',
+    offered: { stopped: canRetry },
+    unavailable: 'no failed node can be retried',
+    label: formatRetryLabel,
+    does: (_state, turn) => describeRetry(turn),
+  },
+  watch: {
+    keys: ['w'],
+    footer: 'check again',
+    help: 'check the node until its state is known; starts nothing',
+    offered: { stopped: isWorthCheckingAgain, 'stopped while talosctl runs': true },
+    unavailable: 'no failed node to check',
+    label: (_state, { node }) => `check ${node.name} again`,
+    does: ({ step }, { node }) =>
+      `Checks ${node.name} until its state is known. Nothing is started${step?.end === null ? '; talosctl continues' : ''}.`,
+  },
+  'end talosctl': {
+    keys: ['E'],
+    footer: 'stop talosctl',
+    help: 'stop the running talosctl',
+    offered: { working: ({ step }) => step?.end === null, 'stopped while talosctl runs': true },
+    unavailable: 'no talosctl is running',
+    label: () => 'stop talosctl',
+    does: (state, _turn, progress) => `Stops the running talosctl. ${describeStoppingTalosctl(state, progress)}`,
+    prompt: () => ({ word: 'end', purpose: 'stop talosctl' }),
+  },
+  'stop waiting': {
+    keys: ['W'],
+    footer: 'stop waiting',
+    help: 'stop waiting; talosctl has exited, so use what is known of the node',
+    offered: { working: ({ step }) => step?.end !== null, 'final check has problems': true },
+    unavailable: 'not waiting for a node whose talosctl has exited',
+    label: () => 'stop waiting',
+    does: (state, { node }) =>
+      isInFinalCheck(state)
+        ? 'Ends the run now. Its summary names what is still wrong.'
+        : `Assesses ${node.name} from what was seen so far, and shows what you can do. Nothing is started or stopped.`,
+  },
+  'all workers': {
+    keys: ['Y'],
+    yields: true,
+    footer: 'all workers',
+    help: 'confirm the remaining workers',
+    offered: { waiting: canConfirmRow },
+    unavailable: 'possible at a worker’s question, once another is verified',
+    label: () => 'upgrade the remaining workers in a row',
+    does: (state) =>
+      `Upgrades ${formatNameList(listRowWorkers(state).map(({ name }) => name))}, one at a time and with every check. It stops at any difference, and asks before a warning or an outage that is not shown here.`,
+    prompt: (state) => ({ word: `all ${listRowWorkers(state).length}`, purpose: 'upgrade these workers' }),
+  },
+  accept: {
+    keys: ['a'],
+    footer: 'accept',
+    help: 'accept the differences that stopped the run',
+    offered: { waiting: canAcceptDifferences, stopped: canAcceptDifferences },
+    unavailable: 'no difference has stopped the run',
+    label: () => 'accept this, and go on',
+    does: (state) =>
+      isStoppedAsUntried(state)
+        ? 'Goes on untried, and does not ask again. The report will say so.'
+        : `Goes on despite ${pluralize(listDecisiveDifferences(state.comparison).length, 'difference')}, which the report will list.`,
+    prompt: () => ({ word: 'accept', purpose: 'go on with these differences' }),
+  },
+  'accept all': {
+    keys: ['A'],
+    footer: 'accept on all',
+    help: 'accept the same differences on every node',
+    offered: { waiting: canAcceptDifferences, stopped: canAcceptDifferences },
+    unavailable: 'no difference has stopped the run',
+    label: () => 'accept this on all nodes',
+    does: () => 'Goes on, and does not stop for the same on another node.',
+    prompt: () => ({ word: 'all', purpose: 'accept these differences on every node' }),
+  },
+  override: {
+    keys: ['o'],
+    footer: 'override',
+    help: 'stop waiting for the storage before this node',
+    offered: { 'waiting for storage': true, stopped: ({ failedDrain }) => failedDrain !== undefined },
+    unavailable: 'the run is not waiting for the storage',
+    label: (state) => `override the ${getOverridden(state)}`,
+    does: ({ storage, phase }, { node }) =>
+      phase === 'failed'
+        ? `Leaves the drain to Talos, which ignores disruption budgets and stops the pods that are left. ${node.name} is checked next, and asks for confirmation.`
+        : `Stops waiting, although the storage is not ready: ${summarizeBlockers(storage?.awaited ?? [])}. If ${node.name} goes down now, data may become unavailable or be lost. ${node.name} is checked next, and asks for confirmation.`,
+    // The node's name, just as when overriding a blocker in a plan.
+    prompt: (state, { node }) => ({ word: node.name, purpose: `override the ${getOverridden(state)}` }),
+  },
+  'take over': {
+    keys: ['O'],
+    footer: 'take over',
+    help: "take the cluster's lease from another run",
+    offered: { 'waiting for the lease': true },
+    unavailable: 'no other run holds the lease',
+    label: () => 'take over the lease',
+    does: ({ awaitedLease }, { node }) =>
+      `${awaitedLease ? `${describeLeaseHolder(awaitedLease)}. ` : ''}Take over only if that run has ended and its talosctl has exited, or two nodes may go down together. ${node.name} is checked next, and asks for confirmation.`,
+    prompt: () => ({ word: 'take over', purpose: 'take the lease from the other run' }),
+  },
+  revert: {
+    keys: ['V'],
+    footer: 'let it revert',
+    help: 'revert the trial configuration',
+    offered: { 'on trial': true },
+    unavailable: 'no configuration is on trial',
+    label: () => 'let it revert',
+    does: (_state, { node }) =>
+      `Stops asking, and watches ${node.name} until its previous configuration is back. Nothing is started.`,
+  },
+  keep: {
+    keys: ['K'],
+    footer: 'keep',
+    help: 'keep the trial configuration; checks and asks first',
+    offered: { stopped: canKeep },
+    unavailable: 'no configuration is on trial',
+    label: () => 'keep the new configuration',
+    does: (_state, { node }) =>
+      `Checks ${node.name} and asks for confirmation; then makes its new configuration permanent.`,
+  },
+  reboot: {
+    keys: ['R', 'b'],
+    yields: true,
+    footer: 'reboot',
+    help: 'reboot the node to finish; checks and asks first',
+    offered: { stopped: isWorthRebooting },
+    unavailable: 'no node is waiting to boot its new system',
+    label: (_state, { node }) => `reboot ${node.name}`,
+    does: (_state, turn) => describeRepair('reboot', turn),
+  },
+  uncordon: {
+    keys: ['U'],
+    footer: 'uncordon',
+    help: 'uncordon the node, so that pods can be scheduled on it',
+    offered: { stopped: isCordonLeft },
+    unavailable: 'this run left no node cordoned',
+    label: (_state, { node }) => `uncordon ${node.name}`,
+    does: (_state, { node }) =>
+      `Lets Kubernetes schedule pods on ${node.name} again, then checks it. Nothing else on it changes.`,
+    prompt: (_state, { node }) => ({ word: 'uncordon', purpose: `uncordon ${node.name}` }),
+  },
+  rollback: {
+    keys: ['Z'],
+    yields: true,
+    footer: 'roll back',
+    help: 'roll this node back; checks and asks first',
+    offered: { stopped: isWorthRollingBack, 'stopped before a rollback': true },
+    unavailable: 'no node can be rolled back now',
+    label: (_state, turn) => formatRollbackLabel(turn),
+    does: (_state, turn) => describeRepair('rollback', turn),
+  },
+  skip: {
+    keys: ['s'],
+    footer: 'skip',
+    help: 'skip this node and continue with the next',
+    offered: { waiting: canSkipWaitingNode, stopped: canSkipFailedNode, 'stopped before a rollback': true },
+    unavailable: 'only a waiting or failed node can be skipped',
+    label: ({ plan }, { node }) => `skip ${getRunUnit(plan.nodes) === 'step' ? 'this step' : node.name}`,
+    does: describeSkip,
+    prompt: (_state, { node }) => ({ word: 'skip', purpose: `skip ${node.name}` }),
+  },
+  abort: {
+    keys: ['x'],
+    footer: 'abort',
+    help: 'end the run here',
+    offered: {
+      waiting: true,
+      working: true,
+      stopped: true,
+      'stopped while talosctl runs': true,
+      'stopped before a rollback': true,
+      'moving pods back': true,
+      'waiting for storage': true,
+      'waiting for the lease': true,
+      'on trial': true,
+      'final check has problems': true,
+    },
+    unavailable: 'nothing to abort',
+    label: () => 'end the run',
+    does: describeAbort,
+    prompt: () => ({ word: 'abort', purpose: 'end the run' }),
+  },
+  'skip watch': {
+    keys: ['n'],
+    footer: 'skip watch',
+    help: 'stop watching the moved pods, and go on',
+    offered: { working: ({ podWatch }) => podWatch === 'running' },
+    unavailable: 'no moved pods are being watched',
+    label: () => 'skip the watch',
+    does: (_state, { node }) => `Goes on with ${node.name} without watching the moved pods any longer.`,
+  },
+  'skip jobs': {
+    keys: ['J'],
+    yields: true,
+    footer: 'skip Jobs',
+    help: 'stop waiting for the Jobs',
+    offered: { working: ({ isAwaitingJobs, step }) => isAwaitingJobs === true && !step?.isStarted },
+    unavailable: 'the run is not waiting for a Job',
+    label: () => 'stop waiting for the Jobs',
+    does: (_state, { node }) => `Stops waiting. The Jobs on ${node.name} will be interrupted.`,
+  },
+};
+
+/** Returns the choices that make sense now. Any other choice is ignored. */
 export function listAvailableChoices(state: RunState): readonly RunUserChoice[] {
   const turn = getCurrentStep(state);
   if (state.phase === 'ended' || !turn) return [];
-  if (isInFinalCheck(state) && state.finalProblems?.length) return ['stop waiting', 'abort'];
-  if (state.phase === 'failed') return listFailureChoices(state, turn);
-  if (state.phase === 'working') return listWorkingChoices(state);
-  if (state.isMovingBack) return ['abort'];
-  if (isAwaitingStorage(state) && state.storage?.awaited.length) return ['override', 'abort'];
-  if (isAwaitingLease(state)) return ['take over', 'abort'];
-  if (state.action === 'keep') return ['revert', 'abort'];
-  return listWaitingChoices(state, turn);
-}
-
-const listWorkingChoices = ({ step, podWatch, isAwaitingJobs }: RunState): readonly RunUserChoice[] => [
-  step?.end === null ? 'end talosctl' : 'stop waiting',
-  'abort',
-  ...(podWatch === 'running' ? (['skip watch'] as const) : []),
-  ...(isAwaitingJobs && !step?.isStarted ? (['skip jobs'] as const) : []),
-];
-
-function listWaitingChoices(state: RunState, turn: CurrentStep): readonly RunUserChoice[] {
-  const isSkippable = state.phase === 'confirming' || state.phase === 'paused';
-  const isAtRest = turn.nodeState.state === 'waiting' || turn.nodeState.condition === 'staged';
-  return [
-    ...(planMoveBack(state) ? (['move back'] as const) : []),
-    ...(findEarlierRollback(state) ? (['rollback earlier'] as const) : []),
-    ...(canConfirmRow(state) ? (['all workers'] as const) : []),
-    ...listAcceptChoices(state),
-    ...(isSkippable && isAtRest ? (['skip'] as const) : []),
-    'abort',
-  ];
-}
-
-const listAcceptChoices = (state: RunState): readonly RunUserChoice[] =>
-  canAcceptDifferences(state) ? ['accept', 'accept all'] : [];
-
-/** A step may only be started again if nothing is in progress. */
-const retryableConditions: readonly NodeCondition[] = [
-  'untouched',
-  'perhaps installed',
-  'left cordoned',
-  'rolled back',
-  'not as planned',
-  'not well',
-  'reverted',
-  'staged',
-];
-
-/** In these conditions, checking the node again would give the same result. */
-const stableConditions: readonly NodeCondition[] = [
-  'untouched',
-  'rolled back',
-  'not as planned',
-  'reverted',
-  'staged',
-  'on trial, without an end',
-];
-
-function isWorthRebooting(turn: CurrentStep): boolean {
-  const { condition, needsReboot } = turn.nodeState;
-  if (condition === 'reverted') return needsReboot === true;
-  return condition === 'staged' || condition === 'on trial, without an end' || mayAwaitFirstBoot(turn);
-}
-
-const conditionsOfferingRollback: readonly NodeCondition[] = ['not well', 'not as planned', 'rolled back'];
-
-const isWorthRollingBack = (state: RunState, { node, nodeState }: CurrentStep): boolean =>
-  isEmptied(state, node) || (conditionsOfferingRollback.includes(nodeState.condition) && !isBlameElsewhere(state));
-
-function listFailureChoices(state: RunState, turn: CurrentStep): readonly RunUserChoice[] {
-  const { condition } = turn.nodeState;
-  const { wanted, canRetry, canRollBack } = stepDefinitionByKind[turn.task.kind];
-  // If the node reached its target late, checking it once more is enough.
-  const isAtTarget = condition === wanted;
-  const isCordonLeft = state.step !== null && isCordonedByRun(turn.nodeState);
-  // A leftover cordon is worth checking again, because somebody else may remove it.
-  const canStillChange =
-    isAtTarget || !stableConditions.includes(condition) || (condition === 'untouched' && isCordonLeft);
-  if (state.step?.end === null) return ['watch', 'end talosctl', 'abort'];
-  if (isBackAtVerifiedNode(state)) return ['rollback', 'skip', 'abort'];
-  const isOnTrial = condition === 'on trial' || condition === 'on trial, without an end' || isTrialWaitingForPods(turn);
-  const offers: readonly (readonly [RunUserChoice, boolean])[] = [
-    ['move back', planMoveBack(state) !== null],
-    ['rollback earlier', findEarlierRollback(state) !== undefined],
-    ['retry', retryableConditions.includes(condition) && !isAtTarget && canRetry?.(turn) !== false],
-    ['watch', state.step !== null && canStillChange],
-    ...listAcceptChoices(state).map((choice) => [choice, true] as const),
-    ['override', state.failedDrain !== undefined],
-    ['keep', isOnTrial || isAppliedExternally(turn)],
-    ['reboot', isWorthRebooting(turn)],
-    ['uncordon', isCordonLeft],
-    ['rollback', isWorthRollingBack(state, turn) && canRollBack?.(state, turn) === true],
-    ['skip', condition !== 'on its way' && !isAtTarget],
-    ['abort', true],
-  ];
-  return offers.filter(([, isOffered]) => isOffered).map(([choice]) => choice);
-}
-
-const isCordonedByRun = ({ condition, before, observation }: RunNodeState): boolean =>
-  condition === 'left cordoned' || isLeftCordoned(before, observation);
-
-/** Returns the word that confirms the node. It is "y" only if the node is known to be a worker. */
-export function getConfirmationWord(
-  { confirmation, role, name }: RunPlanNode,
-  { clusterName }: Pick<RunPlan, 'clusterName'>,
-): string {
-  if (confirmation === 'cluster') return clusterName;
-  return confirmation === 'y' && role === 'worker' ? 'y' : name;
-}
-
-/** Asks the user to confirm the step, unless the check found a blocker. */
-export function handleChecked(state: RunState, { blocked, found }: RunEventOfType<'checked'>): RunTransition {
-  const turn = getCurrentStep(state);
-  // A blocked `keep` does not halt the run. The trial ends by itself, and the node is watched until then.
-  if (state.action === 'keep' && blocked.length > 0) return resumeWatchingNode(state, blocked);
-  if (!turn || blocked.length > 0) return haltForUser(state, blocked);
-  const { node } = turn;
-  if (!found) return haltForUser(state, [`${node.name} could not be checked, or there is no command for it`]);
-  const reason = findConfirmationBlocker(state, node, found);
-  if (reason !== null) return haltForUser(state, [reason]);
-  const ticket = state.ticket + 1;
-  const ask: RunEffect = { type: 'ask', address: node.address, action: state.action, ticket };
-  const pendingConfirmation: PendingConfirmation = {
-    ...found,
-    before: { ...found.before, ...getOriginalState(state, turn, found) },
-  };
-  return { state: { ...state, phase: 'confirming', ticket, reasons: [], pendingConfirmation }, effects: [ask] };
-}
-
-/** A cordon or a lost etcd member caused by a failed attempt is not part of the node's original state. */
-function getOriginalState(
-  state: RunState,
-  turn: CurrentStep,
-  { before }: PendingConfirmation,
-): Partial<StateBeforeStep> {
-  const { node, nodeState } = turn;
-  // Follow-up actions concern the same configuration, so it is carried over.
-  const configuration = before.configuration ?? nodeState.before?.configuration;
-  const replacement = configuration && { configuration };
-  if (nodeState.before && (nodeState.starts > 0 || shouldDrainForStep(getKubeUpgrade(turn.task)))) {
-    const { cordoned, memberId } = nodeState.before;
-    return { cordoned, memberId, ...replacement };
-  }
-  return { ...(getLeftoverCordons(state).get(node.address) && { cordoned: false }), ...replacement };
-}
-
-/** Explains why the step cannot be confirmed although no check blocks it, or returns null. */
-function findConfirmationBlocker({ action }: RunState, node: RunPlanNode, found: PendingConfirmation): string | null {
-  const { name, address, toVersion } = node;
-  if (found.command.node !== address && !found.isAimed) return `the command for ${name} targets ${found.command.node}`;
-  const isAtTarget = action !== 'rollback' && isAlreadyAtTarget(node, found.before);
-  return isAtTarget ? `${name} already runs ${toVersion}` : null;
-}
-
-/** It does not matter who upgraded the node. If only the image changes, the version proves nothing. */
-function isAlreadyAtTarget(node: RunPlanNode, before: StateBeforeStep): boolean {
-  const isSameImage = node.schematic === null || before.schematic === node.schematic;
-  return node.fromVersion !== node.toVersion && before.version === node.toVersion && isSameImage;
-}
-
-/** The previous step's confirmation also covers a step that does the same thing to the next node. */
-function isCoveredByPreviousStep(plan: RunPlan, at: number): boolean {
-  const [before, upgrade] = [at - 1, at].map((index) => getKubeUpgrade(getTaskAt(plan, index)));
-  if (!upgrade?.part || before?.part !== upgrade.part) return false;
-  const areWorkers = [plan.nodes[at - 1], plan.nodes[at]].every((node) => node?.role === 'worker');
-  return upgrade.part !== 'kubelet' || (upgrade.workersInRow === true && areWorkers);
-}
-
-/** Returns the names of the nodes that follow the current one without another prompt, as long as all goes well. */
-export function listAutoConfirmedNodes({ plan, at }: RunState): readonly string[] {
-  const after = plan.nodes.slice(at + 1);
-  const end = after.findIndex((_, index) => !isCoveredByPreviousStep(plan, at + 1 + index));
-  return (end === -1 ? after : after.slice(0, end)).map(({ name }) => name);
-}
-
-const canReuseConfirmation = ({ plan, nodes, at }: RunState): boolean =>
-  isCoveredByPreviousStep(plan, at) && nodes[at - 1]?.state === 'done';
-
-/**
- * Confirms a worker in a row, or a Kubernetes upgrade step, unless it has new warnings. A healthy trial is kept without asking.
- * For a control plane component (optionally also the workers' kubelet), the user confirms only the first node.
- * @param isUserPresent - whether the user has confirmed anything since this program started
- */
-export function getAutoConfirmation(state: RunState, isUserPresent: boolean): RunEventOfType<'confirmed'> | null {
-  const { plan, phase, action, pendingConfirmation, ticket } = state;
-  const turn = getCurrentStep(state);
-  const upgrade = turn && getKubeUpgrade(turn.task);
-  if (phase !== 'confirming' || !turn || !pendingConfirmation) return null;
-  const confirmed = {
-    type: 'confirmed',
-    ticket,
-    address: turn.node.address,
-    typed: getConfirmationWord(turn.node, plan),
-  } as const;
-  if (!upgrade?.part) return isUserPresent && isCoveredByRow(state) ? confirmed : null;
-  // Warnings about the whole upgrade recur before each step, so only new ones count.
-  if (pendingConfirmation.warnings.some((warning) => !state.accepted?.some((one) => isSameWarning(one, warning))))
-    return null;
-  const isNext = isUserPresent && action === 'apply' && turn.nodeState.starts === 0 && canReuseConfirmation(state);
-  return action === 'keep' || isNext ? confirmed : null;
-}
-
-/** After the confirmation the step may be running, so a run resumed from the journal must not start it again. */
-export function handleConfirmed(state: RunState, { typed }: RunEventOfType<'confirmed'>): RunTransition {
-  const turn = getCurrentStep(state);
-  if (!turn || !state.pendingConfirmation || typed === '' || typed !== getConfirmationWord(turn.node, state.plan))
-    return withoutEffects(state);
-  const { node, nodeState } = turn;
-  const ticket = state.ticket + 1;
-  const { action } = state;
-  const { before, command } = state.pendingConfirmation;
-  const step: StepAttempt = {
-    ticket,
-    action,
-    command,
-    isStarted: false,
-    end: null,
-    installed: 'not known',
-    isSequenceDone: false,
-    prior: { step: state.step, node: nodeState },
-  };
-  const next = withNodeState(shouldAwaitStorage(state) ? withStorageWait(state, { wasNodeDown: true }) : state, {
-    state: 'working',
-    starts: nodeState.starts + 1,
-    confirmations: nodeState.confirmations + 1,
-    condition: 'on its way',
-    reasons: [],
-    before,
-    observation: null,
+  const situation = getRunSituation(state);
+  return runUserChoices.filter((choice) => {
+    const rule = runChoices[choice].offered[situation];
+    return rule === true || rule?.(state, turn);
   });
-  const about = { address: node.address, ticket };
-  const accepted = [...new Set([...(state.accepted ?? []), ...state.pendingConfirmation.warnings])];
-  return {
-    state: {
-      ...next,
-      phase: 'working',
-      ticket,
-      step,
-      pendingConfirmation: null,
-      accepted,
-      ...(state.failedDrain && { failedDrain: undefined }),
-    },
-    effects: [
-      { type: 'start', ...about, action },
-      { type: 'watch', ...about },
-    ],
-  };
+}
+
+export const isRunChoice = (word: string): word is RunUserChoice => Object.hasOwn(runChoices, word);
+
+export const needsTypedConfirmation = (word: string): boolean =>
+  isRunChoice(word) && runChoices[word].prompt !== undefined;
+
+/** Returns null if the choice needs no typed confirmation, or the run is over. */
+export function getChoicePrompt(choice: RunUserChoice, state: RunState): ChoicePrompt | null {
+  const turn = getCurrentStep(state);
+  return (turn && runChoices[choice].prompt?.(state, turn)) ?? null;
+}
+
+export function describeRunChoice(
+  choice: RunUserChoice,
+  state: RunState,
+  progress: ReportedProgress | null = null,
+): { readonly label: string; readonly does: string } {
+  const turn = getCurrentStep(state);
+  const { label, does, footer } = runChoices[choice];
+  return turn
+    ? { label: label(state, turn), does: does(state, turn, progress) }
+    : { label: footer, does: 'The run is over.' };
 }

@@ -3,8 +3,7 @@ import { limitLines } from '../count-text.ts';
 import { listInterruptions } from '../forecast/interruptions.ts';
 import { describeInterruptions } from '../forecast/text.ts';
 import type { PlannedCommand, UpgradePlan } from '../preflight/plan.ts';
-import { describeRunChoice } from './choice-text.ts';
-import { listAvailableChoices } from './choices.ts';
+import { describeRunChoice, listAvailableChoices } from './choices.ts';
 import { listFailureReasons } from './comparison.ts';
 import { listBlamedSteps } from './move-back.ts';
 import { describeBlame, listMoveBackEffects } from './move-back-text.ts';
@@ -12,7 +11,7 @@ import type { ReportedProgress } from './progress.ts';
 import { getCurrentStep } from './transitions.ts';
 import { adviseOnUntried, describeTried } from './tried.ts';
 import type { NodeCondition, RunState, RunUserChoice } from './types.ts';
-import { getRowForecast, listRowWarnings, listRowWorkers } from './worker-row.ts';
+import { getRowForecast, listRowWarnings } from './worker-row.ts';
 
 /** What a run says, made once for the screen and for `--plain`. */
 export interface Statement {
@@ -22,35 +21,6 @@ export interface Statement {
 
 const say = (role: Statement['role'], texts: readonly string[]): readonly Statement[] =>
   texts.map((text) => ({ role, text }));
-
-/** These choices need a typed confirmation. */
-export type ChoiceToConfirm = keyof typeof promptsByChoice;
-
-type ChoicePrompt = Readonly<Record<'word' | 'purpose', string>>;
-
-const promptsByChoice = {
-  skip: (name) => ({ word: 'skip', purpose: `skip ${name}` }),
-  abort: () => ({ word: 'abort', purpose: 'end the run' }),
-  uncordon: (name) => ({ word: 'uncordon', purpose: `uncordon ${name}` }),
-  'end talosctl': () => ({ word: 'end', purpose: 'stop talosctl' }),
-  'take over': () => ({ word: 'take over', purpose: 'take the lease from the other run' }),
-  'move back': () => ({ word: 'move', purpose: 'move the pods back' }),
-  'all workers': (_, state) => ({ word: `all ${listRowWorkers(state).length}`, purpose: 'upgrade these workers' }),
-  accept: () => ({ word: 'accept', purpose: 'go on with these differences' }),
-  'accept all': () => ({ word: 'all', purpose: 'accept these differences on every node' }),
-  // To override, the user must type the node's name, just as when overriding a blocker in a plan.
-  override: (name, { phase }) => ({
-    word: name,
-    purpose: `override the ${phase === 'failed' ? 'failed drain' : 'wait'}`,
-  }),
-} satisfies Partial<Record<RunUserChoice, (name: string, state: RunState) => ChoicePrompt>>;
-
-/** A choice needs a typed confirmation if it ends, skips or changes something at once. */
-export const needsTypedConfirmation = (choice: string): choice is ChoiceToConfirm =>
-  Object.hasOwn(promptsByChoice, choice);
-
-export const getChoicePrompt = (choice: ChoiceToConfirm, state: RunState): ChoicePrompt =>
-  promptsByChoice[choice](getCurrentStep(state)?.node.name ?? choice, state);
 
 /** The question before a node, without its command and its forecast. */
 export function describeStepQuestion(state: RunState, maxWarnings = Infinity): readonly Statement[] {
@@ -65,7 +35,7 @@ export function describeStepQuestion(state: RunState, maxWarnings = Infinity): r
 
 /** What the user must see before typing the word for a choice. */
 export function describeChoiceEffects(
-  choice: ChoiceToConfirm,
+  choice: RunUserChoice,
   state: RunState,
   maxNames = Infinity,
 ): readonly Statement[] {

@@ -1,6 +1,6 @@
 import type { PlannedCommand } from '../preflight/plan.ts';
 import { summarizeBlockers } from '../storage/blockers.ts';
-import { describeRunChoice } from './choice-text.ts';
+import { runChoices } from './choices.ts';
 import { infoByAction } from './kinds.ts';
 import { describeRunPhase } from './run-text.ts';
 import { initRunState, replayRunEvent } from './state-machine.ts';
@@ -144,7 +144,7 @@ function describeIncident({ event, before, after }: StateTransition): string | n
       return after.reasons.join('; ');
     case 'chosen':
       if (event.choice === 'move back') return `${describeRunPhase(after)}, as chosen`;
-      return `${name}: ${describeRunChoice(event.choice, before).label}, as chosen`;
+      return `${name}: ${runChoices[event.choice].footer}, as chosen`;
     case 'not started':
       return `talosctl ${infoByAction[before.step?.action ?? 'upgrade'].noun} of ${name} was not started: ${event.reason}`;
     case 'step ended':

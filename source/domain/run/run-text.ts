@@ -1,7 +1,7 @@
 import { formatCountOfTotal, formatNameList } from '../count-text.ts';
 import { describeWipeTargets } from '../power/wipe-text.ts';
-import { getConfirmationWord, listAutoConfirmedNodes } from './choices.ts';
 import { describeStepCondition, getNodeConditionLabel } from './condition-text.ts';
+import { getConfirmationWord, listAutoConfirmedNodes } from './confirmation.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { describeRollbackResult, isRolledForward } from './kinds/power.ts';
 import {
@@ -33,9 +33,6 @@ import type {
   StateBeforeStep,
   TalosctlExit,
 } from './types.ts';
-
-/** The screen and `--plain` share these texts about a run. */
-export { describeDrainDelay, describeRunChoice, filterSlowEvictions } from './choice-text.ts';
 
 /** Returns e.g. "exited with code 143". */
 function describeTalosctlExit(end: TalosctlExit): string {

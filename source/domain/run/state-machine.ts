@@ -1,5 +1,6 @@
-import { handleChecked, handleConfirmed, listAvailableChoices } from './choices.ts';
+import { listAvailableChoices } from './choices.ts';
 import { acceptDifferences } from './comparison.ts';
+import { handleChecked, handleConfirmed } from './confirmation.ts';
 import { mayAwaitFirstBoot } from './installation.ts';
 import type { CurrentStep } from './kinds/kind.ts';
 import { stepDefinitionByKind } from './kinds.ts';
@@ -89,7 +90,9 @@ function handleChoice(state: RunState, { address, choice }: RunEventOfType<'chos
       return moveToNextStep(state, { state: isBackAtVerifiedNode(state) ? 'done' : 'skipped' });
     case 'abort':
       return endRun(state, 'aborted', describeRunLeftovers(state));
-    default:
+    case 'watch':
+    case 'uncordon':
+    case 'end talosctl':
       return handleAttemptChoice(state, choice);
   }
 }

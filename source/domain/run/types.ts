@@ -334,37 +334,31 @@ export interface StepAttempt {
   readonly prior: { readonly step: StepAttempt | null; readonly node: RunNodeState };
 }
 
-/** Only the user can make these choices. */
-export type RunUserChoice =
-  | 'retry'
-  /** This watches the node again until there is a verdict. It starts nothing. */
-  | 'watch'
-  /** This assesses the node on what has been observed so far. */
-  | 'stop waiting'
-  | 'reboot'
-  | 'uncordon'
-  | 'rollback'
-  | 'end talosctl'
-  | 'keep'
-  | 'revert'
-  /** This stops waiting for the current storage blockers, or continues although the drain has failed. */
-  | 'override'
-  /** Accepts the differences that hold the run up: where they are, or on every node. */
-  | 'accept'
-  | 'accept all'
-  /** Takes the cluster's lease from the run that this one waits for. */
-  | 'take over'
-  /** Cordons and drains the upgraded nodes on which pods fail. */
-  | 'move back'
-  /** Ends the watch of the pods that have moved to an upgraded node. */
-  | 'skip watch'
-  | 'skip jobs'
-  /** Confirms this worker and the remaining ones. */
-  | 'all workers'
-  /** Returns to the finished node that has stopped the run. */
-  | 'rollback earlier'
-  | 'skip'
-  | 'abort';
+/** What only the user can decide, by the words of `--plain` and the journal. `--plain` also numbers them in this order. */
+export const runUserChoices = [
+  'move back',
+  'rollback earlier',
+  'retry',
+  'watch',
+  'end talosctl',
+  'stop waiting',
+  'all workers',
+  'accept',
+  'accept all',
+  'override',
+  'take over',
+  'revert',
+  'keep',
+  'reboot',
+  'uncordon',
+  'rollback',
+  'skip',
+  'abort',
+  'skip watch',
+  'skip jobs',
+] as const;
+
+export type RunUserChoice = (typeof runUserChoices)[number];
 
 export type RunPhase =
   /** The run takes the etcd snapshot and pulls images before the first node. */

@@ -3,6 +3,7 @@ import { differenceVerdicts, itemKinds } from '../../domain/compare/types.ts';
 import { drainOutcomes, podFates } from '../../domain/forecast/types.ts';
 import { checkIds, powerCheckIds } from '../../domain/preflight/check-list.ts';
 import type { RunEvent, RunPlan } from '../../domain/run/types.ts';
+import { runUserChoices } from '../../domain/run/types.ts';
 import { kubernetesParts } from '../../domain/upgrade-k8s/pods.ts';
 
 /** Increase this if an older talos-tui would resume a run wrongly. It will then refuse the unknown version. */
@@ -282,28 +283,7 @@ const stepEndSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('unknown') }),
 ]);
 
-const choiceSchema = z.enum([
-  'retry',
-  'watch',
-  'stop waiting',
-  'reboot',
-  'uncordon',
-  'rollback',
-  'end talosctl',
-  'keep',
-  'revert',
-  'override',
-  'accept',
-  'accept all',
-  'take over',
-  'move back',
-  'skip watch',
-  'skip jobs',
-  'all workers',
-  'rollback earlier',
-  'skip',
-  'abort',
-]);
+const choiceSchema = z.enum(runUserChoices);
 const ticketFields = { ticket: z.int() };
 const nodeEventFields = { ...ticketFields, address: textSchema };
 

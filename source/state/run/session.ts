@@ -1,4 +1,4 @@
-import { getAutoConfirmation } from '../../domain/run/choices.ts';
+import { getAutoConfirmation } from '../../domain/run/confirmation.ts';
 import type { TimedEvent } from '../../domain/run/report-history.ts';
 import { initRunState } from '../../domain/run/state-machine.ts';
 import { getCurrentStep } from '../../domain/run/transitions.ts';

@@ -1,8 +1,8 @@
-import { needsTypedConfirmation } from '../../domain/run/dialogue.ts';
-import type { RunUserChoice } from '../../domain/run/types.ts';
+import { runChoices } from '../../domain/run/choices.ts';
+import { type RunUserChoice, runUserChoices } from '../../domain/run/types.ts';
 import type { KeyBinding, Screen } from '../core/screen.ts';
 import { getPageViewState, openPage, toggleFullDetails } from '../pages/commands.ts';
-import { defaultKeysByChoice, getActiveRunNode, getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
+import { getActiveRunNode, getChoiceBindingName, getRunProgress } from '../pages/run-view.ts';
 import {
   collectRunSupportBundle,
   copyReport,
@@ -26,19 +26,25 @@ import {
 import { findOutdatedFolder } from '../run/end-lines.ts';
 import { openView } from '../views/commands.ts';
 
+/** A run never offers both rollbacks at once, so either key starts the one that it offers. */
+const rollbacks: readonly RunUserChoice[] = ['rollback', 'rollback earlier'];
+
 /** A choice that takes effect at once must be confirmed by typing, after an explanation. Others need only the key. */
-function createChoiceBinding(choice: RunUserChoice, footer: string, description: string): KeyBinding {
-  const isOffered = (screen: Screen): boolean => findRunChoiceBlocker(screen, choice) === null;
+function createChoiceBinding(own: RunUserChoice): KeyBinding {
+  const { keys, yields, footer, help, prompt } = runChoices[own];
+  const resolve = (screen: Screen): RunUserChoice =>
+    (rollbacks.includes(own) && rollbacks.find((one) => findRunChoiceBlocker(screen, one) === null)) || own;
+  const unavailable = (screen: Screen): string | null => findRunChoiceBlocker(screen, resolve(screen));
   return {
-    name: getChoiceBindingName(choice),
-    keys: [defaultKeysByChoice[choice]],
+    name: getChoiceBindingName(own),
+    keys,
+    ...(yields && { yields }),
     focus: ['run'],
     footer,
-    description: needsTypedConfirmation(choice) ? `${description}; explains the result and asks first` : description,
-    ...(!needsTypedConfirmation(choice) && { urgent: isOffered }),
-    unavailable: (screen) => findRunChoiceBlocker(screen, choice),
-    run: (screen) =>
-      needsTypedConfirmation(choice) ? openChoiceConfirmField(screen, choice) : submitRunChoice(screen, choice),
+    description: prompt ? `${help}; explains the result and asks first` : help,
+    ...(!prompt && { urgent: (screen) => unavailable(screen) === null }),
+    unavailable,
+    run: (screen) => (prompt ? openChoiceConfirmField : submitRunChoice)(screen, resolve(screen)),
   };
 }
 
@@ -53,31 +59,6 @@ const runPageBindings: readonly KeyBinding[] = [
     unavailable: findRunConfirmBlocker,
     run: openNodeConfirmField,
   },
-  createChoiceBinding('retry', 'retry', 'retry this node; checks and asks first'),
-  createChoiceBinding('watch', 'check again', 'check the node until its state is known; starts nothing'),
-  createChoiceBinding(
-    'stop waiting',
-    'stop waiting',
-    'stop waiting; talosctl has exited, so use what is known of the node',
-  ),
-  createChoiceBinding('reboot', 'reboot', 'reboot the node to finish; checks and asks first'),
-  createChoiceBinding('rollback', 'roll back', 'boot the previous installation; checks and asks first'),
-  createChoiceBinding('keep', 'keep', 'keep the trial configuration; checks and asks first'),
-  createChoiceBinding('revert', 'let it revert', 'revert the trial configuration'),
-  createChoiceBinding('uncordon', 'uncordon', 'uncordon the node, so that pods can be scheduled on it'),
-  createChoiceBinding('override', 'override', 'stop waiting for the storage before this node'),
-  createChoiceBinding('move back', 'move back', 'drain the upgraded node on which pods fail'),
-  createChoiceBinding('skip watch', 'skip watch', 'stop watching the moved pods, and go on'),
-  { ...createChoiceBinding('skip jobs', 'skip Jobs', 'stop waiting for the Jobs'), yields: true },
-  { ...createChoiceBinding('all workers', 'all workers', 'confirm the remaining workers'), yields: true },
-  {
-    ...createChoiceBinding('rollback earlier', 'roll back', 'roll an earlier node back; checks and asks first'),
-    yields: true,
-  },
-  createChoiceBinding('accept', 'accept', 'accept the differences that stopped the run'),
-  createChoiceBinding('accept all', 'accept on all', 'accept the same differences on every node'),
-  createChoiceBinding('take over', 'take over', "take the cluster's lease from another run"),
-  createChoiceBinding('skip', 'skip', 'skip this node and continue with the next'),
   {
     name: 'pause',
     keys: ['p'],
@@ -89,8 +70,7 @@ const runPageBindings: readonly KeyBinding[] = [
     unavailable: findPauseBlocker,
     run: toggleRunPause,
   },
-  createChoiceBinding('abort', 'abort', 'end the run here'),
-  createChoiceBinding('end talosctl', 'stop talosctl', 'stop the running talosctl'),
+  ...runUserChoices.map(createChoiceBinding),
 ];
 
 const runDetailBindings: readonly KeyBinding[] = [
@@ -115,7 +95,8 @@ const runDetailBindings: readonly KeyBinding[] = [
   },
   {
     name: 'run-support',
-    keys: ['S'],
+    keys: ['B', 'S'],
+    yields: true,
     focus: ['run'],
     footer: null,
     description: 'collect a support bundle of the node; changes nothing',

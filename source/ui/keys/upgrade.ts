@@ -201,7 +201,8 @@ const pageBindings: readonly KeyBinding[] = [
   },
   {
     name: 'override-blocker',
-    keys: ['!'],
+    keys: ['o', '!'],
+    yields: true,
     focus: ['preflight'],
     footer: 'override',
     description: 'override a blocker by typing the node’s name',
@@ -209,7 +210,8 @@ const pageBindings: readonly KeyBinding[] = [
   },
   {
     name: 'undo-blocker',
-    keys: ['x'],
+    keys: ['O', 'x'],
+    yields: true,
     focus: ['preflight'],
     footer: 'undo',
     description: 'undo the override of this check',

@@ -14,7 +14,7 @@ export function findingLines(finding: Finding, name: string | null, columns: num
   const isNamed = name !== null && finding.concerns.length > 0 && !reason.startsWith(name);
   const isOverridable = canOverride && !isOverridden && address !== null;
   const help = (isOverridable && finding.fix) || remedy;
-  const override = `to override it, press ${keyLabel('override-blocker', '!')} on page 3 (preflight)`;
+  const override = `to override it, press ${keyLabel('override-blocker', 'o')} on page 3 (preflight)`;
   return [
     ...wrapHanging(` ${statusGlyphs[status]} `, findingText(finding, isNamed ? name : null), columns, status),
     ...(help === null ? [] : wrapHanging('   → ', help, columns)),

@@ -3,29 +3,6 @@ import type { RunProgress, RunView } from '../../state/run/run-view.ts';
 import type { RunLogName, RunPageState } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 
-export const defaultKeysByChoice: Readonly<Record<RunUserChoice, string>> = {
-  retry: 'r',
-  watch: 'w',
-  'stop waiting': 'W',
-  reboot: 'b',
-  uncordon: 'U',
-  rollback: 'B',
-  'end talosctl': 'E',
-  keep: 'K',
-  revert: 'V',
-  override: 'o',
-  'take over': 'O',
-  'move back': 'm',
-  'skip watch': 'n',
-  'skip jobs': 'J',
-  'all workers': 'Y',
-  'rollback earlier': 'Z',
-  accept: 'a',
-  'accept all': 'A',
-  skip: 's',
-  abort: 'x',
-};
-
 /** Users refer to the choice by this name when they assign custom keys. */
 export const getChoiceBindingName = (choice: RunUserChoice): string => `run-${choice.replace(' ', '-')}`;
 

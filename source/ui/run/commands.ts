@@ -1,8 +1,7 @@
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
 import { findPermissionBlocker } from '../../domain/roles.ts';
-import { listAvailableChoices } from '../../domain/run/choices.ts';
-import type { ChoiceToConfirm } from '../../domain/run/dialogue.ts';
+import { listAvailableChoices, runChoices } from '../../domain/run/choices.ts';
 import { getRunConfirmationText } from '../../domain/run/run-text.ts';
 import { isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunPhase, RunUserChoice } from '../../domain/run/types.ts';
@@ -81,34 +80,11 @@ export function getNodeConfirmPrompt(screen: Screen): ConfirmPrompt | null {
   return state && getRunConfirmationText(state);
 }
 
-const blockersByChoice: Readonly<Record<RunUserChoice, string>> = {
-  retry: 'no failed node can be retried',
-  watch: 'no failed node to check',
-  'stop waiting': 'not waiting for a node whose talosctl has exited',
-  reboot: 'no node is waiting to boot its new system',
-  uncordon: 'this run left no node cordoned',
-  rollback: 'no node can be rolled back now',
-  'end talosctl': 'no talosctl is running',
-  keep: 'no configuration is on trial',
-  revert: 'no configuration is on trial',
-  override: 'the run is not waiting for the storage',
-  'take over': 'no other run holds the lease',
-  'move back': 'no pods can move back to an old node',
-  'skip watch': 'no moved pods are being watched',
-  'skip jobs': 'the run is not waiting for a Job',
-  'all workers': 'possible at a worker’s question, once another is verified',
-  'rollback earlier': 'no finished node has stopped the run',
-  accept: 'no difference has stopped the run',
-  'accept all': 'no difference has stopped the run',
-  skip: 'only a waiting or failed node can be skipped',
-  abort: 'nothing to abort',
-};
-
 export function findRunChoiceBlocker(screen: Screen, choice: RunUserChoice): string | null {
   const blocker = findRunControlBlocker(screen);
   const state = getRunState(screen);
   if (blocker !== null || !state) return blocker;
-  return listAvailableChoices(state).includes(choice) ? null : blockersByChoice[choice];
+  return listAvailableChoices(state).includes(choice) ? null : runChoices[choice].unavailable;
 }
 
 export function submitRunChoice(screen: Screen, choice: RunUserChoice): void {
@@ -116,7 +92,7 @@ export function submitRunChoice(screen: Screen, choice: RunUserChoice): void {
   screen.upgrade.run.choose(choice);
 }
 
-export function openChoiceConfirmField(screen: Screen, choice: ChoiceToConfirm): void {
+export function openChoiceConfirmField(screen: Screen, choice: RunUserChoice): void {
   openRunField(screen, choice);
 }
 

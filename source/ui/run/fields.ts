@@ -1,6 +1,5 @@
 import { keyLabel } from '../../domain/custom-keys.ts';
-import { listAvailableChoices } from '../../domain/run/choices.ts';
-import { getChoicePrompt, needsTypedConfirmation } from '../../domain/run/dialogue.ts';
+import { getChoicePrompt, isRunChoice, listAvailableChoices } from '../../domain/run/choices.ts';
 import type { PageField } from '../core/page-states.ts';
 import type { Screen } from '../core/screen.ts';
 import { combineFieldsByKind } from '../pages/commands.ts';
@@ -30,11 +29,11 @@ const nodeConfirmField = defineConfirmField('run', {
 const choiceConfirmField = defineConfirmField('run', {
   ask(screen, { kind }) {
     const state = getRunProgress(screen.upgrade.run.getState())?.state;
-    return state && needsTypedConfirmation(kind) && listAvailableChoices(state).includes(kind)
+    return state && isRunChoice(kind) && listAvailableChoices(state).includes(kind)
       ? getChoicePrompt(kind, state)
       : null;
   },
-  confirmed: (screen, { kind }) => needsTypedConfirmation(kind) && submitRunChoice(screen, kind),
+  confirmed: (screen, { kind }) => isRunChoice(kind) && submitRunChoice(screen, kind),
   // After a cancelled choice, the node still needs its confirmation, so that field opens again.
   cancelled: openNodeConfirmIfReady,
 });

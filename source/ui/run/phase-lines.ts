@@ -3,15 +3,11 @@ import { listDecisiveDifferences } from '../../domain/compare/patience.ts';
 import { joinFirst } from '../../domain/count-text.ts';
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { getLastValue } from '../../domain/loaded.ts';
-import { listAvailableChoices } from '../../domain/run/choices.ts';
+import { describeDrainDelay, filterSlowEvictions } from '../../domain/run/choice-text.ts';
+import { listAvailableChoices, runChoices } from '../../domain/run/choices.ts';
 import { describeStepQuestion, describeStop, listOffers } from '../../domain/run/dialogue.ts';
 import type { RunCheck } from '../../domain/run/recheck-repair.ts';
-import {
-  describeDrainDelay,
-  describeRunPhase,
-  filterSlowEvictions,
-  getRunConfirmationText,
-} from '../../domain/run/run-text.ts';
+import { describeRunPhase, getRunConfirmationText } from '../../domain/run/run-text.ts';
 import { getAwaitedBlockers, listDistinctRemedies } from '../../domain/run/storage-wait.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import type { RunPhase, RunUserChoice } from '../../domain/run/types.ts';
@@ -23,7 +19,7 @@ import type { FollowedStep } from '../../state/run/run-view.ts';
 import { fitToWidth, truncate } from '../../text/width.ts';
 import { formatClockTime } from '../../views/format.ts';
 import type { Screen } from '../core/screen.ts';
-import { defaultKeysByChoice, getChoiceBindingName } from '../pages/run-view.ts';
+import { getChoiceBindingName } from '../pages/run-view.ts';
 import { checkSentenceLines, formatFoldedRow } from '../text/check-lines.ts';
 import { fullCommandLines } from '../text/command-lines.ts';
 import { statementLines } from '../text/forecast-lines.ts';
@@ -54,7 +50,10 @@ function availableChoiceLines({ screen, run, columns, isBrief }: RunBodyInput, o
   if (findRunControlBlocker(screen) !== null) return [];
   const offers = listOffers(run.state, getOwnStep(run)?.reported ?? null)
     .filter(({ choice }) => choice === (only ?? choice))
-    .map((one) => ({ ...one, key: keyLabel(getChoiceBindingName(one.choice), defaultKeysByChoice[one.choice]) }));
+    .map((one) => ({
+      ...one,
+      key: keyLabel(getChoiceBindingName(one.choice), String(runChoices[one.choice].keys[0])),
+    }));
   // Each choice that changes something explains itself before it is confirmed.
   const brief =
     !isBrief && (hasSpaceForGaps(screen) || offers.length <= maxDescribedOffers)
@@ -248,7 +247,7 @@ function betweenNodesLines(input: RunBodyInput): readonly Line[] {
   if (isInFinalCheck(run.state)) return finalCheckLines(input);
   if (run.state.isMovingBack) return activityLines(input);
   const canOverride = findRunControlBlocker(screen) === null && listAvailableChoices(run.state).includes('override');
-  const override = `${keyLabel(getChoiceBindingName('override'), defaultKeysByChoice.override)} overrides the wait, at the risk of losing data.`;
+  const override = `${keyLabel(getChoiceBindingName('override'), 'o')} overrides the wait, at the risk of losing data.`;
   const awaited = getAwaitedBlockers(run.state);
   // A talos-tui that only watches the run reads its journal, which has no live progress.
   const summary =

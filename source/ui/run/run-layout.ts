@@ -1,12 +1,13 @@
 import { keyLabel } from '../../domain/custom-keys.ts';
 import { formatCoarseDuration, minuteMs } from '../../domain/duration.ts';
-import { describeChoiceEffects, needsTypedConfirmation } from '../../domain/run/dialogue.ts';
+import { describeRunChoice, isRunChoice } from '../../domain/run/choices.ts';
+import { describeChoiceEffects } from '../../domain/run/dialogue.ts';
 import { formatRunHeading, getRunUnit } from '../../domain/run/kinds.ts';
 import { describeRunLeftovers } from '../../domain/run/leftovers.ts';
 import { isBlameElsewhere } from '../../domain/run/move-back.ts';
 import { formatBlamedNodes } from '../../domain/run/move-back-text.ts';
 import { listPendingInterruptions } from '../../domain/run/pending-forecast.ts';
-import { describeRunChoice, getRunConfirmationText } from '../../domain/run/run-text.ts';
+import { getRunConfirmationText } from '../../domain/run/run-text.ts';
 import { getCurrentStep, isInFinalCheck } from '../../domain/run/transitions.ts';
 import { describeTrialCountdown } from '../../domain/run/trial.ts';
 import type { RunAction, RunPhase, RunState } from '../../domain/run/types.ts';
@@ -113,7 +114,7 @@ function buildBodyWithoutRun(view: Exclude<RunView, { readonly kind: 'ours' }>, 
 function buildChoiceConfirmBody(screen: Screen, columns: number, isBrief: boolean): RunPageBody | null {
   const { field } = getPageViewState(screen, 'run');
   const run = getRunProgress(screen.upgrade.run.getState());
-  if (!field || !needsTypedConfirmation(field.kind) || !run) return null;
+  if (!field || !isRunChoice(field.kind) || !run) return null;
   const { state } = run;
   const { label, does } = describeRunChoice(field.kind, state, getOwnStep(run)?.reported ?? null);
   // The description of the choice already has some of these sentences.
@@ -168,7 +169,7 @@ function confirmPromptLine(screen: Screen, run: RunProgress): Line | null {
   if (run.problem !== null) return null;
   if (question === null || isHeld) return toLine(' … preparing the question', 'dim');
   // No node prompt is shown while the open field confirms a choice such as "skip", which has its own text.
-  if (field && needsTypedConfirmation(field.kind)) return null;
+  if (field && isRunChoice(field.kind)) return null;
   return toLine(` ▸ ${formatOpenFieldHint(prompt)}`, 'bold');
 }
 

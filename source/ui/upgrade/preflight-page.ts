@@ -155,7 +155,7 @@ export function preflightContent(screen: Screen, columns: number): PageContent {
     title: check?.title ?? foldedRowText(folded),
     details: check
       ? [
-          ...checkDetailLines(screen, check, keyLabel('override-blocker', '!'), columns),
+          ...checkDetailLines(screen, check, keyLabel('override-blocker', 'o'), columns),
           ...(check.id === 'image-pulled' ? pullProgressLines(screen, columns) : []),
         ]
       : checkSentenceLines(folded, columns),

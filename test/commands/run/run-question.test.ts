@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { getRunQuestion, getRunStateKey } from '../../../source/commands/run/run-question.ts';
 import { questionLines } from '../../../source/commands/shared/question.ts';
-import type { ChoiceToConfirm } from '../../../source/domain/run/dialogue.ts';
-import type { RunState } from '../../../source/domain/run/types.ts';
+import type { RunState, RunUserChoice } from '../../../source/domain/run/types.ts';
 import type { RunView } from '../../../source/state/run/run-view.ts';
 import { drive, exit, foundAt, rolledBack, unchanged, upgraded, working } from '../../domain/run/run-lab.ts';
 import { workloadWith } from '../../helpers/interruptions.ts';
@@ -14,7 +13,7 @@ const lines = (view: RunView): readonly string[] => {
   const asked = ask(view);
   return asked ? questionLines(asked.question) : [];
 };
-const wanted = (state: RunState, choice: ChoiceToConfirm) =>
+const wanted = (state: RunState, choice: RunUserChoice) =>
   getRunQuestion(ours(state), { choice, stateKey: getRunStateKey(state) }, shown);
 
 describe('the prompt of a run', () => {

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { describeRunChoice } from '../../../source/domain/run/choice-text.ts';
-import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import { describeRunChoice, listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { advanceRun } from '../../../source/domain/run/state-machine.ts';
 import { getTrialDeadline } from '../../../source/domain/run/trial.ts';
 import { beforeApply, has } from './apply-lab.ts';

@@ -4,7 +4,7 @@ import {
   handleChecked,
   handleConfirmed,
   listAutoConfirmedNodes,
-} from '../../../source/domain/run/choices.ts';
+} from '../../../source/domain/run/confirmation.ts';
 import { withNodeState } from '../../../source/domain/run/transitions.ts';
 import type { RunPlanNode, RunState, RunTask, StateBeforeStep } from '../../../source/domain/run/types.ts';
 import type { KubernetesUpgrade } from '../../../source/domain/upgrade-k8s/images.ts';

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { describeRunChoice } from '../../../source/domain/run/choice-text.ts';
-import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import { describeRunChoice, listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { describeStepCondition } from '../../../source/domain/run/condition-text.ts';
 import { resolveInstallStatus } from '../../../source/domain/run/installation.ts';
 import { getCommandTraits, inferInstallStatus, interpretExit } from '../../../source/domain/run/progress.ts';

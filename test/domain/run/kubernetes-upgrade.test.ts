@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { describeRunChanges } from '../../../source/commands/run/progress-lines.ts';
 import type { PowerTask } from '../../../source/domain/power/types.ts';
-import { getAutoConfirmation, listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import { getAutoConfirmation } from '../../../source/domain/run/confirmation.ts';
 import { buildRunReport, describeNextUpgradeStep } from '../../../source/domain/run/report.ts';
 import { formatReportMarkdown } from '../../../source/domain/run/report-markdown.ts';
 import { describeRunPhase, getRunConfirmationText } from '../../../source/domain/run/run-text.ts';

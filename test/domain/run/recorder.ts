@@ -1,4 +1,4 @@
-import { getConfirmationWord } from '../../../source/domain/run/choices.ts';
+import { getConfirmationWord } from '../../../source/domain/run/confirmation.ts';
 import type { TimedEvent } from '../../../source/domain/run/report-history.ts';
 import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
 import type {

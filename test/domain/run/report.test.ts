@@ -136,7 +136,7 @@ describe('the report of an aborted run', () => {
     expect(report.outcome).toBe('aborted');
     expect(report.left).toEqual(['talosctl upgrade of intel is running and continues on its own']);
     expect(report.overrides).toEqual(['health: m1mac is degraded']);
-    expect(report.incidents.map(({ words }) => words)).toEqual(['paused by you', 'intel: abort the run, as chosen']);
+    expect(report.incidents.map(({ words }) => words)).toEqual(['paused by you', 'intel: abort, as chosen']);
     expect(report.nodes[1]?.commands[0]).toMatchObject({
       end: 'not ended',
       exitCode: null,
@@ -182,7 +182,7 @@ describe('the report of a run with a failure', () => {
       'talosctl upgrade of m1mac was not started: disk full',
       'm1mac: retry, as chosen',
       'resumed by a new talos-tui',
-      'm1mac: skip this node, as chosen',
+      'm1mac: skip, as chosen',
     ]);
     expect(report.outcome).toBe('not ended');
   });

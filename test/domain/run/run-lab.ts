@@ -1,6 +1,6 @@
 import type { NodeRole } from '../../../source/domain/node.ts';
 import type { TalosUpgradeStep } from '../../../source/domain/preflight/plan.ts';
-import { getConfirmationWord } from '../../../source/domain/run/choices.ts';
+import { getConfirmationWord } from '../../../source/domain/run/confirmation.ts';
 import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
 import type {
   InstallStatus,

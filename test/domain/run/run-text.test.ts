@@ -1,18 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { describeLastSeen, describeTypicalDuration, formatDuration } from '../../../source/domain/duration.ts';
-import { describeStoppingTalosctl } from '../../../source/domain/run/choice-text.ts';
-import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import {
+  describeDrainDelay,
+  describeStoppingTalosctl,
+  filterSlowEvictions,
+} from '../../../source/domain/run/choice-text.ts';
+import { describeRunChoice, listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { describeCondition } from '../../../source/domain/run/condition-text.ts';
 import { formatRunHeading } from '../../../source/domain/run/kinds.ts';
 import type { ReportedProgress } from '../../../source/domain/run/progress.ts';
 import { buildRunHistory } from '../../../source/domain/run/report-history.ts';
 import {
-  describeDrainDelay,
-  describeRunChoice,
   describeRunNode,
   describeRunPhase,
   describeVerifiedFacts,
-  filterSlowEvictions,
   getRunConfirmationText,
 } from '../../../source/domain/run/run-text.ts';
 import type {
@@ -156,7 +157,7 @@ describe('the text for run choices and phases', () => {
 
   it('says what an abort leaves behind', () => {
     expect(describeRunChoice('abort', atWork().state()).does).toBe(
-      'Ends the run permanently, without rolling back: 0 of 3 nodes run v1.13.3. talosctl upgrade of m1mac is running and continues on its own.',
+      'Ends the run for good: 0 of 3 nodes run v1.13.3. talosctl upgrade of m1mac is running and continues on its own.',
     );
   });
 

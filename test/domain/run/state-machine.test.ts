@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { getConfirmationWord, listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import { getConfirmationWord } from '../../../source/domain/run/confirmation.ts';
 import { advanceRun, initRunState } from '../../../source/domain/run/state-machine.ts';
 import type { RunEvent } from '../../../source/domain/run/types.ts';
 import { replayRun } from '../../helpers/replay-run.ts';

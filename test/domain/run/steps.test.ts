@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { describeRunChoice } from '../../../source/domain/run/choice-text.ts';
-import { listAvailableChoices } from '../../../source/domain/run/choices.ts';
+import { describeRunChoice, listAvailableChoices } from '../../../source/domain/run/choices.ts';
 import { describeRunLeftovers } from '../../../source/domain/run/leftovers.ts';
 import { buildRunReport } from '../../../source/domain/run/report.ts';
 import { formatReportMarkdown } from '../../../source/domain/run/report-markdown.ts';
